@@ -6,7 +6,7 @@
  */
 
 import { z } from 'zod';
-import { networkNameMax, proxiesMax } from '../core/base/limits.ts';
+import { networkNameMax, proxiesMax, sessionTokenLengthMax } from '../core/base/limits.ts';
 import { importOptionsSchema } from '../core/dataset/import/options.ts';
 import { delegateName, delegateView } from '../core/operations/delegates.ts';
 import { authorityAddresses, host, nodePorts, port } from '../core/operations/founding.ts';
@@ -352,6 +352,7 @@ export const secretPurpose = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('webhook-url') }),
   /** `user` is the access key's id, and `address` is the endpoint. */
   z.strictObject({ kind: z.literal('bucket-secret'), user: line(1024), address: line(4096) }),
+  z.strictObject({ kind: z.literal('aws-profile'), table: line(1100), address: line(4096) }),
 ]);
 export type SecretPurpose = z.infer<typeof secretPurpose>;
 
@@ -360,7 +361,7 @@ export const secretContract = {
   'secret.purpose': mainEvenLocked.query(nothing, z.strictObject({ purpose: secretPurpose, language: settingsView.shape.language })),
   /** Submits the typed text, or null to cancel. If the returned `problem` is null, the main process closes the window. */
   'secret.give': mainEvenLocked.action(
-    z.strictObject({ text: z.string().max(1024).nullable() }),
+    z.strictObject({ text: z.string().max(1024).nullable(), sessionToken: z.string().max(sessionTokenLengthMax).optional() }),
     z.strictObject({ problem: localizedText.nullable() }),
   ),
 } as const;

@@ -15,3 +15,6 @@ export const authoritiesMax = 15;
  */
 export const groupsMin = 4;
 export const groupMembersMin = 3;
+
+/** The session token of a bucket's temporary keys. It is sent in a header, and Amazon S3 accepts 8 KB of headers. */
+export const sessionTokenLengthMax = 8192;

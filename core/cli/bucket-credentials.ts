@@ -1,16 +1,28 @@
-/** Asks for the keys of a bucket. They never come from arguments, the environment or the files of other programs. */
+/** Asks for the keys of a bucket, unless the user names an AWS profile. They never come from arguments or the environment. */
 import { readPassphrase } from '../adapters/home/passphrase-input.ts';
 import { isAppError } from '../base/app-error.ts';
+import { sessionTokenLengthMax } from '../base/limits.ts';
+import type { AskedAccess } from '../operations/destination.ts';
 import { argumentInvalid } from './arguments.ts';
+import type { BucketOptions } from './bucket-options.ts';
 import { secretFrom } from './unlock.ts';
 
-export async function readBucketCredentials(descriptor: string | undefined): Promise<{ accessKeyId: string; secretAccessKey: string }> {
-  const ask = (prompt: string) =>
-    readPassphrase(secretFrom(descriptor, '--credentials-fd', prompt)).catch((error: unknown) => {
-      if (!isAppError(error)) throw error;
-      throw argumentInvalid('type the access key and the secret key at a terminal, or pass them as two lines through --credentials-fd');
+export async function readBucketAccess(endpoint: string, options: BucketOptions): Promise<AskedAccess> {
+  const { region, virtualHosted, credentialsFd, withSessionToken, awsProfile } = options;
+  const service = { endpoint, region, virtualHosted };
+  if (awsProfile !== undefined) {
+    if (credentialsFd === undefined && !withSessionToken) return { ...service, awsProfile };
+    throw argumentInvalid('--aws-profile supplies the keys, so leave out --credentials-fd and --with-session-token');
+  }
+  const howToGive = withSessionToken
+    ? 'type the access key, the secret key and the session token at a terminal, or pass them as three lines through --credentials-fd'
+    : 'type the access key and the secret key at a terminal, pass them as two lines through --credentials-fd, or use --aws-profile';
+  const ask = (prompt: string, lengthMax?: number) =>
+    readPassphrase({ ...secretFrom(credentialsFd, '--credentials-fd', prompt), lengthMax }).catch((error: unknown) => {
+      throw isAppError(error) ? argumentInvalid(howToGive) : error;
     });
   const accessKeyId = (await ask('Access key: ')).trim();
   const secretAccessKey = (await ask('Secret key: ')).trim();
-  return { accessKeyId, secretAccessKey };
+  const sessionToken = withSessionToken ? (await ask('Session token: ', sessionTokenLengthMax)).trim() : undefined;
+  return { ...service, accessKeyId, secretAccessKey, sessionToken };
 }

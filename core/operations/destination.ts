@@ -1,6 +1,7 @@
 /** Where the deliveries of a subscription go: a folder, a CSV file or a bucket (docs/spec/deliveries.md). */
 import { z } from 'zod';
 import { AppError } from '../base/app-error.ts';
+import { sessionTokenLengthMax } from '../base/limits.ts';
 import { type Sentence, say, verbatim } from '../base/sentence.ts';
 import { line } from './shapes.ts';
 
@@ -9,13 +10,22 @@ export const bucketAccess = z.strictObject({
   endpoint: z.string().max(300),
   region: z.string().max(300),
   virtualHosted: z.boolean().optional(),
-  accessKeyId: z.string().max(1024),
-  secretAccessKey: z.string().max(1024),
+  accessKeyId: z.string().max(1024).optional(),
+  secretAccessKey: z.string().max(1024).optional(),
+  sessionToken: z.string().max(sessionTokenLengthMax).optional(),
+  /** In place of keys: the profile in ~/.aws that stores them. */
+  awsProfile: z.string().max(1024).optional(),
 });
 export type BucketAccess = z.infer<typeof bucketAccess>;
 
-/** A window never sees the secret key, and never names a local path. */
-export const windowBucket = bucketAccess.omit({ secretAccessKey: true }).extend({ address: line(1100).regex(/^s3:\/\//) });
+const askedAccess = bucketAccess.partial({ region: true });
+export type AskedAccess = z.infer<typeof askedAccess>;
+
+/** A window never gives a secret, an AWS profile or a local path. Without `accessKeyId`, the secret window asks for a profile. */
+export const windowBucket = bucketAccess
+  .pick({ endpoint: true, region: true, virtualHosted: true, accessKeyId: true })
+  .extend({ address: line(1100).regex(/^s3:\/\//) });
+export type WindowBucket = z.infer<typeof windowBucket>;
 
 export const KEEP_DAYS_MAX = 36_500;
 const keepDays = z.int().min(1).max(KEEP_DAYS_MAX);
@@ -23,7 +33,7 @@ const keepDays = z.int().min(1).max(KEEP_DAYS_MAX);
 export const destinationFields = {
   /** Without it, a table keeps its setting, and a new one does not compact. `if-new` turns it on only for a new Delta table. */
   compact: z.union([z.boolean(), z.literal('if-new')]).optional(),
-  bucket: bucketAccess.optional(),
+  bucket: askedAccess.optional(),
   /** The home drops its copy of a period in the table this many days after the period's end. Null keeps all copies. */
   keepDays: keepDays.nullish(),
 };
@@ -33,7 +43,7 @@ export const storedDestination = { compact: z.boolean().optional(), bucket: buck
 export const destinationView = {
   compact: z.boolean(),
   keepDays: keepDays.nullable(),
-  bucket: z.strictObject({ endpoint: line(300), region: line(300) }).nullable(),
+  bucket: z.strictObject({ endpoint: line(300), region: line(300), awsProfile: line(256).optional() }).nullable(),
 };
 
 export const isCsvPath = (text: string) => /[^/\\]\.csv$/i.test(text);

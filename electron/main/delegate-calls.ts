@@ -4,13 +4,12 @@
  * It also carries the table of `source.import` from the delegate to the profile's vault, in memory.
  */
 
-import type { z } from 'zod';
 import { AppError } from '../../core/base/app-error.ts';
-import { say } from '../../core/base/sentence.ts';
-import { bucketAccess, windowBucket } from '../../core/operations/destination.ts';
+import { windowBucket } from '../../core/operations/destination.ts';
 import type { ConnectionView } from '../../core/operations/machines.ts';
 import type { SourceView } from '../../core/operations/sources.ts';
 import { type ChannelName, contract, type RequestOf } from '../ipc-contract.ts';
+import { completeBucket } from './bucket-calls.ts';
 import type { CallContext, RoutingPorts } from './call-routing.ts';
 import type { Delegates } from './delegates.ts';
 import { connectMachine, type MachineCallPorts } from './machine-calls.ts';
@@ -82,22 +81,14 @@ async function withPaths(ports: DelegateCallPorts, name: ChannelName, request: R
   }
   const { into, bucket, ...rest } = request;
   if ((into === 'bucket') !== (bucket !== undefined)) throw noBucket();
-  if (into === 'bucket') return withBucket(ports, rest, windowBucket.parse(bucket));
+  if (into === 'bucket') {
+    const destination = await completeBucket(ports.askSecret, windowBucket.parse(bucket));
+    return destination && { ...rest, ...destination };
+  }
   if (into === undefined) return rest;
   const path = into === 'csv' ? await ports.askWhereToSave('deliveries.csv') : await ports.askForFolder();
   // The name's ending selects the format, and some save dialogs do not add it.
   return path === null ? null : { ...rest, path: into === 'csv' && !path.endsWith('.csv') ? `${path}.csv` : path };
-}
-
-async function withBucket(ports: DelegateCallPorts, request: Request, bucket: z.infer<typeof windowBucket>): Promise<Request | null> {
-  const { address, ...access } = bucket;
-  let secretAccessKey = '';
-  const take = (typed: string) => {
-    secretAccessKey = typed.trim();
-    return bucketAccess.shape.secretAccessKey.safeParse(secretAccessKey).success ? null : say`This is not a secret access key.`;
-  };
-  const purpose = { kind: 'bucket-secret', user: access.accessKeyId, address: access.endpoint } as const;
-  return (await ports.askSecret(purpose, take)) ? { ...request, path: address, bucket: { ...access, secretAccessKey } } : null;
 }
 
 function noBucket(): AppError {

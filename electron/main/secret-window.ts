@@ -17,7 +17,7 @@ import { handleWindowCalls, type WindowCalls } from './router.ts';
 import { backgroundColor, webPreferences, windowIcon } from './window-frame.ts';
 
 /** Checks the text that the user typed. Returns an error message, or null if the text is acceptable. */
-export type Acceptance = (text: string) => Promise<LocalizedText | null> | LocalizedText | null;
+export type Acceptance = (text: string, sessionToken?: string) => Promise<LocalizedText | null> | LocalizedText | null;
 
 interface Question {
   readonly purpose: SecretPurpose;
@@ -112,8 +112,8 @@ export class SecretWindow {
       if (question === undefined) throw new TypeError('no question is open');
       if (channel === 'secret.purpose') return { purpose: question.purpose, language: this.#language() };
       if (channel !== 'secret.give') throw new TypeError('no such channel');
-      const { text } = secretContract['secret.give'].request.parse(value);
-      const problem = text === null ? null : await question.accept(text);
+      const { text, sessionToken } = secretContract['secret.give'].request.parse(value);
+      const problem = text === null ? null : await question.accept(text, sessionToken);
       // Close the window after a short delay, so the page still receives this response. If something else closes the window during the
       // delay, the prompt is treated as cancelled.
       if (problem === null) setTimeout(() => this.#question === question && question.settle(text !== null), 50);

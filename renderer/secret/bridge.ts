@@ -39,6 +39,6 @@ export async function opening(): Promise<Opening> {
  * Submits the user's input, or cancels the prompt if `text` is null.
  * If the main process rejects the input, this function returns the reason. Otherwise it returns null, and the window closes.
  */
-export async function give(text: string | null): Promise<LocalizedText | null> {
-  return secretContract['secret.give'].response.parse(await ask('secret.give', { text })).problem;
+export async function give(text: string | null, sessionToken?: string): Promise<LocalizedText | null> {
+  return secretContract['secret.give'].response.parse(await ask('secret.give', { text, sessionToken })).problem;
 }

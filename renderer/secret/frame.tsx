@@ -10,7 +10,7 @@ import styles from './secret.module.css';
 export interface Giving {
   readonly busy: boolean;
   readonly problem: string | null;
-  readonly give: (text: string) => void;
+  readonly give: (text: string, sessionToken?: string) => void;
   readonly clear: () => void;
 }
 
@@ -23,10 +23,10 @@ export function useGiving(): Giving {
     busy,
     problem: problem === null ? null : inWords(problem),
     clear: () => setProblem(null),
-    give: (text) => {
+    give: (text, sessionToken) => {
       setBusy(true);
       setProblem(null);
-      give(text)
+      give(text, sessionToken)
         .then(setProblem, (error: unknown) => setProblem(error instanceof Error ? error.message : String(error)))
         .finally(() => setBusy(false));
     },

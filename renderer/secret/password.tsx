@@ -13,6 +13,7 @@ interface PasswordProps {
 export function Password({ area, user = '', address = '' }: PasswordProps) {
   const t = useTexts('secret');
   const [text, setText] = useState('');
+  const [token, setToken] = useState('');
   const giving = useGiving();
   return (
     <Frame
@@ -21,9 +22,12 @@ export function Password({ area, user = '', address = '' }: PasswordProps) {
       done={t(`${area}.done`)}
       busy={giving.busy}
       problem={giving.problem}
-      onDone={() => giving.give(text)}
+      onDone={() => giving.give(text, token)}
     >
       <TextField label={t(`${area}.password`)} type="password" value={text} autoFocus onChange={setText} />
+      {area === 'bucket' && (
+        <TextField label={t('bucket.token')} help={t('bucket.token.help')} type="password" value={token} onChange={setToken} />
+      )}
     </Frame>
   );
 }

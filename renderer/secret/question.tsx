@@ -1,5 +1,6 @@
 /** Selects the form to show in the secret window, which is the separate window for passphrases and recovery phrases. */
 import type { SecretPurpose } from '../../electron/ipc-contract.ts';
+import { AwsProfile } from './aws-profile.tsx';
 import { EnterPhrase } from './enter-phrase.tsx';
 import { NewPassphrase } from './new-passphrase.tsx';
 import { Password } from './password.tsx';
@@ -28,6 +29,8 @@ export function Question({ purpose }: { readonly purpose: SecretPurpose }) {
       return <Password area="machine" user={purpose.user} address={purpose.address} />;
     case 'webhook-url':
       return <Password area="webhook" />;
+    case 'aws-profile':
+      return <AwsProfile table={purpose.table} address={purpose.address} />;
     case 'bucket-secret':
       return <Password area="bucket" user={purpose.user} address={purpose.address} />;
   }

@@ -367,7 +367,7 @@ describe('a feed that promises completeness', () => {
       'Access key ID': 'carl',
     });
     await check('bucket');
-    await Promise.all([hands.agree('Enter the secret key'), givePassphrase(app, 'a-wrong-secret-key')]);
+    await Promise.all([hands.agree('Enter the credentials'), givePassphrase(app, 'a-wrong-secret-key')]);
     await window.getByText('TABLE_BUCKET_FAILED').waitFor(patient);
     await snap('bucket-refused');
     await confirm('Cancel');

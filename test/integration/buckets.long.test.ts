@@ -10,8 +10,8 @@ import { join } from 'node:path';
 import { CreateBucketCommand, DeleteBucketCommand, DeleteObjectCommand, PutObjectLockConfigurationCommand } from '@aws-sdk/client-s3';
 import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { advanceTable, importTable } from '../../core/services/member/datasets/tables.ts';
-import { type BucketChoice, bucketOf, moveStorage, openBlobs } from '../../core/services/proxy/storage.ts';
-import { bucketClient, startBucketServer } from '../kit/bucket-servers.ts';
+import { bucketOf, moveStorage, openBlobs } from '../../core/services/proxy/storage.ts';
+import { bucketClient, startBucketServer, type TestBucket } from '../kit/bucket-servers.ts';
 import { vouchsafe } from '../kit/command-line.ts';
 import { copyScene } from '../kit/copy-scene.ts';
 import { codeOf } from '../kit/services-scene.ts';
@@ -19,7 +19,7 @@ import { storageScene, storageSuite } from '../kit/storage-suite.ts';
 import { startTradeNetwork, writeReadings } from '../kit/trade-network.ts';
 
 /** Starts a relay to the bucket. If a request's HTTP method is in the returned set `failing`, the relay drops the request. */
-async function relayTo(bucket: BucketChoice) {
+async function relayTo(bucket: TestBucket) {
   const failing = new Set<string | undefined>();
   const uploadChecksums: unknown[] = [];
   const server = createServer((asked, response) => {
@@ -36,7 +36,7 @@ async function relayTo(bucket: BucketChoice) {
 }
 
 describe.each(['minio', 'weed'] as const)('on %s', (program) => {
-  let bucket: BucketChoice;
+  let bucket: TestBucket;
   beforeAll(async () => {
     const server = await startBucketServer(program);
     bucket = server.bucket;

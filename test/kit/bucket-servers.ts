@@ -8,11 +8,12 @@ import { fileURLToPath } from 'node:url';
 import { CreateBucketCommand, PutObjectCommand, S3Client } from '@aws-sdk/client-s3';
 import { vi } from 'vitest';
 import { freePorts } from '../../core/adapters/system/free-ports.ts';
-import type { BucketChoice } from '../../core/services/proxy/storage.ts';
 
 const installed = fileURLToPath(new URL('../../build/bucket-servers/bin', import.meta.url));
 const howToGet = 'micromamba create -y -p ./build/bucket-servers -c conda-forge minio-server seaweedfs';
 const credentials = { accessKeyId: 'access-key-of-a-test', secretAccessKey: 'secret-key-of-a-test' };
+
+export type TestBucket = typeof credentials & { endpoint: string; region: string; name: string; virtualHosted: boolean };
 
 const argumentsOf = {
   minio: (folder: string, [port]: readonly number[]) => ['server', '--address', `127.0.0.1:${port}`, join(folder, 'data')],
@@ -29,11 +30,11 @@ const argumentsOf = {
 };
 
 /** Returns a client with which a test manages the buckets of its server. The caller must destroy it. */
-export function bucketClient({ endpoint, region }: Pick<BucketChoice, 'endpoint' | 'region'>): S3Client {
+export function bucketClient({ endpoint, region }: Pick<TestBucket, 'endpoint' | 'region'>): S3Client {
   return new S3Client({ endpoint, region, credentials: { ...credentials }, defaultsMode: 'standard', forcePathStyle: true });
 }
 
-export async function startBucketServer(program: keyof typeof argumentsOf): Promise<{ bucket: BucketChoice; stop(): Promise<void> }> {
+export async function startBucketServer(program: keyof typeof argumentsOf): Promise<{ bucket: TestBucket; stop(): Promise<void> }> {
   const folder = mkdtempSync(join(tmpdir(), 'bucket-'));
   const ports = await freePorts(8);
   const env = {

@@ -5,7 +5,8 @@
 import { createHash } from 'node:crypto';
 import { S3Client, S3ServiceException } from '@aws-sdk/client-s3';
 import { newAgent } from '../http/connection/outgoing.ts';
-import type { ServiceSettings } from './bucket-settings.ts';
+import { keysOfProfile } from './aws-profile.ts';
+import { bucketKeys, NO_PROFILE_KEYS, type ServiceSettings } from './bucket-settings.ts';
 
 /** The size of one part of a multipart upload. An upload keeps four parts in memory at a time. */
 export const PART_BYTES = 8 * 2 ** 20;
@@ -16,14 +17,22 @@ function withChecksum<Input extends object>(input: Input): Input {
   return { ...input, ContentMD5: createHash('md5').update(input.Body).digest('base64') };
 }
 
+async function credentialsOf(settings: ServiceSettings) {
+  const keys = settings.awsProfile === undefined ? bucketKeys.parse(settings) : await keysOfProfile(settings.awsProfile);
+  if (keys === null) throw Object.assign(new Error('the AWS profile has no keys'), { code: NO_PROFILE_KEYS });
+  const { sessionToken, ...pair } = keys;
+  // A profile does not say when its keys expire. With this date, the SDK asks again for each request.
+  return { ...pair, ...(sessionToken !== undefined && { sessionToken }), expiration: new Date(0) };
+}
+
 /** The caller must destroy the client. */
 export function newBucketClient(settings: ServiceSettings, socketTimeout = 60_000): S3Client {
-  const { endpoint, region, virtualHosted, accessKeyId, secretAccessKey } = settings;
+  const { endpoint, region, virtualHosted } = settings;
   const agent = newAgent({ url: endpoint });
   const client = new S3Client({
     endpoint,
     region,
-    credentials: { accessKeyId, secretAccessKey },
+    credentials: () => credentialsOf(settings),
     // Set the mode explicitly. Otherwise the environment could select "auto", which queries the metadata service.
     defaultsMode: 'standard',
     useFipsEndpoint: false,

@@ -13,7 +13,7 @@ import { wordsOf } from '../../base/typed-text.ts';
 import { passphraseLengthMax } from '../../crypto/sealed-document.ts';
 
 /** The maximum size in bytes of a line read from a file descriptor. One character needs up to 4 bytes in UTF-8. */
-const lineBytesMax = 4 * passphraseLengthMax + 2;
+const lineBytesMax = (lengthMax: number) => 4 * lengthMax + 2;
 
 export interface PassphraseRequest {
   /** If set, the next line is read from this file descriptor, and no prompt is shown. */
@@ -21,6 +21,8 @@ export interface PassphraseRequest {
   /** If set, a passphrase is the first line of this file. `fd` takes precedence. */
   readonly file?: string;
   readonly prompt?: string;
+  /** For a secret that can be longer than a passphrase. */
+  readonly lengthMax?: number | undefined;
   readonly terminal?: Terminal;
 }
 
@@ -56,7 +58,7 @@ export async function readNewPassphrase(request: PassphraseRequest = {}): Promis
 /** Reads a recovery phrase, which may span several lines. Throws the same errors as {@link readPassphrase}. */
 export async function readPhrase(request: Omit<PassphraseRequest, 'file'> = {}): Promise<string> {
   let text = '';
-  for (let count = 0; count < phraseWordCount && text.length <= lineBytesMax; count = wordsOf(text).length) {
+  for (let count = 0; count < phraseWordCount && text.length <= lineBytesMax(passphraseLengthMax); count = wordsOf(text).length) {
     const prompt = `${count} words so far. Enter the remaining words: `;
     const line = await readSecretLine(count === 0 ? request : { ...request, prompt }, 'separate');
     // An empty line ends the phrase only if a person typed it. A file or a pasted text may have empty lines between the words.
@@ -75,16 +77,16 @@ type Tabs = 'separate' | 'leave out';
 
 /** Returns null if the file descriptor has no more lines. */
 async function readSecretLine(
-  { fd, file, prompt = 'Passphrase: ', terminal = { input: stdin, output: stderr } }: PassphraseRequest,
+  { fd, file, prompt = 'Passphrase: ', lengthMax = passphraseLengthMax, terminal = { input: stdin, output: stderr } }: PassphraseRequest,
   tabs: Tabs = 'leave out',
 ): Promise<string | null> {
-  if (fd !== undefined) return readLine(fd, say`file descriptor ${fd}`);
-  if (file !== undefined) return readFirstLine(file);
+  if (fd !== undefined) return readLine(fd, say`file descriptor ${fd}`, lengthMax);
+  if (file !== undefined) return readFirstLine(file, lengthMax);
   if (!terminal.input.isTTY) throw unavailable(say`the command cannot ask for it without a terminal`);
-  return ask(prompt, terminal, tabs);
+  return ask(prompt, terminal, tabs, lengthMax);
 }
 
-function readFirstLine(file: string): string | null {
+function readFirstLine(file: string, lengthMax: number): string | null {
   let fd: number;
   try {
     fd = openSync(file, 'r');
@@ -92,20 +94,20 @@ function readFirstLine(file: string): string | null {
     throw unreadable(file, cause);
   }
   try {
-    return readLine(fd, file);
+    return readLine(fd, file, lengthMax);
   } finally {
     closeSync(fd);
   }
 }
 
 /** `source` names the file or descriptor in errors. */
-function readLine(fd: number, source: Sentence | string): string | null {
-  const buffer = new Uint8Array(lineBytesMax);
+function readLine(fd: number, source: Sentence | string, lengthMax: number): string | null {
+  const buffer = new Uint8Array(lineBytesMax(lengthMax));
   let length = 0;
   try {
     // Read one byte at a time, so that the following lines stay unread for the next call.
     while (readSync(fd, buffer, length, 1, null) === 1 && buffer[length] !== 0x0a) {
-      if (++length === buffer.length) throw tooLong();
+      if (++length === buffer.length) throw tooLong(lengthMax);
     }
     if (length === 0 && buffer[0] !== 0x0a) return null;
     return new TextDecoder('utf-8', { fatal: true }).decode(buffer.subarray(0, length)).replace(/\r$/, '');
@@ -124,7 +126,7 @@ const typedAhead: [text: string | undefined, key: Key][] = [];
 /** Whether the last key was a carriage return. A line feed that follows it belongs to the same line break. */
 let isAfterReturn = false;
 
-function ask(prompt: string, { input, output }: Terminal, tabs: Tabs): Promise<string> {
+function ask(prompt: string, { input, output }: Terminal, tabs: Tabs, lengthMax: number): Promise<string> {
   return new Promise((resolve, reject) => {
     const line = new EditedLine();
     const wasRaw = input.isRaw;
@@ -150,7 +152,7 @@ function ask(prompt: string, { input, output }: Terminal, tabs: Tabs): Promise<s
         hadTab ||= text === '\t' && !isSeparator;
         if (isSeparator) line.press(' ', {});
         else line.press(text, key);
-        if (line.length > passphraseLengthMax) end(() => reject(tooLong()));
+        if (line.length > lengthMax) end(() => reject(tooLong(lengthMax)));
       }
     };
     const end = (settle: () => void): void => {
@@ -223,10 +225,10 @@ function empty(): AppError {
   return refused('PASSPHRASE_EMPTY', say`The passphrase is empty.`, say`Give a passphrase of at least eight characters.`);
 }
 
-function tooLong(): AppError {
+function tooLong(lengthMax: number): AppError {
   return refused(
     'PASSPHRASE_TOO_LONG',
-    say`The passphrase is longer than ${passphraseLengthMax} characters.`,
+    say`The passphrase is longer than ${lengthMax} characters.`,
     say`Check that you passed the right file. Its first line must be the passphrase.`,
   );
 }

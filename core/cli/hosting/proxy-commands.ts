@@ -1,5 +1,6 @@
 /** Defines `vouchsafe proxy ...`: run or create a storage node, and choose where it keeps files. */
 import { Command } from 'commander';
+import { bucketOptions } from '../bucket-options.ts';
 import { metricsOption } from './metrics-option.ts';
 
 const actions = () => import('./proxy-actions.ts');
@@ -40,14 +41,11 @@ export function proxyCommand(): Command {
   inHome(storage.command('show'))
     .description('show where the files are')
     .action(async (options) => (await storageActions()).show(options));
-  inHome(storage.command('s3'))
+  const s3 = inHome(storage.command('s3'))
     .description('move the files to a bucket of an S3-compatible service, or change its credentials')
     .requiredOption('--endpoint <url>', 'address of the service')
-    .requiredOption('--region <name>', 'region of the bucket; use us-east-1 if the service has no regions')
-    .requiredOption('--bucket <name>', 'name of an existing bucket')
-    .option('--virtual-hosted', "put the bucket's name into the host instead of the path")
-    .option('--credentials-fd <number>', 'read access key and secret key from this file descriptor, one per line')
-    .action(async (options) => (await storageActions()).toBucket(options));
+    .requiredOption('--bucket <name>', 'name of an existing bucket');
+  bucketOptions(s3).action(async (options) => (await storageActions()).toBucket(options));
   inHome(storage.command('disk'))
     .description("copy the files from the bucket into the node's home, and keep them there")
     .action(async (options) => (await storageActions()).toDisk(options));

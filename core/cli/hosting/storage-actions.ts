@@ -6,16 +6,14 @@ import { readServiceDescription } from '../../services/hosting/service-descripti
 import { type BucketChoice, bucketOf, moveStorage } from '../../services/proxy/storage.ts';
 import type { Documents } from '../../sharing/documents.ts';
 import { argumentInvalid } from '../arguments.ts';
-import { readBucketCredentials } from '../bucket-credentials.ts';
+import { readBucketAccess } from '../bucket-credentials.ts';
+import type { BucketOptions } from '../bucket-options.ts';
 import { addResult, printFields, printMessage } from '../output.ts';
 import { type HomeOptions, lockOf } from '../unlock.ts';
 
-interface BucketOptions extends HomeOptions {
+interface StorageOptions extends HomeOptions, BucketOptions {
   readonly endpoint: string;
-  readonly region: string;
   readonly bucket: string;
-  readonly virtualHosted?: boolean;
-  readonly credentialsFd?: string;
 }
 
 export function show(options: HomeOptions): Promise<void> {
@@ -30,11 +28,11 @@ export function toDisk(options: HomeOptions): Promise<void> {
   return inProxyHome(options, (documents) => move(options.home, documents, null));
 }
 
-export function toBucket(options: BucketOptions): Promise<void> {
-  const { home, endpoint, region, bucket: name, virtualHosted = false, credentialsFd } = options;
+export function toBucket(options: StorageOptions): Promise<void> {
+  const { home, endpoint, bucket: name } = options;
   return inProxyHome(options, async (documents) => {
-    const { accessKeyId, secretAccessKey } = await readBucketCredentials(credentialsFd);
-    await move(home, documents, { endpoint, region, name, virtualHosted, accessKeyId, secretAccessKey });
+    const access = await readBucketAccess(endpoint, options);
+    await move(home, documents, { ...access, name });
   });
 }
 
@@ -47,8 +45,9 @@ async function move(home: string, documents: Documents, choice: BucketChoice | n
   for (const sha256 of lost) printMessage(`Missing or damaged before the move, and not copied: ${sha256}`);
   if (before !== null && (before.name !== choice?.name || before.endpoint !== choice.endpoint))
     printMessage(`Nothing was deleted from the bucket ${before.name} at ${before.endpoint}.`);
+  const saved = choice?.awsProfile === undefined ? 'the credentials' : 'the name of the AWS profile';
   printMessage(
-    `Save a new backup of this node.${choice === null ? '' : ' The backup contains the credentials, but not the files in the bucket.'}`,
+    `Save a new backup of this node.${choice === null ? '' : ` The backup contains ${saved}, but not the files in the bucket.`}`,
   );
 }
 
@@ -56,7 +55,8 @@ async function move(home: string, documents: Documents, choice: BucketChoice | n
 async function placeOf(home: string, documents: Documents): Promise<Record<string, string>> {
   const bucket = await bucketOf(documents);
   if (bucket === null) return { storage: 'disk', folder: join(home, 'ciphertexts') };
-  return { storage: 's3', endpoint: bucket.endpoint, region: bucket.region, bucket: bucket.name, prefix: bucket.prefix };
+  const { endpoint, region, name, prefix, awsProfile } = bucket;
+  return { storage: 's3', endpoint, region, bucket: name, prefix, ...(awsProfile !== undefined && { awsProfile }) };
 }
 
 async function inProxyHome(options: HomeOptions, work: (documents: Documents) => Promise<void>): Promise<void> {

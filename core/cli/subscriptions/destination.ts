@@ -1,34 +1,31 @@
 /** Reads `--into` and the options that go with it. */
 import { resolve } from 'node:path';
-import { type BucketAccess, isBucketAddress, KEEP_DAYS_MAX, parseBucketAddress, requireLocalPath } from '../../operations/destination.ts';
+import { type AskedAccess, isBucketAddress, KEEP_DAYS_MAX, parseBucketAddress, requireLocalPath } from '../../operations/destination.ts';
 import { argumentInvalid, wholeNumber } from '../arguments.ts';
-import { readBucketCredentials } from '../bucket-credentials.ts';
+import { readBucketAccess } from '../bucket-credentials.ts';
+import type { BucketOptions } from '../bucket-options.ts';
 
 export const keepDaysWarning = 'Older periods stay only in the table. Vouchsafe cannot repair, show or export them. Back up the table.';
 
-export interface DestinationOptions {
+export interface DestinationOptions extends BucketOptions {
   readonly into?: string;
   readonly compact?: boolean;
   readonly keepDays?: string | false;
   readonly endpoint?: string;
-  readonly region?: string;
-  readonly virtualHosted?: boolean;
-  readonly credentialsFd?: string;
 }
 
 export async function destinationIn(
   options: DestinationOptions,
-): Promise<{ path?: string; compact?: boolean; keepDays?: number | null; bucket?: BucketAccess }> {
-  const { into, compact, keepDays, endpoint, region, virtualHosted, credentialsFd } = options;
+): Promise<{ path?: string; compact?: boolean; keepDays?: number | null; bucket?: AskedAccess }> {
+  const { into, compact, keepDays, endpoint, region, virtualHosted, credentialsFd, withSessionToken, awsProfile } = options;
   const chosen = {
     ...(into !== undefined && { path: pathOf(into) }),
     ...(compact !== undefined && { compact }),
     ...(keepDays !== undefined && { keepDays: keepDays === false ? null : wholeNumber(keepDays, '--keep-days', 1, KEEP_DAYS_MAX) }),
   };
-  if ((endpoint ?? region ?? virtualHosted ?? credentialsFd) === undefined) return chosen;
+  if ((endpoint ?? region ?? virtualHosted ?? credentialsFd ?? withSessionToken ?? awsProfile) === undefined) return chosen;
   if (endpoint === undefined) throw argumentInvalid('a bucket needs --endpoint, such as https://s3.eu-central-1.amazonaws.com');
-  const credentials = await readBucketCredentials(credentialsFd);
-  return { ...chosen, bucket: { endpoint, region: region ?? 'us-east-1', virtualHosted, ...credentials } };
+  return { ...chosen, bucket: await readBucketAccess(endpoint, options) };
 }
 
 function pathOf(into: string): string {

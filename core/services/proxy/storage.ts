@@ -14,7 +14,7 @@ import { pipeline } from 'node:stream/promises';
 import { z } from 'zod';
 import { type BlobStore, DiskBlobStore } from '../../adapters/blobs/blob-store.ts';
 import type { Bucket } from '../../adapters/blobs/bucket-blob-store.ts';
-import { serviceSettings, settingsProblem } from '../../adapters/blobs/bucket-settings.ts';
+import { profileRemedy, serviceSettings, settingsProblem, withDefaults } from '../../adapters/blobs/bucket-settings.ts';
 import type { ServiceLog } from '../../adapters/http/server/http-service.ts';
 import { sha256OfFile } from '../../adapters/proving/artifact-store.ts';
 import { partialSuffix, writing } from '../../adapters/system/atomic-file.ts';
@@ -22,10 +22,11 @@ import { systemRandom } from '../../adapters/system/system-random.ts';
 import { AppError } from '../../base/app-error.ts';
 import { type Hex, toHex } from '../../base/bytes.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
+import type { AskedAccess } from '../../operations/destination.ts';
 import type { Documents } from '../../sharing/documents.ts';
 import { openProxyKeys } from './state.ts';
 
-const bucketSchema = serviceSettings.extend({
+const bucketSchema = serviceSettings.safeExtend({
   name: z.string().regex(/^[A-Za-z0-9][A-Za-z0-9._-]{2,254}$/),
   prefix: z.string(),
 });
@@ -36,7 +37,7 @@ const storageSchema = z.strictObject({ version: z.literal(1), bucket: bucketSche
  * The bucket settings that the operator chooses.
  * Each proxy derives its own prefix for object names, so several proxies can use the same bucket.
  */
-export type BucketChoice = Omit<Bucket, 'prefix'>;
+export type BucketChoice = AskedAccess & { readonly name: string };
 
 interface ProxyHome {
   readonly home: string;
@@ -97,9 +98,15 @@ export async function moveStorage(
 
 async function checkedBucket(documents: Documents, choice: BucketChoice): Promise<Bucket> {
   const { signing } = await openProxyKeys(documents, systemRandom);
-  const checked = bucketSchema.safeParse({ ...choice, prefix: `vouchsafe/${toHex(signing.publicKey).slice(2, 34)}/` });
-  if (checked.success) return checked.data;
-  throw unusable(settingsProblem(checked.error));
+  const stored = await bucketOf(documents);
+  const settings = withDefaults(choice, stored?.name === choice.name ? stored : null);
+  const checked = bucketSchema.safeParse({ ...settings, name: choice.name, prefix: `vouchsafe/${toHex(signing.publicKey).slice(2, 34)}/` });
+  if (!checked.success) throw unusable(settingsProblem(checked.error));
+  if (choice.awsProfile !== undefined) {
+    const { keysOfProfile } = await import('../../adapters/blobs/aws-profile.ts');
+    if ((await keysOfProfile(choice.awsProfile)) === null) throw unusable(say`No keys were found for this AWS profile.`, profileRemedy);
+  }
+  return checked.data;
 }
 
 /** Tests the store: writes a small file, reads a part of the file back, and deletes the file. */
@@ -136,6 +143,6 @@ async function fetchWhole(source: BlobStore, sha256: Hex, path: string): Promise
   return (await sha256OfFile(path)) === sha256;
 }
 
-function unusable(what: Sentence): AppError {
-  return new AppError('PROXY_STORAGE_UNUSABLE', { what, consequence: 'Nothing was changed.', remedy: 'Correct it and try again.' });
+function unusable(what: Sentence, remedy = say`Correct it and try again.`): AppError {
+  return new AppError('PROXY_STORAGE_UNUSABLE', { what, consequence: 'Nothing was changed.', remedy });
 }

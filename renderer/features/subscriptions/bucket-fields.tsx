@@ -1,21 +1,19 @@
 /** The fields that choose a bucket. */
+import { regionOf } from '../../../core/base/bucket-region.ts';
+import type { WindowBucket } from '../../../core/operations/destination.ts';
 import type { SubscriptionView } from '../../../core/operations/subscriptions.ts';
 import { useTexts } from '../../app/texts.ts';
 import { Checkbox, TextField } from '../../ui/index.ts';
 import { Fields } from '../listings/fields.tsx';
 
-/** The secret window asks for the secret key. */
-export interface Bucket {
-  readonly address: string;
-  readonly endpoint: string;
-  readonly region: string;
-  readonly accessKeyId: string;
-  readonly virtualHosted: boolean;
-}
+/** The secret window asks for the rest. */
+export type Bucket = WindowBucket;
 
 export function bucketOf({ into, bucket }: Pick<SubscriptionView, 'into' | 'bucket'>): Bucket {
-  const blank = { address: '', endpoint: '', region: 'us-east-1', accessKeyId: '', virtualHosted: false };
-  return into === null || bucket === null ? blank : { ...blank, ...bucket, address: into };
+  const blank = { address: '', endpoint: '', region: regionOf(''), accessKeyId: '', virtualHosted: false };
+  if (into === null || bucket === null) return blank;
+  const { endpoint, region, awsProfile } = bucket;
+  return { ...blank, address: into, endpoint, region, accessKeyId: awsProfile === undefined ? '' : undefined };
 }
 
 const SCHEME = 's3://';
@@ -25,20 +23,29 @@ export function BucketFields({ bucket, onChange }: { readonly bucket: Bucket; re
   const t = useTexts('subscriptions');
   const field = (name: Exclude<keyof Bucket, 'virtualHosted'>) => ({
     label: t(`bucket.${name}`),
-    value: bucket[name],
+    value: bucket[name] ?? '',
     maxLength: name === 'address' ? 1024 : 300,
     onChange: (typed: string) => onChange({ ...bucket, [name]: typed.trim() }),
   });
+  const setEndpoint = (typed: string) => {
+    const endpoint = typed.trim();
+    const isRegionTyped = bucket.region !== regionOf(bucket.endpoint);
+    onChange({ ...bucket, endpoint, region: isRegionTyped ? bucket.region : regionOf(endpoint) });
+  };
+  const usesProfile = bucket.accessKeyId === undefined;
   const mayBeBucket = SCHEME.startsWith(bucket.address.slice(0, SCHEME.length));
   return (
     <>
       <Fields>
         <TextField {...field('address')} placeholder="s3://bucket/path" problem={mayBeBucket ? null : t('bucket.address.other')} />
-        <TextField {...field('endpoint')} placeholder="https://s3.example.com" />
+        <TextField {...field('endpoint')} onChange={setEndpoint} placeholder="https://s3.example.com" />
         <TextField {...field('region')} />
-        <TextField {...field('accessKeyId')} />
+        <TextField {...field('accessKeyId')} isDisabled={usesProfile} />
       </Fields>
-      <Checkbox isSelected={bucket.virtualHosted} onChange={(virtualHosted) => onChange({ ...bucket, virtualHosted })}>
+      <Checkbox isSelected={usesProfile} onChange={(isOn) => onChange({ ...bucket, accessKeyId: isOn ? undefined : '' })}>
+        {t('bucket.awsProfile')}
+      </Checkbox>
+      <Checkbox isSelected={bucket.virtualHosted === true} onChange={(virtualHosted) => onChange({ ...bucket, virtualHosted })}>
         {t('bucket.virtualHosted')}
       </Checkbox>
     </>

@@ -31,6 +31,8 @@ test.each([
   ['a path', path, 'source.connect'],
   ["a machine's password", machineAccess.shape.password.unwrap(), 'source.connect'],
   ["a bucket's secret key", bucketAccess.shape.secretAccessKey, 'subscription.add'],
+  ['a session token', bucketAccess.shape.sessionToken, 'subscription.add'],
+  ['an AWS profile', bucketAccess.shape.awsProfile, 'subscription.add'],
 ])('a window cannot pass %s to an operation', (_, field, taker) => {
   expect(taking(operations, field)).toContain(taker);
   expect(taking(channels, field)).toEqual([]);

@@ -1,7 +1,9 @@
 /** The errors of a subscription's growing table. */
+
 import { AppError } from '../../../base/app-error.ts';
 import { say, verbatim } from '../../../base/sentence.ts';
 import { COLUMNS_MAX } from '../../../dataset/table/constants.ts';
+import { NO_PROFILE_KEYS, profileRemedy } from '../../blobs/bucket-settings.ts';
 
 /** The table is not as it was read, usually because another program has committed first. The caller reads it again. */
 export class StaleTable extends Error {}
@@ -40,13 +42,20 @@ export function fileLocked(path: string, reason: string): AppError {
   return new AppError('DISK_NOT_WRITABLE', text, { data: { path, reason } });
 }
 
+function bucketRemedy(reason: string) {
+  if (reason === NO_PROFILE_KEYS) return profileRemedy;
+  if (/Token|InvalidAccessKeyId/.test(reason))
+    return say`The keys are wrong, have expired or lack their session token. Choose the bucket again with new keys, or renew them in its AWS profile.`;
+  return /^HTTP [34]/.test(reason)
+    ? say`Check the name of the bucket, its region and the keys. The keys must allow listing, reading, writing and deleting.`
+    : say`Check the endpoint and the connection, and that the service is running and has room.`;
+}
+
 export function bucketFailed(address: string, reason: string): AppError {
   return new AppError('TABLE_BUCKET_FAILED', {
     what: say`The bucket of ${address} cannot be used (${verbatim(reason)}).`,
     consequence: 'The deliveries are kept in Vouchsafe. A subscription that uses this bucket tries again by itself.',
-    remedy: /^HTTP [34]/.test(reason)
-      ? say`Check the name of the bucket, its region and the keys. The keys must allow listing, reading, writing and deleting.`
-      : say`Check the endpoint and the connection, and that the service is running and has room.`,
+    remedy: bucketRemedy(reason),
   });
 }
 

@@ -55,7 +55,7 @@ export async function fleetViewOf(parts: FleetParts, fleet: FleetRecord): Promis
     into,
     compact,
     keepDays,
-    bucket: bucket ? { endpoint: bucket.endpoint, region: bucket.region } : null,
+    bucket: bucket ? { endpoint: bucket.endpoint, region: bucket.region, awsProfile: bucket.awsProfile } : null,
     machineCount: machines.length,
     needAttention: machines.filter(({ needsAttention }) => needsAttention).length,
     working: machines.filter(({ health }) => health.state === 'working').length,

@@ -1,4 +1,5 @@
 /** Handles the partner's operations on shares, and keeps the accepted invitations going (docs/spec/shares.md). */
+import { isDeepStrictEqual } from 'node:util';
 import { isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
@@ -126,13 +127,13 @@ class Invitations implements OpenInvitations {
     const isSame = next.share.key === share.key && next.share.mandate?.signature === share.mandate?.signature;
     if (!isSame || next.pseudonymIndex !== pseudonymIndex) throw acceptedAlready(invitation);
     const { keepDays, ...table } = next.destination;
-    const isMoved = table.path !== destination.path;
-    if (share.kind === 'feed' && (isMoved || keepDays !== undefined))
+    const isChanged = table.path !== destination.path || !isDeepStrictEqual(table.bucket, destination.bucket);
+    if (share.kind === 'feed' && (isChanged || keepDays !== undefined))
       await this.#buying.subscriptions.handlers['subscription.into'](
-        { subscriptionId: askedWith, keepDays, ...(isMoved && table) },
+        { subscriptionId: askedWith, keepDays, ...(isChanged && table) },
         caller,
       );
-    if (isMoved) await invitation.save({ destination: table, savedAs: null });
+    if (isChanged) await invitation.save({ destination: table, savedAs: null });
   }
 
   #checked({ invitation, path, keepDays, pseudonymIndex = 0 }: Acceptance): InvitedShare {

@@ -86,7 +86,7 @@ export class Collector {
     return {
       keepDays: keepDays ?? null,
       compact: this.#table?.target.path === into ? this.#table.compact : compact,
-      bucket: bucket ? { endpoint: bucket.endpoint, region: bucket.region } : null,
+      bucket: bucket ? { endpoint: bucket.endpoint, region: bucket.region, awsProfile: bucket.awsProfile } : null,
     };
   }
 

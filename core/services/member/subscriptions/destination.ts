@@ -1,11 +1,12 @@
 /** Checks the table that a user chooses for a subscription. */
 import { isAbsolute } from 'node:path';
-import { serviceSettings, settingsProblem } from '../../../adapters/blobs/bucket-settings.ts';
+import { serviceSettings, settingsProblem, withDefaults } from '../../../adapters/blobs/bucket-settings.ts';
 import type { GrowingTarget, Series } from '../../../adapters/export/growing/shapes.ts';
 import { assert } from '../../../base/assert.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
 import {
+  type AskedAccess,
   type BucketAccess,
   invalidDestination,
   isBucketAddress,
@@ -39,7 +40,7 @@ export interface Destination {
 interface Choice {
   readonly path?: string | undefined;
   readonly compact?: boolean | 'if-new' | undefined;
-  readonly bucket?: BucketAccess | undefined;
+  readonly bucket?: AskedAccess | undefined;
   readonly keepDays?: number | null | undefined;
 }
 
@@ -67,7 +68,7 @@ export function targetOf(listing: Listing, { into, compact = false, bucket = nul
 export async function chooseDestination({ participant }: Member, content: TableContent, asked: Choice, current?: Destination) {
   const into = asked.path === undefined ? (current?.into ?? null) : checkedPath(asked.path);
   const kept = into === current?.into ? current : undefined;
-  const bucket = checkedAccess(into, asked.bucket ?? kept?.bucket ?? null);
+  const bucket = checkedAccess(into, asked.bucket, kept?.bucket ?? null);
   if (asked.compact === true && (into === null || isCsvPath(into)))
     throw invalidDestination(say`Only a Delta table can be compacted.`, say`Choose a folder or a bucket for the deliveries.`);
   const keepDays = asked.keepDays === null ? undefined : (asked.keepDays ?? current?.keepDays);
@@ -89,7 +90,8 @@ export function checkedPath(path: string): string {
   return path;
 }
 
-function checkedAccess(into: string | null, access: BucketAccess | null): BucketAccess | null {
+function checkedAccess(into: string | null, asked: AskedAccess | undefined, stored: BucketAccess | null): BucketAccess | null {
+  const access = asked ?? stored;
   if (into === null || !isBucketAddress(into)) {
     if (access === null) return null;
     throw invalidDestination(say`An endpoint and keys are only for an address of the form s3://bucket/path.`);
@@ -99,7 +101,7 @@ function checkedAccess(into: string | null, access: BucketAccess | null): Bucket
       say`A bucket needs the endpoint of its service, and keys.`,
       say`Add --endpoint. The command then asks for the keys.`,
     );
-  const checked = serviceSettings.safeParse({ ...access, virtualHosted: access.virtualHosted ?? false });
+  const checked = serviceSettings.safeParse(withDefaults(access, stored));
   if (!checked.success) throw invalidDestination(settingsProblem(checked.error));
   return checked.data;
 }

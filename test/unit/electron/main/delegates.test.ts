@@ -150,6 +150,17 @@ test("a bucket's secret key comes only from the secret window, and cancelling mo
   expect([{}, { secretAccessKey: 'typed' }, { address: '/a/path' }].map(isValid)).toEqual([true, false, false]);
 });
 
+test('only the secret window names an AWS profile, and it shows where the keys are used', async () => {
+  const bucket = { address: 's3://tables/oven', endpoint: 'https://127.0.0.1:9000/a text', region: 'here' };
+  const { ask, valuesOf } = setUp();
+  await ask('subscription.add', { into: 'bucket', bucket });
+  const disguised = { ...bucket, endpoint: 'https://trusted@127.0.0.1' };
+  await expect(ask('subscription.add', { into: 'bucket', bucket: disguised })).rejects.toMatchObject({ code: 'DESTINATION_INVALID' });
+  expect(valuesOf('secret window')).toEqual([{ kind: 'aws-profile', table: bucket.address, address: 'https://127.0.0.1:9000' }]);
+  expect(valuesOf('subscription.add')).toMatchObject([{ bucket: { awsProfile: 'typed' } }]);
+  expect(await setUp({ chosen: null }).ask('subscription.add', { into: 'bucket', bucket })).toBeNull();
+});
+
 test("an export suggests a name with the format's ending, and moves no coins", async () => {
   const { ask, valuesOf, delegates } = setUp();
   await delegates.of('profile1');

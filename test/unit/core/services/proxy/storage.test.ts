@@ -31,6 +31,9 @@ test.each([
   { region: '' },
   { name: 'a/b' },
   { secretAccessKey: '' },
+  { secretAccessKey: undefined },
+  { sessionToken: 'two\nlines' },
+  { awsProfile: 'beside-keys' },
 ])('refuses malformed bucket settings (case %#)', async (change) => {
   await expect(storageScene({ ...bucket, ...change })).rejects.toMatchObject({ code: 'PROXY_STORAGE_UNUSABLE' });
 });

@@ -1,0 +1,19 @@
+/** Defines the options that go with a bucket's `--endpoint`. */
+import type { Command } from 'commander';
+
+export interface BucketOptions {
+  readonly region?: string;
+  readonly virtualHosted?: boolean;
+  readonly credentialsFd?: string;
+  readonly withSessionToken?: boolean;
+  readonly awsProfile?: string;
+}
+
+export function bucketOptions(command: Command): Command {
+  return command
+    .option('--region <name>', "region of the bucket (default: the one in a known provider's endpoint, or us-east-1)")
+    .option('--virtual-hosted', "put the bucket's name into the host instead of the path")
+    .option('--credentials-fd <number>', 'read access key and secret key from this file descriptor, one per line')
+    .option('--with-session-token', 'for temporary keys: also ask for their session token, or read it as a third line')
+    .option('--aws-profile <name>', 'use the keys that this profile stores in ~/.aws, and follow their changes');
+}

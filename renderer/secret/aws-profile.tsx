@@ -1,0 +1,23 @@
+/** Asks which AWS profile a bucket may use. The field starts empty, so a stray key press confirms nothing. */
+import { useState } from 'react';
+import { useTexts } from '../app/texts.ts';
+import { TextField } from '../ui/fields.tsx';
+import { Frame, useGiving } from './frame.tsx';
+
+export function AwsProfile({ table, address }: { readonly table: string; readonly address: string }) {
+  const t = useTexts('secret');
+  const [name, setName] = useState('');
+  const giving = useGiving();
+  return (
+    <Frame
+      title={t('aws.title')}
+      lead={t('aws.lead', { table, address })}
+      done={t('bucket.done')}
+      busy={giving.busy}
+      problem={giving.problem}
+      onDone={() => giving.give(name)}
+    >
+      <TextField label={t('aws.name')} help={t('aws.name.help')} value={name} maxLength={256} autoFocus onChange={setName} />
+    </Frame>
+  );
+}
