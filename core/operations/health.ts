@@ -1,7 +1,7 @@
 /** Whether data flows through a source, a feed or a subscription (docs/spec/health.md). */
 import { z } from 'zod';
 import { delegate } from './operation.ts';
-import { aboutView, line, localizedText, nothing } from './shapes.ts';
+import { aboutView, line, localizedText } from './shapes.ts';
 import { webhookOperations } from './webhook.ts';
 
 export const healthView = z.strictObject({
@@ -44,6 +44,8 @@ export type HealthEntryView = z.infer<typeof healthEntryView>;
 
 export const healthOperations = {
   /** Lists all that have not ended. It also answers without the chain. */
-  'health.list': delegate.query(nothing, z.array(healthEntryView), { withoutDelegate: 'empty' }),
+  'health.list': delegate.query(z.strictObject({ withoutFleets: z.boolean().optional() }), z.array(healthEntryView), {
+    withoutDelegate: 'empty',
+  }),
   ...webhookOperations,
 } as const;

@@ -126,6 +126,7 @@ export const shareOperations = {
 export const invitationView = sharedData.extend({
   shareId: line(18),
   inDelegate: z.boolean(),
+  listingId: id32,
   owner: partyView,
   terms: termsOfUseView,
   /**
@@ -166,8 +167,12 @@ export const invitationOperations = {
   'invitation.consent': vault.task(shareRef.extend(shareConsent.shape), invitationView, { ...routed, cancellable: false }),
   /** Signs for one of the member's delegates. Returns the request for that delegate's `invitation.accept`. */
   'invitation.handOver': noWindow.action(shareRef.extend({ delegate: address }), acceptance),
-  /** Newest first. */
-  'invitation.list': vault.query(home, z.array(invitationView), listed),
+  /** Newest first. `withoutFleets` leaves out those that have become the subscription of a fleet's machine. */
+  'invitation.list': vault.query(
+    home.extend({ shareId: z.string().max(80).optional(), withoutFleets: z.boolean().optional() }),
+    z.array(invitationView),
+    listed,
+  ),
   /** Stops the order or subscription, if there is one, and forgets the invitation. Received data stays. */
   'invitation.remove': vault.task(shareRef, done, { ...routed, cancellable: false }),
 } as const;

@@ -89,9 +89,9 @@ export function openStanding(
       ...handledBy(reconciliationOperations, reconciliation),
       'health.webhook': () => member.health.webhook.view(),
       'health.changeWebhook': (change) => member.health.webhook.change(change),
-      'health.list': async () => {
+      'health.list': async ({ withoutFleets }) => {
         await Promise.all([sources, feeds, subscriptions].map((open) => open().catch(onFault)));
-        return member.health.list();
+        return member.health.list(withoutFleets);
       },
     },
     journalOf: async (name) => (await sources()).journalOf(name),

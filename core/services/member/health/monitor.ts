@@ -28,6 +28,7 @@ const documentShape = z.strictObject({ version: z.literal(1), announced: z.array
 export interface Subject extends Omit<HealthEntryView, 'health'> {
   /** Stays the same when the name changes. */
   readonly key: string;
+  readonly isInFleet?: boolean;
   examine(nowMs: number): Promise<Finding>;
 }
 
@@ -94,8 +95,9 @@ export class HealthMonitor {
     return (await this.#examine(subject)).health;
   }
 
-  async list(): Promise<HealthEntryView[]> {
-    const entries = await Promise.all((await this.#subjects()).map((subject) => this.#examine(subject)));
+  async list(withoutFleets = false): Promise<HealthEntryView[]> {
+    const subjects = (await this.#subjects()).filter(({ isInFleet }) => !(withoutFleets && isInFleet));
+    const entries = await Promise.all(subjects.map((subject) => this.#examine(subject)));
     const order = ['source', 'feed', 'subscription'];
     return entries
       .filter(({ health }) => health.cause !== 'ended')

@@ -83,6 +83,7 @@ export class Invitation {
     return {
       shareId,
       inDelegate: participant.delegate !== undefined,
+      listingId: share.listingId,
       kind,
       title,
       price,

@@ -54,7 +54,8 @@ class Invitations implements OpenInvitations {
       return this.#advance(invitation, caller);
     },
     'invitation.handOver': ({ shareId, delegate }) => this.#handOver(this.#named(shareId).record, delegate as Hex),
-    'invitation.list': (_, { isCommand }) => mapConcurrently(this.#all, 4, (each) => (isCommand ? refreshedView(each) : each.view())),
+    'invitation.list': (asked, { isCommand }) =>
+      mapConcurrently(this.#listed(asked), 4, (each) => (isCommand ? refreshedView(each) : each.view())),
     'invitation.remove': async ({ shareId }, caller) => {
       await this.#changing(() => this.#remove(this.#named(shareId), caller));
       return {};
@@ -71,6 +72,14 @@ class Invitations implements OpenInvitations {
 
   codeOf(subscriptionId: Hex): string | null {
     return this.#all.find(({ record }) => record.askedWith === subscriptionId)?.code ?? null;
+  }
+
+  #listed({ shareId, withoutFleets }: RequestOf<'invitation.list'>): Invitation[] {
+    const { fleets } = this.#buying.subscriptions;
+    return this.#all.filter(({ record: { share, askedWith } }) => {
+      if (withoutFleets && askedWith !== null && fleets.destinationOf(share.listingId) !== undefined) return false;
+      return shareId === undefined || shareId === share.shareId;
+    });
   }
 
   #named(typed: string): Invitation {

@@ -16,6 +16,7 @@ export function subscriptionSubject(member: Member, subscription: Subscription):
     key: subscriptionId,
     about: { kind: 'subscription', id: subscriptionId, side: 'consumer' },
     name: subscription.name,
+    isInFleet: subscription.record.fleet !== undefined,
     examine: async (nowMs) => (isStopped ? endedSubscription : subscriptionHealth(await read(), nowMs)),
   };
 }
