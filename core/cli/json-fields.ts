@@ -701,7 +701,7 @@ export const jsonFields = {
       from: textOrNull,
       until: textOrNull,
       periods: list({ start: time, end: time, ...pick(viewerPeriods, 'state', 'count') }),
-      series: list({ title: text, unit: text, ...viewerStatistics.shape }),
+      series: list({ machine: text.optional(), title: text, unit: text, ...viewerStatistics.shape }),
       reason: textOrNull.optional(),
       cause: viewerPeriod.shape.cause.unwrap().extend({ from: time, to: time }).nullish(),
       titles: texts.optional(),
@@ -710,7 +710,7 @@ export const jsonFields = {
       file: text.optional(),
       warnings: texts,
     },
-    '`reason` and `cause` come with `--period`, `titles` and `rows` with `--rows`, and `file` with `--out`.',
+    '`reason` and `cause` come with `--period`, `titles` and `rows` with `--rows`, `file` with `--out`, and `machine` with a fleet.',
   ),
   'subscription found': list(
     {

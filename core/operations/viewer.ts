@@ -23,6 +23,8 @@ export const viewerSubject = z.discriminatedUnion('kind', [
   /** The feed's name, or the id of its listing. */
   z.strictObject({ kind: z.literal('feed'), id: shortName }),
   z.strictObject({ kind: z.literal('subscription'), id: z.string().max(66) }),
+  /** One machine of the fleet with this name. Without `machine`, the subject has the fleet's series, but no readings. */
+  z.strictObject({ kind: z.literal('fleet'), id: shortName, machine: shortName.optional() }),
 ]);
 export type ViewerSubject = z.infer<typeof viewerSubject>;
 

@@ -11,7 +11,7 @@ import { Bins, binWidth } from './bins.ts';
 import { rateOf } from './rate.ts';
 import { type Block, type Chunk, isUnlimited, overlaps, type Range, rowsWithin, type Series } from './subject.ts';
 import { Summaries } from './summaries.ts';
-import type { TreeNode } from './tree.ts';
+import { isMixed, type TreeNode } from './tree.ts';
 
 const SUMMARY_BINS = 1024;
 /** A query makes this many summaries however long they take, so repeating it always gets further. */
@@ -64,7 +64,7 @@ export class Query {
     const from = range.from <= node.from ? range.from : Math.ceil(range.from / own) * own;
     const to = range.to >= node.to ? range.to : Math.floor(range.to / own) * own;
     const isCutChunk = !('children' in node) && (from > range.from || to < range.to);
-    if (own > width || isCutChunk || !overlaps(node, { from, to })) return this.#collectBelow(node, targets, width, range);
+    if (own > width || isCutChunk || isMixed(node) || !overlaps(node, { from, to })) return this.#collectBelow(node, targets, width, range);
     for (const [series, summary] of await this.#summarise(node, [...targets.keys()]))
       targets.get(series)?.addSummary(summary, { from, to });
     await this.#collectBelow(node, targets, width, { from: range.from, to: from });
@@ -73,19 +73,19 @@ export class Query {
 
   async countRows(node: TreeNode, series: readonly Series[], range: Range): Promise<number> {
     if (!overlaps(node, range)) return 0;
-    const isWhole = range.from <= node.from && range.to >= node.to;
+    const isCached = range.from <= node.from && range.to >= node.to && !isMixed(node);
     const topic = JSON.stringify([
       'rows',
       node.isJournal ? series.map(({ id }) => id) : node.hasUntimedRows === true && isUnlimited(range),
     ]);
-    const known = isWhole ? this.#summaries.get(node, topic)?.[0] : undefined;
+    const known = isCached ? this.#summaries.get(node, topic)?.[0] : undefined;
     if (known !== undefined) return known;
     const failures = this.#failures.length;
     let count = 0;
     if ('children' in node) for (const child of node.children) count += await this.countRows(child, series, range);
     else
       for await (const [first, end] of this.#read(node, series, range, (block) => rowsWithin(block.times(), range))) count += end - first;
-    if (isWhole && failures === this.#failures.length) await this.#keep(node, topic, Float64Array.of(count), count);
+    if (isCached && failures === this.#failures.length) await this.#keep(node, topic, Float64Array.of(count), count);
     return count;
   }
 

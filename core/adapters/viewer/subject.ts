@@ -43,6 +43,8 @@ export interface Chunk extends Range {
   /** The chunk will soon change or go, so no summary of it is stored. */
   readonly isTransient?: boolean;
   readonly hasUntimedRows?: boolean;
+  /** Replaces the subject's folder, if the subject joins several feeds. */
+  readonly summaries?: KeyedFolder | undefined;
   /** Yields whole blocks, among them all that reach into the range. */
   blocks(series: readonly Series[], range: Range): AsyncIterable<Block>;
 }

@@ -55,12 +55,13 @@ export class Summaries {
     this.#remember(path, node, summary);
     if (!isWorthFile || node.isTransient || this.#deletions !== deletions) return;
     const write = async () => {
+      const folder = this.#folderOf(node).path;
       // This fails if the data's folder has just been deleted.
-      if (!existsSync(this.#folder.path)) mkdirSync(this.#folder.path, { mode: 0o700 });
+      if (!existsSync(folder)) mkdirSync(folder, { mode: 0o700 });
       const file = this.#fileOf(node);
       const sealed = sealBytes(this.#keyOf(node, topic), zstdCompressSync(summary));
       this.#lastRead = undefined;
-      writeEntries(file, readEntries(file).set(this.#nameOf(topic), sealed));
+      writeEntries(file, readEntries(file).set(this.#nameOf(node, topic), sealed));
       // Earlier releases have a file for each summary.
       rmSync(path, { force: true });
     };
@@ -70,7 +71,7 @@ export class Summaries {
   #read(node: TreeNode, topic: string): Float64Array | undefined {
     const file = this.#fileOf(node);
     if (this.#lastRead?.file !== file) this.#lastRead = { file, entries: readEntries(file) };
-    const sealed = this.#lastRead.entries.get(this.#nameOf(topic));
+    const sealed = this.#lastRead.entries.get(this.#nameOf(node, topic));
     const plain = sealed && openBytes(this.#keyOf(node, topic), sealed);
     return plain && new Float64Array(new Uint8Array(zstdDecompressSync(plain)).buffer);
   }
@@ -83,20 +84,25 @@ export class Summaries {
     while (memoryBytes > MEMORY_BYTES_MAX) forget(memory.keys().next().value as string);
   }
 
+  #folderOf(node: TreeNode): KeyedFolder {
+    return node.summaries ?? this.#folder;
+  }
+
   #pathOf(node: TreeNode, topic: string): string {
-    return `${this.#fileOf(node)}_${this.#nameOf(topic)}`;
+    return `${this.#fileOf(node)}_${this.#nameOf(node, topic)}`;
   }
 
   #fileOf(node: TreeNode): string {
-    return join(this.#folder.path, `${node.number}_${'children' in node ? node.endNumber : node.number}`);
+    return join(this.#folderOf(node).path, `${node.number}_${'children' in node ? node.endNumber : node.number}`);
   }
 
-  #nameOf(topic: string): string {
-    return createHmac('sha256', this.#folder.key).update(`summary name:${topic}`).digest().toString('hex', 0, NAME_BYTES);
+  #nameOf(node: TreeNode, topic: string): string {
+    return createHmac('sha256', this.#folderOf(node).key).update(`summary name:${topic}`).digest().toString('hex', 0, NAME_BYTES);
   }
 
-  #keyOf({ number, stamp }: TreeNode, topic: string): Hex {
-    return toHex(subkey(fromHex(this.#folder.key), `summary:${FORMAT}`, Buffer.from(JSON.stringify([number, stamp, topic]))));
+  #keyOf(node: TreeNode, topic: string): Hex {
+    const { number, stamp } = node;
+    return toHex(subkey(fromHex(this.#folderOf(node).key), `summary:${FORMAT}`, Buffer.from(JSON.stringify([number, stamp, topic]))));
   }
 }
 

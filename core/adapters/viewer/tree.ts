@@ -10,9 +10,13 @@ const SIZE_MIN = FAN_OUT ** -4;
 export interface Group extends Omit<Chunk, 'blocks'> {
   readonly endNumber: number;
   readonly children: readonly TreeNode[];
+  /** Its chunks have different folders for summaries. It gets no summary, because deleting a chunk clears only one folder. */
+  readonly isMixed?: boolean;
 }
 
 export type TreeNode = Chunk | Group;
+
+export const isMixed = (node: TreeNode): boolean => 'children' in node && node.isMixed === true;
 
 /** `chunks` must not be empty. */
 export function treeOf(chunks: readonly Chunk[]): TreeNode {
@@ -33,5 +37,7 @@ export function treeOf(chunks: readonly Chunk[]): TreeNode {
     isJournal: children.some(({ isJournal }) => isJournal),
     hasUntimedRows: last.hasUntimedRows === true,
     isTransient: children.some(({ isTransient }) => isTransient),
+    summaries: first.summaries,
+    isMixed: children.some((child) => isMixed(child) || child.summaries?.path !== first.summaries?.path),
   };
 }

@@ -1,6 +1,7 @@
 /** Implements `vouchsafe view`. */
 import { resolve } from 'node:path';
-import { english, type LocalizedText } from '../../base/sentence.ts';
+import { english } from '../../base/sentence.ts';
+import { mapConcurrently } from '../../base/task-queue.ts';
 import { nameForPeople } from '../../dataset/table/exported.ts';
 import { requireLocalPath } from '../../operations/destination.ts';
 import type { RequestOf } from '../../operations/table.ts';
@@ -13,6 +14,7 @@ import { type HomeOptions, withMember } from '../unlock.ts';
 
 interface ViewOptions extends HomeOptions {
   readonly series?: readonly string[];
+  readonly machines?: readonly string[];
   readonly from?: string;
   readonly until?: string;
   readonly period?: string;
@@ -29,35 +31,38 @@ const MEAN_DIGITS = 10;
 const BUCKETS = 1024;
 
 export async function view(kind: string, id: string, options: ViewOptions): Promise<void> {
-  const subject = subjectOf(kind, id);
+  const whole = subjectOf(kind, id);
+  checkFleetOptions(kind, options);
   const count = options.rows === undefined ? null : wholeNumber(options.rows, '--rows', 1, ROWS_READ_MAX);
   const file = options.out === undefined ? null : await fileOf(options.out, options.decimalComma === true);
   if (options.period !== undefined && (options.from ?? options.until) !== undefined)
     throw argumentInvalid('--period cannot be used with --from or --until');
   await withMember(options, async (call) => {
-    const outline = await call('viewer.describe', { subject });
+    const subjects = whole.kind === 'fleet' ? await machinesOf(call, whole.id, options.machines) : [whole];
+    const [subject = whole] = subjects;
+    const outline = await describeAll(call, subject, subjects.slice(1));
     const chosen = options.series === undefined ? outline.series : [...new Set(options.series.flatMap((title) => named(outline, title)))];
     const range = options.period === undefined ? rangeOf(outline, options) : await showPeriod(call, subject, outline, options.period);
     const shown = { subject, ...range };
     const table = { ...shown, ...(options.series && { series: chosen.map((series) => series.id) }) };
     showRange(outline, shown);
     await showPeriods(call, shown);
-    const warnings = await showStatistics(call, shown, chosen);
+    const warnings = await showStatistics(call, subjects, range, chosen);
     if (count !== null) {
       const page = await call('viewer.rows', { ...table, offset: 0, count });
       const titles = [...(outline.axis === 'time' ? ['time'] : []), ...chosen.map((series) => nameForPeople(series))];
       addResult<'view'>({ titles, rows: page.rows, totalRows: page.totalRows });
       print('', ...aligned([titles, ...page.rows]), `${page.rows.length} of ${page.totalRows} rows`);
-      warnings.push(...page.warnings);
+      warnings.push(...page.warnings.map(english));
     }
     if (file !== null) {
       const written = await call('viewer.export', { ...table, ...file, replaces: false });
       addResult<'view'>({ file: file.path, totalRows: written.rows });
       print('');
       printFields({ file: file.path, rows: written.rows });
-      warnings.push(...written.warnings);
+      warnings.push(...written.warnings.map(english));
     }
-    const texts = [...new Set(warnings.map(english))];
+    const texts = [...new Set(warnings)];
     addResult<'view'>({ warnings: texts });
     warn(...texts);
   });
@@ -69,6 +74,37 @@ function subjectOf(kind: string, id: string): View['subject'] {
   const subject = viewerSubject.safeParse({ kind, id }).data;
   if (subject === undefined) throw argumentInvalid(`"${id}" does not name a ${kind}`);
   return subject;
+}
+
+function checkFleetOptions(kind: string, { machines, rows, out, period }: ViewOptions): void {
+  if (kind !== 'fleet') {
+    if (machines !== undefined) throw argumentInvalid('--machines needs a fleet');
+    return;
+  }
+  if (period !== undefined) throw argumentInvalid("--period cannot be used with a fleet. View the machine's subscription instead");
+  if ((rows ?? out) !== undefined && machines?.length !== 1)
+    throw argumentInvalid('--rows and --out need --machines with one name. "vouchsafe fleet export" writes several machines to one file');
+}
+
+async function machinesOf(call: Call, fleet: string, chosen: readonly string[] | undefined): Promise<View['subject'][]> {
+  const byName = new Intl.Collator('en', { numeric: true }).compare;
+  const names = chosen ?? (await call('fleet.get', { name: fleet })).machines.map(({ name }) => name).sort(byName);
+  return [...new Set(names)].map((machine) => {
+    const subject = viewerSubject.safeParse({ kind: 'fleet', id: fleet, machine }).data;
+    if (subject === undefined) throw argumentInvalid(`"${machine}" does not name a machine`);
+    return subject;
+  });
+}
+
+/** The extent also holds the readings of the `others`, which have the same series. */
+async function describeAll(call: Call, subject: View['subject'], others: readonly View['subject'][]): Promise<ViewerOutline> {
+  const outline = await call('viewer.describe', { subject });
+  let { extent } = outline;
+  for (const other of others) {
+    const next = (await call('viewer.describe', { subject: other })).extent;
+    extent = extent && next ? { from: Math.min(extent.from, next.from), to: Math.max(extent.to, next.to) } : (extent ?? next);
+  }
+  return { ...outline, extent };
 }
 
 async function fileOf(out: string, decimalComma: boolean) {
@@ -124,27 +160,41 @@ async function showPeriods(call: Call, shown: View): Promise<void> {
   if (counts.length > 0) print(`Periods: ${counts.join(', ')}`);
 }
 
-/** Returns the warnings. */
-async function showStatistics(call: Call, shown: View, chosen: readonly ViewerSeries[]): Promise<LocalizedText[]> {
+async function readStatistics(call: Call, shown: View, chosen: readonly ViewerSeries[]) {
+  const machine = shown.subject.kind === 'fleet' ? shown.subject.machine : undefined;
   const numbers = chosen.filter(({ kind }) => kind === 'number');
-  const warnings: LocalizedText[] = [];
+  const warnings: string[] = [];
   const series = [];
   for (let first = 0; first < numbers.length; first += SERIES_READ_MAX) {
     const some = numbers.slice(first, first + SERIES_READ_MAX);
     const read = await call('viewer.read', { ...shown, series: some.map(({ id }) => id), buckets: BUCKETS });
-    warnings.push(...read.warnings);
+    warnings.push(...read.warnings.map((warning) => ofMachine(machine, english(warning))));
     for (const [place, { statistics }] of read.series.entries()) {
       const { title, unit } = some[place] as ViewerSeries;
-      series.push({ title, unit, ...statistics });
+      series.push({ ...(machine && { machine }), title, unit, ...statistics });
     }
   }
+  return { series, warnings };
+}
+
+const ofMachine = (machine: string | undefined, text: string) => (machine === undefined ? text : `${machine}: ${text}`);
+
+/** Returns the warnings. */
+async function showStatistics(
+  call: Call,
+  subjects: readonly View['subject'][],
+  range: Omit<View, 'subject'>,
+  chosen: readonly ViewerSeries[],
+): Promise<string[]> {
+  const all = await mapConcurrently(subjects, 1, (subject) => readStatistics(call, { subject, ...range }, chosen));
+  const series = all.flatMap((read) => read.series);
   addResult<'view'>({ series });
-  const lines = series.map(({ count, least, mean, greatest, coverage, ...column }) => {
+  const lines = series.map(({ machine, count, least, mean, greatest, coverage, ...column }) => {
     const figures = [count, least, mean && Number(mean.toPrecision(MEAN_DIGITS)), greatest, coverage === null ? null : `${coverage} %`];
-    return [nameForPeople(column), ...figures.map((figure) => String(figure ?? '-'))];
+    return [ofMachine(machine, nameForPeople(column)), ...figures.map((figure) => String(figure ?? '-'))];
   });
   if (lines.length > 0) print('', ...aligned([['series', 'readings', 'least', 'mean', 'greatest', 'coverage'], ...lines]));
-  return warnings;
+  return all.flatMap(({ warnings }) => warnings);
 }
 
 function aligned(rows: readonly (readonly string[])[]): string[] {

@@ -4,9 +4,10 @@ import { homeCommand } from '../home-command.ts';
 
 export function addViewCommand(program: Command): void {
   homeCommand(program, 'view', 'show the statistics and rows of your data for any time, or export them')
-    .addArgument(new Argument('<kind>', 'what to show').choices(['dataset', 'purchase', 'source', 'feed', 'subscription']))
-    .argument('<id>', 'its id, or the name of the source or feed')
+    .addArgument(new Argument('<kind>', 'what to show').choices(['dataset', 'purchase', 'source', 'feed', 'subscription', 'fleet']))
+    .argument('<id>', 'its id, or the name of the source, feed or fleet')
     .option('--series <titles...>', 'only these series (default: all)')
+    .option('--machines <names...>', 'only these machines of a fleet (default: all); --rows and --out need exactly one')
     .option('--from <time>', 'begin at this date or time; without a time column, at this row')
     .option('--until <time>', 'end before this time, or with this date or row')
     .option('--period <time>', 'show the period that holds this time, and why it was not sold')

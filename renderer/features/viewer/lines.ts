@@ -16,7 +16,7 @@ export interface Selection extends NamedSubject {
 export interface Line extends ViewerSeries {
   readonly key: string;
   readonly subject: ViewerSubject;
-  /** The title and the unit. In a comparison, it begins with the subject's name. */
+  /** The title and the unit. In a comparison, it begins with the subject's name. In a fleet, it is the machine's name. */
   readonly label: string;
   /** The name of a design token. */
   readonly colour: string;
@@ -29,10 +29,11 @@ export interface Line extends ViewerSeries {
 }
 
 const COLOURS = 8;
-const FIRST_SERIES_MAX = 6;
+export const FIRST_SERIES_MAX = 6;
 const FIRST_PANELS_MAX = 4;
 
-export const keyOf = ({ kind, id }: ViewerSubject, series = '') => JSON.stringify([kind, id, series]);
+export const keyOf = (subject: ViewerSubject, series = '') =>
+  JSON.stringify([subject.kind, subject.id, subject.kind === 'fleet' && subject.machine, series]);
 export const isLive = ({ kind }: ViewerSubject) => kind !== 'dataset' && kind !== 'purchase';
 export const strokeOf = (place: number) => ({ colour: `--series-${place % COLOURS}`, isDashed: place >= COLOURS });
 

@@ -47,12 +47,14 @@ export function Panel({ view, lines, gutter, onGutter }: PanelProps) {
       least: words.statistics(line).least,
       greatest: words.statistics(line).greatest,
     });
+  // All machines have the band of their fleet's template.
+  const namesBand = (line: Line) => line.band && (!view.isFleet || line === lines.at(-1));
   return (
     <figure className={styles.panel}>
       <figcaption className={styles.caption}>
         {lines.map((line) => (
           <span key={line.key}>
-            <LineName line={line} /> {line.band && <span className={styles.band}>{words.band(line)}</span>}
+            <LineName line={line} /> {namesBand(line) && <span className={styles.band}>{words.band(line)}</span>}
           </span>
         ))}
       </figcaption>

@@ -43,11 +43,11 @@ export function Rows({ view }: { readonly view: View }) {
     staleTime: Number.POSITIVE_INFINITY,
   });
   const { totalRows, warnings = [] } = counted.data ?? {};
-  const hasMore = view.lines.length > 0 && view.selections.some(({ all, shown }) => all.length > shown.length);
+  const hasMore = !view.isFleet && view.lines.length > 0 && view.selections.some(({ all, shown }) => all.length > shown.length);
   return (
     <Stack gap={3}>
       <Row wrap gap={4}>
-        {tables.length > 1 && (
+        {(tables.length > 1 || view.isFleet) && (
           <Select
             label={t('rows.of')}
             hideLabel

@@ -6,8 +6,6 @@ import { useCall } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { columnName } from '../../model/column-name.ts';
 import {
-  Button,
-  Checkbox,
   DataTable,
   Dialog,
   ErrorPanel,
@@ -16,7 +14,6 @@ import {
   Notice,
   PersonName,
   Query,
-  Row,
   SearchField,
   Skeleton,
   Text,
@@ -27,6 +24,7 @@ import {
 import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
 import { useTradeSearch } from '../my-offers/trade-search.ts';
 import { receivedName } from '../received/received-name.ts';
+import { Checklist } from './checklist.tsx';
 import { firstIds, keyOf, type NamedSubject, panelOf } from './lines.ts';
 import { outlineQuery, type View } from './use-view.ts';
 import styles from './viewer.module.css';
@@ -41,9 +39,7 @@ interface DialogProps {
 
 export function SeriesDialog({ view, of: { subject, name }, onClose }: DialogProps & { readonly of: NamedSubject }) {
   const t = useTexts('viewer');
-  const language = useLanguage();
   const outline = useQuery(outlineQuery(subject));
-  const [search, setSearch] = useState('');
   const [ticked, setTicked] = useState(view.selections.find((each) => keyOf(each.subject) === keyOf(subject))?.ids);
   const fits = outline.data?.axis === view.outline.axis;
   const numbers = outline.data?.series.filter(({ kind }) => kind === 'number') ?? [];
@@ -52,33 +48,9 @@ export function SeriesDialog({ view, of: { subject, name }, onClose }: DialogPro
   const alike = numbers.filter((series) => panels.has(panelOf(series)));
   const ids = ticked ?? firstIds(alike.length > 0 ? alike : numbers).slice(0, room);
   const labels = useDistinctNames()(numbers.map((series) => ({ name: columnName(series), number: Number(series.id) + 1 || null })));
-  const found = numbers.map(({ id }, place) => ({ id, label: labels[place] as string })).filter(({ label }) => matches(search, label));
+  const options = numbers.map(({ id }, place) => ({ id, label: labels[place] as string }));
   const show = () => view.select({ subject, name, ids });
-  const choices = (
-    <>
-      <SearchField label={t('series.search')} value={search} onChange={setSearch} autoFocus />
-      <Row justify="between" wrap>
-        <Text tone="quiet">{t('series.chosen', { chosen: ids.length, room })}</Text>
-        <Button size="small" onPress={() => setTicked([])}>
-          {t('series.clear')}
-        </Button>
-      </Row>
-      <div className={styles.choices}>
-        {found.slice(0, LISTED_MAX).map(({ id, label }) => (
-          <Checkbox
-            key={id}
-            isSelected={ids.includes(id)}
-            isDisabled={!ids.includes(id) && ids.length >= room}
-            onChange={(isTicked) => setTicked(isTicked ? [...ids, id] : ids.filter((other) => other !== id))}
-          >
-            {label}
-          </Checkbox>
-        ))}
-      </div>
-      {found.length === 0 && <Text tone="quiet">{t('series.none')}</Text>}
-      {found.length > LISTED_MAX && <Text tone="quiet">{t('unlisted', { number: formatCount(found.length - LISTED_MAX, language) })}</Text>}
-    </>
-  );
+  const choices = <Checklist of="series" options={options} ids={ids} room={room} onChange={setTicked} />;
   return (
     <DecisionDialog title={t('series.of', { name })} confirmLabel={t('show')} onConfirm={fits ? show : null} onClose={onClose}>
       <Query result={outline}>{() => (fits ? choices : <Notice>{t('compare.axis')}</Notice>)}</Query>
@@ -87,17 +59,18 @@ export function SeriesDialog({ view, of: { subject, name }, onClose }: DialogPro
 }
 
 interface Candidate extends NamedSubject {
+  readonly subject: Exclude<ViewerSubject, { kind: 'fleet' }>;
   /** The seller of bought data. */
   readonly owner: string | undefined;
 }
 
 function useCandidates(search: string) {
-  const subscriptions = useCall('subscription.list', {});
+  const subscriptions = useCall('subscription.list', { withoutFleets: true });
   const feeds = useCall('feed.list', {});
   const sources = useCall('source.list', {});
   const purchases = useCall('received.list', { search: useTradeSearch(search, 'owner'), limit: LISTED_MAX }, { keepPrevious: true });
   const datasets = useCall('dataset.list', { search: useSettled(search), limit: LISTED_MAX }, { keepPrevious: true });
-  const candidate = (kind: ViewerSubject['kind'], id: string, name: string, owner?: string): Candidate => ({
+  const candidate = (kind: Candidate['subject']['kind'], id: string, name: string, owner?: string): Candidate => ({
     subject: { kind, id },
     name,
     owner,

@@ -25,7 +25,7 @@ export function Statistics({ view }: { readonly view: View }) {
         <table aria-label={t('statistics')} className={styles.statistics}>
           <thead>
             <tr>
-              <th scope="col">{t('statistics.series')}</th>
+              <th scope="col">{t(view.isFleet ? 'statistics.machine' : 'statistics.series')}</th>
               {statisticNames.map((name) => (
                 <th key={name} scope="col">
                   {t(`statistics.${name}`)}

@@ -1,7 +1,7 @@
 /** Saves what the viewer shows, as a table or as a picture. */
 import { FileDown } from 'lucide-react';
 import type { RefObject } from 'react';
-import { exportFormats } from '../../../core/dataset/table/exported.ts';
+import { type ExportFormat, exportFormats } from '../../../core/dataset/table/exported.ts';
 import { call, useTask } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import { Button, Menu, type MenuEntry, toast, toastError } from '../../ui/index.ts';
@@ -16,7 +16,9 @@ export function useExport(view: View, viewer: RefObject<HTMLElement | null>, sub
   const t = useTexts('viewer');
   const ofReceived = useTexts('received');
   const words = useWords(view);
-  const exporting = useTask('viewer.export');
+  const ofSubject = useTask('viewer.export');
+  const ofFleet = useTask('fleet.export');
+  const exporting = view.isFleet ? ofFleet : ofSubject;
   const legendOf = (line: Line) => {
     const figures = (['least', 'mean', 'greatest'] as const).map((name) => `${t(`statistics.${name}`)} ${words.statistics(line)[name]}`);
     return { ...line, label: [line.label, ...figures, words.band(line)].filter(Boolean).join('  ·  ') };
@@ -28,16 +30,24 @@ export function useExport(view: View, viewer: RefObject<HTMLElement | null>, sub
     const { path } = await call('file.savePicture', { name: name.slice(0, 60), png: pictureOf(name, subtitle, panels) });
     if (path !== null) toast({ kind: 'success', text: ofReceived('saved', { name: path.split(/[/\\]/).at(-1) }) });
   };
-  // Each subject has its own times and terms of use, so each gets its own file.
-  const tables = tablesOf(view);
-  const items: MenuEntry[] = tables.flatMap(({ key, name, request }) =>
+  const entriesOf = (key: string, detail: string | null, start: (format: ExportFormat) => void): MenuEntry[] =>
     exportFormats.map((format) => ({
       id: `${key}${format}`,
       label: ofReceived(`format.${format}`),
-      detail: tables.length > 1 ? name : ofReceived(`formatDetail.${format}`),
-      onAction: () => exporting.start({ ...request, format }),
-    })),
-  );
+      detail: detail ?? ofReceived(`formatDetail.${format}`),
+      onAction: () => start(format),
+    }));
+  const exportMachines = (format: ExportFormat) => {
+    const machines = view.selections.map(({ name }) => name);
+    ofFleet.start({ name: view.own.name, machines, fromMs: Math.ceil(view.range.from), untilMs: Math.ceil(view.range.to), format });
+  };
+  // Each subject has its own times and terms of use, so each gets its own file. A fleet's file has a column for the machine.
+  const tables = tablesOf(view);
+  const items = view.isFleet
+    ? entriesOf('fleet', null, exportMachines)
+    : tables.flatMap(({ key, name, request }) =>
+        entriesOf(key, tables.length > 1 ? name : null, (format) => ofSubject.start({ ...request, format })),
+      );
   items.push({
     id: 'picture',
     label: t('export.picture'),

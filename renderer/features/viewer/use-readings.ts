@@ -31,12 +31,19 @@ function useLatest<Request, Value extends { readonly isComplete: boolean }>(
   return { result, isLoading: !isSent || result.isPlaceholderData || !(result.isError || result.data?.isComplete) };
 }
 
+/** A subject that fails hides no other. */
 export function useReadings(requests: readonly RequestOf<'viewer.read'>[], polls: boolean) {
   return useLatest('readings', requests, polls, async (sent) => {
-    const all = await Promise.all(sent.map(async (request) => ({ subject: request.subject, ...(await call('viewer.read', request)) })));
+    const results = await Promise.allSettled(
+      sent.map(async (request) => ({ subject: request.subject, ...(await call('viewer.read', request)) })),
+    );
+    const all = results.flatMap((result) => (result.status === 'fulfilled' ? result.value : []));
+    const error: Error | undefined = results.find((result) => result.status === 'rejected')?.reason;
+    if (error !== undefined && all.length === 0) throw error;
     return {
       traces: all.flatMap(({ subject, series }) => series.map((trace) => ({ ...trace, key: keyOf(subject, trace.id) }))),
-      warnings: all.flatMap(({ warnings }) => warnings),
+      warnings: Object.fromEntries(all.map(({ subject, warnings }) => [keyOf(subject), warnings])),
+      error,
       isComplete: all.every(({ progress }) => progress === null),
       progress: Math.min(1, ...all.map(({ progress }) => progress ?? 1)),
     };

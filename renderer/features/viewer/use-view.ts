@@ -1,6 +1,7 @@
 /** Holds what the user has chosen in the viewer, and loads what that choice shows. */
 import { useQueries, useQueryClient } from '@tanstack/react-query';
 import { useEffect, useState } from 'react';
+import { DAY_MS } from '../../../core/dataset/table/intervals.ts';
 import { SERIES_READ_MAX, type ViewerOutline, type ViewerSeries, type ViewerSubject } from '../../../core/operations/viewer.ts';
 import { call, useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
@@ -21,6 +22,8 @@ export interface ViewOptions extends NamedSubject {
   readonly recent?: readonly { readonly startMs: number; readonly endMs: number; readonly state: string }[];
   /** Returns the band of a table's series. Feeds and subscriptions bring their own. */
   readonly bandOf?: (series: ViewerSeries) => AskedRange | undefined;
+  /** What the viewer opens with. A fleet has no readings of its own, and compares its machines. */
+  readonly firstCompared?: readonly Selection[];
 }
 
 interface Choices {
@@ -38,17 +41,17 @@ interface Choices {
 }
 
 /** The query cache keeps the choices while another tab is open. It forgets them at the lock and for another profile. */
-function useChoices(subject: ViewerSubject) {
+function useChoices(subject: ViewerSubject, compared: readonly Selection[]) {
   const queries = useQueryClient();
   const key = keyOf(subject);
   const [choices, setChoices] = useState<Choices>(
     queries.getQueryData<Choices>(['choices', key]) ?? {
       choice: isLive(subject) ? 'newest' : 'all',
       ownIds: null,
-      compared: [],
+      compared,
       alignsStarts: null,
       isLocalTime: isLive(subject),
-      allColumns: false,
+      allColumns: subject.kind === 'fleet',
       periodAtMs: null,
     },
   );
@@ -66,9 +69,10 @@ export const outlineQuery = (subject: ViewerSubject) => ({
 export type View = ReturnType<typeof useView>;
 
 /** `nowMs` is the time at which the outline was loaded. */
-export function useView({ subject, name, recent = [], bandOf }: ViewOptions, outline: ViewerOutline, nowMs: number) {
+export function useView({ subject, name, recent = [], bandOf, firstCompared = [] }: ViewOptions, outline: ViewerOutline, nowMs: number) {
   const t = useTexts('viewer');
-  const [choices, change] = useChoices(subject);
+  const isFleet = subject.kind === 'fleet';
+  const [choices, change] = useChoices(subject, firstCompared);
   const { choice, compared, periodAtMs } = choices;
   const period = useCall('viewer.period', { subject, atMs: periodAtMs ?? 0 }, { enabled: periodAtMs !== null, everyMs: REFRESH_MS });
   const numbers = outline.series.filter(({ kind }) => kind === 'number');
@@ -81,10 +85,11 @@ export function useView({ subject, name, recent = [], bandOf }: ViewOptions, out
   const added = compared.map((other, place) => resolved(other, others[place]?.data));
   const shiftOf = ({ extent }: typeof own) => (extent && own.extent ? Math.round(own.extent.from - extent.from) : 0);
   const isAligned = choices.alignsStarts ?? added.every(({ extent }) => !extent || !own.extent || !overlaps(extent, own.extent));
-  const selections = [own, ...added.map((each) => ({ ...each, shift: isAligned ? shiftOf(each) : 0 }))];
+  const selections = isFleet ? added : [own, ...added.map((each) => ({ ...each, shift: isAligned ? shiftOf(each) : 0 }))];
 
   const periodRanges = recent.map(({ startMs, endMs }) => ({ from: startMs, to: endMs }));
-  const extent = union([...selections.flatMap((each) => (each.extent ? shifted(each.extent, each.shift) : [])), ...periodRanges]);
+  const ranges = [...selections.flatMap((each) => (each.extent ? shifted(each.extent, each.shift) : [])), ...periodRanges];
+  const extent = ranges.length > 0 ? union(ranges) : { from: nowMs - DAY_MS, to: nowMs };
   const zone = zoneOfDataset({ zone: choices.isLocalTime ? localZone() : outline.zone });
   const context = { extent, recent: recent.length === 0 ? null : union(periodRanges), nowMs, zone };
   const range = typeof choice === 'string' ? namedRanges[choice](context) : choice;
@@ -108,13 +113,14 @@ export function useView({ subject, name, recent = [], bandOf }: ViewOptions, out
     const key = keyOf(selection.subject, series.id);
     const ownBand = selection === own ? bandOf?.(series) : undefined;
     const { shift } = selection;
+    const label = isFleet ? selection.name : (labels[place] as string);
     const trace = readings.result.data?.traces.find((each) => each.key === key);
     return {
       ...series,
       ...strokeOf(place),
       key,
       subject: selection.subject,
-      label: shift === 0 ? (labels[place] as string) : t('compare.shifted', { name: labels[place] }),
+      label: shift === 0 ? label : t('compare.shifted', { name: label }),
       band: series.promised ? [series.promised.low, series.promised.high] : ownBand,
       shift,
       trace: trace && shift !== 0 ? { ...trace, at: trace.at.map((at) => at + shift) } : trace,
@@ -130,10 +136,12 @@ export function useView({ subject, name, recent = [], bandOf }: ViewOptions, out
     else change({ compared: selection.ids.length === 0 ? rest : [...rest, named] });
   };
 
+  const reading = { error: readings.result.error ?? readings.result.data?.error, refetch: readings.result.refetch };
   return {
     ...choices,
     ...context,
     outline,
+    isFleet,
     own,
     selections,
     isAligned,
@@ -144,8 +152,8 @@ export function useView({ subject, name, recent = [], bandOf }: ViewOptions, out
     periods: periods.result.data?.items ?? [],
     notInTable: recent.filter(({ state }) => state === 'not-in-table'),
     period: period.data ?? null,
-    failed: [readings.result, periods.result, period, ...others].find(({ isError }) => isError),
-    isLoading: readings.isLoading,
+    failed: [reading, periods.result, period, ...others].find(({ error }) => error),
+    isLoading: readings.isLoading || others.some(({ isPending }) => isPending),
     change,
     select,
   };

@@ -1,9 +1,10 @@
-/** Shows the readings of a source, feed, dataset, purchase or subscription (docs/manual/view.md). */
+/** Shows the readings of a source, feed, dataset, purchase, subscription or fleet (docs/manual/view.md). */
 import { useQuery } from '@tanstack/react-query';
 import { ChartLine, Plus, Share2, Tag } from 'lucide-react';
 import { type CSSProperties, type ReactNode, useRef, useState } from 'react';
 import type { ViewerOutline, ViewerSeries } from '../../../core/operations/viewer.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
+import { columnName } from '../../model/column-name.ts';
 import { Button, Checkbox, ErrorPanel, formatCount, Notice, ProgressBar, Query, Row, Tabs, Text } from '../../ui/index.ts';
 import { reveal } from '../catalogue/decision-dialog.tsx';
 import { LocalizedLines } from '../my-requests/offer-notes.tsx';
@@ -35,6 +36,8 @@ interface ViewerProps extends ViewOptions {
   readonly sell?: ((view: ViewForSale, onClose: () => void) => ReactNode) | undefined;
   /** The same for "Share this view". */
   readonly share?: ViewerProps['sell'];
+  /** Replaces the buttons that choose series and compared data. */
+  readonly seriesChoice?: (view: View) => ReactNode;
 }
 
 export function Viewer(props: ViewerProps) {
@@ -43,7 +46,7 @@ export function Viewer(props: ViewerProps) {
   return (
     <Query result={result}>
       {(outline) =>
-        outline.extent === null && !props.recent?.length ? (
+        outline.extent === null && !props.recent?.length && !props.firstCompared ? (
           <Text tone="quiet">{t('empty')}</Text>
         ) : (
           <OpenViewer key={keyOf(props.subject)} {...props} outline={outline} nowMs={Math.ceil(result.dataUpdatedAt / 1000) * 1000} />
@@ -58,6 +61,7 @@ function OpenViewer({
   nowMs,
   sell,
   share,
+  seriesChoice,
   ...options
 }: ViewerProps & { readonly outline: ViewerOutline; readonly nowMs: number }) {
   const t = useTexts('viewer');
@@ -70,7 +74,8 @@ function OpenViewer({
   const [tab, setTab] = useState('statistics');
   const close = () => setDialog(null);
   const rangeText = `${useWords(view).range(range)}${outline.axis === 'time' ? ` (${view.zone.place})` : ''}`;
-  const exporting = useExport(view, element, rangeText);
+  const heading = view.isFleet && lines[0] ? `${columnName(lines[0])} · ${rangeText}` : rangeText;
+  const exporting = useExport(view, element, heading);
   const numbers = own.all.filter(({ kind }) => kind === 'number').length;
   const shown = { series: own.shown, range, hasAllRows: view.choice === 'all' || outline.axis === 'row' };
   const rows = <Rows view={view} />;
@@ -79,14 +84,18 @@ function OpenViewer({
       <Row wrap justify="between">
         <RangePicker view={view} />
         <Row wrap>
-          {(numbers > 1 || own.ids.length < numbers) && (
-            <Button icon={<ChartLine />} onPress={() => setDialog('series')}>
-              {t('series', { shown: own.ids.length, all: formatCount(numbers, language) })}
-            </Button>
+          {seriesChoice?.(view) ?? (
+            <>
+              {(numbers > 1 || own.ids.length < numbers) && (
+                <Button icon={<ChartLine />} onPress={() => setDialog('series')}>
+                  {t('series', { shown: own.ids.length, all: formatCount(numbers, language) })}
+                </Button>
+              )}
+              <Button icon={<Plus />} onPress={() => setDialog('compare')}>
+                {t('compare')}
+              </Button>
+            </>
           )}
-          <Button icon={<Plus />} onPress={() => setDialog('compare')}>
-            {t('compare')}
-          </Button>
           {exporting.menu}
           {share && (
             <Button icon={<Share2 />} isDisabled={own.ids.length === 0} onPress={() => setDialog('share')}>
@@ -107,23 +116,19 @@ function OpenViewer({
       )}
       {exporting.status}
       <ErrorPanel error={failed?.error} compact onRetry={() => void failed?.refetch()} />
-      {failed && view.compared.length > 0 && (
+      {failed && !view.isFleet && view.compared.length > 0 && (
         <Row>
           <Button onPress={() => view.change({ compared: [] })}>{t('compare.end')}</Button>
         </Row>
       )}
       {readings?.isComplete === false && <ProgressBar label={t('preparing')} value={readings.progress} />}
-      {readings !== undefined && readings.warnings.length > 0 && (
-        <Notice kind="warning">
-          <LocalizedLines lines={readings.warnings} />
-        </Notice>
-      )}
-      <Charts view={view} rangeText={rangeText} />
+      <Warnings view={view} />
+      <Charts view={view} heading={heading} />
       <div aria-live="polite" className={styles.explanation}>
         {period && <PeriodNotice key={period.startMs} view={view} period={period} />}
       </div>
       {lines.length === 0 ? (
-        rows
+        !view.isLoading && rows
       ) : (
         <Tabs
           label={t('viewer')}
@@ -143,7 +148,19 @@ function OpenViewer({
   );
 }
 
-function Charts({ view, rangeText }: { readonly view: View; readonly rangeText: string }) {
+function Warnings({ view: { selections, compared, readings } }: { readonly view: View }) {
+  return selections.map(({ subject, name }) => {
+    const lines = readings?.warnings[keyOf(subject)] ?? [];
+    if (lines.length === 0) return null;
+    return (
+      <Notice key={keyOf(subject)} kind="warning" {...(compared.length > 0 && { title: name })}>
+        <LocalizedLines lines={lines} />
+      </Notice>
+    );
+  });
+}
+
+function Charts({ view, heading }: { readonly view: View; readonly heading: string }) {
   const t = useTexts('viewer');
   const [gutter, setGutter] = useState(MARGIN);
   const widen = (needed: number) => setGutter((width) => Math.max(width, needed));
@@ -152,7 +169,7 @@ function Charts({ view, rangeText }: { readonly view: View; readonly rangeText: 
   return (
     <div className={styles.charts} style={sizes}>
       <div className={styles.heading}>
-        <p>{rangeText}</p>
+        <p>{heading}</p>
         <span className={styles.loading}>{t('loading')}</span>
         {panels.length > 0 && <span className={styles.mouseHint}>{t('hint.mouse')}</span>}
         <span className={styles.keysHint}>{t('hint.keys')}</span>

@@ -10,6 +10,7 @@ import type { RequestOf, ResponseOf } from '../../../operations/table.ts';
 import type { ViewerSubject } from '../../../operations/viewer.ts';
 import { datasetNamed } from '../datasets/datasets.ts';
 import type { OpenFeeds } from '../feeds/feeds.ts';
+import { fleetNamed, machineNamed, subscriptionsOf } from '../fleets/machines.ts';
 import type { LocalHome } from '../home/ports.ts';
 import { type Member, progressOf } from '../member.ts';
 import type { Part } from '../part.ts';
@@ -20,7 +21,8 @@ import type { Subscription } from '../subscriptions/subscription.ts';
 import type { OpenSubscriptions } from '../subscriptions/subscriptions.ts';
 import { requireReceivedKept } from '../trade/received-deletion.ts';
 import { feedPeriod, feedPeriods, feedViewer } from './feed.ts';
-import { newViewer, subscriptionPeriod, subscriptionPeriods, subscriptionViewer } from './subscription.ts';
+import { machineViewer } from './fleet.ts';
+import { cachedViewer, subscriptionPeriod, subscriptionPeriods, subscriptionViewer } from './subscription.ts';
 
 interface Parts {
   sources(): Promise<Sources>;
@@ -37,11 +39,24 @@ export function openViewer(member: Member, parts: Parts): Part<'viewer.'> {
   /** A zoom must not wait for a chain that is silent. */
   const lastSnapshot = async (subscription: Subscription) => subscription.lastSnapshot ?? subscription.snapshot();
 
-  async function viewerOf({ kind, id }: ViewerSubject, isFresh: boolean): Promise<Viewer> {
+  async function viewerOf(subject: ViewerSubject, isFresh: boolean): Promise<Viewer> {
+    const { kind, id } = subject;
     if (kind === 'source') return new Viewer(await journalSubject(await (await parts.sources()).journalOf(id)));
     if (kind === 'feed') return feedViewer(...(await parts.feeds()).find(id));
-    const subscription = (await parts.subscriptions()).find(id);
-    return subscriptionViewer(participant, subscription, await (isFresh ? subscription.snapshot() : lastSnapshot(subscription)));
+    const subscriptions = await parts.subscriptions();
+    const withSnapshot = async (subscription: Subscription) => ({
+      subscription,
+      snapshot: await (isFresh ? subscription.snapshot() : lastSnapshot(subscription)),
+    });
+    if (subject.kind !== 'fleet') {
+      const viewed = await withSnapshot(subscriptions.find(id));
+      return cachedViewer(participant, viewed.subscription, [viewed], () => subscriptionViewer(participant, viewed));
+    }
+    const fleet = fleetNamed(subscriptions, id);
+    if (subject.machine === undefined) return machineViewer(participant, fleet, []);
+    const machine = machineNamed(fleet, subject.machine);
+    const viewed = await Promise.all(subscriptionsOf(subscriptions, machine).map(withSnapshot));
+    return cachedViewer(participant, machine, viewed, () => machineViewer(participant, fleet, viewed));
   }
 
   const handlerOf =
@@ -61,7 +76,7 @@ export function openViewer(member: Member, parts: Parts): Part<'viewer.'> {
   async function prepare(signal: AbortSignal): Promise<number> {
     for (const subscription of (await parts.subscriptions()).all) {
       const snapshot = await offline(() => lastSnapshot(subscription));
-      if (snapshot.books.paidCount() >= FAN_OUT) await (await newViewer(participant, subscription, snapshot)).prepare(signal);
+      if (snapshot.books.paidCount() >= FAN_OUT) await subscriptionViewer(participant, { subscription, snapshot }).prepare(signal);
     }
     return PREPARE_MS.every;
   }

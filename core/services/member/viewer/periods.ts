@@ -1,7 +1,7 @@
 /** What the viewer shows alike for a feed and a subscription: the series of a listing, and the states of periods. */
 import type { Range, Series } from '../../../adapters/viewer/subject.ts';
 import type { ViewerPeriods } from '../../../operations/viewer.ts';
-import { type PeriodPromise, promiseOf } from '../../../sharing/listings/coverage.ts';
+import { type FeedPromise, type PeriodPromise, promiseOf } from '../../../sharing/listings/coverage.ts';
 import { type Cadence, periodAt, periodRange } from '../../../sharing/listings/periods.ts';
 
 /** More periods than this are too narrow to tell apart. */
@@ -13,18 +13,20 @@ export function listedSeries(promise: PeriodPromise): Series[] {
   const { columns, sampling, cadence } = promise;
   const { between } = promiseOf(promise);
   const values = columns.flatMap(({ kind, title, unit }) => (kind === 'time' ? [] : { kind, title, unit }));
-  return values.map((column, place) => {
-    const range = between.find(({ title }) => title === column.title);
-    const low = Number(range?.low);
-    const high = Number(range?.high);
-    return {
-      ...column,
-      id: String(place + 1),
-      promised: Number.isFinite(low) && Number.isFinite(high) ? { low, high } : null,
-      promisedInterval: sampling?.intervalsMs[place],
-      rowInterval: cadence.every?.ms,
-    };
-  });
+  return values.map((column, place) => ({
+    ...column,
+    id: String(place + 1),
+    promised: promisedRange(between, column.title),
+    promisedInterval: sampling?.intervalsMs[place],
+    rowInterval: cadence.every?.ms,
+  }));
+}
+
+export function promisedRange(between: FeedPromise['between'], title: string): Series['promised'] {
+  const range = between.find((each) => each.title === title);
+  const low = Number(range?.low);
+  const high = Number(range?.high);
+  return Number.isFinite(low) && Number.isFinite(high) ? { low, high } : null;
 }
 
 export function timeOfPeriod(cadence: Cadence, period: number): Range {

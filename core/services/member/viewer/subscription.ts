@@ -6,7 +6,7 @@ import type { Chunk, Range } from '../../../adapters/viewer/subject.ts';
 import { periodBlocks } from '../../../adapters/viewer/tables.ts';
 import { Viewer } from '../../../adapters/viewer/viewer.ts';
 import { AppError } from '../../../base/app-error.ts';
-import type { ViewerPeriod, ViewerPeriods } from '../../../operations/viewer.ts';
+import { SERIES_READ_MAX, type ViewerPeriod, type ViewerPeriods } from '../../../operations/viewer.ts';
 import { paymentsCovered } from '../../../sharing/listings/buyer-rules.ts';
 import type { PaidPeriod } from '../../../sharing/listings/feed-books.ts';
 import type { ReadingHome } from '../home/ports.ts';
@@ -17,22 +17,50 @@ import type { Subscription } from '../subscriptions/subscription.ts';
 import { lastShown, pageIn, unpaidOffers, unpaidOutcome } from '../subscriptions/views.ts';
 import { joinPeriods, listedSeries, periodsWithin, timeOfPeriod } from './periods.ts';
 
-/** Listing a year of periods takes longer than a zoom, so the result is kept until something changes. */
-const viewers = new WeakMap<Subscription, { readonly stamp: string; readonly viewer: Viewer }>();
+export interface Viewed {
+  readonly subscription: Subscription;
+  readonly snapshot: Snapshot;
+}
 
-export async function subscriptionViewer(participant: ReadingHome, subscription: Subscription, snapshot: Snapshot): Promise<Viewer> {
-  const { listing, limits } = subscription.record;
+/** Listing a year of periods takes longer than a zoom, so the result is kept until something changes. Least recently used first. */
+const viewers = new WeakMap<ReadingHome, Map<object, { readonly stamp: string; readonly viewer: Viewer }>>();
+/** Enough for one chart. A user may look through all machines of a fleet. */
+const VIEWERS_MAX = 2 * SERIES_READ_MAX;
+
+/** `subject` is the subscription or machine, and `viewed` is what `create` reads. */
+export async function cachedViewer(
+  participant: ReadingHome,
+  subject: object,
+  viewed: readonly Viewed[],
+  create: () => Viewer,
+): Promise<Viewer> {
   const { mtimeMs, nlink } = await stat(participant.receivedFolder(''));
-  const files = [mtimeMs, nlink, archiveOf(participant.home).revision];
-  const stamp = [snapshot.books.paidCount(), listing.version, subscription.versions.newest.version, limits.last, files].join();
-  const known = viewers.get(subscription);
-  if (known?.stamp === stamp) return known.viewer;
-  const viewer = await newViewer(participant, subscription, snapshot);
-  viewers.set(subscription, { stamp, viewer });
+  const stamp = [mtimeMs, nlink, archiveOf(participant.home).revision, ...viewed.map(stampOf)].join();
+  const cache = viewers.get(participant) ?? new Map();
+  viewers.set(participant, cache);
+  const known = cache.get(subject);
+  const viewer = known?.stamp === stamp ? known.viewer : create();
+  cache.delete(subject);
+  cache.set(subject, { stamp, viewer });
+  if (cache.size > VIEWERS_MAX) cache.delete(cache.keys().next().value);
   return viewer;
 }
 
-export async function newViewer(participant: ReadingHome, { record, versions }: Subscription, snapshot: Snapshot): Promise<Viewer> {
+function stampOf({ subscription: { record, versions }, snapshot }: Viewed): string {
+  return [snapshot.books.paidCount(), record.listing.version, versions.newest.version, record.limits.last].join();
+}
+
+export function subscriptionViewer(participant: ReadingHome, { subscription: { record, versions }, snapshot }: Viewed): Viewer {
+  const { folders } = participant;
+  const { cadence, listingId } = snapshot.subscribed;
+  const chunks = deliveredChunks(participant, snapshot);
+  // A subscriber gets the added columns of a version that it has not accepted.
+  const columns = [...record.listing.columns, ...versions.newest.columns.slice(record.listing.columns.length)];
+  const series = listedSeries({ ...record.listing, columns, cadence });
+  return new Viewer({ axis: 'time', zone: cadence.zone, series, chunks, summaries: folders.periodSummaries('received', listingId) });
+}
+
+export function deliveredChunks(participant: ReadingHome, snapshot: Snapshot): Chunk[] {
   const { folders } = participant;
   const { cadence, listingId, owner } = snapshot.subscribed;
   const delivered = snapshot.books.paidOffersOf(owner, listingId);
@@ -53,15 +81,11 @@ export async function newViewer(participant: ReadingHome, { record, versions }: 
       yield* periodBlocks(folders.receivedFiles(offerId), series, range);
     },
   });
-  const chunks = paymentsCovered(snapshot)
+  return paymentsCovered(snapshot)
     .flatMap((paid) => withData(paid) ?? [])
     .map(chunkOf)
     .filter(({ from }) => from <= 1000 * snapshot.nowSeconds)
     .sort((left, right) => left.number - right.number);
-  // A subscriber gets the added columns of a version that it has not accepted.
-  const columns = [...record.listing.columns, ...versions.newest.columns.slice(record.listing.columns.length)];
-  const series = listedSeries({ ...record.listing, columns, cadence });
-  return new Viewer({ axis: 'time', zone: cadence.zone, series, chunks, summaries: folders.periodSummaries('received', listingId) });
 }
 
 export function subscriptionPeriods(subscription: Subscription, snapshot: Snapshot, range: Range): ViewerPeriods[] {

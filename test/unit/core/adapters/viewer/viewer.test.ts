@@ -143,6 +143,21 @@ describe('periods', () => {
     ).toEqual(['16_32', '32_48']);
   });
 
+  test('joins two feeds, and keeps each summary where a deletion of its periods finds it', async () => {
+    const [unused, earlier, later] = [newFolder(), newFolder(), newFolder()];
+    const joined = viewerOf(
+      unused,
+      chunks.map((chunk) => ({ ...chunk, summaries: chunk.number < 24 ? earlier : later })),
+    );
+    expect(await traceOf(joined)).toEqual(await traceOf(viewerOf()));
+    expect((await joined.rows({ ...all, offset: 0, count: 1 })).totalRows).toBe(360 * hours.length);
+    expect([unused, earlier, later].map(({ path }) => readdirSync(path))).toEqual([[], ['0_16'], ['32_48']]);
+    forgetSummaries(later.path);
+    reads = 0;
+    await traceOf(viewerOf(later, chunks.slice(-8)));
+    expect(reads).toBe(0);
+  });
+
   test('warns of an unreadable period, and shows it once it is back', async () => {
     const summaries = newFolder();
     const { warnings, series } = await viewerOf(summaries, chunks.with(7, chunkOf(7, newFolder()))).read({

@@ -1,0 +1,77 @@
+/** Lays one column of a fleet's chosen machines over each other. To the viewer, the machines are compared data. */
+import { ChartLine } from 'lucide-react';
+import { useState } from 'react';
+import type { FleetView } from '../../../core/operations/fleets.ts';
+import { SERIES_READ_MAX } from '../../../core/operations/viewer.ts';
+import { useLanguage, useTexts } from '../../app/texts.ts';
+import { columnName } from '../../model/column-name.ts';
+import { Button, formatCount, Select, Text } from '../../ui/index.ts';
+import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
+import { Checklist } from './checklist.tsx';
+import { FIRST_SERIES_MAX, type Selection } from './lines.ts';
+import type { View } from './use-view.ts';
+import { Viewer } from './viewer.tsx';
+
+const byName = new Intl.Collator(undefined, { numeric: true }).compare;
+
+function selectionsOf(fleet: FleetView, machines: readonly string[], ids: readonly string[]): Selection[] {
+  return machines.toSorted(byName).map((machine) => ({ subject: { kind: 'fleet', id: fleet.name, machine }, name: machine, ids }));
+}
+
+export function FleetViewer({ fleet }: { readonly fleet: FleetView }) {
+  const t = useTexts('viewer');
+  // The viewer opens with the newest day, in which a dead machine has nothing to show.
+  const latest = fleet.machines
+    .filter(({ lastDeliveryMs }) => lastDeliveryMs !== null)
+    .sort((left, right) => Number(right.lastDeliveryMs) - Number(left.lastDeliveryMs))
+    .slice(0, FIRST_SERIES_MAX)
+    .map(({ name }) => name);
+  if (latest.length === 0) return <Text tone="quiet">{t('empty')}</Text>;
+  const place = fleet.template.columns.findIndex(({ kind }) => kind === 'number');
+  return (
+    <Viewer
+      subject={{ kind: 'fleet', id: fleet.name }}
+      name={fleet.name}
+      firstCompared={selectionsOf(fleet, latest, place < 0 ? [] : [String(place + 1)])}
+      seriesChoice={(view) => <FleetChoice fleet={fleet} view={view} />}
+    />
+  );
+}
+
+function FleetChoice({ fleet, view }: { readonly fleet: FleetView; readonly view: View }) {
+  const t = useTexts('viewer');
+  const language = useLanguage();
+  const [ticked, setTicked] = useState<readonly string[] | null>(null);
+  const columns = view.own.all.filter(({ kind }) => kind === 'number');
+  const ids = view.compared[0]?.ids ?? [];
+  const options = fleet.machines
+    .toSorted((left, right) => byName(left.name, right.name))
+    .map(({ name, lastDeliveryMs }) => ({ id: name, label: lastDeliveryMs === null ? t('machines.empty', { name }) : name }));
+  const shown = view.compared.map(({ name }) => name);
+  return (
+    <>
+      {columns.length > 1 && (
+        <Select
+          label={t('statistics.series')}
+          hideLabel
+          value={ids[0] ?? null}
+          onChange={(id) => view.change({ compared: selectionsOf(fleet, shown, [id]) })}
+          options={columns.map((column) => ({ id: column.id, label: columnName(column) }))}
+        />
+      )}
+      <Button icon={<ChartLine />} onPress={() => setTicked(shown.filter((name) => options.some(({ id }) => id === name)))}>
+        {t('machines', { shown: shown.length, count: options.length, all: formatCount(options.length, language) })}
+      </Button>
+      {ticked !== null && (
+        <DecisionDialog
+          title={t('machines.of', { name: fleet.name })}
+          confirmLabel={t('show')}
+          onConfirm={ticked.length === 0 ? null : () => view.change({ compared: selectionsOf(fleet, ticked, ids) })}
+          onClose={() => setTicked(null)}
+        >
+          <Checklist of="machines" options={options} ids={ticked} room={SERIES_READ_MAX} onChange={setTicked} />
+        </DecisionDialog>
+      )}
+    </>
+  );
+}
