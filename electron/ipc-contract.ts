@@ -36,6 +36,7 @@ import {
 import { sharePlanView, shareView } from '../core/operations/shares.ts';
 import { operations } from '../core/operations/table.ts';
 import { backupRhythm, daySpans, scheduleView } from '../core/operations/unattended.ts';
+import { templateSchema } from '../core/sharing/listings/template.ts';
 import {
   appView,
   fileView,
@@ -188,7 +189,7 @@ export const contract = {
   // Files
   /** Shows a dialog for choosing files. Returns an empty list if the user cancels. Only the kind `data` allows several files. */
   'file.choose': main.action(
-    z.strictObject({ kind: z.enum(['data', 'network', 'invitation', 'validator', 'pem', 'backup', 'powers']) }),
+    z.strictObject({ kind: z.enum(['data', 'network', 'invitation', 'validator', 'pem', 'backup', 'powers', 'template']) }),
     z.array(fileView),
   ),
   /**
@@ -211,6 +212,7 @@ export const contract = {
   /** Selects a file that the watched folder lists, for an import by hand. */
   'file.watched': main.action(z.strictObject({ name: z.string().max(255) }), fileView),
   'file.readNetwork': main.query(z.strictObject({ file: fileToken }), networkFileView),
+  'file.readTemplate': main.query(z.strictObject({ file: fileToken }), templateSchema),
   'file.readValidator': main.query(z.strictObject({ file: fileToken }), listedValidatorView),
   'file.inspect': data.task(
     z.strictObject({ file: fileToken, more: moreFiles, answers: importOptionsSchema.exactOptional() }),

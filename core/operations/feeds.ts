@@ -5,6 +5,8 @@ import { type FeedSetting, mapFeedSettings, WAIT_SECONDS_MAX } from '../base/fee
 import { type LocalizedText, say } from '../base/sentence.ts';
 import { takes } from '../dataset/table/cut-choice.ts';
 import { workingHoursSchema } from '../dataset/working-hours.ts';
+import { RECORDING_SECONDS } from '../sharing/listings/deadline.ts';
+import { type Template, templateSchema } from '../sharing/listings/template.ts';
 import { depositOf } from '../sharing/trade/market.ts';
 import { termsOfUseView } from './catalogue.ts';
 import { datasetView } from './datasets.ts';
@@ -81,8 +83,33 @@ export const feedChoice = feedRef.extend({
   /** For an unlisted feed. */
   needsApproval: z.boolean().optional(),
   pseudonymIndex: z.int().min(0),
+  /** The feed must fit it. `columns` then begins with its titles, and a `unit` only confirms the template's. */
+  template: templateSchema.optional(),
 });
 export type FeedChoice = z.infer<typeof feedChoice>;
+
+/** Returns all that a template decides of a choice. */
+export function templateChoice(template: Template) {
+  const { cadence, promise, everyReading, recordWithinSeconds } = template;
+  return {
+    template,
+    ...promise,
+    periodSeconds: cadence.periodSeconds,
+    zone: cadence.zone ?? undefined,
+    every: cadence.every ?? undefined,
+    checkOnDelivery: !everyReading,
+    recordWithinSeconds: recordWithinSeconds ?? undefined,
+  };
+}
+
+/** Fills in the default settings. The default grace and wait shrink as far as a template's deadline needs. */
+export function settingsUnder(template: Template | null, chosen: z.input<typeof feedSettings>): FeedSettings {
+  const settings = feedSettings.parse(chosen);
+  const spareSeconds = (template?.recordWithinSeconds ?? Infinity) - RECORDING_SECONDS;
+  const graceSeconds = chosen.graceSeconds ?? Math.min(settings.graceSeconds, spareSeconds);
+  const waitSeconds = chosen.waitSeconds ?? Math.min(settings.waitSeconds, Math.max(0, spareSeconds - graceSeconds));
+  return { ...settings, graceSeconds, waitSeconds };
+}
 
 /** `between` sets the ranges that it names, and keeps the others. `coverage` measures the sampling rates again. */
 const feedChange = feedRef.extend({
@@ -126,6 +153,8 @@ export const feedView = z.strictObject({
   needsApproval: z.boolean(),
   /** Whether only the partners of its shares get it. */
   partnersOnly: z.boolean(),
+  /** The name of the template that it was made from. */
+  template: line(80).nullable(),
   everyReading: z.boolean(),
   description: line(2000),
   terms: termsOfUseView,

@@ -13,6 +13,7 @@ import { statementPage } from '../../core/operations/statement-page.ts';
 import type { SubscriptionView } from '../../core/operations/subscriptions.ts';
 import { endSchedule, scheduleView } from '../../core/services/company/backup-schedule.ts';
 import { INVITATION_EXTENSION } from '../../core/sharing/listings/invitation.ts';
+import { readTemplate } from '../../core/sharing/listings/template.ts';
 import type { RequestOf } from '../ipc-contract.ts';
 import { chosenLanguage } from '../language.ts';
 import type { AppView, SettingsView } from '../views.ts';
@@ -88,6 +89,7 @@ const filtersOf: Record<RequestOf<'file.choose'>['kind'], Electron.FileFilter[]>
     { name: '*', extensions: ['*'] },
   ],
   validator: [{ name: 'JSON', extensions: ['json'] }],
+  template: [{ name: 'JSON', extensions: ['json'] }],
   pem: [
     { name: 'PEM', extensions: ['pem', 'crt', 'cer', 'der', 'key'] },
     { name: '*', extensions: ['*'] },
@@ -261,6 +263,7 @@ function fileHandlers(parts: HandlerParts): MainHandlers {
       });
     },
     'file.readNetwork': async ({ file }) => viewOfNetworkFile(await networkText(file)),
+    'file.readTemplate': async ({ file }) => readTemplate(await networkText(file)),
     'file.readValidator': async ({ file }) => viewOfValidatorFile(await networkText(file)),
   };
 }

@@ -310,6 +310,7 @@ const requests: { readonly [Name in Exclude<ChannelName, `app.${string}` | `lock
   'clock.confirm': {},
   'file.watched': { name: 'a.csv' },
   'file.readNetwork': { file },
+  'file.readTemplate': { file },
   'file.readValidator': { file },
   'file.inspect': { file },
   'dataset.list': {},

@@ -107,7 +107,7 @@ const channelsOf: Readonly<Record<string, readonly ChannelName[]>> = {
   'source token': ['source.renewToken'],
   'source remove': ['source.remove'],
   'source import': ['source.import'],
-  'feed add': ['feed.add', 'feed.plan'],
+  'feed add': ['feed.add', 'feed.plan', 'file.readTemplate'],
   'feed change': ['feed.change'],
   'feed list': ['feed.list'],
   'feed show': ['feed.get', 'feed.periods'],

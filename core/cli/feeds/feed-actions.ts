@@ -9,6 +9,7 @@ import { unitForPeople } from '../../dataset/units/for-people.ts';
 import { type FeedChoice, type FeedPeriodView, type FeedPlanView, type FeedView, readersOfHours } from '../../operations/feeds.ts';
 import { refusalEffect } from '../../operations/listings.ts';
 import type { Call } from '../../services/member/member.ts';
+import { contentOf, type Template, takeOf } from '../../sharing/listings/template.ts';
 import { addressArgument, argumentInvalid, timeArgument, wholeNumber } from '../arguments.ts';
 import { everyOf } from '../datasets/cut-action.ts';
 import { healthJson, healthWords } from '../health-words.ts';
@@ -16,6 +17,7 @@ import { blockingErrorJson, coins, iso } from '../json-views.ts';
 import { deadlineWords, hoursWords, rowWords } from '../listings/listing-words.ts';
 import { addEntries, addResult, print, printFields, printMessage, warn } from '../output.ts';
 import { type PartyNames, partyNames } from '../party-names.ts';
+import { confirms } from '../questions.ts';
 import { termsWords } from '../requests/catalogue-actions.ts';
 import { claimWords, slotName } from '../trades/trade-words.ts';
 import { command } from '../turns.ts';
@@ -23,18 +25,54 @@ import { type HomeOptions, withMember } from '../unlock.ts';
 import { coverageJson, coverageLines } from './coverage-output.ts';
 import { type AddOptions, type ChangeOptions, changeOf, choiceOf, columnsOf, nameOf } from './feed-options.ts';
 import { hoursOf } from './hours-options.ts';
+import { templateColumns, unanswered } from './template-columns.ts';
 
 export async function add(name: string, options: AddOptions): Promise<void> {
   const chosen = await choiceOf(nameOf(name), options);
   await withMember(options, async (call) => {
-    const choice = { ...chosen, columns: await columnsOf(call, nameOf(options.source), options.columns, options) };
+    const { template } = chosen;
+    const source = nameOf(options.source);
+    const columns = await (template ? templateColumns(call, template, options) : columnsOf(call, source, options.columns ?? [], options));
+    const choice = { ...chosen, columns };
     const plan = await call('feed.plan', choice);
-    (options.dryRun ? print : printMessage)(...planLines(plan, chosen.between.length === 0));
+    const mustAgree = template !== undefined && !options.yes;
+    // The owner must see what it agrees to, also if the output goes to a file.
+    const show = options.dryRun ? print : mustAgree ? warn : printMessage;
+    if (template) show(...leavingLines(template, choice));
+    show(...planLines(plan, chosen.between.length === 0));
     for (const line of adviceLines(plan, choice)) warn(line);
     if (options.dryRun) return addResult<'feed add'>(planJson(plan));
-    await report(call, await call('feed.add', choice), options);
+    if (mustAgree && !(await confirms('Start this feed?')))
+      throw unanswered('You have not agreed to the feed.', 'To agree without a question, add --yes.');
+    const feed = await call('feed.add', choice);
+    await report(call, feed, options);
+    if (template) printMessage(...sendingLines(feed, options));
     addResult<'feed add'>({ warnings: plan.warnings.map(english) });
   });
+}
+
+function leavingLines({ name, columns, cadence, recordWithinSeconds }: Template, choice: FeedChoice): string[] {
+  const { price, admits, needsApproval } = choice;
+  const rule = (take: string | undefined) =>
+    cadence.every === null ? 'every reading' : `${take} of each ${intervalText(cadence.every.ms)}`;
+  return [
+    `What leaves, under the template "${name}":`,
+    ...columns.map(
+      (column, place) =>
+        `  ${choice.columns[place]?.series} as "${column.title}": ${english(contentOf(column))}, ${rule(takeOf(column, cadence))}`,
+    ),
+    `To: ${admits === 'link' ? 'every member who has the link' : 'every member'}${needsApproval ? ', after your approval' : ''}`,
+    `Price: ${priceWords({ price, cadence })}${price === '0' ? ' (--price sets one)' : ''}`,
+    ...(recordWithinSeconds === null ? [] : [`Deadline: ${deadlineWords(recordWithinSeconds)}`]),
+  ];
+}
+
+function sendingLines({ listingId, price }: FeedView, { home }: HomeOptions): string[] {
+  const share = `share add ${listingId} --with buyer --price ${coins(price)} --out buyer.vouchsafe-share`;
+  return [
+    'Send the link to the buyer, and say which machine this is.',
+    `To send an invitation instead, which you can end for that buyer, run: ${command(share, home)}`,
+  ];
 }
 
 export async function change(name: string, options: ChangeOptions): Promise<void> {
@@ -148,6 +186,7 @@ async function report(call: Call, feed: FeedView, options: HomeOptions): Promise
     Feed: `${feed.name} (${feed.state})`,
     Health: healthWords(feed.health),
     Source: feed.source,
+    ...(feed.template !== null && { Template: feed.template }),
     Columns: feed.columns.map(({ title, unit }) => (unit === '' ? title : `${title} [${unitForPeople(unit)}]`)).join(', '),
     Rows: rowWords(feed.cadence),
     'Working hours': hoursWords(feed.cadence),
@@ -170,7 +209,7 @@ function warnIfIdle({ state, isKeptGoing }: FeedView, { home }: HomeOptions): vo
   if (state === 'running' && !isKeptGoing) warn(`The feed closes and sells periods only while this runs: ${command('run', home)}`);
 }
 
-function priceWords({ price, cadence: { periodSeconds, zone } }: FeedView): string {
+function priceWords({ price, cadence: { periodSeconds, zone } }: Pick<FeedView, 'price'> & Pick<Template, 'cadence'>): string {
   return `${price === '0' ? 'free' : `${coins(price)} coins`} for each ${intervalText(1000 * periodSeconds)}${zone ? ` (${zone})` : ''}`;
 }
 

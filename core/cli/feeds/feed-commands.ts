@@ -32,6 +32,18 @@ function addSettings(command: Command, showsDefault: boolean): void {
   }
 }
 
+function addTemplateOptions(add: Command): void {
+  const fixed = ['period', 'every', 'take', 'columnTake', 'between', 'coverage', 'maxGap', 'minRows', 'checkOnDelivery', 'recordWithin'];
+  const help = "a buyer's template; it replaces --period, asks for the --columns, and defaults to --price 0 --unlisted --no-chart";
+  add
+    .addOption(new Option('--template <file>', help).conflicts(fixed))
+    .addOption(new Option('--listed', 'with --template: show the feed in the catalogue').conflicts('unlisted'))
+    .option('--yes', 'with --template: agree to what leaves, and ask nothing')
+    .on('option:template', () => {
+      for (const option of add.options) if (['columns', 'period', 'price'].includes(option.name())) option.makeOptionMandatory(false);
+    });
+}
+
 export function feedCommand(): Command {
   const feed = new Command('feed').description("sell a source's series period by period");
   const named = (name: string, description: string) => homeCommand(feed, name, description).argument('<name>', 'name of the feed');
@@ -51,6 +63,7 @@ export function feedCommand(): Command {
     .addOption(
       new Option('--chart-later', 'if no past period gives a chart, publish one of the first period that does').conflicts('chart'),
     );
+  addTemplateOptions(add);
   addSettings(add, true);
   withPromises(add)
     .option('--pseudonym <index>', 'the pseudonym that sells', '0')

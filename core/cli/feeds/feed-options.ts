@@ -7,9 +7,10 @@ import { type Licence, licences } from '../../base/licences.ts';
 import { say } from '../../base/sentence.ts';
 import { takes } from '../../dataset/table/cut-choice.ts';
 import { intervalUnits } from '../../dataset/table/intervals.ts';
-import type { FeedChoice } from '../../operations/feeds.ts';
+import { type FeedChoice, settingsUnder, templateChoice } from '../../operations/feeds.ts';
 import type { Call } from '../../services/member/member.ts';
 import { DAY_SECONDS } from '../../sharing/listings/periods.ts';
+import { readTemplate } from '../../sharing/listings/template.ts';
 import { argumentInvalid, numberArgument, parseCoins, timeArgument, wholeNumber, zoneArgument } from '../arguments.ts';
 import { everyOf } from '../datasets/cut-action.ts';
 import type { HomeOptions } from '../unlock.ts';
@@ -37,9 +38,9 @@ export interface ChangeOptions extends PromiseOptions, Partial<Record<'price' | 
 
 export interface AddOptions extends PromiseOptions, Partial<Record<TextOption, string>> {
   readonly source: string;
-  readonly columns: readonly string[];
-  readonly period: string;
-  readonly price: string;
+  readonly columns?: readonly string[];
+  readonly listed?: boolean;
+  readonly yes?: boolean;
   readonly checkOnDelivery?: boolean;
   readonly askMe?: boolean;
   readonly unlisted?: boolean;
@@ -48,21 +49,30 @@ export interface AddOptions extends PromiseOptions, Partial<Record<TextOption, s
   readonly pseudonym: string;
   readonly dryRun?: boolean;
 }
-type TextOption = 'every' | 'take' | 'from' | 'recordWithin';
+type TextOption = 'template' | 'period' | 'price' | 'every' | 'take' | 'from' | 'recordWithin';
 
 const given = <Value>(text: string | undefined, read: (text: string) => Value) => (text === undefined ? undefined : read(text));
 
 /** Returns the choice without its columns, which need the source's series. */
 export async function choiceOf(name: string, options: AddOptions): Promise<Omit<FeedChoice, 'columns'>> {
+  if (options.template === undefined) return ownChoice(name, options, secondsOf(options.period ?? '', '--period'));
+  if (options.zone !== undefined && (options.hours ?? options.daysOff ?? options.from) === undefined)
+    throw argumentInvalid('--zone needs --hours. The template sets the zone of the periods');
+  const template = readTemplate(await textFile(options.template, say`the template`));
+  const discreet = { ...options, unlisted: !options.listed, chart: options.chartLater === true };
+  const own = await ownChoice(name, discreet, template.cadence.periodSeconds);
+  return { ...own, ...templateChoice(template), ...settingsUnder(template, own) };
+}
+
+async function ownChoice(name: string, options: AddOptions, periodSeconds: number): Promise<Omit<FeedChoice, 'columns'>> {
   const zone = given(options.zone, (text) => zoneArgument(text, '--zone'));
   const promises = await promisesOf(options);
-  const periodSeconds = secondsOf(options.period, '--period');
   const hours = hoursOf(options, null);
   return {
     name,
     source: options.source,
     ...promises,
-    price: String(parseCoins(options.price, '--price')),
+    price: String(parseCoins(options.price ?? '0', '--price')),
     periodSeconds,
     zone: hours === null || periodSeconds === DAY_SECONDS ? zone?.name : undefined,
     hours,
@@ -179,8 +189,13 @@ export async function columnsOf(
 }
 
 /** Reads each `TITLE=VALUE` of an option. */
-function valuesOf(columns: FeedChoice['columns'], option: string, placeholder: string, texts: readonly string[] = []) {
-  const values = new Map<FeedChoice['columns'][number], string>();
+export function valuesOf<Column extends Partial<FeedChoice['columns'][number]>>(
+  columns: readonly Column[],
+  option: string,
+  placeholder: string,
+  texts: readonly string[] = [],
+) {
+  const values = new Map<Column, string>();
   for (const text of texts) {
     const end = text.lastIndexOf('=');
     const column = end < 0 ? undefined : columns.find(({ series, title = series }) => title === text.slice(0, end));

@@ -1,7 +1,6 @@
 /** Reads the options of the commands that connect to a machine, and tests the connection with the user. */
 import { resolve } from 'node:path';
 import { stdin } from 'node:process';
-import { createInterface } from 'node:readline';
 import { readPassphrase } from '../../adapters/home/passphrase-input.ts';
 import { isAppError } from '../../base/app-error.ts';
 import type { CertificateView, ConnectionView, MachineAccess } from '../../operations/machines.ts';
@@ -10,6 +9,7 @@ import { errorOf } from '../../services/hosting/link.ts';
 import type { Call } from '../../services/member/member.ts';
 import { argumentInvalid, timeArgument } from '../arguments.ts';
 import { warn } from '../output.ts';
+import { confirms } from '../questions.ts';
 import { command } from '../turns.ts';
 import { type HomeOptions, lockOf, secretFrom } from '../unlock.ts';
 
@@ -98,7 +98,11 @@ export async function withConnection<Result>(
   try {
     const { toConfirm, connectionId } = connection;
     if (toConfirm !== null) warn("The server's certificate:", ...certificateLines(toConfirm));
-    if (toConfirm !== null && request.access.fingerprint === undefined && (await confirms()))
+    if (
+      toConfirm !== null &&
+      request.access.fingerprint === undefined &&
+      (await confirms("Is this the fingerprint that the plant's administrator gave you?"))
+    )
       connection = await call('source.connect', { to: { connectionId }, access: { fingerprint: toConfirm.fingerprint } });
     if (connection.failure === null) {
       if (!connection.isEncrypted) warn('The connection is not encrypted. Others in the network can read and change the values.');
@@ -125,16 +129,4 @@ export function certificateLines({ subject, issuer, fromMs, untilMs, fingerprint
     `  Valid    ${day(fromMs)} to ${day(untilMs)}`,
     `  SHA-256  ${fingerprint.toUpperCase().replace(/..(?!$)/g, '$&:')}`,
   ];
-}
-
-async function confirms(): Promise<boolean> {
-  if (!stdin.isTTY) return false;
-  warn("Is this the fingerprint that the plant's administrator gave you? Type yes to confirm.");
-  const lines = createInterface({ input: stdin, terminal: false });
-  const answer = await new Promise<string>((settle) => {
-    lines.once('close', () => settle(''));
-    lines.once('line', settle);
-  });
-  lines.close();
-  return /^y(es)?$/i.test(answer.trim());
 }

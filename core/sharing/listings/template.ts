@@ -191,10 +191,10 @@ function columnMisfit(template: Template, columns: Listing['columns'], feed: Pic
 type Content = Pick<Listing['columns'][number], 'kind' | 'unit'>;
 
 /** Says what a column holds. A unit that people write like that of `other` goes by its code. */
-export function contentOf({ kind, unit }: Content, other: Content): Sentence {
+export function contentOf({ kind, unit }: Content, other?: Content): Sentence {
   if (kind === 'text') return say`texts`;
   if (unit === '') return say`numbers without a unit`;
-  return say`numbers in ${visibleLine(unitForPeople(unit) === unitForPeople(other.unit) ? unit : unitForPeople(unit))}`;
+  return say`numbers in ${visibleLine(unitForPeople(unit) === unitForPeople(other?.unit ?? '') ? unit : unitForPeople(unit))}`;
 }
 
 type Slot = RequirementSlot | undefined;

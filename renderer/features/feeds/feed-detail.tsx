@@ -85,6 +85,9 @@ export function FeedDetail({ feed, onClose }: Shown & { readonly onClose: () => 
             <LocalizedLines lines={feed.warnings} />
           </Notice>
         )}
+        {feed.template !== null && state !== 'ended' && !feed.partnersOnly && subscribers.length === 0 && (
+          <Notice action={<ListingLink link={feed.link} />}>{t('template.send')}</Notice>
+        )}
         <SuggestedRanges feed={feed} />
         <Partners of={(share) => share.feed === name} />
         {!feed.partnersOnly && tab !== 'subscribers' && <AskingBuyers buyers={subscribers} onShow={() => setTab('subscribers')} />}
@@ -202,6 +205,7 @@ function Overview({ feed }: Shown) {
           ...(state === 'ended' || feed.partnersOnly ? [] : [{ label: ofListings('link'), value: <ListingLink link={feed.link} /> }]),
           // The source of an ended feed may have been removed.
           { label: t('source'), value: state === 'ended' ? source : <Link to={sourceRoute(source)}>{source}</Link> },
+          ...(feed.template === null ? [] : [{ label: t('template'), value: feed.template }]),
           { label: ofCatalogue('columns'), value: columns.map(columnName).join(', ') },
           ...facts.cadence(cadence),
           ...facts.deadline(feed),

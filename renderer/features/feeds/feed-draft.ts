@@ -3,9 +3,12 @@
 import { feedSuggestions } from '../../../core/base/defaults.ts';
 import type { Take } from '../../../core/dataset/table/cut-choice.ts';
 import { readCount, readNumber } from '../../../core/dataset/typed/numbers.ts';
-import { type FeedChoice, type FeedPlanView, type FeedSettings, feedSettings } from '../../../core/operations/feeds.ts';
+import { type FeedChoice, type FeedPlanView, type FeedSettings, settingsUnder, templateChoice } from '../../../core/operations/feeds.ts';
 import type { Admitted } from '../../../core/operations/listings.ts';
+import type { SourceSeriesView } from '../../../core/operations/sources.ts';
 import { SLOTS_MAX } from '../../../core/proofs/conditions/words.ts';
+import type { Template } from '../../../core/sharing/listings/template.ts';
+import { seriesFit } from '../../../core/sharing/listings/template-series.ts';
 import { readableTitles } from '../../model/readable-titles.ts';
 import { localZone, weiOf } from '../listings/typed.ts';
 import { decimalMarkOf } from '../my-requests/decimal-input.ts';
@@ -27,9 +30,18 @@ export interface ColumnDraft {
 /** Null promises nothing. */
 export type Completeness = FeedPlanView['suggestedPromise'];
 
+/** The series for a column of a template. `isConfirmed` is the owner's word for its unit. */
+export interface Match {
+  readonly series: SourceSeriesView;
+  readonly isConfirmed: boolean;
+}
+
 export interface FeedDraft {
   readonly name: string;
   readonly source: string;
+  /** It overrides the fields that it decides, and `matches` replaces `columns`. */
+  readonly template: Template | null;
+  readonly matches: readonly (Match | undefined)[];
   readonly columns: readonly ColumnDraft[];
   readonly periodSeconds: number;
   /** 0 keeps the readings as they came. */
@@ -58,6 +70,8 @@ export function emptyFeed(source: string): FeedDraft {
   return {
     name: source,
     source,
+    template: null,
+    matches: [],
     columns: [],
     everyMs: 0,
     take: 'mean',
@@ -77,7 +91,9 @@ export function emptyFeed(source: string): FeedDraft {
   };
 }
 
-export const settingsOf = (draft: FeedDraft) => feedSettings.parse(draft.settings);
+export const settingsOf = (draft: FeedDraft) => settingsUnder(draft.template, draft.settings);
+
+export const hasDeadline = (draft: FeedDraft) => (draft.template ?? draft).recordWithinSeconds !== null;
 
 const titleOf = ({ series, title, suggested = series }: ColumnDraft) => title.trim() || suggested;
 
@@ -123,33 +139,51 @@ export function completenessChoice({ coverage, maxGapSeconds }: Completeness): P
 
 /** Returns what the plan depends on. Returns null while the form is incomplete, or if a range is half filled or unclear. */
 export function plannedChoice(draft: FeedDraft, language: string): Omit<FeedChoice, 'pseudonymIndex'> | null {
-  const { source, columns, periodSeconds, everyMs, take, fromMs, recordWithinSeconds, admits, checkOnDelivery, chart } = draft;
+  const { source, template, fromMs, admits, chart } = draft;
   const name = draft.name.trim();
-  const minRows = readCount(draft.minRows, decimalMarkOf(language));
-  if (name === '' || columns.length === 0 || (!minRows.ok && minRows.problem !== 'empty')) return null;
-  const between = rangesOf(columns, language);
   const hours = hoursIn(draft.hours);
-  if (between === null || hours === undefined) return null;
+  const shape = template === null ? ownShape(draft, hours?.zone ?? localZone(), language) : templateShape(template, draft.matches);
+  if (name === '' || shape === null || hours === undefined) return null;
   return {
     name,
     source,
-    periodSeconds,
-    between,
+    ...shape,
     admits,
-    checkOnDelivery,
     chart,
     chartLater: chart,
     price: weiOf(draft.price, language) ?? '0',
-    columns: columns.map((column) => columnChoiceOf(column, everyMs > 0)),
     ...(admits === 'link' && draft.needsApproval && { needsApproval: true }),
     ...(hours !== null && { hours }),
     ...settingsOf(draft),
+    ...(fromMs !== null && !hasDeadline(draft) && { fromMs }),
+  };
+}
+
+function ownShape(draft: FeedDraft, zone: string, language: string) {
+  const { columns, periodSeconds, everyMs, take, recordWithinSeconds, checkOnDelivery } = draft;
+  const minRows = readCount(draft.minRows, decimalMarkOf(language));
+  const between = rangesOf(columns, language);
+  if (columns.length === 0 || between === null || (!minRows.ok && minRows.problem !== 'empty')) return null;
+  return {
+    periodSeconds,
+    between,
+    checkOnDelivery,
+    columns: columns.map((column) => columnChoiceOf(column, everyMs > 0)),
     ...(minRows.ok && { minRows: minRows.value }),
-    ...(periodSeconds === 86_400 && { zone: hours?.zone ?? localZone() }),
+    ...(periodSeconds === 86_400 && { zone }),
     ...(everyMs > 0 && { every: { ms: everyMs, take } }),
-    ...(fromMs !== null && recordWithinSeconds === null && { fromMs }),
     ...(recordWithinSeconds !== null && { recordWithinSeconds }),
   };
+}
+
+function templateShape(template: Template, matches: FeedDraft['matches']) {
+  const columns: FeedChoice['columns'] = [];
+  for (const [place, column] of template.columns.entries()) {
+    const match = matches[place];
+    if (match === undefined || !(match.isConfirmed || seriesFit(column, match.series) === 'fits')) return null;
+    columns.push({ series: match.series.name, title: column.title, ...(match.isConfirmed && { unit: column.unit }) });
+  }
+  return { ...templateChoice(template), columns };
 }
 
 /** Fills the suggested ranges into the columns that have none, as far as the conditions have room. The time takes one place. */

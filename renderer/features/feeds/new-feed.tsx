@@ -7,6 +7,7 @@ import { useCall, useTask } from '../../api/client.ts';
 import { useNextScreen } from '../../app/next-screen.ts';
 import { feedRoute } from '../../app/places.ts';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
+import { columnName } from '../../model/column-name.ts';
 import { localDuration } from '../../model/figures.ts';
 import { roughDuration } from '../../model/rough-duration.ts';
 import {
@@ -14,6 +15,7 @@ import {
   Card,
   Checkbox,
   ErrorPanel,
+  type KeyValue,
   KeyValueList,
   LinkButton,
   Notice,
@@ -29,7 +31,7 @@ import {
   TextField,
   usePriceText,
 } from '../../ui/index.ts';
-import { Lines, useFacts } from '../listings/facts.tsx';
+import { Lines, useFacts, usePriceText as usePeriodPrice } from '../listings/facts.tsx';
 import { AdmitsField, CheckField, CoinsField, DescriptionField, Fields } from '../listings/fields.tsx';
 import { useKeepRunningChoice } from '../listings/keep-running.tsx';
 import { PeriodStrip } from '../listings/period-strip.tsx';
@@ -37,12 +39,13 @@ import { localZone, weiOf } from '../listings/typed.ts';
 import type { TickedSeries } from '../machines/connect-machine.tsx';
 import { LocalizedLines } from '../my-requests/offer-notes.tsx';
 import { CompletenessFields } from './completeness-fields.tsx';
-import { emptyFeed, type FeedDraft, plannedChoice, settingsOf, withRanges, withTakes, withTitles } from './feed-draft.ts';
+import { emptyFeed, type FeedDraft, hasDeadline, plannedChoice, settingsOf, withRanges, withTakes, withTitles } from './feed-draft.ts';
 import { feedRowsMs, PeriodField, RowFields, SettingFields } from './feed-settings.tsx';
 import { hoursIn } from './hours-draft.ts';
 import { shownPeriod } from './periods.ts';
 import { draftOf, SERIES_REFRESH_MS, SeriesPicker } from './series-picker.tsx';
 import { SourceProblems } from './source-problems.tsx';
+import { TemplateMatches, useTemplateFacts, useTemplateFile } from './template-fields.tsx';
 import { TermsField } from './terms-field.tsx';
 import { type SuggestedPlan, useSuggestedPlan } from './use-plan.ts';
 import { HoursFields } from './working-hours.tsx';
@@ -70,8 +73,9 @@ export function NewFeed({ sources, first, ticked }: NewFeedProps) {
     columns: ticked.length > TICKED_MAX ? [] : withTitles(ticked.map(draftOf), 'machine'),
   }));
   const change = (changed: Partial<FeedDraft>) => setDraft((before) => ({ ...before, ...changed }));
-  const { name, source, columns } = draft;
-  const awaited = useAwaited(draft, ticked.length > 0 && ticked.length <= TICKED_MAX && source === first);
+  const { name, source, columns, template, matches } = draft;
+  const opening = useTemplateFile((read) => change({ template: read, matches: [], admits: 'link', chart: false }));
+  const awaited = useAwaited(draft, template === null && ticked.length > 0 && ticked.length <= TICKED_MAX && source === first);
   const choice = plannedChoice(draft, useLanguage());
   const planning = useSuggestedPlan(awaited.length === 0 ? choice : null, draft.completeness);
   return (
@@ -80,44 +84,62 @@ export function NewFeed({ sources, first, ticked }: NewFeedProps) {
         title={t('new')}
         back={{ to: '/feeds', label: t('title') }}
         actions={
-          <LinkButton to="/feeds/new-source" kind="secondary">
-            {t('source.add')}
-          </LinkButton>
+          <>
+            <Button busy={opening.isPending} onPress={() => (template === null ? opening.mutate() : change({ template: null }))}>
+              {t(template === null ? 'template.use' : 'template.remove')}
+            </Button>
+            <LinkButton to="/feeds/new-source" kind="secondary">
+              {t('source.add')}
+            </LinkButton>
+          </>
         }
       />
       <Stack gap={8}>
+        <ErrorPanel error={opening.error} compact />
         <Fields>
           <TextField label={t('name')} value={name} onChange={(typed) => change({ name: typed })} maxLength={80} help={t('name.help')} />
           <Select
             label={t('source')}
             value={source}
-            onChange={(id) => id !== source && change({ source: id, columns: [], ...(name === source && { name: id }) })}
+            onChange={(id) => id !== source && change({ source: id, columns: [], matches: [], ...(name === source && { name: id }) })}
             options={sources.map((id) => ({ id, label: id }))}
           />
         </Fields>
-        <Section title={t('series')} lead={t('series.lead')}>
-          <SeriesPicker
-            key={source}
-            source={source}
-            columns={columns}
-            hasIntervals={draft.everyMs > 0}
-            onChange={(next) => change({ columns: next })}
-          />
+        <Section title={t('series')} lead={template ? t('template.lead', { name: template.name }) : t('series.lead')}>
+          {template ? (
+            <TemplateMatches
+              key={source}
+              source={source}
+              template={template}
+              matches={matches}
+              onChange={(next) => change({ matches: next })}
+            />
+          ) : (
+            <SeriesPicker
+              key={source}
+              source={source}
+              columns={columns}
+              hasIntervals={draft.everyMs > 0}
+              onChange={(next) => change({ columns: next })}
+            />
+          )}
         </Section>
         <Rhythm draft={draft} change={change} />
         <Section title={t('hours')} lead={t('hours.lead')}>
           <HoursFields value={draft.hours} onChange={(hours) => change({ hours })} />
         </Section>
-        <Section title={t('completeness')} lead={t('completeness.lead')}>
-          <CompletenessFields
-            value={planning.completeness}
-            suggested={planning.advice?.suggestedPromise}
-            periodSeconds={draft.periodSeconds}
-            onChange={(changed) => change({ completeness: { ...draft.completeness, ...changed } })}
-            minRows={draft.minRows}
-            onMinRows={(minRows) => change({ minRows })}
-          />
-        </Section>
+        {template === null && (
+          <Section title={t('completeness')} lead={t('completeness.lead')}>
+            <CompletenessFields
+              value={planning.completeness}
+              suggested={planning.advice?.suggestedPromise}
+              periodSeconds={draft.periodSeconds}
+              onChange={(changed) => change({ completeness: { ...draft.completeness, ...changed } })}
+              minRows={draft.minRows}
+              onMinRows={(minRows) => change({ minRows })}
+            />
+          </Section>
+        )}
         <Sale draft={draft} change={change} />
         {awaited.length === 0 ? <Start draft={draft} change={change} planning={planning} /> : <Waiting name={source} awaited={awaited} />}
       </Stack>
@@ -145,38 +167,41 @@ function Waiting({ name, awaited }: { readonly name: string; readonly awaited: r
 }
 
 function Rhythm({ draft, change }: Editing) {
-  const { periodSeconds, fromMs, recordWithinSeconds } = draft;
-  const hasDeadline = recordWithinSeconds !== null;
+  const { periodSeconds, fromMs, recordWithinSeconds, template } = draft;
   const t = useTexts('feeds');
   const ofListings = useTexts('listings');
   const language = useLanguage();
   return (
     <Section title={t('deliveries')}>
       <Fields>
-        <PeriodField
-          value={periodSeconds}
-          onChange={(seconds) => change({ periodSeconds: seconds })}
-          help={periodSeconds === 86_400 ? ofListings('zone', { zone: hoursIn(draft.hours)?.zone ?? localZone() }) : undefined}
-        />
+        {template === null && (
+          <PeriodField
+            value={periodSeconds}
+            onChange={(seconds) => change({ periodSeconds: seconds })}
+            help={periodSeconds === 86_400 ? ofListings('zone', { zone: hoursIn(draft.hours)?.zone ?? localZone() }) : undefined}
+          />
+        )}
         <Select
           label={t('from')}
-          value={fromMs === null && !hasDeadline ? 'stored' : 'now'}
-          isDisabled={hasDeadline}
+          value={fromMs === null && !hasDeadline(draft) ? 'stored' : 'now'}
+          isDisabled={hasDeadline(draft)}
           onChange={(id) => change({ fromMs: id === 'now' ? Date.now() : null })}
           options={['stored', 'now'].map((id) => ({ id, label: t(`from.${id}`) }))}
         />
-        <RowFields rows={draft} rowsMs={feedRowsMs} onChange={change} />
+        {template === null && <RowFields rows={draft} rowsMs={feedRowsMs} onChange={change} />}
         <SettingFields settings={settingsOf(draft)} onChange={(changed) => change({ settings: { ...draft.settings, ...changed } })} />
-        <Select
-          label={ofListings('deadline')}
-          value={String(recordWithinSeconds ?? 'none')}
-          onChange={(id) => change({ recordWithinSeconds: id === 'none' ? null : Number(id) })}
-          options={[
-            { id: 'none', label: t('completeness.none') },
-            ...deadlinesSeconds.map((seconds) => ({ id: String(seconds), label: localDuration(1000 * seconds, language) })),
-          ]}
-          help={t('deadline.help')}
-        />
+        {template === null && (
+          <Select
+            label={ofListings('deadline')}
+            value={String(recordWithinSeconds ?? 'none')}
+            onChange={(id) => change({ recordWithinSeconds: id === 'none' ? null : Number(id) })}
+            options={[
+              { id: 'none', label: t('completeness.none') },
+              ...deadlinesSeconds.map((seconds) => ({ id: String(seconds), label: localDuration(1000 * seconds, language) })),
+            ]}
+            help={t('deadline.help')}
+          />
+        )}
       </Fields>
     </Section>
   );
@@ -200,7 +225,9 @@ function Sale({ draft, change }: Editing) {
         <Checkbox isSelected={draft.chart} onChange={(chart) => change({ chart })} help={t('chart.help')}>
           {t('chart')}
         </Checkbox>
-        <CheckField value={draft.checkOnDelivery} onChange={(checkOnDelivery) => change({ checkOnDelivery })} />
+        {draft.template === null && (
+          <CheckField value={draft.checkOnDelivery} onChange={(checkOnDelivery) => change({ checkOnDelivery })} />
+        )}
         <TermsField value={draft.terms} onChange={(terms) => change({ terms })} />
       </Stack>
     </Section>
@@ -217,7 +244,7 @@ function Start({ draft, change, planning }: Editing & { readonly planning: Sugge
   const choice = plannedChoice(draft, language);
   const { advice, plan, error, planned } = planning;
   const { description, terms, columns } = draft;
-  const incomplete = hoursIn(draft.hours) === undefined ? 'plan.unclearHours' : 'plan.incomplete';
+  const incomplete = hoursIn(draft.hours) === undefined ? 'plan.unclearHours' : draft.template ? 'template.incomplete' : 'plan.incomplete';
   const missing =
     choice === null ? incomplete : weiOf(draft.price, language) === null ? 'plan.noPrice' : terms?.trim() === '' ? 'plan.noTerms' : null;
   const deposits = usePriceText()(String(feedDeposits(BigInt(weiOf(draft.price, language) ?? 0))));
@@ -234,7 +261,7 @@ function Start({ draft, change, planning }: Editing & { readonly planning: Sugge
       <Stack gap={4}>
         {advice?.suggestedEvery && <SuggestedRows every={advice.suggestedEvery} change={change} />}
         {choice !== null && <ErrorPanel error={error} compact />}
-        {choice !== null && error === null && (plan ? <Plan plan={plan} /> : <Skeleton lines={4} />)}
+        {choice !== null && error === null && (plan ? <Plan plan={plan} draft={draft} /> : <Skeleton lines={4} />)}
         {choice !== null && error === null && plan && <Remedies plan={plan} draft={draft} change={change} />}
         {keep.field}
         <TaskProgress task={adding} />
@@ -297,18 +324,39 @@ function SuggestedRows({ every, change }: Pick<Editing, 'change'> & { readonly e
   );
 }
 
-function Plan({ plan }: { readonly plan: FeedPlanView }) {
+/** The owner has not typed what a template decides, so the plan shows all that leaves, to whom, and for how much. */
+function useLeaving({ template, matches, admits, needsApproval, price }: FeedDraft): KeyValue[] {
+  const t = useTexts('feeds');
+  const ofListings = useTexts('listings');
+  const wei = weiOf(price, useLanguage());
+  const priceOf = usePeriodPrice();
+  const factsOf = useTemplateFacts();
+  if (template === null) return [];
+  const lines = template.columns.map((column, place) =>
+    t('template.as', { series: matches[place]?.series.name, column: columnName(column) }),
+  );
+  return [
+    { label: t('template.leaves'), value: <Lines lines={lines} /> },
+    { label: ofListings('admits'), value: ofListings(`admits.${admits === 'link' && needsApproval ? 'linkApproved' : admits}`) },
+    ...(wei === null ? [] : [{ label: ofListings('price'), value: priceOf(wei, template.cadence) }]),
+    ...factsOf(template),
+  ];
+}
+
+function Plan({ plan, draft }: { readonly plan: FeedPlanView; readonly draft: FeedDraft }) {
   const { periods, conditions, proofs, proofSeconds, becomesPublic, warnings } = plan;
   const t = useTexts('feeds');
   const language = useLanguage();
   const inWords = useLocalizedText();
   const facts = useFacts();
+  const leaving = useLeaving(draft);
   const time = roughDuration(Math.max(1, proofSeconds), language);
   return (
     <>
       <PeriodStrip periods={periods.map(shownPeriod)} />
       <KeyValueList
         items={[
+          ...leaving,
           facts.promises(conditions),
           ...(proofs === 0 ? [] : [{ label: t('plan.proofs'), value: t('plan.proofs.time', { time }) }]),
           { label: t('plan.public'), value: <Lines lines={becomesPublic.map(inWords)} /> },

@@ -29,7 +29,7 @@ export function useSuggestedPlan(choice: Choice | null, chosen: Partial<Complete
   // The suggestions do not depend on the price.
   const advice = usePlan(choice && { ...choice, price: '0' });
   const completeness: Completeness = { coverage: null, maxGapSeconds: null, ...advice.data?.suggestedPromise, ...chosen };
-  const whole = choice !== null && advice.isCurrent ? { ...choice, ...completenessChoice(completeness) } : null;
+  const whole = choice !== null && advice.isCurrent ? { ...completenessChoice(completeness), ...choice } : null;
   const plan = usePlan(whole);
   return {
     completeness,

@@ -79,7 +79,7 @@ export function useFacts() {
       const time = localDuration(1000 * recordWithinSeconds, language, Infinity);
       return [{ label: t('deadline'), value: t('deadline.after', { time }), help: t('deadline.help') }];
     },
-    cadence: ({ periodSeconds, zone, every, takes, hours }: CadenceView): KeyValue[] => [
+    cadence: ({ periodSeconds, zone, every, takes, hours }: Omit<CadenceView, 'firstMs'>): KeyValue[] => [
       { label: t('period'), value: localDuration(periodSeconds * 1000, language), ...(zone !== null && { help: t('zone', { zone }) }) },
       { label: t('rows'), value: rowLines(every, takes).map((line) => <div key={line}>{line}</div>) },
       ...(hours === null ? [] : hoursFacts(hours)),

@@ -204,6 +204,7 @@ class Feeds implements OpenFeeds {
       ...storedSettings(feedSettings.parse(choice)),
       ...(recordWithinSeconds && { recordWithinSeconds }),
       ...(chartLater && { chartLater }),
+      ...(choice.template && { template: choice.template }),
       cursor: 0,
       goneBefore: 0,
       checkedBlock: participant.index.status().block ?? 0,

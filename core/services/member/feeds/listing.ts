@@ -22,7 +22,7 @@ export function listedColumns({ columns }: Pick<StoredFeed, 'columns'>): Listing
   return [{ kind: 'time', title: TIME_TITLE, unit: 's' }, ...columns.map(({ title, unit, kind }) => ({ title, unit, kind }))];
 }
 
-function listedTakes({ columns, cadence: { every } }: StoredFeed): Pick<ListedFeed, 'takes'> {
+export function listedTakes({ columns, cadence: { every } }: Pick<StoredFeed, 'columns' | 'cadence'>): Pick<ListedFeed, 'takes'> {
   if (every === null) return {};
   const takes = columns.map(({ take = every.take }) => take);
   return takes.every((take) => take === every.take) ? {} : { takes };

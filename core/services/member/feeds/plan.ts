@@ -24,6 +24,7 @@ import { periodTable } from './period-table.ts';
 import { measureRates } from './rates.ts';
 import { shiftAdvice } from './shift-advice.ts';
 import type { FeedColumn, StoredFeed } from './stored.ts';
+import { requireFit, templatedColumns, templatedLayout, templatedView } from './templated.ts';
 
 export const PERIODS_SHOWN = 48;
 /** The plan reads no further period after this many cells, so that it answers within seconds. */
@@ -50,7 +51,8 @@ export interface Plan extends Shape {
 /** @throws AppError `FEED_INVALID` */
 export async function planFeed(journal: JournalReader, choice: FeedChoice, nowMs: number): Promise<Plan> {
   const known = await journal.series();
-  const unruled = requireRoom(columnsOf(choice.columns, known));
+  const { template } = choice;
+  const unruled = requireRoom(template ? templatedColumns(template, choice.columns, known) : columnsOf(choice.columns, known));
   const roles = await observeRoles(journal, unruled);
   const { columns, ...rules } = withRules(unruled, choice.every ?? null, roles);
   const names = new Set(columns.map(({ series }) => series));
@@ -60,10 +62,12 @@ export async function planFeed(journal: JournalReader, choice: FeedChoice, nowMs
   const fromMs = choice.fromMs ?? (hasDeadline ? nowMs : undefined);
   const shape = { columns, cadence, firstPeriod: firstPeriodOf(cadence, fromMs, chosen, nowMs) };
   checkDeadline(choice, cadence, shape.firstPeriod, nowMs);
-  const layout = { ...shape, rates: await measureRates(journal, columns, known) };
+  const measured = { ...shape, rates: await measureRates(journal, columns, known) };
+  const layout = template ? templatedLayout(template, measured) : measured;
   const { between, minRows = 1, coverage = null, maxGapSeconds = null } = choice;
   const promise = { between, minRows, coverage, maxGapSeconds };
   const promised = { ...conditionsOf(promise, layout), columns: listedColumns(shape), cadence, everyReading: !choice.checkOnDelivery };
+  if (template) requireFit(template, layout, promised, choice.recordWithinSeconds);
   const { conditions } = promised;
   const newest = Math.min(periodAt(cadence, nowMs) - 1, periodAt(cadence, Math.max(0, ...chosen.map(({ lastMs }) => lastMs))));
   const { periods, facts, example } = await pastPeriods(journal, shape, promised, newest, choice);
@@ -78,7 +82,7 @@ export async function planFeed(journal: JournalReader, choice: FeedChoice, nowMs
     // A counter leaves every range, and a new code or state is what buyers want to see.
     suggested: columns.flatMap(({ title }, place) => (roles[place] === 'measurement' ? suggestedRange(title, facts, place + 1) : [])),
     suggestedPromise: suggestedPromise(promise, layout, facts),
-    suggestedEvery: suggestedEvery(layout),
+    suggestedEvery: suggestedEvery(measured),
     suggestedTakes: rules.suggestedTakes,
     suggestedPeriodSeconds: shifts.periodSeconds,
     warnings: [
@@ -91,7 +95,7 @@ export async function planFeed(journal: JournalReader, choice: FeedChoice, nowMs
     proofSeconds: provingSeconds(typicalRows, proved, 1),
     becomesPublic: becomesPublic(choice, example !== null && choice.chart !== false, chartLater),
   };
-  return { ...shape, promised, view, typicalRows, example, chartLater };
+  return { ...shape, promised, view: template ? templatedView(view, layout) : view, typicalRows, example, chartLater };
 }
 
 /** @throws AppError `FEED_INVALID` */

@@ -7,6 +7,7 @@ import { localizedText } from '../../../operations/shapes.ts';
 import { requirementWords } from '../../../proofs/conditions/words.ts';
 import { hexOfLength } from '../../../sharing/enrolment.ts';
 import { cadenceSchema, DAY_SECONDS } from '../../../sharing/listings/periods.ts';
+import { templateSchema } from '../../../sharing/listings/template.ts';
 
 export const feedSchema = z.strictObject({
   version: z.literal(1),
@@ -31,6 +32,7 @@ export const feedSchema = z.strictObject({
   cadence: cadenceSchema,
   firstPeriod: z.int(),
   conditions: requirementWords((lengthMax) => z.string().max(lengthMax)),
+  template: templateSchema.optional(),
   graceMs: z.int(),
   waitMs: z.int(),
   recordWithinSeconds: z.int().optional(),

@@ -21,10 +21,11 @@ import { lostColumn } from './listing.ts';
 import { PERIODS_SHOWN } from './plan.ts';
 import { shiftAdvice } from './shift-advice.ts';
 import { periodsKept, settingsOf } from './stored.ts';
+import { misfitWarnings } from './templated.ts';
 
 export async function feedViewOf(ports: FeedPorts, feed: Feed): Promise<FeedView> {
   const recent = (await periodViews(ports, feed, { limit: PERIODS_SHOWN })).items.toReversed();
-  const { name, source, state, listingId, cadence, firstPeriod, columns } = feed.stored;
+  const { name, source, state, listingId, cadence, firstPeriod, columns, template } = feed.stored;
   const own = await ports.selling.own(listingId);
   if (own === undefined) throw unknownListing();
   const { version, price, admits, everyReading, description, terms, conditions } = own.listing;
@@ -43,6 +44,7 @@ export async function feedViewOf(ports: FeedPorts, feed: Feed): Promise<FeedView
     admits,
     needsApproval: needsApproval(own.listing),
     partnersOnly: own.listing.partnersOnly === true,
+    template: template?.name ?? null,
     everyReading,
     description,
     conditions,
@@ -58,7 +60,8 @@ export async function feedViewOf(ports: FeedPorts, feed: Feed): Promise<FeedView
     recent,
     isKeptGoing: feed.task.isActive,
     health: await ports.member.health.of(feedSubject(ports, feed)),
-    warnings: state === 'ended' ? [] : [...meanWarnings(columns, cadence.every), ...shifts.warnings],
+    warnings:
+      state === 'ended' ? [] : [...misfitWarnings(template, own.listing), ...meanWarnings(columns, cadence.every), ...shifts.warnings],
     obstacle: feed.task.blockingError ?? own.obstacle ?? (lost && viewOfError(lost)),
   };
 }

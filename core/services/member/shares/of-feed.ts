@@ -3,16 +3,18 @@ import { isDeepStrictEqual } from 'node:util';
 import { type Hex, toHex } from '../../../base/bytes.ts';
 import { formatCoins } from '../../../base/coins.ts';
 import { feedSuggestions } from '../../../base/defaults.ts';
-import { type LocalizedText, say } from '../../../base/sentence.ts';
+import { say } from '../../../base/sentence.ts';
 import { roleByName } from '../../../dataset/column-role.ts';
-import type { FeedChoice } from '../../../operations/feeds.ts';
+import { type FeedChoice, templateChoice } from '../../../operations/feeds.ts';
 import type { ShareChoice } from '../../../operations/shares.ts';
 import { type Listing, SHARES_MAX } from '../../../sharing/listings/listing.ts';
 import { type Cadence, periodAt, periodRange } from '../../../sharing/listings/periods.ts';
 import { type Bounds, hasShareEnded, sharedPeriods } from '../../../sharing/listings/share-rules.ts';
+import { misfitOf } from '../../../sharing/listings/template.ts';
 import { cadenceOf } from '../feeds/choice.ts';
 import { type OpenFeeds, unended } from '../feeds/feeds.ts';
 import { type FeedColumn, type StoredFeed, settingsOf } from '../feeds/stored.ts';
+import { misfitWarnings } from '../feeds/templated.ts';
 import type { LocalHome } from '../home/ports.ts';
 import { type KeptListing, keptListing, newestOf, storeShare } from '../listings/own.ts';
 import { sharesOf } from '../listings/partners.ts';
@@ -33,13 +35,21 @@ export async function planFeedShare({ participant }: Member, feeds: OpenFeeds, s
   const terms = listed?.terms ?? null;
   const existing = listed?.partnersOnly ? listed : await partnerFeed(participant, feeds, wanted, terms);
   const price = priceOf(choice, existing);
-  const bounds = boundsOf(wanted, existing, choice);
+  const { template } = wanted;
+  const hasDeadline = Boolean(template?.recordWithinSeconds);
+  // A new feed cannot record past periods in time.
+  const fromMs = hasDeadline && existing === undefined ? Math.max(wanted.fromMs, participant.clock.nowMs()) : wanted.fromMs;
+  const bounds = boundsOf({ ...wanted, fromMs }, existing, choice);
   const name = existing?.title ?? freeName(feeds, wanted.name);
-  const fresh: FeedChoice = { ...wanted, name, price, between: [], checkOnDelivery: true, chart: false, admits: 'link' };
-  const warnings = existing === undefined ? await warningsOf(feeds, fresh) : [];
+  const promised = template ? templateChoice(template) : { between: [], checkOnDelivery: true };
+  const fresh: FeedChoice = { ...wanted, ...promised, fromMs, name, price, chart: false, admits: 'link' };
+  const { warnings, conditions } =
+    existing === undefined ? await planOf(feeds, fresh) : { warnings: misfitWarnings(template, existing), conditions: existing.conditions };
   if (listed !== undefined && !listed.partnersOnly)
     warnings.push(
-      say`Others can buy "${listed.title}", so it cannot be ended for one partner. Your partner gets the feed "${name}", which has the same series, but not its conditions or deadline.`,
+      template
+        ? say`Your partner gets the feed "${name}", which fits the same template. If nobody needs the link of "${listed.title}", you can end that feed.`
+        : say`Others can buy "${listed.title}", so it cannot be ended for one partner. Your partner gets the feed "${name}", which has the same series, but not its conditions or deadline.`,
     );
   if (feeds.running().some(({ listingId, state }) => listingId === existing?.listingId && state === 'paused'))
     warnings.push(say`The feed "${name}" is paused. Your partner gets nothing until you resume it.`);
@@ -55,9 +65,8 @@ export async function planFeedShare({ participant }: Member, feeds: OpenFeeds, s
       becomesPublic: [
         publicTrade,
         say`They can see the units, any rounding, and the rows and size of each delivered period. That shows when the machine ran.`,
-        ...((existing?.conditions.slots.length ?? 1) > 1
-          ? [say`They can see the feed's conditions, with the names of their columns.`]
-          : []),
+        ...(conditions.slots.length > 1 ? [say`They can see the feed's conditions, with the names of their columns.`] : []),
+        ...(hasDeadline ? [say`Even without buyers, the records show when the machine ran and met the conditions.`] : []),
         seenWithInvitation,
         ...((existing ? existing.feed?.hours : wanted.hours) ? [say`The invitation also shows the working hours.`] : []),
       ],
@@ -70,9 +79,9 @@ export async function planFeedShare({ participant }: Member, feeds: OpenFeeds, s
   };
 }
 
-async function warningsOf(feeds: OpenFeeds, choice: FeedChoice): Promise<LocalizedText[]> {
-  const { warnings, suggestedEvery } = (await feeds.plan(choice)).view;
-  return suggestedEvery === null ? [...warnings] : [...warnings, suggestedEvery.why];
+async function planOf(feeds: OpenFeeds, choice: FeedChoice) {
+  const { warnings, suggestedEvery, conditions } = (await feeds.plan(choice)).view;
+  return { conditions, warnings: suggestedEvery === null ? [...warnings] : [...warnings, suggestedEvery.why] };
 }
 
 async function keptOf(participant: LocalHome, listingId: Hex): Promise<KeptListing> {
@@ -82,11 +91,12 @@ async function keptOf(participant: LocalHome, listingId: Hex): Promise<KeptListi
 }
 
 function twinOf(feed: StoredFeed, listing: Listing): Wanted {
-  const { name, source, cadence, pseudonymIndex } = feed;
+  const { name, source, cadence, pseudonymIndex, template } = feed;
   return {
     name,
     source,
     pseudonymIndex,
+    template,
     columns: feed.columns.map(({ kind: _, ...column }) => column),
     periodSeconds: cadence.periodSeconds,
     zone: cadence.zone ?? undefined,
@@ -113,12 +123,14 @@ async function feedOfSource(sources: Sources, choice: ShareChoice): Promise<Want
 
 /** Returns the listing of a feed for partners that delivers exactly what is wanted. */
 async function partnerFeed(participant: LocalHome, feeds: OpenFeeds, wanted: Wanted, terms: Hex | null): Promise<Listing | undefined> {
-  for (const { source, cadence, columns, listingId, pseudonymIndex } of feeds.running()) {
+  for (const { source, cadence, columns, listingId, pseudonymIndex, template } of feeds.running()) {
+    if (!isDeepStrictEqual(template, wanted.template)) continue;
     const hasColumn = ({ series, title = series, unit, take }: Wanted['columns'][number]) =>
       columns.some((own) => own.series === series && own.title === title && own.unit === (unit ?? own.unit) && hasTake(own, take, cadence));
     if (source !== wanted.source || pseudonymIndex !== wanted.pseudonymIndex || !isDeepStrictEqual(cadence, cadenceOf(wanted))) continue;
     if (columns.length !== wanted.columns.length || !wanted.columns.every(hasColumn)) continue;
     const listing = newestOf(await keptOf(participant, listingId));
+    if (template && misfitOf(template, listing) !== null) continue;
     if (listing.partnersOnly && !listing.ended && listing.terms === terms) return listing;
   }
   return undefined;
