@@ -136,8 +136,9 @@ export const subscriptionOperations = {
       windowResponse: (response) => response.nullable(),
     },
   ),
+  /** With `brief`, the recent periods have only their times and states, which need no lookups. */
   'subscription.list': delegate.query(
-    z.strictObject({ withoutFleets: z.boolean().optional(), listingId: id32.optional() }),
+    z.strictObject({ withoutFleets: z.boolean().optional(), listingId: id32.optional(), brief: z.boolean().optional() }),
     z.array(subscriptionView),
     { withoutDelegate: 'empty' },
   ),

@@ -85,6 +85,8 @@ export interface ChainChanges {
   readonly authorities: boolean;
   readonly requests: ReadonlySet<Hex>;
   readonly offers: ReadonlySet<bigint>;
+  /** The same offers, under each of the `requests`. */
+  readonly offersByRequest: ReadonlyMap<Hex, readonly bigint[]>;
   readonly datasets: ReadonlySet<Hex>;
   readonly accounts: ReadonlySet<Hex>;
   readonly events: readonly IndexedEvent[];

@@ -154,7 +154,7 @@ export class Delegates {
     const now = {
       sales: [...starting, ...(await services.call<string[]>(delegate, 'salePrices', {})).map(BigInt)],
       feeds: await this.#ask(delegate, 'feed.list', {}),
-      subscriptions: await this.#ask(delegate, 'subscription.list', {}),
+      subscriptions: await this.#ask(delegate, 'subscription.list', { brief: true }),
     };
     const current = BigInt(own.workingBalance);
     const wanted = workingBalanceFor(current, now, entered, await this.#reserve(vault, current));

@@ -15,6 +15,7 @@ import type { JobName } from './agenda/stored-jobs.ts';
 import type { HealthMonitor } from './health/monitor.ts';
 import type { Participant } from './home/participant.ts';
 import type { Caller, Progress } from './progress.ts';
+import type { Throttle } from './throttle.ts';
 
 export { secondsView } from '../../operations/shapes.ts';
 export { whileOnline } from '../../sharing/while-online.ts';
@@ -85,6 +86,8 @@ export interface Member {
   readonly participant: Participant;
   readonly agenda: Agenda;
   readonly scheduler: Scheduler;
+  /** Limit the purchases and the readings of listings that the background work does at a time. */
+  readonly throttles: Readonly<Record<'purchases' | 'listings', Throttle>>;
   readonly health: HealthMonitor;
   /** The latest warning about each company's authority. */
   readonly warnings: Map<string, NetworkStatusView['warnings'][number]>;

@@ -25,6 +25,7 @@ import { type Call, type Handlers, type Member, type MemberHost, ownTopics } fro
 import { needsLivePseudonym, renewFirst } from './membership-upkeep.ts';
 import type { Caller } from './progress.ts';
 import { openStanding } from './standing.ts';
+import { createThrottle } from './throttle.ts';
 
 /** A window's query does not ask the chain if the index is at most this old. */
 const FRESH_MS = 2000;
@@ -76,7 +77,8 @@ export async function openProgram(
     onFault: fault,
   });
   const health = new HealthMonitor({ documents: participant.documents, clock, scheduler, host, changed, onFault: fault });
-  const member: Member = { participant, agenda, scheduler, health, host, changed, warnings, closing: closing.signal };
+  const throttles = { purchases: createThrottle(timers), listings: createThrottle(timers) };
+  const member: Member = { participant, agenda, scheduler, throttles, health, host, changed, warnings, closing: closing.signal };
   let watched: WatchedFiles | undefined;
   let chainPoll: Task | undefined;
   const openWatched = once(async () => {

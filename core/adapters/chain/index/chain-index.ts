@@ -553,12 +553,16 @@ function indexedEvent(event: StoredEvent): IndexedEvent {
 
 function changesOf(block: number, subjects: readonly Subjects[], events: readonly StoredEvent[]): ChainChanges {
   const all = <Key extends keyof Subjects>(key: Key) => subjects.map((each) => each[key]).filter((id) => id !== undefined);
+  const offersByRequest = new Map(all('requestId').map((requestId): [Hex, bigint[]] => [requestId, []]));
+  for (const { requestId, offerId } of subjects)
+    if (requestId !== undefined && offerId !== undefined) offersByRequest.get(requestId)?.push(offerId);
   return {
     block,
     everything: false,
     authorities: false,
     requests: new Set(all('requestId')),
     offers: new Set(all('offerId')),
+    offersByRequest,
     datasets: new Set(all('datasetId')),
     accounts: new Set([...all('owner'), ...all('buyer')]),
     events: events.map(indexedEvent),

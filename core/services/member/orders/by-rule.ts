@@ -49,11 +49,13 @@ export async function collect(member: Member, offerId: string, caller: Caller): 
   const { participant } = member;
   const stored = () => boughtNamed(participant, offerId);
   if (hasPassed(await stored()) || !(await isStillServed(participant, offerId))) return;
-  await rememberNonce(member, offerId, caller.signal);
-  if ((await stored())?.state === 'refused') await runPurchase(member, offerId, caller);
-  const work = await stored();
-  if (work?.state === 'ended' && !work.received) await participant.documents.remove(boughtDocument(offerId));
-  await runPurchase(member, offerId, caller);
+  await member.throttles.purchases(caller.signal, async () => {
+    await rememberNonce(member, offerId, caller.signal);
+    if ((await stored())?.state === 'refused') await runPurchase(member, offerId, caller);
+    const work = await stored();
+    if (work?.state === 'ended' && !work.received) await participant.documents.remove(boughtDocument(offerId));
+    await runPurchase(member, offerId, caller);
+  });
 }
 
 /** After a restore of the network, this home must also void the purchases that another computer has signed (L4). */

@@ -89,7 +89,7 @@ const parts: Readonly<Record<string, (call: Call, put: Put) => Promise<void>>> =
     }
   },
   async subscriptions(call, put) {
-    for (const { subscriptionId, state, recent, paid, budget, spent, obstacle } of await call('subscription.list', {})) {
+    for (const { subscriptionId, state, recent, paid, budget, spent, obstacle } of await call('subscription.list', { brief: true })) {
       if (state === 'stopped' || state === 'ended') continue;
       const subscription = subscriptionId.slice(0, 10);
       for (const state of ['paid', 'waiting', 'missing', 'refused', 'off-hours'])

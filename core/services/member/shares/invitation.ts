@@ -9,6 +9,7 @@ import { plainFileName } from '../../../base/visible-text.ts';
 import { exportFormats } from '../../../dataset/table/exported.ts';
 import type { InvitationView } from '../../../operations/shares.ts';
 import { OPEN_END_MS } from '../../../operations/subscriptions.ts';
+import type { ChainChanges } from '../../../sharing/chain-index.ts';
 import { entityRoles } from '../../../sharing/chain-reader.ts';
 import { linkOf } from '../../../sharing/listings/link.ts';
 import { hasShareEnded, partnerCode, principalOf } from '../../../sharing/listings/share-rules.ts';
@@ -33,7 +34,7 @@ export interface Buying {
 
 type Progress = Pick<InvitationView, 'state'> & Partial<InvitationView>;
 
-const PAUSE_MS = { joining: 3000, running: 60_000, over: 10 * 60_000 };
+const PAUSE_MS = { joining: 3000, running: 60_000, machine: 10 * 60_000, over: 10 * 60_000 };
 
 export const isOver = ({ state }: Progress): boolean => ['delivered', 'ended', 'stopped'].includes(state);
 
@@ -64,6 +65,10 @@ export class Invitation {
   get code(): string {
     const { key, mandate } = this.record.share;
     return partnerCode(key, principalOf(key, this.buyer, mandate?.signature));
+  }
+
+  isAffectedBy(changes: ChainChanges): boolean {
+    return this.#subscription?.isAffectedBy(changes) ?? (changes.everything || changes.accounts.has(this.buyer));
   }
 
   /** Run it under the task's mutex. */
@@ -105,10 +110,11 @@ export class Invitation {
 
   /** Takes the next steps, and returns the pause before the next round. */
   async round(caller: CallContext): Promise<number | null> {
-    const { participant, changed } = this.#member;
+    const { participant, changed, throttles } = this.#member;
     if (!(await this.#isMember())) return PAUSE_MS.joining;
-    const isStale = Math.abs(participant.clock.nowMs() - this.#readAtMs) >= PAUSE_MS.running;
-    if (isStale || caller.isCommand || this.record.askedWith === null) await this.refresh();
+    const isStale = Math.abs(participant.clock.nowMs() - this.#readAtMs) >= this.#pauseMs;
+    if (caller.isCommand || this.record.askedWith === null) await this.refresh();
+    else if (isStale) await throttles.listings(caller.signal, () => this.refresh());
     if (this.record.isEnded) await this.stop(caller);
     else if (await this.#shouldAsk()) await this.#ask(caller);
     const order = this.#order;
@@ -119,7 +125,7 @@ export class Invitation {
     if (shown !== this.#shown) changed('shares');
     this.#shown = shown;
     if (this.record.isEnded) return null;
-    return isOver(progress) ? PAUSE_MS.over : PAUSE_MS.running;
+    return isOver(progress) ? PAUSE_MS.over : this.#pauseMs;
   }
 
   /** Reads the signed listing, which overrules the file. Run it under the task's mutex. */
@@ -164,6 +170,16 @@ export class Invitation {
   get #order() {
     const { askedWith } = this.record;
     return askedWith === null ? undefined : this.#buying.orders.find(askedWith);
+  }
+
+  get #subscription() {
+    const { askedWith } = this.record;
+    return this.#buying.subscriptions.all.find(({ subscriptionId }) => subscriptionId === askedWith);
+  }
+
+  /** The machines of a fleet can be hundreds, so they read their listings less often. */
+  get #pauseMs(): number {
+    return this.#subscription?.record.fleet === undefined ? PAUSE_MS.running : PAUSE_MS.machine;
   }
 
   /** A running program enrols by itself. A single command does it here. */
@@ -228,7 +244,7 @@ export class Invitation {
       if (state === 'cancelled' || state === 'refunded') return { state: 'stopped' };
       return { state: state === 'buying' ? 'receiving' : 'waiting', obstacle };
     }
-    const subscription = this.#buying.subscriptions.all.find(({ subscriptionId }) => subscriptionId === askedWith);
+    const subscription = this.#subscription;
     if (subscription === undefined) return { state: 'stopped' };
     const snapshot = await subscription.snapshot();
     const delivered = snapshot.books.paidCount(askedWith);

@@ -64,8 +64,9 @@ class Invitations implements OpenInvitations {
 
   begin(): void {
     this.#hasBegun = true;
-    this.#member.participant.index.onChange(({ everything, accounts }) => {
-      for (const { buyer, task } of this.#all) if ((everything || accounts.has(buyer)) && task.blockingError === null) task.wake();
+    this.#member.participant.index.onChange((changes) => {
+      for (const invitation of this.#all)
+        if (invitation.task.blockingError === null && invitation.isAffectedBy(changes)) invitation.task.wake();
     });
     for (const { task } of this.#all) task.start();
   }

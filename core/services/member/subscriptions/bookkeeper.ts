@@ -4,7 +4,7 @@ import type { IndexTables } from '../../../adapters/chain/index/index-tables.ts'
 import { type Archive, archiveOf } from '../../../adapters/home/archive.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import type { ChainAccount } from '../../../crypto/key-derivation.ts';
-import type { IndexedOffer, IndexedRequest } from '../../../sharing/chain-index.ts';
+import type { ChainChanges, IndexedOffer, IndexedRequest } from '../../../sharing/chain-index.ts';
 import { provedIn } from '../../../sharing/listings/as-listed.ts';
 import { deliveryIn } from '../../../sharing/listings/delivery.ts';
 import { FeedBooks, type FeedOffer, type FeedRequest } from '../../../sharing/listings/feed-books.ts';
@@ -46,19 +46,24 @@ export class Bookkeeper {
   /** Undefined if everything must be read again. */
   #books: FeedBooks | undefined;
 
-  /** `onChange` is called when a block may have changed the books. */
-  constructor({ home, index }: ReadingHome, account: ChainAccount, listingId: Hex, onChange: () => void) {
+  constructor({ home, index }: ReadingHome, account: ChainAccount, listingId: Hex) {
     this.#index = index;
     this.#archive = archiveOf(home);
     this.#account = account;
     this.#listingId = listingId;
-    this.close = index.onChange(({ everything, accounts, requests, offers }) => {
-      if (everything) this.#books = undefined;
-      else if (!accounts.has(account.address)) return;
-      for (const requestId of requests) this.#changed.requests.add(requestId);
-      for (const offerId of offers) this.#changed.offers.add(offerId);
-      onChange();
+    this.close = index.onChange((changes) => {
+      if (changes.everything) this.#books = undefined;
+      for (const requestId of this.#requestsIn(changes)) {
+        this.#changed.requests.add(requestId);
+        for (const offerId of changes.offersByRequest.get(requestId) ?? []) this.#changed.offers.add(offerId);
+      }
     });
+  }
+
+  /** Whether new blocks may have changed the books. The account's trades in other feeds do not. */
+  isAffectedBy(changes: ChainChanges): boolean {
+    if (changes.everything) return true;
+    return this.#books === undefined ? changes.accounts.has(this.#account.address) : this.#requestsIn(changes).length > 0;
   }
 
   /** Returns the books at the newest final block. @throws AppError `CHAIN_UNREACHABLE` */
@@ -90,6 +95,14 @@ export class Bookkeeper {
     this.#books = undefined;
   }
 
+  /** The guard relies on this: each request for the feed is in the books, waits for the next reading, or is published in these blocks. */
+  #requestsIn(changes: ChainChanges): Hex[] {
+    if (!changes.accounts.has(this.#account.address)) return [];
+    const published = listingsOrderedIn(changes);
+    const isKnown = (requestId: Hex) => this.#books?.requests.has(requestId) || this.#changed.requests.has(requestId);
+    return [...changes.requests].filter((requestId) => isKnown(requestId) || published.get(requestId) === this.#listingId);
+  }
+
   /** Returns the request's other offers. */
   #noteArchived(books: FeedBooks, tables: IndexTables, request: FeedRequest): IndexedOffer[] {
     const { periods, offers } = splitOffers(tables, this.#archive, request.requestId);
@@ -113,6 +126,19 @@ export class Bookkeeper {
       limits: limitsIn(words, this.#account.privateKey, order.subscription.last),
     });
   }
+}
+
+type ListingIds = ReadonlyMap<string | undefined, Hex | undefined>;
+const orderedListings = new WeakMap<ChainChanges, ListingIds>();
+
+/** Returns the listing that each new request names. All subscriptions share one parsing. */
+function listingsOrderedIn(changes: ChainChanges): ListingIds {
+  const known = orderedListings.get(changes);
+  if (known !== undefined) return known;
+  const published = changes.events.filter(({ event }) => event === 'Published');
+  const listings = new Map(published.map(({ fields }) => [fields.requestId, orderIn(fields.words ?? '')?.listing]));
+  orderedListings.set(changes, listings);
+  return listings;
 }
 
 type RequestIds = ReadonlyMap<Hex | undefined, readonly Hex[]>;

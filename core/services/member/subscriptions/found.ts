@@ -66,7 +66,7 @@ function wasStopped({ index }: Participant, buyer: Hex, requestId: Hex): Promise
 }
 
 async function readBooks(participant: Participant, account: ChainAccount, listingId: Hex): Promise<FeedBooks> {
-  const bookkeeper = new Bookkeeper(participant, account, listingId, () => undefined);
+  const bookkeeper = new Bookkeeper(participant, account, listingId);
   return (await bookkeeper.read().finally(bookkeeper.close)).books;
 }
 

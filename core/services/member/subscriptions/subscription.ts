@@ -8,6 +8,7 @@ import type { Hex } from '../../../base/bytes.ts';
 import { english, type LocalizedText, type Sentence, say } from '../../../base/sentence.ts';
 import { createQueue } from '../../../base/task-queue.ts';
 import type { ChainAccount } from '../../../crypto/key-derivation.ts';
+import type { ChainChanges, IndexedEvent } from '../../../sharing/chain-index.ts';
 import {
   acceptedElsewhere,
   isStoppedOnChain,
@@ -66,6 +67,7 @@ export class Subscription {
   readonly #member: Member;
   readonly #account: ChainAccount;
   readonly #bookkeeper: Bookkeeper;
+  readonly #stopListening: () => void;
   readonly #saving = createQueue();
   readonly #events: DeliveryEvents;
   readonly #fleets: FleetRecords;
@@ -88,7 +90,9 @@ export class Subscription {
       run: (signal) => this.#round({ signal, onProgress: () => undefined }),
       topics: ['subscriptions'],
     });
-    this.#bookkeeper = new Bookkeeper(member.participant, this.#account, record.listing.listingId, () => {
+    this.#bookkeeper = new Bookkeeper(member.participant, this.#account, record.listing.listingId);
+    this.#stopListening = member.participant.index.onChange((changes) => {
+      if (!this.isAffectedBy(changes)) return;
       member.changed('subscriptions');
       this.task.wake();
     });
@@ -126,6 +130,15 @@ export class Subscription {
     await this.task.stop();
     await this.collector.close();
     this.#bookkeeper.close();
+    this.#stopListening();
+  }
+
+  /** Whether new blocks concern this feed's trades, or the membership of its buyer or owner. */
+  isAffectedBy(changes: ChainChanges): boolean {
+    const parties: (string | undefined)[] = [this.#account.address, this.#stored.owner];
+    const isOfParty = ({ contract, fields }: IndexedEvent) =>
+      contract === 'entityRegistry' && parties.includes(fields.pseudonym?.toLowerCase());
+    return this.#bookkeeper.isAffectedBy(changes) || changes.events.some(isOfParty);
   }
 
   /** Call it after the archive has changed. */
@@ -258,19 +271,25 @@ export class Subscription {
 
   /** Finishes what is sold, and then buys the oldest period that the rules allow. Returns whether there was one. */
   async #buyNext(caller: Caller): Promise<boolean> {
-    const { participant } = this.#member;
+    const { participant, throttles } = this.#member;
     let snapshot = await this.snapshot();
     await this.#events.begin(snapshot);
     for (const { offerId, state } of snapshot.books.unpaidOf(this.record.subscriptionId))
       if (state === 'sold' && !snapshot.refused.has(offerId)) {
-        await runPurchase(this.#member, offerId, caller);
+        await throttles.purchases(caller.signal, () => runPurchase(this.#member, offerId, caller));
         snapshot = await this.snapshot();
       }
     for (const [offerId, { atMs }] of this.setAside)
       if (Math.abs(participant.clock.nowMs() - atMs) >= PAUSE_MS.rest) this.setAside.delete(offerId);
     const offer = openOffers(snapshot).find((open) => !this.setAside.has(open.offerId) && refusalOf(open, snapshot) === null);
     if (offer === undefined || snapshot.isOwnerRevoked) return false;
-    const judgesKnow = await judgesKnowDeliveries(participant, offer.market);
+    await throttles.purchases(caller.signal, () => this.#buy(offer, snapshot, caller));
+    return true;
+  }
+
+  async #buy(offer: FeedOffer, snapshot: Snapshot, caller: Caller): Promise<void> {
+    const { offerId } = offer;
+    const judgesKnow = await judgesKnowDeliveries(this.#member.participant, offer.market);
     const what = refusal({ offer, described: offer.described, judgesKnow }, snapshot);
     if (what !== null && !judgesKnow)
       throw new AppError('JUDGES_CANNOT_CHECK', {
@@ -278,11 +297,6 @@ export class Subscription {
         consequence: 'Nothing was paid.',
         remedy: 'The subscription goes on by itself afterwards.',
       });
-    await this.#buy(offer, judgesKnow, caller);
-    return true;
-  }
-
-  async #buy({ offerId }: FeedOffer, judgesKnow: boolean, caller: Caller): Promise<void> {
     const work = await boughtNamed(this.#member.participant, offerId);
     // An external chain can go back without a reconciliation. The purchase would do nothing, and each round would try it again at once.
     if (work?.state === 'ended' && work.outcome !== 'unsold') {
@@ -292,9 +306,9 @@ export class Subscription {
     }
     const rule = (described: Hex) =>
       guardOf(this.#member, this.#account.address, caller.signal, async () => {
-        const snapshot = await this.snapshot();
-        const offer = openOffers(snapshot).find((open) => open.offerId === offerId);
-        return offer === undefined ? offerReplaced : refusal({ offer, described, judgesKnow }, snapshot);
+        const now = await this.snapshot();
+        const current = openOffers(now).find((open) => open.offerId === offerId);
+        return current === undefined ? offerReplaced : refusal({ offer: current, described, judgesKnow }, now);
       })();
     try {
       await runPurchase(this.#member, offerId, caller, rule);
@@ -307,7 +321,7 @@ export class Subscription {
 
   /** Tells the user what is new, and returns the pause before the next round. */
   async #rest(): Promise<number | null> {
-    const { agenda, participant, host } = this.#member;
+    const { agenda, participant, host, throttles, closing } = this.#member;
     const snapshot = await this.snapshot();
     const { subscribed, books } = snapshot;
     const state = stateOf(snapshot);
@@ -316,7 +330,7 @@ export class Subscription {
     const isOverdue = state === 'running' && period >= subscribed.first && books.paidFor(period) === undefined;
     agenda.expect(subscribed.subscriptionId, isOverdue && !snapshot.isFeedEnded);
     const { version } = this.versions.newest;
-    if (holdsFeed(snapshot)) await this.versions.refresh(PAUSE_MS.rest);
+    if (holdsFeed(snapshot) && this.versions.isOlderThan(PAUSE_MS.rest)) await throttles.listings(closing, () => this.versions.refresh());
     if (this.versions.newest.version !== version) this.#member.changed('subscriptions');
     const warnings = this.warnings(snapshot);
     // A new version gets a notice. The view has no warning for it, because the buyer may keep its own for good.

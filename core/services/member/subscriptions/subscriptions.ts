@@ -78,9 +78,9 @@ export async function openSubscriptions(member: Member): Promise<OpenSubscriptio
       'subscription.continue': (asked, caller) => start(() => continueFound(member, asked, { all, fleets }, caller)),
       'subscription.found': ({ listing }) => foundViews(member.participant, listing),
       'subscription.buyers': ({ listing }) => buyersOf(member.participant, listingNameIn(listing)?.listingId),
-      'subscription.list': ({ withoutFleets, listingId }) => {
+      'subscription.list': ({ withoutFleets, listingId, brief }) => {
         const chosen = all.filter((one) => one.listingId === (listingId ?? one.listingId) && !(withoutFleets && one.record.fleet));
-        return Promise.all(chosen.map((subscription) => viewOf(member, subscription)));
+        return Promise.all(chosen.map((subscription) => viewOf(member, subscription, brief)));
       },
       'subscription.get': ({ subscriptionId, refresh }) => (refresh ? refreshedView : viewOf)(member, named(all, subscriptionId)),
       'subscription.periods': ({ subscriptionId, ...page }) => periodsOf(member, named(all, subscriptionId), page),

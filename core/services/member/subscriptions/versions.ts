@@ -32,11 +32,14 @@ export class Versions {
     this.#known.set(listing.version, listing);
   }
 
-  /** Reads the newest version, unless the last attempt is more recent than `ageMs`. Returns a failure, because no delivery depends on it. */
-  async refresh(ageMs: number): Promise<AppError | null> {
-    const nowMs = this.#participant.clock.nowMs();
-    if (Math.abs(nowMs - this.#readAtMs) < ageMs) return null;
-    this.#readAtMs = nowMs;
+  /** Whether the last attempt to read the newest version is that long ago. */
+  isOlderThan(ageMs: number): boolean {
+    return Math.abs(this.#participant.clock.nowMs() - this.#readAtMs) >= ageMs;
+  }
+
+  /** Reads the newest version. Returns a failure, because no delivery depends on it. */
+  async refresh(): Promise<AppError | null> {
+    this.#readAtMs = this.#participant.clock.nowMs();
     try {
       const known = await readListing(this.#participant, this.link);
       this.newest = known.listing;

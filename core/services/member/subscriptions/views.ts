@@ -32,6 +32,16 @@ const RECENT = 48;
 const MEASURED_MAX = 50;
 const PAGE_MAX = 10_000;
 const WRITING_MS = 3000;
+const noDetails = {
+  offerId: null,
+  reason: null,
+  inTable: null,
+  rows: null,
+  recordedAfterSeconds: null,
+  coverage: null,
+  longestGapMs: null,
+  rounding: [],
+};
 
 /**
  * Gives a delivery that has just been paid a moment to reach the folder. A script that sees "paid" then finds its rows.
@@ -54,7 +64,7 @@ export async function settled(
   }
 }
 
-export function viewOf(member: Member, subscription: Subscription): Promise<SubscriptionView> {
+export function viewOf(member: Member, subscription: Subscription, isBrief = false): Promise<SubscriptionView> {
   return member.participant.index.reading(async () => {
     const { snapshot, obstacle } = await settled(subscription);
     const { subscribed, books } = snapshot;
@@ -100,14 +110,34 @@ export function viewOf(member: Member, subscription: Subscription): Promise<Subs
       ],
       obstacle,
       health: await member.health.of(subscriptionSubject(member, subscription)),
-      recent: (await pageIn(member, subscription, snapshot, { limit: RECENT })).items.reverse(),
+      recent: isBrief
+        ? recentStates(subscription, snapshot)
+        : (await pageIn(member, subscription, snapshot, { limit: RECENT })).items.reverse(),
     };
   });
 }
 
+function recentStates(subscription: Subscription, snapshot: Snapshot): DeliveryView[] {
+  const { cadence, first } = snapshot.subscribed;
+  const last = lastShown(snapshot);
+  const stateIn = periodStates(subscription, snapshot);
+  const views: DeliveryView[] = [];
+  for (let period = Math.max(first, last - RECENT + 1); period <= last; period++) {
+    const { fromMs: startMs, toMs: endMs } = periodRange(cadence, period);
+    views.push({ startMs, endMs, state: stateIn(period), ...noDetails });
+  }
+  return views;
+}
+
+/** Returns a function that gives a period's state from the books alone. */
+export function periodStates(subscription: Subscription, snapshot: Snapshot): (period: number) => DeliveryView['state'] {
+  const offers = unpaidOffers(snapshot);
+  return (period) => (snapshot.books.paidFor(period) ? 'paid' : unpaidOutcome(subscription, snapshot, period, offers.get(period)).state);
+}
+
 /** Like {@link viewOf}, but first asks the storage nodes for the newest version. */
 export async function refreshedView(member: Member, subscription: Subscription): Promise<SubscriptionView> {
-  const failure = await subscription.versions.refresh(0);
+  const failure = await subscription.versions.refresh();
   const view = await viewOf(member, subscription);
   if (failure === null) return view;
   return { ...view, warnings: [...view.warnings, say`The feed may have a new version. ${sentenceOf(failure.sentences.what)}`] };
@@ -182,7 +212,7 @@ export async function pageIn(
 }
 
 /** By period. */
-export function unpaidOffers(snapshot: Snapshot): Map<number | undefined, FeedOffer> {
+function unpaidOffers(snapshot: Snapshot): Map<number | undefined, FeedOffer> {
   const { subscribed, books } = snapshot;
   const bought = books.unpaidOf(subscribed.subscriptionId).filter(({ state }) => state !== 'open');
   // Of several offers for one period, the view shows the last in this list.
@@ -208,12 +238,7 @@ async function paidOutcome({ participant }: Member, { collector }: Subscription,
   return { state: 'paid', reason: collector.gaps.get(period) ?? reason };
 }
 
-export function unpaidOutcome(
-  { setAside, versions }: Subscription,
-  snapshot: Snapshot,
-  period: number,
-  offer: FeedOffer | undefined,
-): Outcome {
+function unpaidOutcome({ setAside, versions }: Subscription, snapshot: Snapshot, period: number, offer: FeedOffer | undefined): Outcome {
   if (offer === undefined && isOff(versions.calendar, periodRange(snapshot.subscribed.cadence, period)))
     return { state: 'off-hours', reason: null };
   if (offer === undefined) return { state: 'missing', reason: say`The owner has not offered this period.` };

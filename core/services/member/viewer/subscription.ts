@@ -14,7 +14,7 @@ import type { Member } from '../member.ts';
 import { whyAbsent } from '../orders/by-rule.ts';
 import type { Snapshot } from '../subscriptions/snapshot.ts';
 import type { Subscription } from '../subscriptions/subscription.ts';
-import { lastShown, pageIn, unpaidOffers, unpaidOutcome } from '../subscriptions/views.ts';
+import { lastShown, pageIn, periodStates } from '../subscriptions/views.ts';
 import { joinPeriods, listedSeries, periodsWithin, timeOfPeriod } from './periods.ts';
 
 export interface Viewed {
@@ -90,9 +90,7 @@ export function deliveredChunks(participant: ReadingHome, snapshot: Snapshot): C
 
 export function subscriptionPeriods(subscription: Subscription, snapshot: Snapshot, range: Range): ViewerPeriods[] {
   const { cadence, first } = snapshot.subscribed;
-  const offers = unpaidOffers(snapshot);
-  const stateOf = (period: number) =>
-    snapshot.books.paidFor(period) ? 'paid' : unpaidOutcome(subscription, snapshot, period, offers.get(period)).state;
+  const stateOf = periodStates(subscription, snapshot);
   const periods = periodsWithin(cadence, first, lastShown(snapshot), range).map((period) => ({ period, state: stateOf(period) }));
   return joinPeriods(cadence, periods);
 }
