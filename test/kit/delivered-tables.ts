@@ -1,5 +1,5 @@
 /** Builds the tables of a feed's periods in memory, and writes them into a growing table. */
-import { addDeliveries, deliveriesHeld, maintainTable } from '../../core/adapters/export/growing/growing-table.ts';
+import { addDeliveries, checkTable, maintainTable } from '../../core/adapters/export/growing/growing-table.ts';
 import type { GrowingTarget, Series } from '../../core/adapters/export/growing/shapes.ts';
 import type { Hex } from '../../core/base/bytes.ts';
 import type { Table } from '../../core/dataset/table/table.ts';
@@ -45,6 +45,11 @@ export const targetAt = (path: string): GrowingTarget => ({
   compact: false,
 });
 
+export const machineOf = (target: GrowingTarget, machine: string | null): GrowingTarget => ({
+  ...target,
+  fleet: { tableId: id('55'), machine },
+});
+
 /** The id of each offer is its period. */
 export function deliver(target: GrowingTarget, periods: readonly number[], tableAt: (period: number) => Table = hourOf): Promise<void> {
   const deliveries = periods.map((period) => ({ offerId: String(period), period, root: id('22'), terms: id('33') }));
@@ -55,7 +60,7 @@ export const firstHours = (length: number) => Array.from({ length }, (_, hour) =
 
 /** Repairs and compacts a table until nothing is left to do. */
 export async function maintain(target: GrowingTarget): Promise<void> {
-  while ((await deliveriesHeld(target, [])).needsUpkeep) await maintainTable(target);
+  while ((await checkTable(target)).needsUpkeep) await maintainTable(target);
 }
 
 /** Three hours: a silent first series, an ordinary hour, and an hour in nanoseconds with two added columns, one of them silent. */

@@ -40,8 +40,9 @@ import { checkPeriod, type PeriodCheck } from '../../sharing/listings/period-che
 import type { TransferOptions } from '../../sharing/service-ports.ts';
 import { exportDeliveries, type FeedStretch } from '../export/deliveries.ts';
 import { type Exported, type ExportFile, type ExportTarget, exportJoined, exportTable, type JoinedOffer } from '../export/export-table.ts';
-import { addDeliveries, chooseTable, deliveriesHeld, maintainTable } from '../export/growing/growing-table.ts';
-import type { CompactChoice, GrowingTarget, Holdings, PaidDelivery } from '../export/growing/shapes.ts';
+import { misfitColumn } from '../export/growing/columns.ts';
+import { addDeliveries, checkTable, chooseTable, deliveriesHeld, deliveryFiles, maintainTable } from '../export/growing/growing-table.ts';
+import type { CompactChoice, GrowingTarget, Holdings, PaidDelivery, Series, TableStatus } from '../export/growing/shapes.ts';
 import { hashedFiles } from '../import/file-hashes.ts';
 import { type Inputs, listInputs, originalOf } from '../import/input-file.ts';
 import { inspectTable, readHeader } from '../import/inspect.ts';
@@ -285,6 +286,18 @@ export class TableDatasets extends HomeFolders {
   /** Tells which periods a subscription's growing table lacks. */
   deliveriesHeld(target: GrowingTarget, periods: readonly number[], { signal }: TransferOptions): Promise<Holdings> {
     return deliveriesHeld(target, periods, signal);
+  }
+
+  deliveryFiles(target: GrowingTarget, period: number, { signal }: TransferOptions): Promise<string[]> {
+    return deliveryFiles(target, period, signal);
+  }
+
+  misfitColumn(offerId: string, columns: readonly Series[]): Promise<string | null> {
+    return withTable(this.receivedFiles(offerId), (table) => misfitColumn(columns, table));
+  }
+
+  checkTable(target: GrowingTarget, { signal }: TransferOptions): Promise<TableStatus> {
+    return checkTable(target, signal);
   }
 
   chooseTable(target: GrowingTarget, compact: CompactChoice, { signal }: TransferOptions): Promise<boolean> {

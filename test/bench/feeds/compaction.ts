@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { mock } from 'node:test';
-import { REPLACED_MS } from '../../../core/adapters/export/growing/delta-table.ts';
+import { REPLACED_MS } from '../../../core/adapters/export/growing/delta-properties.ts';
 import { systemClock } from '../../../core/adapters/system/system-clock.ts';
 import { deliver, firstHours, maintain, numbers, targetAt, times } from '../../kit/delivered-tables.ts';
 import { tableOf } from '../../kit/small-table.ts';
@@ -40,7 +40,7 @@ export async function compaction(): Promise<void> {
     for (let left = HOURS; left > UNMERGED; ) {
       left = Math.max(UNMERGED, left - 2400, Math.floor(left / 2.1));
       await deliver(target, hours.slice(0, -left), hourOf);
-      // Merges are hours apart, so the files that the last one has replaced are deleted by now.
+      // These merges stand for many days, so the files that the last one has replaced are deleted by now.
       skippedMs += REPLACED_MS;
       await maintain(target);
     }

@@ -40,7 +40,10 @@ async function readDelta(path: string): Promise<Row[]> {
   }
   const rows: Row[] = [];
   for (const name of files)
-    for (const { time, ...cells } of await parquetReadObjects({ file: await asyncBufferFromFile(join(path, name)), compressors }))
+    for (const { time, ...cells } of await parquetReadObjects({
+      file: await asyncBufferFromFile(join(path, decodeURIComponent(name))),
+      compressors,
+    }))
       rows.push({ ms: Number(time), cells: Object.fromEntries(Object.entries(cells).filter(([, cell]) => cell !== null)) });
   return rows;
 }

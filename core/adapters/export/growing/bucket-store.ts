@@ -1,5 +1,6 @@
 /** Keeps the files of a Delta table in an S3-compatible bucket. Import this file only where a bucket is used. */
 import { randomUUID } from 'node:crypto';
+import { posix } from 'node:path';
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import {
@@ -38,23 +39,23 @@ export class BucketStore implements TableStore {
     this.#options = signal === undefined ? {} : { abortSignal: signal };
   }
 
-  async list(start: string, after?: string): Promise<Map<string, StoredFile>> {
-    const files = new Map<string, StoredFile>();
-    const request = { Bucket: this.#bucket, Prefix: this.#prefix + start, Delimiter: '/', StartAfter: after && this.#prefix + after };
-    try {
-      for await (const page of paginateListObjectsV2({ client: this.#client }, request, this.#options)) {
-        const objects = page.Contents ?? [];
-        for (const { Prefix } of page.CommonPrefixes ?? []) objects.push({ Key: Prefix?.slice(0, -1) });
-        for (const { Key = '', Size: size = 0, LastModified, ETag } of objects) {
-          const name = Key.slice(this.#prefix.length);
-          // A web console marks an empty folder with an object of the folder's name.
-          if (name !== '') files.set(name, { name, size, modifiedMs: LastModified?.getTime() ?? 0, stamp: `${size} ${ETag}` });
-        }
-      }
-    } catch (error) {
-      this.#fail(error);
+  async *list(folder: string, after?: string): AsyncGenerator<StoredFile> {
+    for await (const { files } of this.#pages(folder, after)) yield* files.values();
+  }
+
+  async lookUpPage(names: readonly string[]): Promise<(StoredFile | undefined)[]> {
+    const [first = ''] = names;
+    const otherFolder = names.findIndex((name) => posix.dirname(name) !== posix.dirname(first));
+    const wanted = otherFolder < 0 ? names : names.slice(0, otherFolder);
+    const characters = [...first].slice(0, -1);
+    const after = characters.join('');
+    while (!wanted.at(-1)?.startsWith(characters.join(''))) characters.pop();
+    const start = characters.join('');
+    for await (const { files, until } of this.#pages(start, after === start ? undefined : after)) {
+      const covered = wanted.filter((name) => until === null || name <= until);
+      if (covered.length > 0) return covered.map((name) => files.get(name));
     }
-    return files;
+    return this.#fail({ name: 'IncompleteListing' });
   }
 
   read(name: string): Promise<Uint8Array | null> {
@@ -76,7 +77,7 @@ export class BucketStore implements TableStore {
     } finally {
       body.destroy();
     }
-    return (await this.list(name)).get(name) ?? this.#fail({ name: 'NoSuchKey' });
+    return (await this.lookUpPage([name]))[0] ?? this.#fail({ name: 'NoSuchKey' });
   }
 
   async create(name: string, bytes: Uint8Array): Promise<boolean> {
@@ -112,6 +113,26 @@ export class BucketStore implements TableStore {
 
   close(): void {
     this.#client.destroy();
+  }
+
+  /** `until` is the last name that a page covers, or null for the last page. */
+  async *#pages(start: string, after: string | undefined) {
+    const request = { Bucket: this.#bucket, Prefix: this.#prefix + start, Delimiter: '/', StartAfter: after && this.#prefix + after };
+    try {
+      for await (const page of paginateListObjectsV2({ client: this.#client }, request, this.#options)) {
+        const files = new Map<string, StoredFile>();
+        const objects = page.Contents ?? [];
+        for (const { Prefix } of page.CommonPrefixes ?? []) objects.push({ Key: Prefix?.slice(0, -1) });
+        for (const { Key = '', Size: size = 0, LastModified, ETag } of objects) {
+          const name = Key.slice(this.#prefix.length);
+          // A web console marks an empty folder with an object of the folder's name.
+          if (name !== '') files.set(name, { name, size, modifiedMs: LastModified?.getTime() ?? 0, stamp: `${size} ${ETag}` });
+        }
+        yield { files, until: page.IsTruncated ? ([...files.keys()].sort().at(-1) ?? '') : null };
+      }
+    } catch (error) {
+      this.#fail(error);
+    }
   }
 
   #object(name: string) {

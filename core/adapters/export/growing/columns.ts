@@ -1,20 +1,22 @@
 /** Fits deliveries into the columns of a growing table. A column keeps its place, name and kind for ever, and new ones go at the end. */
 import { z } from 'zod';
+import { assert } from '../../../base/assert.ts';
 import { COLUMNS_MAX } from '../../../dataset/table/constants.ts';
 import { type BlockTable, blocksOf, type Cells } from '../../../dataset/table/exported.ts';
 import { floorDivide, powerOfTen } from '../../../dataset/table/integers.ts';
 import { type Column, EMPTY, type Table } from '../../../dataset/table/table.ts';
 import { isSilent } from '../../../sharing/listings/delivery.ts';
 import { tooManyColumns } from './refusals.ts';
-import { type Series, seriesShape } from './shapes.ts';
+import { type GrowingTarget, type Series, seriesShape } from './shapes.ts';
 
-/** A column after the time. `position` is its place in a delivery. */
-export const heldColumn = seriesShape.extend({ position: z.int().min(1) });
+/** A column after the time. `position` is its place in a delivery, or 0 for the machine. */
+export const heldColumn = seriesShape.extend({ position: z.int().min(0) });
 export type HeldColumn = z.infer<typeof heldColumn>;
 
 export const TIME_NAME = 'time';
 const MICROSECONDS = 6;
 export const TIME_COLUMN: Column = { kind: 'time', title: TIME_NAME, unit: 's', decimals: MICROSECONDS, rounded: false };
+export const MACHINE_COLUMN: HeldColumn = { title: 'machine', unit: '', kind: 'text', position: 0 };
 
 const keyOf = ({ position, title, unit, kind }: HeldColumn) => JSON.stringify([position, title, unit, kind]);
 const placed = (series: readonly Series[]) =>
@@ -29,8 +31,24 @@ export async function widened(held: readonly HeldColumn[], listed: readonly Seri
   return [...columns.values()];
 }
 
+/** Returns the title of the first listed column whose values would be lost, or null. The check of a delivery does not cover kinds. */
+export async function misfitColumn(listed: readonly Series[], table: Table): Promise<string | null> {
+  for (const column of placed(listed)) {
+    const { position, title } = column;
+    const found = table.columns[position];
+    if (found?.title !== title || (keyOf({ ...found, position }) !== keyOf(column) && !(await isSilent(table, position)))) return title;
+  }
+  return null;
+}
+
+/** No delivery changes the columns of a fleet. */
+export async function fleetColumns({ fleet, columns }: GrowingTarget, table: Table): Promise<HeldColumn[]> {
+  assert(!!fleet?.machine && (await misfitColumn(columns, table)) === null, 'a delivery must have a machine, and fit its template');
+  return [MACHINE_COLUMN, ...placed(columns)];
+}
+
 /** Returns a delivery with its time in microseconds of UTC, followed by `columns`. A column that the delivery lacks is empty. */
-export function fitted(table: Table, columns: readonly HeldColumn[]): BlockTable {
+export function fitted(table: Table, columns: readonly HeldColumn[], machine = ''): BlockTable {
   const delivered = new Set(placed(table.columns).map(keyOf));
   const sources = columns.map((column) => (delivered.has(keyOf(column)) ? column.position : -1));
   const second = powerOfTen(table.columns[0]?.decimals ?? 0);
@@ -44,7 +62,9 @@ export function fitted(table: Table, columns: readonly HeldColumn[]): BlockTable
     async *blocks() {
       for await (const block of blocksOf(table)) {
         const times = (block[0] as BigInt64Array).map((cell) => floorDivide(cell * micros, second));
-        yield [times, ...columns.map(({ kind }, index) => block[sources[index] ?? -1] ?? emptyCells(kind, times.length))];
+        const filler = ({ kind, position }: HeldColumn) =>
+          position === MACHINE_COLUMN.position ? new Array<string>(times.length).fill(machine) : emptyCells(kind, times.length);
+        yield [times, ...columns.map((column, index) => block[sources[index] ?? -1] ?? filler(column))];
       }
     },
   };

@@ -14,21 +14,21 @@ const FULL_BYTES = 2 ** 25;
  */
 export function filesToMerge(files: Iterable<DataFile>, columns: number): DataFile[] {
   const fullness = ({ add }: DataFile) => Math.max(((rowsIn(add) ?? 0) * columns) / FULL_CELLS, add.size / FULL_BYTES);
-  const small = [...files].filter((file) => hasWholePeriods(file.add.path) && fullness(file) < 1);
-  small.sort((left, right) => left.periods.length - right.periods.length);
+  const small = [...files].filter((file) => fullness(file) < 1 && hasWholePeriods(file.stored.name));
+  small.sort((left, right) => left.periods.size - right.periods.size);
   let count = 0;
   let smaller = 0;
   for (const [index, { periods }] of small.entries()) {
-    if (periods.length <= smaller) count = index + 1;
-    smaller += periods.length;
+    if (periods.size <= smaller) count = index + 1;
+    smaller += periods.size;
   }
   if (count < FILES_MIN) return [];
   const due = small.slice(0, count);
   // A backlog of single periods comes first. Otherwise each step would rewrite the result of the step before.
-  const candidates = count > FILES_MAX ? due.filter(({ periods }) => periods.length <= (due[FILES_MAX]?.periods.length ?? 0)) : due;
+  const candidates = count > FILES_MAX ? due.filter(({ periods }) => periods.size <= (due[FILES_MAX]?.periods.size ?? 0)) : due;
   const chosen: DataFile[] = [];
   let filled = 0;
-  for (const file of candidates.sort((left, right) => (left.periods[0] ?? 0) - (right.periods[0] ?? 0))) {
+  for (const file of candidates.sort((left, right) => left.periods.first - right.periods.first)) {
     if (filled >= 1 || chosen.length === FILES_MAX) break;
     chosen.push(file);
     filled += fullness(file);

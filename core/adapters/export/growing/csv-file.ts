@@ -2,6 +2,7 @@
  * Keeps deliveries in one growing CSV file. Appending in place would show half a delivery, so a longer copy replaces the file.
  * A hidden note beside the file describes it before and after the last replacement. The file's size tells which of the two holds.
  */
+import { randomUUID } from 'node:crypto';
 import { createReadStream, existsSync } from 'node:fs';
 import { chmod, constants, copyFile, readFile, rm, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
@@ -43,10 +44,15 @@ export async function openCsvFile(target: GrowingTarget): Promise<GrowingTable> 
     if (found === null) await setAside(path);
   };
   return {
+    snapshotId: randomUUID(),
     periods,
     damaged: found === null ? [basename(path)] : [],
     compact: false,
-    needsUpkeep: async () => found === null,
+    isFromOtherListing: () => false,
+    // Opening has checked the whole file.
+    verify: async () => undefined,
+    filesOf: async () => [basename(path)],
+    needsUpkeep: () => found === null,
     maintain,
     async choose() {
       if (found === null) throw changedByOthers(path);

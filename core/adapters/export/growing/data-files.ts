@@ -5,21 +5,24 @@ import { isAppError, isCancelled } from '../../../base/app-error.ts';
 import { periodAt, periodRange } from '../../../sharing/listings/periods.ts';
 import { compressors } from '../../import/parquet/pages.ts';
 import { parquetOfValues } from '../parquet.ts';
-import { type HeldColumn, TIME_COLUMN } from './columns.ts';
+import { type HeldColumn, MACHINE_COLUMN, TIME_COLUMN } from './columns.ts';
 import type { Add } from './delta-actions.ts';
 import { namesOf, Statistics } from './delta-schema.ts';
-import type { GrowingTarget } from './shapes.ts';
-import type { StoredFile, TableStore } from './store.ts';
+import { FilePeriods, type MachinePeriod, MachinePeriods } from './machine-periods.ts';
+import { type GrowingTarget, machineKey } from './shapes.ts';
+import type { StoredFile, TableAccess, TableStore } from './store.ts';
 
-/** Some rows, column by column. The first column has the times in microseconds. */
+/** Some rows, column by column. The first column has the times in microseconds. In a fleet, the second has the machines. */
 export type Block = readonly (readonly unknown[])[];
 
-export interface DataFile {
+export interface Content {
+  readonly sha256: string | null;
+  readonly periods: FilePeriods;
+}
+
+export interface DataFile extends Content {
   readonly stored: StoredFile;
   readonly add: Add;
-  readonly sha256: string | null;
-  /** In ascending order. */
-  readonly periods: readonly number[];
 }
 
 export class DamagedFile extends Error {
@@ -31,16 +34,19 @@ export class DamagedFile extends Error {
   }
 }
 
-export const mergedFileName = (periods: readonly number[]) => `periods-${periods[0]}-${periods.at(-1)}-${randomUUID().slice(0, 8)}.parquet`;
+export const mergedFileName = ({ first, last }: FilePeriods) => `periods-${first}-${last}-${randomUUID().slice(0, 8)}.parquet`;
 export const isMerged = (name: string) => /^periods-\d+-\d+-[\da-f]{8}\.parquet$/.test(name);
 
-export function periodInName(name: string): number | null {
-  const [, period] = /^period-(\d{10})\.parquet$/.exec(name) ?? [];
-  return period === undefined ? null : Number(period);
+const PERIOD_FILE = /^period-(\d{10})(?:-([\da-f]{16}))?\.parquet$/;
+export const isPeriodFile = (name: string) => PERIOD_FILE.test(name);
+
+export function periodsInName(name: string): FilePeriods {
+  const [, period, machine = ''] = PERIOD_FILE.exec(name) ?? [];
+  return FilePeriods.of(period === undefined ? [] : [[machine, Number(period)]]);
 }
 
 /** Such a file has all rows of its periods. Other programs may spread a period over several files. */
-export const hasWholePeriods = (name: string) => isMerged(name) || periodInName(name) !== null;
+export const hasWholePeriods = (name: string) => isMerged(name) || isPeriodFile(name);
 
 /** A file up to this size is read with one request. */
 const PIECE_BYTES = 8 * 2 ** 20;
@@ -66,7 +72,7 @@ async function bufferOf(store: TableStore, { name, size }: StoredFile): Promise<
 }
 
 /** Yields one block for each row group. A column that the file lacks is null. @throws DamagedFile */
-export async function* readBlocks(store: TableStore, stored: StoredFile, columns: readonly HeldColumn[]): AsyncGenerator<Block> {
+async function* readBlocks(store: TableStore, stored: StoredFile, columns: readonly HeldColumn[]): AsyncGenerator<Block> {
   const names = namesOf(columns);
   try {
     const file = await bufferOf(store, stored);
@@ -102,37 +108,63 @@ export async function* readBlocks(store: TableStore, stored: StoredFile, columns
   }
 }
 
-/** Returns a function from a time to its period. It is quick for times of one period in a row. */
-export function periodFinder(cadence: GrowingTarget['cadence']): (micros: unknown) => number {
+/** Returns a function from a row to its machine and period. It is quick for times of one period in a row. */
+function periodFinder({ cadence, fleet }: GrowingTarget): (block: Block, row: number) => MachinePeriod {
+  const keys = new Map<unknown, string>();
   let period = 0;
   let range = { fromMs: 0, toMs: 0 };
-  return (micros) => {
-    const ms = Number((micros as bigint) / 1000n);
+  return (block, row) => {
+    const ms = Number((block[0]?.[row] as bigint) / 1000n);
     if (ms < range.fromMs || ms >= range.toMs) {
       period = periodAt(cadence, ms);
       range = periodRange(cadence, period);
     }
-    return period;
+    const name = fleet ? block[1]?.[row] : '';
+    if (typeof name !== 'string' || period < 0) throw new RangeError('the row has no machine or no period');
+    if (!keys.has(name)) keys.set(name, machineKey(name));
+    return [keys.get(name) as string, period];
   };
 }
 
-/** Decodes the time and `columns`, and finds the file's periods by its times. Returns null for a damaged file. */
-export async function scanFile(
-  store: TableStore,
-  stored: StoredFile,
+/** Yields the rows of `sources` that belong to `periods`. @throws DamagedFile */
+export async function* rowsOf(
+  { store, target, signal }: TableAccess,
+  sources: readonly DataFile[],
   columns: readonly HeldColumn[],
-  cadence: GrowingTarget['cadence'],
+  periods: FilePeriods,
+): AsyncGenerator<Block> {
+  const periodOf = periodFinder(target);
+  const wanted = new MachinePeriods().add(periods.values());
+  for (const { stored, sha256, periods: held } of sources) {
+    if (sha256 !== null && sha256 !== (await hashOf(store, stored))) throw new DamagedFile(stored);
+    const isWhole = held.values().every((period) => wanted.has(period));
+    for await (const block of readBlocks(store, stored, columns)) {
+      signal?.throwIfAborted();
+      yield isWhole ? block : block.map((values) => values.filter((_, row) => wanted.has(periodOf(block, row))));
+    }
+  }
+}
+
+/** Decodes the time and `columns`, and finds the file's periods by its rows. Returns null for a damaged file. */
+export async function scanFile(
+  { store, target, signal }: TableAccess,
+  stored: StoredFile,
+  columns: readonly HeldColumn[] = target.fleet ? [MACHINE_COLUMN] : [],
 ): Promise<DataFile | null> {
-  const periodOf = periodFinder(cadence);
-  const periods = new Set<number>();
+  const periodOf = periodFinder(target);
+  const periods = new MachinePeriods();
   const statistics = new Statistics();
   try {
-    for await (const [times = []] of readBlocks(store, stored, columns)) {
-      statistics.count(times as bigint[]);
-      for (const time of times) periods.add(periodOf(time));
+    for await (const block of readBlocks(store, stored, columns)) {
+      signal?.throwIfAborted();
+      const times = block[0] as bigint[];
+      statistics.count(times);
+      for (let row = 0; row < times.length; row++) {
+        const [machine, period] = periodOf(block, row);
+        periods.of(machine).add(period);
+      }
     }
-    const sorted = [...periods].sort((left, right) => left - right);
-    return dataFile(stored, await hashOf(store, stored), statistics, sorted);
+    return dataFile(stored, await hashOf(store, stored), statistics, periods.packed());
   } catch (error) {
     // A damaged time can lie beyond the calendar.
     if (error instanceof DamagedFile || error instanceof RangeError) return null;
@@ -142,7 +174,7 @@ export async function scanFile(
 
 export async function writeDataFile(
   store: TableStore,
-  { name, periods }: { readonly name: string; readonly periods: readonly number[] },
+  { name, periods }: { readonly name: string; readonly periods: FilePeriods },
   columns: readonly HeldColumn[],
   blocks: AsyncIterable<Block>,
 ): Promise<DataFile> {
@@ -166,8 +198,9 @@ async function* observed<Item>(items: AsyncIterable<Item>, observe: (item: Item)
   }
 }
 
-function dataFile(stored: StoredFile, sha256: string, statistics: Statistics, periods: readonly number[]): DataFile {
-  const { name: path, size, modifiedMs: modificationTime } = stored;
+function dataFile(stored: StoredFile, sha256: string, statistics: Statistics, periods: FilePeriods): DataFile {
+  const { name, size, modifiedMs: modificationTime } = stored;
+  const path = name.split('/').map(encodeURIComponent).join('/');
   const add = { path, partitionValues: {}, size, modificationTime, dataChange: true, stats: String(statistics), tags: { sha256 } };
   return { stored, add, sha256, periods };
 }

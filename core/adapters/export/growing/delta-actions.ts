@@ -46,10 +46,12 @@ const actionShape = z.object({
 const actionList = z.array(actionShape).min(1);
 export type Action = z.infer<typeof actionShape>;
 export type Add = z.infer<typeof addShape>;
+export type Remove = NonNullable<Action['remove']>;
 export type MetaData = z.infer<typeof metaDataShape>;
 
 export function encodeCommit(actions: readonly Action[]): Uint8Array {
-  return utf8(actions.map((action) => `${JSON.stringify(action)}\n`).join(''));
+  const plain = (action: Action) => (action.txn ? { txn: { ...action.txn, version: Number(action.txn.version) } } : action);
+  return utf8(actions.map((action) => `${JSON.stringify(plain(action))}\n`).join(''));
 }
 
 /** Returns null for a damaged commit. */

@@ -1,32 +1,40 @@
 /** Replays and extends the log of a Delta table. Other programs may write to the same log. */
 import { join } from 'node:path';
+import { unescape as percentDecoded } from 'node:querystring';
 import { z } from 'zod';
 import { utf8 } from '../../../base/bytes.ts';
+import { systemClock } from '../../system/system-clock.ts';
 import { heldColumn } from './columns.ts';
-import { type Action, type Add, decodeCheckpoint, decodeCommit, encodeCheckpoint, encodeCommit } from './delta-actions.ts';
+import { type Action, type Add, decodeCheckpoint, decodeCommit, encodeCheckpoint, encodeCommit, type Remove } from './delta-actions.ts';
+import { DAY_MS, fileRetentionMs, logRetentionMs } from './delta-properties.ts';
+import { totalRows } from './delta-schema.ts';
 import { jsonLines } from './files.ts';
 import { StaleTable } from './refusals.ts';
-import type { StoredFile, TableStore } from './store.ts';
+import { lookUp, requireUnchanged, type StoredFile, type TableStore } from './store.ts';
 
 export const LOG = '_delta_log';
 const POINTER = `${LOG}/_last_checkpoint`;
 const numbered = (version: number) => `${LOG}/${String(version).padStart(20, '0')}`;
 export const commitName = (version: number) => `${numbered(version)}.json`;
 export const commitPath = (folder: string, version: number) => join(folder, commitName(version));
-const checkpointName = (version: number) => `${numbered(version)}.checkpoint.parquet`;
-const versionOf = (name: string) => Number.parseInt(name.slice(LOG.length + 1), 10);
-const COMMIT = /\/\d{20}\.json$/;
+export const checkpointName = (version: number) => `${numbered(version)}.checkpoint.parquet`;
+export const versionOf = (name: string) => Number.parseInt(name.slice(LOG.length + 1), 10);
+export const COMMIT = /\/\d{20}\.json$/;
 /** A checkpoint is one file, or has as many parts as their names say. */
 const CHECKPOINT = /\/\d{20}\.checkpoint\.(?:\d{10}\.(\d{10})\.)?parquet$/;
 const NEWER_CHECKPOINT = /\/\d{20}\.checkpoint\.[\da-f-]{36}\./;
+/** The version of this transaction is the number of rows. Unlike `commitInfo`, it survives other programs' checkpoints. */
+const ROW_COUNT = 'vouchsafe-rows';
+/** No older file of the log is replayed, because a fleet's log has millions. */
+const NEWEST_FILES = 20_000;
 
 const pointerShape = z.object({ version: z.int().min(0), previous: z.int().optional() });
 /** The part of `commitInfo` by which Vouchsafe knows its own commits. */
-export const ownInfo = z.object({ listing: z.string(), vouchsafe: z.object({ version: z.int(), columns: z.array(heldColumn) }) });
-
-type Decoded = Map<string, { readonly stamp: string; readonly actions: readonly Action[] | null }>;
-/** For each table, the files of its log that were read last time. The check of an unchanged table reads none of them again. */
-const decoded = new Map<string, Decoded>();
+export const ownInfo = z.object({
+  listing: z.string().optional(),
+  fleet: z.string().optional(),
+  vouchsafe: z.object({ version: z.int(), columns: z.array(heldColumn) }),
+});
 
 export class DeltaLog {
   /** -1 if there is no log. */
@@ -34,9 +42,11 @@ export class DeltaLog {
   checkpointVersion = -1;
   protocol: Action['protocol'];
   metaData: Action['metaData'];
+  /** By name. The path of an action is that name as a URI. */
   readonly files = new Map<string, Add>();
-  /** When each file was removed from the table. */
-  readonly tombstones = new Map<string, number>();
+  readonly tombstones = new Map<string, Remove>();
+  /** When each known checkpoint was written, by its version. */
+  readonly checkpoints = new Map<number, number>();
   /** The files of the log that a reader needs, and that are missing or damaged. */
   readonly damaged = new Set<string>();
   /** False if damage hides which files the table has. */
@@ -45,79 +55,124 @@ export class DeltaLog {
   /** Whether another program has changed rows since `lastOwn`, or the format of the log. */
   isChangedByOthers = false;
   readonly #transactions = new Map<string, Action>();
-  readonly #store: TableStore;
-  readonly #decoded: Decoded = new Map();
+  /** The last checkpoint and all after it, as they were read or written. */
+  readonly #tail = new Map<string, StoredFile>();
   #pointer: z.infer<typeof pointerShape> | undefined;
-
-  private constructor(store: TableStore) {
-    this.#store = store;
-  }
+  /** Saves adding up all files for each delivery. */
+  #rows: number | null | undefined;
 
   static async read(store: TableStore): Promise<DeltaLog> {
     const bytes = await store.read(POINTER);
     const pointer = pointerShape.safeParse(jsonLines(bytes)[0]).data;
+    const from = async (version: number) => new DeltaLog().#replay(store, await newestFiles(store, Math.max(0, version)));
     // The log grows with each delivery, and its end is usually enough.
-    let log = await new DeltaLog(store).#replay(await store.list(`${LOG}/`, pointer && numbered(pointer.version)));
-    if (pointer !== undefined && (log.damaged.size > 0 || log.lastOwn === undefined))
-      log = await new DeltaLog(store).#replay(await store.list(`${LOG}/`));
+    let log = await from(pointer?.version ?? 0);
+    if (pointer !== undefined && (log.damaged.size > 0 || log.lastOwn === undefined)) log = await from(log.version - NEWEST_FILES);
     if (bytes !== null && (pointer === undefined || pointer.version > log.checkpointVersion)) log.damaged.add(POINTER);
     log.#pointer = pointer;
-    decoded.set(store.location, log.#decoded);
     return log;
   }
 
+  /** Null if another program has dropped the statistics of a file. */
+  get rows(): number | null {
+    if (this.#rows === undefined) this.#rows = totalRows(this.files.values());
+    return this.#rows;
+  }
+
+  /** What {@link rows} was after Vouchsafe's last commit. Undefined in the log of a released version. */
+  get committedRows(): number | null | undefined {
+    const rows = this.#transactions.get(ROW_COUNT)?.txn?.version;
+    if (rows === undefined) return undefined;
+    return rows < 0n ? null : Number(rows);
+  }
+
+  /** Returns the action that each of Vouchsafe's commits must have. */
+  rowCountAfter(removed: readonly Add[], added: readonly Add[]): Action {
+    const rows = this.rows === null ? -1 : this.rows - (totalRows(removed) ?? 0) + (totalRows(added) ?? 0);
+    return { txn: { appId: ROW_COUNT, version: BigInt(rows) } };
+  }
+
+  /** Looks at the last commit and for a next one, or at all that a reader needs. @throws StaleTable */
+  async requireUnchanged(store: TableStore, extent: 'end' | 'tail'): Promise<void> {
+    if (this.version < 0) throw new StaleTable();
+    const last = commitName(this.version);
+    const names = extent === 'end' && this.#tail.has(last) ? [last] : this.#tail.keys();
+    await requireUnchanged(store, [...names, ...this.damaged, commitName(this.version + 1)], this.#tail);
+  }
+
   /** @throws StaleTable */
-  async commit(actions: readonly Action[]): Promise<void> {
-    if (!(await this.#store.create(commitName(this.version + 1), encodeCommit(actions)))) throw new StaleTable();
+  async commit(store: TableStore, actions: readonly Action[]): Promise<void> {
+    const name = commitName(this.version + 1);
+    const [stored] = (await store.create(name, encodeCommit(actions))) ? await store.lookUpPage([name]) : [];
+    if (stored === undefined) throw new StaleTable();
+    this.#tail.set(name, stored);
     this.version++;
     this.#apply(actions);
+    this.#rows = this.committedRows;
   }
 
   /**
    * Readers start from the last checkpoint, so a new one also mends a damaged log. The one before stays for readers that are at work.
    * VACUUM needs the tombstones of the files that still exist.
    */
-  async checkpoint(exists: (name: string) => boolean): Promise<void> {
+  async checkpoint(store: TableStore, existing: ReadonlyMap<string, StoredFile>): Promise<void> {
+    const expiredMs = systemClock.nowMs() - fileRetentionMs(this);
     const actions: Action[] = [{ protocol: this.protocol }, { metaData: this.metaData }, ...this.#transactions.values()];
     for (const add of this.files.values()) actions.push({ add });
-    for (const [path, deletionTimestamp] of this.tombstones)
-      if (exists(path)) actions.push({ remove: { path, deletionTimestamp, dataChange: false } });
+    for (const [name, remove] of this.tombstones)
+      if (existing.has(name) || (remove.deletionTimestamp ?? 0) > expiredMs) actions.push({ remove });
+      else this.tombstones.delete(name);
     const pointer = { version: this.version, size: actions.length, previous: this.checkpointVersion };
-    await this.#store.write(checkpointName(this.version), [encodeCheckpoint(actions)]);
-    await this.#store.write(POINTER, [utf8(JSON.stringify(pointer))]);
-    const outdated = this.#pointer?.previous ?? -1;
-    if (outdated >= 0 && outdated < this.checkpointVersion) await this.#store.remove(checkpointName(outdated));
-    for (const name of this.damaged) if (versionOf(name) < this.version) await this.#store.remove(name);
+    const stored = await store.write(checkpointName(this.version), [encodeCheckpoint(actions)]);
+    this.#tail.set(POINTER, await store.write(POINTER, [utf8(JSON.stringify(pointer))]));
+    await this.#removeCheckpoint(store, this.#pointer?.previous ?? -1);
+    for (const name of this.damaged) if (versionOf(name) < this.version) await store.remove(name);
+    for (const name of this.#tail.keys()) if (versionOf(name) < this.version) this.#tail.delete(name);
+    this.#tail.set(stored.name, stored);
+    this.checkpoints.set(this.version, stored.modifiedMs);
     this.damaged.clear();
     this.#pointer = pointer;
     this.checkpointVersion = this.version;
   }
 
-  async #replay(listing: ReadonlyMap<string, StoredFile>): Promise<this> {
-    const newestFirst = [...listing.values()].sort((left, right) => (left.name < right.name ? 1 : -1));
+  /** A log that is cleaned keeps the last checkpoint of each day, because its oldest version needs one. */
+  async #removeCheckpoint(store: TableStore, version: number): Promise<void> {
+    if (version < 0 || version >= this.checkpointVersion) return;
+    if (logRetentionMs(this) < Infinity) {
+      const found = await lookUp(store, [commitName(version - 1), checkpointName(version), checkpointName(this.checkpointVersion)]);
+      const dayOf = (each: number) => Math.floor((found.get(checkpointName(each))?.modifiedMs ?? 0) / DAY_MS);
+      if (dayOf(version) !== dayOf(this.checkpointVersion) || !found.has(commitName(version - 1))) return;
+    }
+    await store.remove(checkpointName(version));
+    this.checkpoints.delete(version);
+  }
+
+  async #replay(store: TableStore, newestFirst: readonly StoredFile[]): Promise<this> {
     const commits = newestFirst.filter(({ name }) => COMMIT.test(name));
     const checkpoints = newestFirst.filter(({ name }) => CHECKPOINT.test(name));
     this.version = Math.max(...[commits, checkpoints].map(([last]) => (last === undefined ? -1 : versionOf(last.name))));
     this.isChangedByOthers = newestFirst.some(({ name }) => NEWER_CHECKPOINT.test(name));
-    await this.#applyCheckpoint(checkpoints);
+    await this.#applyCheckpoint(store, checkpoints);
     let next = this.checkpointVersion + 1;
     for (const file of commits.filter(({ name }) => versionOf(name) >= this.checkpointVersion).reverse()) {
-      const actions = await this.#actionsOf(file);
+      const actions = await actionsOf(store, file);
       if (actions === null) this.damaged.add(file.name);
       else if (versionOf(file.name) > this.checkpointVersion) this.#apply(actions);
       if (actions !== null && versionOf(file.name) === next) next++;
     }
     if (next <= this.version) this.damaged.add(commitName(next));
     this.isComplete = next > this.version && !!this.protocol && !!this.metaData;
-    await this.#findOwn(commits);
+    await this.#findOwn(store, commits);
+    for (const file of newestFirst)
+      if (file.name === POINTER || versionOf(file.name) >= this.checkpointVersion) this.#tail.set(file.name, file);
     return this;
   }
 
-  async #applyCheckpoint(newestFirst: readonly StoredFile[]): Promise<void> {
+  async #applyCheckpoint(store: TableStore, newestFirst: readonly StoredFile[]): Promise<void> {
     for (const [version, parts] of Map.groupBy(newestFirst, ({ name }) => versionOf(name))) {
       if (parts.length < Number(CHECKPOINT.exec(parts[0]?.name ?? '')?.[1] ?? 1)) continue;
       const contents = [];
-      for (const part of parts) contents.push(await this.#actionsOf(part));
+      for (const part of parts) contents.push(await actionsOf(store, part));
       if (contents.every((actions) => actions !== null)) {
         this.#apply(contents.flat());
         this.checkpointVersion = version;
@@ -127,25 +182,13 @@ export class DeltaLog {
     }
   }
 
-  async #findOwn(newestFirst: readonly StoredFile[]): Promise<void> {
+  async #findOwn(store: TableStore, newestFirst: readonly StoredFile[]): Promise<void> {
     for (const file of newestFirst) {
-      const actions = (await this.#actionsOf(file)) ?? [];
+      const actions = (await actionsOf(store, file)) ?? [];
       this.lastOwn = ownInfo.safeParse(actions[0]?.commitInfo).data;
       if (this.lastOwn !== undefined) return;
       this.isChangedByOthers ||= actions.some(({ add, remove }) => add?.dataChange || remove?.dataChange);
     }
-  }
-
-  async #actionsOf({ name, stamp }: StoredFile): Promise<readonly Action[] | null> {
-    let known = this.#decoded.get(name) ?? decoded.get(this.#store.location)?.get(name);
-    if (known?.stamp !== stamp) {
-      const bytes = await this.#store.read(name);
-      // Another program is cleaning up the log.
-      if (bytes === null) throw new StaleTable();
-      known = { stamp, actions: COMMIT.test(name) ? decodeCommit(bytes) : await decodeCheckpoint(bytes) };
-    }
-    this.#decoded.set(name, known);
-    return known.actions;
   }
 
   #apply(actions: readonly Action[]): void {
@@ -154,13 +197,36 @@ export class DeltaLog {
       this.metaData = metaData ?? this.metaData;
       if (txn) this.#transactions.set(txn.appId, { txn });
       if (remove) {
-        this.files.delete(remove.path);
-        this.tombstones.set(remove.path, remove.deletionTimestamp ?? 0);
+        const name = nameOf(remove);
+        this.files.delete(name);
+        this.tombstones.set(name, remove);
       }
       if (add) {
-        this.files.set(add.path, add);
-        this.tombstones.delete(add.path);
+        const name = nameOf(add);
+        this.files.set(name, add);
+        this.tombstones.delete(name);
       }
     }
   }
+}
+
+const nameOf = ({ path }: Add | Remove) => (path.includes('%') ? percentDecoded(path) : path);
+
+/** Lists the log from a version on, newest first. */
+async function newestFiles(store: TableStore, version: number): Promise<StoredFile[]> {
+  let files: StoredFile[] = [];
+  const newest = () => files.sort((left, right) => (left.name < right.name ? 1 : -1)).slice(0, NEWEST_FILES);
+  for await (const file of store.list(`${LOG}/`, numbered(version))) {
+    files.push(file);
+    if (files.length >= 2 * NEWEST_FILES) files = newest();
+  }
+  return newest();
+}
+
+/** Returns null for a damaged file. */
+async function actionsOf(store: TableStore, { name }: StoredFile): Promise<readonly Action[] | null> {
+  const bytes = await store.read(name);
+  // Another program is cleaning up the log.
+  if (bytes === null) throw new StaleTable();
+  return COMMIT.test(name) ? decodeCommit(bytes) : decodeCheckpoint(bytes);
 }

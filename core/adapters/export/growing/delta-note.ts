@@ -1,25 +1,32 @@
 /** The hidden note of a Delta table. It has what the log can lose, because other programs delete old commits. */
 import { z } from 'zod';
 import { heldColumn } from './columns.ts';
+import { type Content, isPeriodFile } from './data-files.ts';
 import { jsonLines } from './files.ts';
+import { listingsShape } from './machine-listings.ts';
+import { FilePeriods } from './machine-periods.ts';
+import { runShape } from './shapes.ts';
 import type { TableStore } from './store.ts';
 
 export const NOTE = '.vouchsafe-table';
 
-/** The first period, and the number of periods in a row. */
-export const runShape = z.tuple([z.int(), z.int().min(1).max(1_000_000)]);
-type Run = z.infer<typeof runShape>;
+/** A single feed has the list that released versions read. */
+const runsShape = z.union([z.array(runShape), z.string().refine(FilePeriods.isText)]);
 
 const noteShape = z.object({
   version: z.literal(1),
+  /** In a fleet's table, the fleet's `tableId`. */
   listing: z.string(),
   compact: z.boolean(),
   columns: z.array(heldColumn),
+  /** Counts only while the log has no number of rows. */
   rows: z.int().nullable(),
   /** Files that were modified up to this time have been checked. Copying a table changes all their times. */
   checkedMs: z.number(),
-  /** The files whose names do not tell their periods. This only saves reading them. */
-  files: z.record(z.string(), z.object({ sha256: z.string().nullable(), runs: z.array(runShape) })),
+  /** The files whose names do not tell their periods. A file that is not listed here is read. */
+  files: z.record(z.string(), z.object({ sha256: z.string().nullable(), runs: runsShape })),
+  /** By the key of each machine. */
+  machines: z.record(z.string(), listingsShape).optional(),
 });
 export type Note = z.infer<typeof noteShape>;
 
@@ -27,16 +34,17 @@ export async function readNote(store: TableStore): Promise<Note | undefined> {
   return noteShape.safeParse(jsonLines(await store.read(NOTE))[0]).data;
 }
 
-export function runsOf(ascending: readonly number[]): Run[] {
-  const runs: Run[] = [];
-  for (const period of ascending) {
-    const last = runs.at(-1);
-    if (last !== undefined && last[0] + last[1] === period) last[1]++;
-    else runs.push([period, 1]);
-  }
-  return runs;
+export function notedFiles(files: ReadonlyMap<string, Content>): Note['files'] {
+  const runsOf = (periods: FilePeriods) => (/^\w/.test(periods.text) ? periods.text : [...periods.runs()].map(([, ...run]) => run));
+  const noted = files.entries().filter(([name]) => !isPeriodFile(name));
+  return Object.fromEntries(noted.map(([name, { sha256, periods }]) => [name, { sha256, runs: runsOf(periods) }]));
 }
 
-export function periodsIn(runs: readonly Run[]): number[] {
-  return runs.flatMap(([first, length]) => Array.from({ length }, (_, index) => first + index));
+export function notedContents(note: Note | undefined): Map<string, Content> {
+  const contents = new Map<string, Content>();
+  for (const [name, { sha256, runs }] of Object.entries(note?.files ?? {})) {
+    const text = typeof runs === 'string' ? runs : runs.map(([first, count]) => `:${first}:${count}`).join(' ');
+    contents.set(name, { sha256, periods: new FilePeriods(text) });
+  }
+  return contents;
 }

@@ -1,43 +1,95 @@
 /** Opens a Delta table, and refuses one that belongs to something else or that another program has changed. */
-import { hasWholePeriods } from './data-files.ts';
+import { randomUUID } from 'node:crypto';
+import type { AppError } from '../../../base/app-error.ts';
 import { decodeCommit } from './delta-actions.ts';
 import { commitName, DeltaLog, LOG, ownInfo } from './delta-log.ts';
-import { readNote } from './delta-note.ts';
-import { acceptsFiles, totalRows } from './delta-schema.ts';
-import { DeltaTable } from './delta-table.ts';
+import { NOTE, readNote } from './delta-note.ts';
+import { acceptsFiles } from './delta-schema.ts';
+import { DeltaTable, type TableState } from './delta-table.ts';
 import { Inventory } from './inventory.ts';
-import { changedByOthers, holdsOtherData } from './refusals.ts';
-import type { GrowingTable, GrowingTarget } from './shapes.ts';
-import type { TableStore } from './store.ts';
+import { LogCleanup, ORIGINS } from './log-cleanup.ts';
+import { changedByOthers, holdsOtherData, keepsChanging, StaleTable } from './refusals.ts';
+import { ReplacedFiles } from './replaced-files.ts';
+import { type GrowingTable, type Purpose, tableIdOf } from './shapes.ts';
+import { lookUp, type StoredFile, type TableAccess, type TableStore } from './store.ts';
 
+const ATTEMPTS_MAX = 5;
 const STAGED = '.vouchsafe-commit';
 /** File managers put such files into a folder that the user sees as empty. */
-const isIncidental = (name: string) => name === LOG || /^(\.DS_Store|\.directory|\.vouchsafe.*|desktop\.ini|Thumbs\.db)$/.test(name);
-const isPlainName = (name: string) => /^[\w.-]+\.parquet$/.test(name);
+const isIncidental = (name: string) =>
+  name === LOG || name === ORIGINS || /^(\.DS_Store|\.directory|\.vouchsafe.*|desktop\.ini|Thumbs\.db)$/.test(name);
+/** Refuses a file outside the table's folder, and a hidden one such as the log. */
+const isDataName = (name: string) => name.split('/').every((part) => /^(?![._])[^\\:\p{Cc}]+$/u.test(part));
 
-export async function openDeltaTable(store: TableStore, target: GrowingTarget, signal?: AbortSignal): Promise<GrowingTable> {
+interface Refused {
+  readonly log: DeltaLog;
+  readonly refusal: AppError;
+}
+/** A table is read again only if a file differs from what this process has read or written. */
+const opened = new Map<string, TableState | Refused>();
+
+export async function withDeltaTable<Result>(
+  access: TableAccess,
+  purpose: Purpose,
+  work: (table: GrowingTable) => Promise<Result>,
+): Promise<Result> {
+  const { store, target } = access;
+  const key = JSON.stringify([target.bucket?.endpoint, target.path, tableIdOf(target)]);
+  if (purpose === 'choose') opened.delete(key);
+  for (let attempt = 0; attempt <= ATTEMPTS_MAX; attempt++)
+    try {
+      let table = opened.get(key);
+      if (table !== undefined) await requireCurrent(store, table, purpose);
+      table ??= await read(access);
+      opened.set(key, table);
+      if ('refusal' in table) throw table.refusal;
+      return await work(new DeltaTable(access, table));
+    } catch (error) {
+      if (!(error instanceof StaleTable)) throw error;
+      opened.delete(key);
+    }
+  throw keepsChanging(target.path);
+}
+
+/** @throws StaleTable */
+async function requireCurrent(store: TableStore, table: TableState | Refused, purpose: Purpose): Promise<void> {
+  await table.log.requireUnchanged(store, purpose === 'check' ? 'tail' : 'end');
+  if ('refusal' in table) return;
+  // The user may have put a lost file back.
+  await table.inventory.requireUnchanged(store, table.inventory.damaged);
+  if (purpose === 'check') await table.inventory.checkPage(store);
+}
+
+async function read(access: TableAccess): Promise<TableState | Refused> {
+  const { store, target } = access;
   // The log comes first, because each file exists before its commit.
   const log = await DeltaLog.read(store);
-  const listing = await store.list('');
+  const listing = new Map<string, StoredFile>();
+  for await (const file of store.list('')) listing.set(file.name, file);
   if (listing.has(STAGED)) {
     await finishStaged(store, (name) => listing.has(name));
-    return openDeltaTable(store, target, signal);
+    return read(access);
   }
-  const anyNote = await readNote(store);
-  const note = anyNote?.listing === target.listingId ? anyNote : undefined;
-  const isEmpty = log.version < 0 && [...listing.keys()].every(isIncidental);
-  if (!isEmpty && (log.lastOwn ?? note)?.listing !== target.listingId) throw holdsOtherData(store.location);
+  const anyNote = listing.has(NOTE) ? await readNote(store) : undefined;
+  const note = anyNote?.listing === tableIdOf(target) ? anyNote : undefined;
+  const isEmpty = log.version < 0 && listing.keys().every(isIncidental);
+  if (!isEmpty && (log.lastOwn?.fleet ?? (log.lastOwn ?? note)?.listing) !== tableIdOf(target))
+    return { log, refusal: holdsOtherData(store.location) };
 
   const committed = log.lastOwn?.vouchsafe.columns ?? [];
   const columns = note !== undefined && note.columns.length > committed.length ? note.columns : committed;
   // If a checkpoint has replaced the commits, only the number of rows shows that they were changed.
-  const rows = log.isComplete && log.lastOwn === undefined ? totalRows(log.files.values()) : null;
-  const hasOtherRows = rows !== null && rows !== (note?.rows ?? rows);
-  if (log.isChangedByOthers || hasOtherRows || !acceptsFiles(log, columns) || ![...log.files.keys()].every(isPlainName))
-    throw changedByOthers(store.location);
-  if (log.version < 0 ? [...listing.keys()].some(hasWholePeriods) : !log.isComplete && log.damaged.size === 0) log.damaged.add(LOG);
-  const found = { store, target, log, listing, note, columns };
-  return new DeltaTable(found, await Inventory.take(found), signal);
+  const rows = log.isComplete && log.lastOwn === undefined ? log.rows : null;
+  const expectedRows = log.committedRows === undefined ? note?.rows : log.committedRows;
+  const hasOtherRows = rows !== null && rows !== (expectedRows ?? rows);
+  if (log.isChangedByOthers || hasOtherRows || !acceptsFiles(log, columns) || !log.files.keys().every(isDataName))
+    return { log, refusal: changedByOthers(store.location) };
+  if (log.version < 0 ? !isEmpty : !log.isComplete && log.damaged.size === 0) log.damaged.add(LOG);
+  const inSubfolders = log.files.keys().filter((name) => name.includes('/'));
+  for (const [name, file] of await lookUp(store, inSubfolders)) listing.set(name, file);
+  const inventory = await Inventory.take(access, { log, listing, note, columns });
+  const replaced = new ReplacedFiles(log, inventory);
+  return { snapshotId: randomUUID(), log, inventory, replaced, cleanup: new LogCleanup(log), columns, note };
 }
 
 /** The first release of feeds stages each commit in a hidden file, which a crash can leave behind. */

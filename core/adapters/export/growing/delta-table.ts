@@ -1,116 +1,157 @@
 /**
  * Adds deliveries to a Delta table, repairs it and compacts it (docs/spec/deliveries.md).
- * Invariants: a file is complete before its commit. A file is deleted only if the table has all its periods in other files.
+ * Invariants: a file is complete before its commit. The state changes only after the store, so it stays valid after a failure.
  */
 import { randomUUID } from 'node:crypto';
-import { isDeepStrictEqual } from 'node:util';
 import { utf8 } from '../../../base/bytes.ts';
 import type { Table } from '../../../dataset/table/table.ts';
+import type { PeriodSet } from '../../../sharing/listings/period-set.ts';
 import { systemClock } from '../../system/system-clock.ts';
 import { valuesOf } from '../parquet.ts';
-import { fitted, type HeldColumn, widened } from './columns.ts';
+import { fitted, fleetColumns, type HeldColumn, widened } from './columns.ts';
 import { filesToMerge } from './compaction.ts';
-import {
-  type Block,
-  DamagedFile,
-  type DataFile,
-  hashOf,
-  hasWholePeriods,
-  isMerged,
-  mergedFileName,
-  periodFinder,
-  periodInName,
-  readBlocks,
-  writeDataFile,
-} from './data-files.ts';
+import { type Block, DamagedFile, type DataFile, hasWholePeriods, mergedFileName, rowsOf, writeDataFile } from './data-files.ts';
 import type { Action } from './delta-actions.ts';
-import { NOTE, type Note, runsOf } from './delta-note.ts';
-import { acceptsFiles, emptyMetaData, PROTOCOL, totalRows, withColumns } from './delta-schema.ts';
-import type { FoundTable, Inventory } from './inventory.ts';
-import { changedByOthers, StaleTable } from './refusals.ts';
-import { type CompactChoice, type GrowingTable, type PaidDelivery, periodFileName, type WithReceived } from './shapes.ts';
+import type { DeltaLog } from './delta-log.ts';
+import { NOTE, type Note, notedFiles } from './delta-note.ts';
+import { isAppendOnly } from './delta-properties.ts';
+import { acceptsFiles, emptyMetaData, PROTOCOL, withColumns } from './delta-schema.ts';
+import type { Inventory } from './inventory.ts';
+import type { LogCleanup } from './log-cleanup.ts';
+import { listingOf, withPeriod } from './machine-listings.ts';
+import { FilePeriods } from './machine-periods.ts';
+import { appendOnly, changedByOthers, StaleTable } from './refusals.ts';
+import type { ReplacedFiles } from './replaced-files.ts';
+import {
+  type CompactChoice,
+  type GrowingTable,
+  machineKey,
+  type PaidDelivery,
+  periodFileName,
+  tableIdOf,
+  type WithReceived,
+} from './shapes.ts';
+import type { TableAccess } from './store.ts';
 
 /** A reader opens the last checkpoint, and the commits after it. */
-const CHECKPOINT_COMMITS = 100;
-/** How long the files that were merged stay for readers that have opened the table before. */
-export const REPLACED_MS = 3_600_000;
+const CHECKPOINT_COMMITS = { usual: 100, max: 500 };
+/** A large checkpoint waits for one commit for each so many of its files, which limits its cost for a delivery. */
+const CHECKPOINT_FILES = 100;
+
+/** What a process knows of a table between two calls. */
+export interface TableState {
+  readonly snapshotId: string;
+  readonly log: DeltaLog;
+  readonly inventory: Inventory;
+  readonly replaced: ReplacedFiles;
+  readonly cleanup: LogCleanup;
+  columns: readonly HeldColumn[];
+  note: Note | undefined;
+}
 
 export class DeltaTable implements GrowingTable {
   compact: boolean;
-  readonly #found: FoundTable;
-  readonly #inventory: Inventory;
-  readonly #signal: AbortSignal | undefined;
-  #columns: readonly HeldColumn[];
-  #savedNote: Note | undefined;
+  readonly snapshotId: string;
+  readonly periods: PeriodSet;
+  readonly #access: TableAccess;
+  readonly #state: TableState;
+  readonly #machine: string;
 
-  constructor(found: FoundTable, inventory: Inventory, signal?: AbortSignal) {
-    this.compact = found.note?.compact ?? found.target.compact;
-    this.#found = found;
-    this.#inventory = inventory;
-    this.#signal = signal;
-    this.#columns = found.columns;
-    this.#savedNote = found.note;
-  }
-
-  get periods(): ReadonlySet<number> {
-    return this.#inventory.periods;
+  /** @throws AppError `TABLE_APPEND_ONLY` */
+  constructor(access: TableAccess, state: TableState) {
+    this.#access = access;
+    this.#state = state;
+    this.#machine = machineKey(access.target.fleet?.machine);
+    this.compact = state.note?.compact ?? access.target.compact;
+    this.snapshotId = state.snapshotId;
+    this.periods = state.inventory.periods.of(this.#machine);
+    const [damaged] = this.damaged;
+    if (damaged !== undefined && isAppendOnly(state.log) && this.#removedByRepair().length > 0)
+      throw appendOnly(access.store.location, damaged);
   }
 
   get damaged(): string[] {
-    return [...this.#inventory.damaged, ...this.#found.log.damaged];
+    return [...this.#state.inventory.damaged, ...this.#state.log.damaged];
+  }
+
+  isFromOtherListing(period: number): boolean {
+    const listings = this.#state.note?.machines?.[this.#machine];
+    return listings !== undefined && listingOf(listings, period) !== this.#access.target.listingId;
+  }
+
+  verify(periods: readonly number[]): Promise<void> {
+    const { inventory } = this.#state;
+    return inventory.requireUnchanged(this.#access.store, inventory.filesAround(this.#own(periods)));
+  }
+
+  async filesOf(period: number): Promise<string[]> {
+    const { inventory } = this.#state;
+    const own = periodFileName(period, this.#machine);
+    const holds = (name: string) => inventory.files.get(name)?.periods.has([this.#machine, period]);
+    const names = inventory.listing.has(own) ? [own] : inventory.filesAround(this.#own([period])).filter(holds);
+    await inventory.requireUnchanged(this.#access.store, names);
+    return names;
   }
 
   async choose(compact: CompactChoice): Promise<void> {
-    const isNew = this.#found.log.version < 0 && this.periods.size === 0;
+    const { log, inventory, note } = this.#state;
+    const isNew = log.version < 0 && inventory.files.size === 0;
     if (typeof compact === 'boolean') this.compact = compact;
     else if (compact === 'if-new' && isNew) this.compact = true;
-    if (!isNew || this.#savedNote !== undefined) {
+    if (!isNew || note !== undefined) {
       await this.#repair();
       await this.#saveNote();
     }
   }
 
   async add(deliveries: readonly PaidDelivery[], withReceived: WithReceived): Promise<void> {
-    const { log } = this.#found;
     await this.#repair();
     for (const delivery of deliveries) await withReceived(delivery.offerId, (table) => this.#append(delivery, table));
-    await this.#saveNote();
-    if (log.version - log.checkpointVersion >= CHECKPOINT_COMMITS) await this.#checkpoint();
+    await this.#checkpointAfter(CHECKPOINT_COMMITS.usual);
   }
 
-  async needsUpkeep(): Promise<boolean> {
+  needsUpkeep(): boolean {
+    const { log, replaced, cleanup } = this.#state;
     if (this.damaged.length > 0) return true;
-    if (this.#found.log.version < 0) return false;
-    return this.#filesToMerge().length > 0 || !isDeepStrictEqual(this.#note(), this.#savedNote) || (await this.#expired()).length > 0;
+    if (log.version < 0) return false;
+    return this.#isNoteOutdated() || cleanup.isDue || this.#filesToMerge().length > 0 || replaced.expired(this.compact).length > 0;
   }
 
   async maintain(): Promise<void> {
-    const { store, listing, log } = this.#found;
+    const { log, replaced, cleanup } = this.#state;
     await this.#repair();
     if (log.version < 0) return;
-    const expired = await this.#expired();
-    for (const name of expired) {
-      await store.remove(name);
-      listing.delete(name);
-    }
+    await replaced.delete(this.#access, this.compact);
     const sources = this.#filesToMerge();
     if (sources.length > 0) await this.#merge(sources);
-    await this.#saveNote();
-    if (sources.length > 0 && this.#filesToMerge().length === 0) await this.#checkpoint();
+    if (this.#isNoteOutdated()) await this.#saveNote();
+    if (cleanup.isDue) await cleanup.step(this.#access.store);
+  }
+
+  #own(periods: readonly number[]): FilePeriods {
+    return FilePeriods.of(periods.map((period) => [this.#machine, period]));
   }
 
   async #append({ offerId: offer, period, root, terms, ownerName }: PaidDelivery, table: Table): Promise<void> {
-    const { store, target, log } = this.#found;
-    this.#columns = await widened(this.#columns, target.columns, table);
-    if (!acceptsFiles(log, this.#columns)) throw changedByOthers(store.location);
+    const { store, target } = this.#access;
+    const { log, note } = this.#state;
+    const machine = target.fleet?.machine ?? undefined;
+    const columns = await (target.fleet ? fleetColumns(target, table) : widened(this.#state.columns, target.columns, table));
+    if (!acceptsFiles(log, columns)) throw changedByOthers(store.location);
+    this.#state.columns = columns;
     // The note must describe every file, in case the log is lost.
-    if (this.#columns.length !== this.#savedNote?.columns.length) await this.#saveNote();
-    const blocks = valuesOf({ ...fitted(table, this.#columns), long: [] }, { doubles: true });
-    const file = await writeDataFile(store, { name: periodFileName(period), periods: [period] }, this.#columns, blocks);
+    const known = note?.machines?.[this.#machine];
+    const listings = target.fleet && withPeriod(known, this.periods, target.listingId, period);
+    if (listings !== undefined && listings !== known) await this.#saveNote({ ...note?.machines, [this.#machine]: listings });
+    else if (this.#isNoteOutdated()) await this.#saveNote();
+    const blocks = valuesOf({ ...fitted(table, columns, machine), long: [] }, { doubles: true });
+    const file = await this.#write(periodFileName(period, this.#machine), this.#own([period]), blocks);
     const info = {
       operation: 'WRITE',
       operationParameters: { mode: 'Append' },
       isBlindAppend: true,
+      listing: target.listingId,
+      machine,
       period,
       offer,
       root,
@@ -120,116 +161,120 @@ export class DeltaTable implements GrowingTable {
     await this.#commit(info, [], [file]);
   }
 
+  #removedByRepair(): string[] {
+    const { log, inventory } = this.#state;
+    return [...log.files.keys()].filter((name) => !inventory.files.has(name));
+  }
+
   /** Takes the damaged files out of the table, with all other rows of their periods. Those periods can then be added again. */
   async #repair(): Promise<void> {
-    const { store, listing, log } = this.#found;
-    const { files, damaged } = this.#inventory;
+    const { store } = this.#access;
+    const { inventory, log } = this.#state;
+    const { files, damaged, partial, listing } = inventory;
     if (this.damaged.length === 0) return;
-    const added = [...files.values()].filter(({ add }) => !log.files.has(add.path));
-    const removed = [...log.files.keys()].filter((name) => !files.has(name));
-    for (const file of files.values()) {
-      const kept = file.periods.filter((period) => this.periods.has(period));
-      if (kept.length === file.periods.length) continue;
-      removed.push(file.add.path);
-      if (kept.length > 0) added.push(await this.#rewrite([file], `part-${randomUUID()}.parquet`, kept));
-    }
+    const added = [...files.values()].filter(({ stored }) => !log.files.has(stored.name));
+    for (const [file, kept] of partial) if (kept.size > 0) added.push(await this.#rewrite([file], kept));
     // A damaged file may be all that is left of its rows, so it is only hidden.
-    for (const name of damaged) if (listing.delete(name)) await store.rename(name, `.vouchsafe-${name}.damaged`);
-    await this.#commit({ operation: 'FSCK' }, removed, added);
+    for (const name of [...damaged].filter((each) => listing.has(each) && !each.includes('/'))) {
+      await store.rename(name, `.vouchsafe-${name}.damaged`);
+      inventory.forget(name);
+    }
+    await this.#commit({ operation: 'FSCK' }, this.#removedByRepair(), added);
     damaged.clear();
-    if (log.damaged.size > 0) await this.#checkpoint();
+    partial.clear();
+    if (log.damaged.size > 0) await log.checkpoint(store, listing);
+    await this.#saveNote();
   }
 
   #filesToMerge(): DataFile[] {
-    return this.compact ? filesToMerge(this.#inventory.files.values(), this.#columns.length + 1) : [];
+    const { inventory, columns } = this.#state;
+    return this.compact ? filesToMerge(inventory.files.values(), columns.length + 1) : [];
   }
 
   async #merge(sources: readonly DataFile[]): Promise<void> {
-    const periods = sources.flatMap((file) => file.periods).sort((left, right) => left - right);
-    const merged = await this.#rewrite(sources, mergedFileName(periods), periods);
-    const removed = sources.map(({ add }) => add.path);
-    await this.#commit({ operation: 'OPTIMIZE' }, removed, [merged]);
+    const merged = await this.#rewrite(sources, FilePeriods.of(sources.values().flatMap(({ periods }) => periods.values())));
+    const removed = sources.map(({ stored }) => stored.name);
+    try {
+      await this.#commit({ operation: 'OPTIMIZE' }, removed, [merged]);
+    } catch (error) {
+      // Otherwise each retry would leave one more file on a disk that may be full.
+      this.#state.replaced.searchedMs = 0;
+      throw error;
+    }
+    if (this.#filesToMerge().length === 0) await this.#checkpointAfter(1);
   }
 
   /** Copies the rows of `periods` into a new file. */
-  async #rewrite(sources: readonly DataFile[], name: string, periods: readonly number[]): Promise<DataFile> {
+  async #rewrite(sources: readonly DataFile[], periods: FilePeriods): Promise<DataFile> {
+    const { inventory, columns } = this.#state;
+    const names = sources.map(({ stored }) => stored.name);
+    await inventory.requireUnchanged(this.#access.store, names);
+    const name = names.every(hasWholePeriods) ? mergedFileName(periods) : `part-${randomUUID()}.parquet`;
     try {
-      return await writeDataFile(this.#found.store, { name, periods }, this.#columns, this.#rowsOf(sources, new Set(periods)));
+      return await this.#write(name, periods, rowsOf(this.#access, sources, columns, periods));
     } catch (error) {
       if (!(error instanceof DamagedFile)) throw error;
-      this.#inventory.markDamaged(error.file);
+      inventory.markDamaged(error.file);
       throw new StaleTable();
     }
   }
 
-  async *#rowsOf(sources: readonly DataFile[], wanted: ReadonlySet<number>): AsyncGenerator<Block> {
-    const { store, target } = this.#found;
-    const periodOf = periodFinder(target.cadence);
-    for (const { stored, sha256, periods } of sources) {
-      if (sha256 !== null && sha256 !== (await hashOf(store, stored))) throw new DamagedFile(stored);
-      const isWhole = periods.every((period) => wanted.has(period));
-      for await (const block of readBlocks(store, stored, this.#columns)) {
-        this.#signal?.throwIfAborted();
-        yield isWhole ? block : block.map((values) => values.filter((_, row) => wanted.has(periodOf(block[0]?.[row]))));
-      }
-    }
-  }
-
-  /** Returns the files that compaction has replaced long enough ago, or that a crash has left. */
-  async #expired(): Promise<string[]> {
-    const { listing, log } = this.#found;
-    // What only another program has replaced is left to its VACUUM.
-    if (!this.compact && ![...listing.keys()].some(isMerged)) return [];
-    const expired: string[] = [];
-    for (const [name, stored] of listing) {
-      if (log.files.has(name) || !hasWholePeriods(name)) continue;
-      const isOld = Math.abs(systemClock.nowMs() - (log.tombstones.get(name) ?? 0)) >= REPLACED_MS;
-      if (isOld && (await this.#inventory.covers(stored))) expired.push(name);
-    }
-    return expired;
+  async #write(name: string, periods: FilePeriods, blocks: AsyncIterable<Block>): Promise<DataFile> {
+    const file = await writeDataFile(this.#access.store, { name, periods }, this.#state.columns, blocks);
+    this.#state.inventory.listing.set(name, file.stored);
+    return file;
   }
 
   async #commit(info: { readonly operation: string }, removed: readonly string[], added: readonly DataFile[]): Promise<void> {
-    const { log, target, listing } = this.#found;
+    const { store, target } = this.#access;
+    const { log, inventory, columns } = this.#state;
     const timestamp = systemClock.nowMs();
     const dataChange = info.operation !== 'OPTIMIZE';
-    const metaData = withColumns(log.metaData ?? emptyMetaData(timestamp), this.#columns);
-    const vouchsafe = { version: log.version + 1, tableId: metaData.id, createdTime: metaData.createdTime, columns: this.#columns };
-    const actions: Action[] = [{ commitInfo: { timestamp, ...info, engineInfo: 'Vouchsafe', listing: target.listingId, vouchsafe } }];
+    const metaData = withColumns(log.metaData ?? emptyMetaData(timestamp), columns);
+    const vouchsafe = { version: log.version + 1, tableId: metaData.id, createdTime: metaData.createdTime, columns };
+    const owner = target.fleet ? { fleet: target.fleet.tableId } : { listing: target.listingId };
+    const actions: Action[] = [{ commitInfo: { timestamp, ...info, engineInfo: 'Vouchsafe', ...owner, vouchsafe } }];
     if (!log.protocol) actions.push({ protocol: PROTOCOL });
     if (metaData !== log.metaData) actions.push({ metaData });
+    const leaving = removed.flatMap((name) => log.files.get(name) ?? []);
+    const coming = added.map(({ add }) => ({ ...add, dataChange }));
+    actions.push(log.rowCountAfter(leaving, coming));
     // In this order, a commit that has lost its last lines doubles no rows.
-    for (const path of removed) actions.push({ remove: { path, deletionTimestamp: timestamp, dataChange } });
-    for (const { add } of added) actions.push({ add: { ...add, dataChange } });
-    await log.commit(actions);
-    for (const name of removed) this.#inventory.files.delete(name);
-    for (const file of added) {
-      this.#inventory.include(file);
-      listing.set(file.stored.name, file.stored);
-    }
+    for (const { path } of leaving) actions.push({ remove: { path, deletionTimestamp: timestamp, dataChange } });
+    for (const add of coming) actions.push({ add });
+    await log.commit(store, actions);
+    for (const name of removed) inventory.exclude(name);
+    for (const file of added) inventory.include(file);
   }
 
-  #checkpoint(): Promise<void> {
-    return this.#found.log.checkpoint((name) => this.#found.listing.has(name));
+  async #checkpointAfter(commits: number): Promise<void> {
+    const { log, inventory } = this.#state;
+    const forSize = Math.min(CHECKPOINT_COMMITS.max, (log.files.size + log.tombstones.size) / CHECKPOINT_FILES);
+    if (log.version - log.checkpointVersion < Math.max(commits, forSize)) return;
+    await this.#saveNote();
+    await log.checkpoint(this.#access.store, inventory.listing);
   }
 
-  #note(): Note {
-    const { target, log } = this.#found;
-    const files = [...this.#inventory.files].filter(([name]) => periodInName(name) === null);
-    return {
+  #isNoteOutdated(): boolean {
+    const { inventory, columns, note } = this.#state;
+    return inventory.isNoteOutdated || columns.length !== note?.columns.length;
+  }
+
+  async #saveNote(machines = this.#state.note?.machines): Promise<void> {
+    const { store, target } = this.#access;
+    const { log, inventory, columns } = this.#state;
+    const note: Note = {
       version: 1,
-      listing: target.listingId,
+      listing: tableIdOf(target),
       compact: this.compact,
-      columns: [...this.#columns],
-      rows: totalRows(log.files.values()),
-      checkedMs: this.#inventory.checkedMs,
-      files: Object.fromEntries(files.map(([name, { sha256, periods }]) => [name, { sha256, runs: runsOf(periods) }])),
+      columns: [...columns],
+      rows: log.version >= 0 && log.committedRows === undefined ? log.rows : null,
+      checkedMs: inventory.checkedMs,
+      files: notedFiles(inventory.files),
+      machines,
     };
-  }
-
-  async #saveNote(): Promise<void> {
-    const note = this.#note();
-    if (!isDeepStrictEqual(note, this.#savedNote)) await this.#found.store.write(NOTE, [utf8(JSON.stringify(note))]);
-    this.#savedNote = note;
+    inventory.listing.set(NOTE, await store.write(NOTE, [utf8(JSON.stringify(note))]));
+    inventory.isNoteOutdated = false;
+    this.#state.note = note;
   }
 }

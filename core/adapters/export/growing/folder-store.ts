@@ -1,14 +1,18 @@
 /** Keeps the files of a Delta table in a folder. */
 import { createReadStream, existsSync, type Stats, statSync } from 'node:fs';
-import { link, mkdir, readdir, readFile, rm, stat } from 'node:fs/promises';
+import { link, mkdir, opendir, readFile, rm, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { flushFolder, renameDurably, unlessMissing } from '../../system/atomic-file.ts';
 import { type Pieces, partialIn, writeFlushed } from './files.ts';
-import type { StoredFile, TableStore } from './store.ts';
+import { PAGE_FILES, type StoredFile, type TableStore } from './store.ts';
 
 export function folderStore(location: string): TableStore {
   const at = (name: string) => join(location, name);
+  const find = (name: string) => {
+    const found = statSync(at(name), { throwIfNoEntry: false });
+    return found && storedFile(name, found);
+  };
   const staging = async <Result>(name: string, pieces: Pieces, publish: (partial: string, path: string) => Promise<Result>) => {
     const partial = partialIn(location);
     // After a crash, this name can be a second link to a commit.
@@ -23,15 +27,15 @@ export function folderStore(location: string): TableStore {
   };
   return {
     location,
-    async list(folder, after = '') {
-      const files = new Map<string, StoredFile>();
-      for (const entry of (await readdir(at(folder)).catch(unlessMissing)) ?? []) {
-        const name = folder + entry;
-        const found = name > after ? statSync(at(name), { throwIfNoEntry: false }) : undefined;
-        if (found !== undefined) files.set(name, storedFile(name, found));
+    async *list(folder, after = '') {
+      // A fleet's log has too many names to hold them all.
+      for await (const entry of (await opendir(at(folder), { bufferSize: PAGE_FILES }).catch(unlessMissing)) ?? []) {
+        const name = folder + entry.name;
+        const found = name > after ? find(name) : undefined;
+        if (found !== undefined) yield found;
       }
-      return files;
     },
+    lookUpPage: async (names) => names.map(find),
     read: async (name) => (await readFile(at(name)).catch(unlessMissing)) ?? null,
     readRange: (name, start, end) => buffer(createReadStream(at(name), { start, end: end - 1, highWaterMark: 2 ** 20 })),
     async write(name, pieces) {
@@ -45,7 +49,7 @@ export function folderStore(location: string): TableStore {
 }
 
 function storedFile(name: string, { size, mtimeMs, ctimeMs }: Stats): StoredFile {
-  return { name, size, modifiedMs: Math.floor(mtimeMs), stamp: `${size} ${mtimeMs} ${ctimeMs}` };
+  return { name, size, modifiedMs: Math.floor(mtimeMs), stamp: [size, mtimeMs, ctimeMs].join(' ') };
 }
 
 /** A hard link fails if its name exists, whereas a rename would replace another program's commit. */

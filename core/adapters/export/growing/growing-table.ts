@@ -5,13 +5,12 @@
 import { access, constants, mkdir, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { isAppError } from '../../../base/app-error.ts';
+import { assert } from '../../../base/assert.ts';
 import { isCsvPath } from '../../../operations/destination.ts';
 import { writeFailure } from '../../system/atomic-file.ts';
 import { folderStore } from './folder-store.ts';
-import { holdsOtherData, keepsChanging, StaleTable } from './refusals.ts';
-import type { CompactChoice, GrowingTable, GrowingTarget, Holdings, PaidDelivery, WithReceived } from './shapes.ts';
-
-const ATTEMPTS_MAX = 5;
+import { holdsOtherData } from './refusals.ts';
+import type { CompactChoice, GrowingTable, GrowingTarget, Holdings, PaidDelivery, Purpose, TableStatus, WithReceived } from './shapes.ts';
 
 /** Checks that the table can be written, and sets whether it compacts. Returns that setting. */
 export function chooseTable(target: GrowingTarget, compact: CompactChoice, signal?: AbortSignal): Promise<boolean> {
@@ -21,18 +20,27 @@ export function chooseTable(target: GrowingTarget, compact: CompactChoice, signa
   });
 }
 
-/** Checks the table without creating or repairing it. The periods of a damaged file count as missing. */
-export function deliveriesHeld(target: GrowingTarget, periods: readonly number[], signal?: AbortSignal): Promise<Holdings> {
-  return withGrowing(target, 'read', signal, async (table) => ({
-    held: table.periods.size,
-    missing: periods.filter((period) => !table.periods.has(period)),
-    damaged: table.damaged,
-    compact: table.compact,
-    needsUpkeep: await table.needsUpkeep(),
-  }));
+/** Searches the log and the next page of files for damage. It neither creates nor repairs the table. */
+export function checkTable(target: GrowingTarget, signal?: AbortSignal): Promise<TableStatus> {
+  return withGrowing(target, 'check', signal, async (table) => statusOf(table));
 }
 
-/** Adds the deliveries whose periods the table lacks. Each must have passed `matchesDelivery`. */
+/** Checks the files of these periods without creating or repairing the table. The periods of a damaged file count as missing. */
+export function deliveriesHeld(target: GrowingTarget, periods: readonly number[], signal?: AbortSignal): Promise<Holdings> {
+  return withGrowing(target, 'read', signal, async (table) => {
+    const isHeld = (period: number) => table.periods.has(period) && !table.isFromOtherListing(period);
+    await table.verify(periods.filter(isHeld));
+    const missing = periods.filter((period) => !isHeld(period));
+    return { ...statusOf(table), held: table.periods.size, missing, taken: missing.filter((period) => table.periods.has(period)) };
+  });
+}
+
+/** Returns the names of existing files with the rows of a period. There are none if the table lacks it. */
+export function deliveryFiles(target: GrowingTarget, period: number, signal?: AbortSignal): Promise<string[]> {
+  return withGrowing(target, 'read', signal, async (table) => (table.periods.has(period) ? table.filesOf(period) : []));
+}
+
+/** Adds the deliveries whose periods the table lacks. Each must have passed `matchesDelivery`, and in a fleet `misfitColumn`. */
 export function addDeliveries(
   target: GrowingTarget,
   deliveries: readonly PaidDelivery[],
@@ -49,31 +57,31 @@ export function addDeliveries(
   });
 }
 
-/** Takes damaged files out of the table, and does one step of its compaction. */
+/** Takes damaged files out of the table, and does one step of its compaction and clean-up. */
 export function maintainTable(target: GrowingTarget, signal?: AbortSignal): Promise<void> {
   return withGrowing(target, 'write', signal, (table) => table.maintain());
 }
 
+function statusOf(table: GrowingTable): TableStatus {
+  const { snapshotId, damaged, compact } = table;
+  return { snapshotId, damaged, compact, needsUpkeep: table.needsUpkeep() };
+}
+
 async function withGrowing<Result>(
   target: GrowingTarget,
-  purpose: 'read' | 'write' | 'choose',
+  purpose: Purpose,
   signal: AbortSignal | undefined,
   work: (table: GrowingTable) => Promise<Result>,
 ): Promise<Result> {
   const { path } = target;
+  assert(target.fleet === undefined || !isCsvPath(path), 'a fleet has a Delta table');
   const bucket = target.bucket && new (await import('./bucket-store.ts')).BucketStore(path, target.bucket, signal);
   try {
-    if (bucket === null) await requirePlace(path, purpose !== 'read');
+    if (bucket === null) await requirePlace(path, purpose === 'write' || purpose === 'choose');
     else if (purpose === 'choose') await bucket.requireConditionalWrites();
     if (isCsvPath(path)) return await work(await (await import('./csv-file.ts')).openCsvFile(target));
-    const { openDeltaTable } = await import('./delta-opening.ts');
-    for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++)
-      try {
-        return await work(await openDeltaTable(bucket ?? folderStore(path), target, signal));
-      } catch (error) {
-        if (!(error instanceof StaleTable)) throw error;
-      }
-    throw keepsChanging(path);
+    const { withDeltaTable } = await import('./delta-opening.ts');
+    return await withDeltaTable({ store: bucket ?? folderStore(path), target, signal }, purpose, work);
   } catch (error) {
     throw isAppError(error) || !('syscall' in Object(error)) ? error : writeFailure(path, error);
   } finally {

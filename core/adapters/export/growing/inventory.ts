@@ -1,21 +1,20 @@
 /** Compares the files of a Delta table with its log, and finds out which periods they hold. It writes nothing. */
 import type { HeldColumn } from './columns.ts';
-import { type DataFile, hashOf, hasWholePeriods, periodInName, scanFile } from './data-files.ts';
+import { type Content, type DataFile, hashOf, hasWholePeriods, isMerged, isPeriodFile, periodsInName, scanFile } from './data-files.ts';
 import type { Add } from './delta-actions.ts';
 import type { DeltaLog } from './delta-log.ts';
-import { type Note, periodsIn } from './delta-note.ts';
+import { NOTE, type Note, notedContents } from './delta-note.ts';
 import { rowsIn } from './delta-schema.ts';
-import type { GrowingTarget } from './shapes.ts';
-import type { StoredFile, TableStore } from './store.ts';
+import { FilePeriods, MachinePeriods } from './machine-periods.ts';
+import { StaleTable } from './refusals.ts';
+import { periodFileName } from './shapes.ts';
+import { PAGE_FILES, requireUnchanged, type StoredFile, type TableAccess, type TableStore } from './store.ts';
 
-type Content = Pick<DataFile, 'periods' | 'sha256'>;
 /** What a file held when it had this stamp. A damaged file has no content. */
 type Verdicts = Map<string, { readonly stamp: string; readonly content: Content | null }>;
 const verdictsOfTables = new Map<string, Verdicts>();
 
-export interface FoundTable {
-  readonly store: TableStore;
-  readonly target: GrowingTarget;
+interface FoundTable {
   readonly log: DeltaLog;
   readonly listing: Map<string, StoredFile>;
   readonly note: Note | undefined;
@@ -23,27 +22,42 @@ export interface FoundTable {
 }
 
 export class Inventory {
+  /** All files in the table's folder, as they were found or written. */
+  readonly listing: Map<string, StoredFile>;
   /** The sound files of the table. */
   readonly files = new Map<string, DataFile>();
   /** The files of the table that are missing or damaged. */
   readonly damaged = new Set<string>();
+  /** The sound files of which a repair keeps only these periods. */
+  readonly partial = new Map<DataFile, FilePeriods>();
   /** The periods that have all their rows in sound files. */
-  readonly periods = new Set<number>();
+  readonly periods = new MachinePeriods();
   checkedMs: number;
-  readonly #table: FoundTable;
+  /** Whether files had to be read that the note could describe. */
+  isNoteOutdated = false;
+  readonly #log: DeltaLog;
+  readonly #columns: readonly HeldColumn[];
+  readonly #noted: ReadonlyMap<string, Content>;
+  readonly #notedMs: number;
   readonly #verdicts: Verdicts;
+  /** The files that the regular checks look at next, in ascending order. */
+  #unchecked: string[] = [];
 
-  private constructor(table: FoundTable) {
-    this.#table = table;
-    this.checkedMs = table.note?.checkedMs ?? 0;
-    this.#verdicts = verdictsOfTables.get(table.store.location) ?? new Map();
-    verdictsOfTables.set(table.store.location, this.#verdicts);
-    for (const name of this.#verdicts.keys()) if (!table.listing.has(name)) this.#verdicts.delete(name);
+  private constructor(location: string, { log, listing, note, columns }: FoundTable) {
+    this.listing = listing;
+    this.checkedMs = note?.checkedMs ?? 0;
+    this.#log = log;
+    this.#columns = columns;
+    this.#noted = notedContents(note);
+    this.#notedMs = this.checkedMs;
+    this.#verdicts = verdictsOfTables.get(location) ?? new Map();
+    verdictsOfTables.set(location, this.#verdicts);
+    for (const name of this.#verdicts.keys()) if (!listing.has(name)) this.#verdicts.delete(name);
   }
 
-  static async take(table: FoundTable): Promise<Inventory> {
-    const inventory = new Inventory(table);
-    await (table.log.isComplete ? inventory.#followLog() : inventory.#salvage());
+  static async take(access: TableAccess, table: FoundTable): Promise<Inventory> {
+    const inventory = new Inventory(access.store.location, table);
+    await (table.log.isComplete ? inventory.#followLog(access) : inventory.#salvage(access));
     return inventory;
   }
 
@@ -51,7 +65,18 @@ export class Inventory {
     const { stored, periods, sha256 } = file;
     this.files.set(stored.name, file);
     this.#verdicts.set(stored.name, { stamp: stored.stamp, content: { periods, sha256 } });
-    for (const period of periods) this.periods.add(period);
+    this.periods.add(periods.values());
+  }
+
+  exclude(name: string): void {
+    this.files.delete(name);
+    if (!isMerged(name)) this.#verdicts.delete(name);
+  }
+
+  /** Call it when a file has left the folder. */
+  forget(name: string): void {
+    this.listing.delete(name);
+    this.#verdicts.delete(name);
   }
 
   /** Makes the next inventory report the file. */
@@ -59,72 +84,133 @@ export class Inventory {
     this.#verdicts.set(name, { stamp, content: null });
   }
 
-  /** Whether the table has all periods of a file that is not a part of it. */
-  async covers(stored: StoredFile): Promise<boolean> {
-    const { store, target } = this.#table;
-    const { name, stamp } = stored;
-    const known = this.#known(name);
-    if (known === null && this.#verdicts.get(name)?.stamp !== stamp)
-      this.#verdicts.set(name, { stamp, content: await scanFile(store, stored, [], target.cadence) });
-    return (known ?? this.#verdicts.get(name)?.content)?.periods.every((period) => this.periods.has(period)) ?? false;
+  /** @throws StaleTable */
+  requireUnchanged(store: TableStore, names: Iterable<string>): Promise<void> {
+    return requireUnchanged(store, names, this.listing);
   }
 
-  async #followLog(): Promise<void> {
-    const { log, listing } = this.#table;
-    for (const add of log.files.values()) {
-      const stored = listing.get(add.path);
-      const content = stored && (await this.#check(stored, add));
-      if (stored && content) this.include({ stored, add, periods: content.periods, sha256: content.sha256 });
-      else this.damaged.add(add.path);
+  /** Looks at the next page of the table's files, so a check costs the same at any age. @throws StaleTable */
+  async checkPage(store: TableStore): Promise<void> {
+    if (this.#unchecked.length === 0) this.#unchecked = [NOTE, ...this.files.keys()].sort();
+    const page = await store.lookUpPage(this.#unchecked.slice(0, PAGE_FILES));
+    const names = this.#unchecked.splice(0, page.length);
+    if (names.some((name, index) => page[index]?.stamp !== this.listing.get(name)?.stamp)) throw new StaleTable();
+  }
+
+  /** Returns the table's files that hold one of these periods, and possibly others of the same time. */
+  filesAround(wanted: FilePeriods): string[] {
+    const names = wanted.values().map(([machine, period]) => periodFileName(period, machine));
+    const found = [...names.filter((name) => this.files.has(name))];
+    if (found.length === wanted.size) return found;
+    for (const [name, { periods }] of this.files)
+      if (periods.first <= wanted.last && periods.last >= wanted.first && !isPeriodFile(name)) found.push(name);
+    return found;
+  }
+
+  covers(periods: FilePeriods): boolean {
+    return periods.values().every((period) => this.periods.has(period));
+  }
+
+  /** False if a replaced file is known to be damaged, or to have a period that the table lacks. */
+  mayCover(stored: StoredFile): boolean {
+    const content = this.#contentOfReplaced(stored);
+    return content === undefined || (content !== null && this.covers(content.periods));
+  }
+
+  /** Returns undefined for a damaged file. */
+  async periodsOfReplaced(access: TableAccess, stored: StoredFile): Promise<FilePeriods | undefined> {
+    if (this.#contentOfReplaced(stored) === undefined)
+      this.#verdicts.set(stored.name, { stamp: stored.stamp, content: await scanFile(access, stored) });
+    return this.#contentOfReplaced(stored)?.periods;
+  }
+
+  #contentOfReplaced({ name, stamp }: StoredFile): Content | null | undefined {
+    const verdict = this.#verdicts.get(name);
+    return this.#known(name) ?? (verdict?.stamp === stamp ? verdict.content : undefined);
+  }
+
+  async #followLog(access: TableAccess): Promise<void> {
+    for (const name of this.#log.files.keys()) {
+      const file = await this.#soundFile(access, name);
+      if (file === null) this.damaged.add(name);
+      else this.include(file);
     }
-    const foreign = [...this.files.values()].filter(({ add }) => !hasWholePeriods(add.path));
+    const lost = [...this.damaged].filter((name) => !hasWholePeriods(name));
+    if (lost.length === 0) return;
+    const foreign = [...this.files.values()].filter(({ stored }) => !hasWholePeriods(stored.name));
     // The lost file of another program may have had a part of any period that is in such files.
-    for (const name of [...this.damaged].filter((each) => !hasWholePeriods(each)))
-      for (const period of this.#known(name)?.periods ?? foreign.flatMap(({ periods }) => periods)) this.periods.delete(period);
+    for (const { periods } of new Set(lost.flatMap((name) => this.#known(name) ?? foreign)))
+      for (const [machine, period] of periods.values()) this.periods.of(machine).delete(period);
+    for (const file of foreign.filter(({ periods }) => !this.covers(periods))) {
+      this.files.delete(file.stored.name);
+      this.partial.set(file, FilePeriods.of(file.periods.values().filter((period) => this.periods.has(period))));
+    }
   }
 
-  /** Without a complete log, the table is made of the largest sound files that share no period. */
-  async #salvage(): Promise<void> {
-    const { store, target, log, listing, columns } = this.#table;
+  /** Without a complete log, the table takes each period from the largest sound file that has it. */
+  async #salvage(access: TableAccess): Promise<void> {
+    // Another program's files have whole periods only together.
+    const foreign: (DataFile | null)[] = [];
+    for (const name of this.#noted.keys()) if (!hasWholePeriods(name)) foreign.push(await this.#soundFile(access, name));
+    if (foreign.every((file) => file !== null)) for (const file of foreign) this.include(file);
+    const names = [...this.listing.keys()];
+    const merged = names.filter((name) => isMerged(name) && !this.#log.tombstones.has(name));
+    await this.#salvageFrom(access, merged);
+    const single = names.filter((name) => isPeriodFile(name) && !this.covers(periodsInName(name)));
+    await this.#salvageFrom(access, single);
+  }
+
+  async #salvageFrom(access: TableAccess, names: readonly string[]): Promise<void> {
     const sound: DataFile[] = [];
-    for (const stored of [...listing.values()].filter(({ name }) => hasWholePeriods(name))) {
-      const add = log.files.get(stored.name);
-      const content = add && (await this.#check(stored, add));
-      const file = add ? content && { ...content, stored, add } : await scanFile(store, stored, columns, target.cadence);
-      if (file && this.#isAsKnown(file)) sound.push(file);
-      else this.damaged.add(stored.name);
+    for (const name of names) {
+      const file = await this.#soundFile(access, name);
+      if (file === null) this.damaged.add(name);
+      else sound.push(file);
     }
-    for (const file of sound.sort((left, right) => right.periods.length - left.periods.length))
-      if (!file.periods.some((period) => this.periods.has(period))) this.include(file);
+    for (const file of sound.sort((left, right) => right.periods.size - left.periods.size)) {
+      const lacking = FilePeriods.of(file.periods.values().filter((period) => !this.periods.has(period)));
+      if (lacking.size === file.periods.size) this.include(file);
+      else this.partial.set(file, lacking);
+      this.periods.add(lacking.values());
+    }
+  }
+
+  /** Returns null if the file is missing or damaged. */
+  async #soundFile(access: TableAccess, name: string): Promise<DataFile | null> {
+    const stored = this.listing.get(name);
+    const add = this.#log.files.get(name);
+    if (stored === undefined) return null;
+    if (add === undefined) return this.#scan(access, stored, this.#columns);
+    const content = await this.#check(access, stored, add);
+    return content && { stored, add, periods: content.periods, sha256: content.sha256 };
   }
 
   /** Reads a file only if it is unknown, or has been modified. Returns null if it is damaged. */
-  async #check(stored: StoredFile, add: Add): Promise<Content | null> {
-    const { store, target, note, columns } = this.#table;
+  async #check(access: TableAccess, stored: StoredFile, add: Add): Promise<Content | null> {
     const verdict = this.#verdicts.get(stored.name);
     const known = this.#known(stored.name);
-    const isNewer = stored.modifiedMs > Math.max(add.modificationTime, note?.checkedMs ?? 0);
+    const isNewer = stored.modifiedMs > Math.max(add.modificationTime, this.#notedMs);
     if (stored.size !== add.size) return null;
     if (isNewer) this.checkedMs = Math.max(this.checkedMs, stored.modifiedMs);
+    this.isNoteOutdated ||= isNewer || known === null;
     if (verdict?.stamp === stored.stamp) return verdict.content;
     if (known !== null && verdict === undefined && !isNewer) return known;
-    if (known?.sha256) return known.sha256 === (await hashOf(store, stored)) ? known : null;
-    const file = await scanFile(store, stored, columns, target.cadence);
-    if (file === null || !this.#isAsKnown(file)) return null;
+    if (known?.sha256) return known.sha256 === (await hashOf(access.store, stored)) ? known : null;
+    const file = await this.#scan(access, stored, add.tags.sha256 ? undefined : this.#columns);
+    if (file === null) return null;
     return (add.tags.sha256 ?? file.sha256) === file.sha256 && (rowsIn(add) ?? rowsIn(file.add)) === rowsIn(file.add) ? file : null;
   }
 
-  #isAsKnown(file: DataFile): boolean {
-    const { sha256, periods } = this.#known(file.stored.name) ?? file;
-    return (sha256 ?? file.sha256) === file.sha256 && periods.join() === file.periods.join();
+  async #scan(access: TableAccess, stored: StoredFile, columns: readonly HeldColumn[] | undefined): Promise<DataFile | null> {
+    const file = await scanFile(access, stored, columns);
+    if (file === null) return null;
+    const { sha256, periods } = this.#known(stored.name) ?? file;
+    return (sha256 ?? file.sha256) === file.sha256 && periods.text === file.periods.text ? file : null;
   }
 
   /** Returns what the name, the log and the note say about a file. */
   #known(name: string): Content | null {
-    const { log, note } = this.#table;
-    const period = periodInName(name);
-    if (period !== null) return { periods: [period], sha256: log.files.get(name)?.tags.sha256 ?? null };
-    const noted = note?.files[name];
-    return noted === undefined ? null : { periods: periodsIn(noted.runs), sha256: noted.sha256 };
+    if (isPeriodFile(name)) return { periods: periodsInName(name), sha256: this.#log.files.get(name)?.tags.sha256 ?? null };
+    return this.#noted.get(name) ?? null;
   }
 }

@@ -33,6 +33,15 @@ export function keepsChanging(path: string): AppError {
   });
 }
 
+export function appendOnly(path: string, file: string): AppError {
+  return new AppError('TABLE_APPEND_ONLY', {
+    what: say`The file ${file} of ${path} is missing or damaged. A repair removes rows, which the table's property delta.appendOnly forbids.`,
+    consequence: 'Nothing was written there. The deliveries are kept in Vouchsafe.',
+    remedy:
+      'Restore the file from a backup, or set delta.appendOnly to false until the table is repaired. You can also choose another destination.',
+  });
+}
+
 export function fileLocked(path: string, reason: string): AppError {
   const text = {
     what: say`${path} cannot be replaced. Another program probably has it open.`,

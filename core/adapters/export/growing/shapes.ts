@@ -1,4 +1,5 @@
 /** What the writers of a subscription's growing table are given (docs/spec/deliveries.md). It is plain data for the data process. */
+import { hash } from 'node:crypto';
 import { z } from 'zod';
 import { NAME_LENGTH_MAX } from '../../../base/company-name.ts';
 import { COLUMNS_MAX, KINDS } from '../../../dataset/table/constants.ts';
@@ -29,7 +30,16 @@ export type GrowingTarget = z.infer<typeof growingTarget>;
 export const compactChoice = destinationFields.compact.unwrap().nullable();
 export type CompactChoice = z.infer<typeof compactChoice>;
 
-export const periodFileName = (period: number) => `period-${String(period).padStart(10, '0')}.parquet`;
+export const tableIdOf = ({ fleet, listingId }: GrowingTarget) => fleet?.tableId ?? listingId;
+
+/** Stands for a machine in file names. Its name could hold a slash, or differ from another only in case. A single feed has no name. */
+export const machineKey = (name: string | null | undefined) => (name ? hash('sha256', name).slice(0, 16) : '');
+
+/** `key` comes from {@link machineKey}. */
+export const periodFileName = (period: number, key = '') => `period-${String(period).padStart(10, '0')}${key && `-${key}`}.parquet`;
+
+/** The first period, and the number of periods in a row. */
+export const runShape = z.tuple([z.int(), z.int().min(1).max(1_000_000)]);
 
 export const periodList = z.array(z.int().min(0));
 
@@ -44,11 +54,9 @@ export const paidDeliveries = z.array(
 );
 export type PaidDelivery = z.infer<typeof paidDeliveries>[number];
 
-export interface Holdings {
-  /** The number of deliveries in the table. */
-  readonly held: number;
-  /** Those of the asked periods that the table lacks. */
-  readonly missing: readonly number[];
+export interface TableStatus {
+  /** While this stays the same, no period was found to be lost. */
+  readonly snapshotId: string;
   /** The names of the table's files that are missing or damaged. */
   readonly damaged: readonly string[];
   readonly compact: boolean;
@@ -56,16 +64,34 @@ export interface Holdings {
   readonly needsUpkeep: boolean;
 }
 
+export interface Holdings extends TableStatus {
+  /** The number of the feed's or machine's deliveries in the table. */
+  readonly held: number;
+  /** Those of the asked periods whose deliveries the table lacks. */
+  readonly missing: readonly number[];
+  /** Those of the missing periods that the machine has from another listing. They cannot be added. */
+  readonly taken: readonly number[];
+}
+
+/** How a call uses a table. `check` is the regular search for damage, and `choose` reads the whole table again. */
+export type Purpose = 'read' | 'check' | 'write' | 'choose';
+
 /** Opens the received table of an offer for as long as `work` runs. */
 export type WithReceived = <Result>(offerId: string, work: (table: Table) => Promise<Result>) => Promise<Result>;
 
-/** A table as it was found. Open it again after a change. */
+/** A table as one feed or machine sees it during one call. */
 export interface GrowingTable {
-  readonly periods: ReadonlySet<number>;
+  readonly snapshotId: string;
+  readonly periods: Pick<ReadonlySet<number>, 'has' | 'size'>;
   readonly damaged: readonly string[];
   readonly compact: boolean;
   choose(compact: CompactChoice): Promise<void>;
-  needsUpkeep(): Promise<boolean>;
+  isFromOtherListing(period: number): boolean;
+  /** Looks at the files of these held periods. @throws StaleTable */
+  verify(periods: readonly number[]): Promise<void>;
+  /** Returns the name of a held period's own file while that exists, and otherwise those of the files that have its rows. */
+  filesOf(period: number): Promise<string[]>;
+  needsUpkeep(): boolean;
   maintain(): Promise<void>;
   add(deliveries: readonly PaidDelivery[], withReceived: WithReceived): Promise<void>;
 }

@@ -4,11 +4,12 @@
  */
 
 import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { keepsChanging } from '../../../adapters/export/growing/refusals.ts';
-import { type GrowingTarget, type Holdings, periodFileName } from '../../../adapters/export/growing/shapes.ts';
+import { type GrowingTarget, machineKey, periodFileName } from '../../../adapters/export/growing/shapes.ts';
 import { type AppError, isAppError } from '../../../base/app-error.ts';
 import { assert } from '../../../base/assert.ts';
-import { english, type LocalizedText, say, sentenceOf } from '../../../base/sentence.ts';
+import { type LocalizedText, say, sentenceOf } from '../../../base/sentence.ts';
 import { isCsvPath } from '../../../operations/destination.ts';
 import { coveredRange, paymentsCovered, refusalOfPaid, type Standing } from '../../../sharing/listings/buyer-rules.ts';
 import { type FeedBooks, isWanted, type PaidPeriod } from '../../../sharing/listings/feed-books.ts';
@@ -27,13 +28,20 @@ import { withTableLock, writeDeliveries } from '../trade/delivery-folder.ts';
 import { feedOffer } from './bookkeeper.ts';
 import { type Destination, targetOf } from './destination.ts';
 import type { SubscriptionRecord } from './record.ts';
+import { TableWatcher, type TableWriter } from './table-watcher.ts';
 
-const CHECK_MS = 40_000;
 /** The limits of one fill. The next check takes up the remaining steps of a compaction. */
 const WRITES_MAX = 4;
 const STEPS_MAX = 100;
 
-export class Collector {
+const takenText = say`The table already has this period from another feed of the machine.`;
+
+interface Watched {
+  readonly target: GrowingTarget;
+  readonly watcher: TableWatcher;
+}
+
+export class Collector implements TableWriter {
   /** Why the data of a paid offer could not be fetched. */
   readonly failures = new Map<string, LocalizedText>();
   /** The paid periods that the table lacks, each with its reason. A period without a reason only waits to be written. */
@@ -48,15 +56,14 @@ export class Collector {
   /** The other versions of the listing under which periods were bought, or why they cannot be read. */
   readonly #versions = new Map<number, Listing | AppError>();
   readonly #beforeUpkeep: (standing: Standing) => Promise<void>;
-  /** The table that the last comparison could not open. */
-  #unreadable: GrowingTarget | undefined;
+  #watched: Watched | undefined;
+  /** The snapshot of the table that has all of `#held`. */
+  #snapshotId: string | undefined;
   /** The table that was compared last, and its own setting. */
   #table: { readonly target: GrowingTarget; readonly compact: boolean } | undefined;
   /** Whether the next fill must compare the table, even if nothing new is paid. */
   #isStale = true;
-  /** Whether the user knows of the damage that is being repaired. */
-  #hasNotified = false;
-  #watcher: Task | undefined;
+  #filling: Task | undefined;
   /** How many payments the books had when the table was last filled. */
   #filled = 0;
 
@@ -66,20 +73,34 @@ export class Collector {
     this.#beforeUpkeep = beforeUpkeep;
   }
 
-  /** From now on, checks the table regularly, and wakes `filling` if it needs a {@link fill}. */
+  /** From the next {@link fill} on, the table is checked regularly, and `filling` is woken if it needs another. */
   watch(filling: Task): void {
-    const run = async (signal: AbortSignal) => {
-      if (await this.#needsFill(signal)) {
-        this.#isStale = true;
-        filling.wake();
-      }
-      return CHECK_MS;
-    };
-    this.#watcher ??= this.#member.scheduler.add({ name: `table of ${filling.options.name}`, run }).start(CHECK_MS);
+    this.#filling = filling;
+  }
+
+  wake(): void {
+    this.#isStale = true;
+    this.#filling?.wake();
+  }
+
+  async findLosses(snapshotId: string, signal?: AbortSignal): Promise<boolean> {
+    const held = this.#held;
+    if (this.#watched === undefined || snapshotId === this.#snapshotId || held.size === 0) return false;
+    const { target, watcher } = this.#watched;
+    const { missing, damaged } = await watcher.holdings(this, target, held.list(), signal);
+    // The user may have chosen another table meanwhile.
+    if (held !== this.#held) return false;
+    this.#snapshotId = snapshotId;
+    for (const period of missing) {
+      held.delete(period);
+      this.gaps.set(period, null);
+    }
+    if (missing.length > 0) watcher.reportDamage(damaged);
+    return missing.length > 0;
   }
 
   async close(): Promise<void> {
-    await this.#watcher?.stop();
+    await this.#watched?.watcher.leave(this);
   }
 
   destinationView({ into, compact = false, bucket, keepDays }: Destination) {
@@ -100,12 +121,20 @@ export class Collector {
     return this.gaps.has(period) ? false : null;
   }
 
-  /** Returns the full paths or bucket addresses that a delivery was written to, or null if it is still on its way. */
-  filesOf(payment: PaidPeriod, { into }: Destination): string[] | null {
+  /** Returns the full paths or bucket addresses of the files with a delivery, or null if it is still on its way. */
+  async filesOf(payment: PaidPeriod, { into }: Destination): Promise<string[] | null> {
     const { period } = payment;
     if (!this.#isFetched(payment)) return null;
     if (into === null) return [];
-    return this.#table?.target.path === into && this.#held.has(period) ? [fileOf(this.#table.target, period)] : null;
+    const target = this.#table?.target;
+    if (target?.path !== into || !this.#held.has(period)) return null;
+    if (isCsvPath(into)) return [into];
+    const { participant, closing: signal } = this.#member;
+    // The file of a delivery that an earlier program has written may have been merged and deleted.
+    const names = this.written.has(period)
+      ? [periodFileName(period, machineKey(target.fleet?.machine))]
+      : await withTableLock(participant, target, (tables) => tables.deliveryFiles(target, period, { signal }));
+    return names.length === 0 ? null : names.map((name) => (target.bucket === null ? join(into, name) : `${into}/${name}`));
   }
 
   /** Makes the next {@link fill} try everything again, as after a start of the program. */
@@ -113,6 +142,7 @@ export class Collector {
     this.failures.clear();
     this.#fetched.clear();
     this.#versions.clear();
+    this.#watched?.watcher.forgetFailures();
     this.#forgetTable();
   }
 
@@ -123,22 +153,37 @@ export class Collector {
     const unarchived = standing.books.unarchived.filter((payment) => isWanted(payment, covered));
     this.#fetched = new Set(unarchived.map(({ offerId }) => offerId).filter((offerId) => this.#fetched.has(offerId)));
     for (const payment of unarchived) if (!this.#fetched.has(payment.offerId)) await this.#fetch(payment, caller);
-    const target = targetOf(record.listing, record);
-    if (target?.path !== this.#table?.target.path) this.#forgetTable();
-    // The books may have got further payments meanwhile, which wait for the next fill.
-    const payments = (except?: PeriodSet) => paymentsCovered(standing, except).filter((payment) => this.#isFetched(payment));
-    const fresh = target === null ? [] : payments(this.#held).filter(({ period }) => !this.gaps.get(period));
+    const watched = await this.#follow(record);
+    if (this.#filling !== undefined) watched?.watcher.start();
+    const fresh = watched === undefined ? [] : this.#lacking(standing).filter(({ period }) => !this.gaps.get(period));
     // They count as lacking even if the table cannot be reached.
     if (this.#table !== undefined) for (const { period } of fresh) this.gaps.set(period, null);
-    if (target !== null && (this.#isStale || fresh.length > 0)) await this.#reconcile(target, payments(), standing, record, caller);
+    if (watched !== undefined && (this.#isStale || fresh.length > 0)) await this.#reconcile(watched, standing, record, caller);
     this.#filled = count;
   }
 
   /** Finds the gaps without fetching or writing data, for a command that runs no background work. */
   async inspect(standing: Standing, record: SubscriptionRecord): Promise<void> {
-    const target = targetOf(record.listing, record);
-    if (target !== null && paymentsCovered(standing, this.#held).some(({ period }) => !this.gaps.has(period)))
-      await this.#compare(target, paymentsCovered(standing), standing, record);
+    const watched = await this.#follow(record);
+    if (watched === undefined) return;
+    const payments = paymentsCovered(standing, this.#held);
+    if (payments.some(({ period }) => !this.gaps.has(period))) await this.#compare(watched, payments, standing, record);
+  }
+
+  /** Joins the watcher of the subscription's present table. */
+  async #follow(record: SubscriptionRecord): Promise<Watched | undefined> {
+    const target = targetOf(record.listing, record) ?? undefined;
+    const before = this.#watched?.target;
+    if (isDeepStrictEqual(target, before)) return this.#watched;
+    await this.#watched?.watcher.leave(this);
+    if (target?.path !== before?.path || !isDeepStrictEqual(target?.fleet, before?.fleet)) this.#forgetTable();
+    this.#watched = target && { target, watcher: TableWatcher.join(this.#member, target, record, this) };
+    return this.#watched;
+  }
+
+  /** The books may have got further payments since the fetch, which wait for the next fill. */
+  #lacking(standing: Standing): PaidPeriod[] {
+    return paymentsCovered(standing, this.#held).filter((payment) => this.#isFetched(payment));
   }
 
   #isFetched(payment: PaidPeriod): boolean {
@@ -146,21 +191,18 @@ export class Collector {
   }
 
   /** Deliveries come before upkeep, so a compaction that finds no room holds up none of them. */
-  async #reconcile(
-    target: GrowingTarget,
-    payments: readonly PaidPeriod[],
-    standing: Standing,
-    record: SubscriptionRecord,
-    caller: Caller,
-  ): Promise<void> {
+  async #reconcile(watched: Watched, standing: Standing, record: SubscriptionRecord, caller: Caller): Promise<void> {
+    const { target, watcher } = watched;
     const { participant } = this.#member;
     const { signal } = caller;
     let writes = 0;
     this.#isStale = true;
     for (let step = 0; step < STEPS_MAX; step++) {
       signal.throwIfAborted();
-      const { damaged, needsUpkeep, hasLost } = await this.#compare(target, payments, standing, record, signal);
-      if (hasLost || damaged.length > 0) this.#notifyOfDamage(record, target.path, damaged);
+      const payments = this.#lacking(standing);
+      const { damaged, needsUpkeep, snapshotId } = await this.#compare(watched, payments, standing, record, signal);
+      if (damaged.length > 0) watcher.reportDamage(damaged);
+      if (await this.findLosses(snapshotId, signal)) continue;
       const paid = payments.filter(({ period }) => this.gaps.get(period) === null);
       if (paid.length > 0 || damaged.length > 0) writes++;
       if (writes > WRITES_MAX) throw keepsChanging(target.path);
@@ -168,40 +210,11 @@ export class Collector {
       if (paid.length > 0) await writeDeliveries(participant, target, paid, { signal, onProgress: progressOf('copy', caller.onProgress) });
       else if (needsUpkeep) {
         await this.#beforeUpkeep(standing);
-        await withTableLock(participant, target, (tables) => tables.maintainTable(target, { signal }));
+        if (!(await watcher.maintain(this, target, signal))) break;
       } else break;
     }
     this.#isStale = false;
-    this.#hasNotified = false;
     this.#member.changed('subscriptions');
-  }
-
-  /** A table that opens again is filled at once, because the next retry can be ten minutes away. */
-  async #needsFill(signal: AbortSignal): Promise<boolean> {
-    const wasUnreadable = this.#unreadable !== undefined;
-    const target = this.#unreadable ?? (this.#isStale ? undefined : this.#table?.target);
-    if (target === undefined) return false;
-    try {
-      const { missing, needsUpkeep } = await this.#holdings(target, this.#held.list(), signal);
-      return wasUnreadable || missing.length > 0 || needsUpkeep;
-    } catch (error) {
-      if (!isAppError(error)) throw error;
-      // The fill meets the same error, and shows it on the subscription.
-      return !wasUnreadable;
-    }
-  }
-
-  #holdings(target: GrowingTarget, periods: readonly number[], signal?: AbortSignal): Promise<Holdings> {
-    return withTableLock(this.#member.participant, target, (tables) => tables.deliveriesHeld(target, periods, signal ? { signal } : {}));
-  }
-
-  #notifyOfDamage({ subscriptionId: id, listing }: SubscriptionRecord, path: string, damaged: readonly string[]): void {
-    if (this.#hasNotified) return;
-    this.#hasNotified = true;
-    const { host } = this.#member;
-    const body = damageText(path, damaged);
-    host.log(english(body));
-    host.notify('notice', { about: { kind: 'subscription', id, side: 'consumer' }, title: say`Subscription "${listing.title}"`, body });
   }
 
   async #fetch({ offerId, period }: PaidPeriod, caller: Caller): Promise<void> {
@@ -218,34 +231,27 @@ export class Collector {
     this.gaps.delete(period);
   }
 
-  /** Sorts the payments into those that the table has and the gaps. `hasLost` says that it lacks a period that it had. */
+  /** Sorts the payments into those that the table has and the gaps. */
   async #compare(
-    target: GrowingTarget,
+    { target, watcher }: Watched,
     payments: readonly PaidPeriod[],
     standing: Standing,
     record: SubscriptionRecord,
     signal?: AbortSignal,
   ) {
     const periods = payments.map(({ period }) => period);
-    const { missing, damaged, needsUpkeep, compact } = await this.#holdings(target, periods, signal).catch((error: unknown) => {
-      this.#unreadable = target;
-      throw error;
-    });
-    this.#unreadable = undefined;
-    const hasLost = missing.some((period) => this.#held.has(period));
-    const lacking = new Set(missing);
-    this.#table = { target, compact };
-    for (const payment of payments) {
-      const { period } = payment;
-      if (lacking.has(period)) {
-        this.gaps.set(period, this.gaps.get(period) ?? (await this.whyLeftOut(payment, standing, record, record.fleet?.template)));
-        this.#held.delete(period);
-      } else {
-        this.#held.add(period);
-        this.gaps.delete(period);
-      }
+    const holdings = await watcher.holdings(this, target, periods, signal);
+    const missing = new Set(holdings.missing);
+    this.#table = { target, compact: holdings.compact };
+    if (this.#held.size === 0) this.#snapshotId = holdings.snapshotId;
+    for (const period of periods.filter((each) => !missing.has(each))) {
+      this.#held.add(period);
+      this.gaps.delete(period);
     }
-    return { damaged, needsUpkeep, hasLost };
+    for (const period of holdings.taken) this.gaps.set(period, takenText);
+    for (const payment of payments.filter(({ period }) => missing.has(period) && !this.gaps.get(period)))
+      this.gaps.set(payment.period, await this.whyLeftOut(payment, standing, record, record.fleet?.template));
+    return holdings;
   }
 
   #forgetTable(): void {
@@ -253,11 +259,10 @@ export class Collector {
     this.written.clear();
     this.gaps.clear();
     this.#table = undefined;
-    this.#unreadable = undefined;
     this.#isStale = true;
   }
 
-  /** Leaves out absent data, offers that the user has bought by hand against the rules, and versions that do not fit `template`. */
+  /** Leaves out absent data, offers that the user has bought by hand against the rules, and what does not fit `template`. */
   async whyLeftOut(
     { offerId, subscriptionId }: PaidPeriod,
     standing: Standing,
@@ -267,6 +272,8 @@ export class Collector {
     const { participant } = this.#member;
     const absence = await whyAbsent(participant, offerId);
     if (absence !== null) return this.failures.get(offerId) ?? absence;
+    const title = template === undefined ? null : await (await participant.tables).misfitColumn(offerId, template.columns);
+    if (title !== null) return say`The delivery lacks the column "${title}" with the kind and unit of the fleet's template.`;
     const { offer, version } = await participant.index.read((tables) => {
       const indexed = tables.offer(BigInt(offerId));
       const order = indexed && orderIn(tables.request(indexed.requestId)?.words ?? '');
@@ -294,17 +301,4 @@ export class Collector {
     this.#versions.set(version, found);
     return found;
   }
-}
-
-function fileOf({ path, bucket }: GrowingTarget, period: number): string {
-  if (bucket !== null) return `${path}/${periodFileName(period)}`;
-  return isCsvPath(path) ? path : join(path, periodFileName(period));
-}
-
-function damageText(path: string, damaged: readonly string[]): LocalizedText {
-  const [first] = damaged;
-  if (first === undefined) return say`Deliveries have disappeared from ${path}. Vouchsafe writes them again.`;
-  if (isCsvPath(path))
-    return say`${path} was changed or damaged. Vouchsafe writes it again, and keeps the other file with ".changed" in its name.`;
-  return say`Vouchsafe repairs ${path}. Missing or damaged files: ${damaged.length}, beginning with ${first}.`;
 }

@@ -51,7 +51,7 @@ export class DeliveryEvents {
     for (const period of collector.written) unchanged.delete(period);
     const due = paymentsCovered(standing, unchanged);
     for (const payment of due.sort((left, right) => left.period - right.period)) {
-      const files = collector.filesOf(payment, record);
+      const files = await collector.filesOf(payment, record);
       if (files === null) continue;
       const absence = await whyAbsent(this.#member.participant, payment.offerId);
       if (absence === null) await this.#notify(record, standing.subscribed.cadence, payment, files);

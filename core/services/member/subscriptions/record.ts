@@ -1,7 +1,7 @@
 /** A subscription as its home stores it. What was bought and paid is not in it, because the chain says that. */
 
 import { z } from 'zod';
-import { runShape } from '../../../adapters/export/growing/delta-note.ts';
+import { runShape } from '../../../adapters/export/growing/shapes.ts';
 import { assert } from '../../../base/assert.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { storedDestination } from '../../../operations/destination.ts';

@@ -4,11 +4,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest';
 import { commitName, commitPath } from '../../../../../core/adapters/export/growing/delta-log.ts';
-import { REPLACED_MS } from '../../../../../core/adapters/export/growing/delta-table.ts';
+import { DAY_MS, HOUR_MS, REPLACED_MS } from '../../../../../core/adapters/export/growing/delta-properties.ts';
 import { writeFlushed } from '../../../../../core/adapters/export/growing/files.ts';
-import { chooseTable, deliveriesHeld } from '../../../../../core/adapters/export/growing/growing-table.ts';
+import { checkTable, chooseTable, deliveriesHeld } from '../../../../../core/adapters/export/growing/growing-table.ts';
 import { type GrowingTarget, periodFileName } from '../../../../../core/adapters/export/growing/shapes.ts';
-import { deliver, deliverChanging, FIRST, firstHours, hourOf, maintain, targetAt } from '../../../../kit/delivered-tables.ts';
+import { deliver, deliverChanging, FIRST, firstHours, hourOf, id, maintain, targetAt } from '../../../../kit/delivered-tables.ts';
+import { commit, logOf, optimize, setProperties } from '../../../../kit/other-delta-writer.ts';
 import { readTable } from '../../../../simulator/members/tables.ts';
 
 vi.mock('../../../../../core/adapters/export/growing/files.ts', { spy: true });
@@ -101,7 +102,7 @@ test('lets another program commit first, and follows the rows that it has moved'
   await expectWhole(target);
 });
 
-test('compacts only on request, keeps every cell, and deletes the replaced files an hour later', async () => {
+test('compacts only on request, keeps every cell, and deletes the replaced files a week later', async () => {
   const target = fresh();
   await deliverChanging(target);
   await deliver(target, hours.toSpliced(5, 1));
@@ -117,6 +118,104 @@ test('compacts only on request, keeps every cell, and deletes the replaced files
   expect(dataFiles(target)).toHaveLength(1);
   expect(await rowsOf(target)).toEqual(rows);
   expect(await deliveriesHeld(target, hours)).toMatchObject({ missing: [FIRST + 5] });
+});
+
+test.each([
+  [undefined, 7 * DAY_MS, 1],
+  ['INTERVAL 2 weeks 1 day', 15 * DAY_MS, 1],
+  ['0 seconds', HOUR_MS, 1],
+  ['interval 1.5 days', 400 * DAY_MS, 13],
+])('keeps replaced files for a retention of %s', async (interval, keptMs, filesAfter) => {
+  const target = copyOf(plain);
+  const startMs = Date.now();
+  vi.setSystemTime(startMs);
+  if (interval !== undefined) await setProperties(target, { 'delta.deletedFileRetentionDuration': interval });
+  await chooseTable(target, true);
+  for (const passedMs of [0, -30 * DAY_MS, keptMs - 1]) {
+    vi.setSystemTime(startMs + passedMs);
+    await maintain(target);
+    expect(dataFiles(target)).toHaveLength(13);
+  }
+  vi.setSystemTime(startMs + keptMs + HOUR_MS);
+  await maintain(target);
+  expect(dataFiles(target)).toHaveLength(filesAfter);
+});
+
+test.each(['20270101_000000_00001_abcde-5f1c', 'constructor', 'Xy/part 1%.parquet'])('follows rows into the file %s', async (name) => {
+  const target = copyOf(plain);
+  await optimize(target, [name]);
+  await maintain(target);
+  expect(await deliveriesHeld(target, hours)).toMatchObject({ missing: [], damaged: [] });
+  truncateSync(join(target.path, name), 20);
+  expect(await checkTable(target)).toMatchObject({ damaged: [name] });
+  await expectWhole(target);
+});
+
+test.each(['../other.parquet', '%2E%2E%2Fother', 'file:other', commitName(0)])('stops if the log names %s as data', async (path) => {
+  const target = copyOf(plain);
+  await commit(target, [{ add: { path, size: 1, modificationTime: 0, dataChange: false } }]);
+  await expect(maintain(target)).rejects.toMatchObject({ code: 'FOLDER_CHANGED' });
+});
+
+test('compacts an append-only table, but removes no rows from it', async () => {
+  const target = copyOf(plain);
+  await setProperties(target, { 'delta.appendOnly': 'true' });
+  await chooseTable(target, true);
+  await maintain(target);
+  const { version, files } = await logOf(target);
+  expect(files.size).toBe(1);
+  const path = join(target.path, ...files.keys());
+  const bytes = readFileSync(path);
+  truncateSync(path, 20);
+  await expect(maintain(target)).rejects.toMatchObject({ code: 'TABLE_APPEND_ONLY' });
+  writeFileSync(path, bytes);
+  await expectWhole(target);
+  expect(await logOf(target)).toMatchObject({ version });
+  rmSync(path);
+  await expect(maintain(target)).rejects.toMatchObject({ code: 'TABLE_APPEND_ONLY' });
+  await setProperties(target, { 'delta.appendOnly': 'false' });
+  await expectWhole(target);
+});
+
+test('cleans the log only on request, up to an expired checkpoint, and keeps the origin of each period', async () => {
+  const target = copyOf(compacted);
+  const oldestAfter = async (properties: Record<string, string>) => {
+    await setProperties(target, properties);
+    await maintain(target);
+    return Number.parseInt(readdirSync(join(target.path, '_delta_log')).sort()[0] ?? '', 10);
+  };
+  vi.setSystemTime(Date.now() + 100 * DAY_MS);
+  expect(await oldestAfter({})).toBe(0);
+  expect(await oldestAfter({ 'delta.logRetentionDuration': 'interval 101 days' })).toBe(0);
+  expect(await oldestAfter({ 'delta.logRetentionDuration': 'interval 99 days', 'delta.enableExpiredLogCleanup': 'false' })).toBe(0);
+  expect(await oldestAfter({ 'delta.enableExpiredLogCleanup': 'true' })).toBe(10);
+  await expectWhole(target);
+  await deliver(target, firstHours(20));
+  expect(await oldestAfter({})).toBe((await logOf(target)).version);
+  const folder = join(target.path, '_vouchsafe');
+  const lines = readdirSync(folder)
+    .sort()
+    .flatMap((name) => readFileSync(join(folder, name), 'utf8').trim().split('\n'));
+  const origins = firstHours(20).map((period) => ({ period, offer: String(period), root: id('22'), terms: id('33') }));
+  expect(lines.map((line) => JSON.parse(line))).toMatchObject(origins);
+});
+
+test('keeps the last checkpoint of each day in a log that is cleaned', async () => {
+  const target = copyOf(compacted);
+  const log = join(target.path, '_delta_log');
+  const checkpoints = () =>
+    readdirSync(log)
+      .filter((name) => name.endsWith('.parquet'))
+      .sort();
+  await setProperties(target, { 'delta.logRetentionDuration': 'interval 30 days' });
+  const nowMs = Date.now();
+  for (const [step, daysAgo] of [2, 2, 1].entries()) {
+    const written = new Date(nowMs - daysAgo * DAY_MS);
+    utimesSync(join(log, checkpoints().at(-1) ?? ''), written, written);
+    await deliver(target, firstHours(20 + 10 * step));
+    await maintain(target);
+  }
+  expect(checkpoints().map((name) => Number.parseInt(name, 10))).toEqual([22, 33, 44]);
 });
 
 test('merges no file that has decayed without a new time', async () => {

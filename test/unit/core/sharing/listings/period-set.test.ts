@@ -1,6 +1,5 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { runsOf } from '../../../../../core/adapters/export/growing/delta-note.ts';
 import { PeriodSet } from '../../../../../core/sharing/listings/period-set.ts';
 
 test('behaves like a plain set, and joins all neighbouring periods', () => {
@@ -10,8 +9,10 @@ test('behaves like a plain set, and joins all neighbouring periods', () => {
     const set = new PeriodSet(PeriodSet.of(added).runs);
     for (const each of deleted) set.delete(each);
     const plain = [...new Set(added)].filter((each) => !deleted.includes(each)).sort((left, right) => left - right);
+    const starts = plain.filter((each) => !plain.includes(each - 1));
+    const ends = plain.filter((each) => !plain.includes(each + 1));
     expect([set.runs, set.size, set.last, set.has(first)]).toEqual([
-      runsOf(plain),
+      starts.map((start, index) => [start, (ends[index] ?? 0) - start + 1]),
       plain.length,
       plain.at(-1) ?? -1,
       plain.includes(first),

@@ -1,0 +1,63 @@
+/**
+ * Deletes the files that compaction has replaced long enough ago, or that a crash has left.
+ * Invariant: a file is deleted only if the table has all its periods in other files.
+ */
+import { systemClock } from '../../system/system-clock.ts';
+import { hasWholePeriods, isMerged } from './data-files.ts';
+import type { DeltaLog } from './delta-log.ts';
+import { fileRetentionMs, HOUR_MS } from './delta-properties.ts';
+import type { Inventory } from './inventory.ts';
+import type { StoredFile, TableAccess } from './store.ts';
+
+const STEP_FILES = 500;
+
+export class ReplacedFiles {
+  /** When a search last found nothing. A fleet has too many files for a search with each delivery. */
+  searchedMs = 0;
+  readonly #log: DeltaLog;
+  readonly #inventory: Inventory;
+
+  constructor(log: DeltaLog, inventory: Inventory) {
+    this.#log = log;
+    this.#inventory = inventory;
+  }
+
+  expired(compact: boolean): StoredFile[] {
+    const { listing } = this.#inventory;
+    const { files, tombstones } = this.#log;
+    const nowMs = systemClock.nowMs();
+    if (Math.abs(nowMs - this.searchedMs) < HOUR_MS) return [];
+    const untilMs = nowMs - fileRetentionMs(this.#log);
+    const isExpired = (stored: StoredFile) => {
+      const { name, modifiedMs } = stored;
+      const removedMs = tombstones.get(name)?.deletionTimestamp ?? (isMerged(name) ? 0 : modifiedMs);
+      return removedMs <= untilMs && !files.has(name) && hasWholePeriods(name) && this.#inventory.mayCover(stored);
+    };
+    // What only another program has replaced is left to its VACUUM.
+    const expired = compact || listing.keys().some(isMerged) ? [...listing.values().filter(isExpired).take(STEP_FILES)] : [];
+    if (expired.length === 0) this.searchedMs = nowMs;
+    return expired;
+  }
+
+  /** @throws StaleTable */
+  async delete(access: TableAccess, compact: boolean): Promise<void> {
+    const { store } = access;
+    const inventory = this.#inventory;
+    const expired = this.expired(compact);
+    const names = expired.map(({ name }) => name);
+    await inventory.requireUnchanged(store, names);
+    const covered: string[] = [];
+    const holders = new Set<string>();
+    for (const stored of expired) {
+      const periods = await inventory.periodsOfReplaced(access, stored);
+      if (periods === undefined || !inventory.covers(periods)) continue;
+      covered.push(stored.name);
+      for (const name of inventory.filesAround(periods)) holders.add(name);
+    }
+    await inventory.requireUnchanged(store, holders);
+    for (const name of covered) {
+      await store.remove(name);
+      inventory.forget(name);
+    }
+  }
+}

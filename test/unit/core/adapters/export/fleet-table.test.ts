@@ -1,0 +1,213 @@
+/** Tests a Delta table that several machines share. */
+import { randomUUID } from 'node:crypto';
+import { mkdtempSync, readdirSync, renameSync, rmSync, truncateSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import fc from 'fast-check';
+import { afterAll, afterEach, expect, test, vi } from 'vitest';
+import { misfitColumn } from '../../../../../core/adapters/export/growing/columns.ts';
+import { commitName } from '../../../../../core/adapters/export/growing/delta-log.ts';
+import { REPLACED_MS } from '../../../../../core/adapters/export/growing/delta-properties.ts';
+import { folderStore } from '../../../../../core/adapters/export/growing/folder-store.ts';
+import { deliveriesHeld, deliveryFiles } from '../../../../../core/adapters/export/growing/growing-table.ts';
+import { type GrowingTarget, machineKey, periodFileName } from '../../../../../core/adapters/export/growing/shapes.ts';
+import type { TableStore } from '../../../../../core/adapters/export/growing/store.ts';
+import {
+  deliver,
+  FIRST,
+  firstHours,
+  hourOf,
+  id,
+  listed,
+  machineOf,
+  maintain,
+  numbers,
+  targetAt,
+  texts,
+  times,
+} from '../../../../kit/delivered-tables.ts';
+import { logOf, optimize } from '../../../../kit/other-delta-writer.ts';
+import { tableOf } from '../../../../kit/small-table.ts';
+import { readTable } from '../../../../simulator/members/tables.ts';
+
+vi.mock('../../../../../core/adapters/export/growing/folder-store.ts', { spy: true });
+const real = await vi.importActual<{ folderStore: typeof folderStore }>('../../../../../core/adapters/export/growing/folder-store.ts');
+
+const root = mkdtempSync(join(tmpdir(), 'fleet-table-'));
+afterAll(() => rmSync(root, { recursive: true }));
+afterEach(() => {
+  vi.useRealTimers();
+  vi.mocked(folderStore).mockReset();
+});
+
+const MACHINES = ['SN-17', 'sn-17', '../Halle 2/Presse: "ä"'];
+const fresh = () => machineOf({ ...targetAt(mkdtempSync(join(root, 'case-'))), compact: true }, null);
+const rowsOf = async ({ path }: GrowingTarget) =>
+  (await readTable(path)).map(({ ms, cells }) => `${cells.machine} ${ms} ${cells.oil_in_C}`).sort();
+const rowsFor = (machine: string, periods: Iterable<number>) =>
+  [...periods].flatMap((period) => [
+    `${machine} ${period * 3_600_000} ${period - FIRST}`,
+    `${machine} ${period * 3_600_000 + 1000} undefined`,
+  ]);
+
+async function filled(hours: number): Promise<GrowingTarget> {
+  const fleet = fresh();
+  for (const machine of MACHINES) await deliver(machineOf(fleet, machine), firstHours(hours));
+  await maintain(fleet);
+  return fleet;
+}
+
+/** A process knows nothing of a table under a new path, as after a restart. */
+function restarted(target: GrowingTarget): GrowingTarget {
+  const path = join(fresh().path, 'moved');
+  renameSync(target.path, path);
+  return { ...target, path };
+}
+
+class Crash extends Error {}
+
+/** Fails just before or just after one of the next changes of the folder. */
+function crashAt(moment: number): void {
+  let left = moment;
+  const tick = () => {
+    if (left-- === 0) throw new Crash();
+  };
+  const failing =
+    <Given extends unknown[], Result>(change: (...given: Given) => Promise<Result>) =>
+    async (...given: Given) => {
+      tick();
+      return change(...given).finally(tick);
+    };
+  vi.mocked(folderStore).mockImplementation((path): TableStore => {
+    const store = real.folderStore(path);
+    return {
+      ...store,
+      write: failing(store.write),
+      create: failing(store.create),
+      rename: failing(store.rename),
+      remove: failing(store.remove),
+    };
+  });
+}
+
+const events: Record<string, (fleet: GrowingTarget, pick: number) => Promise<unknown>> = {
+  'a week passes': async () => vi.setSystemTime(Date.now() + REPLACED_MS),
+  'another program merges': (fleet) => optimize(fleet, [`a-${randomUUID()}`, `b-${randomUUID()}`]),
+  'a file is lost': async (fleet, pick) => rmSync(await fileOf(fleet, pick)),
+  'a file is cut': async (fleet, pick) => truncateSync(await fileOf(fleet, pick), 20),
+  'the note is lost': async ({ path }) => rmSync(join(path, '.vouchsafe-table')),
+  'the log is lost': async ({ path }) => rmSync(join(path, '_delta_log'), { recursive: true }),
+  'a commit is cut': async (fleet, pick) =>
+    truncateSync(join(fleet.path, commitName(Math.max(0, (await logOf(fleet)).version - (pick % 3)))), 20),
+};
+
+async function fileOf(fleet: GrowingTarget, pick: number): Promise<string> {
+  const names = [...(await logOf(fleet)).files.keys()];
+  return join(fleet.path, names[pick % names.length] ?? '');
+}
+
+test("has each machine's period once under damage, crashes and compaction", { timeout: 600_000 }, async () => {
+  const round = fc.record({
+    event: fc.constantFrom(...Object.keys(events)),
+    pick: fc.nat(),
+    machine: fc.constantFrom(...MACHINES),
+    hours: fc.subarray(firstHours(14)),
+    crash: fc.nat(40),
+    restarts: fc.boolean(),
+  });
+  const property = fc.asyncProperty(fc.array(round, { minLength: 5, maxLength: 8 }), async (rounds) => {
+    let fleet = await filled(2);
+    const paid = new Map(MACHINES.map((machine) => [machine, firstHours(2)]));
+    const fill = async () => {
+      await maintain(fleet);
+      for (const [machine, periods] of paid) await deliver(machineOf(fleet, machine), periods);
+      await maintain(fleet);
+    };
+    for (const { event, pick, machine, hours, crash, restarts } of rounds) {
+      await events[event]?.(fleet, pick);
+      paid.get(machine)?.push(...hours);
+      crashAt(crash);
+      await fill().catch((error: unknown) => expect(error).toBeInstanceOf(Crash));
+      vi.mocked(folderStore).mockReset();
+      if (restarts) fleet = restarted(fleet);
+      await fill();
+      expect(await rowsOf(fleet)).toEqual([...paid].flatMap(([name, periods]) => rowsFor(name, new Set(periods))).sort());
+    }
+  });
+  await fc.assert(property, { seed: 1, numRuns: 12, endOnFailure: true });
+});
+
+test("keeps the other machines' rows when the log is lost after another program's merge", async () => {
+  const fleet = await filled(4);
+  const rows = await rowsOf(fleet);
+  await optimize(fleet, ['a', 'b']);
+  await maintain(fleet);
+  rmSync(join(fleet.path, '_delta_log'), { recursive: true });
+  await maintain(fleet);
+  expect(await rowsOf(fleet)).toEqual(rows);
+});
+
+test('loses only the periods that had rows in a lost file of another program', async () => {
+  const fleet = await filled(1);
+  await optimize(fleet, ['a', 'b']);
+  await maintain(fleet);
+  rmSync(join(fleet.path, 'a'));
+  const moved = restarted(fleet);
+  await maintain(moved);
+  expect(await rowsOf(moved)).toEqual(rowsFor(MACHINES[2] ?? '', [FIRST]));
+});
+
+test('has only the machine and the columns of the template, also one that is titled "Machine"', async () => {
+  const target = { ...machineOf(fresh(), 'A/b'), columns: [...listed, texts('Machine')] };
+  await deliver(target, [FIRST], (period) => hourOf(period, texts('Machine', 'on', 'off'), numbers('power', 'kW', 0, 1n, 2n)));
+  expect((await readTable(target.path))[0]?.cells).toEqual({ machine: 'A/b', oil_in_C: 0, Time_2: '=1+1', Machine_2: 'on' });
+  expect(readdirSync(target.path)).toContainEqual(expect.stringMatching(/^period-0000490896-[\da-f]{16}\.parquet$/));
+});
+
+test('takes a silent series, but no column of another kind', async () => {
+  const fleet = fresh();
+  const time = times(0, BigInt(FIRST) * 3600n);
+  const silent = tableOf([time, texts('oil (in), °C', null), texts('Time', null)]);
+  const otherKind = tableOf([time, texts('oil (in), °C', null), numbers('Time', '', 0, 1n)]);
+  expect([await misfitColumn(listed, silent), await misfitColumn(listed, otherKind)]).toEqual([null, 'Time']);
+  await expect(deliver(machineOf(fleet, 'bad'), [FIRST], () => otherKind)).rejects.toThrow('fit its template');
+  await deliver(machineOf(fleet, 'good'), [FIRST], () => silent);
+  expect(await readTable(fleet.path)).toMatchObject([{ cells: { machine: 'good' } }]);
+});
+
+test('belongs to one fleet', async () => {
+  const fleet = await filled(1);
+  const single = targetAt(fresh().path);
+  await deliver(single, [FIRST]);
+  for (const target of [targetAt(fleet.path), { ...fleet, fleet: { tableId: id('66'), machine: 'A' } }, machineOf(single, 'A')])
+    await expect(deliver(target, [FIRST + 1])).rejects.toMatchObject({ code: 'FOLDER_HOLDS_OTHER_DATA' });
+});
+
+test('lets a machine go on with another listing, and names a period that both have', async () => {
+  const before = machineOf(fresh(), 'A');
+  await deliver(before, [FIRST + 1]);
+  await deliver({ ...before, listingId: id('44') }, [FIRST + 1, FIRST + 2]);
+  await deliver(before, [FIRST]);
+  const moved = restarted(before);
+  expect(await rowsOf(moved)).toEqual(rowsFor('A', firstHours(3)));
+  expect(await deliveriesHeld(moved, firstHours(2))).toMatchObject({ missing: [] });
+  const holdings = await deliveriesHeld({ ...moved, listingId: id('44') }, firstHours(4).slice(1));
+  expect(holdings).toMatchObject({ missing: [FIRST + 1, FIRST + 3], taken: [FIRST + 1] });
+});
+
+test("names a delivery's own file while it exists, and then the merged one", async () => {
+  const target = machineOf(await filled(4), 'SN-17');
+  expect(await deliveryFiles(target, FIRST)).toEqual([periodFileName(FIRST, machineKey('SN-17'))]);
+  vi.setSystemTime(Date.now() + REPLACED_MS);
+  await maintain(target);
+  expect(await deliveryFiles(target, FIRST)).toEqual([...(await logOf(target)).files.keys()]);
+});
+
+test('lists and reads nothing for a delivery or a check', async () => {
+  const target = machineOf(await filled(4), 'SN-17');
+  const refuse = () => expect.unreachable();
+  vi.mocked(folderStore).mockImplementation((path) => ({ ...real.folderStore(path), list: refuse, read: refuse, readRange: refuse }));
+  await deliver(target, [FIRST + 4]);
+  await maintain(target);
+  expect(await deliveriesHeld(target, firstHours(5))).toMatchObject({ held: 5, missing: [] });
+});
