@@ -1,10 +1,10 @@
-/** Exports a stretch of a feed's deliveries as one file, with the columns of the growing table. Only one delivery is open at a time. */
+/** Exports a stretch of a feed's or fleet's deliveries as one file, with its table's columns. Only one delivery is open at a time. */
 import type { Sentence } from '../../base/sentence.ts';
 import type { Cells } from '../../dataset/table/exported.ts';
 import type { Table } from '../../dataset/table/table.ts';
 import type { TransferOptions } from '../../sharing/service-ports.ts';
 import type { ExportFile } from './export-table.ts';
-import { fitted, type HeldColumn, widened } from './growing/columns.ts';
+import { fitted, fleetColumns, type HeldColumn, widened } from './growing/columns.ts';
 import type { Series } from './growing/shapes.ts';
 import { exportPieces } from './pieces.ts';
 
@@ -29,12 +29,13 @@ export async function exportDeliveries(
 ): Promise<{ rows: number; notes: readonly Sentence[] }> {
   let held: HeldColumn[] = [];
   async function* pieces() {
-    for (const offerId of offerIds) {
+    for (const [place, offerId] of offerIds.entries()) {
       options.signal?.throwIfAborted();
       const table = await open(offerId);
       try {
-        held = await widened(held, stretch.columns, table);
-        const { columns, blocks } = fitted(table, held);
+        const machine = stretch.machines?.[place];
+        held = await (machine === undefined ? widened(held, stretch.columns, table) : fleetColumns(stretch.columns, machine, table));
+        const { columns, blocks } = fitted(table, held, machine);
         for await (const block of blocks()) yield { columns, block: within(block, stretch) };
       } finally {
         await table.close();

@@ -7,7 +7,7 @@ import { floorDivide, powerOfTen } from '../../../dataset/table/integers.ts';
 import { type Column, EMPTY, type Table } from '../../../dataset/table/table.ts';
 import { isSilent } from '../../../sharing/listings/delivery.ts';
 import { tooManyColumns } from './refusals.ts';
-import { type GrowingTarget, type Series, seriesShape } from './shapes.ts';
+import { type Series, seriesShape } from './shapes.ts';
 
 /** A column after the time. `position` is its place in a delivery, or 0 for the machine. */
 export const heldColumn = seriesShape.extend({ position: z.int().min(0) });
@@ -42,8 +42,8 @@ export async function misfitColumn(listed: readonly Series[], table: Table): Pro
 }
 
 /** No delivery changes the columns of a fleet. */
-export async function fleetColumns({ fleet, columns }: GrowingTarget, table: Table): Promise<HeldColumn[]> {
-  assert(!!fleet?.machine && (await misfitColumn(columns, table)) === null, 'a delivery must have a machine, and fit its template');
+export async function fleetColumns(columns: readonly Series[], machine: string | null, table: Table): Promise<HeldColumn[]> {
+  assert(machine !== null && (await misfitColumn(columns, table)) === null, 'a delivery must have a machine, and fit its template');
   return [MACHINE_COLUMN, ...placed(columns)];
 }
 

@@ -136,7 +136,9 @@ export class DeltaTable implements GrowingTable {
     const { store, target } = this.#access;
     const { log, note } = this.#state;
     const machine = target.fleet?.machine ?? undefined;
-    const columns = await (target.fleet ? fleetColumns(target, table) : widened(this.#state.columns, target.columns, table));
+    const columns = await (target.fleet
+      ? fleetColumns(target.columns, target.fleet.machine, table)
+      : widened(this.#state.columns, target.columns, table));
     if (!acceptsFiles(log, columns)) throw changedByOthers(store.location);
     this.#state.columns = columns;
     // The note must describe every file, in case the log is lost.
