@@ -10,6 +10,7 @@ import { COLUMNS_MAX } from '../../dataset/table/constants.ts';
 import { takes } from '../../dataset/table/cut-choice.ts';
 import { DAY_MS, intervalText } from '../../dataset/table/intervals.ts';
 import { unitForPeople } from '../../dataset/units/for-people.ts';
+import { isConverted, readUnit } from '../../dataset/units/spelling.ts';
 import { columnsAsked, plain } from '../../proofs/conditions/columns-asked.ts';
 import { type RequirementSlot, SLOTS_MAX } from '../../proofs/conditions/words.ts';
 import { boundIn, neededValues } from './coverage.ts';
@@ -100,7 +101,7 @@ export function templateText(template: Template): string {
 
 /** @throws AppError `TEMPLATE_INVALID` */
 export function readTemplate(text: string): Template {
-  const refusal = (what: Sentence) => invalidTemplate(what, say`Ask the buyer for the template of the fleet.`);
+  const refusal = (what: Sentence) => invalidTemplate(what, say`Correct the file, or ask its sender for another.`);
   const { format, ...fields } = Object(text.length > TEMPLATE_LENGTH_MAX ? undefined : tryParseJson(text.trim()));
   if (format === FORMAT) return validated(fields, refusal);
   if (typeof format === 'string' && /^vouchsafe-template-\d+$/.test(format))
@@ -128,12 +129,17 @@ function validated(fields: object, refusal: (what: Sentence) => AppError): Templ
 const invalidField = (path: string) => say`The field "${path}" of the template is missing or invalid.`;
 
 function contradictionIn({ columns, cadence, promise }: Template): Sentence | null {
+  // A listing allows these two, but no owner's program would make such a feed.
+  if (cadence.periodSeconds % 60 !== 0) return invalidField('cadence.periodSeconds');
+  if (cadence.zone === 'UTC') return invalidField('cadence.zone');
   const titles = new Set([TIME_TITLE]);
   for (const [place, column] of columns.entries()) {
     const { title, unit, kind, take, intervalMs } = column;
     if (titles.has(plain(title))) return say`The table would have two columns with the title "${title}".`;
     titles.add(plain(title));
     if (title !== title.normalize('NFC')) return invalidField(`columns.${place}.title`);
+    const { recorded } = readUnit(unit, title);
+    if (!isConverted(unit) && isConverted(recorded)) return say`A template must write the unit "${unit}" as "${recorded}".`;
     if (kind === 'text' && unit !== '') return invalidField(`columns.${place}.unit`);
     if (take !== undefined && take !== takeOf(column, cadence)) return invalidField(`columns.${place}.take`);
     if (intervalMs !== undefined && (kind === 'text' || intervalMs < (cadence.every?.ms ?? 0)))

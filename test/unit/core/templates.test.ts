@@ -88,6 +88,8 @@ test.each([
   ['"columns.0.unit"', 'number', 'text'],
   ['"columns.0.intervalMs"', /,\s+"intervalMs": 60000/g, ''],
   ['"cadence.periodSeconds"', '3600', '7'],
+  ['"cadence.zone"', /3600,\s+"zone": null/, '86400,"zone":"UTC"'],
+  ['write the unit "°C" as "Cel"', 'Cel', '°C'],
   ['"promise.between.0"', '90.5', '-1'],
   ['"promise.between.0"', 'Temperature', 'Heat'],
   ['"promise.between.0.high"', '90.5', '1e999'],
