@@ -74,7 +74,7 @@ export function templatedView(view: FeedPlanView, { cadence, firstPeriod }: Layo
     suggestedTakes: [],
     suggestedPeriodSeconds: null,
     warnings: view.suggestedEvery === null ? view.warnings : [...view.warnings, view.suggestedEvery.why],
-    becomesPublic: [say`Only subscribers get readings: those of the chosen series, from ${from} on.`, ...view.becomesPublic],
+    becomesPublic: [say`Subscribers get the readings of the chosen series from ${from} on.`, ...view.becomesPublic],
   };
 }
 
