@@ -85,6 +85,7 @@ const pendingInvitationView = sharePlanView
 export type PendingInvitationView = z.infer<typeof pendingInvitationView>;
 
 const linkRef = z.strictObject({ id: localId });
+const invitedMachine = operations['fleet.add'].request.omit({ listing: true }).extend({ file: fileToken });
 const name = shortName;
 const networkRef = z.strictObject({ networkId: localId });
 const validatorRef = z.strictObject({ validatorId: localId });
@@ -124,6 +125,10 @@ export const contract = {
   'link.accept': main.action(linkRef.extend({ profileId: localId }), shareView.pick({ shareId: true })),
   /** Moves the active profile's invitations to feeds into its delegate. */
   'link.handOver': main.action(nothing, done),
+  /** `fleet.check` and `fleet.add` for the feed of an invitation, whose link the window must not see. */
+  'link.checkMachine': main.query(invitedMachine, operations['fleet.check'].response),
+  /** Also accepts the invitation. `shareId` is null if the profile buys that feed already. */
+  'link.addMachine': main.action(invitedMachine, z.strictObject({ shareId: shareView.shape.shareId.nullable() })),
 
   // First start, lock, profiles
   'lock.begin': mainEvenLocked.action(z.strictObject({ withPassphrase: z.boolean() }), appView),

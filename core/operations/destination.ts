@@ -27,6 +27,9 @@ export const windowBucket = bucketAccess
   .extend({ address: line(1100).regex(/^s3:\/\//) });
 export type WindowBucket = z.infer<typeof windowBucket>;
 
+/** `into` selects the dialog: for a folder with a Delta table, for one growing CSV file, or for a bucket's secret key. */
+export const windowDestination = { into: z.enum(['table', 'csv', 'bucket']).optional(), bucket: windowBucket.optional() };
+
 export const KEEP_DAYS_MAX = 36_500;
 const keepDays = z.int().min(1).max(KEEP_DAYS_MAX);
 

@@ -5,7 +5,7 @@ import { say } from '../base/sentence.ts';
 import { visibleLine } from '../base/visible-text.ts';
 import { exportFormats } from '../dataset/table/exported.ts';
 import { TEMPLATE_LENGTH_MAX, templateSchema } from '../sharing/listings/template.ts';
-import { destinationFields, destinationView, windowBucket } from './destination.ts';
+import { destinationFields, destinationView, windowDestination } from './destination.ts';
 import { healthView } from './health.ts';
 import { acceptedListing } from './listings.ts';
 import { delegate } from './operation.ts';
@@ -19,7 +19,6 @@ export const fleetOnChain = say`Every member can see on the chain how many feeds
 const name = shortName.overwrite(visibleLine);
 const fleetRef = z.strictObject({ name });
 const machineRef = fleetRef.extend({ machine: name });
-const windowDestination = { into: z.enum(['table', 'bucket']).optional(), bucket: windowBucket.optional() };
 const listing = acceptedListing.shape.listing;
 
 export const fleetMachineView = z.strictObject({

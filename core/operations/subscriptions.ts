@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import { exportFormats } from '../dataset/table/exported.ts';
 import { termsOfUseView } from './catalogue.ts';
-import { destinationFields, destinationView, windowBucket } from './destination.ts';
+import { destinationFields, destinationView, windowDestination } from './destination.ts';
 import { healthView } from './health.ts';
 import { acceptedListing, cadenceView, columnCoverageView, promiseView } from './listings.ts';
 import { delegate, noWindow, vault } from './operation.ts';
@@ -17,8 +17,6 @@ export const OPEN_END_MS = Date.UTC(2100, 0);
 /** A command may give the beginning of the id. */
 const subscriptionRef = z.strictObject({ subscriptionId: z.string().max(66) });
 const destination = { path: path.optional(), ...destinationFields };
-/** `into` selects the dialog: for a folder with a Delta table, for one growing CSV file, or for a bucket's secret key. */
-const windowDestination = { into: z.enum(['table', 'csv', 'bucket']).optional(), bucket: windowBucket.optional() };
 const listingRef = acceptedListing.pick({ listing: true });
 
 export const deliveryView = z.strictObject({

@@ -6,6 +6,7 @@ import { createQueue } from '../../core/base/task-queue.ts';
 import type { OperationName, RequestOf, ResponseOf } from '../../core/operations/table.ts';
 import { viewOfError } from '../../core/services/hosting/link.ts';
 import { readInvitation } from '../../core/sharing/listings/invitation.ts';
+import { linkOf } from '../../core/sharing/listings/link.ts';
 import { events, type PendingInvitationView } from '../ipc-contract.ts';
 import type { Delegates } from './delegates.ts';
 import type { Installation } from './installation.ts';
@@ -14,6 +15,8 @@ import type { PendingLink, PendingLinks } from './pending-links.ts';
 import type { UserPlaces } from './places.ts';
 import { type Profiles, vaultId } from './profiles.ts';
 import type { Services } from './supervisor.ts';
+
+type NamedMachine = Omit<RequestOf<'fleet.add'>, 'listing'>;
 
 interface InvitationPorts {
   readonly links: PendingLinks;
@@ -61,6 +64,21 @@ export class Invitations {
     installation.update({ activeProfile: profile });
     await links.remove(id);
     return { shareId };
+  }
+
+  async checkMachine(profile: string, invitation: string, machine: NamedMachine): Promise<ResponseOf<'fleet.check'>> {
+    const listing = linkOf(readInvitation(invitation).share);
+    return this.#ask(await this.#ports.delegates.of(profile), 'fleet.check', { ...machine, listing });
+  }
+
+  /** Like {@link accept}, it agrees to no price or terms. */
+  async addMachine(profile: string, invitation: string, machine: NamedMachine): Promise<{ shareId: string | null }> {
+    const { profiles, delegates } = this.#ports;
+    const { share } = readInvitation(invitation);
+    const isNew = (await this.checkMachine(profile, invitation, machine)).subscriptionId === null;
+    if (isNew) await this.#ask(await profiles.startVault(profile), 'invitation.accept', { invitation, viaDelegate: true });
+    await this.#ask(await delegates.of(profile), 'fleet.add', { ...machine, listing: linkOf(share) });
+    return { shareId: isNew ? share.shareId : null };
   }
 
   /** Moves the invitations to feeds that are ready into the delegate. Every step is safe to repeat. */

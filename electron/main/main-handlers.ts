@@ -10,6 +10,7 @@ import { archiveEndings, dataEndings } from '../../core/dataset/import/formats/f
 import type { WatchedFolderView } from '../../core/operations/datasets.ts';
 import { statementCsv } from '../../core/operations/statement-file.ts';
 import { statementPage } from '../../core/operations/statement-page.ts';
+import type { FleetSummaryView } from '../../core/operations/fleets.ts';
 import type { SubscriptionView } from '../../core/operations/subscriptions.ts';
 import { endSchedule, scheduleView } from '../../core/services/company/backup-schedule.ts';
 import { INVITATION_EXTENSION } from '../../core/sharing/listings/invitation.ts';
@@ -33,7 +34,7 @@ import type { Invitations } from './invitations.ts';
 import type { JoinedValidators } from './joined-validators.ts';
 import { keychainBackend, systemKeychain } from './keychain.ts';
 import type { Lock } from './lock.ts';
-import { viewOfNetworkFile, viewOfValidatorFile } from './network-files.ts';
+import { readNetworkText, viewOfNetworkFile, viewOfValidatorFile } from './network-files.ts';
 import type { Networks } from './networks.ts';
 import { pdfOf } from './pdf.ts';
 import type { PendingLinks } from './pending-links.ts';
@@ -165,6 +166,10 @@ function linkHandlers({ links, invitations, installation, profiles, files, lock 
     'link.openFile': ({ file }) => invitations.open(files.get(file).path),
     'link.networkFile': async ({ id }) => files.addText('network.json', await invitations.networkFile(id)),
     'link.accept': ({ id, profileId }) => invitations.accept(id, profileId),
+    'link.checkMachine': async ({ file, ...machine }) =>
+      invitations.checkMachine(profiles.activeId(), await files.text(file, readNetworkText), machine),
+    'link.addMachine': async ({ file, ...machine }) =>
+      invitations.addMachine(profiles.activeId(), await files.text(file, readNetworkText), machine),
     'link.handOver': () => invitations.handOver(profiles.activeId()),
   };
 }
@@ -225,10 +230,13 @@ function profileHandlers(parts: HandlerParts): MainHandlers {
 
 function fileHandlers(parts: HandlerParts): MainHandlers {
   const { files, dialogs, networkText, services, profiles, delegates } = parts;
-  const deliveredInto = async (profile: string) =>
-    delegates.has(profile)
-      ? (await services.call<SubscriptionView[]>(await delegates.of(profile), 'subscription.list', {})).map(({ into }) => into)
-      : [];
+  const deliveredInto = async (profile: string) => {
+    if (!delegates.has(profile)) return [];
+    const delegate = await delegates.of(profile);
+    const subscriptions = await services.call<SubscriptionView[]>(delegate, 'subscription.list', { withoutFleets: true });
+    const fleets = await services.call<FleetSummaryView[]>(delegate, 'fleet.list', {});
+    return [...subscriptions, ...fleets].map(({ into }) => into);
+  };
   return {
     'file.choose': async ({ kind }) => {
       const paths = await dialogs.chooseFiles(filtersOf[kind], kind === 'data');

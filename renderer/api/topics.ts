@@ -23,7 +23,7 @@ export const channelsOf: Record<Topic, readonly string[]> = {
   sources: ['source.list', 'source.get', 'source.series'],
   // A plan reads up to 48 periods of the journal, so a change does not repeat it.
   feeds: ['feed.list', 'feed.get', 'feed.periods'],
-  subscriptions: ['subscription.'],
+  subscriptions: ['subscription.', 'fleet.'],
   delegates: ['delegate.'],
   health: ['health.'],
   people: ['person.'],

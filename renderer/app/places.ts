@@ -8,6 +8,7 @@ export const sourceRoute = (name: string) => `/feeds/sources/${routePart(name)}`
 /** Returns the route of "Connect a machine". With a source's name, the page changes that source. */
 export const machineRoute = (name?: string) => (name === undefined ? '/feeds/connect' : `/feeds/connect/${routePart(name)}`);
 export const feedRoute = (name: string) => `/feeds/feed/${routePart(name)}`;
+export const fleetRoute = (name: string) => `/received/fleet/${routePart(name)}`;
 export const shareRoute = (shareId: string, side: AboutView['side']) => `/shares/${side === 'owner' ? '' : 'received/'}${shareId}`;
 
 /** Returns the route of the screen that shows an item. Owners and buyers have different screens. */

@@ -3,6 +3,7 @@ import {
   Activity,
   Cable,
   Database,
+  Factory,
   FileSearch,
   ListChecks,
   ListTodo,
@@ -26,7 +27,7 @@ import { onlyRole } from '../features/people/only-role.ts';
 import { receivedName } from '../features/received/received-name.ts';
 import { personalParts, settingsTopics } from '../features/settings/topics.ts';
 import { toastError, usePersonName } from '../ui/index.ts';
-import { feedRoute, sourceRoute } from './places.ts';
+import { feedRoute, fleetRoute, sourceRoute } from './places.ts';
 import { operatorPath, screensFor } from './routes.tsx';
 import { useApp } from './state.tsx';
 import { hasText, useTexts } from './texts.ts';
@@ -139,13 +140,14 @@ export function useThings(search: string, limit: number): SearchSections {
   };
 }
 
-/** Finds feeds, sources and subscriptions. Their lists are short, and load once when the palette opens. */
+/** Finds feeds, sources, fleets and subscriptions. Their lists are short, and load once when the palette opens. */
 function useFlows(search: string): { readonly sections: SearchSections; readonly isLoading: boolean } {
   const trader = useTrader();
   const as = (role: RoleName) => ({ enabled: trader !== null && trader.delegate !== null && trader.roles.includes(role) });
   const feeds = useCall('feed.list', {}, as('owner'));
   const sources = useCall('source.list', {}, as('owner'));
-  const subscriptions = useCall('subscription.list', {}, as('consumer'));
+  const subscriptions = useCall('subscription.list', { withoutFleets: true }, as('consumer'));
+  const fleets = useCall('fleet.list', {}, as('consumer'));
   const found = <Item>(items: readonly Item[] | undefined, entryOf: (item: Item) => SearchEntry) =>
     (items ?? []).map(entryOf).filter(({ label, detail }) => matches(search, label, detail));
   return {
@@ -157,6 +159,7 @@ function useFlows(search: string): { readonly sections: SearchSections; readonly
         to: feedRoute(name),
       })),
       sources: found(sources.data, ({ name, address }) => ({ label: name, detail: address, icon: Cable, to: sourceRoute(name) })),
+      fleets: found(fleets.data, ({ name }) => ({ label: name, icon: Factory, to: fleetRoute(name) })),
       subscriptions: found(subscriptions.data, ({ title, conditions, subscriptionId }) => ({
         label: title,
         detail: conditions.slots.flatMap(({ kind, asks }) => (kind === 'time' ? [] : asks)).join(', '),
@@ -164,6 +167,6 @@ function useFlows(search: string): { readonly sections: SearchSections; readonly
         to: `/subscriptions/${subscriptionId}`,
       })),
     },
-    isLoading: [feeds, sources, subscriptions].some(({ isLoading }) => isLoading),
+    isLoading: [feeds, sources, fleets, subscriptions].some(({ isLoading }) => isLoading),
   };
 }

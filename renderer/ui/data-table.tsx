@@ -127,7 +127,9 @@ function Grid<Row>({ label, columns, rows, rowKey, onOpen, selected = null, empt
               }}
               onClick={(event) => {
                 setActive(item.index);
-                if (!(event.target as HTMLElement).closest('button, a, input, label')) onOpen?.(row);
+                // React also brings the clicks in a row's open menu here.
+                const target = event.target as HTMLElement;
+                if (event.currentTarget.contains(target) && !target.closest('button, a, input, label')) onOpen?.(row);
               }}
             >
               {columns.map((column) => (

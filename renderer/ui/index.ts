@@ -12,6 +12,7 @@ export * from './dropped-files.ts';
 export * from './feedback.tsx';
 export * from './fields.tsx';
 export * from './figures.tsx';
+export * from './file-choice.tsx';
 export * from './format.ts';
 export * from './layout.tsx';
 export * from './list-header.tsx';

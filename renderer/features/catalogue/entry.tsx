@@ -68,8 +68,8 @@ function Priced({ entry, onClose }: Closable & { readonly entry: PricedEntry }) 
   const orders = useCall('order.list', { listingId }, { enabled: feed === null }).data?.items ?? [];
   const current = orders.find(({ state }) => state === 'waiting' || state === 'buying' || state === 'paid');
   const order = current ?? orders[0];
-  const subscription = useCall('subscription.list', {}, { enabled: feed !== null }).data?.find(
-    (each) => each.listingId === listingId && each.state !== 'stopped' && each.state !== 'ended',
+  const subscription = useCall('subscription.list', { listingId }, { enabled: feed !== null }).data?.find(
+    ({ state }) => state !== 'stopped' && state !== 'ended',
   );
   const action =
     subscription === undefined ? (

@@ -4,10 +4,10 @@ import { useState } from 'react';
 import { useLocation } from 'wouter';
 import type { ResponseOf } from '../../../electron/ipc-contract.ts';
 import type { FileView } from '../../../electron/views.ts';
-import { useAction, useCall, useTask } from '../../api/client.ts';
+import { useCall, useTask } from '../../api/client.ts';
 import { machineRoute } from '../../app/places.ts';
 import { useTexts } from '../../app/texts.ts';
-import { Button, KeyValueList, RadioCards, Row, Select, TaskProgress, Text, TextField, toastError } from '../../ui/index.ts';
+import { FileChoice, KeyValueList, RadioCards, Select, TaskProgress, Text, TextField } from '../../ui/index.ts';
 import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
 import { useKeepRunningChoice } from '../listings/keep-running.tsx';
 import { isLoopback } from './telegraf.ts';
@@ -90,26 +90,9 @@ export function TlsFiles({ files, onChange }: { readonly files: KeyFiles; readon
   const t = useTexts('feeds');
   const item = (name: keyof KeyFiles) => ({
     label: t(`tls.${name}`),
-    value: <PemFile label={t(`tls.${name}.choose`)} file={files[name]} onChange={(file) => onChange({ ...files, [name]: file })} />,
+    value: (
+      <FileChoice kind="pem" label={t(`tls.${name}.choose`)} file={files[name]} onChange={(file) => onChange({ ...files, [name]: file })} />
+    ),
   });
   return <KeyValueList items={[item('certificate'), item('key')]} />;
-}
-
-interface PemProps {
-  readonly label: string;
-  readonly file: FileView | undefined;
-  readonly onChange: (file: FileView) => void;
-}
-
-export function PemFile({ label, file, onChange }: PemProps) {
-  const choosing = useAction('file.choose');
-  const choose = () => choosing.run({ kind: 'pem' }).then(([chosen]) => chosen && onChange(chosen), toastError);
-  return (
-    <Row wrap>
-      {file?.name}
-      <Button size="small" busy={choosing.running} onPress={() => void choose()}>
-        {label}
-      </Button>
-    </Row>
-  );
 }

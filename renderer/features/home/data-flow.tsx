@@ -1,10 +1,12 @@
-/** Home's card with the health of sources, feeds and subscriptions. Those that need the user come first. */
+/** Home's card with the health of sources, feeds, subscriptions and fleets. Those that need the user come first. */
 import { useState } from 'react';
+import type { FleetSummaryView } from '../../../core/operations/fleets.ts';
 import type { HealthEntryView } from '../../../core/operations/health.ts';
-import { routeOf } from '../../app/places.ts';
+import { fleetRoute, routeOf } from '../../app/places.ts';
 import { useApp } from '../../app/state.tsx';
 import { useLocalizedText, useTexts } from '../../app/texts.ts';
 import { Button, Card, LinkButton, Notice, Row, Time } from '../../ui/index.ts';
+import { FleetBadge } from '../fleets/fleet-badge.tsx';
 import { HealthBadge } from '../listings/health.tsx';
 import { setKeepRunning } from '../listings/keep-running.tsx';
 import { FlowChart } from './flow-chart.tsx';
@@ -12,21 +14,33 @@ import styles from './home.module.css';
 
 const SHOWN_MAX = 5;
 
-function rankOf({ about, health }: HealthEntryView): number {
+function rankOf(entry: HealthEntryView | FleetSummaryView): number {
+  if (!('health' in entry)) return entry.needAttention > 0 ? 0 : 2;
+  const { about, health } = entry;
   if (health.needsAttention) return 0;
   if (health.state !== 'working') return 1;
   return about.kind === 'source' ? 3 : 2;
 }
 
-export function DataFlow({ entries }: { readonly entries: readonly HealthEntryView[] }) {
+function countsAsWorking(entry: HealthEntryView | FleetSummaryView): boolean {
+  return 'health' in entry ? entry.health.state === 'working' : entry.working > 0 && entry.needAttention === 0;
+}
+
+export function DataFlow({
+  entries,
+  fleets,
+}: {
+  readonly entries: readonly HealthEntryView[];
+  readonly fleets: readonly FleetSummaryView[];
+}) {
   const t = useTexts('home');
   const ofApp = useTexts('app');
   const { keepRunning } = useApp().settings;
   const [showsAll, setShowsAll] = useState(false);
-  if (entries.length === 0) return null;
-  const sorted = entries.toSorted((one, other) => rankOf(one) - rankOf(other));
+  const sorted = [...fleets, ...entries].sort((one, other) => rankOf(one) - rankOf(other));
+  if (sorted.length === 0) return null;
   const shown = showsAll ? sorted : sorted.slice(0, SHOWN_MAX);
-  const working = entries.filter(({ health }) => health.state === 'working').length;
+  const working = sorted.filter(countsAsWorking).length;
   return (
     <>
       {!keepRunning && (
@@ -34,11 +48,15 @@ export function DataFlow({ entries }: { readonly entries: readonly HealthEntryVi
           {ofApp('keepRunning.off')}
         </Notice>
       )}
-      <Card title={t('flow')} actions={t('flow.working', { working, all: entries.length })} padded={false}>
+      <Card title={t('flow')} actions={t('flow.working', { working, all: sorted.length })} padded={false}>
         <ul className={styles.list}>
-          {shown.map((entry) => (
-            <Entry key={`${entry.about.kind} ${entry.about.id}`} {...entry} />
-          ))}
+          {shown.map((entry) =>
+            'health' in entry ? (
+              <Entry key={`${entry.about.kind} ${entry.about.id}`} {...entry} />
+            ) : (
+              <Fleet key={`fleet ${entry.name}`} fleet={entry} />
+            ),
+          )}
           {sorted.length > SHOWN_MAX && (
             <li className={styles.item}>
               <Button kind="quiet" onPress={() => setShowsAll(!showsAll)}>
@@ -49,6 +67,23 @@ export function DataFlow({ entries }: { readonly entries: readonly HealthEntryVi
         </ul>
       </Card>
     </>
+  );
+}
+
+function Fleet({ fleet }: { readonly fleet: FleetSummaryView }) {
+  const t = useTexts('home');
+  const ofFleets = useTexts('fleets');
+  return (
+    <li className={styles.item}>
+      <div className={styles.words}>
+        <Row wrap>
+          <span className={styles.what}>{fleet.name}</span>
+          <span className={styles.sentence}>{ofFleets('fleet')}</span>
+          <FleetBadge fleet={fleet} />
+        </Row>
+      </div>
+      <LinkButton to={fleetRoute(fleet.name)}>{t('go.show')}</LinkButton>
+    </li>
   );
 }
 

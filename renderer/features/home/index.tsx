@@ -54,9 +54,9 @@ export default function Home() {
   const { world, isLoading, error } = useUnderWay();
   const { forMe, forOthers } = waitingItems(world);
   const health = useHealth(profile);
-  // An old answer must not show green while the delegate is down.
-  const flows = health.error === null ? (health.data ?? []) : [];
-  const isCalm = error === null && health.error === null && !flows.some((entry) => entry.health.needsAttention);
+  const isTroubled =
+    health.entries.some((entry) => entry.health.needsAttention) || health.fleets.some(({ needAttention }) => needAttention > 0);
+  const isCalm = error === null && health.error === null && !isTroubled;
   const trade = useFirstTrade();
   const isNew = trade?.next !== undefined;
   const roles = profile?.roles ?? [];
@@ -79,7 +79,8 @@ export default function Home() {
       <FaultyAuthorities />
       <CeremonyCall />
       <ShareNotices />
-      <DataFlow entries={flows} />
+      {/* An old answer must not show green while the delegate is down. */}
+      {health.error === null && <DataFlow entries={health.entries} fleets={health.fleets} />}
       {isNew && <Checklist trade={trade} />}
       <div className={styles.columns}>
         <div className={styles.side}>

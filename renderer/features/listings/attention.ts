@@ -5,9 +5,12 @@ import { useCall } from '../../api/client.ts';
 
 const asking = (buyers: readonly ListingBuyerView[]) => buyers.filter(({ state }) => state === 'asking').length;
 
-/** The health of the profile's sources, feeds and subscriptions. Home and the sidebar share this result. */
+/** The health of the profile's sources, feeds, subscriptions and fleets. Home and the sidebar share this result. */
 export function useHealth(trader: ProfileView | null) {
-  return useCall('health.list', {}, { enabled: trader !== null && trader.delegate !== null });
+  const ofDelegate = { enabled: trader !== null && trader.delegate !== null };
+  const entries = useCall('health.list', { withoutFleets: true }, ofDelegate);
+  const fleets = useCall('fleet.list', {}, ofDelegate);
+  return { entries: entries.data ?? [], fleets: fleets.data ?? [], error: entries.error ?? fleets.error };
 }
 
 /** Returns a count for each screen's name. */
@@ -15,12 +18,13 @@ export function useDecisionsDue(trader: ProfileView | null): Readonly<Record<str
   const ofDelegate = { enabled: trader !== null && trader.delegate !== null };
   const listings = useCall('listing.mine', {}, { enabled: trader?.roles.includes('owner') === true }).data?.items ?? [];
   const feeds = useCall('feed.list', {}, ofDelegate).data ?? [];
+  const { entries, fleets } = useHealth(trader);
   // A feed that only follows its source is no second problem.
-  const troubled = useHealth(trader).data?.filter(({ health }) => health.needsAttention && health.cause !== 'source') ?? [];
+  const troubled = entries.filter(({ health }) => health.needsAttention && health.cause !== 'source');
   const subscriptions = troubled.filter(({ about }) => about.kind === 'subscription').length;
   return {
     datasets: asking(listings.flatMap(({ buyers }) => buyers)),
     feeds: troubled.length - subscriptions + asking(feeds.flatMap(({ state, subscribers }) => (state === 'ended' ? [] : subscribers))),
-    received: subscriptions,
+    received: subscriptions + fleets.filter(({ needAttention }) => needAttention > 0).length,
   };
 }

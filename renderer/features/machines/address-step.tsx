@@ -4,8 +4,7 @@ import type { SourceView } from '../../../core/operations/sources.ts';
 import type { FileView } from '../../../electron/views.ts';
 import { errorViewOf } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
-import { Button, Checkbox, ErrorPanel, KeyValueList, ProgressBar, Row, Select, Stack, TextField } from '../../ui/index.ts';
-import { PemFile } from '../feeds/add-source.tsx';
+import { Button, Checkbox, ErrorPanel, FileChoice, KeyValueList, ProgressBar, Row, Select, Stack, TextField } from '../../ui/index.ts';
 import { Fields } from '../listings/fields.tsx';
 import { Disclosure } from '../my-requests/disclosure.tsx';
 import { TestResult } from './test-result.tsx';
@@ -168,7 +167,7 @@ function Login({ form, change, hasStored }: LoginProps) {
   const offered = hasStored ? (['stored', ...logins] as const) : logins;
   const file = (name: 'certificate' | 'key' | 'authority') => ({
     label: t(`file.${name}`),
-    value: <PemFile label={t(`file.${name}.choose`)} file={form[name]} onChange={(chosen) => change({ [name]: chosen })} />,
+    value: <FileChoice kind="pem" label={t(`file.${name}.choose`)} file={form[name]} onChange={(chosen) => change({ [name]: chosen })} />,
   });
   return (
     <>

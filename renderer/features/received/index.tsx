@@ -1,10 +1,14 @@
 /** The screen "Purchases": all data that a buyer has or waits for, whichever way it was bought. */
+import type { UseQueryResult } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
 import { useLocation, useRoute } from 'wouter';
 import { offerIdText } from '../../../core/operations/shapes.ts';
 import { useCall } from '../../api/client.ts';
+import { fleetRoute } from '../../app/places.ts';
 import { useTexts } from '../../app/texts.ts';
-import { SplitView } from '../../ui/index.ts';
+import { textOfPart } from '../../model/route-part.ts';
+import { DetailPane, Query, SplitView } from '../../ui/index.ts';
+import { FleetDetail } from '../fleets/fleet-detail.tsx';
 import { OrderDetail } from '../listings/orders.tsx';
 import { FoundDetail } from '../subscriptions/found-detail.tsx';
 import { SubscriptionDetail } from '../subscriptions/subscription-detail.tsx';
@@ -15,27 +19,56 @@ import { receivedName } from './received-name.ts';
 /** A period ends without an event. */
 const REFRESH_MS = 15_000;
 
-/** Routes: `/received/:offerId?`, `/received/order/:requestId` and `/subscriptions/:subscriptionId?`. */
+/** Routes: `/received/:offerId?`, `/received/order/:requestId`, `/received/fleet/:name` and `/subscriptions/:subscriptionId?`. */
 export default function Purchases() {
   const [, navigate] = useLocation();
-  const close = () => navigate('/received');
-  const { label, detail } = useDetail(close);
+  const subscribed = useSubscription();
+  const fleet = subscribed.subscription?.fleet;
+  const close = () => navigate(fleet ? fleetRoute(fleet.name) : '/received');
+  const { label, detail } = useDetail(subscribed, close);
   return <SplitView list={<PurchaseList />} detail={detail} detailLabel={label} onClose={close} />;
 }
 
-function useDetail(onClose: () => void): { readonly label: string; readonly detail: ReactNode } {
+/** Finds the route's subscription in the lists. That of a fleet's machine is in none, and is loaded alone. */
+function useSubscription() {
+  const subscriptionId = useRoute('/subscriptions/:id')[1]?.id;
+  const isSought = (each: { readonly subscriptionId: string }) => each.subscriptionId === subscriptionId;
+  const listed = useCall('subscription.list', { withoutFleets: true }, { everyMs: REFRESH_MS }).data?.find(isSought);
+  const found = useCall('subscription.found', {}, { everyMs: REFRESH_MS }).data?.find(isSought);
+  const enabled = subscriptionId !== undefined && listed === undefined && found === undefined;
+  const alone = useCall('subscription.get', { subscriptionId: subscriptionId ?? '' }, { enabled, everyMs: REFRESH_MS });
+  return { subscriptionId, subscription: listed ?? alone.data, found, alone };
+}
+
+function useDetail(
+  { subscriptionId, subscription, found, alone }: ReturnType<typeof useSubscription>,
+  onClose: () => void,
+): { readonly label: string; readonly detail: ReactNode } {
   const t = useTexts('received');
   const offerId = useRoute('/received/:id')[1]?.id;
   const requestId = useRoute('/received/order/:id')[1]?.id;
-  const subscriptionId = useRoute('/subscriptions/:id')[1]?.id;
+  const fleet = textOfPart(useRoute('/received/fleet/:name')[1]?.name);
   const sought = useCall('received.list', { offerId: offerId ?? '0' }, { enabled: offerIdText.safeParse(offerId).success });
   const received = sought.data?.items.find((each) => each.offerId === offerId);
-  const isSought = (each: { readonly subscriptionId: string }) => each.subscriptionId === subscriptionId;
-  const subscription = useCall('subscription.list', {}, { everyMs: REFRESH_MS }).data?.find(isSought);
-  const found = useCall('subscription.found', {}, { everyMs: REFRESH_MS }).data?.find(isSought);
+  if (fleet) return { label: fleet, detail: <Fleet key={fleet} name={fleet} onClose={onClose} /> };
   if (received) return { label: receivedName(received), detail: <ReceivedDetail key={offerId} received={received} onClose={onClose} /> };
   if (requestId) return { label: t('kind.order'), detail: <OrderDetail key={requestId} requestId={requestId} onClose={onClose} /> };
   const label = t('kind.subscription');
   if (subscription) return { label, detail: <SubscriptionDetail key={subscriptionId} subscription={subscription} onClose={onClose} /> };
-  return { label, detail: found && <FoundDetail key={subscriptionId} found={found} onClose={onClose} /> };
+  if (found) return { label, detail: <FoundDetail key={subscriptionId} found={found} onClose={onClose} /> };
+  return { label, detail: subscriptionId && <Loading title={label} result={alone} onClose={onClose} /> };
+}
+
+function Fleet({ name, onClose }: { readonly name: string; readonly onClose: () => void }) {
+  const result = useCall('fleet.get', { name }, { everyMs: REFRESH_MS });
+  if (result.data === undefined) return <Loading title={name} result={result} onClose={onClose} />;
+  return <FleetDetail fleet={result.data} error={result.error} onClose={onClose} />;
+}
+
+function Loading({ result, ...pane }: { readonly title: string; readonly result: UseQueryResult; readonly onClose: () => void }) {
+  return (
+    <DetailPane wide {...pane}>
+      <Query result={result}>{() => null}</Query>
+    </DetailPane>
+  );
 }

@@ -1,10 +1,13 @@
-/** Describes subscriptions, orders and received datasets in the same columns. */
+/** Describes fleets, subscriptions, orders and received datasets in the same columns. */
 import type { ReactNode } from 'react';
+import type { FleetSummaryView } from '../../../core/operations/fleets.ts';
 import type { OrderView } from '../../../core/operations/listings.ts';
 import type { ReceivedView } from '../../../core/operations/purchases.ts';
 import type { FoundSubscriptionView, SubscriptionView } from '../../../core/operations/subscriptions.ts';
+import { fleetRoute } from '../../app/places.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { Badge, formatCount, StateBadge } from '../../ui/index.ts';
+import { FleetBadge } from '../fleets/fleet-badge.tsx';
 import { HealthBadge } from '../listings/health.tsx';
 import { useRequestTitle } from '../my-requests/request-words.ts';
 import { PaymentBadge } from './payment-badge.tsx';
@@ -23,10 +26,19 @@ export interface PurchaseRow {
 export function usePurchaseRows() {
   const t = useTexts('received');
   const ofSubscriptions = useTexts('subscriptions');
+  const ofFleets = useTexts('fleets');
   const language = useLanguage();
   const titleOf = useRequestTitle();
   const notHere = <Badge>{ofSubscriptions('found')}</Badge>;
   return {
+    ofFleet: (fleet: FleetSummaryView): PurchaseRow => ({
+      route: fleetRoute(fleet.name),
+      title: fleet.name,
+      origin: ofFleets('fleet'),
+      owner: null,
+      size: ofFleets('machines.count', { count: fleet.machineCount }),
+      state: <FleetBadge fleet={fleet} />,
+    }),
     ofSubscription: (entry: SubscriptionView | FoundSubscriptionView): PurchaseRow => ({
       route: `/subscriptions/${entry.subscriptionId}`,
       title: entry.title ?? ofSubscriptions('found.unnamed'),

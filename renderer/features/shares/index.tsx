@@ -2,7 +2,7 @@
 import { useMutation } from '@tanstack/react-query';
 import { MailOpen, Share2 } from 'lucide-react';
 import { useState } from 'react';
-import { useLocation } from 'wouter';
+import { useLocation, useRoute } from 'wouter';
 import { call } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import {
@@ -21,7 +21,7 @@ import {
 import { type AnyShare, routeOfShare, ShareBadge, useShareWords } from './facts.tsx';
 import { InvitationDetail } from './invitation-detail.tsx';
 import { ShareDetail } from './share-detail.tsx';
-import { useInvitations, useShares } from './use-shares.ts';
+import { useInvitation, useInvitations, useShares } from './use-shares.ts';
 
 async function openInvitation(): Promise<void> {
   const [file] = await call('file.choose', { kind: 'invitation' });
@@ -37,7 +37,9 @@ export default function Shares() {
   const invitations = useInvitations();
   const opening = useMutation({ mutationFn: openInvitation });
   const all = [...invitations.all, ...shares.all];
-  const shown = all.find((share) => routeOfShare(share) === path);
+  // A notification can lead to the invitation of a fleet's machine, which has no row.
+  const sought = useInvitation(useRoute('/shares/received/:id')[1]?.id ?? '');
+  const shown = all.find((share) => routeOfShare(share) === path) ?? sought;
   const close = () => navigate('/shares');
   const detail = (share: AnyShare) =>
     'with' in share ? (

@@ -44,11 +44,8 @@ function receivedOf({ delivered, offerId, subscriptionId }: InvitationView) {
 
 export function InvitationDetail({ invitation, onClose }: Shown & { readonly onClose: () => void }) {
   const t = useTexts('shares');
-  const ofCatalogue = useTexts('catalogue');
-  const words = useShareWords();
-  const handOverError = useHandOver();
   const [isRemoving, setRemoving] = useState(false);
-  const { title, kind, state, owner, terms } = invitation;
+  const { title, kind, state } = invitation;
   const received = receivedOf(invitation);
   const actions = (
     <>
@@ -63,17 +60,9 @@ export function InvitationDetail({ invitation, onClose }: Shown & { readonly onC
   return (
     <DetailPane wide title={title} badge={<ShareBadge share={invitation} />} actions={actions} onClose={onClose}>
       <Stack gap={5}>
-        <ErrorPanel error={invitation.obstacle ?? (state === 'needs-delegate' ? handOverError : null)} compact />
-        <NextStep invitation={invitation} />
+        <InvitationStep invitation={invitation} />
         {received && <Viewer subject={received.subject} name={title} />}
-        <KeyValueList
-          items={[
-            { label: t('owner'), value: <Party address={owner.address} side="owner" /> },
-            { label: t('time'), value: words.time(invitation) },
-            { label: t('price'), value: words.price(invitation) },
-            ...(terms === null ? [] : [{ label: ofCatalogue('terms.title'), value: <TermsName terms={terms} /> }]),
-          ]}
-        />
+        <InvitationFacts invitation={invitation} />
         {kind === 'feed' && (state === 'waiting' || state === 'receiving') && <KeepRunning />}
       </Stack>
       <ConfirmDialog
@@ -87,6 +76,33 @@ export function InvitationDetail({ invitation, onClose }: Shown & { readonly onC
         {t('remove.text')}
       </ConfirmDialog>
     </DetailPane>
+  );
+}
+
+export function InvitationFacts({ invitation }: Shown) {
+  const t = useTexts('shares');
+  const ofCatalogue = useTexts('catalogue');
+  const words = useShareWords();
+  const { owner, terms } = invitation;
+  return (
+    <KeyValueList
+      items={[
+        { label: t('owner'), value: <Party address={owner.address} side="owner" /> },
+        { label: t('time'), value: words.time(invitation) },
+        { label: t('price'), value: words.price(invitation) },
+        ...(terms === null ? [] : [{ label: ofCatalogue('terms.title'), value: <TermsName terms={terms} /> }]),
+      ]}
+    />
+  );
+}
+
+export function InvitationStep({ invitation }: Shown) {
+  const handOverError = useHandOver();
+  return (
+    <>
+      <ErrorPanel error={invitation.obstacle ?? (invitation.state === 'needs-delegate' ? handOverError : null)} compact />
+      <NextStep invitation={invitation} />
+    </>
   );
 }
 
@@ -170,9 +186,9 @@ function Consent({ invitation }: Shown) {
 }
 
 /** Says why a feed stalls, and points to a later price, which needs the partner's consent. */
-function FeedState({ invitation: { subscriptionId } }: Shown) {
+function FeedState({ invitation: { subscriptionId, listingId } }: Shown) {
   const t = useTexts('subscriptions');
-  const subscription = useCall('subscription.list', {}).data?.find((each) => each.subscriptionId === subscriptionId);
+  const subscription = useCall('subscription.list', { listingId }).data?.find((each) => each.subscriptionId === subscriptionId);
   if (subscription === undefined) return null;
   const review = <LinkButton to={`/subscriptions/${subscriptionId}`}>{t('accept.review')}</LinkButton>;
   return (

@@ -7,10 +7,10 @@ import { call, useCall } from '../../api/client.ts';
 import { useTrader } from '../../app/trader.ts';
 
 /** Joins the lists of the vault and the delegate. During a hand-over both have an invitation, and the delegate's counts. */
-function useBothHomes<Name extends 'share.list' | 'invitation.list'>(channel: Name) {
+function useBothHomes<Name extends 'share.list' | 'invitation.list'>(channel: Name, request: RequestOf<Name>) {
   const trader = useTrader();
-  const own = useCall(channel, {} as RequestOf<Name>, { enabled: trader !== null });
-  const delegated = useCall(channel, { inDelegate: true } as RequestOf<Name>, { enabled: Boolean(trader?.delegate) });
+  const own = useCall(channel, request, { enabled: trader !== null });
+  const delegated = useCall(channel, { ...request, inDelegate: true }, { enabled: Boolean(trader?.delegate) });
   const both: ResponseOf<Name>[number][] = trader === null ? [] : [...(own.data ?? []), ...(delegated.data ?? [])];
   return {
     all: [...new Map(both.map((share) => [share.shareId, share])).values()],
@@ -19,8 +19,10 @@ function useBothHomes<Name extends 'share.list' | 'invitation.list'>(channel: Na
   };
 }
 
-export const useShares = () => useBothHomes('share.list');
-export const useInvitations = () => useBothHomes('invitation.list');
+export const useShares = () => useBothHomes('share.list', {});
+/** A machine's invitation is listed only until it has become a subscription. */
+export const useInvitations = () => useBothHomes('invitation.list', { withoutFleets: true });
+export const useInvitation = (shareId: string) => useBothHomes('invitation.list', { shareId }).all[0];
 
 export const isOver = ({ state }: ShareView) => state === 'ending' || state === 'ended';
 

@@ -1,34 +1,73 @@
-/** The table that a subscription's deliveries go into: its state, and the dialog that chooses it. */
+/** The table of a subscription or fleet: its state, and the dialog that chooses it. */
+
+import { FolderOpen } from 'lucide-react';
 import { useState } from 'react';
 import { isCsvPath, KEEP_DAYS_MAX } from '../../../core/operations/destination.ts';
-import type { SubscriptionView } from '../../../core/operations/subscriptions.ts';
-import { type Task, useTask } from '../../api/client.ts';
+import { call } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
-import { Button, Checkbox, KeyValueList, Notice, Row, Section, Select, Stack, Switch, TaskProgress, TextField } from '../../ui/index.ts';
-import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
+import {
+  Button,
+  Checkbox,
+  KeyValueList,
+  Notice,
+  Row,
+  Section,
+  Select,
+  Stack,
+  Switch,
+  TaskProgress,
+  TextField,
+  toastError,
+} from '../../ui/index.ts';
+import { DecisionDialog, reveal } from '../catalogue/decision-dialog.tsx';
 import { BucketFields, bucketOf, isFilled } from './bucket-fields.tsx';
+import { isFleet, refOf, type Saving, type TableHolder, useSaving } from './table-holder.ts';
 
 interface Shown {
-  readonly subscription: SubscriptionView;
+  readonly holder: TableHolder;
 }
 
-function tableState({ notInTable, obstacle, paid }: SubscriptionView): string {
-  if (notInTable > 0) return 'lacks';
-  if (obstacle !== null) return 'unknown';
-  return paid === 0 ? 'waiting' : 'whole';
+function tableState(holder: TableHolder): { readonly key: string; readonly count: number } {
+  const count = isFleet(holder) ? holder.machines.reduce((sum, { notInTable }) => sum + notInTable, 0) : holder.notInTable;
+  if (count > 0) return { key: 'lacks', count };
+  const hasError = isFleet(holder)
+    ? holder.machines.some(({ paid, health }) => paid > 0 && health.cause === 'error')
+    : holder.obstacle !== null;
+  if (hasError) return { key: 'unknown', count };
+  return { key: holder.paid === 0 ? 'waiting' : 'whole', count };
 }
 
-export function Destination({ subscription, saving }: Shown & { readonly saving: Task<'subscription.into'> }) {
+export function ShowFolder({ holder: { into, bucket } }: Shown) {
+  const t = useTexts('subscriptions');
+  if (into === null || bucket !== null) return null;
+  return (
+    <Button icon={<FolderOpen />} onPress={() => void call('file.show', { path: into }).catch(toastError)}>
+      {t('into.show')}
+    </Button>
+  );
+}
+
+export function SavingStatus({ saving }: { readonly saving: Saving }) {
+  if (!saving.running && saving.error === null) return null;
+  return (
+    <div ref={saving.running ? null : reveal}>
+      <TaskProgress task={saving} />
+    </div>
+  );
+}
+
+export function Destination({ holder, saving }: Shown & { readonly saving: Saving }) {
   const t = useTexts('subscriptions');
   const ofListings = useTexts('listings');
-  const { subscriptionId, into, bucket, compact, notInTable, keepDays } = subscription;
+  const { into, bucket, compact, keepDays } = holder;
+  const { key, count } = tableState(holder);
   const [isChanging, setChanging] = useState(false);
   const items =
     into === null
       ? [{ label: t('into'), value: t('into.none'), help: t('into.none.help') }]
       : [
           { label: t('into'), value: into, ...(bucket !== null && { help: bucket.endpoint }) },
-          { label: ofListings('state'), value: t(`table.${tableState(subscription)}`, { count: notInTable }) },
+          { label: ofListings('state'), value: t(`table.${key}`, { count }) },
           { label: t('keep'), value: keepDays === null ? t('keep.all') : t('keep.days', { count: keepDays }) },
         ];
   return (
@@ -42,12 +81,12 @@ export function Destination({ subscription, saving }: Shown & { readonly saving:
             </Button>
           </Row>
         )}
-        {isChanging && <KeepDialog subscription={subscription} onClose={() => setChanging(false)} />}
+        {isChanging && <KeepDialog holder={holder} onClose={() => setChanging(false)} />}
         {into !== null && !isCsvPath(into) && (
           <Switch
             isSelected={compact}
             isDisabled={saving.running}
-            onChange={(isOn) => saving.start({ subscriptionId, compact: isOn })}
+            onChange={(isOn) => saving.start({ ...refOf(holder), compact: isOn })}
             help={t('compact.help')}
           >
             {t('compact')}
@@ -58,13 +97,13 @@ export function Destination({ subscription, saving }: Shown & { readonly saving:
   );
 }
 
-function KeepDialog({ subscription, onClose }: Shown & { readonly onClose: () => void }) {
+function KeepDialog({ holder, onClose }: Shown & { readonly onClose: () => void }) {
   const t = useTexts('subscriptions');
-  const saving = useTask('subscription.into');
-  const [typed, setTyped] = useState(String(subscription.keepDays ?? ''));
+  const saving = useSaving(holder);
+  const [typed, setTyped] = useState(String(holder.keepDays ?? ''));
   const keepDays = typed === '' ? null : Number(typed);
   const isValid = keepDays === null || (/^\d+$/.test(typed) && keepDays >= 1 && keepDays <= KEEP_DAYS_MAX);
-  const save = () => saving.run({ subscriptionId: subscription.subscriptionId, keepDays });
+  const save = () => saving.run({ ...refOf(holder), keepDays });
   return (
     <DecisionDialog title={t('keep')} confirmLabel={t('keep.confirm')} onConfirm={isValid ? save : null} onClose={onClose}>
       <TextField
@@ -80,25 +119,34 @@ function KeepDialog({ subscription, onClose }: Shown & { readonly onClose: () =>
   );
 }
 
-const kinds = ['table', 'bucket', 'csv'] as const;
+export const deltaKinds = ['table', 'bucket'] as const;
+const allKinds = [...deltaKinds, 'csv'] as const;
+type Kind = (typeof allKinds)[number];
 
-export function DestinationDialog({ subscription, onClose }: Shown & { readonly onClose: () => void }) {
+export function DestinationDialog({ holder, onClose }: Shown & { readonly onClose: () => void }) {
   const t = useTexts('subscriptions');
-  const saving = useTask('subscription.into');
-  const { subscriptionId, into } = subscription;
-  const [kind, setKind] = useState<(typeof kinds)[number]>(subscription.bucket === null ? 'table' : 'bucket');
-  const [bucket, setBucket] = useState(() => bucketOf(subscription));
+  const saving = useSaving(holder);
+  const { fields, confirmLabel, isComplete, request } = useDestinationChoice(holder, isFleet(holder) ? deltaKinds : allKinds);
+  // Without a setting, a fleet's new table would compact like its old one.
+  const save = () => saving.run({ ...refOf(holder), ...(isFleet(holder) && { compact: false }), ...request });
+  return (
+    <DecisionDialog title={t('into.other')} confirmLabel={confirmLabel} onConfirm={isComplete ? save : null} onClose={onClose}>
+      {saving.running && <TaskProgress task={saving} />}
+      {fields}
+    </DecisionDialog>
+  );
+}
+
+/** The part of a form that chooses a table. The main process then asks for the path or the secret key. */
+export function useDestinationChoice(current: Pick<TableHolder, 'into' | 'bucket'>, kinds: readonly Kind[]) {
+  const t = useTexts('subscriptions');
+  const { into } = current;
+  const [kind, setKind] = useState<Kind>(current.bucket === null ? 'table' : 'bucket');
+  const [bucket, setBucket] = useState(() => bucketOf(current));
   const [compacts, setCompacts] = useState(true);
   const isBucket = kind === 'bucket';
-  const save = () => saving.run({ subscriptionId, into: kind, ...(isBucket && { bucket }), ...(compacts && { compact: 'if-new' }) });
-  return (
-    <DecisionDialog
-      title={t('into.other')}
-      confirmLabel={t(`into.${kind}.confirm`)}
-      onConfirm={isBucket && !isFilled(bucket) ? null : save}
-      onClose={onClose}
-    >
-      {saving.running && <TaskProgress task={saving} />}
+  const fields = (
+    <>
       {into !== null && !(isBucket && bucket.address === into) && <Notice kind="warning">{t('into.ends', { into })}</Notice>}
       <Select
         label={t('into.kind')}
@@ -113,6 +161,12 @@ export function DestinationDialog({ subscription, onClose }: Shown & { readonly 
           {t('compact.new')}
         </Checkbox>
       )}
-    </DecisionDialog>
+    </>
   );
+  return {
+    fields,
+    confirmLabel: t(`into.${kind}.confirm`),
+    isComplete: !isBucket || isFilled(bucket),
+    request: { into: kind, ...(isBucket && { bucket }), ...(compacts && { compact: 'if-new' as const }) },
+  };
 }

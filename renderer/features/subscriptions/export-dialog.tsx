@@ -1,34 +1,46 @@
-/** Saves the deliveries of a stretch of time as one file. The subscription's table stays as it is. */
+/** Saves the deliveries of a stretch of time as one file. The table stays as it is. */
 import { useState } from 'react';
 import { type ExportFormat, exportFormats } from '../../../core/dataset/table/exported.ts';
-import type { SubscriptionView } from '../../../core/operations/subscriptions.ts';
 import { call, type Task } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
-import { Button, formatCount, Notice, Select, TaskProgress, Text, toastError } from '../../ui/index.ts';
+import { Button, Checkbox, formatCount, Notice, Select, TaskProgress, Text, toastError } from '../../ui/index.ts';
 import { DecisionDialog, reveal } from '../catalogue/decision-dialog.tsx';
 import { Fields } from '../listings/fields.tsx';
 import { rangeOf, StretchFields } from '../listings/stretch-fields.tsx';
 import { typedDay } from '../listings/typed.ts';
 import { LocalizedLines } from '../my-requests/offer-notes.tsx';
+import { type Exporting, isFleet, refOf, type TableHolder } from './table-holder.ts';
 
 interface ExportProps {
-  readonly subscription: SubscriptionView;
-  readonly exporting: Task<'subscription.export'>;
+  readonly holder: TableHolder;
+  readonly exporting: Exporting;
   readonly onClose: () => void;
 }
 
-export function ExportDialog({ subscription: { subscriptionId, fromMs, untilMs }, exporting, onClose }: ExportProps) {
+export function ExportDialog({ holder, exporting, onClose }: ExportProps) {
   const t = useTexts('subscriptions');
   const ofReceived = useTexts('received');
+  const ofFleets = useTexts('fleets');
+  const { fromMs, untilMs } = isFleet(holder) ? { fromMs: holder.sinceMs, untilMs: Infinity } : holder;
+  // A machine's deliveries can be older than its fleet.
+  const [isWhole, setWhole] = useState(isFleet(holder));
   const [stretch, setStretch] = useState(() => ({ from: typedDay(fromMs), to: typedDay(Math.min(Date.now(), untilMs - 1)) }));
   const [format, setFormat] = useState<ExportFormat>('csv');
   const range = rangeOf(stretch);
-  const save = range && (() => exporting.start({ subscriptionId, format, fromMs: range.fromMs, untilMs: range.toMs }));
+  const bounds = isWhole ? {} : range && { fromMs: range.fromMs, untilMs: range.toMs };
+  const save = bounds && (() => exporting.start({ ...refOf(holder), format, ...bounds }));
   return (
     <DecisionDialog title={t('export')} confirmLabel={t('into.csv.confirm')} onConfirm={save} onClose={onClose}>
-      <Fields>
-        <StretchFields stretch={stretch} onChange={(changed) => setStretch({ ...stretch, ...changed })} />
-      </Fields>
+      {isFleet(holder) && (
+        <Checkbox isSelected={isWhole} onChange={setWhole}>
+          {ofFleets('export.all')}
+        </Checkbox>
+      )}
+      {!isWhole && (
+        <Fields>
+          <StretchFields stretch={stretch} onChange={(changed) => setStretch({ ...stretch, ...changed })} />
+        </Fields>
+      )}
       <Select
         label={t('export.format')}
         value={format}
@@ -40,7 +52,7 @@ export function ExportDialog({ subscription: { subscriptionId, fromMs, untilMs }
   );
 }
 
-export function ExportStatus({ exporting }: { readonly exporting: Omit<Task<'subscription.export' | 'viewer.export'>, 'run' | 'start'> }) {
+export function ExportStatus({ exporting }: { readonly exporting: Omit<Task<Exporting['channel'] | 'viewer.export'>, 'run' | 'start'> }) {
   const { running, error, value } = exporting;
   if (!running && error === null && !value) return null;
   return <div ref={running ? null : reveal}>{value ? <Saved {...value} /> : <TaskProgress task={exporting} />}</div>;

@@ -1,6 +1,6 @@
 /** The dialogs that start a subscription and that change its budget or its end. */
 
-import { useState } from 'react';
+import { type ReactNode, useState } from 'react';
 import type { CadenceView } from '../../../core/operations/listings.ts';
 import type { FoundSubscriptionView, SubscriptionView } from '../../../core/operations/subscriptions.ts';
 import { sampleNetworkName } from '../../../electron/views.ts';
@@ -42,6 +42,9 @@ interface SubscribeProps {
   readonly cadence: CadenceView;
   /** The subscription that the new one continues. */
   readonly earlier?: FoundSubscriptionView;
+  readonly notice?: ReactNode;
+  /** The default opens the new subscription. */
+  readonly onSubscribed?: () => Promise<void>;
   readonly onClose: () => void;
 }
 
@@ -78,7 +81,7 @@ function useLimits({ entry, cadence, earlier }: SubscribeProps) {
 }
 
 export function SubscribeDialog(props: SubscribeProps) {
-  const { entry, cadence, earlier, onClose } = props;
+  const { entry, cadence, earlier, notice, onSubscribed, onClose } = props;
   const t = useTexts('subscriptions');
   const ofListings = useTexts('listings');
   const language = useLanguage();
@@ -102,6 +105,7 @@ export function SubscribeDialog(props: SubscribeProps) {
     const added = await adding.run({ ...accepted, fromMs, untilMs: end, payAgain, ...(!isFree && { budget: most }) });
     if (added === null) return;
     keep.save();
+    if (onSubscribed !== undefined) return onSubscribed();
     openNext(`/subscriptions/${added.subscriptionId}`);
   };
   const onConfirm = isAgreed && untilMs !== null && budget !== null && covered > 0 ? () => subscribe(untilMs, budget) : null;
@@ -109,6 +113,7 @@ export function SubscribeDialog(props: SubscribeProps) {
   return (
     <DecisionDialog title={t('subscribe.title')} confirmLabel={t('subscribe')} onConfirm={onConfirm} onClose={onClose}>
       {adding.running && <TaskProgress task={adding} />}
+      {notice}
       {asksAgain && (
         <Checkbox isSelected={payAgain} onChange={setPayAgain}>
           {t('subscribe.again')}

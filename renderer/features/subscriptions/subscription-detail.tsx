@@ -1,11 +1,13 @@
 /** The detail pane of a subscription: its readings, its deliveries, its cost and its table. */
 
 import { useQueryClient } from '@tanstack/react-query';
-import { FolderDown, FolderOpen } from 'lucide-react';
+import { FolderDown } from 'lucide-react';
 import { useEffect, useState } from 'react';
+import { Link } from 'wouter';
 import type { DeliveryView, SubscriptionView } from '../../../core/operations/subscriptions.ts';
 import { localeOf } from '../../../electron/language.ts';
-import { call, type Task, useCall, useTask } from '../../api/client.ts';
+import { call, useCall } from '../../api/client.ts';
+import { fleetRoute } from '../../app/places.ts';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
 import { localDuration } from '../../model/figures.ts';
 import {
@@ -24,13 +26,11 @@ import {
   Section,
   Stack,
   Tabs,
-  TaskProgress,
   Time,
   Total,
   toastError,
   usePage,
 } from '../../ui/index.ts';
-import { reveal } from '../catalogue/decision-dialog.tsx';
 import { TermsName } from '../catalogue/terms-of-use.tsx';
 import { CoverageTable } from '../listings/coverage.tsx';
 import { useFacts, usePriceText } from '../listings/facts.tsx';
@@ -41,16 +41,17 @@ import { LocalizedLines } from '../my-requests/offer-notes.tsx';
 import { Party } from '../names/party.tsx';
 import { Viewer } from '../viewer/viewer.tsx';
 import { AcceptDialog } from './accept-dialog.tsx';
-import { Destination, DestinationDialog } from './destination.tsx';
+import { Destination, DestinationDialog, SavingStatus, ShowFolder } from './destination.tsx';
 import { ExportDialog, ExportStatus } from './export-dialog.tsx';
 import { ChangeDialog } from './subscribe-dialog.tsx';
+import { type Exporting, type Saving, useExporting, useSaving } from './table-holder.ts';
 
 interface Shown {
   readonly subscription: SubscriptionView;
 }
 
-interface Saving extends Shown {
-  readonly saving: Task<'subscription.into'>;
+interface WithSaving extends Shown {
+  readonly saving: Saving;
 }
 
 const isOver = ({ state }: SubscriptionView) => state === 'stopped' || state === 'ended';
@@ -63,11 +64,12 @@ function shownPeriod(period: DeliveryView): Omit<DeliveryView, 'state'> & ShownP
 export function SubscriptionDetail({ subscription, onClose }: Shown & { readonly onClose: () => void }) {
   const t = useTexts('subscriptions');
   const ofListings = useTexts('listings');
+  const ofFleets = useTexts('fleets');
   const inWords = useLocalizedText();
   const [tab, setTab] = useState('overview');
-  const saving = useTask('subscription.into');
-  const exporting = useTask('subscription.export');
-  const { title, health, obstacle } = subscription;
+  const saving = useSaving(subscription);
+  const exporting = useExporting(subscription);
+  const { title, health, obstacle, fleet } = subscription;
   const warnings = subscription.warnings.filter(
     (warning) => health.state === 'working' || !inWords(warning).startsWith(inWords(health.why)),
   );
@@ -76,17 +78,14 @@ export function SubscriptionDetail({ subscription, onClose }: Shown & { readonly
       wide
       title={title}
       badge={<HealthBadge health={health} />}
+      lead={fleet === null ? undefined : <Link to={fleetRoute(fleet.name)}>{ofFleets('machine.of', fleet)}</Link>}
       onClose={onClose}
       actions={<Actions subscription={subscription} saving={saving} exporting={exporting} />}
     >
       <Stack gap={4}>
         <HealthNotice health={health} error={obstacle} />
         {!isOver(subscription) && <NewVersion subscription={subscription} />}
-        {(saving.running || saving.error !== null) && (
-          <div ref={saving.running ? null : reveal}>
-            <TaskProgress task={saving} />
-          </div>
-        )}
+        <SavingStatus saving={saving} />
         <ExportStatus exporting={exporting} />
         {warnings.length > 0 && (
           <Notice kind="warning">
@@ -113,7 +112,8 @@ function NewVersion({ subscription }: Shown) {
   const { subscriptionId } = subscription;
   // By itself, a subscription looks for a new version only every few minutes.
   useEffect(() => {
-    const reload = () => queries.invalidateQueries({ queryKey: ['subscription.list'] });
+    const reload = () =>
+      Promise.all(['subscription.list', 'subscription.get'].map((channel) => queries.invalidateQueries({ queryKey: [channel] })));
     call('subscription.get', { subscriptionId, refresh: true }).then(reload, toastError);
   }, [subscriptionId, queries]);
   // The dialog keeps the version that it opened with. If the owner changes the feed again, accepting fails.
@@ -137,10 +137,10 @@ function NewVersion({ subscription }: Shown) {
   );
 }
 
-function Actions({ subscription, saving, exporting }: Saving & { readonly exporting: Task<'subscription.export'> }) {
+function Actions({ subscription, saving, exporting }: WithSaving & { readonly exporting: Exporting }) {
   const t = useTexts('subscriptions');
   const [open, setOpen] = useState<'change' | 'resume' | 'stop' | 'export' | 'into' | null>(null);
-  const { subscriptionId, state, into, bucket } = subscription;
+  const { subscriptionId, state, into, fleet } = subscription;
   const close = () => setOpen(null);
   const save = () => saving.start({ subscriptionId, into: 'table', compact: 'if-new' });
   const urgent = state === 'paused' ? 'resume' : state === 'used-up' ? 'change' : null;
@@ -160,21 +160,19 @@ function Actions({ subscription, saving, exporting }: Saving & { readonly export
           {t('into.table')}
         </Button>
       )}
-      {into !== null && bucket === null && (
-        <Button icon={<FolderOpen />} onPress={() => void call('file.show', { path: into }).catch(toastError)}>
-          {t('into.show')}
-        </Button>
-      )}
+      {fleet === null && <ShowFolder holder={subscription} />}
       <Menu
         label={t('more')}
         items={[
           { id: 'export', label: t('export'), detail: t('export.help'), isDisabled: exporting.running, onAction: () => setOpen('export') },
-          { id: 'into', label: t('into.other'), detail: t('into.other.help'), onAction: () => setOpen('into') },
+          ...(fleet === null
+            ? [{ id: 'into', label: t('into.other'), detail: t('into.other.help'), onAction: () => setOpen('into') }]
+            : []),
           ...(isOver(subscription) ? [] : running),
         ]}
       />
-      {open === 'export' && <ExportDialog subscription={subscription} exporting={exporting} onClose={close} />}
-      {open === 'into' && <DestinationDialog subscription={subscription} onClose={close} />}
+      {open === 'export' && <ExportDialog holder={subscription} exporting={exporting} onClose={close} />}
+      {open === 'into' && <DestinationDialog holder={subscription} onClose={close} />}
       {open === 'change' && <ChangeDialog subscription={subscription} onClose={close} />}
       {(['resume', 'stop'] as const).map((step) => (
         <ConfirmDialog
@@ -193,7 +191,7 @@ function Actions({ subscription, saving, exporting }: Saving & { readonly export
   );
 }
 
-function Overview({ subscription, saving }: Saving) {
+function Overview({ subscription, saving }: WithSaving) {
   const t = useTexts('subscriptions');
   const ofListings = useTexts('listings');
   const ofCatalogue = useTexts('catalogue');
@@ -231,7 +229,7 @@ function Overview({ subscription, saving }: Saving) {
         ]}
       />
       {!isOver(subscription) && <KeepRunning />}
-      <Destination subscription={subscription} saving={saving} />
+      {subscription.fleet === null && <Destination holder={subscription} saving={saving} />}
       {price !== '0' && months.length > 0 && (
         <Section title={t('months')}>
           <KeyValueList

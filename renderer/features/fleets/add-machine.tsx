@@ -1,0 +1,126 @@
+/** The dialogs that add a machine or replace its feed. The feed is checked against the template before anything is bought. */
+import { useState } from 'react';
+import type { RequestOf, ResponseOf } from '../../../electron/ipc-contract.ts';
+import type { FileView } from '../../../electron/views.ts';
+import { call } from '../../api/client.ts';
+import { useTexts } from '../../app/texts.ts';
+import { Dialog, FileChoice, Notice, Stack, Text, TextField } from '../../ui/index.ts';
+import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
+import type { PricedEntry } from '../listings/accepted.ts';
+import { useKeepRunningChoice } from '../listings/keep-running.tsx';
+import { LocalizedLines } from '../my-requests/offer-notes.tsx';
+import { InvitationFacts, InvitationStep } from '../shares/invitation-detail.tsx';
+import { useInvitation } from '../shares/use-shares.ts';
+import { SubscribeDialog } from '../subscriptions/subscribe-dialog.tsx';
+import { useFeedChoice } from './feed-choice.tsx';
+
+interface Checked extends ResponseOf<'fleet.check'> {
+  readonly choice: RequestOf<'fleet.add' | 'link.addMachine'>;
+  /** Set if the buyer must subscribe first. */
+  readonly entry: PricedEntry | null;
+}
+
+export type MachineDialogs = ReturnType<typeof useMachineDialogs>;
+
+export function useMachineDialogs(fleet: string) {
+  const [form, setForm] = useState<{ readonly replaced: string | null } | null>(null);
+  const [checked, setChecked] = useState<Checked | null>(null);
+  const [shareId, setShareId] = useState<string | null>(null);
+  return {
+    add: () => setForm({ replaced: null }),
+    replace: (replaced: string) => setForm({ replaced }),
+    showInvitation: setShareId,
+    element: (
+      <>
+        {form !== null && <ChooseDialog fleet={fleet} {...form} onChecked={setChecked} onClose={() => setForm(null)} />}
+        {checked !== null && <AddDialog checked={checked} onInvited={setShareId} onClose={() => setChecked(null)} />}
+        {shareId !== null && <InvitedDialog shareId={shareId} onClose={() => setShareId(null)} />}
+      </>
+    ),
+  };
+}
+
+interface ChooseProps {
+  readonly fleet: string;
+  readonly replaced: string | null;
+  readonly onChecked: (checked: Checked) => void;
+  readonly onClose: () => void;
+}
+
+function ChooseDialog({ fleet, replaced, onChecked, onClose }: ChooseProps) {
+  const t = useTexts('fleets');
+  const [machine, setMachine] = useState(replaced ?? '');
+  const [file, setFile] = useState<FileView>();
+  const field = <FileChoice kind="invitation" label={t('file.choose')} file={file} onChange={setFile} />;
+  const { way, listing, fields } = useFeedChoice(t('add.from'), { label: t('by.invitation'), field });
+  const feed = way === 'file' ? file && { file: file.token } : listing && { listing };
+  const replaces = replaced !== null;
+  const check = async (choice: Checked['choice']) => {
+    if ('file' in choice) return onChecked({ ...(await call('link.checkMachine', choice)), choice, entry: null });
+    const result = await call('fleet.check', choice);
+    // A subscription that is over can join too, with its deliveries.
+    const mustSubscribe = way === 'link' && result.subscriptionId === null;
+    onChecked({ ...result, choice, entry: mustSubscribe ? await call('listing.get', { listing: choice.listing }) : null });
+  };
+  const onConfirm = feed && machine.trim() !== '' ? () => check({ name: fleet, machine, replaces, ...feed }) : null;
+  return (
+    <DecisionDialog title={t(replaces ? 'replace' : 'add')} confirmLabel={t('add.check')} onConfirm={onConfirm} onClose={onClose}>
+      <TextField
+        label={t('name')}
+        value={machine}
+        onChange={setMachine}
+        maxLength={80}
+        help={t('add.help')}
+        isDisabled={replaces}
+        autoFocus
+      />
+      {fields}
+    </DecisionDialog>
+  );
+}
+
+interface AddProps {
+  readonly checked: Checked;
+  readonly onInvited: (shareId: string | null) => void;
+  readonly onClose: () => void;
+}
+
+function AddDialog({ checked: { choice, entry, subscriptionId, warnings }, onInvited, onClose }: AddProps) {
+  const t = useTexts('fleets');
+  const keep = useKeepRunningChoice();
+  const isInvited = 'file' in choice && subscriptionId === null;
+  const add = async () => {
+    if ('file' in choice) onInvited((await call('link.addMachine', choice)).shareId);
+    else await call('fleet.add', choice);
+    if (isInvited) keep.save();
+  };
+  const notice = warnings.length > 0 && (
+    <Notice kind="warning">
+      <LocalizedLines lines={warnings} />
+    </Notice>
+  );
+  if (entry?.priced.feed)
+    return <SubscribeDialog entry={entry} cadence={entry.priced.feed} notice={notice} onSubscribed={add} onClose={onClose} />;
+  return (
+    <DecisionDialog title={t('add.title', { machine: choice.machine })} confirmLabel={t('add.confirm')} onConfirm={add} onClose={onClose}>
+      <Text>{t(isInvited ? 'add.invited' : 'add.subscribed')}</Text>
+      {notice}
+      {isInvited && keep.field}
+    </DecisionDialog>
+  );
+}
+
+/** Asks for consent, and then shows the code until the first delivery. */
+function InvitedDialog({ shareId, onClose }: { readonly shareId: string; readonly onClose: () => void }) {
+  const t = useTexts('shares');
+  const invitation = useInvitation(shareId);
+  if (invitation === undefined || invitation.state === 'receiving') return null;
+  return (
+    <Dialog isOpen title={t('invitation', { title: invitation.title })} onClose={onClose}>
+      <Stack>
+        <InvitationStep invitation={invitation} />
+        <InvitationFacts invitation={invitation} />
+      </Stack>
+    </Dialog>
+  );
+}

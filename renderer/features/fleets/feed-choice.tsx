@@ -1,0 +1,37 @@
+/** The fields that name a feed: by its link, by one of the buyer's subscriptions, or by a file. */
+import { type ReactNode, useState } from 'react';
+import { useCall } from '../../api/client.ts';
+import { useTexts } from '../../app/texts.ts';
+import { ErrorPanel, Select, TextField, usePersonName } from '../../ui/index.ts';
+
+type Way = 'link' | 'subscription' | 'file';
+
+/** `listing` is null until a link or a subscription is chosen. The caller keeps the file. */
+export function useFeedChoice(label: string, file: { readonly label: string; readonly field: ReactNode }) {
+  const t = useTexts('fleets');
+  const ofListings = useTexts('listings');
+  const nameOf = usePersonName();
+  const subscriptions = useCall('subscription.list', { withoutFleets: true });
+  const [way, setWay] = useState<Way>('link');
+  const [link, setLink] = useState('');
+  const [listingId, setListingId] = useState<string | null>(null);
+  const feeds = new Map(subscriptions.data?.map((each) => [each.listingId, each]));
+  const subscribed = [...feeds].map(([id, { title, owner }]) => ({ id, label: title, detail: nameOf(owner, 'owner') }));
+  const ways = [
+    { id: 'link', label: t('by.link') },
+    ...(subscribed.length === 0 ? [] : [{ id: 'subscription', label: t('by.subscription') }]),
+    { id: 'file', label: file.label },
+  ];
+  const fields = (
+    <>
+      <ErrorPanel error={subscriptions.error} compact />
+      <Select label={label} value={way} onChange={(id) => setWay(id as Way)} options={ways} />
+      {way === 'link' && (
+        <TextField label={ofListings('link')} value={link} onChange={setLink} placeholder="vouchsafe://listing/…" maxLength={400} />
+      )}
+      {way === 'subscription' && <Select label={t('subscription')} value={listingId} onChange={setListingId} options={subscribed} />}
+      {way === 'file' && file.field}
+    </>
+  );
+  return { way, fields, listing: { link: link.trim() || null, subscription: listingId, file: null }[way] };
+}

@@ -1,0 +1,153 @@
+/** The detail pane of a fleet: its machines, their readings, its table and its template. */
+import { Plus } from 'lucide-react';
+import { useState } from 'react';
+import { type FleetView, fleetOnChain } from '../../../core/operations/fleets.ts';
+import type { Template } from '../../../core/sharing/listings/template.ts';
+import { call } from '../../api/client.ts';
+import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
+import { columnName } from '../../model/column-name.ts';
+import { localDecimal } from '../../model/figures.ts';
+import {
+  Amount,
+  Button,
+  ConfirmDialog,
+  DetailPane,
+  ErrorPanel,
+  KeyValueList,
+  Menu,
+  Section,
+  Stack,
+  Tabs,
+  Text,
+  toast,
+  toastError,
+} from '../../ui/index.ts';
+import { useTemplateFacts } from '../feeds/template-fields.tsx';
+import { Lines } from '../listings/facts.tsx';
+import { KeepRunning } from '../listings/keep-running.tsx';
+import { Destination, DestinationDialog, SavingStatus, ShowFolder } from '../subscriptions/destination.tsx';
+import { ExportDialog, ExportStatus } from '../subscriptions/export-dialog.tsx';
+import { type Exporting, useExporting, useSaving } from '../subscriptions/table-holder.ts';
+import { FleetViewer } from '../viewer/fleet-viewer.tsx';
+import { useMachineDialogs } from './add-machine.tsx';
+import { FleetBadge } from './fleet-badge.tsx';
+import { MachineList } from './machine-list.tsx';
+
+interface FleetProps {
+  readonly fleet: FleetView;
+  readonly onClose: () => void;
+}
+
+/** `error` says why `fleet` may be out of date. */
+export function FleetDetail({ fleet, error, onClose }: FleetProps & { readonly error: Error | null }) {
+  const t = useTexts('fleets');
+  const ofSubscriptions = useTexts('subscriptions');
+  const [tab, setTab] = useState('machines');
+  const exporting = useExporting(fleet);
+  const dialogs = useMachineDialogs(fleet.name);
+  const lead = (
+    <>
+      {ofSubscriptions('deliveries.count', { count: fleet.paid })} · <Amount wei={fleet.spent} />
+    </>
+  );
+  const actions = (
+    <>
+      <Button kind="primary" icon={<Plus />} onPress={dialogs.add}>
+        {t('add')}
+      </Button>
+      <ShowFolder holder={fleet} />
+      <FleetMenu fleet={fleet} exporting={exporting} onClose={onClose} />
+    </>
+  );
+  const machines = <MachineList fleet={fleet} dialogs={dialogs} />;
+  return (
+    <DetailPane wide title={fleet.name} badge={<FleetBadge fleet={fleet} />} lead={lead} actions={actions} onClose={onClose}>
+      <ErrorPanel error={error} compact />
+      <ExportStatus exporting={exporting} />
+      <Tabs
+        label={t('fleet')}
+        selected={tab}
+        onSelect={setTab}
+        tabs={[
+          { id: 'machines', label: t('machines'), count: fleet.machineCount, fills: true, content: machines },
+          { id: 'readings', label: t('readings'), content: <FleetViewer fleet={fleet} /> },
+          { id: 'details', label: t('details'), content: <Details fleet={fleet} /> },
+        ]}
+      />
+      {dialogs.element}
+    </DetailPane>
+  );
+}
+
+function FleetMenu({ fleet, exporting, onClose }: FleetProps & { readonly exporting: Exporting }) {
+  const t = useTexts('fleets');
+  const ofSubscriptions = useTexts('subscriptions');
+  const [open, setOpen] = useState<'export' | 'into' | 'dissolve' | null>(null);
+  const close = () => setOpen(null);
+  const { name } = fleet;
+  const saveTemplate = async () => {
+    if ((await call('fleet.saveTemplate', { name })) !== null) toast({ text: t('template.saved'), kind: 'success' });
+  };
+  return (
+    <>
+      <Menu
+        label={t('more')}
+        items={[
+          { id: 'template', label: t('template.save'), onAction: () => void saveTemplate().catch(toastError) },
+          { id: 'export', label: ofSubscriptions('export'), isDisabled: exporting.running, onAction: () => setOpen('export') },
+          { id: 'into', label: ofSubscriptions('into.other'), onAction: () => setOpen('into') },
+          { id: 'dissolve', label: t('dissolve'), danger: true, onAction: () => setOpen('dissolve') },
+        ]}
+      />
+      {open === 'export' && <ExportDialog holder={fleet} exporting={exporting} onClose={close} />}
+      {open === 'into' && <DestinationDialog holder={fleet} onClose={close} />}
+      <ConfirmDialog
+        isOpen={open === 'dissolve'}
+        onClose={close}
+        title={t('dissolve.title')}
+        confirmLabel={t('dissolve')}
+        danger
+        onConfirm={() => call('fleet.dissolve', { name }).then(onClose)}
+      >
+        {t('dissolve.text')}
+      </ConfirmDialog>
+    </>
+  );
+}
+
+function Details({ fleet }: { readonly fleet: FleetView }) {
+  const t = useTexts('fleets');
+  const inWords = useLocalizedText();
+  const saving = useSaving(fleet);
+  return (
+    <Stack gap={5}>
+      <SavingStatus saving={saving} />
+      <Destination holder={fleet} saving={saving} />
+      <KeepRunning />
+      <TemplateSection template={fleet.template} />
+      <Section title={t('onChain')}>
+        <Text>{inWords(fleetOnChain)}</Text>
+      </Section>
+    </Stack>
+  );
+}
+
+function TemplateSection({ template }: { readonly template: Template }) {
+  const t = useTexts('fleets');
+  const language = useLanguage();
+  const factsOf = useTemplateFacts();
+  const lines = template.columns.map((column) => {
+    const range = template.promise.between.find(({ title }) => title === column.title);
+    if (range === undefined) return columnName(column);
+    return t('template.range', {
+      column: columnName(column),
+      low: localDecimal(range.low, language),
+      high: localDecimal(range.high, language),
+    });
+  });
+  return (
+    <Section title={t('template')}>
+      <KeyValueList items={[{ label: t('template.columns'), value: <Lines lines={lines} /> }, ...factsOf(template)]} />
+    </Section>
+  );
+}

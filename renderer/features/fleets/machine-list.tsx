@@ -1,0 +1,148 @@
+/** Lists the machines of a fleet, worst first. */
+import { Factory } from 'lucide-react';
+import { useState } from 'react';
+import { useLocation } from 'wouter';
+import type { FleetView, FleetMachineView } from '../../../core/operations/fleets.ts';
+import type { InvitationView } from '../../../core/operations/shares.ts';
+import { call } from '../../api/client.ts';
+import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
+import {
+  Amount,
+  Badge,
+  ConfirmDialog,
+  type DataColumn,
+  DataTable,
+  EmptyState,
+  Menu,
+  matches,
+  SearchField,
+  Text,
+  Time,
+  TitleCell,
+  usePersonName,
+} from '../../ui/index.ts';
+import { percentText } from '../listings/coverage.tsx';
+import { HealthBadge } from '../listings/health.tsx';
+import { refOf, ShareBadge } from '../shares/facts.tsx';
+import { useInvitations } from '../shares/use-shares.ts';
+import type { MachineDialogs } from './add-machine.tsx';
+import styles from './machine-list.module.css';
+
+interface MachineRow extends FleetMachineView {
+  /** Set until the invitation has become a subscription. */
+  readonly invitation: InvitationView | undefined;
+}
+
+export function MachineList({ fleet, dialogs }: { readonly fleet: FleetView; readonly dialogs: MachineDialogs }) {
+  const t = useTexts('fleets');
+  const [, navigate] = useLocation();
+  const nameOf = usePersonName();
+  const invitations = useInvitations().all.filter(({ state }) => state !== 'ended');
+  const [search, setSearch] = useState('');
+  const [removed, setRemoved] = useState<MachineRow | null>(null);
+  const columns = useColumns(dialogs.replace, setRemoved);
+  if (fleet.machineCount === 0) return <EmptyState icon={<Factory />} title={t('empty')} text={t('empty.text')} />;
+  const rows = fleet.machines
+    .filter(({ name, title, owner }) => search === '' || matches(search, name, title, nameOf(owner, 'owner')))
+    .map((machine) => ({ ...machine, invitation: invitations.find(({ listingId }) => listingId === machine.listingId) }));
+  const open = ({ name, invitation, subscriptionId }: MachineRow) => {
+    if (invitation !== undefined) dialogs.showInvitation(invitation.shareId);
+    else if (subscriptionId === null) dialogs.replace(name);
+    else navigate(`/subscriptions/${subscriptionId}`);
+  };
+  const remove = async ({ name, invitation }: MachineRow) => {
+    if (invitation !== undefined) await call('invitation.remove', refOf(invitation));
+    await call('fleet.remove', { name: fleet.name, machine: name });
+  };
+  const noMatch = <EmptyState icon={<Factory />} title={t('noMatch')} text={t('noMatch.text')} />;
+  return (
+    <>
+      <div>
+        <SearchField label={t('search')} value={search} onChange={setSearch} />
+      </div>
+      <div className={styles.list}>
+        <DataTable label={t('machines')} columns={columns} rows={rows} rowKey={({ name }) => name} onOpen={open} empty={noMatch} />
+      </div>
+      {removed !== null && (
+        <ConfirmDialog
+          isOpen
+          danger
+          title={t('remove.title', { machine: removed.name })}
+          confirmLabel={t('remove')}
+          onConfirm={() => remove(removed)}
+          onClose={() => setRemoved(null)}
+        >
+          {t('remove.text')}
+        </ConfirmDialog>
+      )}
+    </>
+  );
+}
+
+function useColumns(onReplace: (name: string) => void, onRemove: (machine: MachineRow) => void): DataColumn<MachineRow>[] {
+  const t = useTexts('fleets');
+  const ofListings = useTexts('listings');
+  const language = useLanguage();
+  const nameOf = usePersonName();
+  const menu = (machine: MachineRow) => {
+    const { name, state, invitation } = machine;
+    const isBuying = invitation !== undefined || (state !== null && state !== 'stopped' && state !== 'ended');
+    const items = [
+      { id: 'replace', label: t('replace'), detail: t('replace.help'), isDisabled: isBuying, onAction: () => onReplace(name) },
+      { id: 'remove', label: t('remove'), danger: true, onAction: () => onRemove(machine) },
+    ];
+    return <Menu label={t('machine.more', { machine: name })} items={items} />;
+  };
+  const figure = { width: '6rem', align: 'end', secondary: true } as const;
+  return [
+    { id: 'machine', header: t('machine'), cell: ({ name, owner }) => <TitleCell title={name}>{nameOf(owner, 'owner')}</TitleCell> },
+    { id: 'state', header: ofListings('state'), width: '2fr', cell: (machine) => <MachineState machine={machine} /> },
+    {
+      ...figure,
+      id: 'last',
+      header: t('last'),
+      width: '7rem',
+      cell: ({ lastDeliveryMs }) => (lastDeliveryMs === null ? '–' : <Time ms={lastDeliveryMs} relative />),
+    },
+    {
+      ...figure,
+      id: 'coverage',
+      header: t('coverage'),
+      cell: ({ coverage }) => (coverage === null ? '–' : percentText(coverage, language)),
+    },
+    { ...figure, id: 'cost', header: t('cost'), cell: ({ spent }) => <Amount wei={spent} /> },
+    { id: 'more', header: t('more.column'), width: '2.25rem', align: 'end', cell: menu },
+  ];
+}
+
+function MachineState({ machine }: { readonly machine: MachineRow }) {
+  const t = useTexts('fleets');
+  const inWords = useLocalizedText();
+  const { invitation, health, needsAttention, notInTable, warnings, code } = machine;
+  if (invitation !== undefined) return <ShareBadge share={invitation} />;
+  const [reason] = health.needsAttention ? [health.why] : warnings;
+  return (
+    <>
+      {needsAttention && !health.needsAttention ? (
+        <Badge tone="warning">{t('notInTable', { count: notInTable })}</Badge>
+      ) : (
+        <HealthBadge health={health} />
+      )}
+      {reason !== undefined && (
+        <Text size="small" tone="quiet">
+          {inWords(reason)}
+        </Text>
+      )}
+      {code !== null && (
+        <>
+          <Text size="small" tone="quiet">
+            {t('code')}
+          </Text>
+          <Text size="small" strong>
+            {code}
+          </Text>
+        </>
+      )}
+    </>
+  );
+}
