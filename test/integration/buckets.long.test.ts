@@ -9,11 +9,13 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { CreateBucketCommand, DeleteBucketCommand, DeleteObjectCommand, PutObjectLockConfigurationCommand } from '@aws-sdk/client-s3';
 import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { chooseTable, deliveriesHeld } from '../../core/adapters/export/growing/growing-table.ts';
 import { advanceTable, importTable } from '../../core/services/member/datasets/tables.ts';
 import { bucketOf, moveStorage, openBlobs } from '../../core/services/proxy/storage.ts';
-import { bucketClient, startBucketServer, type TestBucket } from '../kit/bucket-servers.ts';
+import { bucketClient, ownAwsProfile, startBucketServer, type TestBucket } from '../kit/bucket-servers.ts';
 import { vouchsafe } from '../kit/command-line.ts';
 import { copyScene } from '../kit/copy-scene.ts';
+import { deliver, firstHours, maintain, targetAt } from '../kit/delivered-tables.ts';
 import { codeOf } from '../kit/services-scene.ts';
 import { storageScene, storageSuite } from '../kit/storage-suite.ts';
 import { startTradeNetwork, writeReadings } from '../kit/trade-network.ts';
@@ -44,6 +46,25 @@ describe.each(['minio', 'weed'] as const)('on %s', (program) => {
   });
 
   storageSuite(() => bucket);
+
+  test('a running node follows the keys of its AWS profile', async () => {
+    const storeKeys = ownAwsProfile('node');
+    storeKeys(bucket);
+    const scene = await storageScene({ endpoint: bucket.endpoint, name: bucket.name, awsProfile: 'node' });
+    storeKeys({ ...bucket, secretAccessKey: 'revoked' });
+    await expect(scene.upload()).rejects.toThrow('HTTP 403');
+    storeKeys(bucket);
+    await scene.upload();
+    expect(await scene.isServed()).toBe(true);
+  });
+
+  test('has the conditional writes that a table needs', async () => {
+    const target = { ...targetAt('s3://files/press'), bucket, compact: true };
+    await chooseTable(target, true);
+    await deliver(target, firstHours(11));
+    await maintain(target);
+    expect(await deliveriesHeld(target, firstHours(11))).toMatchObject({ missing: [], damaged: [] });
+  });
 
   test('copies between buckets, repairs a lost object, and takes an outage for no damage', async () => {
     const { world, dataset, addNode, logged } = await copyScene();

@@ -5,7 +5,7 @@ import { connect, createServer } from 'node:net';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { periodFileName } from '../../core/adapters/export/growing/shapes.ts';
-import { startBucketServer } from '../kit/bucket-servers.ts';
+import { ownAwsProfile, startBucketServer, temporaryKeys } from '../kit/bucket-servers.ts';
 import { begin, serve, vouchsafe } from '../kit/command-line.ts';
 import { sendLines } from '../kit/line-protocol.ts';
 import { freePortsInARow } from '../kit/story-network.ts';
@@ -22,6 +22,9 @@ test('each paid period is in the table once, or is named', { timeout: 1_800_000 
   onTestFinished(stop);
   onTestFinished(() => net.end());
   await Promise.all([net.owner.close(), net.buyer.close()]);
+  const storeKeys = ownAwsProfile('plant');
+  const keys = await temporaryKeys(bucket);
+  const secrets = [keys.accessKeyId, keys.secretAccessKey, keys.sessionToken!];
   const run = begin(['run', '--home', net.buyer.home], net.lock);
   onTestFinished(() => run.end('SIGTERM'));
   const [selling] = await Promise.all([serve(['run', '--home', net.owner.home], 1, net.lock), run.says('ready: ')]);
@@ -45,9 +48,9 @@ test('each paid period is in the table once, or is named', { timeout: 1_800_000 
   const add = ['subscription', 'add', link, '--budget', '1', ...from, '--until', startOf(100).toISOString()];
   const refused = await vouchsafe([...add, '--into', 'postgres://carl:secret@127.0.0.1', '--home', buyer.home], net.lock);
   expect(refused.errors).toContain('DESTINATION_INVALID');
-  const withKeys = memberAt(buyer.home, { passphrase: [net.lock.passphrase, bucket.accessKeyId, bucket.secretAccessKey].join('\n') });
-  const place = ['--into', 's3://files/press', '--endpoint', `http://127.0.0.1:${port + 1}`, '--credentials-fd', '3', '--compact'];
-  const { subscriptionId } = await withKeys.types(...add, ...place);
+  const withKeys = memberAt(buyer.home, { passphrase: [net.lock.passphrase, ...secrets].join('\n') });
+  const place = ['--into', 's3://files/press', '--endpoint', `http://127.0.0.1:${port + 1}`];
+  const { subscriptionId } = await withKeys.types(...add, ...place, '--credentials-fd', '3', '--with-session-token', '--compact');
   const show = () => buyer.types('subscription', 'show', subscriptionId);
 
   relay.close();
@@ -58,7 +61,15 @@ test('each paid period is in the table once, or is named', { timeout: 1_800_000 
   await expect.poll(show, patiently).toMatchObject({ notInTable: 0, obstacle: null, compact: true });
   const files = readdirSync(buyer.home, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
   const stored = files.map(({ parentPath, name }) => readFileSync(join(parentPath, name), 'latin1'));
-  expect([JSON.stringify(await show()), run.transcript(), ...stored].some((text) => text.includes(bucket.secretAccessKey))).toBe(false);
+  expect([JSON.stringify(await show()), run.transcript(), ...stored].some((text) => secrets.some((secret) => text.includes(secret)))).toBe(
+    false,
+  );
+
+  const toProfile = ['subscription', 'change', subscriptionId, ...place, '--aws-profile', 'plant'];
+  storeKeys({ ...keys, sessionToken: '' });
+  expect((await vouchsafe([...toProfile, '--home', buyer.home], net.lock)).errors).toContain('lack their session token');
+  storeKeys(keys);
+  expect(await buyer.types(...toProfile)).toMatchObject({ notInTable: 0, bucket: { region: 'us-east-1', awsProfile: 'plant' } });
 
   const table = join(net.folder, 'press');
   const { periods } = await buyer.types('subscription', 'change', subscriptionId, '--into', table);

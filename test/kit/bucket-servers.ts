@@ -6,7 +6,8 @@ import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { CreateBucketCommand, PutObjectCommand, S3Client } from '@aws-sdk/client-s3';
-import { vi } from 'vitest';
+import { onTestFinished, vi } from 'vitest';
+import { type BucketKeys, bucketKeys } from '../../core/adapters/blobs/bucket-settings.ts';
 import { freePorts } from '../../core/adapters/system/free-ports.ts';
 
 const installed = fileURLToPath(new URL('../../build/bucket-servers/bin', import.meta.url));
@@ -66,4 +67,37 @@ export async function startBucketServer(program: keyof typeof argumentsOf): Prom
     client.destroy();
   }
   return { bucket: { ...place, ...credentials, name: 'files', virtualHosted: false }, stop };
+}
+
+/** Asks a test's MinIO for keys that work only with their session token. */
+export async function temporaryKeys(bucket: TestBucket): Promise<BucketKeys> {
+  const client = bucketClient(bucket);
+  onTestFinished(() => client.destroy());
+  const { protocol, hostname, host } = new URL(bucket.endpoint);
+  const headers = { host, 'content-type': 'application/x-www-form-urlencoded' };
+  const request = { method: 'POST', protocol, hostname, path: '/', headers, body: 'Action=AssumeRole&Version=2011-06-15' };
+  const signer = await client.config.signer();
+  const response = await fetch(bucket.endpoint, await signer.sign(request, { signingService: 'sts' }));
+  const xml = await response.text();
+  const field = (name: string) => new RegExp(`<${name}>([^<]+)`).exec(xml)?.[1];
+  return bucketKeys.parse({
+    accessKeyId: field('AccessKeyId'),
+    secretAccessKey: field('SecretAccessKey'),
+    sessionToken: field('SessionToken'),
+  });
+}
+
+/** Gives the test and its child processes their own AWS files. Returns a function that stores the keys of the profile `name`. */
+export function ownAwsProfile(name: string): (keys: BucketKeys) => void {
+  const folder = mkdtempSync(join(tmpdir(), 'aws-'));
+  vi.stubEnv('AWS_SHARED_CREDENTIALS_FILE', join(folder, 'credentials'));
+  vi.stubEnv('AWS_CONFIG_FILE', join(folder, 'config'));
+  onTestFinished(() => {
+    vi.unstubAllEnvs();
+    rmSync(folder, { recursive: true });
+  });
+  return ({ accessKeyId, secretAccessKey, sessionToken = '' }) => {
+    const keys = `aws_access_key_id=${accessKeyId}\naws_secret_access_key=${secretAccessKey}\naws_session_token=${sessionToken}`;
+    writeFileSync(join(folder, 'credentials'), `[${name}]\n${keys}`);
+  };
 }
