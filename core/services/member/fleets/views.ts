@@ -11,7 +11,7 @@ import { periodAt, periodRange } from '../../../sharing/listings/periods.ts';
 import type { Member } from '../member.ts';
 import type { OpenInvitations } from '../shares/invitations.ts';
 import type { FleetRecord, Machine } from '../subscriptions/fleet-records.ts';
-import { subscriptionSubject } from '../subscriptions/health.ts';
+import { restingState, subscriptionSubject } from '../subscriptions/health.ts';
 import { holdsFeed, type Snapshot, stateOf } from '../subscriptions/snapshot.ts';
 import type { Subscription } from '../subscriptions/subscription.ts';
 import type { OpenSubscriptions } from '../subscriptions/subscriptions.ts';
@@ -47,8 +47,13 @@ export async function fleetSummaryOf(parts: FleetParts, fleet: FleetRecord): Pro
 
 export async function fleetViewOf(parts: FleetParts, fleet: FleetRecord): Promise<FleetView> {
   const { name, sinceMs, into, template, compact = false, keepDays = null, bucket } = fleet;
-  const read = () => Promise.all(fleet.machines.map((machine) => machineViewOf(parts, machine)));
-  const machines = await parts.member.participant.index.reading(read, { orOld: true });
+  const { index } = parts.member.participant;
+  const read = async () => {
+    // Catching up wakes the subscriptions that have changed.
+    await index.revision();
+    return Promise.all(fleet.machines.map((machine) => machineViewOf(parts, machine)));
+  };
+  const machines = await index.reading(read, { orOld: true });
   return {
     name,
     sinceMs,
@@ -69,7 +74,9 @@ export async function fleetViewOf(parts: FleetParts, fleet: FleetRecord): Promis
 export async function machineViewOf({ member, subscriptions, invitations }: FleetParts, machine: Machine): Promise<FleetMachineView> {
   const { name, listingId, title, owner } = machine;
   const all = subscriptionsOf(subscriptions, machine);
-  const readings = await Promise.all(all.map((subscription) => settled(subscription, { waits: false })));
+  const resting = all.map((subscription) => restingState(member, subscription));
+  const readings: Awaited<ReturnType<typeof settled>>[] = [];
+  for (const [place, subscription] of all.entries()) readings.push(resting[place] ?? (await settled(subscription, { waits: false })));
   const snapshots = readings.map(({ snapshot }) => snapshot);
   const gaps = new Map(snapshots.flatMap((snapshot) => [...snapshot.gaps]));
   const common = {
@@ -86,7 +93,7 @@ export async function machineViewOf({ member, subscriptions, invitations }: Flee
     const absent = { subscriptionId: null, state: null, code: null, coverage: null, budgetLeft: null, warnings: [] };
     return { ...common, ...absent, title, health: unsubscribed, needsAttention: true };
   }
-  const health = await member.health.of(subscriptionSubject(member, current));
+  const health = resting[0]?.health ?? (await member.health.of(subscriptionSubject(member, current)));
   const error = readings.find(({ obstacle }) => obstacle !== null)?.obstacle;
   const left = (limitsOf(snapshot).budget ?? 0n) - spentIn(snapshot);
   return {

@@ -49,6 +49,8 @@ export interface HealthPorts {
 
 interface Tracked {
   entry: HealthEntryView;
+  /** When the last examination began. */
+  examinedMs: number;
   /** The change that waits for its announcement. */
   pending: { readonly key: string; readonly sinceMs: number } | undefined;
   /** When each condition last replaced a trouble. Every return within the hour renews the time. */
@@ -89,6 +91,13 @@ export class HealthMonitor {
   /** Call this when a subject has gone. */
   refresh(): void {
     this.#task.wake();
+  }
+
+  /** Returns the result of the last examination, if that is recent and began after `changedMs`. */
+  lastOf(key: string, changedMs: number): HealthView | undefined {
+    const tracked = this.#tracked.get(key);
+    if (tracked === undefined || tracked.examinedMs <= changedMs) return undefined;
+    return Math.abs(this.#ports.clock.nowMs() - tracked.examinedMs) < 2 * CHECK_MS ? tracked.entry.health : undefined;
   }
 
   async of(subject: Subject): Promise<HealthView> {
@@ -136,8 +145,9 @@ export class HealthMonitor {
     const before = tracked?.entry.health ?? (finding.state === 'working' ? undefined : announced);
     const firstSeenMs = before?.state === finding.state ? before.sinceMs : null;
     const entry = { about, name, health: viewOf(finding, Math.floor(finding.sinceMs ?? Math.min(firstSeenMs ?? nowMs, nowMs))) };
+    if (tracked !== undefined) tracked.examinedMs = nowMs;
     if (JSON.stringify(entry) === JSON.stringify(tracked?.entry)) return entry;
-    if (tracked === undefined) this.#tracked.set(key, { entry, pending: undefined, returnedMs: new Map() });
+    if (tracked === undefined) this.#tracked.set(key, { entry, examinedMs: nowMs, pending: undefined, returnedMs: new Map() });
     else tracked.entry = entry;
     this.#ports.changed('health', `${about.kind}s`);
     return entry;

@@ -45,6 +45,8 @@ export class Invitation {
   readonly #buying: Buying;
   #readAtMs = 0;
   #shown = '';
+  /** Checking a mandate takes milliseconds, and a fleet's page shows many codes. */
+  #code: string | undefined;
 
   constructor(member: Member, buying: Buying, record: InvitationRecord) {
     this.#member = member;
@@ -64,7 +66,8 @@ export class Invitation {
 
   get code(): string {
     const { key, mandate } = this.record.share;
-    return partnerCode(key, principalOf(key, this.buyer, mandate?.signature));
+    this.#code ??= partnerCode(key, principalOf(key, this.buyer, mandate?.signature));
+    return this.#code;
   }
 
   isAffectedBy(changes: ChainChanges): boolean {
@@ -76,6 +79,7 @@ export class Invitation {
     const record = { ...this.record, ...change };
     await this.#member.participant.documents.save(invitationDocument(record.share.shareId), invitationRecordSchema, record);
     this.record = record;
+    this.#code = undefined;
     this.#member.changed('shares');
   }
 

@@ -1,5 +1,6 @@
 /** Gathers the facts from which a subscription's health follows. It reads the index as the last poll of the chain has left it. */
 
+import type { HealthView } from '../../../operations/health.ts';
 import { promiseOf } from '../../../sharing/listings/coverage.ts';
 import { periodRange } from '../../../sharing/listings/periods.ts';
 import { forkErrorOf } from '../../network/verification-view.ts';
@@ -19,6 +20,16 @@ export function subscriptionSubject(member: Member, subscription: Subscription):
     isInFleet: subscription.record.fleet !== undefined,
     examine: async (nowMs) => (isStopped ? endedSubscription : subscriptionHealth(await read(), nowMs)),
   };
+}
+
+/** Returns what the monitor saw some seconds ago, if the subscription has rested since. Every change wakes it, once the index has caught up. */
+export function restingState(member: Member, subscription: Subscription): { snapshot: Snapshot; health: HealthView; obstacle: null } | undefined {
+  const { subscriptionId, task, lastSnapshot: snapshot } = subscription;
+  const { state, lastSuccessMs } = task.status;
+  // The monitor takes no snapshot of a stopped subscription.
+  if (state !== 'waiting' || lastSuccessMs === null || snapshot === undefined || snapshot.subscribed.isStopped) return undefined;
+  const health = member.health.lastOf(subscriptionId, lastSuccessMs);
+  return health && { snapshot, health, obstacle: null };
 }
 
 async function factsOf({ participant: { index } }: Member, subscription: Subscription): Promise<SubscriptionFacts> {
