@@ -19,7 +19,7 @@ export const fleetOnChain = say`Every member can see on the chain how many feeds
 const name = shortName.overwrite(visibleLine);
 const fleetRef = z.strictObject({ name });
 const machineRef = fleetRef.extend({ machine: name });
-const listing = acceptedListing.shape.listing;
+const { listing, ownerName } = acceptedListing.shape;
 
 export const fleetMachineView = z.strictObject({
   name: line(80),
@@ -68,7 +68,7 @@ export const fleetView = fleetSummaryView.extend({ template: templateSchema, mac
 export type FleetView = z.infer<typeof fleetView>;
 
 /** With `replaces`, a machine whose subscription is over goes on with another feed. */
-const machineChoice = machineRef.extend({ listing, replaces: z.boolean().optional() });
+const machineChoice = machineRef.extend({ listing, ownerName, replaces: z.boolean().optional() });
 
 export const fleetOperations = {
   /** Takes the shape from the feed `like`, or from the text of a template's file. A new table compacts by default. */
@@ -90,7 +90,10 @@ export const fleetOperations = {
     windowResponse: (response) => response.nullable(),
   }),
   /** Refuses what `fleet.add` would refuse, and changes nothing. `subscriptionId` is set if the home buys that feed already. */
-  'fleet.check': delegate.query(machineChoice, z.strictObject({ subscriptionId: line(66).nullable(), warnings: z.array(localizedText) })),
+  'fleet.check': delegate.query(
+    machineChoice,
+    z.strictObject({ subscriptionId: line(66).nullable(), version: z.int(), warnings: z.array(localizedText) }),
+  ),
   /**
    * Makes a feed a machine. All its subscriptions, also later ones, then write into the fleet's table. Repeating it is harmless.
    * It buys nothing: call `fleet.check`, then subscribe or accept the invitation, and then call this.

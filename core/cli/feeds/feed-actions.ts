@@ -14,7 +14,7 @@ import { addressArgument, argumentInvalid, timeArgument, wholeNumber } from '../
 import { everyOf } from '../datasets/cut-action.ts';
 import { healthJson, healthWords } from '../health-words.ts';
 import { blockingErrorJson, coins, iso } from '../json-views.ts';
-import { deadlineWords, hoursWords, rowWords } from '../listings/listing-words.ts';
+import { completenessWords, deadlineWords, hoursWords, rowWords } from '../listings/listing-words.ts';
 import { addEntries, addResult, print, printFields, printMessage, warn } from '../output.ts';
 import { type PartyNames, partyNames } from '../party-names.ts';
 import { confirms } from '../questions.ts';
@@ -211,15 +211,6 @@ function warnIfIdle({ state, isKeptGoing }: FeedView, { home }: HomeOptions): vo
 
 function priceWords({ price, cadence: { periodSeconds, zone } }: Pick<FeedView, 'price'> & Pick<Template, 'cadence'>): string {
   return `${price === '0' ? 'free' : `${coins(price)} coins`} for each ${intervalText(1000 * periodSeconds)}${zone ? ` (${zone})` : ''}`;
-}
-
-function completenessWords({ promise: { coverage, maxGapSeconds, minRows } }: FeedView): string {
-  const promises = [
-    ...(coverage === null ? [] : [`at least ${coverage}% of the values`]),
-    ...(maxGapSeconds === null ? [] : [`no gap above ${intervalText(1000 * maxGapSeconds)}`]),
-    ...(minRows > 1 ? [`at least ${minRows} rows`] : []),
-  ];
-  return promises.join(', ') || 'not promised';
 }
 
 function conditionLines({ conditions }: Pick<FeedView, 'conditions'>): string[] {

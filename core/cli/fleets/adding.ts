@@ -1,17 +1,19 @@
 /** Implements `vouchsafe fleet add`. It checks the feed, subscribes or accepts the invitation, and then names the machine. */
 
+import { existsSync } from 'node:fs';
 import { textFile } from '../../adapters/system/text-file.ts';
 import { english, verbatim } from '../../base/sentence.ts';
 import { OPEN_END_MS } from '../../operations/subscriptions.ts';
 import type { Call } from '../../services/member/member.ts';
 import { readInvitation } from '../../sharing/listings/invitation.ts';
-import { linkOf, listingNameIn } from '../../sharing/listings/link.ts';
+import { linkOf } from '../../sharing/listings/link.ts';
 import { argumentInvalid } from '../arguments.ts';
 import { nameOf } from '../feeds/feed-options.ts';
 import { addResult, setExitCode, warn, warnIgnored } from '../output.ts';
 import { printInvitation } from '../shares/share-output.ts';
 import { type AcceptingOptions, accepted } from '../subscriptions/accepting.ts';
 import { limitsIn, subscribe } from '../subscriptions/subscription-actions.ts';
+import { command } from '../turns.ts';
 import { withMember } from '../unlock.ts';
 import { machineJson, printMachines } from './fleet-output.ts';
 
@@ -23,7 +25,7 @@ interface AddOptions extends AcceptingOptions, Partial<Record<'budget' | 'from' 
 
 /** Reads a feed's id or link, or the file of its invitation. A broken link is no file name, because an error would show its secret. */
 export async function feedArgument(typed: string): Promise<{ listing: string; invitation?: string }> {
-  if (listingNameIn(typed) !== null || /^\s*vouchsafe:/i.test(typed)) return { listing: typed };
+  if (/vouchsafe:|[0-9a-f]{64}/i.test(typed) && !existsSync(typed)) return { listing: typed };
   const invitation = await textFile(typed, verbatim('the invitation'));
   return { listing: linkOf(readInvitation(invitation).share), invitation };
 }
@@ -31,20 +33,27 @@ export async function feedArgument(typed: string): Promise<{ listing: string; in
 export async function add(name: string, feed: string, options: AddOptions): Promise<void> {
   const { listing, invitation } = await feedArgument(feed);
   const { from, until, payAgain, ownerName } = options;
-  if (invitation !== undefined && (from ?? until ?? payAgain ?? ownerName) !== undefined)
-    throw argumentInvalid('--from, --until, --pay-again and --owner-name are only for a link; an invitation has its own times and owner');
+  if (invitation !== undefined && (from ?? until ?? payAgain) !== undefined)
+    throw argumentInvalid('--from, --until and --pay-again are only for a link; an invitation has its own times');
   const limits = limitsIn(options);
-  const choice = { name: nameOf(name), machine: nameOf(options.as), listing, replaces: options.replace };
+  const choice = { name: nameOf(name), machine: nameOf(options.as), listing, ownerName, replaces: options.replace };
   await withMember(options, async (call) => {
-    const { subscriptionId, warnings } = await call('fleet.check', choice);
+    const { subscriptionId, version, warnings } = await call('fleet.check', choice);
     warn(...warnings.map(english));
     if (subscriptionId !== null)
-      for (const flag of ['budget', 'from', 'until'] as const)
+      for (const flag of ['budget', 'from', 'until', 'price', 'terms'] as const)
         warnIgnored(`--${flag}`, options[flag], `you buy this feed already; see: vouchsafe subscription show ${subscriptionId}`);
     if (invitation !== undefined) await acceptInvitation(call, invitation, options);
     else if (subscriptionId === null)
-      await subscribe(call, { ...(await accepted(call, listing, options)), untilMs: OPEN_END_MS, ...limits, payAgain }, options.home);
-    const machine = await call('fleet.add', choice);
+      await subscribe(
+        call,
+        { ...(await accepted(call, listing, options)), version, untilMs: OPEN_END_MS, ...limits, payAgain },
+        options.home,
+      );
+    const machine = await call('fleet.add', choice).catch((error: unknown) => {
+      warn(`You buy this feed, but outside the fleet. Repeat the command, or stop it: ${command('subscription list', options.home)}`);
+      throw error;
+    });
     addResult<'fleet add'>(machineJson(machine));
     printMachines([machine]);
     if (machine.subscriptionId === null) setExitCode(1);

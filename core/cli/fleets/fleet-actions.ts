@@ -9,7 +9,7 @@ import { english, verbatim } from '../../base/sentence.ts';
 import { requireLocalPath } from '../../operations/destination.ts';
 import { fleetOnChain } from '../../operations/fleets.ts';
 import type { Call } from '../../services/member/member.ts';
-import { readTemplate, templateText } from '../../sharing/listings/template.ts';
+import { readTemplate, TEMPLATE_FORMAT, templateText } from '../../sharing/listings/template.ts';
 import { argumentInvalid } from '../arguments.ts';
 import { nameOf } from '../feeds/feed-options.ts';
 import { addEntries, addResult, print, printMessage } from '../output.ts';
@@ -46,7 +46,7 @@ async function templatePath(out: string, name: string): Promise<string> {
   requireLocalPath(out);
   if (!existsSync(out)) return resolve(out);
   const found = Object(tryParseJson(await textFile(out, verbatim('the file for --out'))));
-  if (/^vouchsafe-template-/.test(found.format) && found.name === name) return resolve(out);
+  if (found.format === TEMPLATE_FORMAT && found.name === name) return resolve(out);
   throw argumentInvalid(`the file ${out} exists, and is no template of this fleet; choose another name for --out`);
 }
 

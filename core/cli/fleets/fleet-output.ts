@@ -7,6 +7,7 @@ import { unitForPeople } from '../../dataset/units/for-people.ts';
 import type { FleetMachineView, FleetSummaryView, FleetView } from '../../operations/fleets.ts';
 import { healthJson } from '../health-words.ts';
 import { coins, iso } from '../json-views.ts';
+import { completenessWords, deadlineWords, rowWords } from '../listings/listing-words.ts';
 import { addResult, alignedRows, formatSeconds, print, printFields, warn } from '../output.ts';
 import { keepDaysWarning } from '../subscriptions/destination.ts';
 
@@ -36,8 +37,7 @@ export function reportFleet({ template, machines, ...summary }: FleetView): void
   addResult<'fleet show'>({ ...summaryJson(summary), template, machines: machines.map(machineJson) });
   printFields({
     fleet: summary.name,
-    columns: template.columns.map(({ title, unit }) => (unit === '' ? title : `${title} (${unitForPeople(unit)})`)).join(', '),
-    period: intervalText(1000 * template.cadence.periodSeconds),
+    ...templateFields(template),
     into: summary.into,
     ...(summary.bucket !== null && { endpoint: summary.bucket.endpoint }),
     compact: summary.compact ? 'yes' : 'no',
@@ -48,6 +48,20 @@ export function reportFleet({ template, machines, ...summary }: FleetView): void
   });
   if (machines.length > 0) printMachines(machines);
   if (summary.keepDays !== null) warn(keepDaysWarning);
+}
+
+function templateFields(template: FleetView['template']) {
+  const { columns, cadence, promise } = template;
+  const takes = columns.flatMap(({ title, take }) => (take === undefined || take === cadence.every?.take ? [] : { title, take }));
+  return {
+    columns: columns.map(({ title, unit }) => (unit === '' ? title : `${title} (${unitForPeople(unit)})`)).join(', '),
+    period: intervalText(1000 * cadence.periodSeconds),
+    rows: rowWords({ every: cadence.every, takes }),
+    ranges: promise.between.map(({ title, low, high }) => `${title}=${low}..${high}`).join(', ') || 'none',
+    completeness: completenessWords(template),
+    readings: template.everyReading ? 'all proved' : 'checked on delivery',
+    deadline: deadlineWords(template.recordWithinSeconds),
+  };
 }
 
 /** A message that several machines share is printed once. */
@@ -73,8 +87,8 @@ function rowOf({ name, health, lastDeliveryMs, coverage, spent, budgetLeft, subs
   ];
 }
 
-function messagesOf({ health: { needsAttention, why, remedy }, warnings, code }: FleetMachineView): string[] {
-  const trouble = needsAttention ? [`${english(why)}${remedy === null ? '' : ` ${english(remedy)}`}`] : [];
+function messagesOf({ health: { needsAttention, cause, why, remedy }, warnings, code }: FleetMachineView): string[] {
+  const trouble = needsAttention || cause === 'waiting' ? [`${english(why)}${remedy === null ? '' : ` ${english(remedy)}`}`] : [];
   const confirmation = code === null ? [] : [`Tell the owner this code by phone, unless you are confirmed: ${code}`];
   return [...confirmation, ...trouble, ...warnings.map(english).filter((warning) => !warning.startsWith(english(why)))];
 }

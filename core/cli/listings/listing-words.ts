@@ -6,6 +6,7 @@ import { intervalText } from '../../dataset/table/intervals.ts';
 import { daysOffText, shiftsText } from '../../dataset/typed/hours.ts';
 import type { ListingView } from '../../operations/catalogue.ts';
 import type { CadenceView, OwnListingView, PricedView, TrackRecordView } from '../../operations/listings.ts';
+import type { FeedPromise } from '../../sharing/listings/coverage.ts';
 import { timeInWords } from '../arguments.ts';
 import { coins } from '../json-views.ts';
 import { print, warn } from '../output.ts';
@@ -67,12 +68,21 @@ export function printBuyers({ buyers, obstacle }: OwnListingView, names: PartyNa
   if (obstacle !== null) warn(`${english(obstacle.what)} ${english(obstacle.remedy)}`);
 }
 
+export function completenessWords({ promise: { coverage, maxGapSeconds, minRows } }: { promise: FeedPromise }): string {
+  const promises = [
+    ...(coverage === null ? [] : [`at least ${coverage}% of the values`]),
+    ...(maxGapSeconds === null ? [] : [`no gap above ${intervalText(1000 * maxGapSeconds)}`]),
+    ...(minRows > 1 ? [`at least ${minRows} rows`] : []),
+  ];
+  return promises.join(', ') || 'not promised';
+}
+
 export function deadlineWords(recordWithinSeconds: number | null): string {
   if (recordWithinSeconds === null) return 'none';
   return `each period is recorded within ${intervalText(1000 * recordWithinSeconds)} of its end, or is not sold`;
 }
 
-export function rowWords({ every, takes }: CadenceView): string {
+export function rowWords({ every, takes }: Pick<CadenceView, 'every' | 'takes'>): string {
   if (every === null) return 'every reading';
   return [`${every.take} of each ${intervalText(every.ms)}`, ...takes.map(({ title, take }) => `${take} for "${title}"`)].join(', ');
 }

@@ -19,7 +19,7 @@ import type { ListedFeed, Listing } from './listing.ts';
 import { type Cadence, cadenceSchema, DAY_SECONDS, shortestPeriodMs } from './periods.ts';
 
 export const TEMPLATE_LENGTH_MAX = 65_536;
-const FORMAT = 'vouchsafe-template-1';
+export const TEMPLATE_FORMAT = 'vouchsafe-template-1';
 
 const isPlainLine = (text: string) => text === visibleLine(text).trim();
 const label = (lengthMax: number) => z.string().max(lengthMax).refine(isPlainLine);
@@ -96,14 +96,14 @@ export function templateOf(name: string, listing: Shaped): Template {
 }
 
 export function templateText(template: Template): string {
-  return `${JSON.stringify({ format: FORMAT, ...template }, null, 2)}\n`;
+  return `${JSON.stringify({ format: TEMPLATE_FORMAT, ...template }, null, 2)}\n`;
 }
 
 /** @throws AppError `TEMPLATE_INVALID` */
 export function readTemplate(text: string): Template {
   const refusal = (what: Sentence) => invalidTemplate(what, say`Correct the file, or ask its sender for another.`);
   const { format, ...fields } = Object(text.length > TEMPLATE_LENGTH_MAX ? undefined : tryParseJson(text.trim()));
-  if (format === FORMAT) return validated(fields, refusal);
+  if (format === TEMPLATE_FORMAT) return validated(fields, refusal);
   if (typeof format === 'string' && /^vouchsafe-template-\d+$/.test(format))
     throw invalidTemplate(say`The template comes from a newer version of Vouchsafe.`, say`Update Vouchsafe.`);
   throw refusal(say`This file is not a template.`);

@@ -40,11 +40,15 @@ export class Fleets implements Part<'fleet.'> {
       return { path };
     },
     'fleet.check': async (asked) => {
-      const { subscriptionId, warnings } = await checkMachine(this.#member, this.#subscriptions, asked);
-      return { subscriptionId, warnings };
+      const { subscriptionId, version, warnings } = await checkMachine(this.#member, this.#subscriptions, asked);
+      return { subscriptionId, version, warnings };
     },
     'fleet.add': async (asked) => machineViewOf(this.#parts, await this.#subscriptions.changing(() => this.#add(asked))),
-    'fleet.remove': (asked, caller) => this.#change(asked.name, () => this.#remove(asked, caller)),
+    'fleet.remove': async (asked, caller) => {
+      // An invitation that is still trying would subscribe later. It can be waiting for the queue of changes, so it goes first.
+      await this.#parts.invitations.leave(machineNamed(this.#named(asked.name), asked.machine).listingId, caller);
+      return this.#change(asked.name, () => this.#remove(asked, caller));
+    },
     'fleet.into': (asked) => this.#change(asked.name, () => this.#changeTable(asked)),
     'fleet.export': (asked, caller) => {
       const fleet = this.#named(asked.name);

@@ -6,15 +6,14 @@ import type { RequestOf } from '../../../operations/table.ts';
 import { listingNameIn } from '../../../sharing/listings/link.ts';
 import { readListing } from '../listings/reading.ts';
 import type { Member } from '../member.ts';
+import { requireOwnerName } from '../names/demands.ts';
 import { cannotBuy } from '../orders/accepted.ts';
-import { type FleetRecord, listingsOf, type Machine, requireFit } from '../subscriptions/fleet-records.ts';
+import { type FleetRecord, folded, listingsOf, type Machine, requireFit } from '../subscriptions/fleet-records.ts';
 import { holdsFeed } from '../subscriptions/snapshot.ts';
 import type { Subscription } from '../subscriptions/subscription.ts';
 import type { OpenSubscriptions } from '../subscriptions/subscriptions.ts';
 
-/** Names that differ only in case are one name, as they are for many databases. */
 export function findNamed<One extends { readonly name: string }>(all: readonly One[], typed: string): One | undefined {
-  const folded = (name: string) => name.normalize().toLowerCase();
   return all.find(({ name }) => folded(name) === folded(typed));
 }
 
@@ -64,6 +63,7 @@ export async function checkMachine(member: Member, subscriptions: OpenSubscripti
   if (known === undefined && fleet.machines.length >= MACHINES_MAX)
     throw cannotBuy('FLEET_FULL', say`A fleet has at most ${MACHINES_MAX} machines.`, say`Create another fleet.`);
   requireFit(fleet.template, listing, buying && say`Ask the owner for a feed from the fleet's template, or accept a version that fits.`);
+  if (asked.ownerName !== undefined) await requireOwnerName(member.participant, owner, asked);
 
   const warnings: Sentence[] = [];
   if (known !== undefined && known.listingId !== listingId) {
@@ -73,6 +73,7 @@ export async function checkMachine(member: Member, subscriptions: OpenSubscripti
         say`The machine "${known.name}" has another feed.`,
         say`Choose another name. If this is its new feed, remove the machine first, and then replace its feed (--replace).`,
       );
+    if (known.owner !== owner) warnings.push(say`The new feed comes from another pseudonym than the earlier one.`);
     warnings.push(say`If both feeds deliver a period, you pay for both, and the table takes only one.`);
   }
   const ownTables = place === undefined ? subscribed.flatMap(({ record }) => record.into ?? []) : [];
@@ -83,5 +84,5 @@ export async function checkMachine(member: Member, subscriptions: OpenSubscripti
 
   const earlier = known === undefined ? [] : listingsOf(known).filter((other) => other !== listingId);
   const machine: Machine = { name: known?.name ?? asked.machine, listingId, title, owner, earlier };
-  return { fleet, machine, subscriptionId: buying?.subscriptionId ?? null, warnings };
+  return { fleet, machine, subscriptionId: buying?.subscriptionId ?? null, version: listing.version, warnings };
 }

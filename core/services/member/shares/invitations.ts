@@ -26,6 +26,8 @@ type Consent = InvitationRecord['consent'];
 export interface OpenInvitations extends Part<'invitation.'> {
   /** Returns null unless an invitation has made this subscription. */
   codeOf(subscriptionId: Hex): string | null;
+  /** Does `invitation.remove` for all invitations to a listing. */
+  leave(listingId: Hex, caller: CallContext): Promise<void>;
 }
 
 export async function openInvitations(member: Member, buying: Buying): Promise<OpenInvitations> {
@@ -80,6 +82,12 @@ class Invitations implements OpenInvitations {
     return this.#all.filter(({ record: { share, askedWith } }) => {
       if (withoutFleets && askedWith !== null && fleets.destinationOf(share.listingId) !== undefined) return false;
       return shareId === undefined || shareId === share.shareId;
+    });
+  }
+
+  leave(listingId: Hex, caller: CallContext): Promise<void> {
+    return this.#changing(async () => {
+      for (const invitation of this.#all) if (invitation.record.share.listingId === listingId) await this.#remove(invitation, caller);
     });
   }
 

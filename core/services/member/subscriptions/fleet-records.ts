@@ -42,11 +42,14 @@ const fleetDocument = (tableId: Hex) => `fleet-${tableId.slice(2)}`;
 
 export const listingsOf = ({ earlier, listingId }: Machine): Hex[] => [...earlier, listingId];
 
+/** Names that differ only in case are one name, as they are for many databases. */
+export const folded = (name: string) => name.normalize().toLowerCase();
+
 /** A fleet that is created again with the same name and shape continues its table. */
 export function tableIdOf({ name, columns, cadence }: Template): Hex {
   const { periodSeconds, zone, every } = cadence;
   const shape = columns.map(({ title, unit, kind, take }) => [title, unit, kind, takeOf({ kind, take }, cadence)]);
-  return toHex(sha256(utf8(JSON.stringify(['vouchsafe fleet', name, shape, periodSeconds, zone, every?.ms]))));
+  return toHex(sha256(utf8(JSON.stringify(['vouchsafe fleet', folded(name), shape, periodSeconds, zone, every?.ms]))));
 }
 
 export function requireFit(template: Template, listing: Listing, remedy = say`Ask the owner for a feed from the fleet's template.`): void {
