@@ -65,7 +65,7 @@ interface Candidate extends NamedSubject {
 }
 
 function useCandidates(search: string) {
-  const subscriptions = useCall('subscription.list', { withoutFleets: true });
+  const subscriptions = useCall('subscription.list', { withoutFleets: true, brief: true });
   const feeds = useCall('feed.list', {});
   const sources = useCall('source.list', {});
   const purchases = useCall('received.list', { search: useTradeSearch(search, 'owner'), limit: LISTED_MAX }, { keepPrevious: true });

@@ -18,7 +18,9 @@ export function machineViewer(participant: ReadingHome, { template, tableId }: F
     if (misfitOf(template, listing) !== null) continue;
     listings.push(listing);
     const summaries = folders.periodSummaries('received', listing.listingId);
-    for (const chunk of deliveredChunks(participant, snapshot)) byPeriod.set(chunk.number, { ...chunk, summaries });
+    // The table refuses a period that was bought under weaker conditions than the template's.
+    const accepted = deliveredChunks(participant, snapshot).filter(({ number }) => !snapshot.gaps.get(number));
+    for (const chunk of accepted) byPeriod.set(chunk.number, { ...chunk, summaries });
   }
   return new Viewer({
     axis: 'time',

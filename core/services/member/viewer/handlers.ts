@@ -19,6 +19,7 @@ import type { Sources } from '../sources/sources.ts';
 import { requireOutsideTables } from '../subscriptions/exporting.ts';
 import type { Subscription } from '../subscriptions/subscription.ts';
 import type { OpenSubscriptions } from '../subscriptions/subscriptions.ts';
+import { settled } from '../subscriptions/views.ts';
 import { requireReceivedKept } from '../trade/received-deletion.ts';
 import { feedPeriod, feedPeriods, feedViewer } from './feed.ts';
 import { machineViewer } from './fleet.ts';
@@ -44,17 +45,18 @@ export function openViewer(member: Member, parts: Parts): Part<'viewer.'> {
     if (kind === 'source') return new Viewer(await journalSubject(await (await parts.sources()).journalOf(id)));
     if (kind === 'feed') return feedViewer(...(await parts.feeds()).find(id));
     const subscriptions = await parts.subscriptions();
-    const withSnapshot = async (subscription: Subscription) => ({
-      subscription,
-      snapshot: await (isFresh ? subscription.snapshot() : lastSnapshot(subscription)),
-    });
     if (subject.kind !== 'fleet') {
-      const viewed = await withSnapshot(subscriptions.find(id));
-      return cachedViewer(participant, viewed.subscription, [viewed], () => subscriptionViewer(participant, viewed));
+      const subscription = subscriptions.find(id);
+      const viewed = { subscription, snapshot: await (isFresh ? subscription.snapshot() : lastSnapshot(subscription)) };
+      return cachedViewer(participant, subscription, [viewed], () => subscriptionViewer(participant, viewed));
     }
     const fleet = fleetNamed(subscriptions, id);
     if (subject.machine === undefined) return machineViewer(participant, fleet, []);
     const machine = machineNamed(fleet, subject.machine);
+    const withSnapshot = async (subscription: Subscription) => ({
+      subscription,
+      snapshot: isFresh ? (await settled(subscription, { waits: false })).snapshot : await lastSnapshot(subscription),
+    });
     const viewed = await Promise.all(subscriptionsOf(subscriptions, machine).map(withSnapshot));
     return cachedViewer(participant, machine, viewed, () => machineViewer(participant, fleet, viewed));
   }

@@ -47,7 +47,8 @@ export async function cachedViewer(
 }
 
 function stampOf({ subscription: { record, versions }, snapshot }: Viewed): string {
-  return [snapshot.books.paidCount(), record.listing.version, versions.newest.version, record.limits.last].join();
+  const refused = [...snapshot.gaps.values()].filter((reason) => reason !== null);
+  return [snapshot.books.paidCount(), refused.length, record.listing.version, versions.newest.version, record.limits.last].join();
 }
 
 export function subscriptionViewer(participant: ReadingHome, { subscription: { record, versions }, snapshot }: Viewed): Viewer {
