@@ -7,12 +7,13 @@ import { depositOf, KEPT_SECONDS } from '../../../core/sharing/trade/market.ts';
 import { untidyHomes, wrongPayments } from './archives.ts';
 import { STARTING_WEI } from './computer.ts';
 import { lateOffers, missedDeadlines, overdueDays } from './deadlines.ts';
+import { wrongCharts, wrongFleet, wrongRetention } from './fleet.ts';
 import { growthOf, type Sample } from './growth.ts';
 import { falseAlarms, hiddenStalls } from './health.ts';
 import { type Buyer, KEEP_DAYS, type Owner, readingTimes, SERIES } from './people.ts';
 import { leakedShares } from './shares.ts';
-import type { Snapshot, Trade } from './snapshot.ts';
-import { type Row, readTable } from './tables.ts';
+import { paidPeriods, pricesOf, type Snapshot, type Trade } from './snapshot.ts';
+import type { Row } from './tables.ts';
 import { dayAt, today } from './time.ts';
 import { falseWarnings } from './trading.ts';
 import type { World } from './world.ts';
@@ -38,6 +39,9 @@ export const checks: readonly Check[] = [
   { name: 'each shift is delivered whole', when: 'calm', violations: ({ plant }) => plant.wrongRows() },
   { name: 'only a fault makes a period overdue', when: 'calm', violations: missedDeadlines },
   { name: 'paid periods are in the table', when: 'calm', violations: wrongTables },
+  { name: 'the fleet agrees with the chain', when: 'calm', violations: wrongFleet },
+  { name: 'replaced files stay for a week', when: 'calm', violations: wrongRetention },
+  { name: 'the viewer shows each machine', when: 'end', violations: wrongCharts },
   { name: 'buyers list each payment once', when: 'calm', violations: wrongPayments },
   { name: 'old deliveries are archived', when: 'end', violations: untidyHomes },
   { name: 'all work finishes', when: 'calm', violations: unfinishedWork },
@@ -48,16 +52,11 @@ export const checks: readonly Check[] = [
 ];
 
 const sum = (amounts: readonly bigint[]) => amounts.reduce((total, wei) => total + wei, 0n);
-const pricesOf = (trades: readonly Trade[]) => sum(trades.map(({ price }) => price));
 const isCharged = ({ state }: Trade) => state === 'sold' || state === 'paid';
 const isRunning = ({ state }: Trade) => state === 'open' || state === 'sold';
 const subjectOf = ({ day }: Trade) => (day === null ? 'a dataset' : `day ${day}`);
 /** The only loss that the specification allows among honest members: the home is gone, and the storage nodes' 30 days are over. */
 const mayBeLost = (buyer: Buyer, { dueAt }: Trade, atSeconds: number) => buyer.hasLostData && dueAt + KEPT_SECONDS < atSeconds;
-
-function paidPeriods(trades: readonly Trade[], buyer: Buyer, owner: Owner): Trade[] {
-  return trades.filter((trade) => trade.buyer === buyer.address && trade.listingId === owner.feed.listingId && trade.state === 'paid');
-}
 
 function* doublePayments({ buyers, trades }: Observed) {
   for (const buyer of buyers) {
@@ -107,7 +106,7 @@ async function* wrongTables({ buyers, trades }: Observed) {
   for (const buyer of buyers)
     for (const [owner, { subscriptionId, table }] of buyer.subscriptions) {
       const where = `the table of ${buyer.name} for ${owner.name}`;
-      const days = Map.groupBy<number | null, Row>(await readTable(table), ({ ms }) => dayAt(ms));
+      const days = Map.groupBy<number | null, Row>(await buyer.rowsOf(owner, table), ({ ms }) => dayAt(ms));
       const { items } = await buyer.call('subscription.periods', { subscriptionId });
       for (const trade of paidPeriods(trades, buyer, owner)) {
         const rows = days.get(trade.day);
@@ -116,7 +115,7 @@ async function* wrongTables({ buyers, trades }: Observed) {
         const reason = shown?.reason ? english(shown.reason) : 'no reason is given';
         if (rows === undefined && !(mayBeLost(buyer, trade, Date.now() / 1000) && reason.includes('only 30 days')))
           yield `${where} lacks day ${trade.day}: ${reason}`;
-        if (rows !== undefined && !isAsSent(rows, owner, trade))
+        if (rows !== undefined && !isAsSent(rows, buyer, owner, trade))
           yield `${where} has wrong rows for day ${trade.day}: ${JSON.stringify(rows)}`;
         if (shown?.state !== 'paid' || shown.inTable !== (rows !== undefined))
           yield `${where} shows day ${trade.day} as ${shown?.state}, with inTable ${shown?.inTable}`;
@@ -127,8 +126,8 @@ async function* wrongTables({ buyers, trades }: Observed) {
 }
 
 /** A delivery may have more columns than its buyer has subscribed to. */
-function isAsSent(rows: readonly Row[], owner: Owner, { day, columns }: Trade): boolean {
-  const series = SERIES.slice(0, Math.max(columns, Object.keys(rows[0]?.cells ?? {}).length));
+function isAsSent(rows: readonly Row[], { fixedColumns }: Buyer, owner: Owner, { day, columns }: Trade): boolean {
+  const series = SERIES.slice(0, fixedColumns ?? Math.max(columns, Object.keys(rows[0]?.cells ?? {}).length));
   const cellsAt = (ms: number) => Object.fromEntries(series.map((title) => [title, owner.reading(ms, title)]));
   const sent = readingTimes(Number(day)).map((ms) => ({ ms, cells: cellsAt(ms) }));
   return isDeepStrictEqual(rows, sent);

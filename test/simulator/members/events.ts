@@ -1,7 +1,6 @@
 /** The table of what can happen in a run. */
 
-import { existsSync, readdirSync, readFileSync, rmSync, truncateSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, readFileSync, rmSync, truncateSync } from 'node:fs';
 import type { Hex } from '../../../core/base/bytes.ts';
 import type { ShareChoice } from '../../../core/operations/shares.ts';
 import {
@@ -20,13 +19,15 @@ import type { Computer } from './computer.ts';
 import { COIN } from './network.ts';
 import { AMPLE_BUDGET, type Buyer, type GivenShare, type Owner } from './people.ts';
 import { ATTEMPTS_MAX, type Context, command, type Event, event, noteFailure, parts, type Steps, waitFor } from './steps.ts';
+import { dataFilesOf } from './tables.ts';
 import { DAY_MS, HOUR_MS, MINUTE_MS, startOfDay, today } from './time.ts';
 import type { World } from './world.ts';
 
 const members = (world: World): readonly Computer[] => [...world.owners, ...world.buyers];
 const owners = (world: World): readonly Owner[] => world.owners;
 const buyers = (world: World): readonly Buyer[] => world.buyers;
-const buyersOfDelta = (world: World): readonly Buyer[] => [world.buyers[0], world.buyers[2]];
+/** The fleet's table compacts from the start. */
+const buyersOfDelta = (world: World): readonly Buyer[] => [world.buyers[2]];
 
 const lies = Object.entries({
   'drops all events': droppedEvents,
@@ -129,9 +130,9 @@ export const events: Readonly<Record<string, Event>> = {
   }),
 
   'subscribe-again': event(buyers, async function* (buyer, context) {
-    for (const [owner, { subscriptionId, table }] of buyer.subscriptions) {
+    for (const [owner, { table }] of buyer.subscriptions) {
       context.note(`stops its subscription to ${owner.name}`);
-      yield* command(context, () => buyer.call('subscription.stop', { subscriptionId }));
+      yield* command(context, () => buyer.unsubscribe(owner));
       yield* subscribeAgain(buyer, owner, table, context);
     }
   }),
@@ -191,8 +192,9 @@ export const events: Readonly<Record<string, Event>> = {
 
   'damaged-table': event(buyers, async function* (buyer, { random, note }) {
     const { table } = random.pick([...buyer.subscriptions.values()]);
-    for (let days = 0; days < ATTEMPTS_MAX && dataFilesOf(table).length === 0; days++) yield 1;
-    const [file] = random.shuffled(dataFilesOf(table));
+    const files = async () => (await dataFilesOf(table)).filter(existsSync);
+    for (let days = 0; days < ATTEMPTS_MAX && (await files()).length === 0; days++) yield 1;
+    const [file] = random.shuffled(await files());
     if (file === undefined) return;
     const damage = random.pick(['the end of a file', 'a file', 'all'] as const);
     note(`loses ${damage} of its table`);
@@ -234,11 +236,10 @@ export const events: Readonly<Record<string, Event>> = {
   },
 };
 
-function dataFilesOf(table: string): string[] {
-  if (!existsSync(table)) return [];
-  if (table.endsWith('.csv')) return [table];
-  return readdirSync(table).flatMap((name) => (name.endsWith('.parquet') ? join(table, name) : []));
-}
+/** A run that repeats one of these gives it to the fleet's buyer at least once. */
+export const fleetEvents = ['restart', 'backup', 'phrase', 'subscribe-again', 'corrected-feed', 'damaged-table'].map(
+  (name) => events[name],
+);
 
 async function* switchOff(actor: Computer, days: number, { note }: Context): Steps {
   note('stops');
@@ -249,7 +250,7 @@ async function* switchOff(actor: Computer, days: number, { note }: Context): Ste
 }
 
 async function* subscribeAgain(buyer: Buyer, owner: Owner, oldTable: string, context: Context): Steps {
-  const format = context.random.pick(['old', 'delta', 'csv'] as const);
+  const format = context.random.pick(buyer.tableChoices);
   context.note(`subscribes to ${owner.name} again, into ${format === 'old' ? 'the old' : `a new ${format}`} table`);
   yield* command(context, () => buyer.subscribe(owner, format === 'old' ? oldTable : buyer.newTable(owner, format)));
 }

@@ -3,6 +3,7 @@ import type { Hex } from '../../../core/base/bytes.ts';
 import { entityRoles } from '../../../core/sharing/chain-reader.ts';
 import { Computer, STARTING_WEI } from './computer.ts';
 import { overdueDays } from './deadlines.ts';
+import { FLEET } from './fleet-buyer.ts';
 import { type Trade, takeSnapshot } from './snapshot.ts';
 import { type Context, type Steps, waitFor } from './steps.ts';
 import { requireNone } from './story.ts';
@@ -29,8 +30,7 @@ export async function* restoreAll(context: Context): Steps {
   });
 
   // Choosing a table wakes the archiving, so this buyer loses archived payments.
-  const [buyer] = world.buyers;
-  for (const { subscriptionId } of buyer.subscriptions.values()) await buyer.call('subscription.into', { subscriptionId });
+  await world.buyers[0].call('fleet.into', { name: FLEET });
   await idle(world);
 
   note('lose all computers, and restore the backups');

@@ -3,11 +3,14 @@ import type { Hex } from '../../../core/base/bytes.ts';
 import { type InfluxSource, sendLines } from '../../kit/line-protocol.ts';
 import { Computer } from './computer.ts';
 import { COIN } from './network.ts';
+import { type Row, readTable } from './tables.ts';
 import { DAY_MS, HOUR_MS, startOfDay, today } from './time.ts';
 
 export const KEEP_DAYS = 15;
-/** The machines send all of these. A feed begins with two. */
+/** The machines send all of these. */
 export const SERIES = Array.from({ length: 12 }, (_, place) => `s${place + 1}`);
+/** A feed begins with this many series, and so does the fleet's template. */
+export const FIRST_COLUMNS = 2;
 export const AMPLE_BUDGET = 400n * COIN;
 const NAME = 'press';
 
@@ -24,7 +27,7 @@ export interface GivenShare {
 }
 
 export class Owner extends Computer {
-  readonly feed = { name: NAME, link: '', listingId: '', price: COIN / 10n, columns: 2 };
+  readonly feed = { name: NAME, link: '', listingId: '', price: COIN / 10n, columns: FIRST_COLUMNS };
   readonly dataset = { datasetId: '', link: '', listingId: '' };
   readonly shares: GivenShare[] = [];
   /** The days whose readings the machine still has to send. */
@@ -110,7 +113,13 @@ export interface Subscription {
   readonly sinceMs: number;
 }
 
+export type TableChoice = 'old' | 'delta' | 'csv';
+
 export class Buyer extends Computer {
+  /** Where a new subscription may write. */
+  readonly tableChoices: readonly TableChoice[] = ['old', 'delta', 'csv'];
+  /** The number of series in a table that does not grow with its feeds. */
+  readonly fixedColumns: number | undefined;
   /** The present subscription of each owner's feed. */
   readonly subscriptions = new Map<Owner, Subscription>();
   /** The budget of each subscription that the buyer has ever had. */
@@ -118,14 +127,27 @@ export class Buyer extends Computer {
   /** The periods whose payment a restore of the network has lost, and that are too late to be sold again. */
   readonly unpaid: { readonly owner: Owner; readonly day: number }[] = [];
 
+  subscribe(owner: Owner, table: string): Promise<void> {
+    return this.addSubscription(owner, table, { path: table });
+  }
+
+  async unsubscribe(owner: Owner): Promise<void> {
+    const { subscriptionId } = this.subscriptions.get(owner) as Subscription;
+    await this.call('subscription.stop', { subscriptionId });
+  }
+
+  rowsOf(_owner: Owner, table: string): Promise<Row[]> {
+    return readTable(table);
+  }
+
   /** Subscribes from the feed's first day on. */
-  async subscribe(owner: Owner, table: string): Promise<void> {
+  protected async addSubscription(owner: Owner, table: string, destination: { readonly path?: string }): Promise<void> {
     const { subscriptionId } = await this.call('subscription.add', {
       listing: owner.feed.link,
       budget: String(AMPLE_BUDGET),
       fromMs: startOfDay(0),
       untilMs: startOfDay(10_000),
-      path: table,
+      ...destination,
       pseudonymIndex: 0,
     });
     this.subscriptions.set(owner, { subscriptionId: subscriptionId as Hex, table, sinceMs: Date.now() });

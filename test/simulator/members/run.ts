@@ -2,7 +2,7 @@
 import { Seeded } from '../seeded.ts';
 import { type Check, checks, type Observed } from './checks.ts';
 import { noteDaysAtRisk } from './deadlines.ts';
-import { events } from './events.ts';
+import { events, fleetEvents } from './events.ts';
 import { costSoFar, growthOf, type Sample, sampleOfDay } from './growth.ts';
 import { awaitAnnouncements } from './health.ts';
 import { type Trade, takeSnapshot } from './snapshot.ts';
@@ -31,8 +31,13 @@ function planEvents(world: World, days: number, names: readonly string[]): Plann
   const chosen = kinds.filter(({ day }) => day !== undefined && day <= days);
   do chosen.push(...repeated);
   while (repeated.length > 0 && chosen.length < days / DAYS_PER_EVENT);
-  const planned = chosen.map((event) => {
-    const actor = random.pick(event.actors(world));
+  const [fleetBuyer] = world.buyers;
+  const unmet = new Set(fleetEvents);
+  const planned = chosen.map((event, place) => {
+    const picked = random.pick(event.actors(world));
+    const isLastRepeat = place > chosen.indexOf(event) && place === chosen.lastIndexOf(event);
+    const actor = isLastRepeat && unmet.has(event) ? fleetBuyer : picked;
+    if (actor === fleetBuyer) unmet.delete(event);
     const note = (text: string) => world.story.add(`${actor.name} ${text}`);
     const steps = event.play(actor, { world, note, random: new Seeded(random.below(2 ** 32)) });
     const actors = [actor, ...(event.occupies?.(world) ?? [])];

@@ -3,11 +3,18 @@ import { accountBalances } from '../../../core/adapters/chain/account-balances.t
 import type { Hex } from '../../../core/base/bytes.ts';
 import { deliveryIn } from '../../../core/sharing/listings/delivery.ts';
 import { orderIn } from '../../../core/sharing/listings/order.ts';
+import type { Buyer, Owner } from './people.ts';
 import { dayAt } from './time.ts';
 import type { World } from './world.ts';
 
 export type Snapshot = Awaited<ReturnType<typeof takeSnapshot>>;
 export type Trade = Snapshot['trades'][number];
+
+export const pricesOf = (trades: readonly Trade[]): bigint => trades.reduce((total, { price }) => total + price, 0n);
+
+export function paidPeriods(trades: readonly Trade[], buyer: Buyer, owner: Owner): Trade[] {
+  return trades.filter((trade) => trade.buyer === buyer.address && trade.listingId === owner.feed.listingId && trade.state === 'paid');
+}
 
 export async function takeSnapshot({ network: { index, held }, members }: World) {
   const accounts = [...members, ...members.flatMap(({ delegate }) => delegate ?? []), ...held.network.markets].map(

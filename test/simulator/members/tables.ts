@@ -10,6 +10,8 @@ export interface Row {
   readonly cells: Readonly<Record<string, unknown>>;
 }
 
+const namesIn = (folder: string) => (existsSync(folder) ? readdirSync(folder).sort() : []);
+const isCommit = (name: string) => /^\d+\.json$/.test(name);
 const linesOf = (file: string) => readFileSync(file, 'utf8').trim().split(/\r?\n/);
 
 export async function readTable(path: string): Promise<Row[]> {
@@ -25,25 +27,42 @@ function readCsv(path: string): Row[] {
   }));
 }
 
-async function readDelta(path: string): Promise<Row[]> {
+/** Returns the files that hold the table's rows. Those that a compaction has replaced stay in the folder for a week, and do not count. */
+export async function dataFilesOf(path: string): Promise<string[]> {
+  if (path.endsWith('.csv')) return [path];
   const log = join(path, '_delta_log');
-  const names = existsSync(log) ? readdirSync(log).sort() : [];
+  const names = namesIn(log);
   const checkpoint = names.findLast((name) => name.endsWith('.checkpoint.parquet'));
   const actions = checkpoint === undefined ? [] : await parquetReadObjects({ file: await asyncBufferFromFile(join(log, checkpoint)) });
   const first = checkpoint === undefined ? 0 : Number.parseInt(checkpoint, 10) + 1;
-  const commits = names.filter((name) => /^\d+\.json$/.test(name) && Number.parseInt(name, 10) >= first);
+  const commits = names.filter((name) => isCommit(name) && Number.parseInt(name, 10) >= first);
   for (const line of commits.flatMap((name) => linesOf(join(log, name)))) actions.push(JSON.parse(line));
   const files = new Set<string>();
   for (const { add, remove } of actions) {
     if (add) files.add(add.path);
     if (remove) files.delete(remove.path);
   }
+  return [...files].map((name) => join(path, decodeURIComponent(name)));
+}
+
+async function readDelta(path: string): Promise<Row[]> {
   const rows: Row[] = [];
-  for (const name of files)
-    for (const { time, ...cells } of await parquetReadObjects({
-      file: await asyncBufferFromFile(join(path, decodeURIComponent(name))),
-      compressors,
-    }))
+  for (const file of await dataFilesOf(path))
+    for (const { time, ...cells } of await parquetReadObjects({ file: await asyncBufferFromFile(file), compressors }))
       rows.push({ ms: Number(time), cells: Object.fromEntries(Object.entries(cells).filter(([, cell]) => cell !== null)) });
   return rows;
+}
+
+/** Returns when a compaction replaced each file. A repair can bring a file's name back into the table. */
+export function replacedFilesOf(path: string): Map<string, number> {
+  const log = join(path, '_delta_log');
+  const replaced = new Map<string, number>();
+  for (const line of namesIn(log)
+    .filter(isCommit)
+    .flatMap((name) => linesOf(join(log, name)))) {
+    const { add, remove } = JSON.parse(line);
+    if (add) replaced.delete(join(path, add.path));
+    if (remove?.dataChange === false) replaced.set(join(path, remove.path), remove.deletionTimestamp);
+  }
+  return replaced;
 }

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { entityRoles } from '../../../core/sharing/chain-reader.ts';
 import type { Computer, Environment } from './computer.ts';
+import { FleetBuyer } from './fleet-buyer.ts';
 import { SimulatedNetwork } from './network.ts';
 import { Buyer, Owner } from './people.ts';
 import { Plant } from './plant.ts';
@@ -17,7 +18,7 @@ export const RETRY_TICK_MS = 11 * MINUTE_MS;
 
 export interface World extends Environment {
   readonly owners: readonly [Owner, Owner];
-  readonly buyers: readonly [Buyer, Buyer, Buyer];
+  readonly buyers: readonly [FleetBuyer, Buyer, Buyer];
   readonly plant: Plant;
   readonly members: Computer[];
   /** The sets of faults under which a trial trade has succeeded. */
@@ -32,16 +33,15 @@ export async function createWorld(seed: number, folder: string, story: Story): P
   const owners = [new Owner('owner-1', environment), new Owner('owner-2', environment)] as const;
   // A day's readings arrive two hours after its end, so this deadline allows a fault of one day.
   owners[1].recordWithinSeconds = 30 * 3600;
-  const buyers = [new Buyer('buyer-1', environment), new Buyer('buyer-2', environment), new Buyer('buyer-3', environment)] as const;
+  const buyers = [new FleetBuyer('buyer-1', environment), new Buyer('buyer-2', environment), new Buyer('buyer-3', environment)] as const;
   const plant = new Plant(environment);
   const members = [...owners, ...buyers, plant.owner, plant.buyer];
   for (const buyer of [...buyers, plant.buyer]) await buyer.join(entityRoles.consumer);
   for (const owner of [...owners, plant.owner]) await owner.join(entityRoles.owner);
   for (const { address } of members) await network.awaitCoins(address);
-  for (const owner of owners) {
-    await owner.beginSelling();
-    await buyers[0].subscribe(owner, buyers[0].newTable(owner, 'delta'));
-  }
+  for (const owner of owners) await owner.beginSelling();
+  await buyers[0].createFleet(owners[0]);
+  for (const owner of owners) await buyers[0].subscribe(owner, buyers[0].newTable());
   await buyers[1].subscribe(owners[0], buyers[1].newTable(owners[0], 'csv'));
   await buyers[2].subscribe(owners[1], buyers[2].newTable(owners[1], 'delta'));
   await plant.begin();
