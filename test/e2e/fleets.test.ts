@@ -106,6 +106,30 @@ test('an invitation waits for consent to its price, and its row then shows the c
   await expectGoodLayout(running, 'fleet-machines');
 });
 
+test('the viewer lays one series of the chosen machines over each other, and exports them', async () => {
+  const { app, window } = running;
+  const chart = (name: string) => window.getByRole('img', { name, exact: true }).waitFor();
+  await openTab('Readings');
+  await chart('SN-1 lies between 50.5 and 53.5. SN-2 lies between 55.5 and 58.5.');
+  await expectGoodLayout(running, 'fleet-viewer');
+  await hands.press('2 of 3 machines');
+  for (const machine of ['SN-1', 'SN-3 (no delivery yet)']) await window.getByRole('dialog').getByText(machine).click();
+  await bilingualPicture(running, 'fleet-viewer-machines');
+  await hands.agree('Show');
+  await hands.select('Series', 'Force (kN)');
+  await chart('SN-2 lies between 100 and 105. SN-3 shows no readings.');
+  const exported = join(files, 'view.csv');
+  await willSaveTo(app, exported);
+  await hands.press('Export this view');
+  await window.getByRole('menuitem', { name: /^CSV/ }).first().click();
+  await says(running, /view\.csv/);
+  expect(readFileSync(exported, 'utf8').match(/SN-\d/g)).toEqual(Array(6).fill('SN-2'));
+  await openTab('Rows');
+  await says(running, '6 rows');
+  await bilingualPicture(running, 'fleet-viewer-rows');
+  await openTab('Machines');
+});
+
 test('Shares, Purchases, Home and the search have no entry for a machine', async () => {
   const { window } = running;
   await hands.open('Shares');

@@ -16,7 +16,7 @@ export async function sellPresses(window: Page, units: readonly string[]): Promi
   const source = await ask(window, 'source.add', { name: 'Presses', url: `influx://127.0.0.1:${port}` });
   const lines = Array.from({ length: 13 }, (_, step) => {
     const fields = units.map((_, place) => `oil${place}=${50 + 5 * place + (step % 4)}.5`);
-    return `press ${fields.join(',')} ${(firstMs + step * STEP_MS) / 1000}`;
+    return `press ${fields.join(',')},force=${100 + step} ${(firstMs + step * STEP_MS) / 1000}`;
   });
   await sendLines({ port, token: source?.token ?? '' }, lines.join('\n'));
   const links: string[] = [];
@@ -24,7 +24,10 @@ export async function sellPresses(window: Page, units: readonly string[]): Promi
     const feed = await ask(window, 'feed.add', {
       name: `Press ${place + 1}`,
       source: 'Presses',
-      columns: [{ series: `press.oil${place}`, title: 'Oil', unit }],
+      columns: [
+        { series: `press.oil${place}`, title: 'Oil', unit },
+        { series: 'press.force', title: 'Force', unit: 'kN' },
+      ],
       between: [{ title: 'Oil', low: '0', high: '120' }],
       // The last reading only closes the second hour. Its own hour is never sold.
       minRows: 6,

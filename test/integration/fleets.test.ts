@@ -183,6 +183,22 @@ test('a replaced feed goes on under its name, without the periods that were boug
     .toMatchObject({ paid: 4, notInTable: 1, needsAttention: true, warnings: [expect.stringContaining('stays between 0 and 100')] });
 });
 
+test('views each machine with the periods that the table has of all its feeds', async () => {
+  const view = ['view', 'fleet', 'presses'];
+  expect(await buyer.types(...view, '--series', 'heat')).toMatchObject({
+    until: startOf(5).toISOString(),
+    series: [
+      { machine: '=SN/18', count: 1, greatest: 30 },
+      { machine: 'SN-17', count: 3, least: 20.5, greatest: 24 },
+      { machine: 'SN-19', count: 1, greatest: 40.25 },
+    ],
+    warnings: [],
+  });
+  expect(await buyer.types(...view, '--machines', 'sn-17', '--rows', '1')).toMatchObject({ totalRows: 3 });
+  expect(await refusal(...view, '--machines', 'SN-99')).toMatchObject({ code: 'MACHINE_UNKNOWN' });
+  expect(await refusal(...view, '--rows', '1')).toMatchObject({ code: 'ARGUMENT_INVALID' });
+});
+
 test('writes a lost table again after a restart, and fills a new one', async () => {
   const rows = await rowsOf('presses');
   await buying.stop();
