@@ -10,6 +10,7 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { HOUR_MS, hourOfLines, ownerWithSource, running, subscriber, until } from '../kit/feed-scene.ts';
+import { agedTable } from './feeds/aged-table.ts';
 import { compaction } from './feeds/compaction.ts';
 import { measureHealth } from './feeds/health.ts';
 import { ingest } from './feeds/ingest.ts';
@@ -18,7 +19,15 @@ import { usageOf } from './feeds/usage.ts';
 import { figure } from './figures.ts';
 import { startMarket } from './trade/market.ts';
 
-const rows = { ingest, delivery, plant: () => plant(Number(values.closing), result), health: measureHealth, compaction, year };
+const rows = {
+  ingest,
+  delivery,
+  plant: () => plant(Number(values.closing), result),
+  health: measureHealth,
+  compaction,
+  table: agedTable,
+  year,
+};
 const { values } = parseArgs({
   options: { only: { type: 'string', default: Object.keys(rows).join() }, closing: { type: 'string', default: '50' } },
 });

@@ -10,8 +10,8 @@ import { tableOf } from '../../kit/small-table.ts';
 import { readInPython } from '../../kit/table-readers.ts';
 import { figure } from '../figures.ts';
 
-const HOURS = 8760;
-const ROWS = 360;
+export const HOURS = 8760;
+export const ROWS = 360;
 const SERIES = ['temperature', 'pressure', 'flow', 'power'];
 /** The table ends as it is just before a merge, with the most single files that it can have. */
 const UNMERGED = 9;
@@ -56,7 +56,7 @@ export async function compaction(): Promise<void> {
   }
 }
 
-function hourOf(period: number) {
+export function hourOf(period: number) {
   const seconds = Array.from({ length: ROWS }, (_, row) => 3600 * period + (3600 / ROWS) * row);
   const values = (shift: number) => seconds.map((second) => BigInt(Math.round(5000 + 2000 * Math.sin(second / 500 + shift))));
   return tableOf([times(0, ...seconds.map(BigInt)), ...SERIES.map((title, shift) => numbers(title, '', 2, ...values(shift)))]);
