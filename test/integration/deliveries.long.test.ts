@@ -8,7 +8,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, onTestFinished, test } from 'vitest';
 import { commitPath } from '../../core/adapters/export/growing/delta-log.ts';
-import { deliveriesHeld } from '../../core/adapters/export/growing/growing-table.ts';
+import { checkTable, deliveriesHeld } from '../../core/adapters/export/growing/growing-table.ts';
 import type { Requirement } from '../../core/proofs/conditions/words.ts';
 import { advanceTable, importTable } from '../../core/services/member/datasets/tables.ts';
 import { advanceBuying, askFor, publishRequest } from '../../core/services/member/trade/buying.ts';
@@ -85,6 +85,7 @@ result = [rows(pandas.read_csv(path, parse_dates=["time"]))[-1], [str(kind) for 
         Array.from({ length: 500 }, (_, hour) => FIRST + done + hour),
       );
       if (done === 500) for (const name of checkpoints()) writeFileSync(join(log, name), 'damaged');
+      if (done === 500) expect((await checkTable(target)).damaged).not.toEqual([]);
     }
     await deliver(target, [FIRST + 10_000]);
     expect(checkpoints()).toHaveLength(2);

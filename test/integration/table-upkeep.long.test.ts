@@ -8,14 +8,15 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
+import { S3Client } from '@aws-sdk/client-s3';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { BucketStore } from '../../core/adapters/export/growing/bucket-store.ts';
 import { commitName, DeltaLog } from '../../core/adapters/export/growing/delta-log.ts';
 import { folderStore } from '../../core/adapters/export/growing/folder-store.ts';
-import { chooseTable, deliveriesHeld } from '../../core/adapters/export/growing/growing-table.ts';
-import { type GrowingTarget, periodFileName } from '../../core/adapters/export/growing/shapes.ts';
+import { checkTable, chooseTable, deliveriesHeld } from '../../core/adapters/export/growing/growing-table.ts';
+import { type GrowingTarget, machineKey, periodFileName } from '../../core/adapters/export/growing/shapes.ts';
 import { startBucketServer } from '../kit/bucket-servers.ts';
-import { deliver, FIRST, firstHours, hourOf, maintain, numbers, targetAt } from '../kit/delivered-tables.ts';
+import { deliver, FIRST, firstHours, hourOf, machineOf, maintain, numbers, targetAt } from '../kit/delivered-tables.ts';
 import { readInPython } from '../kit/table-readers.ts';
 
 vi.setConfig({ testTimeout: 1_800_000 });
@@ -104,6 +105,54 @@ describe.each(Object.entries({ folder: inFolder, bucket: inBucket }))('a table i
     await fill(target, 6);
     expect(await hoursAfter(target)).toBe(6);
   });
+});
+
+test("knows a fleet's rows after OPTIMIZE and a cleaned log", async () => {
+  const fleet = inFolder('fleet');
+  await deliver(machineOf(fleet, 'A'), firstHours(3));
+  await deliver(machineOf(fleet, 'ä/b'), [FIRST + 1]);
+  const script = `table = lambda: deltalake.DeltaTable(path)
+table().alter.set_table_properties({"delta.logRetentionDuration": "interval 0 seconds"})
+table().optimize.compact(); ${VACUUM}; table().create_checkpoint(); table().cleanup_metadata()
+result = [len(table().to_pandas(filters=[("machine", "=", name)])) for name in ["A", "ä/b"]]`;
+  expect(await readInPython(fleet.path, script)).toEqual([6, 2]);
+  await fill(machineOf(fleet, 'ä/b'), 4);
+  expect(await readInPython(fleet.path, script)).toEqual([6, 8]);
+});
+
+test('leaves a cleaned log that `deltalake` reads, and origins that its VACUUM keeps', async () => {
+  const target = { ...inFolder('cleaned'), compact: true };
+  await fill(target, 10);
+  await fill(target, 12);
+  await hoursAfter(target, 'table().alter.set_table_properties({"delta.logRetentionDuration": "interval 30 days"})');
+  vi.setSystemTime(Date.now() + 31 * 86_400_000);
+  await maintain(target).finally(() => vi.useRealTimers());
+  expect(await storeOf(target).read(commitName(9))).toBeNull();
+  const oldest = 'assert len(deltalake.DeltaTable(path, version=10).to_pandas()) == 20';
+  const origins = 'assert len(duckdb.read_json(path + "/_vouchsafe/*.json")) == 10';
+  expect(await hoursAfter(target, VACUUM.replace('dry_run', 'full=True, dry_run'), oldest, origins)).toBe(12);
+});
+
+test.each(['minio', 'weed'] as const)('needs no more requests for a large table in %s, and finds a loss on any page', async (program) => {
+  const { bucket, stop } = await startBucketServer(program);
+  onTestFinished(stop);
+  const target = machineOf({ ...inBucket('counted'), bucket }, 'A');
+  const store = storeOf(target);
+  const send = vi.spyOn(S3Client.prototype, 'send');
+  onTestFinished(() => send.mockRestore());
+  const requestsOf = async (work: () => Promise<unknown>) => {
+    send.mockClear();
+    await work();
+    return send.mock.calls.length;
+  };
+  const counts = async (period: number) => [await requestsOf(() => deliver(target, [period])), await requestsOf(() => checkTable(target))];
+  await fill(target, 2);
+  expect(await counts(FIRST + 2)).toEqual([5, 2]);
+  for (let period = 0; period < 1100; period++) await store.create(periodFileName(period), Uint8Array.of(0));
+  expect(await counts(FIRST + 3)).toEqual([5, 2]);
+  const lost = periodFileName(FIRST + 3, machineKey('A'));
+  await store.remove(lost);
+  expect(await checkTable(target)).toMatchObject({ damaged: [lost] });
 });
 
 test('keeps the other periods of a file that shares one with a lost file', async () => {
