@@ -218,6 +218,7 @@ test('dissolving gives a subscription its own table back, and the same fleet con
   await expect.poll(() => rowsOf('single'), patiently).toHaveLength(2);
 
   await buyer.types('fleet', 'create', 'presses', '--template', at('again.json'), '--into', at('moved'));
+  expect(await refusal('fleet', 'add', 'presses', listingId, '--as', 'SN-18')).toMatchObject({ code: 'MACHINE_EXISTS' });
   await buyer.types('fleet', 'add', 'presses', listingId, '--as', '=SN/18');
   await send('b', 5, 35);
   await expect.poll(() => rowsOf('moved'), patiently).toEqual([...rows, '=SN/18 5 35'].sort());

@@ -48,6 +48,7 @@ export async function openCsvFile(target: GrowingTarget): Promise<GrowingTable> 
     periods,
     damaged: found === null ? [basename(path)] : [],
     compact: false,
+    otherName: () => null,
     isFromOtherListing: () => false,
     // Opening has checked the whole file.
     verify: async () => undefined,

@@ -10,7 +10,7 @@ import { Inventory } from './inventory.ts';
 import { LogCleanup, ORIGINS } from './log-cleanup.ts';
 import { changedByOthers, holdsOtherData, keepsChanging, StaleTable } from './refusals.ts';
 import { ReplacedFiles } from './replaced-files.ts';
-import { type GrowingTable, type Purpose, tableIdOf } from './shapes.ts';
+import { contentIdOf, type GrowingTable, type Purpose } from './shapes.ts';
 import { lookUp, type StoredFile, type TableAccess, type TableStore } from './store.ts';
 
 const ATTEMPTS_MAX = 5;
@@ -34,7 +34,7 @@ export async function withDeltaTable<Result>(
   work: (table: GrowingTable) => Promise<Result>,
 ): Promise<Result> {
   const { store, target } = access;
-  const key = JSON.stringify([target.bucket?.endpoint, target.path, tableIdOf(target)]);
+  const key = JSON.stringify([target.bucket?.endpoint, target.path, contentIdOf(target)]);
   if (purpose === 'choose') opened.delete(key);
   for (let attempt = 0; attempt <= ATTEMPTS_MAX; attempt++)
     try {
@@ -71,9 +71,9 @@ async function read(access: TableAccess): Promise<TableState | Refused> {
     return read(access);
   }
   const anyNote = listing.has(NOTE) ? await readNote(store) : undefined;
-  const note = anyNote?.listing === tableIdOf(target) ? anyNote : undefined;
+  const note = anyNote?.listing === contentIdOf(target) ? anyNote : undefined;
   const isEmpty = log.version < 0 && listing.keys().every(isIncidental);
-  if (!isEmpty && (log.lastOwn?.fleet ?? (log.lastOwn ?? note)?.listing) !== tableIdOf(target))
+  if (!isEmpty && (log.lastOwn?.fleet ?? (log.lastOwn ?? note)?.listing) !== contentIdOf(target))
     return { log, refusal: holdsOtherData(store.location) };
 
   const committed = log.lastOwn?.vouchsafe.columns ?? [];

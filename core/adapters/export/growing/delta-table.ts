@@ -18,17 +18,17 @@ import { isAppendOnly } from './delta-properties.ts';
 import { acceptsFiles, emptyMetaData, PROTOCOL, withColumns } from './delta-schema.ts';
 import type { Inventory } from './inventory.ts';
 import type { LogCleanup } from './log-cleanup.ts';
-import { listingOf, withPeriod } from './machine-listings.ts';
+import { listingOf, otherNameOf, withPeriod } from './machine-listings.ts';
 import { FilePeriods } from './machine-periods.ts';
 import { appendOnly, changedByOthers, StaleTable } from './refusals.ts';
 import type { ReplacedFiles } from './replaced-files.ts';
 import {
   type CompactChoice,
+  contentIdOf,
   type GrowingTable,
   machineKey,
   type PaidDelivery,
   periodFileName,
-  tableIdOf,
   type WithReceived,
 } from './shapes.ts';
 import type { TableAccess } from './store.ts';
@@ -72,6 +72,10 @@ export class DeltaTable implements GrowingTable {
 
   get damaged(): string[] {
     return [...this.#state.inventory.damaged, ...this.#state.log.damaged];
+  }
+
+  otherName(): string | null {
+    return otherNameOf(Object.values(this.#state.note?.machines ?? {}), this.#access.target);
   }
 
   isFromOtherListing(period: number): boolean {
@@ -134,18 +138,16 @@ export class DeltaTable implements GrowingTable {
 
   async #append({ offerId: offer, period, root, terms, ownerName }: PaidDelivery, table: Table): Promise<void> {
     const { store, target } = this.#access;
-    const { log, note } = this.#state;
+    const { log } = this.#state;
     const machine = target.fleet?.machine ?? undefined;
     const columns = await (target.fleet
       ? fleetColumns(target.columns, target.fleet.machine, table)
       : widened(this.#state.columns, target.columns, table));
     if (!acceptsFiles(log, columns)) throw changedByOthers(store.location);
     this.#state.columns = columns;
+    if (machine !== undefined) await this.#noteListing(machine, period);
     // The note must describe every file, in case the log is lost.
-    const known = note?.machines?.[this.#machine];
-    const listings = target.fleet && withPeriod(known, this.periods, target.listingId, period);
-    if (listings !== undefined && listings !== known) await this.#saveNote({ ...note?.machines, [this.#machine]: listings });
-    else if (this.#isNoteOutdated()) await this.#saveNote();
+    if (this.#isNoteOutdated()) await this.#saveNote();
     const blocks = valuesOf({ ...fitted(table, columns, machine), long: [] }, { doubles: true });
     const file = await this.#write(periodFileName(period, this.#machine), this.#own([period]), blocks);
     const info = {
@@ -161,6 +163,14 @@ export class DeltaTable implements GrowingTable {
       ownerName,
     };
     await this.#commit(info, [], [file]);
+  }
+
+  async #noteListing(name: string, period: number): Promise<void> {
+    const { listingId } = this.#access.target;
+    const machines = this.#state.note?.machines;
+    const known = machines?.[this.#machine];
+    const listings = known === undefined ? { name, current: listingId, earlier: {} } : withPeriod(known, this.periods, listingId, period);
+    if (listings !== known) await this.#saveNote({ ...machines, [this.#machine]: listings });
   }
 
   #removedByRepair(): string[] {
@@ -267,7 +277,7 @@ export class DeltaTable implements GrowingTable {
     const { log, inventory, columns } = this.#state;
     const note: Note = {
       version: 1,
-      listing: tableIdOf(target),
+      listing: contentIdOf(target),
       compact: this.compact,
       columns: [...columns],
       rows: log.version >= 0 && log.committedRows === undefined ? log.rows : null,

@@ -31,7 +31,8 @@ export function deliveriesHeld(target: GrowingTarget, periods: readonly number[]
     const isHeld = (period: number) => table.periods.has(period) && !table.isFromOtherListing(period);
     await table.verify(periods.filter(isHeld));
     const missing = periods.filter((period) => !isHeld(period));
-    return { ...statusOf(table), held: table.periods.size, missing, taken: missing.filter((period) => table.periods.has(period)) };
+    const taken = missing.filter((period) => table.periods.has(period));
+    return { ...statusOf(table), held: table.periods.size, missing, taken, otherName: table.otherName() };
   });
 }
 
@@ -48,6 +49,7 @@ export function addDeliveries(
   signal?: AbortSignal,
 ): Promise<void> {
   return withGrowing(target, 'write', signal, async (table) => {
+    await table.verify(deliveries.map(({ period }) => period).filter((period) => table.periods.has(period)));
     const lacking = new Map(deliveries.filter(({ period }) => !table.periods.has(period)).map((delivery) => [delivery.period, delivery]));
     if (lacking.size === 0) return;
     await table.add([...lacking.values()], (offerId, work) => {

@@ -33,6 +33,8 @@ export function keepsChanging(path: string): AppError {
   });
 }
 
+export const knownAs = (name: string) => say`The fleet's table has this machine under the name "${name}".`;
+
 export function appendOnly(path: string, file: string): AppError {
   return new AppError('TABLE_APPEND_ONLY', {
     what: say`The file ${file} of ${path} is missing or damaged. A repair removes rows, which the table's property delta.appendOnly forbids.`,

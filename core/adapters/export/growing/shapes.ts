@@ -30,7 +30,11 @@ export type GrowingTarget = z.infer<typeof growingTarget>;
 export const compactChoice = destinationFields.compact.unwrap().nullable();
 export type CompactChoice = z.infer<typeof compactChoice>;
 
-export const tableIdOf = ({ fleet, listingId }: GrowingTarget) => fleet?.tableId ?? listingId;
+/** The fleet or listing that a table belongs to. */
+export const contentIdOf = ({ fleet, listingId }: GrowingTarget) => fleet?.tableId ?? listingId;
+
+/** Names that differ only in case are one name, as they are for many databases. */
+export const folded = (name: string) => name.normalize().toLowerCase();
 
 /** Stands for a machine in file names. Its name could hold a slash, or differ from another only in case. A single feed has no name. */
 export const machineKey = (name: string | null | undefined) => (name ? hash('sha256', name).slice(0, 16) : '');
@@ -71,6 +75,8 @@ export interface Holdings extends TableStatus {
   readonly missing: readonly number[];
   /** Those of the missing periods that the machine has from another listing. They cannot be added. */
   readonly taken: readonly number[];
+  /** Set if the table knows the listing or the machine under another name. Adding its periods would double them. */
+  readonly otherName: string | null;
 }
 
 /** How a call uses a table. `check` is the regular search for damage, and `choose` reads the whole table again. */
@@ -86,6 +92,7 @@ export interface GrowingTable {
   readonly damaged: readonly string[];
   readonly compact: boolean;
   choose(compact: CompactChoice): Promise<void>;
+  otherName(): string | null;
   isFromOtherListing(period: number): boolean;
   /** Looks at the files of these held periods. @throws StaleTable */
   verify(periods: readonly number[]): Promise<void>;

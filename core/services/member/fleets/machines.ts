@@ -1,6 +1,9 @@
 /** Finds fleets and machines by name, and decides whether a feed may become a machine. */
 
-import { type Sentence, say } from '../../../base/sentence.ts';
+import { knownAs } from '../../../adapters/export/growing/refusals.ts';
+import { folded, type GrowingTarget } from '../../../adapters/export/growing/shapes.ts';
+import { isAppError } from '../../../base/app-error.ts';
+import { type Sentence, say, sentenceOf } from '../../../base/sentence.ts';
 import { MACHINES_MAX } from '../../../operations/fleets.ts';
 import type { RequestOf } from '../../../operations/table.ts';
 import { listingNameIn } from '../../../sharing/listings/link.ts';
@@ -8,10 +11,12 @@ import { readListing } from '../listings/reading.ts';
 import type { Member } from '../member.ts';
 import { requireOwnerName } from '../names/demands.ts';
 import { cannotBuy } from '../orders/accepted.ts';
-import { type FleetRecord, folded, listingsOf, type Machine, requireFit } from '../subscriptions/fleet-records.ts';
+import { targetOf } from '../subscriptions/destination.ts';
+import { type FleetRecord, listingsOf, type Machine, requireFit } from '../subscriptions/fleet-records.ts';
 import { holdsFeed } from '../subscriptions/snapshot.ts';
 import type { Subscription } from '../subscriptions/subscription.ts';
 import type { OpenSubscriptions } from '../subscriptions/subscriptions.ts';
+import { withTableLock } from '../trade/delivery-folder.ts';
 
 export function findNamed<One extends { readonly name: string }>(all: readonly One[], typed: string): One | undefined {
   return all.find(({ name }) => folded(name) === folded(typed));
@@ -51,6 +56,19 @@ export async function readFeed({ participant }: Member, { all }: OpenSubscriptio
   return { listing, owner, subscribed, buying };
 }
 
+/** A fleet that was created again continues its table, which knows the earlier names. Returns a warning if it cannot be read. */
+async function checkNameInTable({ participant }: Member, target: GrowingTarget): Promise<Sentence[]> {
+  let otherName: string | null;
+  try {
+    ({ otherName } = await withTableLock(participant, target, (tables) => tables.deliveriesHeld(target, [], {})));
+  } catch (error) {
+    if (!isAppError(error)) throw error;
+    return [say`The name cannot be compared with the fleet's table. ${sentenceOf(error.sentences.what)}`];
+  }
+  if (otherName !== null) throw cannotBuy('MACHINE_EXISTS', knownAs(otherName), say`Use that name, or choose a new table for the fleet.`);
+  return [];
+}
+
 /** Returns the machine to store. @throws AppError `FEED_DOES_NOT_FIT`, `MACHINE_EXISTS`, `FLEET_FULL`, `LISTING_*` */
 export async function checkMachine(member: Member, subscriptions: OpenSubscriptions, asked: RequestOf<'fleet.add'>) {
   const fleet = fleetNamed(subscriptions, asked.name);
@@ -84,5 +102,7 @@ export async function checkMachine(member: Member, subscriptions: OpenSubscripti
 
   const earlier = known === undefined ? [] : listingsOf(known).filter((other) => other !== listingId);
   const machine: Machine = { name: known?.name ?? asked.machine, listingId, title, owner, earlier };
+  const target = targetOf(listing, { ...fleet, fleet: { ...fleet, machine: machine.name } });
+  if (target !== null) warnings.push(...(await checkNameInTable(member, target)));
   return { fleet, machine, subscriptionId: buying?.subscriptionId ?? null, version: listing.version, warnings };
 }

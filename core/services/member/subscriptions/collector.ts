@@ -5,7 +5,7 @@
 
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { keepsChanging } from '../../../adapters/export/growing/refusals.ts';
+import { keepsChanging, knownAs } from '../../../adapters/export/growing/refusals.ts';
 import { type GrowingTarget, machineKey, periodFileName } from '../../../adapters/export/growing/shapes.ts';
 import { type AppError, isAppError } from '../../../base/app-error.ts';
 import { assert } from '../../../base/assert.ts';
@@ -248,6 +248,7 @@ export class Collector implements TableWriter {
       this.#held.add(period);
       this.gaps.delete(period);
     }
+    if (holdings.otherName !== null) for (const period of missing) this.gaps.set(period, knownAs(holdings.otherName));
     for (const period of holdings.taken) this.gaps.set(period, takenText);
     for (const payment of payments.filter(({ period }) => missing.has(period) && !this.gaps.get(period)))
       this.gaps.set(payment.period, await this.whyLeftOut(payment, standing, record, record.fleet?.template));

@@ -5,6 +5,7 @@
 
 import { sha256 } from '@noble/hashes/sha2.js';
 import { z } from 'zod';
+import { folded } from '../../../adapters/export/growing/shapes.ts';
 import { type Hex, toHex, utf8 } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
 import { storedDestination } from '../../../operations/destination.ts';
@@ -41,9 +42,6 @@ export type FleetRecord = z.infer<typeof fleetSchema>;
 const fleetDocument = (tableId: Hex) => `fleet-${tableId.slice(2)}`;
 
 export const listingsOf = ({ earlier, listingId }: Machine): Hex[] => [...earlier, listingId];
-
-/** Names that differ only in case are one name, as they are for many databases. */
-export const folded = (name: string) => name.normalize().toLowerCase();
 
 /** A fleet that is created again with the same name and shape continues its table. */
 export function tableIdOf({ name, columns, cadence }: Template): Hex {

@@ -1,6 +1,6 @@
 /** Checks one table regularly, for all subscriptions that write into it (docs/spec/deliveries.md, "Repair"). */
 
-import { type GrowingTarget, type Holdings, type TableStatus, tableIdOf } from '../../../adapters/export/growing/shapes.ts';
+import { contentIdOf, type GrowingTarget, type Holdings, type TableStatus } from '../../../adapters/export/growing/shapes.ts';
 import { type AppError, isAppError, isCancelled } from '../../../base/app-error.ts';
 import { english, type LocalizedText, say } from '../../../base/sentence.ts';
 import { isCsvPath } from '../../../operations/destination.ts';
@@ -23,7 +23,7 @@ export interface TableWriter {
 
 type Step = 'read' | 'upkeep';
 const watchersOfMembers = new WeakMap<Member, Map<string, TableWatcher>>();
-const keyOf = (target: GrowingTarget) => JSON.stringify([target.path, target.bucket, tableIdOf(target)]);
+const keyOf = (target: GrowingTarget) => JSON.stringify([target.path, target.bucket, contentIdOf(target)]);
 
 export class TableWatcher {
   readonly #member: Member;

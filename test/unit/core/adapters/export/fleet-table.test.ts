@@ -195,6 +195,16 @@ test('lets a machine go on with another listing, and names a period that both ha
   expect(holdings).toMatchObject({ missing: [FIRST + 1, FIRST + 3], taken: [FIRST + 1] });
 });
 
+test('knows the name of a listing, and the spelling of a name', async () => {
+  const fleet = fresh();
+  await deliver(machineOf(fleet, 'A'), [FIRST]);
+  await deliver({ ...machineOf(fleet, 'A'), listingId: id('44') }, [FIRST + 1]);
+  const otherName = async (name: string, byte: string) =>
+    (await deliveriesHeld({ ...machineOf(fleet, name), listingId: id(byte) }, [])).otherName;
+  expect([await otherName('B', '11'), await otherName('B', '44'), await otherName('a', '77')]).toEqual(['A', 'A', 'A']);
+  expect([await otherName('A', '77'), await otherName('B', '77')]).toEqual([null, null]);
+});
+
 test("names a delivery's own file while it exists, and then the merged one", async () => {
   const target = machineOf(await filled(4), 'SN-17');
   expect(await deliveryFiles(target, FIRST)).toEqual([periodFileName(FIRST, machineKey('SN-17'))]);
