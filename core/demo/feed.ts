@@ -188,5 +188,5 @@ async function showFolder(folder: string, hours: readonly (readonly Reading[])[]
   for (const name of (await readdir(folder)).filter((file) => file.endsWith('.parquet')).sort())
     found.push(await parquetReadObjects({ file: new Uint8Array(await readFile(join(folder, name))).buffer }));
   listener.check(`it holds exactly the ${hours.flat().length} readings that were bought`, isDeepStrictEqual(found, hours));
-  listener.done(`with --keep, pandas reads it: pandas.read_parquet(${JSON.stringify(folder)})`);
+  listener.done(`with --keep, pandas reads it: pandas.read_parquet(${JSON.stringify(folder)}).sort_values("time")`);
 }
