@@ -1,7 +1,7 @@
 /**
  * Measures sources, feeds and subscriptions. Needs Linux's /proc. `--only ROW,ROW` chooses rows.
  * The row `year` plays 400 days in the members' simulator.
- * In the row `plant`, `--closing` says how many of the 50 feeds deliver an hour.
+ * In the rows `plant` and `fleet`, `--closing` limits how many feeds deliver an hour. feeds/fleet.ts explains `--folder` and `--against`.
  */
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync } from 'node:fs';
@@ -12,9 +12,11 @@ import { parseArgs } from 'node:util';
 import { HOUR_MS, hourOfLines, ownerWithSource, running, subscriber, until } from '../kit/feed-scene.ts';
 import { agedTable } from './feeds/aged-table.ts';
 import { compaction } from './feeds/compaction.ts';
+import { fleet } from './feeds/fleet.ts';
+import { MACHINES } from './feeds/fleet-scene.ts';
 import { measureHealth } from './feeds/health.ts';
 import { ingest } from './feeds/ingest.ts';
-import { plant } from './feeds/plant.ts';
+import { FEEDS, plant } from './feeds/plant.ts';
 import { usageOf } from './feeds/usage.ts';
 import { figure } from './figures.ts';
 import { startMarket } from './trade/market.ts';
@@ -22,18 +24,32 @@ import { startMarket } from './trade/market.ts';
 const rows = {
   ingest,
   delivery,
+<<<<<<< Updated upstream
   plant: () => plant(Number(values.closing), result),
   health: measureHealth,
   compaction,
   table: agedTable,
+=======
+  plant: (): Promise<void> => plant(Math.min(closing, FEEDS), result),
+  fleet: (): Promise<void> => fleet({ closing, folder: values.folder, against: values.against }),
+  health: measureHealth,
+  compaction,
+>>>>>>> Stashed changes
   year,
 };
 const { values } = parseArgs({
-  options: { only: { type: 'string', default: Object.keys(rows).join() }, closing: { type: 'string', default: '50' } },
+  options: {
+    only: { type: 'string', default: Object.keys(rows).join() },
+    closing: { type: 'string', default: String(MACHINES) },
+    folder: { type: 'string' },
+    against: { type: 'string' },
+  },
 });
 const only = values.only.split(',');
-if (only.some((name) => !Object.hasOwn(rows, name)) || !/^([1-9]|[1-4]\d|50)$/.test(values.closing)) {
-  process.stderr.write(`usage: npm run bench -- feeds [--only ${Object.keys(rows).join()}] [--closing 1..50]\n`);
+const closing = Number(values.closing);
+if (only.some((name) => !Object.hasOwn(rows, name)) || !Number.isInteger(closing) || closing < 1 || closing > MACHINES) {
+  const options = `[--only ${Object.keys(rows).join()}] [--closing 1..${MACHINES}] [--folder FOLDER] [--against CHECKOUT]`;
+  process.stderr.write(`usage: npm run bench -- feeds ${options}\n`);
   process.exit(2);
 }
 /** The grace that test/kit/feed-scene.ts gives its feed. The period closes after it. */

@@ -15,7 +15,7 @@ import { startTradeNetwork, type TradeNetwork } from '../../kit/trade-network.ts
 import { fillRetention } from './full-retention.ts';
 import { usageOf } from './usage.ts';
 
-const FEEDS = 50;
+export const FEEDS = 50;
 const COIN = 10n ** 18n;
 const log = (line: unknown) => void process.stderr.write(`${line}\n`);
 const programOf = (participant: Participant) => openProgram(participant, { notify: () => undefined, log, translate: english });

@@ -23,7 +23,10 @@ export function subscriptionSubject(member: Member, subscription: Subscription):
 }
 
 /** Returns what the monitor saw some seconds ago, if the subscription has rested since. Every change wakes it, once the index has caught up. */
-export function restingState(member: Member, subscription: Subscription): { snapshot: Snapshot; health: HealthView; obstacle: null } | undefined {
+export function restingState(
+  member: Member,
+  subscription: Subscription,
+): { snapshot: Snapshot; health: HealthView; obstacle: null } | undefined {
   const { subscriptionId, task, lastSnapshot: snapshot } = subscription;
   const { state, lastSuccessMs } = task.status;
   // The monitor takes no snapshot of a stopped subscription.
