@@ -24,17 +24,11 @@ import { startMarket } from './trade/market.ts';
 const rows = {
   ingest,
   delivery,
-<<<<<<< Updated upstream
-  plant: () => plant(Number(values.closing), result),
-  health: measureHealth,
-  compaction,
-  table: agedTable,
-=======
   plant: (): Promise<void> => plant(Math.min(closing, FEEDS), result),
   fleet: (): Promise<void> => fleet({ closing, folder: values.folder, against: values.against }),
   health: measureHealth,
   compaction,
->>>>>>> Stashed changes
+  table: agedTable,
   year,
 };
 const { values } = parseArgs({

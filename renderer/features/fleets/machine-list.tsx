@@ -2,7 +2,7 @@
 import { Factory } from 'lucide-react';
 import { useState } from 'react';
 import { useLocation } from 'wouter';
-import type { FleetView, FleetMachineView } from '../../../core/operations/fleets.ts';
+import type { FleetMachineView, FleetView } from '../../../core/operations/fleets.ts';
 import type { InvitationView } from '../../../core/operations/shares.ts';
 import { call } from '../../api/client.ts';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
