@@ -13,7 +13,7 @@ interface ChecklistProps {
   readonly ids: readonly string[];
   /** How many may be chosen. */
   readonly room: number;
-  readonly onChange: (ids: readonly string[]) => void;
+  readonly onChange: (ids: string[]) => void;
 }
 
 export function Checklist({ of, options, ids, room, onChange }: ChecklistProps) {
