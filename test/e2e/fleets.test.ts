@@ -21,6 +21,7 @@ let hands: ReturnType<typeof handsAt>;
 let links: string[];
 
 const linkOf = (press: number) => links[press - 1] as string;
+const pasteLink = (press: number) => running.window.getByRole('textbox', { name: 'Link' }).fill(linkOf(press));
 const dialogsGone = () => expect.poll(() => running.window.getByRole('dialog').count(), patience).toBe(0);
 const titlesIn = (list: string) => running.window.getByRole('grid', { name: list }).locator('strong').allInnerTexts();
 const openTab = (name: string) => running.window.getByRole('tab', { name }).click();
@@ -42,7 +43,8 @@ test('a buyer reads what the chain reveals, creates a fleet and saves its templa
   await hands.open('Purchases');
   await hands.press('New fleet');
   await says(running, /^Every member can see on the chain/);
-  await hands.type({ Name: 'Presses 50/60', Link: linkOf(1) });
+  await hands.type({ Name: 'Presses 50/60' });
+  await pasteLink(1);
   await expectGoodLayout(running, 'fleet-new');
   await willChoose(running.app, table);
   await hands.agree('Choose the folder');
@@ -56,12 +58,13 @@ test('a buyer reads what the chain reveals, creates a fleet and saves its templa
 
 test('refuses another unit before subscribing, and subscribes to a feed that fits', async () => {
   await hands.press('Add a machine');
-  await hands.type({ Name: 'SN-1', Link: linkOf(4) });
+  await hands.type({ Name: 'SN-1' });
+  await pasteLink(4);
   await hands.agree('Check the feed');
   await says(running, /°F/);
   expect(await ask(running.window, 'subscription.list', {})).toEqual([]);
   await expectGoodLayout(running, 'fleet-refused');
-  await hands.type({ Link: linkOf(1) });
+  await pasteLink(1);
   await hands.agree('Check the feed');
   await hands.select('From', 'The beginning');
   await hands.agree('Subscribe');
@@ -196,7 +199,7 @@ test('forgets a removed machine without deliveries, and gives another one a new 
   }
   await expect.poll(() => titlesIn('Machines'), patience).toEqual(['SN-1', 'SN-2']);
   await hands.pick('More for SN-2', 'Replace the feed');
-  await hands.type({ Link: linkOf(3) });
+  await pasteLink(3);
   await hands.agree('Check the feed');
   await says(running, /^If both feeds deliver a period/);
   await hands.select('From', 'The beginning');
