@@ -129,8 +129,17 @@ test('leaves a cleaned log that `deltalake` reads, and origins that its VACUUM k
   await maintain(target).finally(() => vi.useRealTimers());
   expect(await storeOf(target).read(commitName(9))).toBeNull();
   const oldest = 'assert len(deltalake.DeltaTable(path, version=10).to_pandas()) == 20';
-  const origins = 'assert len(duckdb.read_json(path + "/_vouchsafe/*.json")) == 10';
+  const origins = 'assert len(duckdb.read_json(path + "/_vouchsafe/*.json")) == 12';
   expect(await hoursAfter(target, VACUUM.replace('dry_run', 'full=True, dry_run'), oldest, origins)).toBe(12);
+});
+
+test('shows a repair in the change feed', async () => {
+  const target = inFolder('followed');
+  await fill(target, 2);
+  await hoursAfter(target, 'table().alter.set_table_properties({"delta.enableChangeDataFeed": "true"})');
+  rmSync(join(target.path, periodFileName(FIRST)));
+  await fill(target, 2);
+  expect(await hoursAfter(target, 'assert table().load_cdf(starting_version=2).read_all().num_rows == 4')).toBe(2);
 });
 
 test.each(['minio', 'weed'] as const)('needs no more requests for a large table in %s, and finds a loss on any page', async (program) => {

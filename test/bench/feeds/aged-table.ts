@@ -9,6 +9,7 @@ import { NOTE, notedFiles, readNote } from '../../../core/adapters/export/growin
 import { HOUR_MS, REPLACED_MS } from '../../../core/adapters/export/growing/delta-properties.ts';
 import { folderStore } from '../../../core/adapters/export/growing/folder-store.ts';
 import { FilePeriods } from '../../../core/adapters/export/growing/machine-periods.ts';
+import { originsName } from '../../../core/adapters/export/growing/origins.ts';
 import { machineKey, periodFileName } from '../../../core/adapters/export/growing/shapes.ts';
 import { deliver, FIRST, machineOf, targetAt } from '../../kit/delivered-tables.ts';
 import { report } from '../figures.ts';
@@ -59,6 +60,7 @@ async function generate(path: string): Promise<void> {
     const copy = log.version % LINKS_MAX === 0 ? copyFileSync : linkSync;
     copy(commitPath(path, log.version), commitPath(path, log.version + 1));
   }
+  await store.write(originsName(log, 0, log.version), []);
   await log.checkpoint(store, new Map());
   writeFileSync(join(path, NOTE), JSON.stringify({ ...(await readNote(store)), files: notedFiles(contents) }));
 }

@@ -135,14 +135,13 @@ export class DeltaLog {
     this.checkpointVersion = this.version;
   }
 
-  /** A log that is cleaned keeps the last checkpoint of each day, because its oldest version needs one. */
+  /** The oldest version of a cleaned log needs a checkpoint. The last one of each day stays for the next clean-ups. */
   async #removeCheckpoint(store: TableStore, version: number): Promise<void> {
     if (version < 0 || version >= this.checkpointVersion) return;
-    if (logRetentionMs(this) < Infinity) {
-      const found = await lookUp(store, [commitName(version - 1), checkpointName(version), checkpointName(this.checkpointVersion)]);
-      const dayOf = (each: number) => Math.floor((found.get(checkpointName(each))?.modifiedMs ?? 0) / DAY_MS);
-      if (dayOf(version) !== dayOf(this.checkpointVersion) || !found.has(commitName(version - 1))) return;
-    }
+    const before = commitName(Math.max(0, version - 1));
+    const found = await lookUp(store, [before, checkpointName(version), checkpointName(this.checkpointVersion)]);
+    const dayOf = (each: number) => Math.floor((found.get(checkpointName(each))?.modifiedMs ?? 0) / DAY_MS);
+    if (!found.has(before) || (logRetentionMs(this) < Infinity && dayOf(version) !== dayOf(this.checkpointVersion))) return;
     await store.remove(checkpointName(version));
     this.checkpoints.delete(version);
   }

@@ -7,7 +7,8 @@ import { NOTE, readNote } from './delta-note.ts';
 import { acceptsFiles } from './delta-schema.ts';
 import { DeltaTable, type TableState } from './delta-table.ts';
 import { Inventory } from './inventory.ts';
-import { LogCleanup, ORIGINS } from './log-cleanup.ts';
+import { LogCleanup } from './log-cleanup.ts';
+import { ORIGINS, Origins } from './origins.ts';
 import { changedByOthers, holdsOtherData, keepsChanging, StaleTable } from './refusals.ts';
 import { ReplacedFiles } from './replaced-files.ts';
 import { contentIdOf, type GrowingTable, type Purpose } from './shapes.ts';
@@ -89,7 +90,8 @@ async function read(access: TableAccess): Promise<TableState | Refused> {
   for (const [name, file] of await lookUp(store, inSubfolders)) listing.set(name, file);
   const inventory = await Inventory.take(access, { log, listing, note, columns });
   const replaced = new ReplacedFiles(log, inventory);
-  return { snapshotId: randomUUID(), log, inventory, replaced, cleanup: new LogCleanup(log), columns, note };
+  const origins = await Origins.read(store, log);
+  return { snapshotId: randomUUID(), log, inventory, replaced, origins, cleanup: new LogCleanup(log, origins), columns, note };
 }
 
 /** The first release of feeds stages each commit in a hidden file, which a crash can leave behind. */

@@ -20,6 +20,7 @@ import type { Inventory } from './inventory.ts';
 import type { LogCleanup } from './log-cleanup.ts';
 import { listingOf, otherNameOf, withPeriod } from './machine-listings.ts';
 import { FilePeriods } from './machine-periods.ts';
+import type { Origins } from './origins.ts';
 import { appendOnly, changedByOthers, StaleTable } from './refusals.ts';
 import type { ReplacedFiles } from './replaced-files.ts';
 import {
@@ -44,6 +45,7 @@ export interface TableState {
   readonly log: DeltaLog;
   readonly inventory: Inventory;
   readonly replaced: ReplacedFiles;
+  readonly origins: Origins;
   readonly cleanup: LogCleanup;
   columns: readonly HeldColumn[];
   note: Note | undefined;
@@ -115,20 +117,22 @@ export class DeltaTable implements GrowingTable {
   }
 
   needsUpkeep(): boolean {
-    const { log, replaced, cleanup } = this.#state;
+    const { log, replaced, origins, cleanup } = this.#state;
     if (this.damaged.length > 0) return true;
     if (log.version < 0) return false;
-    return this.#isNoteOutdated() || cleanup.isDue || this.#filesToMerge().length > 0 || replaced.expired(this.compact).length > 0;
+    if (this.#isNoteOutdated() || origins.isDue || cleanup.isDue) return true;
+    return this.#filesToMerge().length > 0 || replaced.expired(this.compact).length > 0;
   }
 
   async maintain(): Promise<void> {
-    const { log, replaced, cleanup } = this.#state;
+    const { log, replaced, origins, cleanup } = this.#state;
     await this.#repair();
     if (log.version < 0) return;
     await replaced.delete(this.#access, this.compact);
     const sources = this.#filesToMerge();
     if (sources.length > 0) await this.#merge(sources);
     if (this.#isNoteOutdated()) await this.#saveNote();
+    if (origins.isDue) await origins.copy(this.#access.store);
     if (cleanup.isDue) await cleanup.step(this.#access.store);
   }
 
@@ -252,7 +256,11 @@ export class DeltaTable implements GrowingTable {
     const coming = added.map(({ add }) => ({ ...add, dataChange }));
     actions.push(log.rowCountAfter(leaving, coming));
     // In this order, a commit that has lost its last lines doubles no rows.
-    for (const { path } of leaving) actions.push({ remove: { path, deletionTimestamp: timestamp, dataChange } });
+    for (const { path, size, partitionValues } of leaving) {
+      // A reader of the change feed needs the size.
+      const remove = { path, deletionTimestamp: timestamp, dataChange, extendedFileMetadata: true, partitionValues, size };
+      actions.push({ remove });
+    }
     for (const add of coming) actions.push({ add });
     await log.commit(store, actions);
     for (const name of removed) inventory.exclude(name);

@@ -186,6 +186,7 @@ test('cleans the log only on request, up to an expired checkpoint, and keeps the
   };
   vi.setSystemTime(Date.now() + 100 * DAY_MS);
   expect(await oldestAfter({})).toBe(0);
+  expect(readdirSync(join(target.path, '_vouchsafe'))).toHaveLength(1);
   expect(await oldestAfter({ 'delta.logRetentionDuration': 'interval 101 days' })).toBe(0);
   expect(await oldestAfter({ 'delta.logRetentionDuration': 'interval 99 days', 'delta.enableExpiredLogCleanup': 'false' })).toBe(0);
   expect(await oldestAfter({ 'delta.enableExpiredLogCleanup': 'true' })).toBe(10);
@@ -198,6 +199,18 @@ test('cleans the log only on request, up to an expired checkpoint, and keeps the
     .flatMap((name) => readFileSync(join(folder, name), 'utf8').trim().split('\n'));
   const origins = firstHours(20).map((period) => ({ period, offer: String(period), root: id('22'), terms: id('33') }));
   expect(lines.map((line) => JSON.parse(line))).toMatchObject(origins);
+});
+
+test('keeps the checkpoint up to which another program has cleaned the log, and copies the remaining origins', async () => {
+  const target = copyOf(compacted);
+  for (let version = 0; version < 10; version++) rmSync(commitPath(target.path, version));
+  vi.setSystemTime(Date.now() + DAY_MS);
+  for (const count of [20, 30]) {
+    await deliver(target, firstHours(count));
+    await maintain(target);
+  }
+  expect(readdirSync(join(target.path, '_delta_log'))).toContain('00000000000000000010.checkpoint.parquet');
+  expect(readdirSync(join(target.path, '_vouchsafe'))).toEqual([expect.stringContaining('-0000000010-')]);
 });
 
 test('keeps the last checkpoint of each day in a log that is cleaned', async () => {
