@@ -69,7 +69,7 @@ export function limitsOf({ subscribed, books }: Pick<Standing, 'subscribed' | 'b
 }
 
 export function latestLimits(requests: readonly FeedRequest[], known: Limits): Limits {
-  return requests.flatMap(({ limits }) => limits ?? []).reduce((best, limits) => (limits.revision >= best.revision ? limits : best), known);
+  return requests.reduce((best, { limits }) => (limits !== null && limits.revision >= best.revision ? limits : best), known);
 }
 
 export function requestOfNewestVersion(requests: readonly FeedRequest[]): FeedRequest | undefined {

@@ -96,7 +96,7 @@ async function buyAtOnce(programs: Programs, isFleet: boolean): Promise<void> {
     await run.rests();
     if (buyer === 'all')
       report(
-        `${isFleet ? `A fleet of ${MACHINES} machines` : `${MACHINES} plain subscriptions`}: \`run\` starts, and buys ${offers.length} offers at once`,
+        `${isFleet ? `A fleet of ${MACHINES} machines` : `${MACHINES} plain subscriptions`}: \`run\` starts, and buys the waiting offers (${offers.length})`,
         `${run.usage().seconds.toFixed(1)} s of processor time; at most ${megabytes} MB`,
       );
     await run.stop();
@@ -105,6 +105,7 @@ async function buyAtOnce(programs: Programs, isFleet: boolean): Promise<void> {
 
 async function compareBuyers(programs: Programs, isFleet: boolean): Promise<void> {
   const one = await startRun(programs, 'one');
+  const ten = await startRun(programs, 'ten');
   const all = await startRun(programs, 'all');
   await Promise.all([one.rests(), all.rests()]);
   const startOf = (run: Run) => `${run.usage().seconds.toFixed(1)} s`;
@@ -125,8 +126,6 @@ async function compareBuyers(programs: Programs, isFleet: boolean): Promise<void
   const loadOf = ({ seconds, megabytes }: Used) => `${((100 * seconds) / REST_SECONDS).toFixed(1)} % of a core, ${megabytes} MB`;
   report('The same: `run` at rest', `${loadOf(await meters.all())}; one machine: ${loadOf(await meters.one())}`);
 
-  const ten = await startRun(programs, 'ten');
-  await ten.rests();
   const open = ({ call }: Run) =>
     isFleet ? Promise.all([call('fleet.list', {}), call('fleet.get', { name: FLEET })]) : call('subscription.list', {});
   const openBoth = () => Promise.all([all, ten].map(open));
@@ -144,7 +143,7 @@ interface Used {
   readonly megabytes: number;
 }
 
-/** Returns a function that tells what the program has used since. A buyer's `run` has no child processes. */
+/** Returns a function that tells what the program has used since. Buying starts no child process. */
 async function startMeter(run: Run): Promise<() => Promise<Used>> {
   const before = await run.costSoFar();
   return async () => {

@@ -41,19 +41,28 @@ const sumWei = (amounts: readonly bigint[]) => String(amounts.reduce((total, wei
 const spentIn = (snapshot: Snapshot) => snapshot.books.paidWei(snapshot.subscribed.subscriptionId) - uncountedWei(snapshot);
 
 export async function fleetSummaryOf(parts: FleetParts, fleet: FleetRecord): Promise<FleetSummaryView> {
-  const { template: _, machines: __, ...summary } = await fleetViewOf(parts, fleet);
-  return summary;
+  return summaryOf(fleet, await readMachines(parts, fleet, readMachine));
 }
 
 export async function fleetViewOf(parts: FleetParts, fleet: FleetRecord): Promise<FleetView> {
-  const { name, sinceMs, into, template, compact = false, keepDays = null, bucket } = fleet;
+  const machines = await readMachines(parts, fleet, machineViewOf);
+  return { ...summaryOf(fleet, machines), template: fleet.template, machines: machines.sort(worstFirst) };
+}
+
+function readMachines<View>(parts: FleetParts, fleet: FleetRecord, read: (parts: FleetParts, machine: Machine) => Promise<View>) {
   const { index } = parts.member.participant;
-  const read = async () => {
+  const readAll = async () => {
     // Catching up wakes the subscriptions that have changed.
     await index.revision();
-    return Promise.all(fleet.machines.map((machine) => machineViewOf(parts, machine)));
+    return Promise.all(fleet.machines.map((machine) => read(parts, machine)));
   };
-  const machines = await index.reading(read, { orOld: true });
+  return index.reading(readAll, { orOld: true });
+}
+
+type Counted = Pick<FleetMachineView, 'health' | 'needsAttention' | 'paid' | 'spent'>;
+
+function summaryOf(fleet: FleetRecord, machines: readonly Counted[]): FleetSummaryView {
+  const { name, sinceMs, into, compact = false, keepDays = null, bucket } = fleet;
   return {
     name,
     sinceMs,
@@ -66,35 +75,32 @@ export async function fleetViewOf(parts: FleetParts, fleet: FleetRecord): Promis
     working: machines.filter(({ health }) => health.state === 'working').length,
     paid: sum(machines.map(({ paid }) => paid)),
     spent: sumWei(machines.map(({ spent }) => BigInt(spent))),
-    template,
-    machines: machines.sort(worstFirst),
   };
 }
 
-export async function machineViewOf({ member, subscriptions, invitations }: FleetParts, machine: Machine): Promise<FleetMachineView> {
-  const { name, listingId, title, owner } = machine;
+/** Reads what a fleet's summary needs. `current` is the newest subscription of the machine's present feed. */
+async function readMachine({ member, subscriptions }: FleetParts, machine: Machine) {
   const all = subscriptionsOf(subscriptions, machine);
   const resting = all.map((subscription) => restingState(member, subscription));
   const readings: Awaited<ReturnType<typeof settled>>[] = [];
   for (const [place, subscription] of all.entries()) readings.push(resting[place] ?? (await settled(subscription, { waits: false })));
   const snapshots = readings.map(({ snapshot }) => snapshot);
-  const gaps = new Map(snapshots.flatMap((snapshot) => [...snapshot.gaps]));
-  const common = {
-    name,
-    listingId,
-    owner,
-    lastDeliveryMs: lastDeliveryMs(snapshots),
-    ...costOf(snapshots),
-    notInTable: gaps.size,
-  };
-  const [current] = all;
-  const [snapshot] = snapshots;
-  if (current?.listingId !== listingId || snapshot === undefined) {
-    const absent = { subscriptionId: null, state: null, code: null, coverage: null, budgetLeft: null, warnings: [] };
-    return { ...common, ...absent, title, health: unsubscribed, needsAttention: true };
-  }
-  const health = resting[0]?.health ?? (await member.health.of(subscriptionSubject(member, current)));
   const error = readings.find(({ obstacle }) => obstacle !== null)?.obstacle;
+  const gaps = new Map(snapshots.flatMap((snapshot) => [...snapshot.gaps]));
+  const current = all.find(({ listingId }) => listingId === machine.listingId);
+  const health = current ? (resting[0]?.health ?? (await member.health.of(subscriptionSubject(member, current)))) : unsubscribed;
+  const needsAttention = health.needsAttention || [...gaps.values()].some((reason) => reason !== null);
+  return { current, snapshots, error, health, needsAttention, notInTable: gaps.size, ...costOf(snapshots) };
+}
+
+export async function machineViewOf(parts: FleetParts, machine: Machine): Promise<FleetMachineView> {
+  const { invitations } = parts;
+  const { name, listingId, title, owner } = machine;
+  const { current, snapshots, error, health, needsAttention, notInTable, paid, spent } = await readMachine(parts, machine);
+  const common = { name, listingId, owner, health, needsAttention, notInTable, paid, spent, lastDeliveryMs: lastDeliveryMs(snapshots) };
+  const [snapshot] = snapshots;
+  if (current === undefined || snapshot === undefined)
+    return { ...common, title, subscriptionId: null, state: null, code: null, coverage: null, budgetLeft: null, warnings: [] };
   const left = (limitsOf(snapshot).budget ?? 0n) - spentIn(snapshot);
   return {
     ...common,
@@ -102,8 +108,6 @@ export async function machineViewOf({ member, subscriptions, invitations }: Flee
     subscriptionId: current.subscriptionId,
     state: stateOf(snapshot),
     code: holdsFeed(snapshot) && snapshot.books.paidCount(current.subscriptionId) === 0 ? invitations.codeOf(current.subscriptionId) : null,
-    health,
-    needsAttention: health.needsAttention || [...gaps.values()].some((reason) => reason !== null),
     coverage: coverageOf(current, snapshot, snapshots),
     budgetLeft: snapshot.subscribed.isFree || !holdsFeed(snapshot) ? null : String(left > 0n ? left : 0n),
     warnings: [...current.warnings(snapshot).values(), ...(error && health.cause !== 'error' ? [error.what, error.remedy] : [])],
