@@ -74,7 +74,8 @@ export function NewFeed({ sources, first, ticked }: NewFeedProps) {
   }));
   const change = (changed: Partial<FeedDraft>) => setDraft((before) => ({ ...before, ...changed }));
   const { name, source, columns, template, matches } = draft;
-  const opening = useTemplateFile((read) => change({ template: read, matches: [], admits: 'link', chart: false }));
+  const needsApproval = draft.needsApproval || draft.admits === 'approved';
+  const opening = useTemplateFile((read) => change({ template: read, matches: [], admits: 'link', needsApproval, chart: false }));
   const awaited = useAwaited(draft, template === null && ticked.length > 0 && ticked.length <= TICKED_MAX && source === first);
   const choice = plannedChoice(draft, useLanguage());
   const planning = useSuggestedPlan(awaited.length === 0 ? choice : null, draft.completeness);
@@ -336,7 +337,7 @@ function useLeaving({ template, matches, admits, needsApproval, price }: FeedDra
     t('template.as', { series: matches[place]?.series.name, column: columnName(column) }),
   );
   return [
-    { label: t('template.leaves'), value: <Lines lines={lines} /> },
+    { label: t('template.leaves'), value: lines.map((line) => <div key={line}>{line}</div>) },
     { label: ofListings('admits'), value: ofListings(`admits.${admits === 'link' && needsApproval ? 'linkApproved' : admits}`) },
     ...(wei === null ? [] : [{ label: ofListings('price'), value: priceOf(wei, template.cadence) }]),
     ...factsOf(template),
@@ -367,7 +368,7 @@ function Plan({ plan, draft }: { readonly plan: FeedPlanView; readonly draft: Fe
           <LocalizedLines lines={warnings} />
         </Notice>
       )}
-      {periods.length === 0 && <Text tone="quiet">{t('plan.rangesLater')}</Text>}
+      {periods.length === 0 && draft.template === null && <Text tone="quiet">{t('plan.rangesLater')}</Text>}
     </>
   );
 }
