@@ -1,6 +1,8 @@
 /** Gives the active owner the feeds of several presses, for a buyer's fleet. */
 import type { Page } from '@playwright/test';
 import { freePorts } from '../../core/adapters/system/free-ports.ts';
+import { templateChoice } from '../../core/operations/feeds.ts';
+import type { Template } from '../../core/sharing/listings/template.ts';
 import { sendLines } from '../kit/line-protocol.ts';
 import { ask } from './bridge.ts';
 
@@ -9,6 +11,21 @@ const STEP_MS = 600_000;
 export const PRICE = 10n ** 17n;
 /** Each press has readings for the two hours from this time on. */
 export const firstMs = (Math.floor(Date.now() / HOUR_MS) - 2) * HOUR_MS;
+
+function templateWith(unit: string): Template {
+  return {
+    name: 'Presses',
+    columns: [
+      { title: 'Oil', unit, kind: 'number' },
+      { title: 'Force', unit: 'kN', kind: 'number' },
+    ],
+    cadence: { periodSeconds: HOUR_MS / 1000, zone: null, every: null },
+    // The last reading only closes the second hour. Its own hour has too few rows to be sold.
+    promise: { between: [{ title: 'Oil', low: '0', high: '120' }], minRows: 6, coverage: null, maxGapSeconds: null },
+    everyReading: false,
+    recordWithinSeconds: null,
+  };
+}
 
 /** Starts the feeds "Press 1", "Press 2" and so on, one for each unit. Returns their links. */
 export async function sellPresses(window: Page, units: readonly string[]): Promise<string[]> {
@@ -22,19 +39,15 @@ export async function sellPresses(window: Page, units: readonly string[]): Promi
   const links: string[] = [];
   for (const [place, unit] of units.entries()) {
     const feed = await ask(window, 'feed.add', {
+      ...templateChoice(templateWith(unit)),
       name: `Press ${place + 1}`,
       source: 'Presses',
       columns: [
         { series: `press.oil${place}`, title: 'Oil', unit },
         { series: 'press.force', title: 'Force', unit: 'kN' },
       ],
-      between: [{ title: 'Oil', low: '0', high: '120' }],
-      // The last reading only closes the second hour. Its own hour is never sold.
-      minRows: 6,
       price: String(PRICE),
       admits: 'all',
-      checkOnDelivery: true,
-      periodSeconds: HOUR_MS / 1000,
       graceSeconds: 0,
       fromMs: firstMs,
     });

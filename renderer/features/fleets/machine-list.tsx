@@ -15,6 +15,7 @@ import {
   EmptyState,
   Menu,
   matches,
+  PersonName,
   SearchField,
   Text,
   Time,
@@ -83,7 +84,6 @@ function useColumns(onReplace: (name: string) => void, onRemove: (machine: Machi
   const t = useTexts('fleets');
   const ofListings = useTexts('listings');
   const language = useLanguage();
-  const nameOf = usePersonName();
   const menu = (machine: MachineRow) => {
     const { name, state, invitation } = machine;
     const isBuying = invitation !== undefined || (state !== null && state !== 'stopped' && state !== 'ended');
@@ -95,8 +95,16 @@ function useColumns(onReplace: (name: string) => void, onRemove: (machine: Machi
   };
   const figure = { width: '6rem', align: 'end', secondary: true } as const;
   return [
-    { id: 'machine', header: t('machine'), cell: ({ name, owner }) => <TitleCell title={name}>{nameOf(owner, 'owner')}</TitleCell> },
-    { id: 'state', header: ofListings('state'), width: '2fr', cell: (machine) => <MachineState machine={machine} /> },
+    {
+      id: 'machine',
+      header: t('machine'),
+      cell: ({ name, owner }) => (
+        <TitleCell title={name}>
+          <PersonName address={owner} side="owner" plain />
+        </TitleCell>
+      ),
+    },
+    { id: 'state', header: ofListings('state'), width: '1.5fr', cell: (machine) => <MachineState machine={machine} /> },
     {
       ...figure,
       id: 'last',
