@@ -32,7 +32,7 @@ beforeAll(async () => {
   const { app, window } = running;
   window.setDefaultTimeout(120_000);
   hands = handsAt(window);
-  links = await sellPresses(window, ['°C', '°C', '°C', '°F']);
+  links = await sellPresses(window, ['Cel', 'Cel', 'Cel', '[degF]']);
   await willSaveTo(app, invitation);
   await ask(window, 'share.add', { inDelegate: true, feed: 'Press 3', with: 'Carl', price: String(PRICE) });
   await hands.become('Carl');

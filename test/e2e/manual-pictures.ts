@@ -65,7 +65,7 @@ try {
   await take('received');
 
   await hands.become('Ada');
-  const links = await sellPresses(window, ['°C', '°C', '°C', '°C']);
+  const links = await sellPresses(window, ['Cel', 'Cel', 'Cel', 'Cel']);
   await hands.become('Carl');
   await willChoose(app, newFolder());
   await ask(window, 'fleet.create', { name: 'Presses', like: links[0], into: 'table' });
