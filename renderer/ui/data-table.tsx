@@ -26,6 +26,8 @@ export interface DataTableProps<Row> {
   /** The content to show instead of the table if there are no rows. */
   readonly empty?: ReactNode;
   readonly density?: 'normal' | 'compact';
+  /** How many rows are drawn beyond each edge. Use few if a row is costly. */
+  readonly overscan?: number;
   /** Set if `rows` is one page of a longer list. */
   readonly pager?: PagerProps;
 }
@@ -45,7 +47,17 @@ export function DataTable<Row>({ pager, ...table }: DataTableProps<Row>) {
   );
 }
 
-function Grid<Row>({ label, columns, rows, rowKey, onOpen, selected = null, empty, density = 'normal' }: DataTableProps<Row>) {
+function Grid<Row>({
+  label,
+  columns,
+  rows,
+  rowKey,
+  onOpen,
+  selected = null,
+  empty,
+  density = 'normal',
+  overscan = 12,
+}: DataTableProps<Row>) {
   const scroller = useRef<HTMLDivElement>(null);
   const [active, setActive] = useState(0);
   const focusNext = useRef(false);
@@ -55,7 +67,7 @@ function Grid<Row>({ label, columns, rows, rowKey, onOpen, selected = null, empt
     estimateSize: () => rowHeights[density],
     // Measured heights belong to rows, not to places. Otherwise a new row would shift them to its neighbours.
     getItemKey: (index) => (rows[index] === undefined ? index : rowKey(rows[index])),
-    overscan: 12,
+    overscan,
     useFlushSync: false,
   });
   const current = Math.min(active, Math.max(0, rows.length - 1));

@@ -62,7 +62,15 @@ export function MachineList({ fleet, dialogs }: { readonly fleet: FleetView; rea
         <SearchField label={t('search')} value={search} onChange={setSearch} />
       </div>
       <div className={styles.list}>
-        <DataTable label={t('machines')} columns={columns} rows={rows} rowKey={({ name }) => name} onOpen={open} empty={noMatch} />
+        <DataTable
+          label={t('machines')}
+          columns={columns}
+          rows={rows}
+          rowKey={({ name }) => name}
+          onOpen={open}
+          empty={noMatch}
+          overscan={2}
+        />
       </div>
       {removed !== null && (
         <ConfirmDialog
