@@ -288,7 +288,9 @@ describe('backup and restore', () => {
     expect(profiles.map((profile) => profile.networkId)).toEqual([networkId, networkId]);
     const { pseudonyms } = await ask(window, 'identity.get', {});
     await ask(window, 'ownNetwork.fund', { networkId, address: pseudonyms[0]?.address ?? '', amount: '1' });
-    expect((await ask(window, 'catalogue.list', {})).items).toMatchObject([{ datasetId, title: 'Listed rows' }]);
+    // The backup lacks the later blocks, so the catalogue waits for the reconciliation.
+    const entries = async () => (await ask(window, 'catalogue.list', {})).items;
+    await expect.poll(entries).toMatchObject([{ datasetId, title: 'Listed rows' }]);
     expect(await ask(window, 'ownNetwork.applications', { networkId })).toMatchObject([{ state: 'approved', name: 'Ada Lovelace' }]);
   });
 });
