@@ -3,14 +3,13 @@
 import { z } from 'zod';
 import { say } from '../base/sentence.ts';
 import { visibleLine } from '../base/visible-text.ts';
-import { exportFormats } from '../dataset/table/exported.ts';
 import { TEMPLATE_LENGTH_MAX, templateSchema } from '../sharing/listings/template.ts';
 import { destinationFields, destinationView, windowDestination } from './destination.ts';
 import { healthView } from './health.ts';
 import { acceptedListing } from './listings.ts';
 import { delegate } from './operation.ts';
 import { address, done, id32, line, localizedText, nothing, path, shortName, wei } from './shapes.ts';
-import { subscriptionView } from './subscriptions.ts';
+import { exportedView, exportFields, subscriptionView } from './subscriptions.ts';
 
 export const MACHINES_MAX = 1000;
 
@@ -108,15 +107,8 @@ export const fleetOperations = {
   }),
   /** Like `subscription.export`, with a column for the machine. The default is all machines. */
   'fleet.export': delegate.task(
-    fleetRef.extend({
-      machines: z.array(shortName).max(MACHINES_MAX).optional(),
-      fromMs: z.int().optional(),
-      untilMs: z.int().optional(),
-      format: z.enum(exportFormats),
-      path,
-      replaces: z.boolean().optional(),
-    }),
-    z.strictObject({ path, periods: z.int(), rows: z.int(), warnings: z.array(localizedText) }),
+    fleetRef.extend({ machines: z.array(shortName).max(MACHINES_MAX).optional(), ...exportFields }),
+    exportedView,
     {
       saveAs: 'export',
       windowRequest: (request) => request.omit({ path: true, replaces: true }),

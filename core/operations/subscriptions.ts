@@ -111,6 +111,15 @@ export const foundSubscriptionView = z.strictObject({
 });
 export type FoundSubscriptionView = z.infer<typeof foundSubscriptionView>;
 
+export const exportFields = {
+  fromMs: z.int().optional(),
+  untilMs: z.int().optional(),
+  format: z.enum(exportFormats),
+  path,
+  replaces: z.boolean().optional(),
+};
+export const exportedView = z.strictObject({ path, periods: z.int(), rows: z.int(), warnings: z.array(localizedText) });
+
 export const subscriptionOperations = {
   /** `fromMs` defaults to the start of the current period. A free feed needs no budget. */
   'subscription.add': delegate.task(
@@ -154,21 +163,11 @@ export const subscriptionOperations = {
     { cancellable: false, funds: 'subscription' },
   ),
   /** Writes the paid rows from `fromMs` to just before `untilMs` into one file. It replaces an existing file unless `replaces` is false. */
-  'subscription.export': delegate.task(
-    subscriptionRef.extend({
-      fromMs: z.int().optional(),
-      untilMs: z.int().optional(),
-      format: z.enum(exportFormats),
-      path,
-      replaces: z.boolean().optional(),
-    }),
-    z.strictObject({ path, periods: z.int(), rows: z.int(), warnings: z.array(localizedText) }),
-    {
-      saveAs: 'export',
-      windowRequest: (request) => request.omit({ path: true, replaces: true }),
-      windowResponse: (response) => response.nullable(),
-    },
-  ),
+  'subscription.export': delegate.task(subscriptionRef.extend(exportFields), exportedView, {
+    saveAs: 'export',
+    windowRequest: (request) => request.omit({ path: true, replaces: true }),
+    windowResponse: (response) => response.nullable(),
+  }),
   /** The unfinished subscriptions on the chain that this home does not run. `listing` is the link of an unlisted feed among them. */
   'subscription.found': vault.query(listingRef.partial(), z.array(foundSubscriptionView)),
   /** Runs a found subscription of one of this home's pseudonyms again. */
