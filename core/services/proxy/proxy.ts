@@ -220,8 +220,11 @@ function deleteEndedDaily(
   log: ServiceLog,
 ): void {
   const deleteEnded = async () => void (await mapConcurrently(holders, 1, (holder) => holder.deleteEnded(scheduler.signal)));
-  const onFailure = (error: unknown) =>
-    failureLog(log, isAppError(error, 'CHAIN_UNREACHABLE') ? 'chain-unreachable' : 'request-failed', { service: 'proxy' })(error);
+  const onFailure = (error: unknown) => {
+    // A halted chain gives `SERVICE_BUSY`, which is no fault of this node either.
+    const waitsForChain = isAppError(error, 'CHAIN_UNREACHABLE') || isAppError(error, 'SERVICE_BUSY');
+    failureLog(log, waitsForChain ? 'chain-unreachable' : 'request-failed', { service: 'proxy' })(error);
+  };
   scheduler.repeat('deletion-failed', deletionMs, deleteEnded, { onFailure, isInterruptible: true }).start();
 }
 

@@ -65,9 +65,8 @@ describe('a storage node', () => {
     const trade = new MemoryTrade();
     const market = marketOfOne();
     const { asked, become, offerId } = saleIn(trade);
-    const { url, storage } = await world.startProxy({
-      sales: { trade: trade.readerOf(market), index: { reading: async (work) => work() } },
-    });
+    const start = () => world.startProxy({ sales: { trade: trade.readerOf(market), index: { reading: async (work) => work() } } });
+    const { url, storage, stop } = await start();
     const owner = await world.proxyClient(url, dataset.owner);
     const buyer = await world.proxyClient(url, asked.buyer);
     const { signingKey, messageKey } = await owner.info();
@@ -78,7 +77,7 @@ describe('a storage node', () => {
     const sendShare = async () => owner.keepGrant(offerId, await makeGrant(world, market, dataset, asked));
     await sendShare();
     const remove = () => owner.deleteDataset(datasetId, { headerHash, ciphertextHash, mark: repeated('01', 64) });
-    return { trade, become, offerId, buyer, sendShare, remove, storage };
+    return { trade, become, offerId, buyer, sendShare, remove, storage, restart: () => stop().then(start) };
   }
 
   test('makes no fragment if a recent block shows a refund', async () => {
@@ -111,6 +110,14 @@ describe('a storage node', () => {
     world.chain.onBlock = halted;
     expect(await remove()).not.toBeNull();
     expect((await storage()).ciphertexts).toBe(1);
+  });
+
+  test('logs a halted chain as the reason why its daily deletion waits', async () => {
+    const { remove, restart } = await withShare();
+    world.chain.onBlock = halted;
+    expect(await codeOf(remove())).toBe('SERVICE_BUSY');
+    await restart();
+    await expect.poll(() => world.events.find(({ data }) => data?.code === 'SERVICE_BUSY')?.event).toBe('chain-unreachable');
   });
 
   test('keeps sold data although its own clock is a year ahead', async () => {
