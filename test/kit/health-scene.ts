@@ -56,6 +56,7 @@ export class HealthScene {
       series,
       createdMs: this.nowMs,
       isOffline: false,
+      isRestored: false,
       error: null,
       offerError: null,
       hasOldReadings: false,
@@ -68,7 +69,7 @@ export class HealthScene {
   }
 
   addSubscription(facts: Partial<SubscriptionFacts>): void {
-    const usual = { state: 'running', isFeedEnded: false, hasNewVersion: false, isOffline: false, error: null } as const;
+    const usual = { state: 'running', isFeedEnded: false, hasNewVersion: false, isOffline: false, isRestored: false, error: null } as const;
     const times = { timetable: timetableOf(HOUR_MS), startMs: this.nowMs, deliveredMs: this.nowMs };
     this.#add('subscription', 'press', () => subscriptionHealth({ ...usual, ...times, ...facts }, this.nowMs));
   }

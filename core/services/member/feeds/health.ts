@@ -41,6 +41,7 @@ async function factsOf(ports: FeedPorts, feed: Feed, nowMs: number): Promise<Fee
     source,
     ...demand,
     isOffline: ports.member.participant.index.status().trouble !== null,
+    isRestored: ports.member.participant.memory.loss !== null,
     error: feed.task.blockingError ?? (await forkErrorOf(ports.member.participant.index.provider)),
     offerError: await offerErrorOf(ports, feed),
     hasOldReadings: newest !== undefined && (await cameTooLate(feed, newest)),

@@ -33,6 +33,13 @@ const offline: Finding = {
   remedy: say`Check this computer's connection, or ask the operator. Deliveries catch up by themselves.`,
 };
 
+/** Work waits as it does offline, but may need the user's consent to go on. */
+const restored: Finding = {
+  ...offline,
+  why: say`The network was restored from a backup.`,
+  remedy: say`Follow the notice in the app, or run "vouchsafe network reconcile".`,
+};
+
 const checkMachine = say`Check that the machine is running and sends its readings, and that its clock is right.`;
 
 export function errorFinding({ code, what, remedy }: ErrorView, state: Finding['state'] = 'stopped'): Finding {
@@ -125,6 +132,8 @@ export interface SourceReport {
 export interface FeedFacts extends Demand {
   readonly source: SourceReport;
   readonly isOffline: boolean;
+  /** Whether trading waits after a restore of the network. */
+  readonly isRestored: boolean;
   /** Why no period closes. */
   readonly error: ErrorView | null;
   /** Why the listing is not published, why a period is not recorded, or why a subscriber gets no offer. */
@@ -150,6 +159,7 @@ export function feedHealth(facts: FeedFacts, nowMs: number): Finding {
   const mayWait = facts.unsold.length < UNSOLD_MAX && isOffAt(facts.calendar, nowMs);
   const findings = [
     flow === offHours ? null : flow,
+    facts.isRestored ? restored : null,
     error && errorFinding(error),
     facts.isOffline ? offline : null,
     offerError && errorFinding(offerError, 'late'),
@@ -220,6 +230,8 @@ export interface SubscriptionFacts {
   readonly isFeedEnded: boolean;
   readonly hasNewVersion: boolean;
   readonly isOffline: boolean;
+  /** Whether trading waits after a restore of the network. */
+  readonly isRestored: boolean;
   /** Why nothing is bought, or why the table is not written. */
   readonly error: ErrorView | null;
   readonly timetable: Timetable;
@@ -233,7 +245,8 @@ export const endedSubscription: Finding = { state: 'stopped', cause: 'ended', wh
 
 export function subscriptionHealth(facts: SubscriptionFacts, nowMs: number): Finding {
   const { state, timetable, startMs, deliveredMs } = facts;
-  const trouble = facts.error === null ? (facts.isOffline ? offline : null) : errorFinding(facts.error);
+  const troubles = [facts.isRestored ? restored : null, facts.error && errorFinding(facts.error), facts.isOffline ? offline : null];
+  const trouble = worstOf(troubles.filter((finding) => finding !== null)) ?? null;
   // The last periods of an ended subscription must still reach the table.
   if (trouble?.state === 'stopped') return trouble;
   if (state === 'stopped' || state === 'ended') return endedSubscription;

@@ -35,7 +35,7 @@ export function restingState(
   return health && { snapshot, health, obstacle: null };
 }
 
-async function factsOf({ participant: { index } }: Member, subscription: Subscription): Promise<SubscriptionFacts> {
+async function factsOf({ participant: { index, memory } }: Member, subscription: Subscription): Promise<SubscriptionFacts> {
   const snapshot = await subscription.snapshot();
   const { cadence, first } = snapshot.subscribed;
   const latest = snapshot.books.lastPayments(first);
@@ -45,6 +45,7 @@ async function factsOf({ participant: { index } }: Member, subscription: Subscri
     isFeedEnded: snapshot.isFeedEnded,
     hasNewVersion: subscription.newVersion(snapshot) !== null,
     isOffline: index.status().trouble !== null,
+    isRestored: memory.loss !== null,
     error: subscription.task.blockingError ?? (await forkErrorOf(index.provider)),
     timetable: { cadence, calendar: subscription.versions.calendar, promise: promiseOf(subscription.record.listing) },
     // The clock may have been ahead at the time of subscribing. The first request has the chain's time.

@@ -220,3 +220,13 @@ test.each<[string[], number, Partial<SubscriptionFacts>]>([
   expect(await shown()).toEqual(expected);
   expect(scene.notices).toHaveLength(notices);
 });
+
+test('feeds and subscriptions that wait after a restore of the network say what to do', async () => {
+  const facts = { isRestored: true, isOffline: true, error: errorOf('CHAIN_UNREACHABLE') };
+  scene.machines.set('heat', 1000);
+  scene.addFeed('mill', ['heat'], facts);
+  scene.addSubscription(facts);
+  await scene.pass(10 * MINUTE_MS);
+  expect(await shown()).toEqual(['late offline', 'late offline']);
+  for (const { health } of await scene.list()) expect(JSON.stringify(health.remedy)).toContain('network reconcile');
+});
