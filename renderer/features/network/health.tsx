@@ -7,25 +7,20 @@ import { useCall } from '../../api/client.ts';
 import { useLocalizedText, useTexts } from '../../app/texts.ts';
 import { ErrorPanel, Notice, Skeleton, Stack } from '../../ui/index.ts';
 import { DownParts } from './down-parts.tsx';
+import { HEALTH_REFRESH_MS, useNetworkHealth } from './use-health.ts';
 
 const kinds = { working: 'success', weakened: 'warning', troubled: 'warning', unknown: 'warning', down: 'danger' } as const;
-/** The status is polled, because the window receives no event when a validator fails. */
-const often = { everyMs: 3_000 };
+const often = { everyMs: HEALTH_REFRESH_MS };
 
 /** The Overview shows these findings beside the steps that mend them. */
 const upkeep = /^(backup-|development-keys)/;
 
 /** `children` are extra lines about fault tolerance. They show only while the network is known to work. */
-export function Health({
-  network: { id: networkId, state },
-  children,
-}: {
-  readonly network: OwnNetworkView;
-  readonly children?: ReactNode;
-}) {
+export function Health({ network, children }: { readonly network: OwnNetworkView; readonly children?: ReactNode }) {
+  const { id: networkId, state } = network;
   const t = useTexts('network');
   const inWords = useLocalizedText();
-  const health = useCall('ownNetwork.health', { networkId }, often);
+  const health = useNetworkHealth(network);
   const validators = useCall('ownNetwork.validators', { networkId }, often);
   const storage = useCall('ownNetwork.proxies', { networkId }, often);
   const services = useCall('app.services', {});

@@ -12,6 +12,7 @@ import { Invite } from '../members/invite.tsx';
 import { isWaiting } from '../members/waiting.ts';
 import { Health } from '../network/health.tsx';
 import { isUp, useOwnNetwork, WhileRunning } from '../network/network-choice.tsx';
+import { useNetworkHealth } from '../network/use-health.ts';
 import { WebhookSection } from '../network/webhook.tsx';
 import { CompanyTable } from '../node/company-table.tsx';
 import { DiskForecast } from '../node/disk-forecast.tsx';
@@ -59,7 +60,7 @@ function NetworkOverview({ network, choice }: { readonly network: OwnNetworkView
   const services = useCall('app.services', {}).data ?? [];
   // A change of the nodes publishes its checkpoint by itself.
   const isChanging = useNodeStatus(network).data?.changes.some(({ isApproved }) => isApproved);
-  const findings = useCall('ownNetwork.health', { networkId }, whenUp).data?.findings ?? [];
+  const findings = useNetworkHealth(network, whenUp).data?.findings ?? [];
   const authorityRuns = services.some((service) => service.id === `pkg-${networkId}` && service.state === 'running');
   const failing = services.filter((service) => service.belongsTo === networkId && service.state === 'failing');
   const pending = members?.filter(isWaiting) ?? [];
