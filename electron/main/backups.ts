@@ -102,7 +102,7 @@ export class Backups {
     const request = { ...this.#home(places.profile(id)), ...this.#delegate(id), network: places.network(id), file, passphrase };
     type Restored = { groups: number[] | null; createdAtMs: number };
     const { groups, createdAtMs } = await askOnce<Restored>('backup', 'restore', request, { ...context, log });
-    if (groups === null) return this.#takeIn(id, file);
+    if (groups === null) return this.#takeIn(id, file, createdAtMs);
     try {
       await networks.takeIn(id, groups, createdAtMs);
       this.#ports.installation.updateNetwork(id, { restoredFromMs: createdAtMs });
@@ -115,7 +115,7 @@ export class Backups {
   }
 
   /** Adds a restored profile folder to the installation, and makes that profile active. */
-  async #takeIn(profileId: string, file: string): Promise<{ readonly profileId: string }> {
+  async #takeIn(profileId: string, file: string, lastBackupAtMs: number): Promise<{ readonly profileId: string }> {
     const { services, installation, networks, profiles, places } = this.#ports;
     try {
       const vault = await profiles.startVault(profileId);
@@ -135,7 +135,7 @@ export class Backups {
             watchesFolder: false,
             delegate: null,
             sampleMachine: null,
-            lastBackupAtMs: null,
+            lastBackupAtMs,
           },
         ],
         activeProfile: profileId,

@@ -258,8 +258,9 @@ describe('backup and restore', () => {
     await refused('BACKUP_DAMAGED');
     await restore(backup, backupPassphrase);
     await window.getByRole('heading', { name: 'Hello, Ada', exact: true }).waitFor({ timeout: PATIENCE_MS });
-    const { profiles, activeProfile } = await ask(window, 'app.get', {});
+    const { profiles, activeProfile, lastBackupAtMs } = await ask(window, 'app.get', {});
     expect(profiles).toHaveLength(2);
+    expect(lastBackupAtMs).toEqual(expect.any(Number));
     expect(profiles.find(({ id }) => id === activeProfile)).toMatchObject({
       name: 'Ada',
       networkName: 'A small network',
