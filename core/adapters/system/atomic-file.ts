@@ -1,7 +1,7 @@
 /**
  * Writes files atomically. Each file is written under a temporary name, flushed and renamed, and then its folder is flushed.
  * A file that has its final name is therefore complete, even after a power cut.
- * If the name is a symbolic link, the file that the link points to is replaced, and the link stays.
+ * If the name is a symbolic link, the file that the link points to is replaced, and the link stays, unless `replacesLink` is set.
  * After a crash, only temporary files (`.partial`) can be incomplete. In a home, the program removes them when it next starts.
  */
 
@@ -16,6 +16,8 @@ import { systemClock } from './system-clock.ts';
 
 /** A partial file is treated as abandoned if it has not changed for this many milliseconds. */
 const abandonedMs = 60_000;
+
+const WRITE_ATTEMPTS = 3;
 
 /** These errors mean that a folder cannot be flushed at all, as on some network shares, or in a folder that may not be read. */
 export const cannotFlush = ['EINVAL', 'ENOTSUP', 'ENOSYS', 'EBADF', 'EISDIR', 'EACCES', 'EPERM', 'EBUSY'];
@@ -37,8 +39,8 @@ export class AtomicFile {
   }
 
   /** Creates the temporary file that will replace `path`. The temporary file gets the permissions in `mode` from the start. */
-  static async create(path: string, mode = 0o600): Promise<AtomicFile> {
-    const target = await fileBehind(path);
+  static async create(path: string, mode = 0o600, { replacesLink = false } = {}): Promise<AtomicFile> {
+    const target = replacesLink ? path : await fileBehind(path);
     const partialPath = join(dirname(target), `.${basename(target)}.${randomBytes(8).toString('hex')}${partialSuffix}`);
     return new AtomicFile(target, partialPath, await writing(target, () => open(partialPath, 'wx', mode)));
   }
@@ -176,13 +178,19 @@ export async function ifWritable(step: () => Promise<void>): Promise<void> {
 }
 
 /** Writes a whole file atomically and durably. */
-export async function writeFileAtomically(path: string, bytes: Uint8Array, mode = 0o600): Promise<void> {
-  const file = await AtomicFile.create(path, mode);
-  try {
-    await file.write(bytes);
-    await file.commit();
-  } finally {
-    await file.discard();
+export async function writeFileAtomically(path: string, bytes: Uint8Array, mode = 0o600, { replacesLink = false } = {}): Promise<void> {
+  for (let attempt = 1; ; attempt++) {
+    const file = await AtomicFile.create(path, mode, { replacesLink });
+    try {
+      await file.write(bytes);
+      return await file.commit();
+    } catch (error) {
+      // A starting service clears the partial files in its home, also one that a command or the node's manager is writing.
+      const wasCleared = error instanceof AppError && error.data.reason === 'ENOENT';
+      if (!wasCleared || attempt === WRITE_ATTEMPTS) throw error;
+    } finally {
+      await file.discard();
+    }
   }
 }
 
@@ -230,7 +238,7 @@ export async function clearAbandoned(path: string): Promise<void> {
 
 /**
  * Removes all partial files in `folder`. If `file` is given, removes only the partial files for that file name.
- * The caller must ensure that no other process is writing these files.
+ * Another process may write there meanwhile only with {@link writeFileAtomically}, which then begins again.
  */
 export async function clearPartialFiles(folder: string, file = ''): Promise<void> {
   const leftovers = (await readdir(folder)).filter((name) => name.startsWith(`.${file}`) && name.endsWith(partialSuffix));

@@ -1,9 +1,7 @@
 /** Reads and writes the small public files through which a node's processes inform each other. */
-import { randomUUID } from 'node:crypto';
 import { existsSync } from 'node:fs';
-import { dirname, join } from 'node:path';
 import type { z } from 'zod';
-import { partialSuffix, renameDurably, writeFileAtomically, writing } from '../../adapters/system/atomic-file.ts';
+import { writeFileAtomically } from '../../adapters/system/atomic-file.ts';
 import { textFile } from '../../adapters/system/text-file.ts';
 import { AppError } from '../../base/app-error.ts';
 import { utf8 } from '../../base/bytes.ts';
@@ -34,10 +32,7 @@ export async function jsonIn<Value>(path: string, schema: z.ZodType<Value>): Pro
 
 /** Writes the file if its text differs. A symbolic link is replaced, because a confined role could point it at another role's file. */
 export async function putText(path: string, text: string): Promise<void> {
-  if ((await textIn(path)) === text) return;
-  const next = join(dirname(path), `.${randomUUID()}${partialSuffix}`);
-  await writeFileAtomically(next, utf8(text));
-  await writing(path, () => renameDurably(next, path));
+  if ((await textIn(path)) !== text) await writeFileAtomically(path, utf8(text), 0o600, { replacesLink: true });
 }
 
 export function putJson(path: string, value: unknown): Promise<void> {

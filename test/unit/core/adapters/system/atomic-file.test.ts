@@ -4,10 +4,11 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, readlinkSync, rmSync
 import { type FileHandle, open, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import {
   AtomicFile,
   clearAbandoned,
+  clearPartialFiles,
   replacing,
   retryWhileHeld,
   writeFileAtomically,
@@ -29,6 +30,26 @@ test('removes only partial files that are no longer being written', async () => 
   } finally {
     rmSync(folder, { recursive: true });
   }
+});
+
+test('writes again if a starting service has cleared the partial file, but not for ever', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'atomic-file-'));
+  const path = join(folder, 'service.json');
+  const { commit } = AtomicFile.prototype;
+  const committing = vi.spyOn(AtomicFile.prototype, 'commit');
+  onTestFinished(() => {
+    committing.mockRestore();
+    rmSync(folder, { recursive: true });
+  });
+  async function clearFirst(this: AtomicFile) {
+    await clearPartialFiles(folder);
+    return commit.call(this);
+  }
+  committing.mockImplementationOnce(clearFirst);
+  await writeFileAtomically(path, Buffer.from('first'));
+  committing.mockImplementation(clearFirst);
+  await expect(writeFileAtomically(path, Buffer.from('second'))).rejects.toMatchObject({ code: 'DISK_NOT_WRITABLE' });
+  expect([readdirSync(folder), readFileSync(path, 'utf8')]).toEqual([['service.json'], 'first']);
 });
 
 // Windows may refuse to remove a folder that contains an open file.
