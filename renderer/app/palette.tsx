@@ -37,6 +37,11 @@ export function Palette({ isOpen, onClose, onTasks }: PaletteProps) {
   );
 }
 
+/** The focus belongs to an id. The first result always has the same one, so the focus stays on top when slower lists arrive. */
+function idOf(name: string, section: number, place: number): string {
+  return section === 0 && place === 0 ? 'first' : `${name}-${place}`;
+}
+
 function Results({ onClose, onTasks }: Omit<PaletteProps, 'isOpen'>) {
   const t = useTexts('app');
   const [, navigate] = useLocation();
@@ -48,8 +53,8 @@ function Results({ onClose, onTasks }: Omit<PaletteProps, 'isOpen'>) {
     ([name, entries]) => [name, entries.filter(({ label, detail }) => matches(search, label, detail))] as const,
   );
   const sections = [...matching, ...(search === '' ? [] : Object.entries(things))]
-    .map(([name, entries]) => ({ name, found: entries.map((entry, place) => ({ ...entry, id: `${name}-${place}` })) }))
-    .filter(({ found }) => found.length > 0);
+    .filter(([, entries]) => entries.length > 0)
+    .map(([name, entries], section) => ({ name, found: entries.map((entry, place) => ({ ...entry, id: idOf(name, section, place) })) }));
   const follow = (to: SearchEntry['to']) => {
     onClose();
     if (typeof to === 'string') navigate(to);

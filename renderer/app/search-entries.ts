@@ -95,9 +95,9 @@ export function useThings(search: string, limit: number): SearchSections {
   const mine = itemsOf(useCall('requirement.mine', asked, as('consumer')));
   const labels = { owner: people('role.owner'), consumer: people('role.consumer') };
   const persons = itemsOf(useCall('person.list', { ...asked, labels }, as()));
-  // The help's text has most words. Search it last, or it would take the focus before the member's own entries arrive.
-  const help = useHelpEntries(search, !isAsking);
   const flows = useFlows(search);
+  // The help's text has most words. Search it last, or a quick Enter would open it before the member's own entries arrive.
+  const help = useHelpEntries(search, !isAsking && !flows.isLoading);
   const nameOf = usePersonName();
   const titleOf = useRequestTitle();
   const sentenceOf = useRequestText();
@@ -135,8 +135,8 @@ export function useThings(search: string, limit: number): SearchSections {
     people: persons
       .filter((person) => !person.mine)
       .map((person) => ({ label: nameOf(person.address, onlyRole(person)), icon: UserRound, to: `/people/${person.address}` })),
-    // The first result keeps the focus, so these wait for the feeds.
-    ...(!flows.isLoading && { settings, help }),
+    settings,
+    help,
   };
 }
 
