@@ -33,6 +33,9 @@ describe('a full disk', () => {
     const piece = Buffer.alloc(1 << 16);
     try {
       for (let left = bavail * bsize - bytesLeft; left > 0; left -= piece.length) writeSync(file, piece, 0, Math.min(left, piece.length));
+    } catch (error) {
+      // The running network can take the last bytes first.
+      if ((error as NodeJS.ErrnoException).code !== 'ENOSPC') throw error;
     } finally {
       closeSync(file);
     }
