@@ -4,14 +4,17 @@
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
+import { z } from 'zod';
 import { freePorts } from '../../core/adapters/system/free-ports.ts';
 import type { Hex } from '../../core/base/bytes.ts';
+import { english } from '../../core/base/sentence.ts';
 import type { Requirement } from '../../core/proofs/conditions/words.ts';
 import { listDataset, readCatalogue } from '../../core/services/member/catalogue/catalogue.ts';
 import { advanceTable, importTable } from '../../core/services/member/datasets/tables.ts';
 import type { Participant } from '../../core/services/member/home/participant.ts';
 import { createParticipant } from '../../core/services/member/home/participant-home.ts';
+import { openProgram } from '../../core/services/member/program.ts';
 import { restoreHome } from '../../core/services/member/restore/restore.ts';
 import { advanceBuying, askFor, publishRequest, saveBought } from '../../core/services/member/trade/buying.ts';
 import { noteOfferRead } from '../../core/services/member/trade/offers-read.ts';
@@ -203,4 +206,23 @@ test('the balances of both markets are paid out', async () => {
   expect(await owner.credit(account.address)).toBe(earned);
   await owner.withdraw(account, receiver);
   expect([await owner.credit(account.address), await owner.coins(receiver)]).toEqual([0n, earned]);
+});
+
+test('a deletion does not wait for retired proxies that have been off for 30 days, and lists them as away', async () => {
+  const [first, second] = [await recorded('first.csv', 30), await recorded('second.csv', 31)];
+  for (const proxy of net.services.proxies.slice(0, 3)) await net.stop(proxy);
+  const faults: string[] = [];
+  const program = await openProgram(owner, { notify: () => undefined, log: (line) => faults.push(line), translate: english });
+  onTestFinished(() => program.close());
+  const deleted = (datasetId: Hex) => program.call('dataset.delete', { datasetId }, { isCommand: true });
+  expect(await deleted(first)).toMatchObject({ state: 'deleting' });
+
+  // The proxies would refuse the requests of a clock that is ahead, so the record is aged instead.
+  const schema = z.object({ version: z.literal(1), sinceMs: z.record(z.string(), z.int()) });
+  const keys = Object.keys((await owner.documents.load('failing-nodes', schema))?.sinceMs ?? {});
+  const sinceMs = Object.fromEntries(keys.map((key) => [key, Date.now() - 30 * DAY * 1000]));
+  await owner.documents.save('failing-nodes', schema, { version: 1, sinceMs });
+  const { state, nodes } = await deleted(second);
+  expect([state, ...nodes.map((node) => node.state)]).toEqual(['deleted', 'deleted', 'deleted', 'deleted', 'away', 'away', 'away']);
+  expect(faults).toEqual([]);
 });

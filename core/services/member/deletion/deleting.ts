@@ -25,13 +25,12 @@ import { type Member, whileOnline } from '../member.ts';
 import type { Caller } from '../progress.ts';
 import { finishSending, isDraft, unendedSales, withdrawOffers } from '../trade/withdrawal.ts';
 import { askNodes } from './nodes.ts';
+import { awaitedNodes } from './retired.ts';
 
 /** The pause before the nodes are asked again equals the age of the deletion, within these bounds. */
 const PAUSE_SECONDS = { least: 30, most: 6 * 3600 };
 /** A storage node may see a block this much later. Until then it names the deadline of an offer that was just taken back. */
 const LAG_MS = 1500;
-/** A retired node may be switched off for good. It is not asked any more after this time, and the list shows its last answer. */
-const RETIRED_MS = 30 * 24 * 3_600_000;
 
 /**
  * Saves the owner's decision. The agenda's job `deletion` does the rest.
@@ -84,8 +83,7 @@ export async function advanceDeletion(member: Member, datasetId: Hex, { signal }
       deletion = { ...deletion, nodes: await askNodes(participant, deletion, sent, signal) };
     }
   } else if (!deletion.isUnlisted && (await hasListing(participant, datasetId))) await unlist(participant, deletion);
-  const ageMs = clock.nowMs() - deletion.askedAtMs;
-  const left = deletion.nodes.filter(({ state, retired }) => state !== 'deleted' && (state === 'kept' || !retired || ageMs < RETIRED_MS));
+  const left = await awaitedNodes(participant, begun, deletion.nodes);
   const next: Deletion = { ...deletion, state: left.length === 0 ? 'deleted' : 'deleting' };
   if (!isDeepStrictEqual(next, begun)) {
     await saveDeletion(documents, next);
@@ -93,6 +91,7 @@ export async function advanceDeletion(member: Member, datasetId: Hex, { signal }
   }
   if (left.length === 0) return { kind: 'done' };
   const now = Number(await trade.timeSeconds());
+  const ageMs = clock.nowMs() - deletion.askedAtMs;
   const pause = Math.min(Math.max(Math.floor(ageMs / 1000), PAUSE_SECONDS.least), PAUSE_SECONDS.most);
   const ends = left.flatMap(({ until }) => (until !== null && until > now ? until : []));
   // A feed has hundreds of such deletions, and nobody waits for them. So it does not ask whether a node lets go early.
