@@ -3,7 +3,7 @@ import { Seeded } from '../seeded.ts';
 import { type Check, checks, type Observed } from './checks.ts';
 import { noteDaysAtRisk } from './deadlines.ts';
 import { events, fleetEvents } from './events.ts';
-import { costSoFar, growthOf, type Sample, sampleOfDay } from './growth.ts';
+import { changedFiles, costSoFar, growthOf, type Sample, sampleOfDay } from './growth.ts';
 import { awaitAnnouncements } from './health.ts';
 import { type Trade, takeSnapshot } from './snapshot.ts';
 import type { Actor, Event, Steps } from './steps.ts';
@@ -132,6 +132,7 @@ export async function play(world: World, days: number, eventNames: readonly stri
     await check('daily', observed);
     if (isCalm) await check('calm', observed);
     if (!isLast) continue;
+    if (growthOf(samples).length > 0) world.story.add(`the owners' files have changed: ${changedFiles(samples).join(', ')}`);
     await check('end', observed);
     const datasets = payments.filter((trade) => trade.day === null);
     const orders = datasets.filter(({ owner }) => owner !== world.plant.owner.address).length;
