@@ -6,6 +6,7 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
+import { ClockWatch } from '../../../adapters/system/clock-watch.ts';
 import { deleteSummaries } from '../../../adapters/viewer/summaries.ts';
 import { AppError, isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
@@ -83,7 +84,7 @@ export async function advanceDeletion(member: Member, datasetId: Hex, { signal }
       deletion = { ...deletion, nodes: await askNodes(participant, deletion, sent, signal) };
     }
   } else if (!deletion.isUnlisted && (await hasListing(participant, datasetId))) await unlist(participant, deletion);
-  const left = await awaitedNodes(participant, begun, deletion.nodes);
+  const left = await awaitedNodes(participant, begun, deletion.nodes, new ClockWatch(participant.home, clock).trustedMs());
   const next: Deletion = { ...deletion, state: left.length === 0 ? 'deleted' : 'deleting' };
   if (!isDeepStrictEqual(next, begun)) {
     await saveDeletion(documents, next);

@@ -12,7 +12,8 @@ const failingSchema = z.strictObject({ version: z.literal(1), sinceMs: z.record(
 
 type Nodes = Deletion['nodes'];
 
-const hasFailed = ({ retired, state }: Nodes[number]) => retired && state !== 'deleted' && state !== 'kept';
+const hasAccepted = ({ state }: Nodes[number]) => state === 'deleted' || state === 'kept';
+const hasFailed = (node: Nodes[number]) => node.retired && !hasAccepted(node);
 
 /**
  * Returns the nodes that a deletion must ask again. All deletions of a home share the patience for a node.
@@ -22,18 +23,20 @@ export async function awaitedNodes(
   { documents, clock }: Pick<LocalHome, 'documents' | 'clock'>,
   before: Pick<Deletion, 'askedAtMs' | 'nodes'>,
   nodes: Nodes,
+  trustedMs: number,
 ): Promise<Nodes> {
-  const nowMs = clock.nowMs();
+  // An earlier confirmation does not show that the node still runs.
+  const asked = nodes.filter(
+    (node) => !before.nodes.some(({ signingKey, state }) => signingKey === node.signingKey && state === 'deleted'),
+  );
   const known = (await documents.load(failingDocument, failingSchema))?.sinceMs ?? {};
   const sinceMs = { ...known };
-  for (const node of nodes) {
-    // An earlier confirmation does not show that the node still runs.
-    if (before.nodes.some(({ signingKey, state }) => signingKey === node.signingKey && state === 'deleted')) continue;
-    if (hasFailed(node)) sinceMs[node.signingKey] ??= nowMs;
+  // Only an accepted request shows that this computer is online, and that its clock is right.
+  for (const node of asked.some(hasAccepted) ? asked : [])
+    if (hasFailed(node)) sinceMs[node.signingKey] ??= clock.nowMs();
     else delete sinceMs[node.signingKey];
-  }
   if (!isDeepStrictEqual(sinceMs, known)) await documents.save(failingDocument, failingSchema, { version: 1, sinceMs });
   const isGivenUp = (node: Nodes[number]) =>
-    hasFailed(node) && nowMs - Math.min(before.askedAtMs, sinceMs[node.signingKey] ?? nowMs) >= PATIENCE_MS;
+    hasFailed(node) && trustedMs - Math.min(before.askedAtMs, sinceMs[node.signingKey] ?? Infinity) >= PATIENCE_MS;
   return nodes.filter((node) => node.state !== 'deleted' && !isGivenUp(node));
 }

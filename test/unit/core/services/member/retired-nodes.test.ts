@@ -23,9 +23,14 @@ function nodeOf(state: Node['state'], retired = true, number = 1): Node {
 /** Returns whether a deletion that began on the day `began` still waits after this answer. */
 function newHome() {
   const documents = new MemoryDocuments();
-  return async (day: number, node: Node, { began = day, before = [] as Node[] } = {}) => {
+  return async (
+    day: number,
+    node: Node,
+    { began = day, before = [] as Node[], trustedDay = day, other = 'deleted' as Node['state'] } = {},
+  ) => {
     const home = { documents, clock: { nowMs: () => day * DAY_MS } as LocalHome['clock'] };
-    return (await awaitedNodes(home, { askedAtMs: began * DAY_MS, nodes: before }, [node])).length > 0;
+    const nodes = [node, nodeOf(other, false, 9)];
+    return (await awaitedNodes(home, { askedAtMs: began * DAY_MS, nodes: before }, nodes, trustedDay * DAY_MS)).includes(node);
   };
 }
 
@@ -69,4 +74,16 @@ test('a deletion never gives up on a node in service, and its 30 days begin when
   await waits(0, nodeOf('away', false));
   expect(await waits(1000, nodeOf('away', false), { began: 0 })).toBe(true);
   expect(await waits(1001, nodeOf('away'))).toBe(true);
+});
+
+test.each(['refused', 'away'] as const)('the 30 days do not begin while all other nodes are "%s", as with a wrong clock', async (other) => {
+  const waits = newHome();
+  await waits(-400, nodeOf('away'), { other });
+  expect(await waits(0, nodeOf('away'))).toBe(true);
+});
+
+test('a jump of the clock does not count', async () => {
+  const waits = newHome();
+  await waits(0, nodeOf('away'));
+  expect(await waits(400, nodeOf('away'), { began: 0, trustedDay: 1, other: 'refused' })).toBe(true);
 });
