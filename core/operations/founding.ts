@@ -28,6 +28,8 @@ const newNetwork = reach.extend({
 export const foundingOperations = {
   'ownNetwork.init': noWindow.task(newNetwork, shape.extend({ development: z.boolean(), groups: z.array(z.int()) })),
   'ownNetwork.initNode': noWindow.task(place.extend({ name: shortName.optional() }), done),
+  /** Creates a node together with a network of this one company. Afterwards the node is stopped. Safe to repeat. */
+  'ownNetwork.foundNode': noWindow.task(place.extend({ name: shortName }), done),
   'ownNetwork.initAuthority': noWindow.task(
     reach.extend({ name: shortName, port }),
     z.strictObject({ name: shortName, address: line(400), account: address }),
