@@ -1,5 +1,7 @@
 /** Assembles and runs the command line. */
 
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import { Command, CommanderError } from 'commander';
 import { preventCoreFiles } from '../adapters/system/core-files.ts';
 import { release } from '../base/release.ts';
@@ -78,9 +80,18 @@ export function commandLine(): Command {
     if (command.optsWithGlobals().json) chooseJson();
     const { onSlowService } = await import('../adapters/http/connection/slow-services.ts');
     onSlowService((notice) => warn(english(notice)));
+    await reachOwnNodeLocally(command);
     await completeIds(command);
   });
   return program;
+}
+
+/** A command that names a node's folder runs on that node's computer, which may be unable to reach the node's public name. */
+async function reachOwnNodeLocally(command: Command): Promise<void> {
+  const { home, networkHome } = command.opts<{ home?: string; networkHome?: string }>();
+  for (const folder of [home, networkHome])
+    if (folder !== undefined && existsSync(join(folder, 'node.json')))
+      (await import('../services/company/own-port.ts')).routeToOwnNode(folder);
 }
 
 /** Adds the shared options and `~` to every command. Also makes the `commander` library throw an error instead of exiting the process. */

@@ -411,6 +411,7 @@ export const jsonFields = {
   'node add': plan,
   'node remove': plan,
   'node move': plan,
+  'node close-old-ports': object({ port: int }),
 
   'node ceremony': plan,
   'ceremony begin': object(ceremony),

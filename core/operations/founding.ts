@@ -28,8 +28,12 @@ const newNetwork = reach.extend({
 export const foundingOperations = {
   'ownNetwork.init': noWindow.task(newNetwork, shape.extend({ development: z.boolean(), groups: z.array(z.int()) })),
   'ownNetwork.initNode': noWindow.task(place.extend({ name: shortName.optional() }), done),
-  /** Creates a node together with a network of this one company. Afterwards the node is stopped. Safe to repeat. */
-  'ownNetwork.foundNode': noWindow.task(place.extend({ name: shortName }), done),
+  /**
+   * Creates a node with a network of this one company, or converts a sole operator's stopped network. Safe to repeat.
+   * With `startsLater`, a port that cannot be opened now is only a warning.
+   */
+  'ownNetwork.foundNode': noWindow.task(place.extend({ name: shortName.optional(), startsLater: z.boolean().optional() }), done),
+  'ownNetwork.closeOldPorts': noWindow.task(plan, done),
   'ownNetwork.initAuthority': noWindow.task(
     reach.extend({ name: shortName, port }),
     z.strictObject({ name: shortName, address: line(400), account: address }),

@@ -19,11 +19,16 @@ export async function hostToBind(host: string, port: number): Promise<string> {
   return (await canListen(ALL_ADDRESSES, 0)) ? ALL_ADDRESSES : ALL_IPV4;
 }
 
-export function canListen(host: string, port: number): Promise<boolean> {
+export async function canListen(host: string, port: number): Promise<boolean> {
+  return (await listenFailureOf(host, port)) === null;
+}
+
+/** Returns the system's error code, or null if the port can be opened. */
+export function listenFailureOf(host: string, port: number): Promise<string | null> {
   return new Promise((resolve) => {
     const server = createServer((socket) => socket.destroy());
-    server.once('error', () => resolve(false));
-    server.listen(port, host, () => server.close(() => resolve(true)));
+    server.once('error', (error: NodeJS.ErrnoException) => resolve(String(error.code)));
+    server.listen(port, host, () => server.close(() => resolve(null)));
   });
 }
 

@@ -1,5 +1,8 @@
 /** Tells an operator what to do until the network lists the node. */
+import { hostAndPort } from '../../base/hosts.ts';
 import type { NodeStatusView } from '../../operations/node-status.ts';
+import { isFounded, type NodeSettings } from '../../services/company/node-folder.ts';
+import { frontListenOf } from '../../services/company/node-place.ts';
 import { command, shellWord } from '../turns.ts';
 
 export function nextStep(membership: NodeStatusView['membership'], address: string, home: string): string[] {
@@ -8,10 +11,23 @@ export function nextStep(membership: NodeStatusView['membership'], address: stri
       'Send the whole address to the company that founds the network or invites you.',
       `Then approve with: ${command('authorities approve', home)}`,
     ],
-    unlisted: [`When every company runs its node, one of them passes the others' addresses to: ${command('node add ADDRESS...', home)}`],
+    unlisted: isFounded(home)
+      ? [
+          'Members still use the old ports. The next step moves them to one, and hands control to your authority for good.',
+          `While the node runs, confirm it with: ${command(`node add ${shellWord(address)} --hand-over`, home)}`,
+        ]
+      : [`When every company runs its node, one of them passes the others' addresses to: ${command('node add ADDRESS...', home)}`],
     outdated: [`The network does not know this address yet. Propose it with: ${command(`node add ${shellWord(address)}`, home)}`],
     listed: [],
     removed: ['The network does not list your company any more.'],
   };
   return steps[membership];
+}
+
+/** Says what the firewall of a company that is alone must allow. */
+export function firewallLines({ place }: NodeSettings): string[] {
+  const { host, port, listen, reverseProxy } = place;
+  if (host === undefined) return [];
+  const lines = [`Members must reach ${hostAndPort({ host, port })}. Open this one TCP port in your firewall.`];
+  return (listen ?? reverseProxy) === undefined ? lines : [...lines, `Forward its connections to ${hostAndPort(frontListenOf(place))}.`];
 }

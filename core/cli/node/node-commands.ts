@@ -8,6 +8,7 @@ import { addPlanCommands } from './plan-commands.ts';
 export function nodeCommand(): Command {
   const node = new Command('node').description("run your company's part of a network: authority, validators and storage");
   homeCommand(node, 'up', 'create or start the node, and print its address', { home: "the node's folder" })
+    .option('--found', "found a network that your company runs alone, or move a sole operator's network to one port")
     .option('--name <text>', "your company's name")
     .option('--host <name>', 'host name or IP address at which other machines reach the node (default: only this machine)')
     .option('--port <number>', 'the port that members dial (at first 17800, or 443 with --reverse-proxy)')

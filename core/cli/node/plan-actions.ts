@@ -1,11 +1,13 @@
 /** Implements `vouchsafe node add`, `remove` and `move`. */
 import { english, type LocalizedText } from '../../base/sentence.ts';
+import { isAloneIn, readNode } from '../../services/company/node-folder.ts';
 import type { FoundingProgress } from '../../sharing/nodes/founding-progress.ts';
 import { type PlanProgress, planStep } from '../../sharing/nodes/plan-progress.ts';
 import { withOperator } from '../network/with-operator.ts';
 import { addResult, print, printMessage } from '../output.ts';
 import { abortingOnStop } from '../stop-signals.ts';
 import { type HomeOptions, lockOf } from '../unlock.ts';
+import { firewallLines } from './next-step.ts';
 import { type PlaceFlags, placeFrom } from './up-action.ts';
 
 interface PlanOptions extends HomeOptions {
@@ -35,14 +37,28 @@ export async function move(options: PlanOptions & PlaceFlags & { readonly newCer
   );
 }
 
+export async function closeOldPorts(options: Omit<PlanOptions, 'wait'>): Promise<void> {
+  const locksOutOlderMembers = options.lockOutOlderMembers === true;
+  await withOperator(options, (call) => call('ownNetwork.closeOldPorts', { locksOutOlderMembers }));
+  const { place } = await readNode(options.home);
+  addResult<'node close-old-ports'>({ port: place.port });
+  print(`Members now reach the network only at port ${place.port}. A member who was offline since the move needs the new network.json.`);
+}
+
 async function run(options: PlanOptions, propose: Propose): Promise<void> {
   const proposed = await propose({ locksOutOlderMembers: options.lockOutOlderMembers === true });
   if (proposed === null) {
     addResult<'node add'>({ ...noPlan, state: 'done' });
     return print('The change is already in effect.');
   }
+  if (proposed.state === 'approvals' && (await isAloneIn(options.home)))
+    printMessage(`Open port ${(await readNode(options.home)).place.validatorPort} in your firewall, for the other companies' validators.`);
   await followPlan(proposed, options);
   if (!options.wait) return;
+  if (await isAloneIn(options.home)) {
+    print('The change is in effect. Running members follow by themselves while the former address answers.');
+    return print('Give all others the new network.json, and save a new backup.', ...firewallLines(await readNode(options.home)));
+  }
   print('The change is in effect. Give new members only the new network.json.');
   print('Every company should now make a new backup and destroy its old ones.');
   print('Before a node is switched off, check with `vouchsafe node status` that the others have its files.');

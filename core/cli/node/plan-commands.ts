@@ -1,4 +1,4 @@
-/** Defines `vouchsafe node add`, `remove`, `move` and `ceremony`. */
+/** Defines `vouchsafe node add`, `remove`, `move`, `close-old-ports` and `ceremony`. */
 import { type Command, Option } from 'commander';
 import { homeCommand } from '../home-command.ts';
 
@@ -32,6 +32,12 @@ export function addPlanCommands(node: Command): void {
     .option('--private-key <file>', 'the private key of that certificate')
     .option('--direct', 'drop an earlier --listen, --reverse-proxy and --certificate')
     .action(async (options) => (await import('./plan-actions.ts')).move(options));
+
+  homeCommand(node, 'close-old-ports', "close the ports that a sole operator's network had before it moved to one", {
+    home: "your node's folder",
+  })
+    .option('--lock-out-older-members', 'confirm that members with an older Vouchsafe lose their last chain node')
+    .action(async (options) => (await import('./plan-actions.ts')).closeOldPorts(options));
 
   homeCommand(node, 'ceremony', 'propose new proving keys, to which every node contributes', { home: "your node's folder" })
     .argument('[file]', 'powersOfTau28_hez_final_17.ptau or ppot_0080_17.ptau; without a file, the nodes make phase 1 too')

@@ -5,7 +5,7 @@ import type { ServiceLog } from '../../adapters/http/server/http-service.ts';
 import { keepHeapSmall } from '../../adapters/system/small-heap.ts';
 import { bareHost } from '../../base/hosts.ts';
 import { textIn } from '../../services/company/files.ts';
-import { ownNodeCard } from '../../services/company/node-folder.ts';
+import { isAloneIn, ownNodeCard, readNode } from '../../services/company/node-folder.ts';
 import { membershipOf } from '../../services/node/membership.ts';
 import { startNode } from '../../services/node-runtime/manager.ts';
 import { readNetworkFile } from '../../sharing/network-file.ts';
@@ -15,8 +15,9 @@ import type { MetricsOptions } from '../hosting/metrics-option.ts';
 import { type ReachOptions, reachOf } from '../hosting/reach-options.ts';
 import { withOperator } from '../network/with-operator.ts';
 import { addResult, print, printEvent, printFields, printLog } from '../output.ts';
+import { command } from '../turns.ts';
 import { type HomeOptions, lockOf, newLockOf } from '../unlock.ts';
-import { nextStep } from './next-step.ts';
+import { firewallLines, nextStep } from './next-step.ts';
 import { runUntilStopped } from './until-stopped.ts';
 
 export interface PlaceFlags extends ReachOptions {
@@ -28,6 +29,7 @@ export interface PlaceFlags extends ReachOptions {
 }
 
 interface UpOptions extends HomeOptions, PlaceFlags, MetricsOptions {
+  readonly found?: boolean;
   readonly name?: string;
   readonly start?: boolean;
   readonly keysFolder?: string;
@@ -39,7 +41,11 @@ export async function up(options: UpOptions): Promise<void> {
   const exists = await HomeStore.exists(join(home, 'operator'));
   if (!exists && name === undefined) throw argumentInvalid(`there is no node in ${home}; to create one, specify --name and --host`);
   const lock = await (exists ? lockOf(options) : newLockOf(options, 'New passphrase for the node: '));
-  await withOperator(options, (call) => call('ownNetwork.initNode', { name, ...place }));
+  await withOperator(options, (call) =>
+    options.found
+      ? call('ownNetwork.foundNode', { name, ...place, startsLater: options.start === false })
+      : call('ownNetwork.initNode', { name, ...place }),
+  );
   const card = await ownNodeCard(home);
   const result = { name: card.authority.name, address: nodeAddress(card) };
   if (options.start === false) {
@@ -77,10 +83,16 @@ function listenAddress(text: string): { host: string; port: number } {
 
 async function describe(home: string, card: NodeCard): Promise<void> {
   const address = nodeAddress(card);
-  const ports = `${new URL(card.url).port || 443} for members, ${card.validators[0]?.port} for validators`;
+  const isAlone = await isAloneIn(home);
+  const forMembers = `${new URL(card.url).port || 443} for members`;
+  const ports = isAlone ? forMembers : `${forMembers}, ${card.validators[0]?.port} for validators`;
   printFields({ company: card.authority.name, address, ports });
   if (card.url.startsWith('http:')) print('Only this machine can reach the node, because it has no --host.');
+  if (isAlone) for (const line of firewallLines(await readNode(home))) print(line);
+
   const file = await textIn(join(home, 'network.json'));
   const membership = file === undefined ? 'waiting' : membershipOf(card, readNetworkFile(file).network);
   for (const line of nextStep(membership, address, home)) print(line);
+  if (isAlone && membership === 'listed')
+    print(`While the node runs, invite a company with: ${command('node invite --for NAME --out FILE', home)}`);
 }

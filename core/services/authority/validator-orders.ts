@@ -5,7 +5,12 @@ import { sendOrder } from '../../adapters/chain/membership-orders.ts';
 import { requireCaughtUp, requireQuorumAfter } from '../../adapters/validator/learner-check.ts';
 import { fromHex, toHex } from '../../base/bytes.ts';
 import { decodeMembershipOrder, encodeMembershipOrder, type MembershipOrder } from '../../ledger/system-transactions.ts';
+import type { ListedValidator, ValidatorList } from '../../ledger/validators.ts';
 import type { AuthoritiesCall } from '../../sharing/authorities/calls.ts';
+import type { Network } from '../../sharing/network-file.ts';
+import { authorityNodeCard } from '../company/node-cards.ts';
+import { LOOPBACK } from '../company/node-place.ts';
+import { readServiceDescription } from '../hosting/service-description.ts';
 import type { AuthorityContext } from './context.ts';
 
 type OrderContext = Pick<AuthorityContext, 'provider' | 'random'> & { readonly followed: Pick<AuthorityContext['followed'], 'network'> };
@@ -17,10 +22,23 @@ export function orderIn({ followed }: OrderContext, call: AuthoritiesCall): Memb
 }
 
 /** Checks that the chain keeps its quorum after a plan's order. @throws AppError `MEMBERSHIP_CHANGE_REFUSED`, `VALIDATORS_OUTDATED` */
-export async function requireStepReady({ followed, provider }: OrderContext, order: MembershipOrder): Promise<void> {
-  const { validators } = await askValidators(provider, followed.network);
-  if (order.changesGroups) await requireCaughtUp(provider, validators, order);
-  else await requireQuorumAfter(provider, validators, order);
+export async function requireStepReady(context: OrderContext & { readonly home?: string }, order: MembershipOrder): Promise<void> {
+  const { followed, provider, home } = context;
+  const dialled = await dialledFrom(home, followed.network);
+  const present = dialled((await askValidators(provider, followed.network)).validators);
+  const next = { ...order, validators: dialled(order.validators) };
+  if (order.changesGroups) await requireCaughtUp(provider, present, next);
+  else await requireQuorumAfter(provider, present, next);
+}
+
+/** A founded node calls its own validators over loopback, because it may be unable to reach its public name. Alone, it has them all. */
+async function dialledFrom(pkgHome: string | undefined, { nodes }: Network): Promise<(list: ValidatorList) => ValidatorList> {
+  const own = pkgHome === undefined ? undefined : (await authorityNodeCard(pkgHome))?.validators[0];
+  if (pkgHome === undefined || own === undefined) return (list) => list;
+  if ((await readServiceDescription(pkgHome)).listen.front?.localPort === undefined) return (list) => list;
+  // A node at ::1 does not listen in IPv4, once it has other companies.
+  const isOwn = ({ host, port }: ListedValidator) => nodes?.length === 1 || (host === own.host && port === own.port && host !== '::1');
+  return (list) => list.map((group) => group.map((each) => (isOwn(each) ? { ...each, host: LOOPBACK, port: own.port } : each)));
 }
 
 /** Sends an approved order, unless its epoch has ended. Safe to repeat. @throws AppError `MEMBERSHIP_CHANGE_REFUSED`, `CHAIN_*` */

@@ -13,6 +13,8 @@ const dutiesSchema = z.object({
   validators: keys.optional(),
   /** Signing keys. */
   storage: keys.optional(),
+  /** The most companies at the end of a running plan. */
+  companies: z.int().optional(),
 });
 export type Duties = z.infer<typeof dutiesSchema>;
 

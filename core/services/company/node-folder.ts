@@ -19,6 +19,15 @@ export const nodeSettingsSchema = z.strictObject({
   /** The name of each storage node's home, in the order of the card. */
   storage: z.array(z.string().regex(/^proxy-\d+$/)),
   card: nodeCardSchema,
+  /** Set by `node up --found`. The folder's first validators then share the node's port and its ledger. */
+  founded: z
+    .strictObject({
+      /** The port of 127.0.0.1 at which the front serves the node's own processes. */
+      localPort: nodePlaceSchema.shape.port,
+      /** Whether the ports from `network create` are bound to loopback. */
+      closesOldPorts: z.boolean(),
+    })
+    .optional(),
 });
 /** The content of `node.json`. */
 export type NodeSettings = z.infer<typeof nodeSettingsSchema>;
@@ -30,6 +39,19 @@ export type RoleName = (typeof roleNames)[number];
 /** The first validator is the company's chain endpoint, and the node from which its authority reads. */
 export const endpointHome = 'validators/validator-1';
 export const validatorHomes = Array.from({ length: nodeValidatorsMax }, (_, position) => `validators/validator-${position + 1}`);
+
+/** Tells the validators of a founded node, which cannot see `node.json` under systemd, whether the company is alone. */
+export const foundedFile = 'validators/founded.json';
+const foundedSchema = z.object({ isAlone: z.boolean() });
+
+export function isFounded(home: string): boolean {
+  return existsSync(join(home, foundedFile));
+}
+
+/** Whether the folder is a founded node without other companies. */
+export async function isAloneIn(home: string): Promise<boolean> {
+  return (await jsonIn(join(home, foundedFile), foundedSchema))?.isAlone === true;
+}
 
 export function isNode(home: string): boolean {
   return existsSync(join(home, 'node.json'));

@@ -26,8 +26,14 @@ const listen = z.strictObject({
     .strictObject({ certificate: z.string().max(4096), privateKey: z.string().max(4096) })
     .or(z.literal('sealed'))
     .optional(),
-  /** The service's URLs on the members' port of its node. The first is the current one. */
-  front: z.strictObject({ urls: z.array(serviceUrl).min(1).max(16).readonly() }).optional(),
+  front: z
+    .strictObject({
+      /** The service's URLs on the members' port of its node. The first is the current one. */
+      urls: z.array(serviceUrl).min(1).max(16).readonly(),
+      /** The port of 127.0.0.1 at which the service reaches the other roles of a founded node. */
+      localPort: z.int().min(1).max(65535).optional(),
+    })
+    .optional(),
 });
 /** The listen address in `service.json`. */
 export type ServicePlace = z.infer<typeof listen>;

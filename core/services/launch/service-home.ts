@@ -12,6 +12,7 @@ import { ChainIndex } from '../../adapters/chain/index/chain-index.ts';
 import { indexedMarkets } from '../../adapters/chain/index/indexed-trade.ts';
 import { homeDocuments } from '../../adapters/home/home-documents.ts';
 import { HomeStore } from '../../adapters/home/home-store.ts';
+import { addLocalRoute } from '../../adapters/http/connection/local-routes.ts';
 import { addressFor, type ListenAddress, type RunningService, type ServiceLog } from '../../adapters/http/server/http-service.ts';
 import { readGenesisFile } from '../../adapters/ledger/genesis-file.ts';
 import { systemRandom } from '../../adapters/system/system-random.ts';
@@ -93,6 +94,7 @@ export async function startOpened(
   const { world } = scheduler;
   try {
     const description = await readServiceDescription(store.folder);
+    routeToLocalPort(store.folder, description.listen, scheduler.signal);
     const running =
       description.service === 'validator'
         ? await startOrderingValidator(description, store, log, onFailure, { world, parentWorld, colocated })
@@ -105,6 +107,13 @@ export async function startOpened(
     await store.close();
     throw error;
   }
+}
+
+function routeToLocalPort(home: string, { front }: ServicePlace, stopped: AbortSignal): void {
+  if (front?.localPort === undefined) return;
+  const origins = front.urls.map((url) => new URL(url).origin);
+  const remove = addLocalRoute(home, async (origin) => (origins.includes(origin) ? front.localPort : undefined));
+  stopped.addEventListener('abort', remove);
 }
 
 /** All validators in this process use the same signature cache. */

@@ -55,7 +55,8 @@ export async function companyNetwork(home: string): Promise<HeldNetwork> {
   const pkg = join(home, 'pkg');
   if (![networkFileName, 'service.json'].every((name) => existsSync(join(pkg, name)))) return known;
   const followed = await networkIn(pkg);
-  const isNewer = followed.network.serial > known.network.serial && (followed.network.authorities?.members.length ?? 1) > 1;
+  const { serial, authorities, nodes } = followed.network;
+  const isNewer = serial > known.network.serial && ((authorities?.members.length ?? 1) > 1 || nodes !== undefined);
   if (isNewer) await writeFileAtomically(join(home, networkFileName), utf8(followed.text));
   const description = await readServiceDescription(pkg);
   return withOwnNode(isNewer ? followed : known, description.service === 'pkg' ? description.rpcUrl : undefined);

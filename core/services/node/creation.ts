@@ -21,7 +21,7 @@ import { type NodeCard, nodeAddress, signNodeCard } from '../../sharing/nodes/ca
 import { nodeUrls } from '../../sharing/nodes/urls.ts';
 import { openAuthorityKeys, publicKeysOf } from '../authority/keys.ts';
 import { putJson, textIn } from '../company/files.ts';
-import { FORMER_PLACES_MAX, isNode, type NodeSettings, nodeSettingsSchema, readNode } from '../company/node-folder.ts';
+import { FORMER_PLACES_MAX, isNode, type NodeSettings, nodeSettingsSchema, readNode, validatorHomes } from '../company/node-folder.ts';
 import {
   checkPlace,
   defaultPorts,
@@ -32,10 +32,11 @@ import {
   originOf,
   settingsInvalid,
 } from '../company/node-place.ts';
+import { readServiceDescription } from '../hosting/service-description.ts';
 import { type Certificates, certificatesIn, certifyHost, saveCertificates, withHost } from './certificates.ts';
 import { closing, createHomes, LOCAL_PORTS } from './homes.ts';
 import { writeRoleFiles } from './role-files.ts';
-import { portsInUse, presentAuthority } from './take-over.ts';
+import { type PresentAuthority, portsInUse, presentAuthority } from './take-over.ts';
 
 /** An omitted setting keeps its value. The port 0 of a new node means any free port. */
 type PlaceOptions = { readonly [Name in keyof NodePlace]?: NodePlace[Name] | undefined };
@@ -47,6 +48,8 @@ interface NodeOptions extends PlaceOptions {
   readonly name?: string | undefined;
   /** Drops the stored `listen`, `reverseProxy` and `tls`. */
   readonly direct?: boolean | undefined;
+  /** Makes a sole operator's folder a founded node, which can serve its network alone. */
+  readonly isFounder?: boolean | undefined;
 }
 
 /** The part of a card that no move changes. */
@@ -73,7 +76,9 @@ export async function createNode(options: NodeOptions): Promise<{ card: NodeCard
 export async function prepareMove(options: NodeOptions & { readonly newCertificate?: boolean | undefined }) {
   const { home, newCertificate } = options;
   const known = await readNode(home);
-  const place = await changedPlace(known.place, options);
+  // Members on this machine follow through the former port, which speaks no TLS. So a first host name needs another port.
+  const firstPort = known.place.host === undefined && options.host !== undefined ? usualPort(options) : undefined;
+  const place = await changedPlace(known.place, { ...options, port: options.port || firstPort }, known.founded);
   if (newCertificate && !isPinned(place))
     throw settingsInvalid(say`This node uses no certificate of its own.`, say`To renew a public certificate, replace its files.`);
   // Replace only the root that the network lists, so a repeated move keeps the one that waits for approval.
@@ -94,34 +99,58 @@ async function createFolder(options: NodeOptions): Promise<NodeCard> {
   const { home, lock } = options;
   const present = await presentAuthority(home, lock);
   const name = checkedName(options, present?.isSole && options.name !== undefined ? undefined : present?.name);
-  const host = options.host ?? (present?.url.startsWith('https:') ? bareHost(new URL(present.url).hostname) : undefined);
-  const taken = [...(await portsInUse(home)), options.port, options.validatorPort, options.listen?.port];
-  const free = (await freePorts(2 + LOCAL_PORTS + taken.length)).filter((port) => !taken.includes(port));
-  const portFor = (given: number | undefined, usual: number) => (host === undefined || given === 0 ? (free.shift() as number) : usual);
-  const port = portFor(options.port, options.reverseProxy === undefined ? defaultPorts.port : 443);
-  const validatorPort = portFor(options.validatorPort, defaultPorts.validatorPort);
-  const place = await changedPlace({ host, port, validatorPort }, options);
+  const { place, free } = await firstPlace(options, present);
+  const founded = options.isFounder ? { localPort: free.shift() as number, closesOldPorts: false } : undefined;
 
   const homes = await createHomes(home, lock, free);
   const keys = { ...homes, authority: { name, ...publicKeysOf(homes.authority) } };
   const front = await HomeStore.openOrCreate(join(home, 'front'), lock);
   const root = await closing(front, () => certifyHost(homeDocuments(front), hostnameOf(place)));
   const card = cardFor(place, keys, root, homes.authority.requestKey);
-  return saveNode(home, { version: 1, place, formerPlaces: [], storage: homes.storageHomes, card });
+  return saveNode(home, { version: 1, place, formerPlaces: [], storage: homes.storageHomes, card, founded });
+}
+
+/** Returns the place of a new node, and further free ports for its roles. Changes nothing. */
+export async function firstPlace(options: NodeOptions, present: PresentAuthority | undefined) {
+  const host = options.host ?? (present?.url.startsWith('https:') ? bareHost(new URL(present.url).hostname) : undefined);
+  const taken = [...(await portsInUse(options.home, false)), options.port, options.validatorPort, options.listen?.port];
+  const free = (await freePorts(3 + LOCAL_PORTS + taken.length)).filter((port) => !taken.includes(port));
+  const portFor = (given: number | undefined, usual: number) => (host === undefined || given === 0 ? (free.shift() as number) : usual);
+  const port = portFor(options.port, usualPort(options));
+  const validatorPort = portFor(options.validatorPort, defaultPorts.validatorPort);
+  return { place: await changedPlace({ host, port, validatorPort }, options, undefined), free };
+}
+
+function usualPort({ reverseProxy }: NodeOptions): number {
+  return reverseProxy === undefined ? defaultPorts.port : 443;
 }
 
 async function correctNode(options: NodeOptions): Promise<NodeCard> {
   const known = await readNode(options.home);
   checkedName(options, known.card.authority.name);
-  const place = await changedPlace(known.place, options);
-  if (canonicalize(place) === canonicalize(known.place)) return known.card;
+  const place = await changedPlace(known.place, options, known.founded);
+  const founded =
+    known.founded ?? (options.isFounder ? { localPort: await furtherPort(options.home, place), closesOldPorts: false } : undefined);
+  if (canonicalize(place) === canonicalize(known.place) && founded === known.founded) return known.card;
   const publicPart = (of: NodePlace) => [originOf(of), of.validatorPort, isPinned(of)].join();
   if (publicPart(place) !== publicPart(known.place) && (await listedNode(options.home, known.card)) !== undefined)
     throw settingsInvalid(
       say`The network knows this node at ${known.card.url}, with other settings.`,
       say`Start it with --home alone. To change its address, then run \`vouchsafe node move\`.`,
     );
-  return moveTo(options, { ...known, place });
+  return moveTo(options, { ...known, place, founded });
+}
+
+/** Returns a free port that no stopped role of the node has. */
+async function furtherPort(home: string, place: NodePlace): Promise<number> {
+  const validators = await Promise.all(validatorHomes.map((name) => readServiceDescription(join(home, name))));
+  const taken = [
+    ...(await portsInUse(home, false)),
+    ...validators.map(({ listen }) => listen.port),
+    frontListenOf(place).port,
+    place.validatorPort,
+  ];
+  return (await freePorts(taken.length + 1)).find((port) => !taken.includes(port)) as number;
 }
 
 async function listedNode(home: string, card: NodeCard): Promise<NetworkNode | undefined> {
@@ -130,7 +159,7 @@ async function listedNode(home: string, card: NodeCard): Promise<NetworkNode | u
   return nodes.find(({ account }) => account === card.authority.account);
 }
 
-function checkedName(options: NodeOptions, present: string | undefined): string {
+export function checkedName(options: NodeOptions, present: string | undefined): string {
   const name = options.name === undefined ? present : withoutJoiners(options.name);
   if (name === undefined) throw settingsInvalid(say`A new node needs the name of its company.`, say`Specify it with --name.`);
   if (present !== undefined && name !== present)
@@ -140,7 +169,7 @@ function checkedName(options: NodeOptions, present: string | undefined): string 
   return name;
 }
 
-async function changedPlace(known: NodePlace, options: NodeOptions): Promise<NodePlace> {
+async function changedPlace(known: NodePlace, options: NodeOptions, founded: NodeSettings['founded']): Promise<NodePlace> {
   const host = options.host === undefined ? known.host : bareHost(options.host.toLowerCase());
   const kept = options.direct ? undefined : known;
   const place = {
@@ -153,7 +182,8 @@ async function changedPlace(known: NodePlace, options: NodeOptions): Promise<Nod
     tls: options.tls ?? (host === known.host ? kept?.tls : undefined),
   };
   checkPlace(place);
-  const taken = (await portsInUse(options.home)).find((port) => port === frontListenOf(place).port || port === place.validatorPort);
+  const used = await portsInUse(options.home, founded !== undefined || options.isFounder === true);
+  const taken = [...used, founded?.localPort].find((port) => port === frontListenOf(place).port || port === place.validatorPort);
   if (taken !== undefined) throw settingsInvalid(say`A service in ${options.home} already uses port ${String(taken)}.`);
   return place;
 }
@@ -191,7 +221,7 @@ function cardFor(place: NodePlace, keys: NodeKeys, root: NetworkAuthority, signe
   return signNodeCard(content, signer);
 }
 
-async function saveNode(home: string, settings: NodeSettings): Promise<NodeCard> {
+export async function saveNode(home: string, settings: NodeSettings): Promise<NodeCard> {
   await putJson(join(home, 'node.json'), nodeSettingsSchema.parse(settings));
   const saved = await readNode(home);
   await writeRoleFiles(home, saved);

@@ -3,10 +3,12 @@ import { providerOf } from '../../adapters/chain/connect.ts';
 import { askValidators } from '../../adapters/chain/epoch-reader.ts';
 import { createAuthoritiesReader } from '../../adapters/chain/ethers-authorities.ts';
 import { AppError } from '../../base/app-error.ts';
+import { say } from '../../base/sentence.ts';
+import { type NodeCard, nodeAddress } from '../../sharing/nodes/card.ts';
 import type { PlanRequest } from '../../sharing/nodes/plan.ts';
-import { effectsOf, sharedContentOf } from '../../sharing/nodes/plan-effects.ts';
+import { effectsOf, isOfLoneCompany, type PlanEffects, sharedContentOf } from '../../sharing/nodes/plan-effects.ts';
 import { changeFor, companyUnknown, requireReachableNetwork } from '../authority/plans/proposing.ts';
-import { ownNodeCard } from '../company/node-folder.ts';
+import { isFounded, ownNodeCard } from '../company/node-folder.ts';
 import { trustIn } from '../network/home-trust.ts';
 import { companyNetwork } from '../network/renewal.ts';
 
@@ -16,13 +18,26 @@ export async function checkPlanRequest(home: string, request: PlanRequest, hands
   const { start, isHandedOver } = await readState(home);
   const { cards, leaving, unknown } = changeFor(request, own, start.file);
   if (unknown !== undefined) throw companyUnknown(unknown);
-  const effects = effectsOf({ version: 1, start, proposer: own.authority.account, cards, leaving, renewsShares: false, until: 0 });
+  const plan = { version: 1 as const, start, proposer: own.authority.account, cards, leaving, renewsShares: false, until: 0 };
+  const effects = effectsOf(plan);
   requireReachableNetwork(effects, request);
+  const alone = { ...plan, cards: [own], leaving: [] };
+  if (isFounded(home) && effects.authorities.length > 1 && isOfLoneCompany(alone, effects.start)) requireListed(effectsOf(alone), own);
   if (isHandedOver || handsOver) return;
   throw new AppError('HAND_OVER_NEEDS_CONFIRMATION', {
     what: 'This proposal hands your control of the treasury, the validators and the network file to the authorities. That is permanent, even if the others refuse.',
     consequence: 'Nothing was changed.',
     remedy: 'Confirm the hand-over, in the app or with `--hand-over`. You stay the only authority until the others have joined.',
+  });
+}
+
+/** Another company finds the first validators only once the chain lists them at the node's port. */
+function requireListed({ start, validatorLists }: PlanEffects, own: NodeCard): void {
+  if (start.nodes !== undefined && validatorLists.length === 0) return;
+  throw new AppError('PLAN_INVALID', {
+    what: 'The network does not know the present address of your own node yet.',
+    consequence: 'Nothing was changed.',
+    remedy: say`Run \`vouchsafe node add\` with only your own address, ${nodeAddress(own)}. Add the other company when that has ended.`,
   });
 }
 

@@ -11,7 +11,7 @@ import { sharedContentOf } from '../../sharing/nodes/plan-effects.ts';
 import type { PlanProgress } from '../../sharing/nodes/plan-progress.ts';
 import { hasJoined } from '../authority/home.ts';
 import { nodeCardAt } from '../company/node-cards.ts';
-import { ownNodeCard } from '../company/node-folder.ts';
+import { isFounded, ownNodeCard } from '../company/node-folder.ts';
 import { readOperatorKeys } from '../company/operator-keys.ts';
 import { ownAuthority } from '../company/own-authority.ts';
 import { handOver } from '../founding/hand-over.ts';
@@ -52,17 +52,14 @@ export async function proposePlan(change: NodeChange): Promise<PlanProgress | nu
   const keys = await readOperatorKeys(home, lock);
   const cards = await Promise.all([...new Set(add)].map((address) => nodeCardAt(address, signal)));
   const hasOthers = cards.some(({ authority }) => authority.account !== own.authority.account);
-  if (content.authorities.members.length === 1 && !hasOthers)
-    throw planInvalid(say`This change is not possible: ${say`a network of nodes needs at least two companies`}.`);
+  if (content.authorities.members.length === 1 && !hasOthers && !isFounded(home)) throw notFounded();
   const { connection, signer } = await ownAuthority(home, keys.decisionKey);
   const value: PlanRequest = { version: 3, cards, remove: remove.map(withoutJoiners), locksOutOlderMembers };
   const request = { method: 'POST', path: '/v3/plans', value, signer, signal, isSlow: true };
   const send = async () => {
-    if (content.nodes === undefined) {
-      await checkPlanRequest(home, value, change.handsOver);
-      // The authorities carry out the plan, so they need the first operator's powers.
-      await handOver(home, keys, signal);
-    }
+    if (content.authorities.members.length === 1 || content.nodes === undefined) await checkPlanRequest(home, value, change.handsOver);
+    // The authorities carry out the plan, so they need the first operator's powers.
+    if (content.nodes === undefined) await handOver(home, keys, signal);
     return (await connection.requestJson(request, planResponseSchema)).progress;
   };
   return retry(send, isRestarting, { everyMs: POLL_MS, forMs: START_MS, signal });
@@ -118,6 +115,15 @@ async function joinedNode(home: string) {
   const own = await ownNodeCard(home);
   if (!hasJoined(home)) throw planInvalid(say`This node belongs to no network yet. A company of the network must add it.`);
   return { own, content: sharedContentOf((await companyNetwork(home)).text) };
+}
+
+function notFounded(): AppError {
+  return new AppError('PLAN_INVALID', {
+    what: say`This change is not possible: ${say`a network of nodes needs at least two companies`}.`,
+    consequence: 'Nothing was changed.',
+    remedy:
+      'Name another company too. To serve the network alone on one port, stop the node, and start it with `vouchsafe node up --found`.',
+  });
 }
 
 function isRestarting(error: unknown): boolean {

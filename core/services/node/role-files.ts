@@ -2,11 +2,12 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
+import { readNetworkFile } from '../../sharing/network-file.ts';
 import { nodeCardSchema } from '../../sharing/nodes/card.ts';
 import { nodeUrls } from '../../sharing/nodes/urls.ts';
-import { readChainState } from '../company/duties.ts';
-import { putJson } from '../company/files.ts';
-import { endpointHome, type NodeSettings, validatorHomes } from '../company/node-folder.ts';
+import { dutiesIn, readChainState } from '../company/duties.ts';
+import { putJson, textIn } from '../company/files.ts';
+import { endpointHome, foundedFile, foundersValidators, type NodeSettings, validatorHomes } from '../company/node-folder.ts';
 import { LOOPBACK, listenHostOf, nodePlaceSchema, originOf } from '../company/node-place.ts';
 import { readServiceDescription, type ServiceDescription } from '../hosting/service-description.ts';
 
@@ -16,22 +17,33 @@ export const frontSchema = z.strictObject({
   places: z.array(nodePlaceSchema).min(1),
   routes: z.strictObject({ authority: z.string(), storage: z.array(z.string()), chain: z.string() }),
   card: nodeCardSchema,
+  localPort: nodePlaceSchema.shape.port.optional(),
 });
 
 /** Writes only the files that differ. */
-export async function writeRoleFiles(home: string, { place, formerPlaces, storage, card }: NodeSettings): Promise<void> {
+export async function writeRoleFiles(home: string, { place, formerPlaces, storage, card, founded }: NodeSettings): Promise<void> {
   const places = [place, ...formerPlaces];
+  const localPort = founded?.localPort;
+  const listenOf = ({ listen }: ServiceDescription) => (founded?.closesOldPorts ? { host: LOOPBACK, port: listen.port } : listen);
   const update = async (name: string, urlOf: (urls: ReturnType<typeof nodeUrls>) => string, changes: Partial<ServiceDescription> = {}) => {
     const known = await readServiceDescription(join(home, name));
-    const front = { urls: places.map((each) => urlOf(nodeUrls(originOf(each)))) };
-    await putJson(join(home, name, 'service.json'), { ...known, ...changes, listen: { ...known.listen, front } });
+    const front = { urls: places.map((each) => urlOf(nodeUrls(originOf(each)))), localPort };
+    await putJson(join(home, name, 'service.json'), { ...known, ...changes, listen: { ...listenOf(known), front } });
   };
   const localUrl = async (name: string) => {
     const { tls, port } = (await readServiceDescription(join(home, name))).listen;
     return `${tls === undefined ? 'http' : 'https'}://${LOOPBACK}:${port}`;
   };
 
-  const listenForPeers = { host: listenHostOf(place), port: place.validatorPort };
+  const isAlone = founded !== undefined && !(await hasOtherCompanies(home));
+  const listenForPeers = { host: isAlone ? LOOPBACK : listenHostOf(place), port: place.validatorPort };
+  if (founded !== undefined) {
+    await putJson(join(home, foundedFile), { isAlone });
+    for (const name of foundersValidators(home)) {
+      const known = await readServiceDescription(join(home, name));
+      await putJson(join(home, name, 'service.json'), { ...known, listen: listenOf(known), listenForPeers });
+    }
+  }
   for (const [position, name] of validatorHomes.entries()) {
     await update(name, (urls) => urls.chain, { listenForPeers });
     await putJson(join(home, name, 'validator.json'), card.validators[position]);
@@ -39,10 +51,20 @@ export async function writeRoleFiles(home: string, { place, formerPlaces, storag
   for (const [position, name] of storage.entries()) await update(name, (urls) => urls.storage(position));
 
   const chain = await localUrl(endpointHome);
-  await update('pkg', (urls) => urls.authority, { card: card.authority, ...((await mayUseOwnValidator(home)) && { rpcUrl: chain }) });
+  // A founded node's endpoint shares the ledger of the first validators, so it never lags.
+  const usesOwnValidator = founded !== undefined || (await mayUseOwnValidator(home));
+  await update('pkg', (urls) => urls.authority, { card: card.authority, ...(usesOwnValidator && { rpcUrl: chain }) });
   await putJson(join(home, 'pkg', 'node-card.json'), card);
   const routes = { authority: await localUrl('pkg'), storage: await Promise.all(storage.map(localUrl)), chain };
-  await putJson(join(home, frontFile), { places, routes, card });
+  await putJson(join(home, frontFile), { places, routes, card, localPort });
+}
+
+/** A joining company counts once its plan is approved, because its validators must catch up before the network lists it. */
+async function hasOtherCompanies(home: string): Promise<boolean> {
+  const file = await textIn(join(home, 'pkg', 'network.json'));
+  const listed = file === undefined ? 0 : (readNetworkFile(file).network.nodes?.length ?? 0);
+  const { companies = 0 } = await dutiesIn(join(home, 'pkg'));
+  return Math.max(listed, companies) > 1;
 }
 
 /** An authority that served before its folder became a node keeps its chain nodes until the new validator has caught up. */

@@ -13,7 +13,7 @@ import { settingsInvalid } from '../company/node-place.ts';
 import { readServiceDescription, type ServiceDescription } from '../hosting/service-description.ts';
 import { closing } from './homes.ts';
 
-interface PresentAuthority extends AuthorityCard {
+export interface PresentAuthority extends AuthorityCard {
   /** A network's only authority was named after the network, so its company may choose another name. */
   readonly isSole?: boolean;
 }
@@ -40,11 +40,12 @@ export async function presentAuthority(home: string, lock: DocumentLock): Promis
   );
 }
 
-/** Returns the ports that the services in `home` keep. */
-export async function portsInUse(home: string): Promise<number[]> {
-  return (await servicesIn(home)).flatMap((description) =>
-    description.service === 'validator' ? [description.listen.port, description.listenForPeers.port] : description.listen.port,
-  );
+/** Returns the ports that the services in `home` keep. In a founded node, the first validators use the node's port for their peers. */
+export async function portsInUse(home: string, isFounded: boolean): Promise<number[]> {
+  return (await servicesIn(home)).flatMap((description) => {
+    const hasPeerPort = description.service === 'validator' && !isFounded;
+    return hasPeerPort ? [description.listen.port, description.listenForPeers.port] : description.listen.port;
+  });
 }
 
 function servicesIn(home: string): Promise<ServiceDescription[]> {

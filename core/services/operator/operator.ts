@@ -192,7 +192,7 @@ function booksOf(
   parts: { index: ChainIndex; powers: OperatorPowers; authority: AuthorityOperatorClient; members(): Promise<Member[]> },
 ) {
   const { index, powers, authority, members } = parts;
-  const isShared = (network.authorities?.members.length ?? 1) > 1;
+  const isShared = (network.authorities?.members.length ?? 1) > 1 || network.nodes !== undefined;
   const { transfers, mutex, majority } = powers;
   const { genesisHash } = network.chain;
   const { documents } = transfers;

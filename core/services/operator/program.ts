@@ -26,6 +26,7 @@ import { ceremonyWatch } from '../ceremony/call-watch.ts';
 import { findCeremony } from '../ceremony/hosts.ts';
 import { type OperatorKeys, readOperatorKeys } from '../company/operator-keys.ts';
 import { ownAuthority as connectAuthority } from '../company/own-authority.ts';
+import { routeToOwnNode } from '../company/own-port.ts';
 import { type CallContext, type Link, viewOfError } from '../hosting/link.ts';
 import { networkIn } from '../network/renewal.ts';
 import type { NetworkOperator, OperatedApplication } from './operator.ts';
@@ -57,6 +58,7 @@ type OperatorHandlers = {
 /** The host validates requests, and closes `operator` at its end. Handlers load what few calls need, so commands start quickly. */
 export function openOperatorProgram({ home, lock, signal, peer, network, log }: OperatorHost) {
   const operator = new SharedResource(async () => (await import('./operator.ts')).openNetworkOperator(home, await network(), lock));
+  routeToOwnNode(home);
   let keys: OperatorKeys | undefined;
   let genesis: GenesisDocument | undefined;
 
@@ -101,6 +103,16 @@ export function openOperatorProgram({ home, lock, signal, peer, network, log }: 
     'ownNetwork.initNode': async (node, context) => {
       const { createNode } = await import('../node/creation.ts');
       await operator.whileClosed(() => createNode({ ...node, ...own, host: publicHost(node, context) }));
+      return {};
+    },
+    'ownNetwork.foundNode': async (node, context) => {
+      const { foundNode } = await import('./founding/lone-node.ts');
+      await operator.whileClosed(() => foundNode({ ...node, home, lock, host: publicHost(node, context) }, log, context));
+      return {};
+    },
+    'ownNetwork.closeOldPorts': async ({ locksOutOlderMembers }) => {
+      const { closeOldPorts } = await import('./changes/old-ports.ts');
+      await operator.whileClosed(() => closeOldPorts(home, lock, locksOutOlderMembers));
       return {};
     },
     'ownNetwork.initAuthority': async ({ tls, ...plan }, context) => {

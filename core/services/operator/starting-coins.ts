@@ -32,7 +32,7 @@ const promiseSchema = z.strictObject({
 
 interface StartingCoinsPorts extends TransferPorts {
   readonly authority: Pick<AuthorityOperatorClient, 'grantStartingCoins' | 'announceStartingCoins'>;
-  /** Whether the network has several authorities. */
+  /** Whether the network has several authorities or consists of nodes. The authorities then hold the treasury. */
   readonly isShared: boolean;
   /** The queue of all transactions of the treasury. */
   readonly mutex: TaskQueue;

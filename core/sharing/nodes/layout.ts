@@ -37,6 +37,7 @@ export function storageLayout<Storage>(companies: readonly (readonly Storage[])[
 /** Says what one company can do to the others. From four companies on, the network withstands any single one. */
 export function layoutLimits(companies: number): Sentence[] {
   if (companies >= groupsMin) return [];
+  if (companies === 1) return [say`One company runs this network. If it loses its node and its backup, the network is lost.`];
   const outage =
     companies === 2
       ? say`With two companies, trading stops while either is offline. If one loses its node and its backup, the network is lost.`

@@ -3,10 +3,11 @@
  * The keys of a company without a card in the plan come from the state at the start, so a proposer cannot exchange them.
  */
 import type { Hex } from '../../base/bytes.ts';
+import { bareHost, hostAndPort } from '../../base/hosts.ts';
 import { authoritiesMax } from '../../base/limits.ts';
 import { nameSkeleton } from '../../base/names.ts';
 import { say } from '../../base/sentence.ts';
-import { type ValidatorList, validatorListFault } from '../../ledger/validators.ts';
+import { type ListedValidator, type ValidatorList, validatorListFault } from '../../ledger/validators.ts';
 import { requireDistinct } from '../authorities/changes/list.ts';
 import { noContract } from '../chain.ts';
 import { isSameIssuer, unpinnedEndpoints } from '../network-certificates.ts';
@@ -69,6 +70,7 @@ export function effectsOf(plan: Plan): PlanEffects {
   const start = sharedContentOf(plan.start.file);
   requireKnownCompanies(plan, start);
   if (plan.ceremony !== undefined) return ceremonyEffects(plan, start);
+  if (isOfLoneCompany(plan, start)) return loneEffects(plan, start);
   const listed = plan.cards.reduce(withCard, start);
   const present = listed.authorities.members;
   const joining = plan.cards.filter(({ authority }) => withAccount(present, authority.account) === undefined);
@@ -99,6 +101,38 @@ export function effectsOf(plan: Plan): PlanEffects {
   return { plan, start, listed, payees, validatorLists, market, settled, authorities, changesShares };
 }
 
+/** Whether the network has one company before and after the plan. */
+export function isOfLoneCompany({ cards, leaving }: Pick<Plan, 'cards' | 'leaving'>, start: SharedContent): boolean {
+  const [company, ...others] = companiesIn(start);
+  return others.length === 0 && leaving.length === 0 && cards.length === 1 && cards[0]?.authority.account === company?.account;
+}
+
+/** A lone company keeps its validators and its market. They only get the card's address. */
+function loneEffects(plan: Plan, start: SharedContent): PlanEffects {
+  const card = plan.cards[0] as NodeCard;
+  const present = plan.start.validators;
+  const ownHost = bareHost(hostOf((start.authorities.members[0] as AuthorityCard).url));
+  const foreign = start.nodes === undefined ? present.flat().find(({ host }) => host !== ownHost) : undefined;
+  if (foreign !== undefined)
+    throw planInvalid(say`The validator at ${hostAndPort(foreign)} runs on another computer. Remove or replace it first.`);
+
+  const listed = listedAlone(start, card);
+  requireListable(listed);
+  const settled = { ...listed, chain: { ...listed.chain, rpcUrls: remainingEndpoints(start, listed, listed.nodes ?? []) } };
+  const { host, port } = card.validators[0] as ListedValidator;
+  const target = present.map((group) => group.map((validator) => ({ ...validator, host, port })));
+  const validatorLists = stepsBetween(present, target);
+  const authorities = listed.authorities.members;
+  return { plan, start, listed, payees: [], validatorLists, market: null, settled, authorities, changesShares: plan.renewsShares };
+}
+
+/** Lists the only company's node. Its endpoint comes first, so a newcomer does not wait for old ports that its firewall blocks. */
+export function listedAlone(content: SharedContent, card: NodeCard): SharedContent {
+  const listed = withCard(content, card);
+  const rpcUrls = [...new Set([nodeUrls(card.url).chain, ...listed.chain.rpcUrls])];
+  return { ...listed, chain: { ...listed.chain, rpcUrls } };
+}
+
 /** A ceremony keeps the layout. Its market is not known before its end. */
 function ceremonyEffects(plan: Plan, start: SharedContent): PlanEffects {
   if (start.nodes === undefined) throw planInvalid(say`This network does not consist of the nodes of several companies.`);
@@ -109,10 +143,12 @@ function ceremonyEffects(plan: Plan, start: SharedContent): PlanEffects {
 }
 
 /** Whether members of a release without nodes lose the last chain endpoint that they can verify. */
-export function locksOutOlderMembers({ start, settled }: PlanEffects): boolean {
+export function locksOutOlderMembers({ start, settled, authorities }: PlanEffects): boolean {
   const before = unpinnedEndpoints(start);
   const keepsIssuer = (url: string) => isSameIssuer(start.authority, settled.authority) || hostOf(url) !== start.authority?.host;
-  return before.length > 0 && !unpinnedEndpoints(settled).some((url) => before.includes(url) && keepsIssuer(url));
+  // A lone node still serves its former address, where members find the new one.
+  const isFound = (url: string) => before.includes(url) || authorities.length === 1;
+  return before.length > 0 && !unpinnedEndpoints(settled).some((url) => isFound(url) && keepsIssuer(url));
 }
 
 export function withAccount<Entry extends { readonly account: Hex }>(entries: readonly Entry[] = [], wanted: Hex): Entry | undefined {
@@ -165,7 +201,10 @@ function validatorListsOf(present: ValidatorList, companies: readonly Company[])
     if (validators.length < validatorsEach(companies.length)) throw addressNeeded(node.name);
     return validators;
   });
-  const target = validatorLayout(own);
+  return stepsBetween(present, validatorLayout(own));
+}
+
+function stepsBetween(present: ValidatorList, target: ValidatorList): ValidatorList[] {
   const lists = validatorListFault(present) === null ? validatorSteps(present, target) : null;
   if (lists !== null) return lists;
   const fault = validatorListFault(target) ?? say`no series of single changes leads to the planned list`;

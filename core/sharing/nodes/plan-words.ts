@@ -35,6 +35,7 @@ export function planWords(effects: PlanEffects): Sentence {
   words.push(...validatorWords(effects), ...storageWords(effects), ...chainWords(effects));
   if (payees.length > 0) words.push(say`The treasury pays ${payees.length} coins to the joining companies, for their transactions.`);
   words.push(...layoutLimits(authorities.length));
+  if (authorities.length === 1) return listed(words, ' ');
   const owners = plan.cards.map(({ authority }) => nameOf(effects, authority.account));
   const witnesses = [...new Set([proposer, ...owners])].join(', ');
   words.push(say`Before you approve, call these companies: ${witnesses}. Check that each of them sees the code ${planCode(planId(plan))}.`);

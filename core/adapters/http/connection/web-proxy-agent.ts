@@ -6,13 +6,14 @@
 import { once } from 'node:events';
 import { request as httpRequest, type IncomingMessage } from 'node:http';
 import { Agent, request as httpsRequest, type RequestOptions } from 'node:https';
-import type { Socket } from 'node:net';
+import { connect, type Socket } from 'node:net';
 import { unescape as decoded } from 'node:querystring';
 import type { Duplex } from 'node:stream';
 import { urlHost } from '../../../base/hosts.ts';
 import { english, type Sentence, say } from '../../../base/sentence.ts';
 import { setResponseTimeout } from '../../system/timeout.ts';
 import { checkIdentity } from '../certificates/server-identity.ts';
+import { localPortFor } from './local-routes.ts';
 import { webProxyFor } from './web-proxy-settings.ts';
 
 /** The timeout for opening a tunnel. It is shorter than the callers' own timeouts, so the user gets an error about the web proxy. */
@@ -31,16 +32,19 @@ export class WebProxyError extends Error {
 
 export class WebProxyAgent extends Agent {
   override createConnection(options: RequestOptions, done?: (error: Error | null, stream: Duplex) => void): undefined {
+    this.#connect(options).then(
+      (stream) => done?.(null, stream),
+      (error: Error) => done?.(error, undefined as never),
+    );
+  }
+
+  async #connect(options: RequestOptions): Promise<Duplex> {
     const host = options.host ?? '';
-    webProxyFor(host, Number(options.port))
-      .then(async (proxy) => {
-        const through = proxy === null ? {} : { socket: await tunnel(proxy, `${urlHost(host)}:${options.port}`) };
-        return super.createConnection({ ...options, ...through, checkServerIdentity: checkIdentity }) as Duplex;
-      })
-      .then(
-        (stream) => done?.(null, stream),
-        (error: Error) => done?.(error, undefined as never),
-      );
+    const localPort = await localPortFor(host, Number(options.port));
+    if (localPort !== undefined) return connect({ host: '127.0.0.1', port: localPort, noDelay: true });
+    const proxy = await webProxyFor(host, Number(options.port));
+    const through = proxy === null ? {} : { socket: await tunnel(proxy, `${urlHost(host)}:${options.port}`) };
+    return super.createConnection({ ...options, ...through, checkServerIdentity: checkIdentity }) as Duplex;
   }
 }
 

@@ -76,7 +76,8 @@ function upkeepOf({ home }: AuthorityBase, store: PlanStore): () => Promise<void
     const validators = running.flatMap(({ effects }) => effects.validatorLists.at(-1)?.flat() ?? []).map(({ key }) => key);
     const storage = running.flatMap(({ effects }) => effects.market?.proxies ?? []).map(({ signingKey }) => signingKey);
     const networkFile = running.at(-1)?.effects.plan.start.file;
-    await assignDuties(home, { validators, storage, ...(networkFile && { networkFile }) });
+    const companies = Math.max(0, ...running.map(({ effects }) => effects.authorities.length));
+    await assignDuties(home, { validators, storage, companies, ...(networkFile && { networkFile }) });
     assigned = ids;
   };
 }

@@ -41,7 +41,7 @@ function endProcess(): Stoppable {
 async function openPorts({ home, log, open }: RoleContext): Promise<Stoppable> {
   const settings = await jsonIn(join(home, frontFile), frontSchema);
   assert(settings !== undefined, 'the front must have its settings');
-  const { places, routes, card } = settings;
+  const { places, routes, card, localPort } = settings;
   const store = await open('front');
   const fronts: Stoppable[] = [];
   const stop = () => stopAll(fronts).finally(() => store.close());
@@ -72,6 +72,8 @@ async function openPorts({ home, log, open }: RoleContext): Promise<Stoppable> {
         }),
       );
     };
+    if (localPort !== undefined)
+      fronts.push(await startFront({ host: LOOPBACK, port: localPort, certificates: [], routes, card: async () => card, log }));
     const [current = [], ...former] = Map.groupBy(places, (place) => frontListenOf(place).port).values();
     await serve(current);
     for (const sharing of former) await serve(sharing).catch(failureLog(log, 'former-port-closed'));

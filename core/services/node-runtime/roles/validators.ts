@@ -1,6 +1,7 @@
 /**
  * Runs a node's validators. They wait for a founding or an invitation, and then follow the chain as learners until it lists them.
  * A validator runs while its home has `genesis.json`. Every layout uses the first three, and the others run only when needed.
+ * A founded node that is alone needs only its endpoint, because the validators from `network create` have all seats.
  */
 
 import { existsSync } from 'node:fs';
@@ -11,7 +12,7 @@ import { listedValidatorSchema } from '../../../ledger/validators.ts';
 import { readNetworkFile } from '../../../sharing/network-file.ts';
 import { type ChainState, chainStateFile, dutiesIn } from '../../company/duties.ts';
 import { jsonIn, putJson } from '../../company/files.ts';
-import { endpointHome, validatorHomes } from '../../company/node-folder.ts';
+import { endpointHome, isAloneIn, isFounded, validatorHomes } from '../../company/node-folder.ts';
 import { confirmClock } from '../../hosting/clock-jumps.ts';
 import type { Running } from '../../launch/service-home.ts';
 import { serveLedgerCopies } from '../../node/ledger-copies.ts';
@@ -55,7 +56,8 @@ class Validators {
       const listed = await jsonIn(join(home, name, 'validator.json'), listedValidatorSchema);
       if (listed !== undefined) this.#keys.set(name, listed.key);
     }
-    await this.#runAll(names.filter((name) => !validatorHomes.includes(name) || existsSync(join(home, name, 'genesis.json'))));
+    const neverRetires = (name: string) => !validatorHomes.includes(name) && !isFounded(home);
+    await this.#runAll(names.filter((name) => neverRetires(name) || existsSync(join(home, name, 'genesis.json'))));
     this.#copies = await serveLedgerCopies(home, () => this.#running(), log);
     scheduler.repeat('clocks-not-compared', COMPARE_MS, () => this.#compareClocks());
     scheduler.repeat('validators-waiting', POLL_MS, () => this.#reconcile());
@@ -74,10 +76,11 @@ class Validators {
     const source = chainSource(duties);
     if (source === undefined) return;
     const wanted = [...source.founders, ...(duties.validators ?? []), ...(listed ?? [])];
+    const alwaysNeeded = (await isAloneIn(home)) ? 1 : groupMembersMin;
     // All validators leave an abandoned chain before their ledger is deleted.
     for (const name of validatorHomes) if (this.#chains.get(name) !== source.hash) await this.#end(name);
     for (const [position, name] of validatorHomes.entries()) {
-      const isNeeded = position < groupMembersMin || wanted.includes(this.#keys.get(name) as string);
+      const isNeeded = position < alwaysNeeded || wanted.includes(this.#keys.get(name) as string);
       if (isNeeded || listed === undefined) this.#neededAtMs.set(name, nowMs);
       if (isNeeded && !this.#kept.has(name)) {
         const chain = await source.fetch();
@@ -85,8 +88,19 @@ class Validators {
         await prepareValidator(store, chain).finally(() => store.close());
         await this.#run(name);
       }
-      if (!isNeeded && this.#kept.has(name) && Math.abs(nowMs - (this.#neededAtMs.get(name) as number)) > RETIRE_MS)
-        await this.#retire(name);
+      if (!isNeeded) await this.#retireIfDue(name, nowMs);
+    }
+    if (isFounded(home)) await this.#retireFirstValidators(listed, nowMs);
+  }
+
+  /** A first validator with a public port keeps running, because members with an old network file may still use it. */
+  async #retireFirstValidators(listed: readonly string[] | undefined, nowMs: number): Promise<void> {
+    for (const [name, kept] of [...this.#kept].filter(([each]) => !validatorHomes.includes(each))) {
+      const service = kept.current();
+      const key = service?.status?.().key;
+      const isNeeded = listed === undefined || key === undefined || listed.includes(key) || service?.url.startsWith('https:');
+      if (isNeeded) this.#neededAtMs.set(name, nowMs);
+      else await this.#retireIfDue(name, nowMs);
     }
   }
 
@@ -133,7 +147,8 @@ class Validators {
   }
 
   /** The vote log stays, because a later layout may list the key again. A ledger stays too, because the others may use it. */
-  async #retire(name: string): Promise<void> {
+  async #retireIfDue(name: string, nowMs: number): Promise<void> {
+    if (!this.#kept.has(name) || Math.abs(nowMs - (this.#neededAtMs.get(name) as number)) <= RETIRE_MS) return;
     await this.#end(name);
     await rm(join(this.#context.home, name, 'genesis.json'));
     this.#context.log({ event: 'validator-retired', data: { home: name } });

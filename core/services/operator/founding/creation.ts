@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { ChainProvider } from '../../../adapters/chain/ethers-provider.ts';
 import { waitUntilIncluded } from '../../../adapters/chain/ethers-transaction-sender.ts';
 import { homeDocuments } from '../../../adapters/home/home-documents.ts';
-import { HomeStore } from '../../../adapters/home/home-store.ts';
+import { HomeStore, shareHomeKey } from '../../../adapters/home/home-store.ts';
 import type { CertificateFiles } from '../../../adapters/http/certificates/service-certificate.ts';
 import { addressFor } from '../../../adapters/http/server/http-service.ts';
 import { requireReachable } from '../../../adapters/http/server/reachability.ts';
@@ -43,6 +43,7 @@ import { type Running, startOpened } from '../../launch/service-home.ts';
 import { certifyServices } from '../../network/certificates.ts';
 import { type NetworkShape, networkFolders } from '../../network/folders.ts';
 import { openProxyKeys } from '../../proxy/state.ts';
+import { systemWorld } from '../../scheduler/service-scheduler.ts';
 import { deployAlone, type Founding, foundTogether, gatherFounders } from './founding.ts';
 import { makeValidatorHomes } from './validator-homes.ts';
 
@@ -80,6 +81,11 @@ export interface NetworkPlan {
    * Pass 0 to use any free ports.
    */
   readonly firstPort: number;
+  /**
+   * Lists all validators at this one address, as a node has them. They listen on loopback, and share two ledgers.
+   * No service gets one of `otherPorts`.
+   */
+  readonly sharedPeers?: { readonly host: string; readonly port: number; readonly otherPorts: readonly number[] };
   /** Set if other companies are co-founders of the network. */
   readonly founding?: Founding;
   /** Called with a description of each part that is created. */
@@ -110,7 +116,7 @@ export async function networkShape(home: string): Promise<NetworkShape> {
   return { proxies: firstProxies(network).proxies.length, groups: genesis?.validators.map(({ length }) => length) ?? [] };
 }
 
-async function storedGenesis(home: string): Promise<GenesisDocument | null> {
+export async function storedGenesis(home: string): Promise<GenesisDocument | null> {
   const path = genesisFile(home);
   return existsSync(path) ? readGenesisFile(path) : null;
 }
@@ -144,14 +150,18 @@ export async function createNetwork(plan: NetworkPlan): Promise<Network> {
 
   const stores: HomeStore[] = [];
   /** Each home is opened only once, because hashing the passphrase is slow. */
-  const open = async (folder: string): Promise<HomeStore> => {
-    const store = await HomeStore.openOrCreate(folder, plan.lock);
+  const open = async (folder: string, sibling?: HomeStore): Promise<HomeStore> => {
+    if (sibling !== undefined) await shareHomeKey(sibling.folder, folder);
+    const store = await (sibling === undefined
+      ? HomeStore.openOrCreate(folder, plan.lock)
+      : HomeStore.openWithKey({ folder, key: sibling.accessForChild().key.slice() }));
     stores.push(store);
     return store;
   };
   try {
     const site = await prepareSite(plan, folders, ports, open);
-    const file = await withServices([...site.validators, ...(founders ? [site.pkg] : [])], site.provider, async () => {
+    const colocated = plan.sharedPeers ? site.validators.map(({ folder }) => folder) : [];
+    const file = await withServices([...site.validators, ...(founders ? [site.pkg] : [])], { ...site, colocated }, async () => {
       if (plan.externalChain) await fundFromUnlockedAccount(site.provider, addressOfPrivateKey(fromHex(site.keys.treasuryKey)));
       enter(plan, 'contracts');
       return founders ? foundTogether(site, founders, plan) : deployAlone(site, addressFor(placeAt(plan, ports.pkg)));
@@ -190,13 +200,13 @@ async function prepareSite(
   plan: NetworkPlan,
   folders: Folders,
   ports: Ports,
-  open: (folder: string) => Promise<HomeStore>,
+  open: (folder: string, sibling?: HomeStore) => Promise<HomeStore>,
 ): Promise<NetworkSite> {
   const { onStep = () => undefined, onProvingKeys = () => undefined, name, chainId, threshold } = plan;
   const operator = await open(folders.operator);
   const keys = await openOperatorKeys(operator);
   const pkg = await open(folders.pkg);
-  const proxyHomes = await mapInOrder(folders.proxies, open);
+  const proxyHomes = await mapInOrder(folders.proxies, (folder) => open(folder));
   const proxies = await mapInOrder(proxyHomes, async (home, position) => {
     const { signing, message, account } = await openProxyKeys(homeDocuments(home), systemRandom);
     const url = addressFor(placeAt(plan, ports.proxies[position] as number));
@@ -214,7 +224,14 @@ async function prepareSite(
   enter(plan, 'circuits');
   const circuits = await networkCircuits(folders.artifacts, onStep);
   enter(plan, 'chain');
-  const groups = await mapInOrder(folders.validators, (group) => mapInOrder(group, open));
+  // Validators that always run in one process share one key, so a start hashes the passphrase only once for them.
+  let first: HomeStore | undefined;
+  const openValidator = async (folder: string) => {
+    const store = await open(folder, plan.sharedPeers && first);
+    first ??= store;
+    return store;
+  };
+  const groups = await mapInOrder(folders.validators, (group) => mapInOrder(group, openValidator));
   const nodes = await prepareChain(plan, groups, ports.validators, addressOfPrivateKey(fromHex(keys.treasuryKey)));
   const chain = { chainId, ...nodes, confirmations: plan.externalChain?.confirmations ?? 0 };
   const validators = groups.flat();
@@ -273,7 +290,7 @@ function requireSameGenesis(plan: NetworkPlan, begun: GenesisDocument | null, po
   const host = begun.validators[0]?.[0]?.host;
   const isSame =
     plan.externalChain === undefined &&
-    host === hostOf(plan) &&
+    host === peerHostOf(plan) &&
     begun.chainId === plan.chainId &&
     groups === plan.groups.join(', ') &&
     (plan.firstPort === 0 || taken.every((port, position) => port === ports[position]?.peers));
@@ -336,7 +353,9 @@ async function checkedPorts(plan: NetworkPlan): Promise<Ports> {
 
 async function choosePorts(plan: NetworkPlan): Promise<Ports> {
   const wanted = portsOf(plan);
-  const ports = plan.firstPort === 0 ? await freePorts(wanted) : Array.from({ length: wanted }, (_, offset) => plan.firstPort + offset);
+  const taken = plan.sharedPeers ? [plan.sharedPeers.port, ...plan.sharedPeers.otherPorts] : [];
+  const anyFree = async () => (await freePorts(wanted + taken.length)).filter((port) => !taken.includes(port)).slice(0, wanted);
+  const ports = plan.firstPort === 0 ? await anyFree() : Array.from({ length: wanted }, (_, offset) => plan.firstPort + offset);
   const [pkg, ...others] = ports as [number, ...number[]];
   // The ports are assigned in this order: the PKG, the first three proxies, the validators, and any further proxies.
   // That way, a plan with more proxies does not move the first validator's port.
@@ -346,13 +365,19 @@ async function choosePorts(plan: NetworkPlan): Promise<Ports> {
   return {
     pkg,
     proxies: [...others.slice(0, before), ...others.slice(before + forValidators.length)],
-    validators: forValidators.slice(0, half).map((rpc, position) => ({ rpc, peers: forValidators[half + position] as number })),
+    validators: forValidators
+      .slice(0, half)
+      .map((rpc, position) => ({ rpc, peers: plan.sharedPeers?.port ?? (forValidators[half + position] as number) })),
   };
 }
 
 /** Returns the host name or IP address at which clients reach the services. */
 function hostOf({ reach }: NetworkPlan): string {
   return bareHost(reach?.host ?? '127.0.0.1');
+}
+
+function peerHostOf(plan: NetworkPlan): string {
+  return plan.sharedPeers?.host ?? hostOf(plan);
 }
 
 /** Returns the host in the normalized form that it has in a URL. Clients compare this form with the name in the certificate. */
@@ -380,7 +405,7 @@ async function prepareChain(
       file: genesisFile(plan.home),
       homes: validators,
       places: ports.map(({ rpc, peers }) => ({ rpc: placeAt(plan, rpc), peers })),
-      host: hostOf(plan),
+      host: peerHostOf(plan),
       chainId: plan.chainId,
       alloc: { [treasury]: TREASURY_WEI },
       operator: treasury,
@@ -394,12 +419,16 @@ async function prepareChain(
   return { rpcUrls, genesisHash: genesisHash(genesis) };
 }
 
-/** Starts the services, runs `work`, and stops them again. */
-async function withServices<Result>(services: readonly HomeStore[], provider: ChainProvider, work: () => Promise<Result>): Promise<Result> {
+/** Starts the services, runs `work`, and stops them again. Validators among the `colocated` homes share their ledgers. */
+export async function withServices<Result>(
+  services: readonly HomeStore[],
+  { provider, colocated }: { readonly provider: ChainProvider; readonly colocated: readonly string[] },
+  work: () => Promise<Result>,
+): Promise<Result> {
   const running: Running[] = [];
   const failed = Promise.withResolvers<never>();
   try {
-    for (const store of services) running.push(await startOpened(store, () => undefined, failed.reject));
+    for (const store of services) running.push(await startOpened(store, () => undefined, failed.reject, systemWorld, colocated));
     return await Promise.race([work(), failed.promise]);
   } finally {
     provider.destroy();

@@ -9,7 +9,7 @@ import { createNetwork, type NetworkPlan, ownChainId } from './creation.ts';
 /** If the proving keys must be created before the network, their creation fills this fraction of the progress bar. */
 const provingKeysPart = 0.7;
 
-type Order = OperatorRequest<'ownNetwork.init'> & Pick<NetworkPlan, 'home' | 'lock'>;
+type Order = OperatorRequest<'ownNetwork.init'> & Pick<NetworkPlan, 'home' | 'lock' | 'sharedPeers'>;
 
 export async function initNetwork(order: Order, log: (line: string) => void, { signal, onProgress, isCommand }: CallContext) {
   const { host, tls, founding, groups = smallestGroups, ...plan } = order;

@@ -1,0 +1,28 @@
+/** Checks that a new node may open its members' port. */
+import { hostToBind, listenFailureOf } from '../../adapters/system/ip-addresses.ts';
+import { AppError } from '../../base/app-error.ts';
+import { say } from '../../base/sentence.ts';
+import { frontListenOf, type NodePlace } from '../company/node-place.ts';
+
+/** Returns null if the port can be opened. */
+export async function portRefusal(place: NodePlace): Promise<AppError | null> {
+  const { host, port } = frontListenOf(place);
+  const reason = await listenFailureOf(await hostToBind(host, port), port);
+  if (reason === null) return null;
+  const number = String(port);
+  const consequence = 'Nothing was created.';
+  const details = { data: { host, port, reason } };
+  if (reason === 'EADDRINUSE') {
+    const what = say`Another program uses port ${number}.`;
+    const remedy = say`Choose another port, or stop that program. If it is a web server such as nginx, put the node behind it with \`--reverse-proxy\`.`;
+    return new AppError('SERVICE_PORT_TAKEN', { what, consequence, remedy }, details);
+  }
+  if (reason === 'EACCES') {
+    const what = say`This user may not open port ${number}.`;
+    const remedy = say`Choose a port above 1023. Or let a router forward the port, and name its target with \`--listen\`. On a server, the unit vouchsafe-node-front.socket opens port 443 for a node that you create with \`--no-start\`.`;
+    return new AppError('SERVICE_NOT_LISTENING', { what, consequence, remedy }, details);
+  }
+  const what = say`It is not possible to listen on port ${number} of ${host} (${reason}).`;
+  const remedy = say`Give \`--listen\` an address of this computer.`;
+  return new AppError('SERVICE_NOT_LISTENING', { what, consequence, remedy }, details);
+}

@@ -1,0 +1,40 @@
+/** Closes the ports that a sole operator's services had before its network moved to one port. */
+
+import { join } from 'node:path';
+import { say } from '../../../base/sentence.ts';
+import type { DocumentLock } from '../../../crypto/sealed-document.ts';
+import { unpinnedEndpoints } from '../../../sharing/network-certificates.ts';
+import { confirmationNeeded } from '../../../sharing/nodes/plan-words.ts';
+import { nodeUrls } from '../../../sharing/nodes/urls.ts';
+import { foundersValidators, readNode } from '../../company/node-folder.ts';
+import { settingsInvalid } from '../../company/node-place.ts';
+import { readServiceDescription } from '../../hosting/service-description.ts';
+import { renewedNetwork } from '../../network/renewal.ts';
+import { saveNode } from '../../node/creation.ts';
+import { membershipOf } from '../../node/membership.ts';
+import { changeNodes } from './chain-node-change.ts';
+
+/**
+ * Removes the old chain nodes from the network file, and then binds all roles to loopback. Safe to repeat.
+ * @throws AppError `NODE_SETTINGS_INVALID`, `PLAN_NEEDS_CONFIRMATION`, `AUTHORITIES_WAITING`, `CHAIN_*`
+ */
+export async function closeOldPorts(home: string, lock: DocumentLock, locksOutOlderMembers: boolean): Promise<void> {
+  const settings = await readNode(home);
+  const { card, founded } = settings;
+  const { network } = await renewedNetwork(home);
+  if (founded === undefined || membershipOf(card, network) !== 'listed')
+    throw settingsInvalid(
+      say`The network in ${home} has not moved to one port.`,
+      say`Stop it, start it with \`vouchsafe node up --found\`, and follow the step that this command prints.`,
+    );
+
+  const descriptions = await Promise.all(foundersValidators(home).map((name) => readServiceDescription(join(home, name))));
+  const oldPorts = descriptions.map(({ listen }) => String(listen.port));
+  const endpoints = network.nodes?.map(({ url }) => nodeUrls(url).chain);
+  const remove = network.chain.rpcUrls.filter((url) => !endpoints?.includes(url) && oldPorts.includes(new URL(url).port));
+  const unpinned = unpinnedEndpoints(network);
+  if (unpinned.length > 0 && unpinned.every((url) => remove.includes(url)) && !locksOutOlderMembers) throw confirmationNeeded();
+
+  await changeNodes(home, lock, { add: [], remove });
+  await saveNode(home, { ...settings, founded: { ...founded, closesOldPorts: true } });
+}

@@ -1,0 +1,164 @@
+/**
+ * Handles `ownNetwork.foundNode`: creates a sole operator's network, and converts its folder into a node (docs/spec/nodes.md).
+ * Invariant: the folder's network file lists the node only after the hand-over. Until then, a repeated call resumes.
+ */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { Wallet } from 'ethers';
+import { nameEffect } from '../../../adapters/chain/call-effects.ts';
+import { encodeCall } from '../../../adapters/chain/contract-calls.ts';
+import { createAuthoritiesReader } from '../../../adapters/chain/ethers-authorities.ts';
+import { ChainProvider } from '../../../adapters/chain/ethers-provider.ts';
+import { sendAndWait } from '../../../adapters/chain/ethers-transaction-sender.ts';
+import { homeDocuments } from '../../../adapters/home/home-documents.ts';
+import { lockHome } from '../../../adapters/home/home-lock.ts';
+import { HomeStore } from '../../../adapters/home/home-store.ts';
+import { findLedgers } from '../../../adapters/ledger/spare-ledgers.ts';
+import { renameDurably, writing } from '../../../adapters/system/atomic-file.ts';
+import { canListen } from '../../../adapters/system/ip-addresses.ts';
+import { systemRandom } from '../../../adapters/system/system-random.ts';
+import { fromHex, type Hex } from '../../../base/bytes.ts';
+import { bareHost } from '../../../base/hosts.ts';
+import { say } from '../../../base/sentence.ts';
+import type { DocumentLock } from '../../../crypto/sealed-document.ts';
+import type { OperatorRequest } from '../../../operations/operator.ts';
+import { signCall } from '../../../sharing/authorities/calls.ts';
+import { networkFileHash, signNetworkFile } from '../../../sharing/network-file.ts';
+import { nodeStorageMax } from '../../../sharing/nodes/layout.ts';
+import { listedAlone, sharedContentOf } from '../../../sharing/nodes/plan-effects.ts';
+import { openAuthorityKeys } from '../../authority/keys.ts';
+import { putJson, putText } from '../../company/files.ts';
+import { endpointHome, foundersValidators, isNode, readNode } from '../../company/node-folder.ts';
+import { defaultPorts, hostnameOf, LOOPBACK, settingsInvalid } from '../../company/node-place.ts';
+import { readOperatorKeys } from '../../company/operator-keys.ts';
+import { passPowers } from '../../founding/hand-over.ts';
+import type { CallContext } from '../../hosting/link.ts';
+import { type HeldNetwork, networkIn } from '../../network/renewal.ts';
+import { checkedName, createNode, firstPlace } from '../../node/creation.ts';
+import { homeKeys } from '../../node/home-keys.ts';
+import { closing } from '../../node/homes.ts';
+import { portRefusal } from '../../node/port-check.ts';
+import { writeRoleFiles } from '../../node/role-files.ts';
+import { presentAuthority } from '../../node/take-over.ts';
+import { groupParity } from '../../validator/ledger-sharing.ts';
+import { storedGenesis, withServices } from './creation.ts';
+import { initNetwork } from './init.ts';
+
+type Order = OperatorRequest<'ownNetwork.foundNode'> & { readonly home: string; readonly lock: DocumentLock };
+
+/** One process runs all storage nodes, so a higher threshold would protect nothing. The second node repairs the first one's files. */
+const storage = { proxies: nodeStorageMax, threshold: 1 };
+
+/** @throws AppError `NODE_SETTINGS_INVALID`, `SERVICE_*`, `HOME_*`, `NETWORK_PLAN_INVALID`, `CHAIN_*` */
+export async function foundNode(order: Order, log: (line: string) => void, context: CallContext): Promise<void> {
+  const { home, lock } = order;
+  if (await isComplete(home)) return void (await createNode(order));
+
+  const ports = isNode(home) ? {} : await prepareNetwork(order, log, context);
+  const held = lockHome(home, 'node.lock');
+  try {
+    await createNode({ ...order, ...ports, isFounder: true });
+    const known = await networkIn(home);
+    await giveEndpointLedger(home, known);
+    // An existing sole operator must confirm the hand-over, and then lists the node with a plan.
+    if ((await sharedPeerPort(home)) !== undefined) await listAndHandOver(home, lock, known);
+  } finally {
+    held.release();
+  }
+}
+
+/** Whether the network lists this folder as a founded node. Refuses a folder whose network cannot become that of one company. */
+async function isComplete(home: string): Promise<boolean> {
+  const network = existsSync(join(home, 'network.json')) ? (await networkIn(home)).network : undefined;
+  if (isNode(home) && (await readNode(home)).founded !== undefined) return network?.nodes !== undefined;
+  if (network === undefined ? isNode(home) : (network.authorities?.members.length ?? 1) > 1 || network.nodes !== undefined)
+    throw settingsInvalid(
+      say`The folder ${home} belongs to a network of several companies, or waits for one.`,
+      say`Start it without \`--found\`, or found the network in a new folder.`,
+    );
+  return false;
+}
+
+/** Checks the settings, and creates the network unless the folder has one. Returns the node's ports. */
+async function prepareNetwork(order: Order, log: (line: string) => void, context: CallContext) {
+  const { home, lock } = order;
+  const hasNetwork = existsSync(join(home, 'network.json'));
+  const present = hasNetwork ? await presentAuthority(home, lock) : undefined;
+  const name = checkedName({ ...order, name: order.name ?? present?.name }, undefined);
+  // Only this computer uses the validators' port at first, so any free one will do.
+  const usual = (await canListen(LOOPBACK, defaultPorts.validatorPort)) ? undefined : 0;
+  const wanted = order.validatorPort || (await sharedPeerPort(home)) || (order.validatorPort ?? usual);
+  const { place } = await firstPlace({ ...order, validatorPort: wanted, isFounder: true }, present);
+
+  const refusal = await portRefusal(place);
+  if (refusal !== null && !order.startsLater) throw refusal;
+  if (refusal !== null) log(`${refusal.text.what} ${refusal.text.remedy}`);
+
+  const { port, validatorPort } = place;
+  const sharedPeers = { host: bareHost(hostnameOf(place)), port: validatorPort, otherPorts: [port, place.listen?.port ?? port] };
+  if (!hasNetwork) await initNetwork({ home, lock, name, ...storage, sharedPeers }, log, context);
+  return { port, validatorPort };
+}
+
+/** Returns the one port of all first validators. Only a network that this module has begun has such a port. */
+async function sharedPeerPort(home: string): Promise<number | undefined> {
+  const ports = new Set((await storedGenesis(home))?.validators.flat().map(({ port }) => port));
+  return ports.size === 1 ? [...ports][0] : undefined;
+}
+
+/** The endpoint shares the odd groups' ledger. It lies in the endpoint's home, which outlasts the first validators' homes. */
+async function giveEndpointLedger(home: string, { network }: HeldNetwork): Promise<void> {
+  const ledger = join(home, endpointHome, 'ledger');
+  const odd = foundersValidators(home).filter((name) => groupParity(name) === 1);
+  const folders = odd.map((name) => join(home, name, 'ledger'));
+  const [longest] = existsSync(ledger) ? [] : (await findLedgers(folders, network.chain.genesisHash as Hex)).found;
+  if (longest !== undefined) await writing(ledger, () => renameDurably(longest.folder, ledger));
+  const genesis = await storedGenesis(home);
+  if (genesis !== null) await putJson(join(home, endpointHome, 'genesis.json'), genesis);
+}
+
+async function listAndHandOver(home: string, lock: DocumentLock, known: HeldNetwork): Promise<void> {
+  const settings = await readNode(home);
+  const { card } = settings;
+  const { networkKey } = await readOperatorKeys(home, lock);
+  const listed = listedAlone(sharedContentOf(known.text), card);
+  // No member knows the first ports. Members with 0.1.0 trust only the network's own root for a chain endpoint.
+  const chain = { ...listed.chain, rpcUrls: listed.chain.rpcUrls.slice(0, 1) };
+  const file = signNetworkFile({ ...listed, serial: listed.serial + 1, chain, authority: card.authority.authority }, fromHex(networkKey));
+  await handOverAlone(home, lock, known, file);
+  for (const name of [...settings.storage, 'pkg', '']) await putText(join(home, name, 'network.json'), file);
+  await writeRoleFiles(home, settings);
+}
+
+/** Runs only the validators, so the founding needs no public port. The sole authority's key is the majority. */
+async function handOverAlone(home: string, lock: DocumentLock, { network, text }: HeldNetwork, file: string): Promise<void> {
+  const keyOf = homeKeys(home, lock);
+  const { treasuryKey } = await readOperatorKeys(home, lock);
+  const pkg = await HomeStore.openToRead(join(home, 'pkg'), lock);
+  const { account } = await closing(pkg, () => openAuthorityKeys(homeDocuments(pkg), systemRandom));
+  const { contract } = sharedContentOf(text).authorities;
+  const provider = new ChainProvider(network.chain.rpcUrls, network.chain.chainId);
+
+  const recordFile = async () => {
+    const { networkFile } = await createAuthoritiesReader(provider, contract, 0).state();
+    if (networkFile === networkFileHash(file)) return;
+    // The call needs no deadline, because it fits only the present hash.
+    const call = { ...nameEffect(contract, networkFile, networkFileHash(file)), until: Number.MAX_SAFE_INTEGER };
+    const signature = signCall(account, { chainId: BigInt(network.chain.chainId), contract }, call);
+    const data = encodeCall('authorities', 'make', [call, [signature]]);
+    await sendAndWait(provider, new Wallet(treasuryKey, provider), { to: contract, data }, 0);
+  };
+
+  const validators: HomeStore[] = [];
+  try {
+    for (const name of foundersValidators(home))
+      validators.push(await HomeStore.openWithKey({ folder: join(home, name), key: await keyOf(name) }));
+    const colocated = [join(home, endpointHome), ...validators.map(({ folder }) => folder)];
+    await withServices(validators, { provider, colocated }, async () => {
+      await recordFile();
+      await passPowers(provider, treasuryKey, network);
+    });
+  } finally {
+    for (const store of validators) await store.close();
+  }
+}
