@@ -56,8 +56,9 @@ export function changeFor({ cards: given, remove }: PlanRequest, own: Plan['card
   // A successor may have the name of the leaving company.
   const leaving = companies.filter(({ name, account }) => remove.includes(name) && !isGiven(account)).map(({ account }) => account);
   const unknown = remove.find((name) => companies.every((company) => company.name !== name));
-  // A network's first plan needs every company's card.
-  const addsOwn = own && content.nodes === undefined && !isGiven(own.authority.account) && !leaving.includes(own.authority.account);
+  // A network's first plan needs every company's card. So does that of a lone company, whose card's validators have no seats yet.
+  const needsOwn = content.nodes === undefined || content.authorities.members.length === 1;
+  const addsOwn = own && needsOwn && !isGiven(own.authority.account) && !leaving.includes(own.authority.account);
   return { cards: addsOwn ? [own, ...given] : given, leaving, unknown };
 }
 

@@ -95,8 +95,7 @@ function beginCheck(): void {
   for (const check of [...checks]) check();
 }
 
-test('a node keeps one ledger, a sole operator two, and other validators their own', () => {
-  writeFileSync(join(root, 'node.json'), '{}');
+test('a node keeps one ledger, a sole operator and a founded node two, and other validators their own', () => {
   const count = (names: string[]) => {
     const homes = names.map((name) => join(root, name));
     return new Set(homes.map((home) => sharedLedgerFolders(home, homes)[0] ?? home)).size;
@@ -104,6 +103,14 @@ test('a node keeps one ledger, a sole operator two, and other validators their o
   expect(count([1, 2, 3, 4, 5, 6].map((member) => `validators/validator-${member}`))).toBe(1);
   expect(count([1, 2, 3, 4].flatMap((group) => [1, 2, 3].map((member) => `validator-${group}-${member}`)))).toBe(2);
   expect(count(['birch-1', 'birch-2', 'one/validator-1-1', 'other/validator-1-2'])).toBe(4);
+
+  const converted = ['validator-1-1', 'validator-2-1', 'validator-3-1', 'validators/validator-1'];
+  expect(count(converted)).toBe(3);
+  mkdirSync(join(root, 'validators'));
+  writeFileSync(join(root, 'validators', 'founded.json'), '{}');
+  expect(count(converted)).toBe(2);
+  const homes = converted.map((name) => join(root, name));
+  expect(sharedLedgerFolders(join(root, 'validator-1-1'), homes)[0]).toBe(join(root, 'validators', 'validator-1', 'ledger'));
 });
 
 test('the first validator opens the ledger, and the last one closes it', async () => {

@@ -45,6 +45,61 @@ function withEndpoint(state: PlanState, url: string): PlanState {
   return withContent(state, { chain: { ...chain, rpcUrls: [...chain.rpcUrls, url] } });
 }
 
+/** Alder as a sole operator: twelve validators and chain nodes at ports of their own, and no node. */
+function soleOperator(): PlanState {
+  const { authorities, contracts, chain } = sharedContentOf(four.file);
+  const validators = four.validators.map((group, row) =>
+    group.map((each, column) => ({ ...each, host: 'alder.example', port: 17_616 + 3 * row + column })),
+  );
+  const proxies = alder.card.storage.map((proxy, position) => ({
+    ...proxy,
+    index: position + 1,
+    url: `https://alder.example:1760${position + 1}`,
+  }));
+  const content = {
+    nodes: undefined,
+    authorities: { ...authorities, members: [{ ...alder.card.authority, url: 'https://alder.example:17600' }] },
+    contracts: { ...contracts, markets: contracts.markets.map((market) => ({ ...market, proxies, threshold: 1 })) },
+    chain: { ...chain, rpcUrls: ['https://alder.example:17604', 'https://alder.example:17605'] },
+  };
+  // These keys must differ from those in the card of the joining company.
+  const ownKeys = validators.map((group) =>
+    group.map((each) => ({ ...each, key: `0x00${each.key.slice(4)}`, transportKey: `0x00${each.transportKey.slice(4)}` })),
+  );
+  return { ...withContent(four, content), validators: ownKeys };
+}
+
+describe('the plans of a lone company', () => {
+  const addressesOf = ({ validators }: PlanState) => new Set(validators.flat().map(({ host, port }) => `${host}:${port}`));
+  const keysOf = ({ validators }: PlanState) => validators.map((group) => group.map(({ key }) => key));
+  const listed = change(soleOperator(), [alder]);
+
+  it('list the node before the old chain nodes, and keep the validators and the market', () => {
+    const { chain, markets } = readNetworkFile(listed.end.file).network;
+    expect(chain.rpcUrls).toEqual(['https://alder.example/chain', 'https://alder.example:17604', 'https://alder.example:17605']);
+    expect(markets.map(({ proxies }) => proxies.map(({ url }) => url))).toEqual([alder.card.storage.map(({ url }) => url)]);
+    expect(addressesOf(listed.end)).toEqual(new Set(['alder.example:17801']));
+    expect(keysOf(listed.end)).toEqual(keysOf(soleOperator()));
+    expect(listed.words).not.toContain('call these companies');
+  });
+
+  it('move every service and validator, and lock no member out', () => {
+    const { end, effects } = change(listed.end, [paperCompany('Alder', { host: 'new.example' })]);
+    expect(layoutOf(end)).toEqual({ authorities: 'n', nodes: 'n', endpoints: 'n', storage: 'nn', groups: ['nnn', 'nnn', 'nnn', 'nnn'] });
+    expect(locksOutOlderMembers(effects)).toBe(false);
+  });
+
+  it('lead to the layout of two companies', () => {
+    expect(layoutOf(change(listed.end, [alder, birch]).end).groups).toEqual(['aaa', 'aaa', 'bbb', 'bbb']);
+  });
+
+  it('refuse a validator on another computer', () => {
+    const state = soleOperator();
+    const validators = state.validators.map((group, row) => group.map((each) => (row === 0 ? { ...each, host: 'birch.example' } : each)));
+    expect(() => change({ ...state, validators }, [alder])).toThrow('birch.example:17616 runs on another computer');
+  });
+});
+
 describe('the steps of a plan', () => {
   it('give a fifth company its own group, and are all described', () => {
     const { kinds, end, words, effects } = change(four, [elm]);
