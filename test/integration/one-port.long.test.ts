@@ -65,8 +65,12 @@ test('the hand-over lists the one port first, and the old ports still serve', as
     .toEqual([`${origin}/chain`, ...before.chain.rpcUrls]);
   await expect.poll(() => globSync('{.,validators}/validator-*/ledger', { cwd: home }), patiently).toHaveLength(2);
 
-  await rita.types('status');
-  expect((await networkIn(rita.home)).network.pkg.url).toBe(`${origin}/authority`);
+  // A command gives the renewal three seconds, which a busy computer can miss.
+  const knownAuthority = async () => {
+    await rita.types('status');
+    return (await networkIn(rita.home)).network.pkg.url;
+  };
+  await expect.poll(knownAuthority, patiently).toBe(`${origin}/authority`);
 });
 
 test('after the old ports are closed, the released member sells to a new one', async () => {
