@@ -1,6 +1,7 @@
 /** A member's operations on its membership, pseudonyms and coins. */
 
 import { z } from 'zod';
+import { admissionSchema } from '../sharing/admission.ts';
 import { applicationStates } from '../sharing/enrolment.ts';
 import { noWindow, vault } from './operation.ts';
 import { address, applicationIdText, errorView, line, nothing, roleName, seconds, wei } from './shapes.ts';
@@ -32,6 +33,8 @@ export const identityView = z.strictObject({
   unsent: z.strictObject({ realName: line(200), contact: line(300) }).exactOptional(),
   /** The companies that have not yet decided on a pending application. Absent if the network has one authority. */
   undecided: z.array(line(80)).exactOptional(),
+  /** Why the invitation has not admitted a pending applicant. The application then waits for the operator. */
+  admissionProblem: errorView.exactOptional(),
   roles: z.array(roleName),
   /** A further role that is not added yet. `problem` says why the background work cannot finish it. */
   roleRequest: roleRequestView.extend({ problem: errorView.nullable() }).exactOptional(),
@@ -53,6 +56,8 @@ const admissionView = z.object({
   reason: line(500),
   needed: z.int(),
   companies: z.array(z.strictObject({ name: line(80), state: z.enum(applicationStates).nullable() })).readonly(),
+  /** Why the invitation has not admitted the applicant. */
+  admissionProblem: errorView.exactOptional(),
 });
 export type AdmissionView = z.infer<typeof admissionView>;
 
@@ -70,9 +75,16 @@ export const identityOperations = {
     }),
   ),
   'identity.application': noWindow.query(nothing, admissionView),
+  /** The home keeps `admission` until its authority has answered. A refused admission leaves an ordinary application. */
   'identity.apply': vault.task(
-    z.strictObject({ realName: z.string().min(1), contact: z.string().min(1), roles: z.array(roleName).min(1) }),
+    z.strictObject({
+      realName: z.string().min(1),
+      contact: z.string().min(1),
+      roles: z.array(roleName).min(1),
+      admission: admissionSchema.optional(),
+    }),
     admissionView,
+    { windowRequest: (request) => request.omit({ admission: true }) },
   ),
   /** Safe to repeat. A repeated call or the background work finishes a pending request. `again` reopens a refused one. */
   'identity.addRole': noWindow.task(z.strictObject({ role: roleName, again: z.boolean().optional() }), roleRequestView),

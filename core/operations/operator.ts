@@ -9,6 +9,7 @@ import { isVisibleName } from '../base/names.ts';
 import { planProgressSchema } from '../sharing/nodes/plan-progress.ts';
 import { currencyCode, moneyText, rateChange, ratesSchema } from '../sharing/rates.ts';
 import { noteLengthMax } from '../sharing/settlement.ts';
+import { admissionOperations } from './admissions.ts';
 import { authorityAddresses, foundingOperations } from './founding.ts';
 import { ceremonyView } from './network.ts';
 import { networkHealthView } from './network-health.ts';
@@ -69,6 +70,7 @@ const storageNodes = z.array(z.int().min(1).max(99)).min(1).max(99);
 
 export const operatorOperations = {
   ...foundingOperations,
+  ...admissionOperations,
   'ownNetwork.applications': operator.query(nothing, z.array(views.applicationView)),
   'ownNetwork.decide': operator.task(decision, views.applicationView, { cancellable: false }),
   /** For a pseudonym whose application a restore has lost. */

@@ -2,6 +2,7 @@
 
 import { z } from 'zod';
 import { cutChoice } from '../dataset/table/cut-choice.ts';
+import { invitationExtrasSchema } from '../sharing/admission.ts';
 import { INVITATION_EXTENSION, INVITATION_LENGTH_MAX } from '../sharing/listings/invitation.ts';
 import { termsOfUseView } from './catalogue.ts';
 import { confirmedNameView } from './confirmed-names.ts';
@@ -122,19 +123,23 @@ const savedShareView = shareView.extend({
   mail: z.strictObject({ subject: localizedText, body: z.array(localizedText) }),
 });
 
+/** The file to write, and what it carries beside the share. The home keeps none of it. A window gives only `from`. */
+const invitationFile = { path, ...invitationExtrasSchema.shape };
+const notFromWindow = { path: true, admission: true, invitee: true } as const;
+
 export const shareOperations = {
   /** Checks a choice, and tells what it would share. It changes nothing. */
   'share.plan': vault.query(shareChoice, sharePlanView, routed),
   /** Writes the invitation to `path`. The same choice for the same partner gives the same share until it is ended. */
-  'share.add': vault.task(shareChoice.extend({ with: shortName, path }), savedShareView, {
+  'share.add': vault.task(shareChoice.extend({ with: shortName, ...invitationFile }), savedShareView, {
     ...saved,
-    windowRequest: (request) => request.omit({ path: true }).extend({ keepsSelling }),
+    windowRequest: (request) => request.omit(notFromWindow).extend({ keepsSelling }),
     windowResponse: (response) => response.nullable(),
   }),
   /** Writes the invitation again. */
-  'share.save': vault.action(shareRef.extend({ path }), savedShareView, {
+  'share.save': vault.action(shareRef.extend(invitationFile), savedShareView, {
     ...saved,
-    windowRequest: (request) => request.omit({ path: true }),
+    windowRequest: (request) => request.omit(notFromWindow),
     windowResponse: (response) => response.nullable(),
   }),
   /** Newest first. */

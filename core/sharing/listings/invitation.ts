@@ -3,6 +3,7 @@ import { z } from 'zod';
 import { AppError } from '../../base/app-error.ts';
 import { tryParseJson } from '../../base/json.ts';
 import { visibleText } from '../../base/visible-text.ts';
+import { type InvitationExtras, invitationExtrasSchema } from '../admission.ts';
 import { hexOfLength } from '../enrolment.ts';
 
 export const INVITATION_EXTENSION = 'vouchsafe-share';
@@ -30,12 +31,16 @@ export const invitedShareSchema = z.object({
 });
 export type InvitedShare = z.infer<typeof invitedShareSchema>;
 
-/** `network` is the text of the network file. */
-const invitationSchema = z.object({ format: z.literal(INVITATION_FORMAT), share: invitedShareSchema, network: z.string() });
+/** `network` is the text of the network file. Release 0.3.0 ignores the extras. */
+const invitationSchema = invitationExtrasSchema.extend({
+  format: z.literal(INVITATION_FORMAT),
+  share: invitedShareSchema,
+  network: z.string(),
+});
 export type Invitation = z.infer<typeof invitationSchema>;
 
-export function invitationText(share: InvitedShare, network: string): string {
-  return `${JSON.stringify({ format: INVITATION_FORMAT, share, network }, null, 2)}\n`;
+export function invitationText(share: InvitedShare, network: string, { invitee, from, admission }: InvitationExtras = {}): string {
+  return `${JSON.stringify({ format: INVITATION_FORMAT, invitee, from, admission, share, network }, null, 2)}\n`;
 }
 
 /** Returns null if the text is no invitation. Does not check the network file. */

@@ -1,0 +1,81 @@
+/** The HTTP bodies about admissions (docs/spec/admissions.md), and the errors that their answers mean. */
+import { z } from 'zod';
+import { AppError } from '../base/app-error.ts';
+import { type Sentence, say } from '../base/sentence.ts';
+import { ADMISSION_DAYS_MAX, statedName } from './admission.ts';
+import { hexOfLength } from './enrolment.ts';
+
+export const admissionStates = ['open', 'used', 'expired', 'withdrawn', 'cancelled'] as const;
+
+const version = z.literal(3);
+const wei = z.string().regex(/^(0|[1-9][0-9]{0,35})$/);
+
+/** `POST /v3/admissions`, signed by the operator. `key` is the public half of the secret. */
+export const newAdmissionSchema = z.strictObject({
+  version,
+  key: hexOfLength(32),
+  invitee: statedName,
+  startingCoins: wei,
+  days: z.int().min(1).max(ADMISSION_DAYS_MAX),
+});
+export type NewAdmission = Omit<z.infer<typeof newAdmissionSchema>, 'version'>;
+
+export const admissionUseSchema = z.object({ applicationId: hexOfLength(16), name: z.string(), atMs: z.int() });
+
+export const issuedAdmissionSchema = z.object({
+  admissionId: hexOfLength(8),
+  invitee: z.string(),
+  state: z.enum(admissionStates),
+  startingCoins: wei,
+  createdAtMs: z.int(),
+  expiresAtMs: z.int(),
+  usedBy: admissionUseSchema.nullable(),
+  refused: z.array(admissionUseSchema),
+});
+export type IssuedAdmission = z.infer<typeof issuedAdmissionSchema>;
+
+/** The response to `POST /v3/admissions`. `authority` is the authority's account. */
+export const admissionReceiptSchema = z.object({ authority: hexOfLength(20), issued: issuedAdmissionSchema });
+/** `GET /v3/admissions`, for the operator. */
+export const admissionListSchema = z.object({ admissions: z.array(issuedAdmissionSchema) });
+/** `POST /v3/admission-withdrawals`, signed by the operator. */
+export const admissionWithdrawalSchema = z.strictObject({ version, admissionId: hexOfLength(8) });
+
+/** `POST /v3/admission-uses`, signed by the applicant's key. */
+export const admissionProofSchema = z.strictObject({ version, key: hexOfLength(32), signature: hexOfLength(64) });
+export type AdmissionProof = Omit<z.infer<typeof admissionProofSchema>, 'version'>;
+
+/** `decided`: the operator has refused or revoked the application. */
+export const admissionRefusals = ['used', 'expired', 'withdrawn', 'cancelled', 'unknown', 'decided'] as const;
+export type AdmissionRefusal = (typeof admissionRefusals)[number];
+export const admissionOutcomeSchema = z.object({ outcome: z.enum(['admitted', ...admissionRefusals]) });
+export type AdmissionOutcome = z.infer<typeof admissionOutcomeSchema>['outcome'];
+
+const refusalWords: Readonly<Record<AdmissionRefusal, Sentence>> = {
+  used: say`This invitation has been used already, and it works only once.`,
+  expired: say`This invitation has expired.`,
+  withdrawn: say`The operator has withdrawn this invitation.`,
+  cancelled: say`This invitation was cancelled when the network was restored from a backup.`,
+  unknown: say`The network does not know this invitation.`,
+  decided: say`An invitation cannot overrule the operator's decision on your application.`,
+};
+
+export function admissionRefused(reason: AdmissionRefusal): AppError {
+  return new AppError(
+    'ADMISSION_REFUSED',
+    {
+      what: refusalWords[reason],
+      consequence: 'It has not admitted you. The operator has your application.',
+      remedy: 'Call the sender, and ask for the approval of your application.',
+    },
+    { data: { reason } },
+  );
+}
+
+export function admissionsUnsupported(): AppError {
+  return new AppError('ADMISSIONS_UNSUPPORTED', {
+    what: 'Your authority runs an older version of Vouchsafe, which cannot admit in advance.',
+    consequence: 'Nothing was changed.',
+    remedy: 'Restart the network or node with this version, then repeat the step.',
+  });
+}

@@ -1,0 +1,51 @@
+/** The files with which a newcomer can join: a network file, an invitation to the network, and the invitation to a share. */
+import { z } from 'zod';
+import { AppError } from '../base/app-error.ts';
+import { tryParseJson } from '../base/json.ts';
+import { admissionSchema, type InvitationExtras, invitationExtrasSchema } from './admission.ts';
+import { INVITATION_LENGTH_MAX, type InvitedShare, invitationIn } from './listings/invitation.ts';
+
+export const NETWORK_INVITATION_EXTENSION = 'vouchsafe-invitation';
+const NETWORK_INVITATION_FORMAT = 'vouchsafe-invitation-1';
+
+/** `network` is the text of the network file. */
+const networkInvitationSchema = invitationExtrasSchema.extend({
+  format: z.literal(NETWORK_INVITATION_FORMAT),
+  admission: admissionSchema,
+  network: z.string(),
+});
+type NetworkInvitation = Omit<z.infer<typeof networkInvitationSchema>, 'format'>;
+
+/** `network` is the text of the network file, which is not verified yet. */
+export type JoiningFile = InvitationExtras & { readonly network: string } & (
+    | { readonly kind: 'network' | 'invitation' }
+    | { readonly kind: 'share'; readonly share: InvitedShare }
+  );
+
+export function networkInvitationText({ invitee, from, admission, network }: NetworkInvitation): string {
+  return `${JSON.stringify({ format: NETWORK_INVITATION_FORMAT, invitee, from, admission, network }, null, 2)}\n`;
+}
+
+/**
+ * Tells the three files apart by their content. Any other text counts as a network file, whose reader then refuses it.
+ * @throws AppError `INVITATION_UNREADABLE`
+ */
+export function readJoiningFile(text: string): JoiningFile {
+  // The pattern also recognises an invitation that was cut off.
+  if (!/"format"\s*:\s*"vouchsafe-/.test(text)) return { kind: 'network', network: text };
+  const toShare = invitationIn(text);
+  if (toShare !== null) {
+    const { format: _, ...content } = toShare;
+    return { kind: 'share', ...content };
+  }
+  const toNetwork = text.length > INVITATION_LENGTH_MAX ? undefined : networkInvitationSchema.safeParse(tryParseJson(text.trim())).data;
+  if (toNetwork !== undefined) {
+    const { format: _, ...content } = toNetwork;
+    return { kind: 'invitation', ...content };
+  }
+  throw new AppError('INVITATION_UNREADABLE', {
+    what: 'This invitation is damaged, or needs a newer Vouchsafe.',
+    consequence: 'Nothing was changed.',
+    remedy: 'Update Vouchsafe, or ask the sender to send the invitation again.',
+  });
+}
