@@ -1,6 +1,8 @@
 /** The events of a network's services to which the main process and the operator's screens react. */
 export const operatorEvents = [
   'application-received',
+  'admission-used',
+  'admission-refused',
   'name-pending',
   'role-pending',
   'pseudonyms-enrolled',

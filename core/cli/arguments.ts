@@ -13,6 +13,7 @@ import { readCoins, readNumber, readWhole } from '../dataset/typed/numbers.ts';
 import { readStart, readTime, type TypedTime } from '../dataset/typed/times.ts';
 import { type Typed, type TypedProblem, tidied } from '../dataset/typed/typed.ts';
 import { readZone } from '../dataset/typed/zones.ts';
+import { INVITEE_LENGTH_MAX, statedName } from '../sharing/admission.ts';
 
 export { formatCoins } from '../base/coins.ts';
 
@@ -124,4 +125,11 @@ export async function jsonFile(path: string, what: string): Promise<unknown> {
 export function reasonArgument(text: string): string {
   if (text.length > 500 || !isVisibleName(text)) throw argumentInvalid('--reason must be one line of at most 500 visible characters');
   return text;
+}
+
+/** Parses the name of an invitation's sender or invitee. */
+export function statedNameArgument(text: string, what: string): string {
+  const name = statedName.safeParse(text).data;
+  if (name === undefined) throw argumentInvalid(`${what} must be one line of 1 to ${INVITEE_LENGTH_MAX} visible characters`);
+  return name;
 }

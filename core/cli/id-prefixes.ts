@@ -10,6 +10,7 @@ const kindOfName: Readonly<Record<string, IdKind>> = {
   request: 'request',
   listing: 'listing',
   application: 'application',
+  invitation: 'invitation',
   proposal: 'proposal',
   key: 'validator',
 };
@@ -23,6 +24,8 @@ const exceptions: Readonly<Record<string, Readonly<Record<string, IdKind>>>> = {
   'view dataset': { id: 'dataset' },
   'pkg compare': {},
 };
+
+const idDigits: Readonly<Partial<Record<IdKind, number>>> = { application: 32, invitation: 16 };
 
 const approvals = ['authorities approve', 'pkg approve', 'pkg name', 'pkg role'];
 /** Another party chooses what is approved, and could search for a second id with the same short prefix. */
@@ -38,7 +41,7 @@ export async function completeIds(command: Command): Promise<void> {
     const kind = kinds[placeholder];
     const digits = typeof value === 'string' ? typedHexDigits(value) : null;
     if (kind === undefined || digits === null || digits.length < PREFIX_DIGITS_MIN) return value;
-    if (digits.length >= (kind === 'application' ? 32 : 64)) return `0x${digits}`;
+    if (digits.length >= (idDigits[kind] ?? 64)) return `0x${digits}`;
     const { argumentInvalid, idByPrefix } = await import('./arguments.ts');
     if (approvals.includes(name) && !options.refuse && digits.length < APPROVAL_DIGITS)
       throw argumentInvalid(`an approval needs ${APPROVAL_DIGITS} digits of the id, but "${value}" has only ${digits.length}`);

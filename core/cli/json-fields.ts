@@ -5,6 +5,7 @@
  */
 
 import { z } from 'zod';
+import { issuedAdmissionView } from '../operations/admissions.ts';
 import { pastTradesView } from '../operations/catalogue.ts';
 import { connectionPartView, connectionView } from '../operations/connection.ts';
 import { datasetView, importReport, presetView, watchedFolderView } from '../operations/datasets.ts';
@@ -103,6 +104,17 @@ const proposal = { ...omit(operator.proposalView, 'untilMs'), words: text, remar
 const { contributors } = ceremonyView.shape;
 const ceremony = { phase: int, rehearsal: flag, contributors };
 const decision = object(pick(operator.applicationView, 'applicationId', 'state'));
+const approved = { ...decision.shape, coins: coins.optional(), needsRepeat: flag.optional() };
+const admissionUse = object({ applicationId: text, name: text, time });
+const issuedInvitation = {
+  id: text,
+  ...pick(issuedAdmissionView, 'invitee', 'state', 'networkCode'),
+  coins,
+  createdAt: time,
+  expiresAt: time,
+  usedBy: admissionUse.nullable(),
+  refused: z.array(admissionUse),
+};
 const storage = { storage: text, folder: text, endpoint: text, region: text, bucket: text, prefix: text, awsProfile: text };
 const moved = object({ ...storage, files: int, lost: texts }, '`files` and `lost` appear if the command moved the stored files.');
 const backup = { file, kind: text, savedAt: time, bytes: int, documents: int, datasets: int, received: int, ciphertexts: int };
@@ -113,6 +125,7 @@ const approvers = pick(identityOperations['identity.apply'].response, 'needed', 
 const application = { applicationId: textOrNull, state: textOrNull, ...approvers };
 const withApprovers = '`needed` and `companies` appear if the network has several authorities.';
 const pseudonym = { index: int, address: text };
+const enrolled = { pseudonyms: list(pseudonym), startingCoins: coins.nullable(), needCoins: texts };
 const accounts = list({ ...pseudonym, coins: coins.nullable(), toWithdraw: coins.nullable(), expires, revoked: flag });
 const restored = list({ kind: text, id: text, state: text, known: flag });
 const statementEntry = omit(statementOperations['statement.get'].response.shape.entries.element, 'atSeconds', 'wei');
@@ -294,7 +307,7 @@ const share = {
   attempts: list({ address: text, name: textOrNull, time, canBeConfirmed: flag }),
   stretches: list({ from: time, until: time }),
 };
-const savedShare = { ...share, file, networkCode: text, mail: z.array(text) };
+const savedShare = { ...share, file, networkCode: text, mail: z.array(text), sender: textOrNull, admissionId: textOrNull };
 const invitation = {
   ...shared,
   ...pick(invitationView, 'state', 'code', 'isConfirmed', 'offerId', 'subscriptionId', 'into'),
@@ -327,6 +340,12 @@ export const jsonFields = {
     { name, address: text },
     'Without `--no-start`, it prints [its log](operate/monitor.md#logs), and these fields are the data of the event `node-ready`.',
   ),
+  'node invite': object(
+    { networkCode: textOrNull, invitations: list({ ...issuedInvitation, file, isNew: flag }) },
+    '`isNew` is false for a file that existed. The first `networkCode` is null if the files have different codes.',
+  ),
+  'node invitations': list(issuedInvitation, 'The names in `usedBy` and `refused` are those that the applicants have typed.'),
+  'node withdraw': object({ invitations: list(issuedInvitation) }),
   'node role': service,
   'network start': service,
   'network upgrade': object(
@@ -427,8 +446,8 @@ export const jsonFields = {
   pkg: service,
   'pkg list': list(omit(operator.applicationView, 'submittedAtMs', 'address')),
   'pkg approve': object(
-    { ...decision.shape, coins: coins.optional(), needsRepeat: flag.optional() },
-    '`coins` and `needsRepeat` appear with `--coins`.',
+    { ...approved, applications: list(approved).optional() },
+    '`coins` and `needsRepeat` appear with `--coins`. With several ids, `applications` has these fields for each.',
   ),
   'pkg refuse': decision,
   'pkg revoke': decision,
@@ -455,8 +474,8 @@ export const jsonFields = {
   'backup restore': object({ ...backup, home: text }),
 
   join: object(
-    { home: text, ...application, phrase: textOrNull },
-    `\`phrase\` is **secret**. It is null if you entered it. ${withApprovers}`,
+    { home: text, ...application, phrase: textOrNull, ...enrolled },
+    `\`phrase\` is **secret**. It is null if you entered it. An invitation that admits adds the fields of \`identity enrol\`. ${withApprovers}`,
   ),
   'identity apply': object(application, withApprovers),
   'identity phrase': object({ phrase: text }, '`phrase` is **secret**.'),
@@ -472,10 +491,7 @@ export const jsonFields = {
     },
     `\`expires\` is the earliest date of all pseudonyms. ${withApprovers}`,
   ),
-  'identity enrol': object(
-    { pseudonyms: list(pseudonym), startingCoins: coins.nullable(), needCoins: texts },
-    'If the command fails for lack of coins, `needCoins` lists the addresses that need some.',
-  ),
+  'identity enrol': object(enrolled, 'If the command fails for lack of coins, `needCoins` lists the addresses that need some.'),
   'identity renew': object({ pseudonyms: list({ ...pseudonym, expires, revoked: flag, renewed: flag }) }),
   'identity name': object({ ...pick(namingView, 'address', 'name', 'state', 'needed', 'companies'), reason, becomesPublic: texts }),
   'identity withdraw': object({ to: text, coins, block }),

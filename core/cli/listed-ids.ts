@@ -24,6 +24,10 @@ export const listedIds = {
     noun: 'application',
     ids: (options) => withOperator(options, async (call) => (await call('ownNetwork.applications', {})).map((each) => each.applicationId)),
   },
+  invitation: {
+    noun: 'invitation',
+    ids: (options) => withOperator(options, async (call) => (await call('ownNetwork.admissions', {})).map((each) => each.admissionId)),
+  },
   proposal: {
     noun: 'proposal',
     ids: (options) => withOperator(options, async (call) => (await call('ownNetwork.proposals', {})).map(({ id }) => id)),

@@ -12,12 +12,14 @@ const admissionId = z.string().regex(/^0x[0-9a-f]{16}$/);
 const useView = z.strictObject({ applicationId: applicationIdText, name: line(200), atMs: z.int() });
 
 /** An admission as its operator sees it. It holds no secret. */
-const issuedAdmissionView = z.strictObject({
+export const issuedAdmissionView = z.strictObject({
   admissionId,
   invitee: line(INVITEE_LENGTH_MAX),
   /** `cancelled`: it was open in a backup that was restored. */
   state: z.enum(admissionStates),
   startingCoins: wei,
+  /** The code that the newcomer compares with this invitation. */
+  networkCode: line(40),
   createdAtMs: z.int(),
   expiresAtMs: z.int(),
   usedBy: useView.nullable(),
@@ -37,16 +39,12 @@ export type AdmissionOrder = z.infer<typeof admissionOrder>;
 export const admissionOperations = {
   /** Returns a new admission with its secret, for an invitation that another program writes. */
   'ownNetwork.admit': noWindow.action(admissionOrder, z.strictObject({ admission: admissionSchema, issued: issuedAdmissionView })),
-  /** Writes an invitation with a new admission. `from` is the company's name by default. The operator tells `networkCode` by phone. */
-  'ownNetwork.invite': operator.action(
-    admissionOrder.extend({ from: statedName.optional(), path }),
-    issuedAdmissionView.extend({ path, networkCode: line(40) }),
-    {
-      saveAs: `invitation.${NETWORK_INVITATION_EXTENSION}`,
-      windowRequest: (request) => request.omit({ path: true }),
-      windowResponse: (response) => response.nullable(),
-    },
-  ),
+  /** Writes an invitation with a new admission. `from` is the company's name by default. */
+  'ownNetwork.invite': operator.action(admissionOrder.extend({ from: statedName.optional(), path }), issuedAdmissionView.extend({ path }), {
+    saveAs: `invitation.${NETWORK_INVITATION_EXTENSION}`,
+    windowRequest: (request) => request.omit({ path: true }),
+    windowResponse: (response) => response.nullable(),
+  }),
   /** Newest first. */
   'ownNetwork.admissions': operator.query(nothing, z.array(issuedAdmissionView)),
   /** Whether an admission can carry starting coins. That needs the hand-over. */

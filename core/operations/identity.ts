@@ -69,6 +69,8 @@ export const identityOperations = {
     z.strictObject({
       applicationId: applicationIdText.nullable(),
       roles: z.int(),
+      /** The name with which the member joined, if the home has stored it. */
+      realName: z.string().nullable(),
       pseudonyms: z.array(pseudonymView).readonly(),
       /** Set if the home is a delegate. */
       delegate: z.strictObject({ number: z.int(), name: line(80), payout: address, workingBalance: wei }).exactOptional(),

@@ -89,8 +89,11 @@ export const operatorOperations = {
     applicationRef.extend({ amount: wei }),
     z.strictObject({ amount: wei, needsRepeat: z.boolean() }),
   ),
-  /** Waits for the enrolment, and sends the granted coins. Other commands can use the operator's home meanwhile. */
-  'ownNetwork.awaitStartingCoins': noWindow.task(applicationRef, z.strictObject({ isSent: z.boolean() })),
+  /** Waits for the first of these members to enrol, and sends its coins. Other commands can use the operator's home meanwhile. */
+  'ownNetwork.awaitStartingCoins': noWindow.task(
+    z.strictObject({ applicationIds: z.array(applicationIdText).min(1) }),
+    applicationRef.extend({ isSent: z.boolean() }),
+  ),
   /** `isResumed` means that the same payment was interrupted earlier. It is finished now, and no second one was sent. */
   'ownNetwork.fund': operator.task(z.strictObject({ address, amount: wei, reason }), z.strictObject({ isResumed: z.boolean() }), {
     cancellable: false,

@@ -126,6 +126,8 @@ const savedShareView = shareView.extend({
 /** The file to write, and what it carries beside the share. The home keeps none of it. A window gives only `from`. */
 const invitationFile = { path, ...invitationExtrasSchema.shape };
 const notFromWindow = { path: true, admission: true, invitee: true } as const;
+/** Only in the app that runs the network: the invitation also admits a newcomer. */
+const admits = z.boolean().optional();
 
 export const shareOperations = {
   /** Checks a choice, and tells what it would share. It changes nothing. */
@@ -133,7 +135,7 @@ export const shareOperations = {
   /** Writes the invitation to `path`. The same choice for the same partner gives the same share until it is ended. */
   'share.add': vault.task(shareChoice.extend({ with: shortName, ...invitationFile }), savedShareView, {
     ...saved,
-    windowRequest: (request) => request.omit(notFromWindow).extend({ keepsSelling }),
+    windowRequest: (request) => request.omit(notFromWindow).extend({ keepsSelling, admits }),
     windowResponse: (response) => response.nullable(),
   }),
   /** Writes the invitation again. */

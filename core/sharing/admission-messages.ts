@@ -4,6 +4,7 @@ import { AppError } from '../base/app-error.ts';
 import { type Sentence, say } from '../base/sentence.ts';
 import { ADMISSION_DAYS_MAX, statedName } from './admission.ts';
 import { hexOfLength } from './enrolment.ts';
+import { applicantSchema } from './pkg-messages.ts';
 
 export const admissionStates = ['open', 'used', 'expired', 'withdrawn', 'cancelled'] as const;
 
@@ -17,16 +18,19 @@ export const newAdmissionSchema = z.strictObject({
   invitee: statedName,
   startingCoins: wei,
   days: z.int().min(1).max(ADMISSION_DAYS_MAX),
+  /** The code of the network file in the invitation. A later file can have another. */
+  networkCode: z.string().max(40),
 });
 export type NewAdmission = Omit<z.infer<typeof newAdmissionSchema>, 'version'>;
 
-export const admissionUseSchema = z.object({ applicationId: hexOfLength(16), name: z.string(), atMs: z.int() });
+const admissionUseSchema = z.object({ applicationId: hexOfLength(16), name: z.string(), atMs: z.int() });
 
 export const issuedAdmissionSchema = z.object({
   admissionId: hexOfLength(8),
   invitee: z.string(),
   state: z.enum(admissionStates),
   startingCoins: wei,
+  networkCode: z.string().max(40),
   createdAtMs: z.int(),
   expiresAtMs: z.int(),
   usedBy: admissionUseSchema.nullable(),
@@ -38,16 +42,22 @@ export type IssuedAdmission = z.infer<typeof issuedAdmissionSchema>;
 export const admissionReceiptSchema = z.object({ authority: hexOfLength(20), issued: issuedAdmissionSchema });
 /** `GET /v3/admissions`, for the operator. */
 export const admissionListSchema = z.object({ admissions: z.array(issuedAdmissionSchema) });
+/** `GET /v3/admission-coins`, for the operator. */
+export const admissionCoinsSchema = z.object({ paysCoins: z.boolean() });
 /** `POST /v3/admission-withdrawals`, signed by the operator. */
 export const admissionWithdrawalSchema = z.strictObject({ version, admissionId: hexOfLength(8) });
 
 /** `POST /v3/admission-uses`, signed by the applicant's key. */
-export const admissionProofSchema = z.strictObject({ version, key: hexOfLength(32), signature: hexOfLength(64) });
-export type AdmissionProof = Omit<z.infer<typeof admissionProofSchema>, 'version'>;
+export const admissionUseRequestSchema = z.strictObject({
+  version,
+  applicant: applicantSchema,
+  key: hexOfLength(32),
+  signature: hexOfLength(64),
+});
 
 /** `decided`: the operator has refused or revoked the application. */
 export const admissionRefusals = ['used', 'expired', 'withdrawn', 'cancelled', 'unknown', 'decided'] as const;
-export type AdmissionRefusal = (typeof admissionRefusals)[number];
+type AdmissionRefusal = (typeof admissionRefusals)[number];
 export const admissionOutcomeSchema = z.object({ outcome: z.enum(['admitted', ...admissionRefusals]) });
 export type AdmissionOutcome = z.infer<typeof admissionOutcomeSchema>['outcome'];
 
@@ -77,5 +87,14 @@ export function admissionsUnsupported(): AppError {
     what: 'Your authority runs an older version of Vouchsafe, which cannot admit in advance.',
     consequence: 'Nothing was changed.',
     remedy: 'Restart the network or node with this version, then repeat the step.',
+  });
+}
+
+export function needsHandOver(): AppError {
+  return new AppError('ADMISSION_NEEDS_HAND_OVER', {
+    what: 'An invitation carries coins only after the hand-over. Until then, only your own key can pay them, and no service has that key.',
+    consequence: 'No invitation was made.',
+    remedy:
+      'Invite without coins, and send them once the member has joined. Or make the permanent hand-over first, with `vouchsafe authorities change --renew`.',
   });
 }

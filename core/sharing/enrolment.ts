@@ -22,6 +22,8 @@ export const rolesSchema = z.int().min(1).max(entityRolesAll);
 export const applicationStates = ['pending', 'approved', 'refused', 'revoked'] as const;
 export const nameStates = ['pending', 'refused', 'confirmed'] as const;
 
+/** The default number of pseudonyms to enrol at once. */
+export const ENROLMENT_BATCH = 4;
 /** The maximum number of pseudonyms in one enrolment request. */
 export const enrolmentBatchMax = 32;
 

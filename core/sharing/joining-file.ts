@@ -2,6 +2,7 @@
 import { z } from 'zod';
 import { AppError } from '../base/app-error.ts';
 import { tryParseJson } from '../base/json.ts';
+import { plainFileName } from '../base/visible-text.ts';
 import { admissionSchema, type InvitationExtras, invitationExtrasSchema } from './admission.ts';
 import { INVITATION_LENGTH_MAX, type InvitedShare, invitationIn } from './listings/invitation.ts';
 
@@ -22,6 +23,15 @@ export type JoiningFile = InvitationExtras & { readonly network: string } & (
     | { readonly kind: 'share'; readonly share: InvitedShare }
   );
 
+/** With four bytes for each character, the name and that of its partial file still fit into 255 bytes. */
+const FILE_NAME_CHARACTERS = 48;
+
+/** `copy` tells invitees apart whose names give the same file name. */
+export function invitationFileName(invitee: string, copy = 1): string {
+  const stem = plainFileName([...invitee.normalize('NFC')].slice(0, FILE_NAME_CHARACTERS).join('')) || 'invitation';
+  return `${stem}${copy === 1 ? '' : `-${copy}`}.${NETWORK_INVITATION_EXTENSION}`;
+}
+
 export function networkInvitationText({ invitee, from, admission, network }: NetworkInvitation): string {
   return `${JSON.stringify({ format: NETWORK_INVITATION_FORMAT, invitee, from, admission, network }, null, 2)}\n`;
 }
@@ -32,7 +42,7 @@ export function networkInvitationText({ invitee, from, admission, network }: Net
  */
 export function readJoiningFile(text: string): JoiningFile {
   // The pattern also recognises an invitation that was cut off.
-  if (!/"format"\s*:\s*"vouchsafe-/.test(text)) return { kind: 'network', network: text };
+  if (!/"format"\s*:\s*"vouchsafe-(?:share|invitation)-/.test(text)) return { kind: 'network', network: text };
   const toShare = invitationIn(text);
   if (toShare !== null) {
     const { format: _, ...content } = toShare;

@@ -73,6 +73,7 @@ export function eventsOfServices(listeners: Listeners) {
     if (event === 'collecting' && profile !== undefined) listeners.onWaiting(profile, value);
     if (event === 'notice' && profile !== undefined) showNotice(notices, profile, value);
     if (event === 'application-received') notifyOperator(service, say`Somebody wants to join`);
+    if (event === 'admission-refused') notifyOperator(service, say`Somebody tried an invitation that is not valid`, requestNotices);
     if (event === 'name-pending') notifyOperator(service, say`A member asks for a confirmed name`, requestNotices);
     if (event === 'role-pending') notifyOperator(service, say`A member asks for a further role`, requestNotices);
     if (event === 'approval-needed') announceProposal(service);

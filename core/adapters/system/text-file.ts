@@ -6,8 +6,13 @@ import { decodeText } from '../../base/typed-text.ts';
 
 /** Reads a text file. `what` is a description of the file, for the error message. @throws AppError `FILE_NOT_READABLE` */
 export async function textFile(path: string, what: Sentence): Promise<string> {
+  return decodeText(await fileBytes(path, what));
+}
+
+/** Like {@link textFile}, for a text whose encoding the caller must find. */
+export async function fileBytes(path: string, what: Sentence): Promise<Uint8Array> {
   try {
-    return decodeText(await readFile(path));
+    return await readFile(path);
   } catch (cause) {
     throw new AppError(
       'FILE_NOT_READABLE',

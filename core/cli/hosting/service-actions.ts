@@ -5,11 +5,12 @@ import type { ServiceLog } from '../../adapters/http/server/http-service.ts';
 import { formatCoins } from '../../base/coins.ts';
 import { mixesScripts } from '../../base/company-name.ts';
 import { FALSE_PREVIEW } from '../../dataset/table/preview-shape.ts';
+import type { ApplicationView } from '../../operations/operator-views.ts';
 import { readServiceDescription } from '../../services/hosting/service-description.ts';
 import { type Running, startService } from '../../services/launch/service-home.ts';
 import { ServiceScheduler } from '../../services/scheduler/service-scheduler.ts';
 import { chainAt, createValidator } from '../../services/validator/creation.ts';
-import { reasonSchema } from '../../sharing/pkg-messages.ts';
+import { applicationUnknown, reasonSchema } from '../../sharing/pkg-messages.ts';
 import { addressArgument, argumentInvalid, hexArgument, id32, offerIdArgument, parseCoins, wholeNumber } from '../arguments.ts';
 import { withOperator } from '../network/with-operator.ts';
 import { addEntries, addResult, print, printEvent, printFields, printLog, printMessage } from '../output.ts';
@@ -169,30 +170,68 @@ export async function revokePseudonym(text: string, options: OperatorOptions): P
   print(`${address} is revoked`);
 }
 
-/** Approves, refuses or revokes an application. */
+/** Refuses or revokes an application. */
 export async function decide(
-  outcome: 'approve' | 'refuse' | 'revoke',
+  outcome: 'refuse' | 'revoke',
   text: string,
+  options: OperatorOptions & { readonly reason: string },
+): Promise<void> {
+  const applicationId = hexArgument(text, 16, 'the id of an application');
+  await withOperator({ ...options, home: options.networkHome }, async (call) => {
+    const { state } = await call('ownNetwork.decide', { applicationId, outcome, reason: options.reason });
+    addResult<'pkg refuse'>({ applicationId, state });
+    print(`${applicationId} is ${state}`);
+  });
+}
+
+interface Approved extends Pick<ApplicationView, 'applicationId' | 'state'> {
+  coins?: string;
+  needsRepeat?: boolean;
+}
+
+/** Approves all applications before it waits for any member's enrolment. */
+export async function approve(
+  texts: readonly string[],
   options: OperatorOptions & { readonly reason: string; readonly coins?: string; readonly wait?: boolean },
 ): Promise<void> {
-  const id = hexArgument(text, 16, 'the id of an application');
+  const ids = [...new Set(texts.map((text) => hexArgument(text, 16, 'the id of an application')))];
   const wei = options.coins === undefined ? undefined : parseCoins(options.coins, '--coins');
+  const approved: Approved[] = [];
+  const report = () => addResult<'pkg approve'>({ ...approved[0], ...(texts.length > 1 && { applications: approved }) });
   await withOperator({ ...options, home: options.networkHome }, async (call) => {
-    const { state } = await call('ownNetwork.decide', { applicationId: id, outcome, reason: options.reason });
-    print(`${id} is ${state}`);
-    if (wei === undefined) return addResult<'pkg approve'>({ applicationId: id, state });
-    const { amount, needsRepeat } = await call('ownNetwork.grantStartingCoins', { applicationId: id, amount: String(wei) });
-    const coins = formatCoins(BigInt(amount));
-    addResult<'pkg approve'>({ applicationId: id, state, coins, needsRepeat });
-    if (BigInt(amount) !== wei) printMessage('Your earlier amount still applies. To send more, use `vouchsafe network fund`.');
-    if (!needsRepeat)
-      return print(`Starting coins: ${coins}. The enrolled member gets them once, if a majority of the companies gives this amount.`);
-    if (!options.wait) return print(`Starting coins: ${coins}, not sent yet. Repeat this command once the member has enrolled.`);
-    printMessage('Waiting for the member to enrol, to send the coins. You can also stop this command, and repeat it later.');
-    const { isSent } = await call('ownNetwork.awaitStartingCoins', { applicationId: id });
-    addResult<'pkg approve'>({ needsRepeat: !isSent });
-    print(isSent ? 'The starting coins were sent.' : 'No coins were sent. If the member is still approved, repeat this command.');
-  });
+    if (ids.length > 1) {
+      const known = (await call('ownNetwork.applications', {})).map(({ applicationId }) => applicationId);
+      for (const id of ids) if (!known.includes(id)) throw applicationUnknown(id);
+    }
+    for (const applicationId of ids) {
+      const { state } = await call('ownNetwork.decide', { applicationId, outcome: 'approve', reason: options.reason });
+      const member: Approved = { applicationId, state };
+      approved.push(member);
+      print(`${applicationId} is ${state}`);
+      if (wei === undefined) continue;
+      const { amount, needsRepeat } = await call('ownNetwork.grantStartingCoins', { applicationId, amount: String(wei) });
+      member.coins = formatCoins(BigInt(amount));
+      member.needsRepeat = needsRepeat;
+      if (BigInt(amount) !== wei) printMessage('Your earlier amount still applies. To send more, use `vouchsafe network fund`.');
+      if (!needsRepeat)
+        print(`Starting coins: ${member.coins}. The enrolled member gets them once, if a majority of the companies gives this amount.`);
+      else if (!options.wait) print(`Starting coins: ${member.coins}, not sent yet. Repeat this command once the member has enrolled.`);
+    }
+    let unpaid = options.wait ? approved.filter(({ needsRepeat }) => needsRepeat) : [];
+    if (unpaid.length > 0)
+      printMessage('Waiting for the member to enrol, to send the coins. You can also stop this command, and repeat it later.');
+    while (unpaid.length > 0) {
+      const { applicationId, isSent } = await call('ownNetwork.awaitStartingCoins', {
+        applicationIds: unpaid.map((each) => each.applicationId),
+      });
+      for (const member of unpaid) if (member.applicationId === applicationId) member.needsRepeat = !isSent;
+      unpaid = unpaid.filter((member) => member.applicationId !== applicationId);
+      const outcome = isSent
+        ? 'The starting coins were sent.'
+        : 'No coins were sent. If the member is still approved, repeat this command.';
+      print(ids.length > 1 ? `${applicationId}: ${outcome}` : outcome);
+    }
+  }).finally(report);
 }
 
 /** Confirms or refuses a member's public name. */

@@ -42,7 +42,13 @@ export function serviceCommands(): Command[] {
       .requiredOption('--network-home <folder>', 'folder of the network, with the operator’s keys')
       .option('--passphrase-fd <number>', 'read the passphrase from this file descriptor');
   operator('list', 'list the applicants, with real names').action(async (options) => (await actions()).listApplications(options));
-  const decision = (outcome: 'approve' | 'refuse' | 'revoke') =>
+  operator('approve', 'approve applications')
+    .argument('<application...>', 'id of the application')
+    .option('--reason <text>', 'the reason that the applicant sees', '')
+    .option('--coins <amount>', 'starting coins, paid once; all approving companies give the same amount')
+    .option('--no-wait', "do not wait for the member's enrolment; a sole operator then repeats the command to pay")
+    .action(async (texts, options) => (await actions()).approve(texts, options));
+  for (const outcome of ['refuse', 'revoke'] as const)
     operator(outcome, `${outcome} an application`)
       .argument('<application>', 'id of the application')
       .option(
@@ -51,11 +57,6 @@ export function serviceCommands(): Command[] {
         '',
       )
       .action(async (text, options) => (await actions()).decide(outcome, text, options));
-  decision('approve')
-    .option('--coins <amount>', 'starting coins, paid once; all approving companies give the same amount')
-    .option('--no-wait', "do not wait for the member's enrolment; a sole operator then repeats the command to pay");
-  decision('refuse');
-  decision('revoke');
   operator('revoke-pseudonym', 'revoke a pseudonym whose application a restore has lost; a known member is revoked with it')
     .argument('<address>', 'the address that the settlement shows instead of a name')
     .action(async (text, options) => (await actions()).revokePseudonym(text, options));

@@ -84,6 +84,8 @@ export async function restore(file: string, options: HomeOptions & BackupOptions
       `Repeat every revocation since ${new Date(summary.createdAtMs).toISOString()}, because those members may be able to trade again.`,
       'Repeat later approvals too. If the chain went back, ask all members to start their programs.',
     );
+  if (summary.cancelledInvitations > 0)
+    warn(`Open invitations are cancelled, because somebody may have used them since: ${summary.cancelledInvitations}. Invite again.`);
   printMessage(kinds[summary.kind].next(options.home));
 }
 

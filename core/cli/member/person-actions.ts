@@ -9,14 +9,19 @@ import { english, say } from '../../base/sentence.ts';
 import type { AdmissionView, IdentityView, RoleRequestView } from '../../operations/identity.ts';
 import type { NamingView } from '../../operations/naming.ts';
 import type { RequestOf, ResponseOf } from '../../operations/table.ts';
+import { errorOf } from '../../services/hosting/link.ts';
 import { delegateCannot } from '../../services/member/home/delegation.ts';
 import { identityDocument, identitySchema } from '../../services/member/home/person-home.ts';
 import type { Call } from '../../services/member/member.ts';
+import { ENROLMENT_BATCH } from '../../sharing/enrolment.ts';
+import { type JoiningFile, readJoiningFile } from '../../sharing/joining-file.ts';
+import { readNetworkFile } from '../../sharing/network-file.ts';
 import { applicantSchema } from '../../sharing/pkg-messages.ts';
+import { isSameCode, signerCode } from '../../sharing/signer-code.ts';
 import { addressArgument, argumentInvalid, formatCoins, wholeNumber } from '../arguments.ts';
 import { errorView, isoTime } from '../json-views.ts';
 import { type Ask, askingOthers } from '../offline.ts';
-import { addResult, formatSeconds, print, printFields, printMessage } from '../output.ts';
+import { addResult, formatSeconds, print, printError, printFields, printMessage, warn } from '../output.ts';
 import { namesOfRoles, roleOf, rolesText, roleWord } from '../role-words.ts';
 import { command as commandLine } from '../turns.ts';
 import { type HomeOptions, newLockOf, secretFrom, withDocuments, withMember } from '../unlock.ts';
@@ -31,15 +36,21 @@ interface JoinOptions extends HomeOptions, Omit<ApplicantOptions, 'name'> {
   /** Without a name, a restore takes the application that the network knows. */
   readonly name?: string;
   readonly network: string;
+  readonly networkCode?: string | undefined;
   readonly restore?: boolean;
   readonly phraseFd?: string;
 }
 
-/** Creates a home and applies for membership. `invitedTo` is the network file in an invitation. */
-export async function join(options: JoinOptions, invitedTo?: string): Promise<void> {
-  const applicant = options.name === undefined ? undefined : applicantOf({ ...options, name: options.name });
-  const networkFile = invitedTo ?? (await textFile(options.network, say`the network file`));
+/** Creates a home and applies for membership. With `forShare`, the share's own steps enrol, and report the state. */
+export async function join(options: JoinOptions, { forShare = false } = {}): Promise<void> {
   const restored = options.restore || options.phraseFd !== undefined;
+  const typed = options.name === undefined ? undefined : applicantOf({ ...options, name: options.name });
+  const file = readJoiningFile(await textFile(options.network, say`the network file`));
+  const { network: networkFile, admission, invitee } = file;
+  requireComparedCode(file, options.networkCode);
+  const named = typed ?? (invitee === undefined || restored ? undefined : applicantOf({ ...options, name: invitee }));
+  if (named === undefined && !restored) throw argumentInvalid('this file does not name you; add --name with your real name');
+  const applicant = named && { ...named, admission };
   const lock = await newLockOf(options, 'New passphrase for this home: ');
   const phrase = restored ? await readPhrase(secretFrom(options.phraseFd, '--phrase-fd', 'Your 24 words: ')) : undefined;
   const joining = { home: options.home, lock, networkFile, ...(phrase === undefined ? {} : { phrase }) };
@@ -51,9 +62,10 @@ export async function join(options: JoinOptions, invitedTo?: string): Promise<vo
   addResult<'join'>({ home: options.home, phrase: restored ? null : created.phrase });
   if (!restored)
     print('Write these 24 words down and keep them secret. They restore everything that is yours:', '', `  ${created.phrase}`, '');
-  if (applicant !== undefined && invitedTo !== undefined) {
-    const { applicationId } = await withMember(options, (call) => call('identity.apply', applicant));
+  if (applicant !== undefined && forShare) {
+    const { applicationId, admissionProblem } = await withMember(options, (call) => call('identity.apply', applicant));
     addResult<'join'>({ applicationId });
+    if (admissionProblem !== undefined) printError(errorOf(admissionProblem));
     return print(`application ${applicationId}`);
   }
   // Opening the home fetches the latest network file. Companies that have left the network must not receive the application.
@@ -67,6 +79,24 @@ export async function join(options: JoinOptions, invitedTo?: string): Promise<vo
   } finally {
     await participant.close();
   }
+}
+
+/** No error shows the file's code, because the user must get it in another way than the file. */
+function requireComparedCode({ kind, network: text }: JoiningFile, typed: string | undefined): void {
+  if (kind === 'network' && typed === undefined) return;
+  const { network, signer } = readNetworkFile(text);
+  if (typed === undefined)
+    throw new AppError('NETWORK_CODE_NEEDED', {
+      what: `This invitation is for the network "${network.name}". Anybody could have written it, so you must compare the network's code.`,
+      consequence: 'Nothing was sent, and no home was made.',
+      remedy: "Ask the sender for the network's code by phone. Then add --network-code CODE.",
+    });
+  if (!isSameCode(typed, signerCode(signer)))
+    throw new AppError('NETWORK_CODE_DIFFERS', {
+      what: `The network in this ${kind === 'network' ? 'file' : 'invitation'} has another code.`,
+      consequence: 'Nothing was sent to it, and no home was made.',
+      remedy: 'Check the code with the sender. If it is right, the file is not the one that was sent.',
+    });
 }
 
 /** Submits the membership application again. This is needed if `join` could not submit it. */
@@ -117,26 +147,31 @@ export async function show(options: HomeOptions): Promise<void> {
 /** Enrols pseudonyms. */
 export async function enrol(options: HomeOptions & { readonly count: string }): Promise<void> {
   await withMember(options, async (call) => {
-    const count = wholeNumber(options.count, '--count');
-    const isFirst = (await call('identity.stored', {})).pseudonyms.length === 0;
-    const granted = isFirst ? await call('identity.startingCoins', {}) : null;
-    const startingCoins = granted?.isAgreed ? formatCoins(BigInt(granted.wei)) : null;
-    const coming =
-      startingCoins === null
-        ? 'Your starting coins are coming once a majority of the companies agrees on the amount.'
-        : `Your starting coins are coming: ${startingCoins} for your first pseudonym.`;
-    const { pseudonyms } = await call('identity.enrol', { count }).catch((error: unknown) => {
-      if (!isAppError(error, 'CHAIN_INSUFFICIENT_FUNDS')) throw error;
-      addResult<'identity enrol'>({ needCoins: String(error.data.accounts).split(' ') });
-      if (granted !== null) printMessage(coming);
-      printMessage(`When the coins have arrived, run: ${commandLine(`identity enrol --count ${error.data.left}`, options.home)}`);
-      throw error;
-    });
-    addResult<'identity enrol'>({ pseudonyms, startingCoins });
-    for (const { index, address } of pseudonyms) print(`pseudonym ${index}  ${address}`);
-    if (granted !== null) print(coming, `See your balance with: ${commandLine('identity show', options.home)}`);
-    else print('Trading needs coins. Ask the operator to send some to your pseudonym (vouchsafe network fund).');
+    if (!(await enrolPseudonyms(call, wholeNumber(options.count, '--count'), options.home)))
+      print('Trading needs coins. Ask the operator to send some to your pseudonym (vouchsafe network fund).');
   });
+}
+
+/** Returns whether starting coins are coming. */
+async function enrolPseudonyms(call: Call, count: number, home: string): Promise<boolean> {
+  const isFirst = (await call('identity.stored', {})).pseudonyms.length === 0;
+  const granted = isFirst ? await call('identity.startingCoins', {}) : null;
+  const startingCoins = granted?.isAgreed ? formatCoins(BigInt(granted.wei)) : null;
+  const coming =
+    startingCoins === null
+      ? 'Your starting coins are coming once a majority of the companies agrees on the amount.'
+      : `Your starting coins are coming: ${startingCoins} for your first pseudonym.`;
+  const { pseudonyms } = await call('identity.enrol', { count }).catch((error: unknown) => {
+    if (!isAppError(error, 'CHAIN_INSUFFICIENT_FUNDS')) throw error;
+    addResult<'identity enrol'>({ needCoins: String(error.data.accounts).split(' ') });
+    if (granted !== null) printMessage(coming);
+    printMessage(`When the coins have arrived, run: ${commandLine(`identity enrol --count ${error.data.left}`, home)}`);
+    throw error;
+  });
+  addResult<'identity enrol'>({ pseudonyms, startingCoins });
+  for (const { index, address } of pseudonyms) print(`pseudonym ${index}  ${address}`);
+  if (granted !== null) print(coming, `See your balance with: ${commandLine('identity show', home)}`);
+  return granted !== null;
 }
 
 /** Renews the enrolments of all pseudonyms, or of the one in `--pseudonym`. */
@@ -201,6 +236,7 @@ async function showIdentity(call: Call, ask: Ask, home: string): Promise<void> {
     addResult<'identity show'>({ applicationId, state, roles: namesOfRoles(roles), reason: reason || null });
     printFields({ application: applicationId, state, roles: rolesText(roles), ...(reason ? { reason } : {}) });
     printCompanies(status);
+    if (status.admissionProblem !== undefined) warn(english(status.admissionProblem.what));
   }
   addResult<'identity show'>({ expires: null, pseudonyms: [] });
   if (stored.pseudonyms.length === 0 && (status instanceof AppError || status.state !== 'approved')) return;
@@ -262,7 +298,16 @@ function applicantOf({ name, contact, roles: names }: ApplicantOptions): Request
 }
 
 async function apply(call: Call, applicant: RequestOf<'identity.apply'>, home: string, restored = false): Promise<void> {
-  printAdmission(await call('identity.apply', applicant), home, restored);
+  const status = await call('identity.apply', applicant);
+  const { applicationId, state, admissionProblem } = status;
+  if (applicant.admission === undefined || state !== 'approved' || restored) printAdmission(status, home, restored);
+  else {
+    addResult<'join'>({ applicationId, state });
+    print(`application ${applicationId} is ${state}, as ${JSON.stringify(applicant.realName)}`);
+    await enrolPseudonyms(call, ENROLMENT_BATCH, home);
+    print('You are a member.');
+  }
+  if (admissionProblem !== undefined) throw errorOf(admissionProblem);
 }
 
 function printAdmission(admission: AdmissionView, home: string, restored: boolean): void {

@@ -6,17 +6,19 @@ const historyActions = () => import('./history-actions.ts');
 
 export function personCommands(): Command[] {
   const join = new Command('join')
-    .description('join a network with its file: create a home and a recovery phrase, and apply for membership')
+    .description('join a network with its file or an invitation: create a home and a recovery phrase, and apply for membership')
     .requiredOption('--home <folder>', 'folder for the new home')
-    .requiredOption('--network <file>', 'the network file')
-    .option('--name <name>', "your real name: only the PKG's operator sees it (required, unless you restore)")
+    .requiredOption('--network <file>', 'the network file, or an invitation')
+    .option('--network-code <code>', "the network's code, which the sender tells you by phone (required for an invitation)")
+    .option('--name <name>', "your real name: only the PKG's operator sees it (required, unless you restore or the invitation names you)")
     .option('--contact <text>', 'how the operator reaches you', 'none given')
     .option('--roles <names...>', 'owner, buyer, or both; consumer also means buyer', ['owner', 'buyer'])
     .option('--restore', 'enter an existing recovery phrase instead of creating a new one')
     .option('--phrase-fd <number>', 'read the existing phrase from this file descriptor')
     .option('--passphrase-fd <number>', 'read the passphrase from this file descriptor')
     .action(async (options, command: Command) => {
-      if (options.name === undefined && !options.restore && options.phraseFd === undefined)
+      const mayBeInvited = options.networkCode !== undefined || /\.vouchsafe-\w+$/.test(options.network);
+      if (options.name === undefined && !mayBeInvited && !options.restore && options.phraseFd === undefined)
         command.error("error: required option '--name <name>' not specified", { code: 'commander.missingMandatoryOptionValue' });
       await (await actions()).join(options);
     });

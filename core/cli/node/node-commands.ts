@@ -3,6 +3,7 @@ import { Command, Option } from 'commander';
 import { homeCommand } from '../home-command.ts';
 import { metricsOption } from '../hosting/metrics-option.ts';
 import { addFoundCommand } from './found-command.ts';
+import { addInviteCommands } from './invite-commands.ts';
 import { addPlanCommands } from './plan-commands.ts';
 
 export function nodeCommand(): Command {
@@ -33,6 +34,7 @@ export function nodeCommand(): Command {
     .description('run one role of a node; `node up` and the systemd units use this command')
     .argument('<role>', 'front, validators, authority or storage')
     .action(async (role) => (await import('./role-action.ts')).runRole(role));
+  addInviteCommands(node);
   addPlanCommands(node);
   return node;
 }

@@ -9,9 +9,8 @@ import { english, verbatim } from '../../base/sentence.ts';
 import type { InvitationView } from '../../operations/shares.ts';
 import type { RequestOf } from '../../operations/table.ts';
 import type { Call } from '../../services/member/member.ts';
-import { readInvitation } from '../../sharing/listings/invitation.ts';
+import { type Invitation, readInvitation } from '../../sharing/listings/invitation.ts';
 import { readNetworkFile } from '../../sharing/network-file.ts';
-import { isSameCode, signerCode } from '../../sharing/signer-code.ts';
 import { argumentInvalid, hexArgument, parseCoins, wholeNumber } from '../arguments.ts';
 import { nameOf } from '../feeds/feed-options.ts';
 import { join } from '../member/person-actions.ts';
@@ -34,7 +33,7 @@ export async function accept(file: string, options: AcceptOptions): Promise<void
   const forMs = 1000 * wholeNumber(options.wait, '--wait', 0, 86_400);
   if (delegate === undefined && options.out !== undefined) throw argumentInvalid('--out goes with --delegate; the data goes --into a path');
   const invitation = await textFile(file, verbatim('the invitation'));
-  const { network } = readInvitation(invitation);
+  const invited = readInvitation(invitation);
   const pseudonymIndex = pseudonym === undefined ? undefined : wholeNumber(pseudonym, '--pseudonym');
   const consent = {
     price: price === undefined ? undefined : String(parseCoins(price, '--price')),
@@ -42,7 +41,7 @@ export async function accept(file: string, options: AcceptOptions): Promise<void
     terms: terms === undefined ? undefined : hexArgument(terms, 32, 'the hash of terms of use'),
   };
   if (delegate !== undefined) return withMember(options, (call) => handOver(call, { invitation }, options));
-  if (!(await HomeStore.exists(home))) await joinNetwork(file, network, options);
+  if (!(await HomeStore.exists(home))) await joinNetwork(file, invited, options);
   await withMember(options, async (call) => {
     let view = await call('invitation.accept', { invitation, pseudonymIndex, ...consent, ...(await destinationIn(options)) });
     let shown: string | null = null;
@@ -70,23 +69,17 @@ function isPending({ state, kind, obstacle }: InvitationView): boolean {
   return obstacle === null && (state === 'joining' || (kind === 'dataset' && (state === 'waiting' || state === 'receiving')));
 }
 
-/** The error does not show the file's code, because the user must get it in another way than the file. */
-async function joinNetwork(file: string, networkText: string, options: AcceptOptions): Promise<void> {
-  const { name, networkCode, home } = options;
-  const { network, signer } = readNetworkFile(networkText);
+/** An admission grants both roles. Without one, the operator is asked only for the role that the share needs. */
+async function joinNetwork(file: string, { network, invitee, admission }: Invitation, options: AcceptOptions): Promise<void> {
+  const { name = invitee, networkCode, home } = options;
   if (name === undefined || networkCode === undefined)
     throw new AppError('INVITATION_NEEDS_MEMBERSHIP', {
-      what: `There is no home in ${home}, so you must join the network "${network.name}" first.`,
+      what: `There is no home in ${home}, so you must join the network "${readNetworkFile(network).network.name}" first.`,
       consequence: 'Nothing was done.',
       remedy: "Ask the sender for the network's code by phone. Then add --network-code CODE and --name with your real name.",
     });
-  if (!isSameCode(networkCode, signerCode(signer)))
-    throw new AppError('NETWORK_CODE_DIFFERS', {
-      what: 'The network in this invitation has another code.',
-      consequence: 'Nothing was sent to it, and no home was made.',
-      remedy: 'Check the code with the sender. If it is right, the file is not the one that was sent.',
-    });
-  await join({ ...options, name, network: file, roles: ['buyer'] }, networkText);
+  const roles = admission === undefined ? ['buyer'] : ['owner', 'buyer'];
+  await join({ ...options, name, network: file, roles }, { forShare: true });
 }
 
 async function handOver(call: Call, asked: RequestOf<'invitation.accept'>, options: AcceptOptions): Promise<void> {

@@ -8,18 +8,21 @@ import { Zone } from '../../dataset/import/time/zones.ts';
 import type { ShareChoice } from '../../operations/shares.ts';
 import type { ResponseOf } from '../../operations/table.ts';
 import type { Call } from '../../services/member/member.ts';
+import { findShare } from '../../services/member/shares/choice.ts';
 import { invitationIn } from '../../sharing/listings/invitation.ts';
 import { argumentInvalid, endArgument, idByPrefix, parseCoins, timeArgument } from '../arguments.ts';
 import { everyOf, positionOf } from '../datasets/cut-action.ts';
 import { currentId } from '../datasets/dataset-actions.ts';
 import { columnsOf, nameOf, secondsOf } from '../feeds/feed-options.ts';
+import { warnOfAddress } from '../network/address-warning.ts';
 import { addEntries, addResult, print, warn } from '../output.ts';
 import { printProgress } from '../progress.ts';
 import { command } from '../turns.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
+import { type ExtrasOptions, extrasFrom } from './invitation-extras.ts';
 import { dataJson, dataLines, indented, invitationJson, printInvitation, printShare, shareJson } from './share-output.ts';
 
-interface AddOptions extends HomeOptions, Partial<Record<'out' | 'from' | 'until' | 'price' | 'period' | 'every' | 'take', string>> {
+interface AddOptions extends ExtrasOptions, Partial<Record<'out' | 'from' | 'until' | 'price' | 'period' | 'every' | 'take', string>> {
   readonly with: string;
   readonly columns?: readonly string[];
   readonly original?: boolean;
@@ -38,6 +41,7 @@ export async function invitationPath(out: string | undefined): Promise<string> {
 export async function add(data: string, options: AddOptions): Promise<void> {
   const partner = nameOf(options.with);
   const path = options.dryRun ? undefined : await invitationPath(options.out);
+  const withExtras = await extrasFrom(options);
   await withMember(options, async (call) => {
     const choice = await choiceOf(call, data, options);
     const plan = await call('share.plan', choice);
@@ -46,7 +50,10 @@ export async function add(data: string, options: AddOptions): Promise<void> {
     warn(...plan.warnings.map(english));
     print(`Columns: ${plan.columns.join(', ')}`, ...becomesPublic, '');
     if (path === undefined) return print(...dataLines(plan), 'Nothing was shared.');
-    const saved = await call('share.add', { ...choice, with: partner, path }, { onProgress: printProgress });
+    await warnOfAddress(options.home);
+    const saved = await withExtras(call, partner, (extras) =>
+      call('share.add', { ...choice, with: partner, path, ...extras }, { onProgress: printProgress }),
+    );
     reportSaved(saved, options.home);
     await warnOfEarlier(call, saved, options.home);
   });
@@ -109,9 +116,18 @@ function reportSaved(saved: ResponseOf<'share.save'>, home: string): void {
   printShare(saved, home);
 }
 
-export async function save(typed: string, options: HomeOptions & { readonly out: string }): Promise<void> {
+export async function save(typed: string, options: ExtrasOptions & { readonly out: string }): Promise<void> {
   const asked = { shareId: nameOf(typed), path: await invitationPath(options.out) };
-  reportSaved(await withMember(options, (call) => call('share.save', asked)), options.home);
+  const withExtras = await extrasFrom(options);
+  await withMember(options, async (call) => {
+    await warnOfAddress(options.home);
+    const share = findShare(await call('share.list', {}), asked.shareId, ({ shareId, with: label, state }) => {
+      return { shareId, label, isEnded: state === 'ending' || state === 'ended' };
+    });
+    // A restored share has lost its partner's name.
+    const partner = share.with || share.shareId;
+    reportSaved(await withExtras(call, partner, (extras) => call('share.save', { ...asked, ...extras })), options.home);
+  });
 }
 
 export function list(options: HomeOptions): Promise<void> {

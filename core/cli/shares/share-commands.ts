@@ -10,7 +10,7 @@ export function shareCommand(): Command {
   const share = new Command('share').description('give data to one partner, accept such an invitation, or end it');
   const named = (name: string, description: string) =>
     homeCommand(share, name, description).argument('<share>', 'id of the share, or your name for the partner');
-  homeCommand(share, 'add', 'share a dataset, a feed or a source with one partner, and write the invitation')
+  const add = homeCommand(share, 'add', 'share a dataset, a feed or a source with one partner, and write the invitation')
     .argument('<data>', 'id of a dataset, or name of a feed or source; write source:NAME if a feed has the same name')
     .requiredOption('--with <name>', 'your name for the partner, which only you see')
     .option('--out <file>', 'the invitation to write, such as maker.vouchsafe-share (required, except with --dry-run)')
@@ -23,8 +23,8 @@ export function shareCommand(): Command {
     .option('--period <length>', 'for a source: the length of a period (default: 1h)')
     .option('--every <length>', 'for a source: one row for each interval, such as 1min')
     .option('--take <value>', 'the value of an interval: mean, min, max or last')
-    .option('--dry-run', 'only say what would be shared, and what other members could see')
-    .action(async (data, options) => (await owner()).add(data, options));
+    .option('--dry-run', 'only say what would be shared, and what other members could see');
+  invitationOptions(add).action(async (data, options) => (await owner()).add(data, options));
   const accept = homeCommand(share, 'accept', 'accept an invitation, and join its network first if the home is new; repeat it to go on')
     .argument('<file>', 'the invitation')
     .option('--into <path>', 'a folder or CSV file for the data; also .xlsx or .parquet for a dataset, or s3://bucket/path for a feed')
@@ -52,12 +52,21 @@ export function shareCommand(): Command {
     .addOption(new Option('--name <name>', "the partner's confirmed name, letter for letter").conflicts('again'))
     .option('--again', 'after a restore from a backup: the same partner as before')
     .action(async (shareId, options) => (await owner()).confirm(shareId, options));
-  named('save', 'write the invitation again')
-    .requiredOption('--out <file>', 'the file to write')
-    .action(async (shareId, options) => (await owner()).save(shareId, options));
+  const save = named('save', 'write the invitation again').requiredOption('--out <file>', 'the file to write');
+  invitationOptions(save).action(async (shareId, options) => (await owner()).save(shareId, options));
   named('end', 'end a share, and list what was delivered').action(async (shareId, options) => (await owner()).end(shareId, options));
   homeCommand(share, 'leave', 'stop receiving a share, and forget its invitation; you keep the data')
     .argument('<share>', 'id or title of the share')
     .action(async (shareId, options) => (await partner()).leave(shareId, options));
   return share;
+}
+
+/** Adds the options for what an invitation carries beside the share. */
+function invitationOptions(command: Command): Command {
+  return command
+    .option('--sender <name>', 'your name in the invitation (default: the name with which you joined)')
+    .addOption(new Option('--network-home <folder>', 'admit a newcomer in advance, as the operator of this node').conflicts('admission'))
+    .option('--network-passphrase-fd <number>', "read that node's passphrase from this file descriptor (default: that of your home)")
+    .option('--coins <amount>', 'with --network-home: starting coins for the newcomer (default: none)')
+    .option('--admission <file>', 'admit a newcomer in advance, with an invitation from `node invite`');
 }

@@ -41,6 +41,10 @@ export interface BackgroundTask {
 const signerRate: RateLimit = { burst: 60, perSecond: 5 };
 
 const statuses = {
+  ADMISSION_NEEDS_HAND_OVER: 409,
+  ADMISSION_UNKNOWN: 404,
+  ADMISSION_USED: 409,
+  ADMISSIONS_FULL: 409,
   APPROVAL_UNKNOWN: 404,
   APPROVAL_FINAL: 409,
   APPROVALS_FULL: 503,

@@ -37,6 +37,7 @@ import { say } from '../../base/sentence.ts';
 import { mapConcurrently } from '../../base/task-queue.ts';
 import { type DocumentLock, openDocument, type PassphraseCost, requireAcceptablePassphrase } from '../../crypto/sealed-document.ts';
 import { readNetworkFile } from '../../sharing/network-file.ts';
+import { cancelOpenAdmissions } from '../authority/pkg/admission-store.ts';
 import { type KnownBackup, noteBackup } from '../authority/pkg/backups.ts';
 import { noteLastBackup, shareIn } from '../company/backup-notes.ts';
 import { isNode } from '../company/node-folder.ts';
@@ -226,7 +227,7 @@ export async function restoreBackup(
     /** Keeps a node's validator keys even if the other companies could replace them. */
     readonly sameValidators?: boolean | undefined;
   } = {},
-): Promise<BackupSummary> {
+): Promise<BackupSummary & { readonly cancelledInvitations: number }> {
   if ('passphrase' in lock) requireAcceptablePassphrase(lock.passphrase);
   const target = await behindLinks(resolve(targetHome));
   await requireEmpty(target);
@@ -255,6 +256,7 @@ export async function restoreBackup(
     await adoptHomes(partial, manifest, lock);
     const kind = kindOfBackup(manifest);
     await notePkgBackup(kind, partial, { path: file, savedAtMs: manifest.createdAtMs });
+    const cancelledInvitations = await cancelAdmissions(kind, partial, manifest);
     await mapConcurrently(foldersOf(manifest), flushesAtOnce, (folder) => flushFolder(join(partial, folder)));
     if (isNode(partial)) await writing(partial, () => mkdir(join(partial, 'artifacts'), { recursive: true, mode: 0o700 }));
     if (!options.sameValidators && (await canReplaceValidators(partial))) await renewValidators(partial, lock);
@@ -265,7 +267,7 @@ export async function restoreBackup(
       await renameDurably(partial, target);
     });
     if (kind === 'operator' && target === networkFolders(parent, { proxies: 0, groups: [] }).operator) await placeNetworkFiles(target);
-    return summaryOf(kind, manifest);
+    return { ...summaryOf(kind, manifest), cancelledInvitations };
   } finally {
     await writer.idle();
     await rm(partial, { recursive: true, force: true });
@@ -275,6 +277,15 @@ export async function restoreBackup(
 /** If the backup of `folder` contains a PKG, adds the backup to that PKG's list of known backups. */
 async function notePkgBackup(kind: BackupSummary['kind'], folder: string, backup: KnownBackup): Promise<void> {
   if (kind === 'pkg' || kind === 'network') await noteBackup(kind === 'pkg' ? folder : join(folder, 'pkg'), backup);
+}
+
+/** Returns the number of open admissions that a restored authority had. */
+async function cancelAdmissions(kind: BackupSummary['kind'], folder: string, manifest: BackupManifest): Promise<number> {
+  const found = homesOf(manifest).find(([name]) => kind === 'pkg' || name === 'pkg');
+  if (found === undefined) return 0;
+  const [name, key] = found;
+  const store = await HomeStore.openWithKey({ folder: join(folder, name), key: fromHex(key) });
+  return cancelOpenAdmissions(homeDocuments(store), manifest.createdAtMs).finally(() => store.close());
 }
 
 function homesOf(manifest: BackupManifest): [name: string, key: Hex][] {

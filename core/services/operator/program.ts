@@ -27,7 +27,7 @@ import { findCeremony } from '../ceremony/hosts.ts';
 import { type OperatorKeys, readOperatorKeys } from '../company/operator-keys.ts';
 import { ownAuthority as connectAuthority } from '../company/own-authority.ts';
 import { type CallContext, type Link, viewOfError } from '../hosting/link.ts';
-import { networkIn } from '../network/renewal.ts';
+import { companyNetwork, networkIn } from '../network/renewal.ts';
 import type { NetworkOperator, OperatedApplication } from './operator.ts';
 import { viewOfProposal, withReason } from './proposals.ts';
 import { webhookAt } from './webhook.ts';
@@ -90,6 +90,12 @@ export function openOperatorProgram({ home, lock, signal, peer, network, log }: 
     }
   }
 
+  /** Returns the newest network file, which an invitation carries. */
+  async function networkFile() {
+    await network();
+    return companyNetwork(home);
+  }
+
   const mustSplit = async () => (await import('./changes/pkg-split.ts')).needsSplit((await networkIn(home)).network);
 
   const own = { home, lock, signal };
@@ -149,6 +155,11 @@ export function openOperatorProgram({ home, lock, signal, peer, network, log }: 
         const members = isCommand ? [] : await open.members();
         return viewOfApplication(members.find((member) => member.applicationId === id) ?? decided, await requestsAt(open.authority));
       }),
+    'ownNetwork.admit': async (order) => (await import('./admissions.ts')).admit(await ownAuthority(), await networkFile(), order),
+    'ownNetwork.invite': async (order) => (await import('./admissions.ts')).invite(await ownAuthority(), await networkFile(), order),
+    'ownNetwork.admissions': async () => (await ownAuthority()).admissions(),
+    'ownNetwork.admitsWithCoins': async () => (await ownAuthority()).admitsWithCoins(),
+    'ownNetwork.withdrawAdmission': async ({ admissionId }) => (await ownAuthority()).withdrawAdmission(admissionId as Hex),
     'ownNetwork.revokePseudonym': async ({ address }) => {
       await operator.use((open) => open.revokePseudonym(address as Hex));
       return {};
@@ -168,14 +179,13 @@ export function openOperatorProgram({ home, lock, signal, peer, network, log }: 
         await startingCoins.send(signal);
         return { amount: String(granted), needsRepeat: await startingCoins.isUnsent(id) };
       }),
-    'ownNetwork.awaitStartingCoins': async ({ applicationId }) => {
-      const id = applicationId as Hex;
+    'ownNetwork.awaitStartingCoins': async ({ applicationIds }) => {
       const coins = await operator.use(async (open) => open.startingCoins);
-      await operator.whileClosed(() => coins.awaitEnrolment(id, signal));
+      const id = await operator.whileClosed(() => coins.awaitEnrolment(applicationIds as Hex[], signal));
       const send = () =>
         operator.use(async ({ startingCoins }) => {
           await startingCoins.send(signal);
-          return { isSent: !(await startingCoins.isUnsent(id)) };
+          return { applicationId: id, isSent: !(await startingCoins.isUnsent(id)) };
         });
       return retry(send, (error) => isAppError(error, 'HOME_IN_USE'), { everyMs: 1000, signal });
     },

@@ -74,13 +74,13 @@ export class StartingCoins {
     return (await this.#ports.documents.load(documentOf(applicationId), promiseSchema))?.isSent === false;
   }
 
-  /** Waits until the member has enrolled or has lost its approval. It outlasts a restart of the PKG, and works after the home is closed. */
-  async awaitEnrolment(applicationId: Hex, signal: AbortSignal): Promise<void> {
+  /** Returns the first of these members that enrols or loses its approval. It outlasts a restart of the PKG, and needs no open home. */
+  awaitEnrolment(applicationIds: readonly Hex[], signal: AbortSignal): Promise<Hex> {
     const pace = { everyMs: POLL_MS, signal };
-    await poll(async () => {
+    return poll(async () => {
       const members = await retry(this.#ports.members, (error) => isAppError(error) && transientCodes.includes(error.code), pace);
-      const member = members.find((each) => each.applicationId === applicationId);
-      return member?.state === 'approved' && member.addresses.length === 0 ? undefined : true;
+      const awaited = members.filter(({ state, addresses }) => state === 'approved' && addresses.length === 0);
+      return applicationIds.find((id) => !awaited.some(({ applicationId }) => applicationId === id));
     }, pace);
   }
 

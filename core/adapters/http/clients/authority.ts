@@ -7,6 +7,15 @@ import { isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
 import {
+  admissionCoinsSchema,
+  admissionListSchema,
+  admissionReceiptSchema,
+  admissionsUnsupported,
+  type IssuedAdmission,
+  issuedAdmissionSchema,
+  type NewAdmission,
+} from '../../../sharing/admission-messages.ts';
+import {
   type Approval,
   approvalListSchema,
   approvalSchema,
@@ -26,7 +35,7 @@ import {
   roleStatusSchema,
   rolesUnsupported,
 } from '../../../sharing/role-requests.ts';
-import { poll } from '../../system/polling.ts';
+import { poll, retry } from '../../system/polling.ts';
 import { systemClock } from '../../system/system-clock.ts';
 import { systemRandom } from '../../system/system-random.ts';
 import type { Destination } from '../connection/outgoing.ts';
@@ -34,6 +43,7 @@ import { ServiceConnection } from '../connection/service-connection.ts';
 import type { RequestSigner } from '../request-signature.ts';
 
 const POLL_MS = 500;
+const RATE_WAIT_MS = 30_000;
 const ports = { clock: systemClock, random: systemRandom };
 
 /**
@@ -112,6 +122,35 @@ export class AuthorityOperatorClient {
     return { applicationId: decision.applicationId, name: decision.name, state };
   }
 
+  /** Registers an admission. A long list of invitations waits for the authority's rate limit. @throws AppError `ADMISSION*` */
+  async admit(admission: NewAdmission) {
+    const request = { method: 'POST', path: '/v3/admissions', signer: this.signer, value: { version: 3, ...admission } };
+    const send = () => this.connection.requestJson(request, admissionReceiptSchema).catch(explainMissingRoute);
+    return retry(send, (error) => isAppError(error, 'REQUEST_RATE_LIMITED'), { everyMs: POLL_MS, forMs: RATE_WAIT_MS });
+  }
+
+  /** Returns the admissions, newest first. An older authority has none. */
+  async admissions(): Promise<IssuedAdmission[]> {
+    const request = { method: 'GET', path: '/v3/admissions', signer: this.signer, responseBytesMax: 32 << 20 };
+    try {
+      return (await this.connection.requestJson(request, admissionListSchema)).admissions;
+    } catch (error) {
+      if (isAppError(error, 'NOT_FOUND')) return [];
+      throw error;
+    }
+  }
+
+  async admitsWithCoins(): Promise<boolean> {
+    const request = { method: 'GET', path: '/v3/admission-coins', signer: this.signer };
+    return (await this.connection.requestJson(request, admissionCoinsSchema).catch(explainMissingRoute)).paysCoins;
+  }
+
+  /** @throws AppError `ADMISSION*` */
+  withdrawAdmission(admissionId: Hex): Promise<IssuedAdmission> {
+    const request = { method: 'POST', path: '/v3/admission-withdrawals', signer: this.signer, value: { version: 3, admissionId } };
+    return this.connection.requestJson(request, issuedAdmissionSchema).catch(explainMissingRoute);
+  }
+
   /** Lets the authority propose a member's starting coins. Returns the amount that applies, which is fixed once the member has enrolled. */
   async grantStartingCoins(applicationId: Hex, wei: bigint): Promise<bigint> {
     const request = {
@@ -157,4 +196,8 @@ export class AuthorityOperatorClient {
     const ask = async () => (await this.connection.requestJson(request, proposalResponseSchema)).progress ?? undefined;
     return poll(ask, { everyMs: POLL_MS });
   }
+}
+
+function explainMissingRoute(error: unknown): never {
+  throw isAppError(error, 'NOT_FOUND') ? admissionsUnsupported() : error;
 }

@@ -13,6 +13,8 @@ import { openBox } from '../../../crypto/message-box.ts';
 import type { PairingEngine } from '../../../crypto/pairing-engine.ts';
 import type { IdentityKey, PublicParameters } from '../../../crypto/scheme-algebra.ts';
 import { decodeIdentityKey } from '../../../crypto/scheme-encodings.ts';
+import { type AdmissionOutcome, admissionOutcomeSchema } from '../../../sharing/admission-messages.ts';
+import type { AdmissionProof } from '../../../sharing/admission-proof.ts';
 import { grantedCoinsSchema } from '../../../sharing/authorities/approvals.ts';
 import { signerOf } from '../../../sharing/authorities/calls.ts';
 import { type KeyPartRequest, type KeyPartResponse, keyPartResponseSchema } from '../../../sharing/authorities/key-part-messages.ts';
@@ -87,6 +89,11 @@ export class PkgClient {
     });
   }
 
+  /** The account of the authority. */
+  get account(): Hex {
+    return this.#network.enrolmentAddress;
+  }
+
   async info(signal?: AbortSignal): Promise<PkgInfo> {
     return this.#connection.requestJson({ method: 'GET', path: '/v1/info', signal }, pkgInfoSchema);
   }
@@ -114,6 +121,17 @@ export class PkgClient {
       if (!isAppError(error, 'REQUEST_MALFORMED')) throw error;
       return send(plain);
     });
+  }
+
+  /** Applies with an admission. A refusal stores no application. An older authority knows no admission. */
+  async applyWithAdmission(signer: RequestSigner, applicant: Applicant, proof: AdmissionProof, signal?: AbortSignal): Promise<AdmissionOutcome> {
+    const request = { method: 'POST', path: '/v3/admission-uses', value: { version: 3, applicant, ...proof }, signer, signal };
+    try {
+      return (await this.#connection.requestJson(request, admissionOutcomeSchema)).outcome;
+    } catch (error) {
+      if (isAppError(error, 'NOT_FOUND')) return 'unknown';
+      throw error;
+    }
   }
 
   async application(applicant: RequestSigner, applicationId: Hex, signal?: AbortSignal): Promise<ApplicationStatus> {

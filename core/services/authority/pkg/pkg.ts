@@ -31,6 +31,8 @@ import { Proposals } from '../proposals.ts';
 import { type BackgroundTask, type ServerConfig, startAuthorityServer } from '../server.ts';
 import { Signatures } from '../signatures.ts';
 import { StartingSignatures } from '../starting-signatures.ts';
+import { AdmissionStore } from './admission-store.ts';
+import { PkgAdmissions } from './admissions.ts';
 import { type EnrolmentLimits, PkgEnrolments } from './enrolments.ts';
 import { addGrantedCoinsRoutes } from './granted-coins.ts';
 import { KeptMembers } from './kept-members.ts';
@@ -88,6 +90,7 @@ async function addModules(app: FastifyInstance, context: AuthorityContext, confi
   tasks.push(changes, addMemberPlans(app, context, { store: plans, signatures, changes, ceremonies }));
 
   new PkgEnrolments(context, config.limits).addRoutes(app);
+  new PkgAdmissions(context, await AdmissionStore.open(context.documents)).addRoutes(app);
   addRoleRoutes(app, context);
   addGrantedCoinsRoutes(app, context);
   addHealth(app, context, config);

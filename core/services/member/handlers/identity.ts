@@ -1,10 +1,12 @@
 /** Handles the operations on a member's membership, pseudonyms and coins. */
 
 import { z } from 'zod';
-import type { IdentityView } from '../../../operations/identity.ts';
+import type { AdmissionView, IdentityView } from '../../../operations/identity.ts';
 import { entityRoles } from '../../../sharing/chain-reader.ts';
 import { viewOfError } from '../../hosting/link.ts';
 import { isTransient } from '../../scheduler/retry-policy.ts';
+import { admissionRefusal } from '../home/held-admission.ts';
+import { joinedName } from '../home/member-authorities.ts';
 import { delegateWarning } from '../home/membership-errors.ts';
 import type { Handlers, Member } from '../member.ts';
 import { whileOnline } from '../member.ts';
@@ -49,6 +51,7 @@ async function identityGet(member: Member, { isCommand }: Caller): Promise<Ident
     reason: status?.reason ?? '',
     ...(state === 'sending' && unsent && { unsent: { realName: unsent.name, contact: unsent.contact } }),
     ...(state === 'pending' && status?.undecided && { undecided: status.undecided }),
+    ...(await admissionProblemIn(member, state)),
     roles: roleNames(participant.applied.roles),
     ...(roleRequest && { roleRequest }),
     pseudonyms: participant.pseudonyms.map(({ index, address }, position) => {
@@ -61,6 +64,12 @@ async function identityGet(member: Member, { isCommand }: Caller): Promise<Ident
     isRenewalDue: (await ask(() => membership.due(), [])).length > 0,
     problem: problem === undefined ? null : viewOfError(problem),
   };
+}
+
+/** A refused admission matters only until the operator has decided. */
+async function admissionProblemIn({ participant }: Member, state: IdentityView['state']): Promise<Pick<IdentityView, 'admissionProblem'>> {
+  const refusal = state === 'pending' ? await admissionRefusal(participant.documents) : undefined;
+  return refusal === undefined ? {} : { admissionProblem: viewOfError(refusal) };
 }
 
 /** An applicant does not wait for the first build of the index. */
@@ -91,18 +100,19 @@ async function applicationStatus({ participant }: Member, known: Status | undefi
 export function identityHandlers(member: Member): Handlers<'identity.'> {
   const { participant, changed } = member;
   const { membership } = participant;
+  const viewOf = async (status: AdmissionView) => ({ ...status, ...(await admissionProblemIn(member, status.state)) });
   return {
     'identity.get': (_, context) => identityGet(member, context),
-    'identity.stored': () => {
+    'identity.stored': async () => {
       const { applied, pseudonyms, delegate } = participant;
-      return { ...applied, pseudonyms, ...(delegate && { delegate }) };
+      return { ...applied, realName: await joinedName(participant.documents), pseudonyms, ...(delegate && { delegate }) };
     },
-    'identity.application': () => membership.application(),
+    'identity.application': async () => viewOf(await membership.application()),
     'identity.startingCoins': () => participant.pkg.startingCoins(),
-    'identity.apply': ({ realName, contact, roles }) => {
+    'identity.apply': async ({ realName, contact, roles, admission }) => {
       const person = { name: realName, contact, roles: roles.reduce((bits, role) => bits | entityRoles[role], 0) };
       const onChange = () => changed('identity');
-      return membership.apply(person, onChange).finally(onChange);
+      return viewOf(await membership.apply(person, onChange, admission).finally(onChange));
     },
     'identity.addRole': ({ role, again }, { onProgress }) => {
       onProgress({ step: 'apply', fraction: null });

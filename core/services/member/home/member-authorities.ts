@@ -19,7 +19,7 @@ import { say } from '../../../base/sentence.ts';
 import type { PseudonymKeys } from '../../../crypto/key-derivation.ts';
 import type { PairingEngine } from '../../../crypto/pairing-engine.ts';
 import type { IdentityKey, PublicParameters } from '../../../crypto/scheme-algebra.ts';
-import { type Admission, jointStatus } from '../../../sharing/authorities/admission.ts';
+import { type JointStatus, jointStatus } from '../../../sharing/authorities/joint-status.ts';
 import { largestGroup, noMajority, type PanelMember, panelOf } from '../../../sharing/authorities/panel.ts';
 import type { AuthoritiesReader } from '../../../sharing/authorities/reader.ts';
 import { nameDigest } from '../../../sharing/confirmed-name.ts';
@@ -30,6 +30,7 @@ import type { Network } from '../../../sharing/network-file.ts';
 import { type Applicant, type ApplicationStatus, applicantSchema } from '../../../sharing/pkg-messages.ts';
 import { jointRoleStatus, type RoleRequest, type RoleStatus, rolesUnsupported } from '../../../sharing/role-requests.ts';
 import type { TradePkg } from '../../../sharing/trade/ports.ts';
+import { presentAdmission } from './held-admission.ts';
 import type { World } from './world.ts';
 
 interface MemberOptions {
@@ -101,9 +102,12 @@ export class MemberAuthorities implements TradePkg {
   }
 
   /** Sends the application to every authority. A majority must answer. Safe to repeat. */
-  async apply(person: Applicant): Promise<Admission> {
+  async apply(person: Applicant): Promise<JointStatus> {
     const { applicant, documents } = this.#options;
-    const admission = await admissionAt(this.listed(), (client, signal) => client.apply(applicant, person, signal));
+    const admission = await admissionAt(this.listed(), async (client, signal) => {
+      await this.#presentAdmission(client, async () => person, signal);
+      return client.apply(applicant, person, signal);
+    });
     await documents.save(applicantDocument, applicantSchema, person);
     return admission;
   }
@@ -126,7 +130,7 @@ export class MemberAuthorities implements TradePkg {
   }
 
   /** Asks for the authorities' decisions, and sends the application to each authority that does not have it yet. */
-  async admission(applicationId: Hex): Promise<Admission> {
+  async admission(applicationId: Hex): Promise<JointStatus> {
     return admissionAt(this.listed(), this.#statusRequest(applicationId));
   }
 
@@ -247,10 +251,17 @@ export class MemberAuthorities implements TradePkg {
     await ifWritable(() => documents.save(document, reportedSchema, { version: 1, triedAtMs: nowMs, counts }));
   }
 
+  /** Precedes each request about the application, because the inviting authority may have been down while a majority answered. */
+  #presentAdmission(client: PkgClient, details: () => Promise<Applicant | undefined>, signal: AbortSignal): Promise<void> {
+    const { applicant, documents } = this.#options;
+    return presentAdmission(documents, client, { network: this.#network, applicant, details, signal });
+  }
+
   #statusRequest(applicationId: Hex): StatusRequest {
     const { applicant } = this.#options;
     let details: Promise<Applicant | undefined> | undefined;
     return async (client, signal) => {
+      await this.#presentAdmission(client, () => this.#details(), signal);
       try {
         return await client.application(applicant, applicationId, signal);
       } catch (error) {
@@ -314,7 +325,7 @@ export class MemberAuthorities implements TradePkg {
   }
 }
 
-async function admissionAt(authorities: PanelClient, statusAt: StatusRequest): Promise<Admission> {
+async function admissionAt(authorities: PanelClient, statusAt: StatusRequest): Promise<JointStatus> {
   const { panel } = authorities;
   const responses = await authorities.ask(
     (client, _, signal) => statusAt(client, signal),
@@ -330,7 +341,7 @@ async function admissionAt(authorities: PanelClient, statusAt: StatusRequest): P
   return { ...jointStatus(panel, [...responses.values.values()]), needed: panel.threshold, companies };
 }
 
-function approvalsNeeded({ needed, companies }: Admission): AppError {
+function approvalsNeeded({ needed, companies }: JointStatus): AppError {
   const names = companies.flatMap(({ name, state }) => (state === 'approved' ? [] : [name]));
   return new AppError('PKG_NOT_APPROVED', {
     what: say`${needed} companies must approve your application for the same role. No approval came from: ${names.join(', ')}.`,

@@ -12,16 +12,18 @@ import type { Clock } from '../../../base/ports.ts';
 import { createQueue } from '../../../base/task-queue.ts';
 import type { PseudonymKeys } from '../../../crypto/key-derivation.ts';
 import { secondsMax } from '../../../operations/shapes.ts';
-import type { Admission } from '../../../sharing/authorities/admission.ts';
+import type { Admission } from '../../../sharing/admission.ts';
+import type { JointStatus } from '../../../sharing/authorities/joint-status.ts';
 import { type ChainReader, entityRoles } from '../../../sharing/chain-reader.ts';
 import type { Documents } from '../../../sharing/documents.ts';
-import { enrolmentBatchMax, type SignedEnrolment } from '../../../sharing/enrolment.ts';
+import { ENROLMENT_BATCH, enrolmentBatchMax, type SignedEnrolment } from '../../../sharing/enrolment.ts';
 import { isDamage } from '../../../sharing/finished-steps.ts';
 import type { Outbox } from '../../../sharing/outbox.ts';
 import { type Applicant, applicantSchema } from '../../../sharing/pkg-messages.ts';
 import { whileOnline } from '../../../sharing/while-online.ts';
 import { bring } from '../../../sharing/workflow.ts';
 import { delegateCannot } from './delegation.ts';
+import { holdAdmission } from './held-admission.ts';
 import { type MemberAuthorities, reportedDelegatesDocument, reportedDocument } from './member-authorities.ts';
 import {
   applicationUnsent,
@@ -52,9 +54,6 @@ interface MembershipParts {
   readonly trade: { timeSeconds(): Promise<bigint> };
   balances(accounts: readonly Hex[]): Promise<readonly { readonly coins: bigint }[]>;
 }
-
-/** The default number of pseudonyms to enrol at once. */
-const ENROLMENT_BATCH = 4;
 
 /** Holds what a newcomer has typed, until a majority of the authorities has confirmed the application. */
 const unsentDocument = 'application-unsent';
@@ -121,10 +120,11 @@ export class Membership {
    * Applies for membership under a real name, which only the authorities' operators see. Safe to repeat.
    * A first application is saved before it is sent, and {@link ownApplication} sends it again after a failure.
    */
-  apply(person: Applicant, onSaved?: () => void): Promise<Admission> {
+  apply(person: Applicant, onSaved?: () => void, admission?: Admission): Promise<JointStatus> {
     return this.#applying(async () => {
       const { documents } = this.#parts;
       if (this.#identity.phrase === null) throw delegateCannot();
+      if (admission !== undefined) await holdAdmission(documents, admission);
       if (this.#identity.applicationId !== null || !applicantSchema.safeParse(person).success) return this.#send(person);
       const earlier = await this.unsent();
       await documents.save(unsentDocument, applicantSchema, person);
@@ -143,7 +143,7 @@ export class Membership {
     return this.#identity.applicationId === null ? this.#parts.documents.load(unsentDocument, applicantSchema) : undefined;
   }
 
-  async #send(person: Applicant): Promise<Admission> {
+  async #send(person: Applicant): Promise<JointStatus> {
     const status = await this.#parts.pkg.apply(person);
     await this.#changeIdentity((identity) => ({ ...identity, applicationId: status.applicationId, roles: person.roles }));
     await this.#parts.documents.remove(unsentDocument);
@@ -212,7 +212,7 @@ export class Membership {
    * Asks the authorities for the status of the application.
    * An enrolled member counts as approved even if the application is still pending at authorities that joined later.
    */
-  async application(): Promise<Admission> {
+  async application(): Promise<JointStatus> {
     const admission = await this.#parts.pkg.admission(await this.ownApplication());
     const isMember = this.#identity.pseudonyms.length > 0 && admission.companies.every(({ state }) => state !== 'revoked');
     return admission.state === 'pending' && isMember ? { ...admission, state: 'approved' } : admission;

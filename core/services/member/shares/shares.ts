@@ -16,7 +16,7 @@ import type { Part } from '../part.ts';
 import type { Sources } from '../sources/sources.ts';
 import { findShare, type OwnShare, type SharePlan, shareError } from './choice.ts';
 import { identifyPartner } from './confirming.ts';
-import { writeInvitation } from './invitation-file.ts';
+import { type InvitationFile, requireAdmissionFits, writeInvitation } from './invitation-file.ts';
 import { planDatasetShare } from './of-dataset.ts';
 import { planFeedShare } from './of-feed.ts';
 import { shareViewOf } from './views.ts';
@@ -38,11 +38,11 @@ export function openShares(member: Member, selling: Selling, parts: LazyParts): 
     if (choice.datasetId !== undefined) return planDatasetShare(member, selling, choice);
     return planFeedShare(member, await parts.feeds(), await parts.sources(), choice);
   };
-  const save = async (shareId: string, path: string) => {
+  const save = async (shareId: string, file: InvitationFile) => {
     const own = await runningShare(participant, shareId);
     // An invitation is useless while the storage nodes lack its listing.
     if (!isSent(participant, own.kept)) await sendListing(participant, newestOf(own.kept).listingId);
-    return { ...(await writeInvitation(participant, own, path)), ...(await viewOf(own.share.shareId)) };
+    return { ...(await writeInvitation(participant, own, file)), ...(await viewOf(own.share.shareId)) };
   };
   const confirm = async (asked: RequestOf<'share.confirm'>) => {
     // A home from a backup learns here that the share has ended since.
@@ -61,12 +61,16 @@ export function openShares(member: Member, selling: Selling, parts: LazyParts): 
     handlers: {
       'share.plan': async (choice) => (await plan(choice)).view,
       'share.add': async (asked, caller) => {
+        requireAdmissionFits(participant, asked);
         await renewFirst(member, caller.signal);
         const shareId = await adding(async () => (await plan(asked)).add(asked.with, caller));
         member.changed('shares');
-        return save(shareId, asked.path);
+        return save(shareId, asked);
       },
-      'share.save': ({ shareId, path }) => save(shareId, path),
+      'share.save': async (asked) => {
+        requireAdmissionFits(participant, asked);
+        return save(asked.shareId, asked);
+      },
       'share.list': async () => mapConcurrently(await ownShares(participant), 1, (own) => shareViewOf(member, selling, own)),
       'share.confirm': (asked) => confirming(() => confirm(asked)),
       'share.end': async ({ shareId }) => {

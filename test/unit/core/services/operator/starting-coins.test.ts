@@ -55,9 +55,9 @@ it('waits for the enrolment, then pays once', async () => {
 it.each([{ addresses: [hex(20)] }, { state: 'revoked' }])('awaits an approved member until it has %o', async (change) => {
   const { coins, member } = await memberOwed(40n);
   member.addresses = [];
-  await expect(coins.awaitEnrolment(member.applicationId, AbortSignal.timeout(10))).rejects.toMatchObject({ name: 'TimeoutError' });
+  await expect(coins.awaitEnrolment([member.applicationId], AbortSignal.timeout(10))).rejects.toMatchObject({ name: 'TimeoutError' });
   Object.assign(member, change);
-  await coins.awaitEnrolment(member.applicationId, signal);
+  expect(await coins.awaitEnrolment([member.applicationId], signal)).toBe(member.applicationId);
 });
 
 it('resends an interrupted transfer, and signs a new transfer only if another transaction has used the nonce', async () => {

@@ -6,7 +6,7 @@ import { AbiCoder, keccak256 } from 'ethers';
 import { expect, test } from 'vitest';
 import { AppError } from '../../../../../core/base/app-error.ts';
 import type { Hex } from '../../../../../core/base/bytes.ts';
-import { jointStatus } from '../../../../../core/sharing/authorities/admission.ts';
+import { jointStatus } from '../../../../../core/sharing/authorities/joint-status.ts';
 import { judgesOf, turnOf } from '../../../../../core/sharing/authorities/judges.ts';
 import { noMajority, panelOf } from '../../../../../core/sharing/authorities/panel.ts';
 import type { Network } from '../../../../../core/sharing/network-file.ts';

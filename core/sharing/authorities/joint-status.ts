@@ -5,7 +5,7 @@ import type { ApplicationState, ApplicationStatus } from '../pkg-messages.ts';
 import { largestGroup, type Panel } from './panel.ts';
 
 /** The combined status of an application, and each company's own decision. */
-export interface Admission extends ApplicationStatus {
+export interface JointStatus extends ApplicationStatus {
   /** The number of companies that must approve. */
   readonly needed: number;
   /** `state` is null if the company did not answer. */

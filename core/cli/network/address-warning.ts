@@ -1,0 +1,11 @@
+/** Warns the sender of an invitation if a newcomer elsewhere cannot reach the network. */
+import { english } from '../../base/sentence.ts';
+import { networkIn } from '../../services/network/renewal.ts';
+import { addressWarning } from '../../sharing/address-warning.ts';
+import { warn } from '../output.ts';
+
+export async function warnOfAddress(home: string): Promise<void> {
+  const { pkg, proxies } = (await networkIn(home)).network;
+  const warning = addressWarning([pkg, ...proxies].map(({ url }) => url));
+  if (warning !== null) warn(english(warning));
+}

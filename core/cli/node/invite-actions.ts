@@ -1,0 +1,143 @@
+/** Implements `vouchsafe node invite|invitations|withdraw`. */
+import { existsSync } from 'node:fs';
+import { mkdir } from 'node:fs/promises';
+import { join, resolve } from 'node:path';
+import { writing } from '../../adapters/system/atomic-file.ts';
+import { textFile } from '../../adapters/system/text-file.ts';
+import { verbatim } from '../../base/sentence.ts';
+import type { IssuedAdmissionView } from '../../operations/admissions.ts';
+import { ADMISSION_DAYS_MAX } from '../../sharing/admission.ts';
+import { needsHandOver } from '../../sharing/admission-messages.ts';
+import { admissionIdOf, admissionKeyOf } from '../../sharing/admission-proof.ts';
+import { invitationFileName, readJoiningFile } from '../../sharing/joining-file.ts';
+import { argumentInvalid, hexArgument, parseCoins, statedNameArgument, wholeNumber } from '../arguments.ts';
+import { coins, iso } from '../json-views.ts';
+import { warnOfAddress } from '../network/address-warning.ts';
+import { withOperator } from '../network/with-operator.ts';
+import { addEntries, addResult, formatSeconds, print, warn } from '../output.ts';
+import { command } from '../turns.ts';
+import type { HomeOptions } from '../unlock.ts';
+import type { Invitee } from './invitee-list.ts';
+
+interface InviteOptions extends HomeOptions, Partial<Record<'for' | 'list' | 'coins' | 'sender', string>> {
+  readonly out: string;
+  readonly days: string;
+}
+
+type Planned = Invitee & { readonly path: string };
+type Written = IssuedAdmissionView & { readonly path: string; readonly isNew: boolean };
+
+/** Safe to repeat: a file whose invitation is open or used stays as it is. */
+export async function invite(options: InviteOptions): Promise<void> {
+  const { home, out } = options;
+  const days = wholeNumber(options.days, '--days', 1, ADMISSION_DAYS_MAX);
+  const from = options.sender === undefined ? undefined : statedNameArgument(options.sender, '--sender');
+  const wei = String(parseCoins(options.coins ?? '0', '--coins'));
+  const planned = (await plannedFiles(options)).map((each) => ({ ...each, startingCoins: each.startingCoins ?? wei }));
+  const written: Written[] = [];
+  await withOperator(options, async (call) => {
+    const issued = await call('ownNetwork.admissions', {});
+    const kept = new Map<Planned, IssuedAdmissionView | undefined>();
+    for (const each of planned) kept.set(each, await keptAt(each, issued));
+    if (planned.some(({ startingCoins }) => startingCoins !== '0') && !(await call('ownNetwork.admitsWithCoins', {})))
+      throw needsHandOver();
+    await warnOfAddress(home);
+    if (options.list !== undefined) await writing(out, () => mkdir(out, { recursive: true, mode: 0o700 }));
+    for (const [each, earlier] of kept) {
+      const view = earlier ?? (await call('ownNetwork.invite', { ...each, days, from }));
+      written.push({ ...view, path: each.path, isNew: earlier === undefined });
+      print(`${each.path}${earlier === undefined ? '' : '  (exists, and stays as it is)'}`, `  ${summaryOf(view)}`);
+      addResult<'node invite'>({ invitations: written.map(({ path, isNew, ...rest }) => ({ ...admissionJson(rest), file: path, isNew })) });
+    }
+  });
+  const codes = new Set(written.map(({ networkCode }) => networkCode));
+  const [networkCode] = codes;
+  addResult<'node invite'>({ networkCode: codes.size === 1 ? networkCode : null });
+  print('', 'Send each file only to its company. It admits the first who uses it.');
+  if (codes.size === 1) print(`The newcomer will ask you by phone for the network's code: ${networkCode}`);
+  print(`See who has joined, and each file's code: ${command('node invitations', home)}`);
+}
+
+async function plannedFiles({ for: name, list, out }: InviteOptions): Promise<Planned[]> {
+  if (out === '') throw argumentInvalid('name a file or folder for --out');
+  if (name !== undefined) return [{ invitee: statedNameArgument(name, '--for'), path: resolve(out) }];
+  if (list === undefined) throw argumentInvalid('name the company with --for, or a CSV file of companies with --list');
+  const taken = new Set<string>();
+  return (await (await import('./invitee-list.ts')).readInvitees(list)).map((each) => {
+    // Some file systems ignore the case of a name.
+    const keyOf = (copy: number) => invitationFileName(each.invitee, copy).toUpperCase();
+    let copy = 1;
+    while (taken.has(keyOf(copy))) copy++;
+    taken.add(keyOf(copy));
+    return { ...each, path: resolve(join(out, invitationFileName(each.invitee, copy))) };
+  });
+}
+
+/** Returns the admission in an existing file that must stay. Only an own invitation that has ended unused may be replaced. */
+async function keptAt({ path, invitee }: Planned, issued: readonly IssuedAdmissionView[]): Promise<IssuedAdmissionView | undefined> {
+  if (!existsSync(path)) return undefined;
+  const { kind, admission } = readJoiningFile(await textFile(path, verbatim('the file for --out')));
+  const id = kind === 'invitation' && admission !== undefined ? admissionIdOf(admissionKeyOf(admission)) : null;
+  const earlier = issued.find(({ admissionId }) => admissionId === id);
+  if (earlier === undefined) throw argumentInvalid(`the file ${path} exists, and is none of your invitations; choose another --out`);
+  if (earlier.state !== 'open' && earlier.state !== 'used') return undefined;
+  if (earlier.invitee !== invitee)
+    throw argumentInvalid(`the file ${path} holds the invitation for "${earlier.invitee}"; choose another --out`);
+  return earlier;
+}
+
+export async function list(options: HomeOptions): Promise<void> {
+  const issued = await withOperator(options, (call) => call('ownNetwork.admissions', {}));
+  addEntries<'node invitations'>(issued.map(admissionJson));
+  if (issued.length === 0) print(`No invitation yet: ${command('node invite --for NAME --out FILE', options.home)}`);
+  for (const view of issued) {
+    print(summaryOf(view));
+    if (view.state === 'open') print(`  network's code ${view.networkCode}`);
+    if (view.usedBy !== null) print(`  used by ${applicantWords(view.usedBy)}`);
+    for (const use of view.refused) print(`  REFUSED ${applicantWords(use)}`);
+  }
+  if (issued.some(({ usedBy, refused }) => usedBy !== null && refused.length > 0))
+    warn('Applicants type their own names. Call the company whose invitation was used twice. `vouchsafe pkg revoke` removes a stranger.');
+}
+
+export async function withdraw(typed: readonly string[], options: HomeOptions): Promise<void> {
+  const ids = typed.map((text) => hexArgument(text, 8, 'the id of an invitation'));
+  const withdrawn: IssuedAdmissionView[] = [];
+  await withOperator(options, async (call) => {
+    for (const admissionId of ids) {
+      const view = await call('ownNetwork.withdrawAdmission', { admissionId });
+      withdrawn.push(view);
+      addResult<'node withdraw'>({ invitations: withdrawn.map(admissionJson) });
+      print(summaryOf(view));
+    }
+  });
+}
+
+const timeWords = (ms: number) => formatSeconds(BigInt(Math.floor(ms / 1000)));
+
+function summaryOf({ admissionId, state, invitee, startingCoins, expiresAtMs }: IssuedAdmissionView): string {
+  const terms = [
+    ...(startingCoins === '0' ? [] : [`starting coins ${coins(startingCoins)}`]),
+    ...(state === 'open' ? [`until ${timeWords(expiresAtMs)}`] : []),
+  ];
+  return [admissionId, state.padEnd(9), `for ${JSON.stringify(invitee)}`, ...terms].join('  ');
+}
+
+type Use = IssuedAdmissionView['refused'][number];
+
+function applicantWords({ name, atMs, applicationId }: Use): string {
+  return `${JSON.stringify(name)} at ${timeWords(atMs)}, application ${applicationId}`;
+}
+
+function admissionJson({ admissionId, startingCoins, createdAtMs, expiresAtMs, usedBy, refused, ...rest }: IssuedAdmissionView) {
+  const applicantJson = ({ atMs, ...use }: Use) => ({ ...use, time: iso(atMs) });
+  const times = { createdAt: iso(createdAtMs), expiresAt: iso(expiresAtMs) };
+  return {
+    id: admissionId,
+    ...rest,
+    coins: coins(startingCoins),
+    ...times,
+    usedBy: usedBy && applicantJson(usedBy),
+    refused: refused.map(applicantJson),
+  };
+}

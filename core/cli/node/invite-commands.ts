@@ -1,0 +1,24 @@
+/** Defines `vouchsafe node invite|invitations|withdraw`. */
+import { type Command, Option } from 'commander';
+import { invitationDefaults } from '../../base/defaults.ts';
+import { homeCommand } from '../home-command.ts';
+
+const actions = () => import('./invite-actions.ts');
+
+export function addInviteCommands(node: Command): void {
+  const operator = (name: string, description: string) => homeCommand(node, name, description, { home: 'folder of your node or network' });
+  operator('invite', 'write an invitation that admits one company in advance; it works once')
+    .addOption(new Option('--for <name>', "the company's name").conflicts('list'))
+    .option('--list <file>', 'a CSV file with a company in each row, in the column "name"; a column "coins" is optional')
+    .requiredOption('--out <path>', 'the file to write, such as acme.vouchsafe-invitation; with --list, a folder')
+    .option('--coins <amount>', 'starting coins for each new member (default: none)')
+    .option('--days <number>', 'days until the invitation expires', String(invitationDefaults.days))
+    .option('--sender <name>', "the sender's name in the invitation (default: your company's name)")
+    .action(async (options) => (await actions()).invite(options));
+  operator('invitations', 'list your invitations, who has used them, and who was refused').action(async (options) =>
+    (await actions()).list(options),
+  );
+  operator('withdraw', 'withdraw invitations that nobody has used')
+    .argument('<invitation...>', 'id of the invitation')
+    .action(async (ids, options) => (await actions()).withdraw(ids, options));
+}

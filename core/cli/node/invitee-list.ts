@@ -1,0 +1,85 @@
+/** Reads the list of `node invite --list`: a CSV file as a spreadsheet saves it, or a text with one name on each line. */
+import { isUtf8 } from 'node:buffer';
+import { codePageOf } from '../../adapters/import/code-pages.ts';
+import { fileBytes } from '../../adapters/system/text-file.ts';
+import { verbatim } from '../../base/sentence.ts';
+import { decodeText } from '../../base/typed-text.ts';
+import { RecordSplitter } from '../../dataset/import/formats/records.ts';
+import { argumentInvalid, parseCoins, statedNameArgument } from '../arguments.ts';
+
+const INVITEES_MAX = 1000;
+const nameTitle = /^(?:names?|compan(?:y|ies)|customers?|(?:company|customer) name|firm(?:a|en|enname)|kunden?|kundenname|unternehmen)$/i;
+/** Beside a column for the company, "name" means a person. */
+const personTitle = /^names?$/i;
+const coinsTitle = /^(?:(?:starting )?coins|münzen|startguthaben)$/i;
+/** This delimiter never occurs in text, so a name may contain commas. */
+const WHOLE_LINES = '\0';
+
+export interface Invitee {
+  readonly invitee: string;
+  /** In wei. */
+  readonly startingCoins?: string | undefined;
+}
+
+interface Row {
+  readonly cells: readonly string[];
+  readonly line: number;
+}
+
+export async function readInvitees(path: string): Promise<Invitee[]> {
+  const { rows, nameAt, coinsAt } = tableOf(await textIn(path), path);
+  if (rows.length === 0 || rows.length > INVITEES_MAX)
+    throw argumentInvalid(`a list has 1 to ${INVITEES_MAX} companies, but the file ${path} has ${rows.length}`);
+  const lines = new Map<string, number>();
+  return rows.map(({ cells, line }) => {
+    const invitee = statedNameArgument(cells[nameAt] ?? '', `the name in line ${line} of ${path}`);
+    const earlier = lines.get(invitee.toLowerCase());
+    if (earlier !== undefined) throw argumentInvalid(`lines ${earlier} and ${line} of ${path} both name "${invitee}"`);
+    lines.set(invitee.toLowerCase(), line);
+    const coins = cells[coinsAt];
+    return { invitee, startingCoins: coins ? String(parseCoins(coins, `line ${line} of ${path}`)) : undefined };
+  });
+}
+
+async function textIn(path: string): Promise<string> {
+  const bytes = await fileBytes(path, verbatim('the list of companies'));
+  // UTF-16 has zero bytes. Excel saves a plain CSV file in the system's code page.
+  const text = bytes.includes(0) || isUtf8(bytes) ? decodeText(bytes) : new TextDecoder((await codePageOf(bytes)).encoding).decode(bytes);
+  if (text.includes('\0')) throw argumentInvalid(`the file ${path} is not text; save the list as CSV`);
+  // Excel reads the delimiter from such a line.
+  return text.replace(/^"?sep=."?(?=[\r\n])/i, '');
+}
+
+function tableOf(text: string, path: string): { rows: Row[]; nameAt: number; coinsAt: number } {
+  const firstLine = /^.*[^\s,;].*$/m.exec(text)?.[0] ?? '';
+  const delimiter = ['\t', ';', ','].find((each) => firstLine.includes(each)) ?? WHOLE_LINES;
+  const titles = firstLine.split(delimiter).map((title) => title.replaceAll('"', '').trim());
+  const companyAt = titles.findIndex((title) => nameTitle.test(title) && !personTitle.test(title));
+  const nameAt = companyAt >= 0 ? companyAt : titles.findIndex((title) => personTitle.test(title));
+  if (nameAt < 0) return { rows: plainRows(text, path), nameAt: 0, coinsAt: -1 };
+  const [header, ...rows] = rowsIn(text, delimiter);
+  const columns = header?.cells ?? [];
+  const long = rows.find(({ cells }) => cells.slice(columns.length).some((cell) => cell !== ''));
+  if (long !== undefined) throw argumentInvalid(`line ${long.line} of ${path} has more cells than titles; put its name in double quotes`);
+  // A title in quotes may contain the delimiter, so the positions come from the parsed row.
+  return { rows, nameAt: columns.indexOf(titles[nameAt] as string), coinsAt: columns.findIndex((title) => coinsTitle.test(title)) };
+}
+
+/** Without titles, nothing says which column holds the names. */
+function plainRows(text: string, path: string): Row[] {
+  const rows = rowsIn(text, WHOLE_LINES);
+  const split = rowsIn(text, ',');
+  const hasColumns =
+    rows.some(({ cells }) => /[\t;]/.test(cells.join())) || (rows.length > 0 && split.every(({ cells }) => cells.length > 1));
+  if (hasColumns) throw argumentInvalid(`the file ${path} needs a first line with titles, and "name" above the companies`);
+  return rows;
+}
+
+/** Leaves out the empty rows. */
+function rowsIn(text: string, delimiter: string): Row[] {
+  const rows: Row[] = [];
+  const splitter = new RecordSplitter(delimiter, (cells, line) => rows.push({ cells: cells.map((cell) => cell.trim()), line }));
+  splitter.push(text);
+  splitter.end();
+  return rows.filter(({ cells }) => cells.some((cell) => cell !== ''));
+}

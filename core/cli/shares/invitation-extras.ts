@@ -1,0 +1,85 @@
+/** Gets what the invitation of `share add` and `share save` carries beside the share: the sender's name, and an admission. */
+import { readPassphrase } from '../../adapters/home/passphrase-input.ts';
+import { textFile } from '../../adapters/system/text-file.ts';
+import { AppError, isAppError } from '../../base/app-error.ts';
+import { verbatim } from '../../base/sentence.ts';
+import type { Call } from '../../services/member/member.ts';
+import { type InvitationExtras, statedName } from '../../sharing/admission.ts';
+import { admissionIdOf, admissionKeyOf } from '../../sharing/admission-proof.ts';
+import { readJoiningFile } from '../../sharing/joining-file.ts';
+import { argumentInvalid, parseCoins, statedNameArgument } from '../arguments.ts';
+import { addResult, print } from '../output.ts';
+import { canAsk } from '../questions.ts';
+import { type HomeOptions, lockOf, secretFrom } from '../unlock.ts';
+
+type TextOption = 'sender' | 'admission' | 'coins' | 'networkHome' | 'networkPassphraseFd' | 'networkPassphraseFile';
+export type ExtrasOptions = HomeOptions & Partial<Record<TextOption, string>>;
+
+type Write<Saved> = (extras: InvitationExtras) => Promise<Saved>;
+
+/** Checks the options, and returns the function that writes an invitation with them. `partner` goes only into the operator's list. */
+export async function extrasFrom(options: ExtrasOptions) {
+  const { networkHome } = options;
+  if (options.coins !== undefined && networkHome === undefined) throw argumentInvalid('--coins goes with --network-home');
+  const startingCoins = String(parseCoins(options.coins ?? '0', '--coins'));
+  const sender = options.sender === undefined ? undefined : statedNameArgument(options.sender, '--sender');
+  const given = options.admission === undefined ? {} : await admissionIn(options.admission);
+  return async <Saved>(call: Call, partner: string, write: Write<Saved>): Promise<Saved> => {
+    const from = sender ?? statedName.safeParse((await call('identity.stored', {})).realName).data;
+    const writeAndReport: Write<Saved> = async (extras) => {
+      const saved = await write({ ...extras, from });
+      report({ ...extras, from });
+      return saved;
+    };
+    if (networkHome === undefined) return writeAndReport(given);
+    const { withOperator } = await import('../network/with-operator.ts');
+    return withOperator({ home: networkHome, lock: await networkLock(options, networkHome) }, async (operate) => {
+      const { admission, issued } = await operate('ownNetwork.admit', { invitee: statedNameArgument(partner, '--with'), startingCoins });
+      return writeAndReport({ admission }).catch(async (error: unknown) => {
+        await operate('ownNetwork.withdrawAdmission', { admissionId: issued.admissionId });
+        throw error;
+      });
+    });
+  };
+}
+
+async function admissionIn(path: string): Promise<InvitationExtras> {
+  const { admission, invitee } = readJoiningFile(await textFile(path, verbatim('the file for --admission')));
+  if (admission === undefined)
+    throw argumentInvalid(`the file ${path} holds no admission; the operator makes one with: vouchsafe node invite`);
+  if (admission.expiresAtMs <= Date.now()) throw argumentInvalid(`the invitation ${path} has expired; ask the operator for a new one`);
+  return { admission, invitee };
+}
+
+/** One person often runs both, so the home's passphrase is tried first. */
+async function networkLock(options: ExtrasOptions, networkHome: string) {
+  const { networkPassphraseFd: fd, networkPassphraseFile: file } = options;
+  const read = async () => ({
+    passphrase: await readPassphrase(secretFrom(fd, '--network-passphrase-fd', "The node's passphrase: ", file)),
+  });
+  if ((fd ?? file) !== undefined) return read();
+  const lock = await lockOf(options);
+  try {
+    await (await import('../../services/company/operator-keys.ts')).readOperatorKeys(networkHome, lock);
+    return lock;
+  } catch (cause) {
+    if (!isAppError(cause, 'SEALED_WRONG_PASSPHRASE')) throw cause;
+    if (canAsk()) return read();
+    throw new AppError(
+      cause.code,
+      {
+        what: `The node in ${networkHome} has another passphrase than your home.`,
+        consequence: 'No invitation was written.',
+        remedy: 'Add --network-passphrase-file or --network-passphrase-fd.',
+      },
+      { cause },
+    );
+  }
+}
+
+function report({ from, admission }: InvitationExtras): void {
+  const admissionId = admission === undefined ? null : admissionIdOf(admissionKeyOf(admission));
+  addResult<'share save'>({ sender: from ?? null, admissionId });
+  if (from !== undefined) print(`The invitation names you as ${JSON.stringify(from)}. --sender gives another name.`);
+  if (admissionId !== null) print(`It also admits the first newcomer who uses it. The operator's list has it as ${admissionId}.`);
+}

@@ -1,0 +1,178 @@
+/**
+ * Lets the operator admit in advance, and approves the applicant who proves that it holds an admission (docs/spec/admissions.md).
+ * Invariant: the use is on disk before the approval, so no crash lets an admission approve two applicants.
+ */
+import type { FastifyInstance } from 'fastify';
+import { bodyBytes, readJsonBody } from '../../../adapters/http/server/http-service.ts';
+import { AppError } from '../../../base/app-error.ts';
+import type { Hex } from '../../../base/bytes.ts';
+import { say } from '../../../base/sentence.ts';
+import {
+  type AdmissionOutcome,
+  admissionUseRequestSchema,
+  admissionWithdrawalSchema,
+  type IssuedAdmission,
+  type NewAdmission,
+  needsHandOver,
+  newAdmissionSchema,
+} from '../../../sharing/admission-messages.ts';
+import { type AdmissionProof, admissionIdOf, isAdmissionProved } from '../../../sharing/admission-proof.ts';
+import { entityRoles } from '../../../sharing/chain-reader.ts';
+import type { Applicant } from '../../../sharing/pkg-messages.ts';
+import type { AuthorityContext } from '../context.ts';
+import { type AdmissionRecord, type AdmissionStore, issuedAt } from './admission-store.ts';
+import { applicantOf } from './enrolments.ts';
+import { type Application, newApplication } from './state.ts';
+
+const DAY_MS = 86_400_000;
+const OPEN_MAX = 10_000;
+/** Anybody with the file can be refused, so the record keeps only the latest. */
+const REFUSED_MAX = 10;
+/** An applicant can also ask for the roles of services, which no admission grants. */
+const MEMBER_ROLES = entityRoles.owner | entityRoles.consumer;
+
+export class PkgAdmissions {
+  readonly #context: AuthorityContext;
+  readonly #store: AdmissionStore;
+
+  constructor(context: AuthorityContext, store: AdmissionStore) {
+    this.#context = context;
+    this.#store = store;
+  }
+
+  addRoutes(app: FastifyInstance): void {
+    const { applications, requireOperator, keys } = this.#context;
+    app.post('/v3/admissions', async (request) => {
+      await requireOperator(request);
+      const order = readJsonBody(bodyBytes(request), newAdmissionSchema);
+      if (order.startingCoins !== '0' && !(await this.#paysCoins())) throw needsHandOver();
+      return { version: 3, authority: keys.account.address, issued: await applications.exclusively(() => this.#issue(order)) };
+    });
+    app.get('/v3/admissions', async (request) => {
+      await requireOperator(request);
+      return { version: 3, admissions: this.#list() };
+    });
+    app.get('/v3/admission-coins', async (request) => {
+      await requireOperator(request);
+      return { version: 3, paysCoins: await this.#paysCoins() };
+    });
+    app.post('/v3/admission-withdrawals', async (request) => {
+      await requireOperator(request);
+      const { admissionId } = readJsonBody(bodyBytes(request), admissionWithdrawalSchema);
+      return { version: 3, ...(await applications.exclusively(() => this.#withdraw(admissionId))) };
+    });
+    app.post('/v3/admission-uses', async (request) => {
+      const applicantKey = await applicantOf(this.#context, request);
+      const { applicant, ...proof } = readJsonBody(bodyBytes(request), admissionUseRequestSchema);
+      if (!this.#isProved(proof, applicantKey)) return { version: 3, outcome: 'unknown' };
+      return { version: 3, outcome: await applications.exclusively(() => this.#use(admissionIdOf(proof.key), applicantKey, applicant)) };
+    });
+  }
+
+  /** Before the hand-over, only the operator's own key can spend the treasury. */
+  async #paysCoins(): Promise<boolean> {
+    const { authorities } = this.#context;
+    return authorities !== null && (await authorities.state()).networkFile !== null;
+  }
+
+  #viewOf(record: AdmissionRecord): IssuedAdmission {
+    return issuedAt(record, this.#context.clock.nowMs());
+  }
+
+  #list(): IssuedAdmission[] {
+    return this.#store.all().map((record) => this.#viewOf(record));
+  }
+
+  async #issue({ days, ...order }: NewAdmission): Promise<IssuedAdmission> {
+    const { clock, log } = this.#context;
+    const admissionId = admissionIdOf(order.key);
+    // A repeated request must not reopen an admission.
+    const known = this.#store.byId(admissionId);
+    if (known !== undefined) return this.#viewOf(known);
+    if (this.#list().filter(({ state }) => state === 'open').length >= OPEN_MAX) throw tooManyOpen();
+    const createdAtMs = clock.nowMs();
+    const expiresAtMs = createdAtMs + days * DAY_MS;
+    const record: AdmissionRecord = {
+      ...order,
+      version: 1,
+      admissionId,
+      state: 'open',
+      createdAtMs,
+      expiresAtMs,
+      usedBy: null,
+      refused: [],
+    };
+    await this.#store.save(record);
+    log({ event: 'admission-issued', data: { admissionId } });
+    return this.#viewOf(record);
+  }
+
+  async #withdraw(admissionId: Hex): Promise<IssuedAdmission> {
+    const record = this.#store.byId(admissionId);
+    if (record === undefined) throw admissionUnknown(admissionId);
+    if (record.usedBy !== null) throw alreadyUsed(record.usedBy.applicationId);
+    const withdrawn: AdmissionRecord = { ...record, state: 'withdrawn' };
+    await this.#store.save(withdrawn);
+    this.#context.log({ event: 'admission-withdrawn', data: { admissionId } });
+    return this.#viewOf(withdrawn);
+  }
+
+  #isProved(proof: AdmissionProof, applicantKey: Hex): boolean {
+    const { followed, keys } = this.#context;
+    if (this.#store.byId(admissionIdOf(proof.key))?.key !== proof.key) return false;
+    return isAdmissionProved(proof, { network: followed.network, authority: keys.account.address, applicantKey });
+  }
+
+  async #use(admissionId: Hex, applicantKey: Hex, applicant: Applicant): Promise<AdmissionOutcome> {
+    const { applications, clock, log } = this.#context;
+    const record = this.#store.byId(admissionId) as AdmissionRecord;
+    const application = applications.byApplicant(applicantKey) ?? newApplication(applicantKey, applicant, clock.nowMs());
+    const { applicationId, name } = application;
+    const use = { applicationId, name, atMs: clock.nowMs() };
+    const isRepeat = record.usedBy?.applicationId === applicationId;
+    const state = isRepeat ? 'open' : this.#viewOf(record).state;
+    const refusal = application.state === 'refused' || application.state === 'revoked' ? 'decided' : state;
+    if (refusal !== 'open') {
+      if (isRepeat || record.refused.some((earlier) => earlier.applicationId === applicationId)) return refusal;
+      await this.#store.save({ ...record, refused: [...record.refused, use].slice(-REFUSED_MAX) });
+      log({ event: 'admission-refused', data: { admissionId, applicationId, reason: refusal } });
+      return refusal;
+    }
+    if (!isRepeat) await this.#store.save({ ...record, state: 'used', usedBy: use });
+    await applications.save(admitted(application, record));
+    log({ event: 'admission-used', data: { admissionId, applicationId } });
+    return 'admitted';
+  }
+}
+
+/** Keeps the roles and coins that the operator has given meanwhile. */
+function admitted({ isKept: _, ...application }: Application, { startingCoins: wei }: AdmissionRecord): Application {
+  const roles = application.state === 'approved' ? application.roles : application.roles & MEMBER_ROLES || MEMBER_ROLES;
+  const approved: Application = { ...application, state: 'approved', roles };
+  if (wei === '0' || application.startingCoins !== undefined) return approved;
+  return { ...approved, startingCoins: { wei, stage: 'granted' } };
+}
+
+function tooManyOpen(): AppError {
+  return new AppError('ADMISSIONS_FULL', {
+    what: say`At most ${OPEN_MAX} invitations can be open.`,
+    consequence: 'No invitation was made.',
+    remedy: 'Withdraw the invitations that you do not need.',
+  });
+}
+
+function admissionUnknown(admissionId: Hex): AppError {
+  return new AppError('ADMISSION_UNKNOWN', {
+    what: say`There is no invitation with the id ${admissionId}.`,
+    consequence: 'Nothing was changed.',
+    remedy: 'Look at the list of invitations, and choose one of them.',
+  });
+}
+
+function alreadyUsed(applicationId: Hex): AppError {
+  return new AppError('ADMISSION_USED', {
+    what: say`This invitation has already admitted the application ${applicationId}.`,
+    consequence: 'Nothing was changed. It admits nobody else.',
+    remedy: 'If that member must not trade, revoke the member.',
+  });
+}

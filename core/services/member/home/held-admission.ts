@@ -1,0 +1,55 @@
+/**
+ * Holds a newcomer's admission until the inviting authority has answered (docs/spec/admissions.md).
+ * Invariant: the answer erases the secret. Only the reason of a refusal stays.
+ */
+import { z } from 'zod';
+import type { PkgClient } from '../../../adapters/http/clients/pkg.ts';
+import type { RequestSigner } from '../../../adapters/http/request-signature.ts';
+import type { AppError } from '../../../base/app-error.ts';
+import { type Admission, admissionSchema } from '../../../sharing/admission.ts';
+import { type AdmissionOutcome, admissionRefusals, admissionRefused } from '../../../sharing/admission-messages.ts';
+import { proveAdmission } from '../../../sharing/admission-proof.ts';
+import { panelOf } from '../../../sharing/authorities/panel.ts';
+import type { Documents } from '../../../sharing/documents.ts';
+import type { Network } from '../../../sharing/network-file.ts';
+import type { Applicant } from '../../../sharing/pkg-messages.ts';
+
+const document = 'admission';
+const heldSchema = z.strictObject({
+  version: z.literal(1),
+  admission: admissionSchema.optional(),
+  refusal: z.enum(admissionRefusals).optional(),
+});
+
+interface Presentation {
+  readonly network: Network;
+  readonly applicant: RequestSigner;
+  readonly details: () => Promise<Applicant | undefined>;
+  readonly signal: AbortSignal;
+}
+
+export function holdAdmission(documents: Documents, admission: Admission): Promise<void> {
+  return documents.save(document, heldSchema, { version: 1, admission });
+}
+
+/** Returns why the last admission did not admit this home. */
+export async function admissionRefusal(documents: Documents): Promise<AppError | undefined> {
+  const refusal = (await documents.load(document, heldSchema))?.refusal;
+  return refusal && admissionRefused(refusal);
+}
+
+/** Proves a held admission to `client`, if that is the inviting authority. Safe to repeat. */
+export async function presentAdmission(documents: Documents, client: PkgClient, presentation: Presentation): Promise<void> {
+  const { network, applicant, details, signal } = presentation;
+  const admission = (await documents.load(document, heldSchema))?.admission;
+  if (admission === undefined) return;
+  if (!panelOf(network, null).members.some(({ account }) => account === admission.authority)) return settle(documents, 'unknown');
+  const person = client.account === admission.authority ? await details() : undefined;
+  if (person === undefined) return;
+  const proof = proveAdmission(admission, { network, applicantKey: applicant.keyId });
+  await settle(documents, await client.applyWithAdmission(applicant, person, proof, signal));
+}
+
+function settle(documents: Documents, outcome: AdmissionOutcome): Promise<void> {
+  return outcome === 'admitted' ? documents.remove(document) : documents.save(document, heldSchema, { version: 1, refusal: outcome });
+}

@@ -1,0 +1,36 @@
+/** Makes an operator's admissions, and writes their invitations (docs/spec/admissions.md). The company keeps no secret of them. */
+import type { AuthorityOperatorClient } from '../../adapters/http/clients/authority.ts';
+import { writeFileAtomically } from '../../adapters/system/atomic-file.ts';
+import { systemRandom } from '../../adapters/system/system-random.ts';
+import { toHex, utf8 } from '../../base/bytes.ts';
+import { invitationDefaults } from '../../base/defaults.ts';
+import type { AdmissionOrder } from '../../operations/admissions.ts';
+import type { OperatorRequest } from '../../operations/operator.ts';
+import { statedName } from '../../sharing/admission.ts';
+import { admissionKeyOf } from '../../sharing/admission-proof.ts';
+import { panelOf } from '../../sharing/authorities/panel.ts';
+import { networkInvitationText } from '../../sharing/joining-file.ts';
+import { signerCode } from '../../sharing/signer-code.ts';
+import type { HeldNetwork } from '../network/renewal.ts';
+
+export async function admit(own: AuthorityOperatorClient, { signer }: HeldNetwork, order: AdmissionOrder) {
+  const { invitee, startingCoins = '0', days = invitationDefaults.days } = order;
+  const secret = toHex(systemRandom.bytes(32));
+  const key = admissionKeyOf({ secret });
+  const { authority, issued } = await own.admit({ key, invitee, startingCoins, days, networkCode: signerCode(signer) });
+  return { admission: { secret, authority, expiresAtMs: issued.expiresAtMs }, issued };
+}
+
+export async function invite(own: AuthorityOperatorClient, held: HeldNetwork, order: OperatorRequest<'ownNetwork.invite'>) {
+  const { invitee, path } = order;
+  const { admission, issued } = await admit(own, held, order);
+  const company = panelOf(held.network, null).members.find(({ account }) => account === admission.authority);
+  const from = order.from ?? statedName.safeParse(company?.name).data;
+  try {
+    await writeFileAtomically(path, utf8(networkInvitationText({ invitee, from, admission, network: held.text })));
+  } catch (error) {
+    await own.withdrawAdmission(issued.admissionId);
+    throw error;
+  }
+  return { ...issued, path };
+}
