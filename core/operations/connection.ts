@@ -1,7 +1,8 @@
 /** Whether the chain, the authorities and the storage nodes answer a member (docs/spec/health.md#the-connection). */
 import { z } from 'zod';
 import { english, type LocalizedText } from '../base/sentence.ts';
-import { line, localizedText } from './shapes.ts';
+import { noWindow } from './operation.ts';
+import { line, localizedText, nothing } from './shapes.ts';
 
 export const connectionParts = ['chain', 'authorities', 'storage'] as const;
 export type ConnectionPart = (typeof connectionParts)[number];
@@ -27,6 +28,28 @@ export const connectionView = z.strictObject({
   storage: connectionPartView,
 });
 export type ConnectionView = z.infer<typeof connectionView>;
+
+/** `server` is any cause that only the network's operator can mend. */
+const connectionCause = z.enum(['name-lookup', 'blocked-port', 'web-proxy', 'inspected-tls', 'wrong-clock', 'server']);
+export type ConnectionCause = z.infer<typeof connectionCause>;
+
+export const connectionProblemView = z.strictObject({
+  cause: connectionCause,
+  why: localizedText,
+  remedy: localizedText,
+  /** One sentence to send to the IT department. Null if it cannot help. */
+  forIt: localizedText.nullable(),
+});
+export type ConnectionProblemView = z.infer<typeof connectionProblemView>;
+
+/** `problem` is null if enough hosts answer for a member to work. */
+export const connectionTestView = z.strictObject({ problem: connectionProblemView.nullable() });
+export type ConnectionTestView = z.infer<typeof connectionTestView>;
+
+export const connectionOperations = {
+  /** Runs the test that a newcomer runs before joining. */
+  'connection.test': noWindow.query(nothing, connectionTestView),
+} as const;
 
 /** Returns the causes of the parts, and then each of their remedies once. */
 export function explainParts(parts: readonly ConnectionPartView[]): LocalizedText[] {

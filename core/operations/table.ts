@@ -6,6 +6,7 @@
 
 import type { z } from 'zod';
 import { catalogueOperations } from './catalogue.ts';
+import { connectionOperations } from './connection.ts';
 import { datasetOperations } from './datasets.ts';
 import { delegateOperations } from './delegates.ts';
 import { deletionOperations } from './deletions.ts';
@@ -55,6 +56,7 @@ export const operations = {
   ...identityOperations,
   ...namingOperations,
   ...networkOperations,
+  ...connectionOperations,
   ...reconciliationOperations,
   ...feeOperations,
   ...statementOperations,

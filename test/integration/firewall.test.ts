@@ -1,5 +1,5 @@
 /** A firewall drops a member's packets: all of them, later, or those for some ports. Nothing is good without a recent answer. */
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest';
@@ -107,7 +107,11 @@ test('answers stop counting when they grow old, and do not outlast a restart', a
 
 test('`status` names the one port that is dropped', async () => {
   const [wall] = net.storage as [Firewall];
-  expect(await memberAt(home, run).types('status')).toMatchObject({ chain: 'current', connection: { state: 'working' } });
+  expect(await memberAt(home, run).types('status')).toMatchObject({
+    chain: 'current',
+    connection: { state: 'working' },
+    connectionTest: { passed: true },
+  });
   wall.drop();
   expect((await memberAt(home, run).types('status')).connection).toMatchObject({
     state: 'impaired',
@@ -116,4 +120,20 @@ test('`status` names the one port that is dropped', async () => {
   });
   const { code, output } = await vouchsafe(['status', '--home', home], run);
   expect([code, output]).toEqual([0, expect.stringContaining(`No storage node answers at ${wall.place}.`)]);
+});
+
+test('`status` and `join` give the same sentence for IT, and `join` still makes a home', async () => {
+  const file = join(folder, 'valley.json');
+  writeFileSync(file, net.networkFile);
+  net.authority.drop();
+  const [status, joined] = await Promise.all([
+    vouchsafe(['status', '--home', home], run),
+    vouchsafe(['join', '--network', file, '--name', 'Bea', '--home', join(folder, 'newcomer')], run),
+  ]);
+  const sentence = `"Please allow outgoing TCP connections from my computer to ${net.authority.place}, or tell me which web proxy to use."`;
+  expect(status.output).toMatch(/connection test +failed \(blocked-port\)/);
+  expect(status.output).toContain(sentence);
+  expect(joined.errors).toContain(sentence);
+  expect(joined.errors).toContain('application is saved');
+  expect(joined.output).toContain('Write these 24 words down');
 });

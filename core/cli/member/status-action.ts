@@ -10,6 +10,7 @@ import { addResult, formatSeconds, print, printFields } from '../output.ts';
 import { updateLines } from '../trades/preview-actions.ts';
 import { command } from '../turns.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
+import { connectionTestJson, problemLines } from './connection-test.ts';
 
 const chainWords = {
   current: 'answers',
@@ -20,19 +21,25 @@ const chainWords = {
 };
 
 export async function showStatus(options: HomeOptions & { readonly dismiss?: string }): Promise<void> {
-  const [status, { state, checkedAtMs }, updatesNeeded, entries, verification, reconciliation] = await withMember(options, async (call) => {
+  const answers = await withMember(options, async (call) => {
     if (options.dismiss !== undefined) await call('network.dismissWarning', { company: options.dismiss.slice(0, 80) });
-    const [read, outdated] = await Promise.all([call('network.status', { readsClock: true }), call('offer.updatesNeeded', {})]);
-    const verified = await call('network.verification', {});
-    return [
-      read,
-      await call('network.freshness', {}),
-      outdated,
-      await call('health.list', {}),
-      verified,
-      await call('reconciliation.get', {}),
-    ] as const;
+    const [status, test, updatesNeeded] = await Promise.all([
+      call('network.status', { readsClock: true }),
+      call('connection.test', {}),
+      call('offer.updatesNeeded', {}),
+    ]);
+    return {
+      status,
+      test,
+      updatesNeeded,
+      verification: await call('network.verification', {}),
+      freshness: await call('network.freshness', {}),
+      entries: await call('health.list', {}),
+      reconciliation: await call('reconciliation.get', {}),
+    };
   });
+  const { status, test, updatesNeeded, verification, entries, reconciliation } = answers;
+  const { state, checkedAtMs } = answers.freshness;
   const { name, chainId, blockNumber, blockSeconds, makesBlocks, clockAheadSeconds, pkg, proxies, threshold, trust, connection } = status;
   const warnings = status.warnings.map(({ company, warning, atMs }) => ({
     company,
@@ -48,6 +55,7 @@ export async function showStatus(options: HomeOptions & { readonly dismiss?: str
       authorities: partJson(connection.authorities),
       storage: partJson(connection.storage),
     },
+    connectionTest: connectionTestJson(test),
     chain: state === 'unknown' ? 'offline' : state,
     checkedAt: checkedAtMs === null ? null : isoTime(checkedAtMs / 1000),
     block: blockNumber,
@@ -69,6 +77,7 @@ export async function showStatus(options: HomeOptions & { readonly dismiss?: str
   printFields({
     network: name,
     connection: connection.state,
+    'connection test': test.problem === null ? 'passed' : `failed (${test.problem.cause})`,
     chain: `${chainWords[state]}${makesBlocks === false ? ', but cannot make blocks' : ''}${lastRead}`,
     verification: english(verification.summary),
     ...(blockSeconds !== null && { block: `${blockNumber}, made ${formatSeconds(BigInt(blockSeconds))}` }),
@@ -80,8 +89,9 @@ export async function showStatus(options: HomeOptions & { readonly dismiss?: str
       : { PKG: pkg === 'reachable' ? 'answers' : 'does not answer' }),
     'storage nodes': `${proxies.filter(({ reachable }) => reachable).length} of ${proxies.length} answer; a delivery needs ${threshold}`,
   });
-  const explanation = explainParts(connectionParts.map((part) => connection[part]));
-  if (explanation.length > 0) print('', ...explanation.map(english));
+  const explanation = explainParts(connectionParts.map((part) => connection[part])).map(english);
+  if (explanation.length > 0) print('', ...explanation);
+  if (test.problem !== null) print('', ...problemLines(test.problem).filter((line) => !explanation.includes(line)));
   for (const { company, warning } of warnings) print(`Warning about ${company}: ${warning}`);
   if (needsAttention(reconciliation))
     print(`${reconciliationWords[reconciliation.state]} See: ${command('network reconcile', options.home)}`);

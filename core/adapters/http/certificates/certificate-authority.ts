@@ -15,7 +15,7 @@ const serverAuthentication = bytesOf('06082b06010505070301');
 const extensionIds = { keyUsage: '0603551d0f', altName: '0603551d11', constraints: '0603551d13', purpose: '0603551d25' };
 const yes = bytesOf('0101ff');
 const always = sequence(element(0x17, utf8('700101000000Z')), element(0x18, utf8('99991231235959Z')));
-const authorityName = 'Vouchsafe network authority';
+export const authorityName = 'Vouchsafe network authority';
 
 /** Creates a certificate authority (CA). It may issue certificates to services, but not to other CAs. */
 export function makeAuthority(): CertificatePair {

@@ -1,10 +1,12 @@
 /** Explains connection failures that are caused by a web proxy, a certificate or an unknown host name. */
 import { type Sentence, say, verbatim } from '../../../base/sentence.ts';
+import type { ConnectionCause } from '../../../operations/connection.ts';
 import { WebProxyError } from './web-proxy-agent.ts';
 import { skippedProxyScript } from './web-proxy-settings.ts';
 
 const silence = /^(ECONN|ETIMEDOUT$|EPIPE$|ABORT_ERR$)/;
-const noRoute = /^(?:ENOTFOUND|EAI_AGAIN|E(?:NET|HOST)UNREACH)$/;
+const unknownName = /^(?:ENOTFOUND|EAI_AGAIN|EAI_FAIL)$/;
+const noRoute = /^E(?:NET|HOST)UNREACH$/;
 /** All certificate authorities of networks have the same name, so another one can show as a wrong signature. */
 const unknownAuthority = /SELF_SIGNED|UNABLE_TO_(?:GET_ISSUER|VERIFY_LEAF)|CERT_SIGNATURE_FAILURE/;
 
@@ -15,24 +17,50 @@ export function isUnknownIssuer(error: unknown): boolean {
   return error instanceof Error && 'code' in error && unknownAuthority.test(String(error.code));
 }
 
-/** Returns the reason and a remedy, or null if no specific cause is known. */
-export function connectionFault(error: unknown): { readonly reason: Sentence; readonly remedy: Sentence } | null {
+export interface ConnectionFault {
+  readonly cause: ConnectionCause;
+  /** Continues a sentence that names the host. */
+  readonly reason: Sentence;
+  readonly remedy: Sentence;
+}
+
+export const nameLookupFault: ConnectionFault = {
+  cause: 'name-lookup',
+  reason: say`this computer cannot look up the name`,
+  remedy: say`Check this computer's connection. If other websites work, ask your IT department about the name, or whether you need a web proxy.`,
+};
+
+/** Returns null if the host is silent, or if no specific cause is known. */
+export function connectionFault(error: unknown): ConnectionFault | null {
   if (error instanceof WebProxyError)
     return {
+      cause: 'web-proxy',
       reason: error.reason,
       remedy: say`Check HTTPS_PROXY and the proxy settings of this computer. To reach a host without the proxy, add the host to NO_PROXY.`,
     };
   if (!(error instanceof Error) || !('code' in error) || typeof error.code !== 'string') return null;
-  if (skippedProxyScript() && (silence.test(error.code) || noRoute.test(error.code)))
+  const { code } = error;
+  if (skippedProxyScript() && [silence, unknownName, noRoute].some((codes) => codes.test(code)))
     return {
+      cause: 'web-proxy',
       reason: say`the direct connection failed, and this command cannot run the proxy script (PAC) of this computer`,
       remedy: say`Set HTTPS_PROXY to the address of your web proxy, or use the installed app.`,
     };
-  if (silence.test(error.code)) return null;
-  const remedy = isUnknownIssuer(error)
-    ? say`This computer does not trust the issuer of the certificate. If your company issued it, add the company's root certificate to this computer. If the network has renewed its certificates, try again in a minute, or ask for the new network file.`
-    : say`Check the network and the clock of this machine. If the certificate has expired, the operator of the service must renew it.`;
-  return { reason: runtimeReason(error), remedy };
+  if (silence.test(code)) return null;
+  if (unknownName.test(code)) return nameLookupFault;
+  const reason = runtimeReason(error);
+  if (noRoute.test(code)) return { cause: 'blocked-port', reason, remedy: firewallRemedy };
+  if (isUnknownIssuer(error))
+    return {
+      cause: 'inspected-tls',
+      reason,
+      remedy: say`This computer does not trust the issuer of the certificate. If your company issued it, add the company's root certificate to this computer. If the network has renewed its certificates, try again in a minute, or ask for the new network file.`,
+    };
+  return {
+    cause: 'server',
+    reason,
+    remedy: say`Check the network and the clock of this machine. If the certificate has expired, the operator of the service must renew it.`,
+  };
 }
 
 /** Returns the error message of Node.js, without its advice to pass a command-line flag. Vouchsafe does not accept that flag. */

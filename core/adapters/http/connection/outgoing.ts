@@ -23,6 +23,8 @@ interface OutgoingRequest {
   readonly body?: Uint8Array;
   /** Aborts the request, and also the reading of the response. */
   readonly signal: AbortSignal;
+  /** A pool from {@link newAgent}, instead of the shared one. */
+  readonly agent?: HttpAgent;
 }
 
 /** The same settings that the default agent of Node.js uses. */
@@ -45,12 +47,17 @@ export function newAgent({ url, authority, acceptsAnyCertificate }: Destination)
   return new WebProxyAgent({ ...pooling, secureContext });
 }
 
-/** Sends a request through a shared connection pool. Resolves when the response headers arrive. Does not follow redirects. */
-export function send(destination: Destination, { method, headers, body, signal }: OutgoingRequest): Promise<IncomingMessage> {
-  const url = new URL(destination.url);
-  const pool = JSON.stringify([url.origin, destination.authority, destination.acceptsAnyCertificate]);
+function sharedAgent(destination: Destination): HttpAgent {
+  const pool = JSON.stringify([new URL(destination.url).origin, destination.authority, destination.acceptsAnyCertificate]);
   const agent = sharedAgents.get(pool) ?? newAgent(destination);
   sharedAgents.set(pool, agent);
+  return agent;
+}
+
+/** Sends a request through a shared connection pool. Resolves when the response headers arrive. Does not follow redirects. */
+export function send(destination: Destination, outgoing: OutgoingRequest): Promise<IncomingMessage> {
+  const { method, headers, body, signal, agent = sharedAgent(destination) } = outgoing;
+  const url = new URL(destination.url);
   const request = url.protocol === 'https:' ? httpsRequest : httpRequest;
   const length = body?.length ? { 'content-length': body.length } : {};
   return new Promise((resolve, reject) => {

@@ -1,0 +1,153 @@
+/**
+ * Sends one request to a host, and finds out what stands between this computer and the host.
+ * Invariant: the request is an unsigned GET without a body. An answer over an unchecked connection serves only the diagnosis.
+ */
+import { lookup } from 'node:dns/promises';
+import { TLSSocket } from 'node:tls';
+import { aborted } from 'node:util';
+import { bareHost } from '../../../base/hosts.ts';
+import type { Clock } from '../../../base/ports.ts';
+import { type Sentence, say } from '../../../base/sentence.ts';
+import { visibleLine } from '../../../base/visible-text.ts';
+import { responseTimeout } from '../../system/timeout.ts';
+import { authorityName } from '../certificates/certificate-authority.ts';
+import { signatureWindowMs } from '../request-signature.ts';
+import { type ConnectionFault, connectionFault, firewallRemedy, isUnknownIssuer, nameLookupFault } from './connection-reason.ts';
+import { type Destination, newAgent, send } from './outgoing.ts';
+import { webProxyFor } from './web-proxy-settings.ts';
+
+export interface ProbedHost extends Destination {
+  /** An authority or a storage node answers with JSON, and refuses signatures from a wrong clock. A chain node may answer anything. */
+  readonly isService: boolean;
+}
+
+export interface ProbeOptions {
+  readonly clock: Clock;
+  readonly signal: AbortSignal;
+  readonly timeoutMs: number;
+}
+
+interface Answer {
+  readonly status: number;
+  readonly isJson: boolean;
+  /** The host's clock. NaN if the answer has no date. */
+  readonly dateMs: number;
+  /** The issuer of the certificate. Null without TLS. */
+  readonly issuer: string | null;
+}
+
+const tellOperator = say`Tell the operator of the network, and try again later.`;
+const outdatedCertificate = /^CERT_(?:NOT_YET_VALID|HAS_EXPIRED)$/;
+
+/** Returns null if nothing stands in the way. */
+export async function probeConnection(host: ProbedHost, options: ProbeOptions): Promise<ConnectionFault | null> {
+  const answer = await ask(host, options);
+  if (answer instanceof Error) return faultOfError(answer, host, options);
+  if (!host.isService) return null;
+  return answer.isJson ? clockFault(answer, options.clock) : faultOfOtherAnswer(answer, host);
+}
+
+/** Opens a new connection, because a firewall may let an established one live on. */
+async function ask(destination: Destination, { signal, timeoutMs }: ProbeOptions): Promise<Answer | Error> {
+  const agent = newAgent(destination);
+  try {
+    const limited = AbortSignal.any([signal, responseTimeout(timeoutMs)]);
+    const { statusCode = 0, headers, socket } = (await send(destination, { method: 'GET', signal: limited, agent })).resume();
+    return {
+      status: statusCode,
+      isJson: headers['content-type']?.startsWith('application/json') === true,
+      dateMs: Date.parse(headers.date ?? ''),
+      issuer: socket instanceof TLSSocket ? issuerAt(socket) : null,
+    };
+  } catch (error) {
+    signal.throwIfAborted();
+    if (error instanceof Error) return error;
+    throw error;
+  } finally {
+    agent.destroy();
+  }
+}
+
+function issuerAt(socket: TLSSocket): string {
+  const { issuer } = socket.getPeerCertificate();
+  return visibleLine(String(issuer?.CN ?? issuer?.O ?? '?').slice(0, 64));
+}
+
+async function faultOfError(error: NodeJS.ErrnoException, host: ProbedHost, options: ProbeOptions): Promise<ConnectionFault> {
+  const fault = connectionFault(error);
+  if (fault === null) return faultOfSilence(error, new URL(host.url), options);
+  if (!isUnknownIssuer(error) && !outdatedCertificate.test(error.code ?? '')) return fault;
+  const unchecked = await ask({ url: host.url, acceptsAnyCertificate: true }, options);
+  if (unchecked instanceof Error) return fault;
+  if (!isUnknownIssuer(error)) return clockFault(unchecked, options.clock) ?? fault;
+  if (unchecked.issuer !== authorityName) return inspectionFault(unchecked);
+  return {
+    cause: 'server',
+    reason: say`the certificate there belongs to another network, or the network has renewed its certificates`,
+    remedy: say`Ask the operator for a new network file.`,
+  };
+}
+
+async function faultOfSilence({ code }: NodeJS.ErrnoException, url: URL, { timeoutMs }: ProbeOptions): Promise<ConnectionFault> {
+  const name = bareHost(url.hostname);
+  const blocked = (reason: Sentence): ConnectionFault => ({ cause: 'blocked-port', reason, remedy: firewallRemedy });
+  // Only a network for one computer has addresses without TLS.
+  if (code === 'ECONNREFUSED' && (url.protocol === 'http:' || ['127.0.0.1', 'localhost', '::1'].includes(name)))
+    return {
+      cause: 'server',
+      reason: say`this address means your own computer, and the network does not run here`,
+      remedy: say`If the network is yours, start it. Otherwise ask its operator for a file with an address that other computers reach.`,
+    };
+  if (code === 'ECONNREFUSED') return blocked(say`the connection is refused, either by a firewall or because the server is off`);
+  if (code === 'ECONNRESET' || code === 'EPIPE') return blocked(say`the connection is cut, probably by a firewall`);
+  // A silent name server looks like a silent host. A web proxy looks up the name itself.
+  const isDirect = (await webProxyFor(name, Number(url.port || 443))) === null;
+  if (isDirect && !(await isKnownName(name, responseTimeout(timeoutMs / 5)))) return nameLookupFault;
+  return blocked(say`no answer arrives, so a firewall blocks the port or the server is off`);
+}
+
+function isKnownName(name: string, signal: AbortSignal): Promise<boolean> {
+  const found = lookup(name).then(
+    () => true,
+    () => false,
+  );
+  return Promise.race([found, aborted(signal, found).then(() => false)]);
+}
+
+/** The certificate is trusted, but the answer is no service's. */
+function faultOfOtherAnswer(answer: Answer, { url, authority }: ProbedHost): ConnectionFault {
+  const { status, issuer } = answer;
+  // An inspecting proxy that this computer trusts refuses the network's own certificate, and sends its error page.
+  const isInspected = authority?.host === new URL(url).hostname && issuer !== null && issuer !== authorityName;
+  // A reverse proxy before the node answers 502 while the node is down.
+  if (isInspected && status !== 502) return inspectionFault(answer);
+  if (status >= 500 || status === 404)
+    return {
+      cause: 'server',
+      reason: say`the server answers, but the network does not run there (status ${status})`,
+      remedy: tellOperator,
+    };
+  return {
+    cause: 'web-proxy',
+    reason: say`a web filter or a login page answers instead of the network (status ${status})`,
+    remedy: say`If this connection needs a login, log in with your browser. Otherwise ask your IT department.`,
+  };
+}
+
+function inspectionFault({ issuer }: Answer): ConnectionFault {
+  return {
+    cause: 'inspected-tls',
+    reason: say`the certificate comes from “${issuer ?? '?'}”, so something on the way inspects encrypted connections`,
+    remedy: say`Ask your IT department for an exception. If it does not know this issuer, tell the operator.`,
+  };
+}
+
+function clockFault({ dateMs }: Answer, clock: Clock): ConnectionFault | null {
+  const nowMs = clock.nowMs();
+  if (Number.isNaN(dateMs) || Math.abs(nowMs - dateMs) <= signatureWindowMs) return null;
+  return {
+    cause: 'wrong-clock',
+    reason: say`this computer's clock says ${new Date(nowMs)}, and the server's says ${new Date(dateMs)}`,
+    remedy: say`Correct this computer's date, time and time zone. If they are right, tell the operator.`,
+  };
+}

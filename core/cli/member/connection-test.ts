@@ -1,0 +1,36 @@
+/** Prints the connection test, for `vouchsafe join` and `vouchsafe status`. */
+import { AppError } from '../../base/app-error.ts';
+import { english } from '../../base/sentence.ts';
+import type { ConnectionProblemView, ConnectionTestView } from '../../operations/connection.ts';
+import { readNetworkFile } from '../../sharing/network-file.ts';
+import { addResult, warn } from '../output.ts';
+
+/**
+ * Tests the connection before a home is made. With `mustPass`, a problem ends the command.
+ * Otherwise it is a warning, because a home also works offline and sends its application later.
+ * @throws AppError `CONNECTION_TEST_FAILED`, `NETWORK_FILE_*`
+ */
+export async function testBeforeJoining(networkFile: string, { mustPass }: { readonly mustPass: boolean }): Promise<void> {
+  const { testConnection } = await import('../../services/network/connection-test.ts');
+  const test = await testConnection(readNetworkFile(networkFile).network);
+  addResult<'join'>({ connectionTest: connectionTestJson(test) });
+  const { problem } = test;
+  if (problem === null) return;
+  if (!mustPass) return warn(...problemLines(problem), '');
+  const [what = '', ...advice] = problemLines(problem);
+  throw new AppError(
+    'CONNECTION_TEST_FAILED',
+    { what, consequence: 'No home was made, and neither your name nor the invitation was sent.', remedy: advice.join(' ') },
+    { data: { cause: problem.cause } },
+  );
+}
+
+export function problemLines({ why, remedy, forIt }: ConnectionProblemView): string[] {
+  return [english(why), english(remedy), ...(forIt === null ? [] : [`Send this to your IT department: "${english(forIt)}"`])];
+}
+
+export function connectionTestJson({ problem }: ConnectionTestView) {
+  if (problem === null) return { passed: true, cause: null, why: null, remedy: null, forIt: null };
+  const { cause, why, remedy, forIt } = problem;
+  return { passed: false, cause, why: english(why), remedy: english(remedy), forIt: forIt && english(forIt) };
+}

@@ -1,0 +1,100 @@
+/**
+ * Tests whether this computer can work with a network (docs/spec/health.md#the-connection-test).
+ * It needs only the network file, so a newcomer runs it before it has a home. It sends no name, token or key.
+ */
+import { setMaxListeners } from 'node:events';
+import { type ProbedHost, probeConnection } from '../../adapters/http/connection/connection-probe.ts';
+import type { ConnectionFault } from '../../adapters/http/connection/connection-reason.ts';
+import type { Destination } from '../../adapters/http/connection/outgoing.ts';
+import { systemClock } from '../../adapters/system/system-clock.ts';
+import { hostsAndPorts } from '../../base/hosts.ts';
+import type { Clock } from '../../base/ports.ts';
+import { type Sentence, say } from '../../base/sentence.ts';
+import type { ConnectionProblemView, ConnectionTestView } from '../../operations/connection.ts';
+import { issuerAt } from '../../sharing/network-certificates.ts';
+import type { Network } from '../../sharing/network-file.ts';
+
+/** Longer than a web proxy gets for its tunnel, so a silent proxy is named as the cause. */
+const TIMEOUT_MS = 10_000;
+
+interface TestOptions {
+  readonly clock?: Clock;
+  readonly signal?: AbortSignal | undefined;
+  readonly timeoutMs?: number;
+}
+
+/** The authorities, the storage nodes or the chain nodes. */
+interface Part {
+  readonly hosts: readonly ProbedHost[];
+  readonly needed: number;
+}
+
+/** Ends as soon as enough hosts have answered, so a blocked port that no member needs costs no time. */
+export async function testConnection(network: Network, options: TestOptions = {}): Promise<ConnectionTestView> {
+  const { clock = systemClock, timeoutMs = TIMEOUT_MS } = options;
+  const parts = partsOf(network);
+  const ended = new AbortController();
+  const signal = AbortSignal.any([ended.signal, ...(options.signal ? [options.signal] : [])]);
+  setMaxListeners(0, signal);
+  const outcomes = new Map<string, ConnectionFault | null>();
+  const lacking = () => parts.filter(({ hosts, needed }) => hosts.filter((host) => outcomes.get(originOf(host)) === null).length < needed);
+  const passed = Promise.withResolvers<void>();
+  // A node serves all its roles on one port, so each port gets one request.
+  const ports = Map.groupBy(
+    parts.flatMap(({ hosts }) => hosts),
+    originOf,
+  );
+  const probes = [...ports].map(async ([origin, [host]]) => {
+    outcomes.set(origin, await probeConnection(host as ProbedHost, { clock, signal, timeoutMs }));
+    if (lacking().length === 0) passed.resolve();
+  });
+  await Promise.race([passed.promise, Promise.all(probes)]).finally(() => ended.abort());
+  const failed = lacking().flatMap(({ hosts }) => hosts.map((host) => ({ url: host.url, fault: outcomes.get(originOf(host)) })));
+  const fault = failed.find((host) => host.fault)?.fault;
+  if (!fault) return { problem: null };
+  const urls = failed.filter((host) => host.fault?.cause === fault.cause).map(({ url }) => url);
+  return { problem: describeProblem(fault, urls) };
+}
+
+function originOf({ url }: Destination): string {
+  return new URL(url).origin;
+}
+
+function partsOf(network: Network): Part[] {
+  const service = ({ url, authority = network.authority }: Destination): ProbedHost => ({
+    url: `${url.replace(/\/+$/, '')}/v1/info`,
+    authority,
+    isService: true,
+  });
+  // The rest of a chain node's URL can hold the key of a hosted service.
+  const chainNode = (url: string): ProbedHost => ({ url: originOf({ url }), authority: issuerAt(network, url), isService: false });
+  const authorities = network.authorities?.members ?? [network.pkg];
+  return [
+    { hosts: authorities.map(service), needed: Math.floor(authorities.length / 2) + 1 },
+    { hosts: network.proxies.map(service), needed: network.threshold },
+    { hosts: network.chain.rpcUrls.map(chainNode), needed: network.agreement ?? 1 },
+  ];
+}
+
+function describeProblem(fault: ConnectionFault, urls: readonly string[]): ConnectionProblemView {
+  const { cause, reason, remedy } = fault;
+  const places = hostsAndPorts(urls).join(', ');
+  return { cause, why: say`Vouchsafe cannot work with ${places}: ${reason}.`, remedy, forIt: sentenceForIt(fault, places) };
+}
+
+function sentenceForIt({ cause, reason }: ConnectionFault, places: string): Sentence | null {
+  switch (cause) {
+    case 'name-lookup':
+      return say`Please let my computer look up (DNS) and reach ${places}, or tell me which web proxy to use.`;
+    case 'blocked-port':
+      return say`Please allow outgoing TCP connections from my computer to ${places}, or tell me which web proxy to use.`;
+    case 'web-proxy':
+      return say`Please let my computer open HTTPS connections to ${places} through the web proxy; at present, ${reason}.`;
+    case 'inspected-tls':
+      return say`Please exempt ${places} from TLS inspection, because the program Vouchsafe checks that server's own certificate.`;
+    case 'wrong-clock':
+      return say`Please synchronise my computer's clock (NTP), because it differs from that of ${places} by more than five minutes.`;
+    case 'server':
+      return null;
+  }
+}
