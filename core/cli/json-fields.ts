@@ -7,7 +7,7 @@
 import { z } from 'zod';
 import { issuedAdmissionView } from '../operations/admissions.ts';
 import { pastTradesView } from '../operations/catalogue.ts';
-import { connectionPartView, connectionView } from '../operations/connection.ts';
+import { connectionPartView, connectionProblemView, connectionView } from '../operations/connection.ts';
 import { datasetView, importReport, presetView, watchedFolderView } from '../operations/datasets.ts';
 import { delegateDeliveryView, delegateView } from '../operations/delegates.ts';
 import { deletionView, nodeDeletionView } from '../operations/deletions.ts';
@@ -139,6 +139,13 @@ const connectionPart = object({
   answeredAt: time.nullable(),
   why: textOrNull,
   remedy: textOrNull,
+});
+const connectionTest = object({
+  passed: flag,
+  cause: connectionProblemView.shape.cause.nullable(),
+  why: textOrNull,
+  remedy: textOrNull,
+  forIt: textOrNull,
 });
 const connection = object({ ...connectionView.shape, chain: connectionPart, authorities: connectionPart, storage: connectionPart });
 const updatesNeeded = previewOperations['offer.updatesNeeded'].response;
@@ -474,7 +481,7 @@ export const jsonFields = {
   'backup restore': object({ ...backup, home: text }),
 
   join: object(
-    { home: text, ...application, phrase: textOrNull, ...enrolled },
+    { home: text, ...application, phrase: textOrNull, connectionTest, ...enrolled },
     `\`phrase\` is **secret**. It is null if you entered it. An invitation that admits adds the fields of \`identity enrol\`. ${withApprovers}`,
   ),
   'identity apply': object(application, withApprovers),
@@ -514,6 +521,7 @@ export const jsonFields = {
     {
       ...status,
       connection,
+      connectionTest,
       ...freshness,
       ...verification,
       reconciliation: reconciliationView.shape.state,
@@ -779,8 +787,8 @@ export const jsonFields = {
 
   'share add': object({ ...savedShare, columns: texts, becomesPublic: texts }, '`until` is the first moment that is not shared.'),
   'share accept': object(
-    { ...invitation, home: text, phrase: textOrNull, applicationId: text, file },
-    'A new home has `home`, `phrase` and `applicationId`. With `--delegate`, only `shareId` and `file` are set.',
+    { ...invitation, home: text, phrase: textOrNull, applicationId: text, connectionTest, file },
+    'A new home has `home`, `phrase`, `connectionTest` and `applicationId`. With `--delegate`, only `shareId` and `file` are set.',
   ),
   'share list': list(
     { ...share, ...invitation, state: z.enum([...share.state.options, ...invitation.state.options]) },

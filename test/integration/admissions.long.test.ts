@@ -1,4 +1,5 @@
 /** Three companies admit and fund members, comment on proposals, and keep the members when a company leaves. The tests build on each other. */
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { ChainProvider } from '../../core/adapters/chain/ethers-provider.ts';
@@ -8,8 +9,10 @@ import { hasJoined } from '../../core/services/authority/home.ts';
 import type { Participant } from '../../core/services/member/home/participant.ts';
 import { createParticipant } from '../../core/services/member/home/participant-home.ts';
 import { networkIn } from '../../core/services/network/renewal.ts';
+import type { Admission } from '../../core/sharing/admission.ts';
 import { memberListSchema } from '../../core/sharing/authorities/member-lists.ts';
 import { entityRoles } from '../../core/sharing/chain-reader.ts';
+import { readJoiningFile } from '../../core/sharing/joining-file.ts';
 import { type AuthoritiesNetwork, type Company, startAuthoritiesNetwork } from '../kit/authorities-network.ts';
 import { vouchsafe } from '../kit/command-line.ts';
 import { repeated } from '../kit/network-file.ts';
@@ -33,14 +36,14 @@ const coinsOf = async (person: Participant) => formatCoins(await provider.getBal
 /** Gets the majority's signatures, as an enrolment or a renewal does. It pays no fee. */
 const getEnrolment = (person: Participant) => person.pkg.enrol(person.membership.applicationId(), [person.keysOf(0)]);
 
-async function apply(name: string): Promise<Participant> {
+async function apply(name: string, admission?: Admission): Promise<Participant> {
   const { participant } = await createParticipant({
     home: join(net.folder, name),
     lock: net.lock,
     networkFile: (await networkIn(a.home)).text,
   });
   people.push(participant);
-  await participant.membership.apply({ name, contact: 'phone', roles: entityRoles.owner });
+  await participant.membership.apply({ name, contact: 'phone', roles: entityRoles.owner }, undefined, admission);
   return participant;
 }
 
@@ -89,6 +92,20 @@ test('one command of each company admits and funds a member, also after a restar
     coins: '40',
     needsRepeat: false,
   });
+});
+
+test("an invitation is one company's approval and grant, also if that company was down at first", { timeout }, async () => {
+  const file = join(net.folder, 'ida.vouchsafe-invitation');
+  expect((await run(a, 'node', 'invite', '--for', 'Ida Ltd', '--coins', '7', '--out', file)).code).toBe(0);
+  await net.stop(a.pkg);
+  const ida = await apply('Ida', readJoiningFile(readFileSync(file, 'utf8')).admission);
+  await net.start(a.pkg);
+  const companies = [{ state: 'approved' }, { state: 'pending' }, { state: 'pending' }];
+  expect(await ida.membership.application()).toMatchObject({ state: 'pending', companies });
+  expect((await run(b, 'pkg', 'list')).output).not.toContain('Ida Ltd');
+  for (const company of [b, c]) await decide(company, 'approve', ida, '--coins', '7');
+  await getEnrolment(ida);
+  await expect.poll(() => coinsOf(ida), patiently).toBe('7');
 });
 
 test('different amounts wait for a decision, and only one of them is paid', { timeout }, async () => {
@@ -151,7 +168,7 @@ test('a change of the authorities overtakes another proposal, which says so', { 
 
 test('the new company keeps the members of a majority, and is asked once about all others', { timeout }, async () => {
   await expect.poll(() => proposal(d, 'Keep the following members'), patiently).toMatchObject({ state: 'waiting' });
-  expect(await statesAt(d)).toEqual({ owner: 'approved', buyer: 'approved' });
+  expect(await statesAt(d)).toEqual({ owner: 'approved', buyer: 'approved', Ida: 'approved' });
   const asked = await proposal(d, 'Keep the following members');
   expect(asked?.words.split('\n').slice(1).sort()).toEqual(
     ['Max', 'Mia'].map((name) => `"${name} <phone>" (owner) is a member according to Company B.`),

@@ -1,8 +1,9 @@
 /** Trades, subscribes and shares between this program and each release that has feeds, in both directions, and on the services of both. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { invitationText, readInvitation } from '../../core/sharing/listings/invitation.ts';
 import { type Run, type Service, serve, vouchsafe } from '../kit/command-line.ts';
 import { rowsInTable } from '../kit/delivered-tables.ts';
 import { HOUR_MS } from '../kit/feed-scene.ts';
@@ -140,7 +141,11 @@ describe.each([
     test('share a dataset with its original file', async () => {
       const { datasetId, file } = await draft(owner);
       const invitation = join(folder, 'lab.vouchsafe-share');
+      // The released buyer must ignore an admission. A released authority makes none, so the file gets an invented one.
       await owner.types('share', 'add', datasetId, '--with', 'Lab', '--original', '--out', invitation);
+      const { share, network: networkFile } = readInvitation(readFileSync(invitation, 'utf8'));
+      const admission = { secret: share.key, authority: share.owner, expiresAtMs: firstMs };
+      writeFileSync(invitation, invitationText(share, networkFile, { admission, invitee: 'Lab', from: 'Plant' }));
       await confirmShare('Lab', (await buyer.types('share', 'accept', invitation)).code);
       const { offerId } = await buyer.types('share', 'accept', invitation, '--wait', '600');
       await buyer.types('purchase', 'save', offerId, `${file}.copy`);

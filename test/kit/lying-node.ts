@@ -87,6 +87,8 @@ export async function startLyingNode(honestUrl: string): Promise<LyingNode> {
 }
 
 async function respond(incoming: IncomingMessage, response: ServerResponse, answer: Ask): Promise<void> {
+  // The connection test sends a GET.
+  if (incoming.method !== 'POST') return void response.writeHead(405).end();
   const body = await json(incoming);
   const replies = [];
   for (const { id, method, params } of [body].flat() as (RpcCall & { id: unknown })[]) {

@@ -57,6 +57,11 @@ export async function startShareScene() {
     withOperator,
     personAt,
     stopStorageNodes: () => Promise.all(services.splice(1).map((service) => service.stop())),
+    async whileAuthorityIsDown(work: () => Promise<void>) {
+      await services[0]?.stop();
+      await work();
+      services[0] = await startService(folders.pkg, lock, () => undefined, onFailure);
+    },
     /** Admits a member with both roles and two pseudonyms. The first has the coins and the confirmed name. */
     async member(name: string, confirmedName?: string, coins = 20n) {
       const { participant } = await createParticipant({ home: at(name), lock, networkFile });

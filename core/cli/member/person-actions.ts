@@ -25,6 +25,7 @@ import { addResult, formatSeconds, print, printError, printFields, printMessage,
 import { namesOfRoles, roleOf, rolesText, roleWord } from '../role-words.ts';
 import { command as commandLine } from '../turns.ts';
 import { type HomeOptions, newLockOf, secretFrom, withDocuments, withMember } from '../unlock.ts';
+import { testBeforeJoining } from './connection-test.ts';
 
 interface ApplicantOptions {
   readonly name: string;
@@ -50,6 +51,7 @@ export async function join(options: JoinOptions, { forShare = false } = {}): Pro
   requireComparedCode(file, options.networkCode);
   const named = typed ?? (invitee === undefined || restored ? undefined : applicantOf({ ...options, name: invitee }));
   if (named === undefined && !restored) throw argumentInvalid('this file does not name you; add --name with your real name');
+  await testBeforeJoining(networkFile, { mustPass: admission !== undefined });
   const applicant = named && { ...named, admission };
   const lock = await newLockOf(options, 'New passphrase for this home: ');
   const phrase = restored ? await readPhrase(secretFrom(options.phraseFd, '--phrase-fd', 'Your 24 words: ')) : undefined;

@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { textFile } from '../../adapters/system/text-file.ts';
+import type { Hex } from '../../base/bytes.ts';
 import { english, verbatim } from '../../base/sentence.ts';
 import { typedHexDigits } from '../../base/typed-text.ts';
 import { Zone } from '../../dataset/import/time/zones.ts';
@@ -122,7 +123,7 @@ export async function save(typed: string, options: ExtrasOptions & { readonly ou
   await withMember(options, async (call) => {
     await warnOfAddress(options.home);
     const share = findShare(await call('share.list', {}), asked.shareId, ({ shareId, with: label, state }) => {
-      return { shareId, label, isEnded: state === 'ending' || state === 'ended' };
+      return { shareId: shareId as Hex, label, isEnded: state === 'ending' || state === 'ended' };
     });
     // A restored share has lost its partner's name.
     const partner = share.with || share.shareId;

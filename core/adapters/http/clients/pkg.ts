@@ -124,7 +124,12 @@ export class PkgClient {
   }
 
   /** Applies with an admission. A refusal stores no application. An older authority knows no admission. */
-  async applyWithAdmission(signer: RequestSigner, applicant: Applicant, proof: AdmissionProof, signal?: AbortSignal): Promise<AdmissionOutcome> {
+  async applyWithAdmission(
+    signer: RequestSigner,
+    applicant: Applicant,
+    proof: AdmissionProof,
+    signal?: AbortSignal,
+  ): Promise<AdmissionOutcome> {
     const request = { method: 'POST', path: '/v3/admission-uses', value: { version: 3, applicant, ...proof }, signer, signal };
     try {
       return (await this.#connection.requestJson(request, admissionOutcomeSchema)).outcome;

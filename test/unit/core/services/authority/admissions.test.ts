@@ -1,0 +1,122 @@
+/** Tests admissions at an authority, with real HTTP and real signatures. */
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import { AuthorityOperatorClient } from '../../../../../core/adapters/http/clients/authority.ts';
+import type { PkgClient } from '../../../../../core/adapters/http/clients/pkg.ts';
+import type { RequestSigner } from '../../../../../core/adapters/http/request-signature.ts';
+import type { RunningService } from '../../../../../core/adapters/http/server/http-service.ts';
+import { systemRandom } from '../../../../../core/adapters/system/system-random.ts';
+import { type Hex, toHex } from '../../../../../core/base/bytes.ts';
+import { AdmissionStore } from '../../../../../core/services/authority/pkg/admission-store.ts';
+import type { Admission } from '../../../../../core/sharing/admission.ts';
+import { admissionKeyOf, proveAdmission } from '../../../../../core/sharing/admission-proof.ts';
+import { entityRolesAll } from '../../../../../core/sharing/chain-reader.ts';
+import { paperNetwork } from '../../../../kit/network-file.ts';
+import { codeOf, createWorld, freshKeySigner, type World } from '../../../../kit/services-scene.ts';
+
+let world: World;
+let service: RunningService;
+let client: PkgClient;
+let operator: AuthorityOperatorClient;
+
+async function start(): Promise<void> {
+  service = await world.startPkg();
+  client = world.pkgClient(service.url, world.pkg.enrolmentAddress);
+  operator = new AuthorityOperatorClient(service, world.operator);
+}
+
+beforeEach(async () => {
+  world = await createWorld();
+  await start();
+});
+afterEach(() => world.end());
+
+const orderFor = (secret: Hex) => ({ key: admissionKeyOf({ secret }), invitee: 'Acme', startingCoins: '0', days: 1, networkCode: 'ABCD' });
+const partiesOf = ({ keyId }: RequestSigner) => ({ network: { chain: paperNetwork.chain, pkg: world.pkg }, applicantKey: keyId });
+const person = (name: string, roles = 3) => ({ name, contact: 'phone', roles });
+const use = (admission: Admission, applicant: RequestSigner, details = person('Acme Ltd')) =>
+  client.applyWithAdmission(applicant, details, proveAdmission(admission, partiesOf(applicant)));
+
+async function admit() {
+  const secret = toHex(systemRandom.bytes(32));
+  const { authority, issued } = await operator.admit(orderFor(secret));
+  return { secret, authority, expiresAtMs: issued.expiresAtMs, id: issued.admissionId };
+}
+
+test('admits one of many simultaneous applicants, also after a restart, and lists the latest refusals', async () => {
+  const admission = await admit();
+  const applicants = Array.from({ length: 13 }, freshKeySigner);
+  const outcomes = await Promise.all(applicants.map((applicant, index) => use(admission, applicant, person(`Applicant ${index}`))));
+  expect(outcomes.toSorted()).toEqual(['admitted', ...Array(12).fill('used')]);
+  await service.stop();
+  await start();
+  const winner = outcomes.indexOf('admitted');
+  expect([await use(admission, applicants[winner] as RequestSigner), await use(admission, freshKeySigner())]).toEqual(['admitted', 'used']);
+  expect(await client.applications(world.operator)).toMatchObject([{ name: `Applicant ${winner}`, state: 'approved', roles: 3 }]);
+  expect(await operator.admissions()).toMatchObject([{ usedBy: { name: `Applicant ${winner}` }, refused: { length: 10 } }]);
+});
+
+test('refuses a proof for another applicant, authority or network, and leaves the admission open', async () => {
+  const admission = await admit();
+  const applicant = freshKeySigner();
+  const parties = partiesOf(applicant);
+  for (const proof of [
+    proveAdmission(admission, partiesOf(freshKeySigner())),
+    proveAdmission({ ...admission, authority: `0x${'ab'.repeat(20)}` }, parties),
+    proveAdmission(admission, { ...parties, network: { ...parties.network, chain: { chainId: 999 } } }),
+    proveAdmission({ ...admission, secret: toHex(systemRandom.bytes(32)) }, parties),
+  ])
+    expect(await client.applyWithAdmission(applicant, person('Eve'), proof)).toBe('unknown');
+  expect(await operator.admissions()).toMatchObject([{ state: 'open', refused: [] }]);
+  expect(await client.applications(world.operator)).toEqual([]);
+});
+
+test('neither stores nor logs the secret, and logs no name', async () => {
+  const admission = await admit();
+  await use(admission, freshKeySigner());
+  await use(admission, freshKeySigner());
+  const log = JSON.stringify(world.events);
+  expect(log).toMatch(/admission-issued.*admission-used.*admission-refused/);
+  expect(log).not.toContain('Acme');
+  expect(log + [...world.pkgDocuments.texts.values()].join()).not.toContain(admission.secret.slice(2));
+});
+
+test('an expired or withdrawn admission admits nobody, and registering it again does not reopen it', async () => {
+  const [expired, withdrawn] = [await admit(), await admit()];
+  await operator.withdrawAdmission(withdrawn.id);
+  expect((await operator.admit(orderFor(withdrawn.secret))).issued.state).toBe('withdrawn');
+  expect(await use(withdrawn, freshKeySigner())).toBe('withdrawn');
+  world.clock.offsetMs = 86_400_000;
+  expect(await use(expired, freshKeySigner())).toBe('expired');
+});
+
+test("grants no role of a service, and does not overrule the operator's refusal", async () => {
+  const applicant = freshKeySigner();
+  const { applicationId } = await client.apply(applicant, person('Greedy', entityRolesAll));
+  const first = await admit();
+  expect(await use(first, applicant)).toBe('admitted');
+  expect(await client.application(applicant, applicationId)).toMatchObject({ state: 'approved', roles: 3 });
+  await client.decide(world.operator, applicationId, { outcome: 'revoke', roles: 0, reason: '' });
+  const second = await admit();
+  expect([await use(first, applicant), await use(second, applicant)]).toEqual(['decided', 'decided']);
+  expect(await use(second, freshKeySigner())).toBe('admitted');
+});
+
+test('finishes a use that a crash interrupted before the approval', async () => {
+  const admission = await admit();
+  const applicant = freshKeySigner();
+  await use(admission, applicant);
+  await service.stop();
+  for (const name of await world.pkgDocuments.list('pkg-application-')) await world.pkgDocuments.remove(name);
+  await start();
+  expect((await AdmissionStore.open(world.pkgDocuments)).byId(admission.id)?.state).toBe('used');
+  expect([await use(admission, freshKeySigner()), await use(admission, applicant)]).toEqual(['used', 'admitted']);
+  expect(await client.applications(world.operator)).toMatchObject([{ state: 'approved' }]);
+});
+
+test('only the operator makes, lists and withdraws admissions', async () => {
+  const { id, secret } = await admit();
+  const stranger = new AuthorityOperatorClient(service, freshKeySigner());
+  const calls = [stranger.admit(orderFor(secret)), stranger.admissions(), stranger.withdrawAdmission(id), stranger.admitsWithCoins()];
+  expect(await Promise.all(calls.map(codeOf))).toEqual(Array(4).fill('PKG_NOT_OPERATOR'));
+  expect(await codeOf(operator.admit({ ...orderFor(secret), startingCoins: '1' }))).toBe('ADMISSION_NEEDS_HAND_OVER');
+});
