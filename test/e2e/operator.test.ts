@@ -15,6 +15,7 @@ import { createParticipant } from '../../core/services/member/home/participant-h
 import { chainAt, createValidator } from '../../core/services/validator/creation.ts';
 import { openValidatorKeys } from '../../core/services/validator/state.ts';
 import { entityRoles } from '../../core/sharing/chain-reader.ts';
+import { type JoiningFile, readJoiningFile } from '../../core/sharing/joining-file.ts';
 import { readNetworkFile } from '../../core/sharing/network-file.ts';
 import { voteTwice } from '../kit/double-voter.ts';
 import { newFolder, picture, type RunningApp } from './app.ts';
@@ -104,6 +105,47 @@ describe('an operator', () => {
     await participant.membership.enrol(1);
     const balance = () => participant.coins(participant.keysOf(0).account.address);
     await expect.poll(balance, { timeout: 120_000, interval: 1_000 }).toBe(100n * 10n ** 18n);
+  });
+
+  test('invites a company, sees who used the invitation and who was refused, withdraws another, and approves several', async () => {
+    const { app, window } = running;
+    const folder = newFolder();
+    async function invite(company: string) {
+      const file = join(folder, `${company}.vouchsafe-invitation`);
+      await hands.press('Invite');
+      await hands.type({ Company: company });
+      await window.getByText(/^An invitation carries starting coins only after/).waitFor();
+      expect.soft(await checkWindow(running, 'operator-invite-form')).toEqual([]);
+      await willSaveTo(app, file);
+      await hands.press('Save the invitation');
+      await says(window, `Saved as ${file}`);
+      expect.soft(await checkWindow(running, 'operator-invite-saved')).toEqual([]);
+      await window.keyboard.press('Escape');
+      return readJoiningFile(readFileSync(file, 'utf8'));
+    }
+    async function applyAs(name: string, { network: networkFile, admission }: JoiningFile) {
+      const { participant } = await createParticipant({ home: join(folder, name), lock: { key: new Uint8Array(32).fill(7) }, networkFile });
+      const applying = participant.membership.apply({ name, contact: 'phone', roles: entityRoles.owner }, undefined, admission);
+      return (await applying.finally(() => participant.close())).state;
+    }
+    await hands.become('Operator');
+    await hands.open('Members');
+    const [acme, late] = [await invite('Acme'), await invite('Late')];
+    expect([await applyAs('Acme Ltd', acme), await applyAs('Eve', acme)]).toEqual(['approved', 'pending']);
+    await hands.press('1 open invitation');
+    await hands.choose(/^Acme/);
+    await window.getByText(/^A second applicant tried this invitation/).waitFor();
+    expect.soft(await checkWindow(running, 'operator-invitations')).toEqual([]);
+    await hands.choose(/^Late/);
+    await hands.press('Withdraw');
+    await says(window, 'It admits nobody. You can invite the company again.');
+    expect(await applyAs('Late', late)).toBe('pending');
+    await hands.press('Approve several');
+    await window.getByText('All applications').click();
+    expect.soft(await checkWindow(running, 'operator-approve-several')).toEqual([]);
+    await hands.press('Approve');
+    await says(window, '2 applications are approved.');
+    expect((await ask(window, 'ownNetwork.applications', { networkId })).filter(({ state }) => state !== 'approved')).toEqual([]);
   });
 
   test("sees each group's leader and how many failures the network tolerates", async () => {

@@ -1,46 +1,30 @@
 /** The detail pane of a membership application. The operator can approve or refuse it, revoke the membership, and send coins. */
 
 import { Ban } from 'lucide-react';
-import { type SubmitEvent, useState } from 'react';
+import { useState } from 'react';
+import type { IssuedAdmissionView } from '../../../core/operations/admissions.ts';
 import type { ApplicationView } from '../../../core/operations/operator-views.ts';
 import { useTask } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
-import {
-  Button,
-  Copyable,
-  Count,
-  DetailPane,
-  formatCoins,
-  KeyValueList,
-  Menu,
-  Notice,
-  Row,
-  Stack,
-  TaskProgress,
-  Text,
-  TextField,
-  Time,
-  toast,
-} from '../../ui/index.ts';
+import { Copyable, Count, DetailPane, formatCoins, KeyValueList, Menu, Notice, Stack, TaskProgress, Time, toast } from '../../ui/index.ts';
 import { Disclosure } from '../my-requests/disclosure.tsx';
 import { RequestedRole } from '../roles/requested-role.tsx';
+import { CoinsForm } from './coins-form.tsx';
 import { Decision } from './decision.tsx';
+import { InvitationNotes } from './invitations.tsx';
 import { RequestedName } from './requested-name.tsx';
 import { MemberState, Roles } from './roles.tsx';
-import { useTypedCoins } from './typed-coins.ts';
-
-/** Amounts are limited to a million coins, so that a typo cannot empty the treasury. */
-const weiMax = 10n ** 24n;
 
 type Outcome = 'approve' | 'refuse' | 'revoke';
 
 interface DetailProps {
   readonly networkId: string;
   readonly application: ApplicationView;
+  readonly invitations: readonly IssuedAdmissionView[];
   readonly onClose: () => void;
 }
 
-export function ApplicationDetail({ networkId, application, onClose }: DetailProps) {
+export function ApplicationDetail({ networkId, application, invitations, onClose }: DetailProps) {
   const t = useTexts('members');
   const language = useLanguage();
   const { applicationId, name, contact, roles, state, submittedAtMs, pseudonyms, address, publicName, publicNameState } = application;
@@ -75,6 +59,7 @@ export function ApplicationDetail({ networkId, application, onClose }: DetailPro
         <Notice kind={state === 'pending' ? 'warning' : 'info'}>
           {t(state === 'approved' && address === null ? 'awaitedText' : `${state}Text`)}
         </Notice>
+        <InvitationNotes applicationId={applicationId} all={invitations} />
         <KeyValueList
           items={[
             { label: t('contact'), value: contact },
@@ -109,44 +94,5 @@ export function ApplicationDetail({ networkId, application, onClose }: DetailPro
         <Decision outcome={asked} name={name} onClose={() => setAsked(null)} onDecide={(reason) => decide(asked, reason)} />
       )}
     </DetailPane>
-  );
-}
-
-/** Asks how many coins to send from the treasury. The amount may be zero only when the operator approves an application. */
-function CoinsForm({
-  step,
-  busy,
-  onSubmit,
-}: {
-  readonly step: 'approve' | 'send';
-  readonly busy: boolean;
-  readonly onSubmit: (wei: string) => void;
-}) {
-  const t = useTexts('members');
-  const [typed, setTyped] = useState('100');
-  const { wei, meaning, advice } = useTypedCoins(typed);
-  const isValid = wei !== null && wei <= weiMax && (wei > 0n || step === 'approve');
-  const submit = (event: SubmitEvent) => {
-    event.preventDefault();
-    if (isValid && !busy) onSubmit(String(wei));
-  };
-  return (
-    <form onSubmit={submit}>
-      <Stack gap={3}>
-        <TextField
-          label={t(`${step}.coins`)}
-          value={typed}
-          onChange={setTyped}
-          help={t(`${step}.help`)}
-          problem={isValid ? null : (advice ?? t('noAmount'))}
-        />
-        <Row>
-          <Button kind="primary" type="submit" isDisabled={!isValid} busy={busy}>
-            {t(step)}
-          </Button>
-          {isValid && <Text tone="quiet">{meaning}</Text>}
-        </Row>
-      </Stack>
-    </form>
   );
 }

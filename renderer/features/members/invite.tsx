@@ -1,16 +1,17 @@
-/**
- * The "Invite" dialog. The operator saves the network file and copies an invitation message.
- * The dialog also shows a short fingerprint of the key that signed the file. The new member uses this fingerprint to verify the file.
- */
+/** The "Invite" dialog. The operator saves an invitation that admits in advance, or only the network file, and then sends it. */
 
 import { Check, Copy, FileDown, UserPlus } from 'lucide-react';
 import { useState } from 'react';
+import { addressWarning } from '../../../core/sharing/address-warning.ts';
 import { signerCode } from '../../../core/sharing/signer-code.ts';
 import type { ResponseOf } from '../../../electron/ipc-contract.ts';
 import { useAction, useCall } from '../../api/client.ts';
-import { useTexts } from '../../app/texts.ts';
+import { useLocalizedText, useTexts } from '../../app/texts.ts';
 import { Button, Dialog, ErrorPanel, LinkButton, Notice, Query, Row, Stack, Text } from '../../ui/index.ts';
+import { InvitationForm } from './invitation-form.tsx';
 import styles from './members.module.css';
+
+type NetworkFile = ResponseOf<'ownNetwork.file'>;
 
 export function Invite({ networkId, kind }: { readonly networkId: string; readonly kind: 'primary' | 'secondary' }) {
   const t = useTexts('members');
@@ -28,75 +29,85 @@ export function Invite({ networkId, kind }: { readonly networkId: string; readon
   );
 }
 
-function Steps({
-  networkId,
-  network: { name, signer, reach, hasNodes },
-}: {
-  readonly networkId: string;
-  readonly network: ResponseOf<'ownNetwork.file'>;
-}) {
+function Steps({ networkId, network }: { readonly networkId: string; readonly network: NetworkFile }) {
   const t = useTexts('members');
+  const inviting = useAction('ownNetwork.invite');
   const saving = useAction('ownNetwork.saveFile');
-  const copying = useAction('app.copy');
-  const path = saving.value?.path ?? null;
-  const message = `${t('invite.message', { name })}\nvouchsafe://network?${new URLSearchParams({ signer, name })}`;
-  const save = (
-    <>
+  const { name, signer } = network;
+  if (inviting.value) {
+    const { path, networkCode } = inviting.value;
+    return <Sending network={network} path={path} code={networkCode} message={t('invite.admitMessage', { name })} isSecret />;
+  }
+  if (saving.value?.path) {
+    const message = `${t('invite.message', { name })}\nvouchsafe://network?${new URLSearchParams({ signer, name })}`;
+    return <Sending network={network} path={saving.value.path} code={signerCode(signer)} message={message} isSecret={false} />;
+  }
+  return (
+    <Stack gap={4}>
+      <AddressNotice network={network} />
+      <InvitationForm networkId={networkId} inviting={inviting} />
       <Row justify="between" wrap>
-        <Text strong as="h3">
-          {t(reach === null ? 'invite.localFile' : 'invite.file')}
-        </Text>
-        <Button
-          kind={path === null ? 'primary' : 'secondary'}
-          icon={<FileDown />}
-          busy={saving.running}
-          onPress={() => saving.start({ networkId })}
-        >
+        <Text tone="quiet">{t('invite.file')}</Text>
+        <Button icon={<FileDown />} busy={saving.running} onPress={() => saving.start({ networkId })}>
           {t('invite.save')}
         </Button>
       </Row>
-      {path !== null && (
-        <p role="status" className={styles.saved}>
-          {t('invite.saved', { path })}
-        </p>
-      )}
-      <ErrorPanel error={saving.error ?? copying.error} compact />
-    </>
+      <ErrorPanel error={saving.error} compact />
+    </Stack>
   );
+}
+
+function AddressNotice({ network: { reach, hasNodes, pkgUrl } }: { readonly network: NetworkFile }) {
+  const t = useTexts('members');
+  const inWords = useLocalizedText();
+  const move = <LinkButton to="/overview">{t('invite.move')}</LinkButton>;
   if (reach === null)
     return (
-      <Stack gap={4}>
-        <Notice title={t('invite.local')} action={<LinkButton to="/advanced/new">{t('invite.newNetwork')}</LinkButton>}>
-          {t('invite.localText')}
-        </Notice>
-        {save}
-      </Stack>
+      <Notice title={t('invite.local')} action={hasNodes ? move : <LinkButton to="/advanced/new">{t('invite.newNetwork')}</LinkButton>}>
+        {t(hasNodes ? 'invite.localNode' : 'invite.localText')}
+      </Notice>
     );
+  const warning = addressWarning([pkgUrl]);
+  return warning && <Notice kind="warning">{inWords(warning)}</Notice>;
+}
+
+interface SendingProps {
+  readonly network: NetworkFile;
+  readonly path: string;
+  readonly code: string;
+  readonly message: string;
+  readonly isSecret: boolean;
+}
+
+function Sending({ network: { reach, hasNodes }, path, code, message, isSecret }: SendingProps) {
+  const t = useTexts('members');
+  const copying = useAction('app.copy');
   return (
     <Stack gap={3}>
-      {save}
+      <p role="status" className={styles.saved}>
+        {t('invite.saved', { path })}
+      </p>
       <Row justify="between" wrap>
         <Text strong as="h3">
-          {t('invite.send')}
+          {t(isSecret ? 'invite.sendSecret' : 'invite.send')}
         </Text>
-        <Button
-          kind={path === null ? 'secondary' : 'primary'}
-          icon={copying.value ? <Check /> : <Copy />}
-          onPress={() => copying.start({ text: message })}
-        >
+        <Button kind="primary" icon={copying.value ? <Check /> : <Copy />} onPress={() => copying.start({ text: message })}>
           {t(copying.value ? 'invite.copied' : 'invite.copy')}
         </Button>
       </Row>
+      <ErrorPanel error={copying.error} compact />
       <p className={styles.message}>{message}</p>
       <Text strong as="h3">
         {t('invite.compare')}
       </Text>
       <Text size="title" strong>
-        {signerCode(signer)}
+        {code}
       </Text>
-      <Text size="small" tone="quiet">
-        {hasNodes ? t('invite.nodes') : t('invite.ports', reach)}
-      </Text>
+      {reach !== null && (
+        <Text size="small" tone="quiet">
+          {hasNodes ? t('invite.nodes') : t('invite.ports', reach)}
+        </Text>
+      )}
     </Stack>
   );
 }

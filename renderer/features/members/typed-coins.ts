@@ -4,6 +4,9 @@ import { useLanguage, useTexts } from '../../app/texts.ts';
 import { formatCoins } from '../../ui/index.ts';
 import { decimalMarkOf } from '../my-requests/decimal-input.ts';
 
+/** Amounts are limited to a million coins, so that a typo cannot empty the treasury. */
+export const weiMax = 10n ** 24n;
+
 interface TypedCoins {
   /** Null if the text is not an amount. */
   readonly wei: bigint | null;

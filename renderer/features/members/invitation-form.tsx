@@ -1,0 +1,60 @@
+/** Asks whom an invitation admits, with how many coins, and for how long. */
+import { FileDown } from 'lucide-react';
+import { type SubmitEvent, useState } from 'react';
+import { invitationDefaults } from '../../../core/base/defaults.ts';
+import { ADMISSION_DAYS_MAX, INVITEE_LENGTH_MAX, statedName } from '../../../core/sharing/admission.ts';
+import { type Action, useCall } from '../../api/client.ts';
+import { useTexts } from '../../app/texts.ts';
+import { Button, ErrorPanel, NumberField, Row, Stack, Text, TextField } from '../../ui/index.ts';
+import { useTypedCoins, weiMax } from './typed-coins.ts';
+
+export function InvitationForm({ networkId, inviting }: { readonly networkId: string; readonly inviting: Action<'ownNetwork.invite'> }) {
+  const t = useTexts('members');
+  const paysCoins = useCall('ownNetwork.admitsWithCoins', { networkId });
+  const [name, setName] = useState('');
+  const [typedCoins, setTypedCoins] = useState('0');
+  const [days, setDays] = useState(invitationDefaults.days);
+  const { wei, meaning, advice } = useTypedCoins(typedCoins);
+  const invitee = statedName.safeParse(name).data;
+  const hasAmount = wei !== null && wei <= weiMax;
+  const isValid = invitee !== undefined && hasAmount && !Number.isNaN(days);
+  const submit = (event: SubmitEvent) => {
+    event.preventDefault();
+    if (isValid && !inviting.running) inviting.start({ networkId, invitee, startingCoins: String(wei), days });
+  };
+  return (
+    <form onSubmit={submit}>
+      <Stack gap={3}>
+        <TextField
+          label={t('invite.company')}
+          value={name}
+          onChange={setName}
+          maxLength={INVITEE_LENGTH_MAX}
+          autoFocus
+          help={t('invite.companyHelp')}
+          problem={invitee === undefined && name.trim() !== '' ? t('invite.companyInvalid') : null}
+        />
+        {paysCoins.data === false ? (
+          <Text size="small" tone="quiet">
+            {t('invite.noCoins')}
+          </Text>
+        ) : (
+          <TextField
+            label={t('approve.coins')}
+            value={typedCoins}
+            onChange={setTypedCoins}
+            help={meaning ?? t('invite.coinsHelp')}
+            problem={hasAmount ? null : (advice ?? t('noAmount'))}
+          />
+        )}
+        <NumberField label={t('invite.days')} initial={invitationDefaults.days} min={1} max={ADMISSION_DAYS_MAX} onChange={setDays} />
+        <Row>
+          <Button kind="primary" type="submit" icon={<FileDown />} isDisabled={!isValid} busy={inviting.running}>
+            {t('invite.saveInvitation')}
+          </Button>
+        </Row>
+        <ErrorPanel error={inviting.error} compact />
+      </Stack>
+    </form>
+  );
+}
