@@ -1,5 +1,5 @@
 /** Trades, subscribes and shares between this program and each release that has feeds, in both directions, and on the services of both. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
