@@ -23,7 +23,7 @@ export const issuedAdmissionView = z.strictObject({
   createdAtMs: z.int(),
   expiresAtMs: z.int(),
   usedBy: useView.nullable(),
-  /** The latest applicants whom it did not admit. */
+  /** The first applicants whom it did not admit. */
   refused: z.array(useView),
 });
 export type IssuedAdmissionView = z.infer<typeof issuedAdmissionView>;

@@ -26,7 +26,7 @@ import { type Application, newApplication } from './state.ts';
 
 const DAY_MS = 86_400_000;
 const OPEN_MAX = 10_000;
-/** Anybody with the file can be refused, so the record keeps only the latest. */
+/** Anybody with the file can be refused, under ever new keys. Only the first are stored and logged, so none can be pushed out. */
 const REFUSED_MAX = 10;
 /** An applicant can also ask for the roles of services, which no admission grants. */
 const MEMBER_ROLES = entityRoles.owner | entityRoles.consumer;
@@ -133,8 +133,9 @@ export class PkgAdmissions {
     const state = isRepeat ? 'open' : this.#viewOf(record).state;
     const refusal = application.state === 'refused' || application.state === 'revoked' ? 'decided' : state;
     if (refusal !== 'open') {
-      if (isRepeat || record.refused.some((earlier) => earlier.applicationId === applicationId)) return refusal;
-      await this.#store.save({ ...record, refused: [...record.refused, use].slice(-REFUSED_MAX) });
+      const isKnown = isRepeat || record.refused.some((earlier) => earlier.applicationId === applicationId);
+      if (isKnown || record.refused.length >= REFUSED_MAX) return refusal;
+      await this.#store.save({ ...record, refused: [...record.refused, use] });
       log({ event: 'admission-refused', data: { admissionId, applicationId, reason: refusal } });
       return refusal;
     }

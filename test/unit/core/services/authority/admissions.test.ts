@@ -42,7 +42,7 @@ async function admit() {
   return { secret, authority, expiresAtMs: issued.expiresAtMs, id: issued.admissionId };
 }
 
-test('admits one of many simultaneous applicants, also after a restart, and lists the latest refusals', async () => {
+test('admits one of many simultaneous applicants, also after a restart', async () => {
   const admission = await admit();
   const applicants = Array.from({ length: 13 }, freshKeySigner);
   const outcomes = await Promise.all(applicants.map((applicant, index) => use(admission, applicant, person(`Applicant ${index}`))));
@@ -53,6 +53,15 @@ test('admits one of many simultaneous applicants, also after a restart, and list
   expect([await use(admission, applicants[winner] as RequestSigner), await use(admission, freshKeySigner())]).toEqual(['admitted', 'used']);
   expect(await client.applications(world.operator)).toMatchObject([{ name: `Applicant ${winner}`, state: 'approved', roles: 3 }]);
   expect(await operator.admissions()).toMatchObject([{ usedBy: { name: `Applicant ${winner}` }, refused: { length: 10 } }]);
+});
+
+test('further refusals neither push out the first one nor fill the log', async () => {
+  const admission = await admit();
+  await use(admission, freshKeySigner(), person('Eve'));
+  await use(admission, freshKeySigner(), person('The invited company'));
+  for (let count = 0; count < 12; count++) expect(await use(admission, freshKeySigner(), person('Eve'))).toBe('used');
+  expect((await operator.admissions())[0]?.refused[0]?.name).toBe('The invited company');
+  expect(JSON.stringify(world.events).match(/admission-refused/g)).toHaveLength(10);
 });
 
 test('refuses a proof for another applicant, authority or network, and leaves the admission open', async () => {
