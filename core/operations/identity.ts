@@ -88,6 +88,8 @@ export const identityOperations = {
     admissionView,
     { windowRequest: (request) => request.omit({ admission: true }) },
   ),
+  /** Keeps an admission for the next request about the application. A member leaves it unused. */
+  'identity.addAdmission': noWindow.action(z.strictObject({ admission: admissionSchema }), nothing),
   /** Safe to repeat. A repeated call or the background work finishes a pending request. `again` reopens a refused one. */
   'identity.addRole': noWindow.task(z.strictObject({ role: roleName, again: z.boolean().optional() }), roleRequestView),
   /** Returns all of the member's pseudonyms. */

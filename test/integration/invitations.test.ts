@@ -122,6 +122,18 @@ test("a share's invitation admits its partner, and does not reveal the owner's n
   });
 });
 
+test("a share's invitation also admits a home whose application waits", async () => {
+  const acme = scene.personAt('acme');
+  const [{ datasetId }] = await acme.types('dataset', 'list');
+  const file = scene.at('early.vouchsafe-share');
+  await acme.types('share', 'add', datasetId, '--with', 'Early', '--out', file, '--network-home', host.home);
+  expect(await join('early', scene.at('network', 'network.json'), '--name', 'Early Ltd')).toMatchObject({ state: 'pending' });
+  await scene.personAt('lab').tries('share', 'accept', file);
+  expect(await invitationFor('Early')).toMatchObject({ state: 'open' });
+  expect(await scene.personAt('early').types('share', 'accept', file)).toMatchObject({ state: 'waiting', isConfirmed: false });
+  expect(await invitationFor('Early')).toMatchObject({ usedBy: { name: 'Early Ltd' } });
+});
+
 test('an invitation carries no coins before the hand-over', async () => {
   expect(await invite('Rich', '--coins', '25')).toMatchObject(failure('ADMISSION_NEEDS_HAND_OVER'));
   expect([existsSync(fileOf('Rich')), await invitationFor('Rich')]).toEqual([false, undefined]);

@@ -41,9 +41,15 @@ export async function accept(file: string, options: AcceptOptions): Promise<void
     terms: terms === undefined ? undefined : hexArgument(terms, 32, 'the hash of terms of use'),
   };
   if (delegate !== undefined) return withMember(options, (call) => handOver(call, { invitation }, options));
-  if (!(await HomeStore.exists(home))) await joinNetwork(file, invited, options);
+  const hadHome = await HomeStore.exists(home);
+  if (!hadHome) await joinNetwork(file, invited, options);
   await withMember(options, async (call) => {
     let view = await call('invitation.accept', { invitation, pseudonymIndex, ...consent, ...(await destinationIn(options)) });
+    // Only now is it known that the invitation is for the home's network.
+    if (hadHome && view.state === 'joining' && invited.admission !== undefined) {
+      await call('identity.addAdmission', { admission: invited.admission });
+      view = await call('invitation.consent', { shareId: view.shareId, ...consent });
+    }
     let shown: string | null = null;
     const attempt = async () => {
       const message = waitingMessage(view);

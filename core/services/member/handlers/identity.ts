@@ -5,7 +5,7 @@ import type { AdmissionView, IdentityView } from '../../../operations/identity.t
 import { entityRoles } from '../../../sharing/chain-reader.ts';
 import { viewOfError } from '../../hosting/link.ts';
 import { isTransient } from '../../scheduler/retry-policy.ts';
-import { admissionRefusal } from '../home/held-admission.ts';
+import { admissionRefusal, holdAdmission } from '../home/held-admission.ts';
 import { joinedName } from '../home/member-authorities.ts';
 import { delegateWarning } from '../home/membership-errors.ts';
 import type { Handlers, Member } from '../member.ts';
@@ -113,6 +113,10 @@ export function identityHandlers(member: Member): Handlers<'identity.'> {
       const person = { name: realName, contact, roles: roles.reduce((bits, role) => bits | entityRoles[role], 0) };
       const onChange = () => changed('identity');
       return viewOf(await membership.apply(person, onChange, admission).finally(onChange));
+    },
+    'identity.addAdmission': async ({ admission }) => {
+      if (participant.pseudonyms.length === 0) await holdAdmission(participant.documents, admission);
+      return {};
     },
     'identity.addRole': ({ role, again }, { onProgress }) => {
       onProgress({ step: 'apply', fraction: null });
