@@ -6,10 +6,12 @@ import { writing } from '../../adapters/system/atomic-file.ts';
 import { textFile } from '../../adapters/system/text-file.ts';
 import { verbatim } from '../../base/sentence.ts';
 import type { IssuedAdmissionView } from '../../operations/admissions.ts';
+import { networkIn } from '../../services/network/renewal.ts';
 import { ADMISSION_DAYS_MAX } from '../../sharing/admission.ts';
 import { needsHandOver } from '../../sharing/admission-messages.ts';
 import { admissionIdOf, admissionKeyOf } from '../../sharing/admission-proof.ts';
 import { invitationFileName, readJoiningFile } from '../../sharing/joining-file.ts';
+import { type Network, readNetworkFile } from '../../sharing/network-file.ts';
 import { argumentInvalid, hexArgument, parseCoins, statedNameArgument, wholeNumber } from '../arguments.ts';
 import { coins, iso } from '../json-views.ts';
 import { warnOfAddress } from '../network/address-warning.ts';
@@ -38,7 +40,8 @@ export async function invite(options: InviteOptions): Promise<void> {
   await withOperator(options, async (call) => {
     const issued = await call('ownNetwork.admissions', {});
     const kept = new Map<Planned, IssuedAdmissionView | undefined>();
-    for (const each of planned) kept.set(each, await keptAt(each, issued));
+    const { network } = await networkIn(home);
+    for (const each of planned) kept.set(each, await keptAt(each, issued, network));
     if (planned.some(({ startingCoins }) => startingCoins !== '0') && !(await call('ownNetwork.admitsWithCoins', {})))
       throw needsHandOver();
     await warnOfAddress(home);
@@ -74,15 +77,18 @@ async function plannedFiles({ for: name, list, out }: InviteOptions): Promise<Pl
 }
 
 /** Returns the admission in an existing file that must stay. Only an own invitation that has ended unused may be replaced. */
-async function keptAt({ path, invitee }: Planned, issued: readonly IssuedAdmissionView[]): Promise<IssuedAdmissionView | undefined> {
+async function keptAt({ path, invitee }: Planned, issued: readonly IssuedAdmissionView[], present: Network) {
   if (!existsSync(path)) return undefined;
-  const { kind, admission } = readJoiningFile(await textFile(path, verbatim('the file for --out')));
+  const { kind, admission, network } = readJoiningFile(await textFile(path, verbatim('the file for --out')));
   const id = kind === 'invitation' && admission !== undefined ? admissionIdOf(admissionKeyOf(admission)) : null;
   const earlier = issued.find(({ admissionId }) => admissionId === id);
   if (earlier === undefined) throw argumentInvalid(`the file ${path} exists, and is none of your invitations; choose another --out`);
   if (earlier.state !== 'open' && earlier.state !== 'used') return undefined;
   if (earlier.invitee !== invitee)
     throw argumentInvalid(`the file ${path} holds the invitation for "${earlier.invitee}"; choose another --out`);
+  const { host } = new URL(readNetworkFile(network).network.pkg.url);
+  if (earlier.state === 'open' && host !== new URL(present.pkg.url).host)
+    warn(`${path} has the former address ${host}. If newcomers cannot reach it, withdraw ${earlier.admissionId} and repeat this command.`);
   return earlier;
 }
 

@@ -33,9 +33,10 @@ export async function readInvitees(path: string): Promise<Invitee[]> {
   const lines = new Map<string, number>();
   return rows.map(({ cells, line }) => {
     const invitee = statedNameArgument(cells[nameAt] ?? '', `the name in line ${line} of ${path}`);
-    const earlier = lines.get(invitee.toLowerCase());
+    const key = invitee.normalize('NFC').toLowerCase();
+    const earlier = lines.get(key);
     if (earlier !== undefined) throw argumentInvalid(`lines ${earlier} and ${line} of ${path} both name "${invitee}"`);
-    lines.set(invitee.toLowerCase(), line);
+    lines.set(key, line);
     const coins = cells[coinsAt];
     return { invitee, startingCoins: coins ? String(parseCoins(coins, `line ${line} of ${path}`)) : undefined };
   });

@@ -35,6 +35,7 @@ test.each([
   ['name,city\n,Leeds\n', 'name in line 2'],
   ['name\nAc\u202eme\n', 'visible characters'],
   ['Acme\nBirch\nACME\n', 'Lines 1 and 3'],
+  ['M\u00fcller\nMu\u0308ller\n', 'Lines 1 and 2'],
   ['name,coins\nAcme,many\n', 'Line 2'],
   ['PK\x03\x04\0\0\0', 'save the list as CSV'],
 ])('refuses %j', async (text, words) => {
