@@ -1,10 +1,11 @@
 /** One company founds a network with `node up --found`. Its first name resolves nowhere. The tests build on each other. */
-import { existsSync, globSync, mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, globSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
 import { freePorts } from '../../core/adapters/system/free-ports.ts';
+import { foundedFile } from '../../core/services/company/node-folder.ts';
 import { readServiceDescription } from '../../core/services/hosting/service-description.ts';
 import { networkIn } from '../../core/services/network/renewal.ts';
 import { vouchsafe } from '../kit/command-line.ts';
@@ -34,7 +35,11 @@ test('refuses a taken port and a bad name before it creates anything', async () 
   expect(existsSync(home)).toBe(false);
 });
 
-test('lists every service at one port, keeps two ledgers, and binds everything else to loopback', async () => {
+test('resumes after a failed write, lists every service at one port, keeps two ledgers, and binds the rest to loopback', async () => {
+  const obstacle = join(folder, 'maker', foundedFile);
+  mkdirSync(obstacle, { recursive: true });
+  await expect(foundTestNode(folder, 'Maker')).rejects.toMatchObject({ data: { path: obstacle } });
+  rmSync(obstacle, { recursive: true });
   maker = await foundTestNode(folder, 'Maker');
   const { pkg, proxies, chain, nodes } = (await networkIn(maker.home)).network;
   const urls = [pkg.url, ...proxies.map(({ url }) => url), ...chain.rpcUrls];
@@ -59,7 +64,10 @@ test('works without reaching its own name, and a repeat changes nothing', async 
 });
 
 test('moves to another name, pays starting coins by itself, and serves a trade', async () => {
+  const invite = () => vouchsafe(['node', 'invite', '--for', 'Early', '--out', join(folder, 'early'), '--home', maker.home], run);
+  expect(await invite()).toMatchObject({ code: 0, errors: '' });
   await types('node', 'move', '--host', '127.0.0.1');
+  expect((await invite()).errors).toContain(`former address ${new URL(maker.card.url).host}`);
   const validators: { host: string }[] = await types('network', 'members', 'list');
   expect(validators.map(({ host }) => host)).toEqual(new Array(12).fill('127.0.0.1'));
 

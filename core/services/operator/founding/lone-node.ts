@@ -58,6 +58,8 @@ export async function foundNode(order: Order, log: (line: string) => void, conte
   const held = lockHome(home, 'node.lock');
   try {
     await createNode({ ...order, ...ports, isFounder: true });
+    // A crash may have followed the write of `node.json`. Without these files, the validators would make a third ledger.
+    await writeRoleFiles(home, await readNode(home));
     const known = await networkIn(home);
     await giveEndpointLedger(home, known);
     // An existing sole operator must confirm the hand-over, and then lists the node with a plan.
