@@ -9,6 +9,7 @@ import { isVisibleName } from '../base/names.ts';
 import { planProgressSchema } from '../sharing/nodes/plan-progress.ts';
 import { currencyCode, moneyText, rateChange, ratesSchema } from '../sharing/rates.ts';
 import { noteLengthMax } from '../sharing/settlement.ts';
+import { admissionOperations } from './admissions.ts';
 import { authorityAddresses, foundingOperations } from './founding.ts';
 import { ceremonyView } from './network.ts';
 import { networkHealthView } from './network-health.ts';
@@ -69,6 +70,7 @@ const storageNodes = z.array(z.int().min(1).max(99)).min(1).max(99);
 
 export const operatorOperations = {
   ...foundingOperations,
+  ...admissionOperations,
   'ownNetwork.applications': operator.query(nothing, z.array(views.applicationView)),
   'ownNetwork.decide': operator.task(decision, views.applicationView, { cancellable: false }),
   /** For a pseudonym whose application a restore has lost. */
@@ -87,8 +89,11 @@ export const operatorOperations = {
     applicationRef.extend({ amount: wei }),
     z.strictObject({ amount: wei, needsRepeat: z.boolean() }),
   ),
-  /** Waits for the enrolment, and sends the granted coins. Other commands can use the operator's home meanwhile. */
-  'ownNetwork.awaitStartingCoins': noWindow.task(applicationRef, z.strictObject({ isSent: z.boolean() })),
+  /** Waits for the first of these members to enrol, and sends its coins. Other commands can use the operator's home meanwhile. */
+  'ownNetwork.awaitStartingCoins': noWindow.task(
+    z.strictObject({ applicationIds: z.array(applicationIdText).min(1) }),
+    applicationRef.extend({ isSent: z.boolean() }),
+  ),
   /** `isResumed` means that the same payment was interrupted earlier. It is finished now, and no second one was sent. */
   'ownNetwork.fund': operator.task(z.strictObject({ address, amount: wei, reason }), z.strictObject({ isResumed: z.boolean() }), {
     cancellable: false,
