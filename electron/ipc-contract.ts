@@ -180,6 +180,8 @@ export const contract = {
   ),
   'profile.switch': main.action(z.strictObject({ profileId: localId }), appView),
   'profile.rename': main.action(z.strictObject({ profileId: localId, name }), appView),
+  /** Describes the active profile's network file. It contacts nobody. */
+  'profile.network': main.query(nothing, networkFileView),
   'profile.showPhrase': main.action(nothing, done),
   'profile.rehearsePhrase': main.action(nothing, z.strictObject({ correct: z.boolean() })),
   /** Creates a network and two profiles with coins, and imports the sample data into the owner's profile. */
@@ -225,6 +227,16 @@ export const contract = {
   ),
 
   // Operating a network
+  /** Creates and starts a network of one company, whose node has one port. Without `host`, it serves only this computer. */
+  'ownNetwork.host': main.task(
+    z.strictObject({
+      name,
+      host: host.exactOptional(),
+      port,
+      tls: z.strictObject({ certificate: fileToken, privateKey: fileToken }).exactOptional(),
+    }),
+    networkRef,
+  ),
   'ownNetwork.create': main.task(
     z.strictObject({
       name: line(networkNameMax).trim().min(1),

@@ -220,6 +220,7 @@ function profileHandlers(parts: HandlerParts): MainHandlers {
       installation.updateProfile(profileId, { name });
       return viewOf(parts);
     },
+    'profile.network': async () => viewOfNetworkFile(await readNetworkText(join(places.profile(profiles.activeId()), 'network.json'))),
     'profile.showPhrase': () => profiles.showPhrase(),
     'profile.rehearsePhrase': async () => ({ correct: await profiles.rehearsePhrase() }),
     'profile.trySample': (_, context) => trySample({ services, installation, networks, profiles, places }, context),
@@ -278,11 +279,11 @@ function fileHandlers(parts: HandlerParts): MainHandlers {
 
 function networkHandlers(parts: HandlerParts): MainHandlers {
   const { networks, profiles, logs, backups, dialogs, files } = parts;
+  const pathsOf = (tls: RequestOf<'ownNetwork.host'>['tls']) =>
+    tls && { tls: { certificate: files.get(tls.certificate).path, privateKey: files.get(tls.privateKey).path } };
   return {
-    'ownNetwork.create': async ({ tls, ...plan }, context) => {
-      const paths = tls && { tls: { certificate: files.get(tls.certificate).path, privateKey: files.get(tls.privateKey).path } };
-      return { networkId: await networks.create({ ...plan, ...paths }, context) };
-    },
+    'ownNetwork.host': async ({ tls, ...node }, context) => ({ networkId: await networks.host({ ...node, ...pathsOf(tls) }, context) }),
+    'ownNetwork.create': async ({ tls, ...plan }, context) => ({ networkId: await networks.create({ ...plan, ...pathsOf(tls) }, context) }),
     'ownNetwork.createNode': async (node) => ({ networkId: await networks.createNode(node) }),
     'ownNetwork.becomeNode': ({ networkId, ...node }) => networks.becomeNode(networkId, node),
     'ownNetwork.createAuthority': async (plan) => ({ networkId: await networks.createAuthority(plan) }),

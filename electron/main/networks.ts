@@ -78,8 +78,23 @@ export class Networks {
     });
   }
 
+  /** Creates and starts a node with a network of this one company. A failed creation leaves no files. */
+  async host(node: OperatorRequest<'ownNetwork.foundNode'>, context: CallContext): Promise<string> {
+    const { services, places } = this.#ports;
+    const id = newLocalId();
+    const home = places.network(id);
+    const make = async () => {
+      await this.#inNewOperator(id, (operator) => services.call(operator, 'ownNetwork.foundNode', node, scaled(context, 0, 0.85)));
+      const { name, development } = (await networkOf(await readNetworkText(networkFileIn(home)))).network;
+      this.#register({ id, name, development, groups: [], proxies: 0, threshold: 0, stage: 'ready' });
+    };
+    await whileMaking(home, make, () => services.stop(operatorId(id)));
+    await this.start(id, scaled(context, 0.85, 1));
+    return id;
+  }
+
   /**
-   * Creates and starts a network. `plan.tls` holds file paths, not the file tokens (random ids) that the window sent.
+   * Creates and starts a network of single services, as for the sample. `plan.tls` holds file paths, not the window's file tokens.
    * A failure leaves no files. With other founders, this creates the company's node and proposes the founding.
    */
   async create(plan: RequestOf<'ownNetwork.create'>, context: CallContext): Promise<string> {

@@ -1,9 +1,10 @@
-/** The form for a new network: its name, who can use it, its founding companies, its storage nodes and its TLS certificate. */
+/** The form for a new network: its name, who can use it, its address, its founding companies and its TLS certificate. */
 
 import { Laptop, Users } from 'lucide-react';
 import { type SubmitEvent, useState } from 'react';
 import { networkDefaults } from '../../../core/base/defaults.ts';
-import { networkNameMax, proxiesMax } from '../../../core/base/limits.ts';
+import { isDialable } from '../../../core/base/hosts.ts';
+import { networkNameMax } from '../../../core/base/limits.ts';
 import type { RequestOf } from '../../../electron/ipc-contract.ts';
 import type { FileView } from '../../../electron/views.ts';
 import { useAction } from '../../api/client.ts';
@@ -14,7 +15,6 @@ import {
   Checkbox,
   ErrorPanel,
   Notice,
-  NumberField,
   RadioCards,
   Row,
   Stack,
@@ -24,19 +24,20 @@ import {
 } from '../../ui/index.ts';
 import { AddressesField, addressesIn } from '../authorities/addresses-field.tsx';
 import { Disclosure } from '../my-requests/disclosure.tsx';
+import { HostWarning } from '../node/host-warning.tsx';
+import { isPort } from '../node/port-fields.tsx';
 import styles from './first-start.module.css';
 
 export interface NetworkDraft {
   readonly name: string;
   readonly users: 'local' | 'others';
   readonly host: string;
+  readonly port: string;
   /**
    * Null unless several companies create the network together.
    * `founders` is the text that the user typed into the field for the other companies' addresses.
    */
   readonly founding: { readonly company: string; readonly founders: string } | null;
-  readonly proxies: number;
-  readonly threshold: number;
   /** The operator's own TLS certificate and private key. Null means that the app creates a certificate authority (CA) for the network. */
   readonly tls: { readonly certificate?: FileView; readonly privateKey?: FileView } | null;
 }
@@ -46,29 +47,22 @@ interface DraftProps {
   readonly onChange: (change: Partial<NetworkDraft>) => void;
 }
 
-/** Returns the arguments for `ownNetwork.create`, or the name of the first invalid field. */
-function planOf({
-  name,
-  users,
-  host,
-  proxies,
-  threshold,
-  tls,
-  founding,
-}: NetworkDraft): RequestOf<'ownNetwork.create'> | keyof NetworkDraft {
+/** One company hosts the network, or several found it together. */
+export type NetworkPlan = RequestOf<'ownNetwork.host'> | RequestOf<'ownNetwork.create'>;
+
+/** Returns the request, or the name of the first invalid field. */
+function planOf({ name, users, host, port, tls, founding }: NetworkDraft): NetworkPlan | keyof NetworkDraft {
   if (name.trim() === '') return 'name';
-  if (Number.isNaN(proxies + threshold)) return 'proxies';
-  if (!(2 * threshold - 1 <= proxies)) return 'threshold';
-  const plan = { name, proxies, threshold };
-  if (users === 'local') return plan;
-  if (/^(?:localhost|127\.0\.0\.1|0\.0\.0\.0|\[?::1?\]?)?$/i.test(host.trim())) return 'host';
-  const founders = addressesIn(founding?.founders ?? '');
-  if (founding !== null && (founding.company.trim() === '' || founders.length === 0)) return 'founding';
-  const shared = { ...plan, host, ...(founding && { founding: { ...founding, founders } }) };
-  if (tls === null) return shared;
-  return tls.certificate && tls.privateKey
-    ? { ...shared, tls: { certificate: tls.certificate.token, privateKey: tls.privateKey.token } }
-    : 'tls';
+  if (users === 'local') return { name, port: 0 };
+  if (!isDialable(host.trim()) || /^(?:localhost|127\.0\.0\.1|0\.0\.0\.0|\[?::1\]?)$/i.test(host.trim())) return 'host';
+  const { certificate, privateKey } = tls ?? {};
+  const files = certificate && privateKey && { tls: { certificate: certificate.token, privateKey: privateKey.token } };
+  if (tls !== null && files === undefined) return 'tls';
+  const shared = { name, host, ...files };
+  if (founding === null) return isPort(port) && Number(port) > 0 ? { ...shared, port: Number(port) } : 'port';
+  const founders = addressesIn(founding.founders);
+  if (founding.company.trim() === '' || founders.length === 0) return 'founding';
+  return { ...shared, ...networkDefaults, founding: { ...founding, founders } };
 }
 
 export function NetworkForm({
@@ -76,7 +70,7 @@ export function NetworkForm({
   onChange,
   error,
   onSubmit,
-}: DraftProps & { readonly error: Error | null; readonly onSubmit: (plan: RequestOf<'ownNetwork.create'>) => void }) {
+}: DraftProps & { readonly error: Error | null; readonly onSubmit: (plan: NetworkPlan) => void }) {
   const t = useTexts('first-start');
   const [pressed, setPressed] = useState(false);
   const plan = planOf(draft);
@@ -94,7 +88,9 @@ export function NetworkForm({
             label={t('network.name')}
             value={draft.name}
             onChange={(name) => onChange({ name })}
+            help={t('network.name.help')}
             isRequired
+            autoFocus
             maxLength={networkNameMax}
           />
           <RadioCards
@@ -103,22 +99,17 @@ export function NetworkForm({
             onChange={(users) => onChange({ users })}
             columns={2}
             options={[
-              { id: 'local', title: t('network.local'), detail: t('network.local.text'), icon: <Laptop /> },
               { id: 'others', title: t('network.others'), detail: t('network.others.text'), icon: <Users /> },
+              { id: 'local', title: t('network.local'), detail: t('network.local.text'), icon: <Laptop /> },
             ]}
           />
           {draft.users === 'others' && (
-            <TextField
-              label={t('network.host')}
-              value={draft.host}
-              onChange={(host) => onChange({ host })}
-              help={t(draft.founding === null ? 'network.host.help' : 'node.host.help')}
-              isRequired
-              maxLength={253}
-            />
+            <>
+              <Address draft={draft} onChange={onChange} />
+              <Founders draft={draft} onChange={onChange} />
+              <MoreOptions draft={draft} onChange={onChange} />
+            </>
           )}
-          {draft.users === 'others' && <Founders draft={draft} onChange={onChange} />}
-          <MoreOptions draft={draft} onChange={onChange} />
         </Stack>
       </Card>
       {draft.users === 'others' && draft.founding !== null ? (
@@ -136,13 +127,42 @@ export function NetworkForm({
   );
 }
 
+function Address({ draft: { host, port, founding }, onChange }: DraftProps) {
+  const t = useTexts('first-start');
+  return (
+    <>
+      <div className={styles.pair}>
+        <TextField
+          label={t('network.host')}
+          value={host}
+          onChange={(typed) => onChange({ host: typed })}
+          help={t(founding === null ? 'network.host.help' : 'node.host.help')}
+          isRequired
+          maxLength={253}
+        />
+        {founding === null && (
+          <TextField
+            label={t('network.port')}
+            value={port}
+            onChange={(typed) => onChange({ port: typed })}
+            help={t('network.port.help')}
+            isRequired
+            maxLength={5}
+          />
+        )}
+      </div>
+      <HostWarning host={host} />
+    </>
+  );
+}
+
 function Founders({ draft: { founding }, onChange }: DraftProps) {
   const t = useTexts('first-start');
   return (
     <>
       <Checkbox
         isSelected={founding !== null}
-        onChange={(on) => onChange({ ...networkDefaults, founding: on ? { company: '', founders: '' } : null })}
+        onChange={(on) => onChange({ founding: on ? { company: '', founders: '' } : null })}
         help={t('network.founding.help')}
       >
         {t('network.founding')}
@@ -167,34 +187,16 @@ function Founders({ draft: { founding }, onChange }: DraftProps) {
 function MoreOptions({ draft, onChange }: DraftProps) {
   const t = useTexts('first-start');
   const choosing = useAction('file.choose');
-  const { tls, users } = draft;
+  const { tls } = draft;
   const choose = (part: 'certificate' | 'privateKey') =>
     choosing.run({ kind: 'pem' }).then(([file]) => file && onChange({ tls: { ...tls, [part]: file } }), toastError);
   return (
     <Disclosure title={t('network.more')}>
       <Stack gap={4}>
-        {(users === 'local' || draft.founding === null) && (
-          <div className={styles.pair}>
-            {(['proxies', 'threshold'] as const).map((field) => (
-              <NumberField
-                key={field}
-                label={t(`network.${field}`)}
-                initial={draft[field]}
-                onChange={(value) => onChange({ [field]: value })}
-                min={1}
-                max={proxiesMax}
-                help={t(`network.${field}.help`)}
-              />
-            ))}
-          </div>
-        )}
-        {users === 'others' && (
           <Checkbox isSelected={tls !== null} onChange={(on) => onChange({ tls: on ? {} : null })} help={t('network.tls.help')}>
             {t('network.tls')}
           </Checkbox>
-        )}
-        {users === 'others' &&
-          tls !== null &&
+        {tls !== null &&
           (['certificate', 'privateKey'] as const).map((part) => (
             <Row key={part} wrap>
               <Button onPress={() => void choose(part)}>{t(`network.${part}`)}</Button>

@@ -1,23 +1,27 @@
 /** "Run a network here": creates a network, shows the progress, then offers to create the first profile. */
 
 import { useState } from 'react';
-import { networkDefaults } from '../../../core/base/defaults.ts';
 import { useTask } from '../../api/client.ts';
+import { useApp } from '../../app/state.tsx';
 import { useTexts } from '../../app/texts.ts';
 import { Button, Notice, Stack, TaskProgress } from '../../ui/index.ts';
 import { chooseNetwork } from '../network/network-choice.tsx';
-import { type NetworkDraft, NetworkForm } from './network-form.tsx';
+import { type NetworkDraft, NetworkForm, type NetworkPlan } from './network-form.tsx';
 import { ProfileForm } from './profile-form.tsx';
 import { networkSteps, TaskSteps } from './task-steps.tsx';
 
 export function RunNetwork({ onDone }: { readonly onDone: (to?: string) => void }) {
   const t = useTexts('first-start');
-  const task = useTask('ownNetwork.create');
+  const { platform } = useApp();
+  const hosting = useTask('ownNetwork.host');
+  const founding = useTask('ownNetwork.create');
+  const [error, setError] = useState<Error | null>(null);
   const [draft, setDraft] = useState<NetworkDraft>({
-    name: t('network.default-name'),
-    users: 'local',
+    name: '',
+    users: 'others',
     host: '',
-    ...networkDefaults,
+    // Linux lets only root open the ports below 1024.
+    port: platform === 'linux' ? '17800' : '443',
     tls: null,
     founding: null,
   });
@@ -40,20 +44,21 @@ export function RunNetwork({ onDone }: { readonly onDone: (to?: string) => void 
       </Stack>
     );
   }
-  const isShared = draft.users === 'others' && draft.founding !== null;
-  if (task.running && isShared) return <TaskProgress task={task} title={t('found.inviting')} />;
-  if (task.running) return <TaskSteps task={task} title={t('network.making')} expected={networkSteps} />;
-  const show = ({ networkId }: { readonly networkId: string }) => {
+  if (founding.running) return <TaskProgress task={founding} title={t('found.inviting')} />;
+  if (hosting.running) return <TaskSteps task={hosting} title={t('network.making')} expected={networkSteps} />;
+  const make = async (plan: NetworkPlan) => {
+    setError(null);
+    const { networkId } = await ('port' in plan ? hosting.run(plan) : founding.run(plan));
     chooseNetwork(networkId);
-    if (isShared) onDone('/authorities');
-    else setMade(networkId);
+    if ('port' in plan) setMade(networkId);
+    else onDone('/authorities');
   };
   return (
     <NetworkForm
       draft={draft}
       onChange={(change) => setDraft({ ...draft, ...change })}
-      error={task.error}
-      onSubmit={(plan) => void task.run(plan).then(show, () => undefined)} // the form shows the error
+      error={error}
+      onSubmit={(plan) => void make(plan).catch(setError)}
     />
   );
 }

@@ -6,6 +6,7 @@ import type { OwnNetworkView } from '../../../electron/views.ts';
 import { useCall } from '../../api/client.ts';
 import { useLocalizedText, useTexts } from '../../app/texts.ts';
 import { ErrorPanel, Notice, Skeleton, Stack } from '../../ui/index.ts';
+import { useIsAlone } from '../node/node-status.ts';
 import { DownParts } from './down-parts.tsx';
 import { HEALTH_REFRESH_MS, useNetworkHealth } from './use-health.ts';
 
@@ -24,6 +25,8 @@ export function Health({ network, children }: { readonly network: OwnNetworkView
   const validators = useCall('ownNetwork.validators', { networkId }, often);
   const storage = useCall('ownNetwork.proxies', { networkId }, often);
   const services = useCall('app.services', {});
+  // The parts of a lone node fail together, so spare ones promise nothing.
+  const isLoneNode = useIsAlone(network) && network.isNode;
   const upgrade = health.data?.findings.find(({ code }) => code === 'ledger-upgrading');
   if (upgrade !== undefined && state === 'starting') return <Notice title={inWords(upgrade.what)}>{inWords(upgrade.remedy)}</Notice>;
   const error = health.error ?? validators.error ?? storage.error ?? services.error;
@@ -35,6 +38,14 @@ export function Health({ network, children }: { readonly network: OwnNetworkView
   const standing = standingOf(trading, findings);
   if (trading !== 'possible' && state === 'starting') return <Notice title={t('health.starting')} />;
   const ownRuns = services.data.some((service) => service.id === `pkg-${networkId}` && service.state === 'running');
+  const tolerance = (
+    <>
+      {spare.validators !== null && <p>{t('spareMembers', { count: spare.validators })}</p>}
+      {children}
+      <p>{t('spareStorage', { count: spare.storage })}</p>
+      {toleratesCompanyFailure === false && <p>{t('health.noSpareCompany')}</p>}
+    </>
+  );
   return (
     <Notice kind={kinds[standing]} title={t(`health.${standing}`)}>
       <Stack gap={2}>
@@ -47,10 +58,7 @@ export function Health({ network, children }: { readonly network: OwnNetworkView
         ))}
         {trading === 'possible' && (
           <div>
-            {spare.validators !== null && <p>{t('spareMembers', { count: spare.validators })}</p>}
-            {children}
-            <p>{t('spareStorage', { count: spare.storage })}</p>
-            {toleratesCompanyFailure === false && <p>{t('health.noSpareCompany')}</p>}
+            {isLoneNode ? <p>{t('health.alone')}</p> : tolerance}
             {waitedSeconds !== null && <p>{t('health.waited', { count: waitedSeconds })}</p>}
           </div>
         )}

@@ -3,7 +3,7 @@ import { useState } from 'react';
 import type { AuthoritiesView } from '../../../core/operations/operator-views.ts';
 import { layoutChangeFault, layoutLimits } from '../../../core/sharing/nodes/layout.ts';
 import type { OwnNetworkView } from '../../../electron/views.ts';
-import { call } from '../../api/client.ts';
+import { call, useCall } from '../../api/client.ts';
 import { useLocalizedText, useTexts } from '../../app/texts.ts';
 import { Checkbox, Notice, Text } from '../../ui/index.ts';
 import { useNodeStatus } from './node-status.ts';
@@ -28,10 +28,12 @@ export function ChangeNodes({ network, seen, title, names, change: { add, remove
   const isSole = seen.members.length === 1;
   const ports = portsIn(typed);
   const { id: networkId, isNode } = network;
+  // A network that lists nodes has made its hand-over.
+  const needsHandOver = !useCall('ownNetwork.file', { networkId }).data?.hasNodes && isSole;
   // A network's first authority takes the name of its node.
-  const nodeName = useNodeStatus(network).data?.name;
+  const status = useNodeStatus(network).data;
   const listedName = seen.members.find(({ isOwn }) => isOwn)?.name;
-  const next = [...new Set(names.map((each) => (each === listedName ? (nodeName ?? each) : each)))];
+  const next = [...new Set(names.map((each) => (each === listedName ? (status?.name ?? each) : each)))];
   const fault = layoutChangeFault(seen.members.length, next.length);
   if (fault !== null || seen.needsSplit)
     return (
@@ -47,19 +49,18 @@ export function ChangeNodes({ network, seen, title, names, change: { add, remove
     });
   const limits = layoutLimits(next.length).map((limit) => inWords(limit));
   return (
-    <PlanDialog title={title} onPropose={isSole && !handsOver ? null : propose} onClose={onClose} isDanger={add.length === 0}>
+    <PlanDialog title={title} onPropose={needsHandOver && !handsOver ? null : propose} onClose={onClose} isDanger={add.length === 0}>
       <Text strong>{t('next', { count: next.length, names: next.join(', ') })}</Text>
       <Text>
         {t('next.majority')} {t('next.text')}
       </Text>
       {limits.length > 0 && <Notice kind="warning">{limits.join(' ')}</Notice>}
-      {isSole && (
-        <>
-          <Text>{t('next.backups')}</Text>
-          <Checkbox isSelected={handsOver} onChange={setHandsOver}>
-            {t('next.handOver')}
-          </Checkbox>
-        </>
+      {isSole && <Text>{t('next.backups')}</Text>}
+      {isSole && status !== undefined && <Text>{t('next.port', { port: String(status.validatorPort) })}</Text>}
+      {needsHandOver && (
+        <Checkbox isSelected={handsOver} onChange={setHandsOver}>
+          {t('next.handOver')}
+        </Checkbox>
       )}
       {!isNode && (
         <>

@@ -4,33 +4,36 @@ import type { OwnNetworkView } from '../../../electron/views.ts';
 import { call } from '../../api/client.ts';
 import { useLocalizedText, useTexts } from '../../app/texts.ts';
 import { Button, Notice, Text } from '../../ui/index.ts';
-import { useNodeStatus } from './node-status.ts';
+import { useIsAlone, useNodeStatus } from './node-status.ts';
 import { PlanDialog } from './plan-dialog.tsx';
 
 export function NodeChanges({ network }: { readonly network: OwnNetworkView }) {
   const t = useTexts('node');
   const inWords = useLocalizedText();
   const status = useNodeStatus(network).data;
+  const isAlone = useIsAlone(network) === true;
   const [isAsked, setAsked] = useState(false);
   if (status === undefined) return null;
+  const explanation = t(isAlone ? 'outdated.text.alone' : 'outdated.text');
+  const action = t(isAlone ? 'announce.alone' : 'announce');
   const announce = (locksOutOlderMembers: boolean) =>
     call('ownNetwork.changeNodes', { networkId: network.id, add: [status.address], remove: [], locksOutOlderMembers });
   return (
     <>
       {status.changes.map(({ id, code, isApproved, step, error }) => (
         <Notice key={id} kind={error === null ? 'info' : 'warning'} title={inWords(step)}>
-          <p>{isApproved ? t('change.running') : t('change.code', { code })}</p>
+          <p>{isApproved ? t(isAlone ? 'change.running.alone' : 'change.running') : t('change.code', { code })}</p>
           {error !== null && <p>{t('change.error', { reason: inWords(error) })}</p>}
         </Notice>
       ))}
       {status.membership === 'outdated' && status.changes.length === 0 && (
-        <Notice kind="warning" title={t('outdated')} action={<Button onPress={() => setAsked(true)}>{t('announce')}</Button>}>
-          {t('outdated.text')}
+        <Notice kind="warning" title={t('outdated')} action={<Button onPress={() => setAsked(true)}>{action}</Button>}>
+          {explanation}
         </Notice>
       )}
       {isAsked && (
-        <PlanDialog title={t('announce')} onPropose={announce} onClose={() => setAsked(false)}>
-          <Text>{t('outdated.text')}</Text>
+        <PlanDialog title={action} isAlone={isAlone} onPropose={announce} onClose={() => setAsked(false)}>
+          <Text>{explanation}</Text>
         </PlanDialog>
       )}
     </>

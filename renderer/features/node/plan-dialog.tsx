@@ -12,10 +12,12 @@ interface PlanProps {
   readonly onPropose: ((locksOutOlderMembers: boolean) => Promise<object | null>) | null;
   readonly onClose: () => void;
   readonly isDanger?: boolean;
+  /** No other company has to approve. */
+  readonly isAlone?: boolean;
   readonly children: ReactNode;
 }
 
-export function PlanDialog({ title, onPropose, onClose, isDanger = false, children }: PlanProps) {
+export function PlanDialog({ title, onPropose, onClose, isDanger = false, isAlone = false, children }: PlanProps) {
   const t = useTexts('authorities');
   const inWords = useLocalizedText();
   const [warning, setWarning] = useState<string | null>(null);
@@ -23,7 +25,8 @@ export function PlanDialog({ title, onPropose, onClose, isDanger = false, childr
   const propose = async () => {
     try {
       const outcome = await onPropose?.(isConfirmed);
-      toast({ text: t(outcome ? 'proposed' : 'unchanged') });
+      const started = isAlone ? 'started' : 'proposed';
+      toast({ text: t(outcome ? started : 'unchanged') });
       onClose();
     } catch (error) {
       const { code, what } = errorViewOf(error);
@@ -37,7 +40,7 @@ export function PlanDialog({ title, onPropose, onClose, isDanger = false, childr
     <>
       <Button onPress={onClose}>{t(isPending ? 'close' : 'cancel')}</Button>
       <Button kind={isDanger ? 'danger' : 'primary'} busy={isPending} isDisabled={isDisabled} onPress={() => mutate()}>
-        {t('propose')}
+        {t(isAlone ? 'apply' : 'propose')}
       </Button>
     </>
   );

@@ -7,7 +7,7 @@ type TypedPorts = Readonly<Record<'port' | 'validatorPort', string>>;
 
 export const freePorts: TypedPorts = { port: '', validatorPort: '' };
 
-const isPort = (text: string) => /^\d*$/.test(text) && Number(text) <= 65_535;
+export const isPort = (text: string) => /^\d*$/.test(text) && Number(text) <= 65_535;
 
 /** Returns null if a field is invalid. */
 export function portsIn({ port, validatorPort }: TypedPorts) {

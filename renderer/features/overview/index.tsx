@@ -16,8 +16,9 @@ import { useNetworkHealth } from '../network/use-health.ts';
 import { WebhookSection } from '../network/webhook.tsx';
 import { CompanyTable } from '../node/company-table.tsx';
 import { DiskForecast } from '../node/disk-forecast.tsx';
+import { LoneAddress } from '../node/lone-address.tsx';
 import { NodeChanges } from '../node/node-changes.tsx';
-import { useNodeStatus } from '../node/node-status.ts';
+import { useIsAlone, useNodeStatus } from '../node/node-status.ts';
 import { monthName } from '../settlement/statement.ts';
 import { QuotaWarning } from '../storage/quotas.tsx';
 import { CheckpointSteps } from '../validators/checkpoint.tsx';
@@ -54,7 +55,8 @@ function NetworkOverview({ network, choice }: { readonly network: OwnNetworkView
   const { id: networkId, state } = network;
   const starting = useTask('ownNetwork.start');
   const whenUp = { enabled: isUp(network) && state !== 'starting' };
-  const { reach } = useCall('ownNetwork.file', { networkId }).data ?? {};
+  const { reach, hasNodes } = useCall('ownNetwork.file', { networkId }).data ?? {};
+  const isAlone = useIsAlone(network);
   const members = useCall('ownNetwork.applications', { networkId }, whenUp).data;
   const months = useCall('ownNetwork.settlement', { networkId }, whenUp).data;
   const services = useCall('app.services', {}).data ?? [];
@@ -73,7 +75,7 @@ function NetworkOverview({ network, choice }: { readonly network: OwnNetworkView
       <PageHeader
         title={t('title')}
         lead={
-          reach === undefined || network.isNode
+          reach === undefined || (network.isNode && !isAlone)
             ? network.name
             : t(reach === null ? 'local' : 'shared', { name: network.name, host: reach?.host })
         }
@@ -105,7 +107,8 @@ function NetworkOverview({ network, choice }: { readonly network: OwnNetworkView
               <QuotaWarning networkId={networkId} action={<LinkButton to="/storage">{t('toStorage')}</LinkButton>} />
               <NetworkFigures networkId={networkId} members={members} months={months} />
               <Decisions pending={pending} unsettled={unsettled} kind={{ review: kindOf('review'), settle: kindOf('settle') }} />
-              {network.isNode && <CompanyTable network={network} />}
+              {network.isNode && isAlone === false && <CompanyTable network={network} />}
+              {hasNodes && isAlone && <LoneAddress network={network} />}
               {network.isNode && <DiskForecast network={network} />}
             </>
           )}

@@ -7,6 +7,7 @@ import { useTask } from '../../api/client.ts';
 import { useApp } from '../../app/state.tsx';
 import { useTexts } from '../../app/texts.ts';
 import { ConfirmDialog, Menu } from '../../ui/index.ts';
+import { useIsAlone } from '../node/node-status.ts';
 import { SwitchOff } from '../node/switch-off.tsx';
 
 export function PowerMenu({ network }: { readonly network: OwnNetworkView }) {
@@ -17,7 +18,10 @@ export function PowerMenu({ network }: { readonly network: OwnNetworkView }) {
   const removing = useTask('ownNetwork.remove');
   const [asked, setAsked] = useState<'stop' | 'remove' | null>(null);
   const close = () => setAsked(null);
-  const subject = isNode ? 'Node' : groups.length === 0 ? 'Authority' : 'Network';
+  // A lone node is the whole network.
+  const isAlone = useIsAlone(network);
+  const ofNode = isAlone ? 'Network' : 'Node';
+  const subject = isNode ? ofNode : groups.length === 0 ? 'Authority' : 'Network';
   const isStopped = state === 'stopped';
   const names = profiles.filter((profile) => profile.networkId === networkId).map(({ name }) => name);
   return (
@@ -45,7 +49,7 @@ export function PowerMenu({ network }: { readonly network: OwnNetworkView }) {
         onConfirm={() => stopping.run({ networkId })}
       >
         <p>{t(`stop${subject}Text`)}</p>
-        {isNode && <SwitchOff network={network} />}
+        {subject === 'Node' && <SwitchOff network={network} />}
       </ConfirmDialog>
       <ConfirmDialog
         isOpen={asked === 'remove'}

@@ -1,0 +1,50 @@
+/** Where members reach a network of one company. A network of single services can move to one port here. */
+import { addressWarning } from '../../../core/sharing/address-warning.ts';
+import type { OwnNetworkView } from '../../../electron/views.ts';
+import { useCall } from '../../api/client.ts';
+import { useLocalizedText, useTexts } from '../../app/texts.ts';
+import { KeyValueList, Notice, Query, Row, Section, Stack } from '../../ui/index.ts';
+import { MoveNode } from './move-node.tsx';
+import { useNodeStatus } from './node-status.ts';
+import { OnePort } from './one-port.tsx';
+
+export function LoneAddress({ network }: { readonly network: OwnNetworkView }) {
+  const t = useTexts('node');
+  const networkId = network.id;
+  const file = useCall('ownNetwork.file', { networkId }).data;
+  const seen = useCall('ownNetwork.authorities', { networkId }).data;
+  if (file?.hasNodes) return <NodeAddress network={network} />;
+  if (!file?.ownChain || seen === undefined || seen.needsSplit) return null;
+  return (
+    <Section title={t('address')} lead={t('onePort.lead')}>
+      <Row>
+        <OnePort network={network} />
+      </Row>
+    </Section>
+  );
+}
+
+function NodeAddress({ network }: { readonly network: OwnNetworkView }) {
+  const t = useTexts('node');
+  const inWords = useLocalizedText();
+  return (
+    <Query result={useNodeStatus(network)}>
+      {(seen) => {
+        const { origin, protocol } = new URL(seen.address);
+        const warning = addressWarning([origin]);
+        const facts = [
+          { label: t('address.members'), value: origin },
+          { label: t('address.firewall'), value: t('address.port', { port: String(seen.port) }) },
+        ];
+        return (
+          <Section title={t('address')} actions={<MoveNode networkId={network.id} seen={seen} isAlone />}>
+            <Stack gap={3}>
+              {protocol === 'https:' && <KeyValueList items={facts} />}
+              {warning !== null && <Notice>{inWords(warning)}</Notice>}
+            </Stack>
+          </Section>
+        );
+      }}
+    </Query>
+  );
+}

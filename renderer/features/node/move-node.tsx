@@ -1,0 +1,56 @@
+/** The button and dialog that change a node's address. */
+import { useState } from 'react';
+import type { NodeStatusView } from '../../../core/operations/node-status.ts';
+import { call } from '../../api/client.ts';
+import { useTexts } from '../../app/texts.ts';
+import { Button, Checkbox, Text, TextField } from '../../ui/index.ts';
+import { HostWarning } from './host-warning.tsx';
+import { PlanDialog } from './plan-dialog.tsx';
+import { PortFields, portsIn } from './port-fields.tsx';
+
+interface MoveProps {
+  readonly networkId: string;
+  readonly seen: NodeStatusView;
+  readonly isAlone: boolean;
+}
+
+export function MoveNode(move: MoveProps) {
+  const t = useTexts('node');
+  const [isOpen, setOpen] = useState(false);
+  return (
+    <>
+      <Button onPress={() => setOpen(true)}>{t('move')}</Button>
+      {isOpen && <MoveDialog {...move} onClose={() => setOpen(false)} />}
+    </>
+  );
+}
+
+function MoveDialog({ networkId, seen, isAlone, onClose }: MoveProps & { readonly onClose: () => void }) {
+  const t = useTexts('node');
+  const { protocol, hostname } = new URL(seen.address);
+  const isLocal = protocol === 'http:';
+  const [host, setHost] = useState(isLocal ? '' : hostname);
+  const [newCertificate, setNewCertificate] = useState(false);
+  const [typed, setTyped] = useState({ port: String(seen.port), validatorPort: String(seen.validatorPort) });
+  const ports = host.trim() === '' ? null : portsIn(typed);
+  return (
+    <PlanDialog
+      title={t('move')}
+      isAlone={isAlone}
+      onPropose={
+        ports && ((locksOutOlderMembers) => call('ownNetwork.move', { networkId, host, ...ports, newCertificate, locksOutOlderMembers }))
+      }
+      onClose={onClose}
+    >
+      <Text>{t(isAlone ? 'move.text.alone' : 'move.text')}</Text>
+      <TextField label={t('move.host')} help={t('move.host.help')} value={host} onChange={setHost} maxLength={253} autoFocus />
+      <HostWarning host={host} />
+      <PortFields value={typed} onChange={setTyped} help={t('move.port.help')} hasValidators={!isAlone} />
+      {!isLocal && (
+        <Checkbox isSelected={newCertificate} onChange={setNewCertificate}>
+          {t('move.certificate')}
+        </Checkbox>
+      )}
+    </PlanDialog>
+  );
+}

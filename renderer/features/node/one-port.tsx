@@ -1,0 +1,49 @@
+/** The button and dialog that move a sole operator's network to one port. The folder becomes a node first. */
+import { useState } from 'react';
+import { networkNameMax } from '../../../core/base/limits.ts';
+import type { OwnNetworkView } from '../../../electron/views.ts';
+import { call } from '../../api/client.ts';
+import { useTexts } from '../../app/texts.ts';
+import { Button, Checkbox, Text, TextField } from '../../ui/index.ts';
+import { PlanDialog } from './plan-dialog.tsx';
+import { freePorts, PortFields, portsIn } from './port-fields.tsx';
+
+export function OnePort({ network }: { readonly network: OwnNetworkView }) {
+  const t = useTexts('node');
+  const [isOpen, setOpen] = useState(false);
+  return (
+    <>
+      <Button onPress={() => setOpen(true)}>{t('onePort')}</Button>
+      {isOpen && <OnePortDialog network={network} onClose={() => setOpen(false)} />}
+    </>
+  );
+}
+
+function OnePortDialog({ network, onClose }: { readonly network: OwnNetworkView; readonly onClose: () => void }) {
+  const t = useTexts('node');
+  const { id: networkId, isNode } = network;
+  const [name, setName] = useState(network.name);
+  const [typed, setTyped] = useState(freePorts);
+  const [handsOver, setHandsOver] = useState(false);
+  const ports = portsIn(typed);
+  const move = async (locksOutOlderMembers: boolean) => {
+    if (!isNode && ports !== null) await call('ownNetwork.becomeNode', { networkId, name, ...ports });
+    const { address } = await call('ownNetwork.status', { networkId });
+    return call('ownNetwork.changeNodes', { networkId, add: [address], remove: [], locksOutOlderMembers, handsOver });
+  };
+  const isComplete = handsOver && ports !== null && name.trim() !== '';
+  return (
+    <PlanDialog title={t('onePort')} isAlone onPropose={isComplete ? move : null} onClose={onClose}>
+      <Text>{t('onePort.text')}</Text>
+      {!isNode && (
+        <>
+          <TextField label={t('become.name')} value={name} onChange={setName} maxLength={networkNameMax} />
+          <PortFields value={typed} onChange={setTyped} hasValidators={false} />
+        </>
+      )}
+      <Checkbox isSelected={handsOver} onChange={setHandsOver}>
+        {t('onePort.handOver')}
+      </Checkbox>
+    </PlanDialog>
+  );
+}
