@@ -181,7 +181,9 @@ export const contract = {
   'profile.switch': main.action(z.strictObject({ profileId: localId }), appView),
   'profile.rename': main.action(z.strictObject({ profileId: localId, name }), appView),
   /** Describes the active profile's network file. It contacts nobody. */
-  'profile.network': main.query(nothing, networkFileView),
+  'network.file': main.query(nothing, networkFileView),
+  /** The network's codes in the files that this installation has saved for a share without a partner, newest first. */
+  'share.networkCodes': main.query(shareView.pick({ shareId: true }), z.array(line(40))),
   'profile.showPhrase': main.action(nothing, done),
   'profile.rehearsePhrase': main.action(nothing, z.strictObject({ correct: z.boolean() })),
   /** Creates a network and two profiles with coins, and imports the sample data into the owner's profile. */
@@ -275,8 +277,15 @@ export const contract = {
 
   /** Creates and starts a company's node, which founds or joins a network later. */
   'ownNetwork.createNode': main.task(z.strictObject({ name, host, ...nodePorts }), networkRef, { cancellable: false }),
-  /** Turns an authority, or a network that was created here, into a node. Only a network's sole authority can choose a name. */
-  'ownNetwork.becomeNode': main.task(networkRef.extend({ name: name.exactOptional(), ...nodePorts }), done, { cancellable: false }),
+  /**
+   * Turns an authority, or a network that was created here, into a node. Only a network's sole authority can choose a name.
+   * With `staysAlone`, the node can serve the network without a second company.
+   */
+  'ownNetwork.becomeNode': main.task(
+    networkRef.extend({ name: name.exactOptional(), ...nodePorts, staysAlone: z.boolean().exactOptional() }),
+    done,
+    { cancellable: false },
+  ),
 
   /** Creates and starts only an authority, for a network without nodes. */
   'ownNetwork.createAuthority': main.task(z.strictObject({ name, host, port }), networkRef, { cancellable: false }),

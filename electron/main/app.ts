@@ -39,6 +39,7 @@ import type { WindowCalls } from './router.ts';
 import { askBothHomes, concernsBothHomes } from './sale-calls.ts';
 import { forgetUnfinishedSample } from './sample.ts';
 import { sampleMarket } from './sample-market.ts';
+import { SavedInvitations } from './saved-invitations.ts';
 import { SecretWindow } from './secret-window.ts';
 import { eventsOfServices } from './service-events.ts';
 import { utilityProcesses } from './service-forks.ts';
@@ -260,7 +261,8 @@ function callsOf(parts: Parts, languageChanged: () => void): WindowCalls {
   const { window, services, profiles, networks, files, dialogs, lock, log, tasks } = parts;
   const handlers = mainHandlers({ ...parts, languageChanged });
   assert(unhandled(handlers).length === 0, 'main must have a handler for each of its channels');
-  const homes = { delegates: parts.delegates, copies: parts.copies, vaultOf: (id: string) => profiles.startVault(id) };
+  const saved = new SavedInvitations(parts);
+  const homes = { delegates: parts.delegates, copies: parts.copies, saved, vaultOf: (id: string) => profiles.startVault(id) };
   const ports: RoutingPorts = {
     ask: (service, method, value, context) => services.call(service, method, value, context),
     requireUnlocked: () => void lock.key(),

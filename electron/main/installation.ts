@@ -52,6 +52,10 @@ const validatorRecord = joinedValidatorView.omit({ state: true, error: true, sta
 });
 export type ValidatorRecord = z.infer<typeof validatorRecord>;
 
+/** A file with the invitation to a share. No field is secret. */
+const savedInvitationRecord = z.strictObject({ shareId: z.string(), networkCode: z.string(), admissionId: z.string().nullable() });
+export const SAVED_INVITATIONS_MAX = 1000;
+
 const installationSchema = z.strictObject({
   version: z.literal(1),
   keychain: keychainRecord,
@@ -64,6 +68,8 @@ const installationSchema = z.strictObject({
   unfinishedSample: localId.nullable().default(null),
   /** The last report of each profile's vault. The lock screen needs it before the first unlock. */
   waiting: z.record(z.string(), tradeCounts).default({}),
+  /** The files of the shares that have no partner yet, oldest first. */
+  savedInvitations: z.array(savedInvitationRecord).max(SAVED_INVITATIONS_MAX).default([]),
   /** Older installation files lack these settings. */
   settings: settingsView.extend({
     proveWhileLocked: z.boolean().default(true),
@@ -83,6 +89,7 @@ export const emptyInstallation: InstallationState = {
   validators: [],
   unfinishedSample: null,
   waiting: {},
+  savedInvitations: [],
   settings: {
     theme: 'system',
     language: 'system',

@@ -42,6 +42,7 @@ import { sampleFile, type UserPlaces } from './places.ts';
 import { type Profiles, proverId } from './profiles.ts';
 import type { Recovery } from './recovery.ts';
 import { trySample } from './sample.ts';
+import { networkCodesOf } from './saved-invitations.ts';
 import type { ServiceLogs } from './service-logs.ts';
 import { setStartAtLogin } from './start-at-login.ts';
 import type { Services } from './supervisor.ts';
@@ -220,7 +221,8 @@ function profileHandlers(parts: HandlerParts): MainHandlers {
       installation.updateProfile(profileId, { name });
       return viewOf(parts);
     },
-    'profile.network': async () => viewOfNetworkFile(await readNetworkText(join(places.profile(profiles.activeId()), 'network.json'))),
+    'network.file': async () => viewOfNetworkFile(await readNetworkText(join(places.profile(profiles.activeId()), 'network.json'))),
+    'share.networkCodes': ({ shareId }) => networkCodesOf(installation, shareId),
     'profile.showPhrase': () => profiles.showPhrase(),
     'profile.rehearsePhrase': async () => ({ correct: await profiles.rehearsePhrase() }),
     'profile.trySample': (_, context) => trySample({ services, installation, networks, profiles, places }, context),

@@ -163,13 +163,14 @@ export class Networks {
   }
 
   /** Turns a network's folder into a node. The services start again in any case. */
-  async becomeNode(id: string, node: OperatorRequest<'ownNetwork.initNode'>): Promise<void> {
+  async becomeNode(id: string, { staysAlone, ...node }: Omit<RequestOf<'ownNetwork.becomeNode'>, 'networkId'>): Promise<void> {
     const { services, installation } = this.#ports;
+    const conversion = staysAlone ? 'ownNetwork.foundNode' : 'ownNetwork.initNode';
     const ended = Promise.withResolvers<void>();
     this.#conversions.set(id, ended.promise);
     try {
       await this.#stopServices(id);
-      await this.#inNewOperator(id, (operator) => services.call(operator, 'ownNetwork.initNode', node));
+      await this.#inNewOperator(id, (operator) => services.call(operator, conversion, node));
       // Earlier backups lack the node's keys.
       installation.updateNetwork(id, { lastBackupAtMs: null });
     } finally {

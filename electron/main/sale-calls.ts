@@ -1,16 +1,19 @@
 /** Answers the window's calls about listings, shares and deletions, which concern both homes. The window never sees a copy. */
 import type { DeletionView } from '../../core/operations/deletions.ts';
 import { pageOf } from '../../core/operations/page.ts';
+import type { ShareView } from '../../core/operations/shares.ts';
 import type { OperationName, RequestOf, ResponseOf } from '../../core/operations/table.ts';
 import { type ChannelName, contract, type RequestOf as WindowRequest } from '../ipc-contract.ts';
 import type { CallContext } from './call-routing.ts';
 import type { Copies } from './copies.ts';
 import type { DelegateCallPorts } from './delegate-calls.ts';
 import type { Delegates } from './delegates.ts';
+import type { SavedInvitations } from './saved-invitations.ts';
 
 interface Ports extends Pick<DelegateCallPorts, 'ask' | 'askWhereToSave' | 'vaultOf'> {
   readonly delegates: Delegates;
   readonly copies: Copies;
+  readonly saved: SavedInvitations;
 }
 type Ask = <Name extends OperationName>(name: Name, request: RequestOf<Name>) => Promise<ResponseOf<Name>>;
 
@@ -40,7 +43,11 @@ const handlers: { readonly [Name in ChannelName]?: (homes: Homes, request: Windo
     return endInDelegate(homes, 'listing.end', request);
   },
   'share.add': addShare,
-  'share.end': (homes, request) => (request.inDelegate ? endInDelegate(homes, 'share.end', request) : homes.vault('share.end', request)),
+  'share.save': saveShare,
+  'share.confirm': async (homes, request) =>
+    closeInvitation(homes, await (request.inDelegate ? homes.delegate : homes.vault)('share.confirm', request)),
+  'share.end': async (homes, request) =>
+    closeInvitation(homes, await (request.inDelegate ? endInDelegate(homes, 'share.end', request) : homes.vault('share.end', request))),
   'invitation.remove': (homes, request) =>
     request.inDelegate ? endInDelegate(homes, 'invitation.remove', request) : homes.vault('invitation.remove', request),
   'invitation.consent': ({ delegates, profile, vault, delegate }, request) => {
@@ -107,18 +114,35 @@ async function addListing(homes: Homes, { keepsSelling, ...request }: WindowRequ
   return sell();
 }
 
-async function addShare(homes: Homes, { keepsSelling, ...choice }: WindowRequest<'share.add'>): Promise<unknown> {
-  const { copies, delegates, profile, context, vault, delegate } = homes;
+async function addShare(homes: Homes, { keepsSelling, admits, ...choice }: WindowRequest<'share.add'>): Promise<unknown> {
+  const { copies, delegates, saved, profile, context, vault, delegate } = homes;
   const path = await homes.askWhereToSave(contract['share.add'].saveAs as string);
   if (path === null) return null;
   const { datasetId } = choice;
   const price = BigInt(choice.price ?? 0);
-  const add = () => delegate('share.add', { ...choice, path });
+  const addIn = (home: Ask) =>
+    saved.save(profile, admits ? choice.with : null, (extras) => home('share.add', { ...choice, ...extras, path }));
   // A feed for partners has no name yet.
-  if (datasetId === undefined) return delegates.funded(profile, { feed: '', price }, add);
-  if (!(keepsSelling ?? choice.inDelegate)) return vault('share.add', { ...choice, path });
+  if (datasetId === undefined) return delegates.funded(profile, { feed: '', price }, () => addIn(delegate));
+  if (!(keepsSelling ?? choice.inDelegate)) return addIn(vault);
   copies.keepRunning();
-  return copies.sell(profile, { datasetId, price }, context, add);
+  return copies.sell(profile, { datasetId, price }, context, () => addIn(delegate));
+}
+
+/** No secret is kept, so the file gets a new admission. The earlier one stays valid, because its file may be in the mail. */
+async function saveShare(homes: Homes, request: WindowRequest<'share.save'>): Promise<unknown> {
+  const { saved, profile } = homes;
+  const path = await homes.askWhereToSave(contract['share.save'].saveAs as string);
+  if (path === null) return null;
+  const home = request.inDelegate ? homes.delegate : homes.vault;
+  const share = (await home('share.list', {})).find(({ shareId }) => shareId === request.shareId);
+  const invitee = share !== undefined && saved.admits(share.shareId) ? share.with : null;
+  return saved.save(profile, invitee, (extras) => home('share.save', { ...request, ...extras, path }));
+}
+
+async function closeInvitation({ saved, profile }: Homes, share: ShareView): Promise<ShareView> {
+  await saved.close(profile, share.shareId);
+  return share;
 }
 
 function endInDelegate<Name extends OperationName>({ delegates, delegate, profile }: Homes, name: Name, request: RequestOf<Name>) {

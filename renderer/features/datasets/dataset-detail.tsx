@@ -63,6 +63,7 @@ function Dataset({ dataset, onClose }: { readonly dataset: DatasetView; readonly
   const pause = useAction('dataset.pause');
   const ofListings = useTexts('listings');
   const [showsSale] = useRoute('/datasets/:datasetId/sale');
+  const [isSharing] = useRoute('/datasets/:datasetId/share');
   const [tab, setTab] = useState(showsSale ? 'terms' : 'overview');
   const next = nextAction(dataset);
   const { listed } = useOwnListing(datasetId);
@@ -92,7 +93,7 @@ function Dataset({ dataset, onClose }: { readonly dataset: DatasetView; readonly
               {ofListings(listed === null ? 'sell' : 'sell.change')}
             </LinkButton>
           )}
-          {isTable && <ShareButton dialog={(close) => <ShareDataset dataset={dataset} onClose={close} />} />}
+          {isTable && <ShareButton startsOpen={isSharing} dialog={(close) => <ShareDataset dataset={dataset} onClose={close} />} />}
           {next === 'offer' || next === 'publish' ? (
             <Button
               kind={isTable && listed === null ? 'secondary' : 'primary'}

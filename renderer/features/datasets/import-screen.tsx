@@ -2,6 +2,7 @@
 
 import type { TFunction } from 'i18next';
 import { Sparkles } from 'lucide-react';
+import { useRoute } from 'wouter';
 import type { DatasetView } from '../../../core/operations/datasets.ts';
 import { useAction, useCall } from '../../api/client.ts';
 import { useNextScreen } from '../../app/next-screen.ts';
@@ -28,6 +29,7 @@ export function ImportScreen({
   const t = useTexts('datasets');
   const language = useLanguage();
   const openNext = useNextScreen();
+  const [isForShare] = useRoute('/datasets/import/share');
   const sample = useAction('file.sample');
   const left = batch === null ? null : afterFirst(batch);
   const done = (dataset: DatasetView) => {
@@ -37,7 +39,7 @@ export function ImportScreen({
       text: t('import.done', { name: dataset.name, count: dataset.rows, rows: formatCount(dataset.rows, language) }),
       ...(requestId === null ? {} : { action: { label: t('import.back-to-requirement'), to: `/open-requirements/${requestId}` } }),
     });
-    if (left === null) openNext(`/datasets/${dataset.datasetId}`);
+    if (left === null) openNext(`/datasets/${dataset.datasetId}${isForShare ? '/share' : ''}`);
   };
   return (
     <Page width="full">

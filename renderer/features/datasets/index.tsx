@@ -7,7 +7,7 @@ import { ImportScreen } from './import-screen.tsx';
 import { type Batch, batchOf } from './inspected-file.tsx';
 import { WatchedFolder } from './watched-folder.tsx';
 
-/** Routes: `/datasets`, `/datasets/:id[/sell|/sale]`, `/datasets/watched`, `/datasets/import`, `/datasets/import/for/:requirement`. */
+/** Routes: `/datasets`, `/datasets/:id[/sell|/sale|/share]`, `/datasets/watched`, `/datasets/import[/share|/for/:requirement]`. */
 export default function Datasets() {
   const [, navigate] = useLocation();
   const [importing] = useRoute('/datasets/import/*?');

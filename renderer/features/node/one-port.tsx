@@ -27,7 +27,7 @@ function OnePortDialog({ network, onClose }: { readonly network: OwnNetworkView;
   const [handsOver, setHandsOver] = useState(false);
   const ports = portsIn(typed);
   const move = async (locksOutOlderMembers: boolean) => {
-    if (!isNode && ports !== null) await call('ownNetwork.becomeNode', { networkId, name, ...ports });
+    if (ports !== null) await call('ownNetwork.becomeNode', { networkId, ...ports, ...(!isNode && { name }), staysAlone: true });
     const { address } = await call('ownNetwork.status', { networkId });
     return call('ownNetwork.changeNodes', { networkId, add: [address], remove: [], locksOutOlderMembers, handsOver });
   };

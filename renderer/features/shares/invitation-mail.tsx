@@ -18,9 +18,9 @@ const keyOf = ({ shareId }: ShareView) => ['saved invitation', shareId];
 /** Keeps the path and the mail in the window's cache, which the lock clears. */
 export function useRememberSaved(): (saved: Saved) => Promise<void> {
   const queries = useQueryClient();
-  return (saved) => {
+  return async (saved) => {
     queries.setQueryData(keyOf(saved), saved);
-    return queries.invalidateQueries({ queryKey: ['share.list'] });
+    await Promise.all(['share.list', 'share.networkCodes'].map((name) => queries.invalidateQueries({ queryKey: [name] })));
   };
 }
 
@@ -46,7 +46,7 @@ export function InvitationMail({ share }: { readonly share: ShareView }) {
   );
 }
 
-function Mail({ saved: { path, mail, networkCode } }: { readonly saved: Saved }) {
+function Mail({ saved: { path, mail } }: { readonly saved: Saved }) {
   const t = useTexts('shares');
   const inWords = useLocalizedText();
   const copying = useAction('app.copy');
@@ -69,7 +69,6 @@ function Mail({ saved: { path, mail, networkCode } }: { readonly saved: Saved })
         <Disclosure title={t('mail')}>
           <p className={styles.message}>{text}</p>
         </Disclosure>
-        <p className={styles.saved}>{t('send.code', { code: networkCode })}</p>
       </Stack>
     </Section>
   );

@@ -2,6 +2,7 @@
 import { type SubmitEvent, useState } from 'react';
 import { Link } from 'wouter';
 import type { ShareView } from '../../../core/operations/shares.ts';
+import { signerCode } from '../../../core/sharing/signer-code.ts';
 import { type Action, call, useAction, useCall } from '../../api/client.ts';
 import { feedRoute } from '../../app/places.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
@@ -71,7 +72,7 @@ export function ShareDetail({ share, onClose }: Shown & { readonly onClose: () =
         )}
         {isOver(share) && <Notice kind={state === 'ending' ? 'warning' : 'info'}>{`${t(state, { name })} ${t('end.stays')}`}</Notice>}
         {state === 'invited' && <InvitationMail share={share} />}
-        {needsPartner && <CodeForm share={share} confirming={confirming} />}
+        {needsPartner && <Call share={share} confirming={confirming} />}
         <ErrorPanel error={confirming.error} compact />
         {share.attempts.length > 0 && <Attempts share={share} confirming={confirming} needsPartner={needsPartner} />}
         <Facts share={share} />
@@ -106,6 +107,40 @@ function PausedFeed({ share }: Shown) {
     <Notice kind="warning" action={action}>
       {t('paused')}
     </Notice>
+  );
+}
+
+/** Both codes of the one phone call. */
+function Call({ share, confirming }: Confirming) {
+  const t = useTexts('shares');
+  const name = useShareWords().party(share);
+  return (
+    <Section title={t('call', { name })}>
+      <Stack gap={4}>
+        <NetworkCode share={share} />
+        <CodeForm share={share} confirming={confirming} />
+      </Stack>
+    </Section>
+  );
+}
+
+/** The partner compares the code with its file, which can be older than the network file. */
+function NetworkCode({ share: { shareId } }: Shown) {
+  const t = useTexts('shares');
+  const saved = useCall('share.networkCodes', { shareId });
+  const network = useCall('network.file', {}, { enabled: saved.data?.length === 0 });
+  if (saved.data === undefined) return <ErrorPanel error={saved.error} compact />;
+  const [code = network.data && signerCode(network.data.signer), ...earlier] = saved.data;
+  if (code === undefined) return <ErrorPanel error={network.error} compact />;
+  return (
+    <Stack gap={1}>
+      <Text>{t('call.network')}</Text>
+      <Text size="large" strong>
+        {code}
+      </Text>
+      {earlier.length > 0 && <Text tone="quiet">{t('call.earlier', { codes: earlier.join(', ') })}</Text>}
+      {saved.data.length === 0 && <Text tone="quiet">{t('call.unknown')}</Text>}
+    </Stack>
   );
 }
 

@@ -6,9 +6,11 @@ import { feedSuggestions } from '../../../core/base/defaults.ts';
 import type { Zone } from '../../../core/dataset/import/time/zones.ts';
 import type { DatasetView } from '../../../core/operations/datasets.ts';
 import type { ShareChoice, SharePlanView } from '../../../core/operations/shares.ts';
+import { addressWarning } from '../../../core/sharing/address-warning.ts';
+import { sampleNetworkName } from '../../../electron/views.ts';
 import { useCall, useTask } from '../../api/client.ts';
 import { useNextScreen } from '../../app/next-screen.ts';
-import { useProfile } from '../../app/state.tsx';
+import { useApp, useProfile } from '../../app/state.tsx';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
 import {
   Button,
@@ -51,9 +53,14 @@ interface Opened {
   readonly onClose: () => void;
 }
 
-export function ShareButton({ dialog }: { readonly dialog: (onClose: () => void) => ReactNode }) {
+interface ButtonProps {
+  readonly dialog: (onClose: () => void) => ReactNode;
+  readonly startsOpen?: boolean;
+}
+
+export function ShareButton({ dialog, startsOpen = false }: ButtonProps) {
   const t = useTexts('shares');
-  const [isOpen, setOpen] = useState(false);
+  const [isOpen, setOpen] = useState(startsOpen);
   return (
     <>
       <Button icon={<Share2 />} onPress={() => setOpen(true)}>
@@ -142,11 +149,13 @@ function ShareDialog({ name, subject, range, zone, keep, children, onClose }: Di
   const remember = useRememberSaved();
   const adding = useTask('share.add');
   const [partner, setPartner] = useState('');
+  const admission = useAdmission();
   const [draft, setDraft] = useState(() => shareDraftOf(range, zone, language));
   const limits = limitsOf(draft, zone, language);
   const { plan, error, planned } = usePlan(limits && { ...subject, ...limits });
   const save = async (choice: ShareChoice) => {
-    const saved = await adding.run({ ...choice, ...keep.consent, with: partner.trim() }).catch(() => null); // TaskProgress shows it
+    const request = { ...choice, ...keep.consent, with: partner.trim(), admits: admission.isWanted };
+    const saved = await adding.run(request).catch(() => null); // TaskProgress shows it
     if (saved === null) return;
     keep.save?.();
     await remember(saved);
@@ -174,6 +183,7 @@ function ShareDialog({ name, subject, range, zone, keep, children, onClose }: Di
             <TaskProgress task={adding} />
           </div>
         )}
+        <AddressWarning />
         <TextField label={t('partner')} value={partner} onChange={setPartner} help={t('partner.help')} maxLength={80} autoFocus />
         {!adding.running && !adding.value && <EarlierShares partner={partner.trim()} datasetId={subject.datasetId ?? null} />}
         <Disclosure title={t('options')}>
@@ -193,7 +203,7 @@ function ShareDialog({ name, subject, range, zone, keep, children, onClose }: Di
         <ErrorPanel error={error} compact />
         {limits === null && <Text tone="danger">{t('options.unclear')}</Text>}
         {limits !== null && error === null && (plan ? <Plan plan={plan} /> : <Skeleton lines={4} />)}
-        <LocalNetwork />
+        {admission.field}
         {keep.field}
       </Stack>
     </Dialog>
@@ -227,11 +237,35 @@ function EarlierShares({ partner, datasetId }: { readonly partner: string; reado
   );
 }
 
-function LocalNetwork() {
+function AddressWarning() {
   const t = useTexts('shares');
-  const networkId = useProfile()?.networkId ?? '';
-  const { data } = useCall('ownNetwork.file', { networkId }, { enabled: networkId !== '' });
-  return data?.reach === null ? <Notice kind="warning">{t('local')}</Notice> : null;
+  const inWords = useLocalizedText();
+  const networkId = useProfile()?.networkId;
+  const canMove = useApp().networks.some(({ id, isNode }) => id === networkId && isNode);
+  const network = useCall('network.file', {}).data;
+  const warning = network && addressWarning([network.pkgUrl, ...network.rpcUrls]);
+  if (!warning) return null;
+  return (
+    <Notice kind="warning">
+      {inWords(warning)} {canMove && t('local')}
+    </Notice>
+  );
+}
+
+/** Asks only in the app that runs the network. Both people of the sample are members already. */
+function useAdmission(): { readonly field: ReactNode; readonly isWanted: boolean } {
+  const t = useTexts('shares');
+  const profile = useProfile();
+  const trust = useCall('network.file', {}).data?.trust;
+  const [isWanted, setWanted] = useState(true);
+  if (!profile?.networkId || profile.networkName === sampleNetworkName) return { field: null, isWanted: false };
+  const needsOthers = (trust?.authorities.length ?? 1) > 1;
+  const field = (
+    <Checkbox isSelected={isWanted} onChange={setWanted} help={t(needsOthers ? 'admit.help.others' : 'admit.help')}>
+      {t('admit')}
+    </Checkbox>
+  );
+  return { field, isWanted };
 }
 
 function Plan({ plan }: { readonly plan: SharePlanView }) {

@@ -1,0 +1,41 @@
+/** Home's way into a share: it leads to the data that the owner wants to share. */
+import { Activity, Database, FileUp, Share2 } from 'lucide-react';
+import { useLocation } from 'wouter';
+import { useCall } from '../../api/client.ts';
+import { useTexts } from '../../app/texts.ts';
+import { useTrader } from '../../app/trader.ts';
+import { Button, type ButtonKind, LinkButton, Menu } from '../../ui/index.ts';
+
+const ways = [
+  { id: 'file', to: '/datasets/import/share', icon: <FileUp /> },
+  { id: 'dataset', to: '/datasets', icon: <Database /> },
+  { id: 'feed', to: '/feeds', icon: <Activity /> },
+] as const;
+
+export function ShareData({ kind = 'secondary' }: { readonly kind?: ButtonKind }) {
+  const t = useTexts('shares');
+  const [, navigate] = useLocation();
+  const trader = useTrader();
+  const isOwner = trader?.roles.includes('owner') === true;
+  const datasets = useCall('dataset.list', { limit: 0 }, { enabled: isOwner });
+  if (!isOwner || datasets.isLoading) return null;
+  if (datasets.data?.total === 0 && trader?.delegate === null)
+    return (
+      <LinkButton to={ways[0].to} kind={kind} icon={<Share2 />}>
+        {t('offer')}
+      </LinkButton>
+    );
+  const trigger = (
+    <Button kind={kind} icon={<Share2 />}>
+      {t('offer')}
+    </Button>
+  );
+  const items = ways.map(({ id, to, icon }) => ({
+    id,
+    icon,
+    label: t(`offer.${id}`),
+    detail: t(`offer.${id}.text`),
+    onAction: () => navigate(to),
+  }));
+  return <Menu label={t('offer')} trigger={trigger} items={items} />;
+}
