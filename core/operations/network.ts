@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import { connectionView } from './connection.ts';
 import { noWindow, vault } from './operation.ts';
-import { address, done, id32, line, localizedText, nothing, progressView, seconds, secondsMax } from './shapes.ts';
+import { address, done, fileToken, id32, line, localizedText, nothing, path, progressView, seconds, secondsMax } from './shapes.ts';
 
 /**
  * A contributor to the proving keys. Contributors choose their own names, so a name proves nothing.
@@ -103,6 +103,8 @@ const keysView = z.union([
   z.strictObject({ kind: z.literal('development') }),
   z.strictObject({ kind: z.literal('ceremony'), contributors: z.array(contributorView) }),
 ]);
+/** `addresses` are the hosts and ports of the chain. */
+export const usedFileView = z.strictObject({ name: line(80), serial: z.int(), addresses: z.array(line(300)) });
 
 export const networkOperations = {
   /** `readsClock` asks the chain for its time, even if the program did so in the last minutes. */
@@ -115,6 +117,11 @@ export const networkOperations = {
   'network.verification': vault.query(whichHome, verificationView, inChosenHome),
   /** Forgets the verified blocks. With `dropCheckpoint`, the home also ignores the present checkpoint. */
   'network.resetAnchor': vault.action(whichHome.extend({ dropCheckpoint: z.boolean() }), done, inChosenHome),
+  /** Verifies and uses a newer network file, or the one in an invitation. It needs no answer from the old address. Safe to repeat. */
+  'network.useFile': vault.action(whichHome.extend({ path }), usedFileView, {
+    ...inChosenHome,
+    windowRequest: () => whichHome.extend({ file: fileToken }),
+  }),
   'network.dismissWarning': vault.action(z.strictObject({ company: line(80) }), done),
   /** Verifies the contributions to the proving keys. The first call for new keys can take minutes. */
   'network.checkKeys': vault.action(nothing, done),

@@ -492,6 +492,7 @@ const requests: { readonly [Name in Exclude<ChannelName, `app.${string}` | `lock
   'identity.withdraw': { pseudonymIndex: 0, to: `0x${'11'.repeat(20)}` },
   'network.status': {},
   'network.verification': {},
+  'network.useFile': { file },
   'reconciliation.get': {},
   'reconciliation.accept': { code: '0000' },
   'reconciliation.useFile': { file },

@@ -171,6 +171,7 @@ const channelsOf: Readonly<Record<string, readonly ChannelName[]>> = {
   'network checkpoint': ['ownNetwork.checkpoint', 'ownNetwork.publishCheckpoint'],
   'network reconcile': ['reconciliation.get', 'reconciliation.accept', 'reconciliation.useFile', 'reconciliation.dismiss'],
   'network certificates renew': ['ownNetwork.renewCertificates'],
+  'network use': ['network.useFile'],
   'network anchor': ['network.verification', 'network.resetAnchor'],
   'network members replace': ['ownNetwork.changeValidators'],
   'network misbehaviour': ['ownNetwork.misbehaviour'],

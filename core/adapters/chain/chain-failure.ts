@@ -2,13 +2,21 @@
 import { isError } from 'ethers';
 import { AppError, isAppError } from '../../base/app-error.ts';
 import { hostsAndPorts } from '../../base/hosts.ts';
-import { say } from '../../base/sentence.ts';
+import { listed, type Sentence, say } from '../../base/sentence.ts';
 import { connectionFault, firewallRemedy } from '../http/connection/connection-reason.ts';
 import { NodeBusyError } from './busy-responses.ts';
 
 /** The node lacks a block that it, or another node, has shown before. It may be honest. */
 export class NodeBehind extends Error {
   override name = 'NodeBehind';
+}
+
+export const retryRemedy = say`Check this computer's connection and that the network runs, then try again.`;
+
+/** Adds the way out that no retry finds. */
+export function orMoved(remedy: Sentence): Sentence {
+  const moved = say`If the network has moved, members open its new network file under Settings, Connection, or run \`vouchsafe network use FILE\`.`;
+  return listed([remedy, moved], ' ');
 }
 
 /**
@@ -41,7 +49,7 @@ export function chainFailure(error: unknown): unknown {
             ? 'The chain does not answer.'
             : say`The chain node sent an invalid answer (${String((error as { code?: unknown }).code)}).`,
       consequence: 'Any transactions in the outbox are kept, and are sent when the chain answers again.',
-      remedy: fault === null ? 'Check that the validator is running and that its address is correct, then repeat the step.' : fault.remedy,
+      remedy: orMoved(fault?.remedy ?? retryRemedy),
     },
     { cause: error },
   );
@@ -52,7 +60,8 @@ export function namingSilentNodes(error: unknown, urls: readonly string[]): unkn
   if (!isAppError(error, 'CHAIN_UNREACHABLE') || error.data.halted || !isSilent(error.cause)) return error;
   if (connectionFault((error.cause as Error).cause) !== null) return error;
   const what = say`The chain does not answer at ${hostsAndPorts(urls).join(', ')}.`;
-  return new AppError(error.code, { ...error.sentences, what, remedy: firewallRemedy }, { data: { isSilent: true }, cause: error.cause });
+  const remedy = orMoved(firewallRemedy);
+  return new AppError(error.code, { ...error.sentences, what, remedy }, { data: { isSilent: true }, cause: error.cause });
 }
 
 function isSilent(error: unknown): boolean {

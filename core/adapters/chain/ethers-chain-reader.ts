@@ -1,9 +1,11 @@
 /** Implements {@link ChainReader} by asking the contracts for their state in the newest final block. */
+
 import { ZeroHash } from 'ethers';
 import { AppError } from '../../base/app-error.ts';
 import { addressOf, type ContractAddresses, noContract } from '../../sharing/chain.ts';
 import { type ChainReader, offerStates } from '../../sharing/chain-reader.ts';
 import { setResponseTimeout } from '../system/timeout.ts';
+import { orMoved, retryRemedy } from './chain-failure.ts';
 import { contractReader } from './contract-calls.ts';
 import { asking } from './contract-events.ts';
 import type { ChainProvider } from './ethers-provider.ts';
@@ -65,6 +67,6 @@ function chainSilent(): AppError {
   return new AppError('CHAIN_UNREACHABLE', {
     what: 'The chain does not answer.',
     consequence: 'Nothing was changed. You can repeat the request.',
-    remedy: 'Check that the validator is running and that its address is correct, then try again.',
+    remedy: orMoved(retryRemedy),
   });
 }

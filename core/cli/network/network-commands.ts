@@ -74,6 +74,9 @@ export function networkCommand(): Command {
     .option('--reset', 'verify the chain again from the checkpoint; first ask the operator whether the network is repaired')
     .option('--drop-checkpoint', 'with --reset: ignore the checkpoint too, because the network was restored to an earlier block')
     .action(async (options) => (await import('./anchor-action.ts')).anchor(options));
+  command('use', 'take a newer network file, if the network has moved and its old address does not answer', 'your home')
+    .argument('<file>', 'the new network file, or a new invitation')
+    .action(async (file, options) => (await import('./use-action.ts')).use(file, options));
   command('reconcile', 'after the network was restored from a backup: repeat what it has lost, and list unpaid data', 'your home')
     .option('--accept <code>', 'go back to the older network file with this code; first ask the operator')
     .option('--file <file>', 'go back to this network file from the operator, if your own does not reach the restored network')

@@ -65,7 +65,7 @@ function withOwnNode(held: HeldNetwork, ownNode: string | undefined): HeldNetwor
   return ownNode === undefined ? held : { ...held, network: { ...held.network, ownNode } };
 }
 
-interface Asking extends Pick<ConnectOptions, 'rpcUrl' | 'trust' | 'log' | 'acceptsAnyCertificate'> {
+export interface Asking extends Pick<ConnectOptions, 'rpcUrl' | 'trust' | 'log' | 'acceptsAnyCertificate'> {
   /** Set if the caller is an authority. The PKG is then not asked for its latest file, because the caller may be that PKG. */
   readonly isPkg?: boolean;
   /**
@@ -99,7 +99,12 @@ export async function renewNetworkFile(home: string, known: HeldNetwork, options
     (limited) => fileAfterCertificateError(home, known, limited),
   );
   if (latest === undefined || latest === known) return undefined;
-  const next = withOwnNode(latest, known.network.ownNode);
+  return adoptNetworkFile(home, known, latest, asking);
+}
+
+/** Checks the contracts of an approved file, and stores it. @throws AppError `NETWORK_CODE_UNKNOWN`, `NETWORK_CHAIN_MISMATCH` */
+export async function adoptNetworkFile(home: string, known: HeldNetwork, approved: HeldNetwork, asking: Asking): Promise<HeldNetwork> {
+  const next = withOwnNode(approved, known.network.ownNode);
   // The validators switch to a new CA after the other services, so they may present either certificate.
   const acceptsAnyCertificate = !isSameIssuer(next.network.authority, known.network.authority);
   await requireKnownContracts(next.network, known.network, { ...asking, acceptsAnyCertificate });
@@ -196,7 +201,7 @@ async function servedFiles(network: Network, { isPkg, signal, acceptsAnyCertific
  * Reads the approved file's hash from the chain nodes that the known file lists.
  * If those nodes do not answer, also asks the nodes that a newer file lists.
  */
-async function currentHash(known: HeldNetwork, network: Network, asking: Asking): Promise<Hex | null | undefined> {
+export async function currentHash(known: HeldNetwork, network: Network, asking: Asking): Promise<Hex | null | undefined> {
   if (asking.rpcUrl !== undefined) return namedHash(network, asking);
   const askKnownNodes = (limited: Asking) => namedHash(network, limited);
   const askNewerNodes = async (limited: Asking) => {
@@ -248,7 +253,7 @@ async function vouchedFile(known: HeldNetwork, asking: Asking): Promise<HeldNetw
  * Returns the hash of the network file that the authorities have approved on the chain.
  * Returns null if they have approved none, and undefined if the chain does not answer.
  */
-async function namedHash(network: Network, { signal, ...options }: Asking): Promise<Hex | null | undefined> {
+export async function namedHash(network: Network, { signal, ...options }: Asking): Promise<Hex | null | undefined> {
   if (network.authorities === undefined) return null;
   const provider = providerOf(network, options);
   const aborted = Promise.withResolvers<undefined>();
@@ -266,7 +271,7 @@ async function namedHash(network: Network, { signal, ...options }: Asking): Prom
 }
 
 /** Asks all services at once and returns the first wanted file. Returns undefined if no service has one. */
-async function firstServed(
+export async function firstServed(
   isWanted: (file: HeldNetwork) => boolean,
   network: Network,
   { signal, acceptsAnyCertificate }: Asking,

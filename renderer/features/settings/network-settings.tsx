@@ -6,6 +6,7 @@ import { useTexts } from '../../app/texts.ts';
 import { LinkButton, Row } from '../../ui/index.ts';
 import { JoinedNetwork } from '../network/joined-network.tsx';
 import { WebhookSection } from '../network/webhook.tsx';
+import { MovedNetwork } from './moved-network.tsx';
 
 export function NetworkSettings() {
   const t = useTexts('settings');
@@ -14,6 +15,7 @@ export function NetworkSettings() {
   return (
     <>
       <JoinedNetwork isOwn={networks.some(({ id, groups }) => id === profile?.networkId && groups.length > 0)} />
+      <MovedNetwork />
       {profile?.delegate && <WebhookSection />}
       <Row>
         <LinkButton to={operatorPath}>{t('network.operate')}</LinkButton>

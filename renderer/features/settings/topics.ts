@@ -3,7 +3,7 @@ export const settingsTopics = {
   general: ['theme', 'language', 'notifications', 'start-networks', 'prove-locked', 'updates'],
   profile: ['profile.name', 'phrase', 'rehearse'],
   identity: ['identity.state', 'identity.expires', 'identity.enrol', 'confirmed-name', 'withdraw.title'],
-  network: [],
+  network: ['network.moved'],
   backup: ['restore'],
   lock: ['passphrase', 'auto-lock', 'keep-running', 'at-login', 'keeper'],
   services: ['logs'],

@@ -1,8 +1,11 @@
 /** Handles the operations on the network and the ceremony, and keeps the warnings about authorities. */
 
 import { requireValidators } from '../../../adapters/chain/epoch-reader.ts';
+import { textFile } from '../../../adapters/system/text-file.ts';
+import { hostsAndPorts } from '../../../base/hosts.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
 import type { ProgressView } from '../../../operations/shapes.ts';
+import { invitationIn } from '../../../sharing/listings/invitation.ts';
 import { ceremonyWatch } from '../../ceremony/call-watch.ts';
 import { verificationOf } from '../../network/verification-view.ts';
 import { ceremonyState, checkOpenCeremony, contribute } from '../ceremony/contribution.ts';
@@ -19,7 +22,7 @@ export function warnOfAuthority(warnings: Member['warnings'], host: MemberHost) 
 }
 
 export function networkHandlers(member: Member): Handlers<'network.' | 'ceremony.'> {
-  const { participant, warnings, changed, closing } = member;
+  const { participant, warnings, host, changed, closing } = member;
   let keysProgress: ProgressView | null = null;
   return {
     'network.status': networkStatusOf(member),
@@ -42,6 +45,12 @@ export function networkHandlers(member: Member): Handlers<'network.' | 'ceremony
       await participant.index.provider.follower?.reset({ dropCheckpoint });
       changed('network');
       return {};
+    },
+    'network.useFile': async ({ path }, { signal }) => {
+      const text = await textFile(path, say`the new network file`);
+      const { name, serial, chain } = await participant.adoptNetwork(invitationIn(text)?.network ?? text, signal);
+      if (serial > participant.network.serial) host.notify('renewed', {});
+      return { name, serial, addresses: hostsAndPorts(chain.rpcUrls) };
     },
     'network.dismissWarning': ({ company }) => {
       warnings.delete(company);

@@ -61,6 +61,7 @@ import { openVersion1, type Version1 } from '../../../version-1/index.ts';
 import type { KeysOrigin } from '../../ceremony/checks.ts';
 import { keySources } from '../../ceremony/hosts.ts';
 import { networkFileName } from '../../network/folders.ts';
+import { adoptGivenFile } from '../../network/given-file.ts';
 import { trustIn } from '../../network/home-trust.ts';
 import { renewNetworkFile } from '../../network/renewal.ts';
 import { storeFailover } from '../../network/stored-failover.ts';
@@ -222,16 +223,30 @@ export class Participant {
    * @throws AppError `NETWORK_CODE_UNKNOWN`, `NETWORK_CHAIN_MISMATCH`
    */
   async renewNetwork(isNeeded = this.network.markets.length === 0): Promise<boolean> {
+    const { known, asking } = await this.#renewal();
+    const signal = isNeeded ? undefined : responseTimeout(RENEWAL_MS);
+    const next = await renewNetworkFile(this.home, known, { ...asking, signal });
+    return next !== undefined || known.network.serial > this.network.serial;
+  }
+
+  /**
+   * Verifies a network file from the user, and returns the network that the home has afterwards. If that is newer, reopen the home.
+   * @throws AppError `NETWORK_*`, `CHAIN_*`
+   */
+  async adoptNetwork(text: string, signal: AbortSignal): Promise<Network> {
+    const { known, asking } = await this.#renewal();
+    const next = await adoptGivenFile(this.home, known, { ...readNetworkFile(text), text }, { ...asking, signal });
+    return (next ?? known).network;
+  }
+
+  async #renewal() {
     const { documents, identity, network, text } = await readHome(this.#store);
-    const known = { network, text, signer: identity.networkSigner };
     const onAccepted = async (next: { text: string }) => {
       const anchor = this.#provider.follower?.anchor;
       if (anchor !== undefined) await this.memory.relyOn(markOfAnchor(anchor));
       await pinNetworkFiles(documents, [text, next.text]);
     };
-    const signal = isNeeded ? undefined : responseTimeout(RENEWAL_MS);
-    const next = await renewNetworkFile(this.home, known, { rpcUrl: this.#rpcUrl, signal, onAccepted });
-    return next !== undefined || network.serial > this.network.serial;
+    return { known: { network, text, signer: identity.networkSigner }, asking: { rpcUrl: this.#rpcUrl, onAccepted } };
   }
 
   /** A member enrols its delegate, so only the delegate's own transactions count. */

@@ -1,0 +1,92 @@
+/**
+ * Verifies a network file that the user brings, because the known addresses do not answer (docs/spec/verified-reads.md).
+ * Invariant: the file only says where to ask. The home's own file and anchor decide which answers count.
+ */
+import type { TrustStore } from '../../adapters/chain/verified/trust-store.ts';
+import { AppError } from '../../base/app-error.ts';
+import { hostsAndPorts } from '../../base/hosts.ts';
+import { type Sentence, say } from '../../base/sentence.ts';
+import { type Network, networkFileHash } from '../../sharing/network-file.ts';
+import { keepsContracts, mayReplace } from '../../sharing/network-succession.ts';
+import { trustIn } from './home-trust.ts';
+import { type Asking, adoptNetworkFile, currentHash, firstServed, type HeldNetwork, namedHash } from './renewal.ts';
+
+/**
+ * Stores the network's current file in the home, and returns it. Returns undefined if the home has `given` already.
+ * @throws AppError `NETWORK_FILE_*`, `NETWORK_CODE_UNKNOWN`, `NETWORK_CHAIN_MISMATCH`, `CHAIN_*`
+ */
+export async function adoptGivenFile(
+  home: string,
+  known: HeldNetwork,
+  given: HeldNetwork,
+  options: Asking,
+): Promise<HeldNetwork | undefined> {
+  if (given.text === known.text) return undefined;
+  requireSuccessor(known, given);
+  const trust = trustIn(home);
+  const approved = await approvedFile(known, given, { ...options, trust: trust && readOnly(trust) });
+  return adoptNetworkFile(home, known, approved, { ...options, trust });
+}
+
+function requireSuccessor(known: HeldNetwork, { network }: HeldNetwork): void {
+  if (network.pkg.parametersHash !== known.network.pkg.parametersHash)
+    throw refused(
+      'NETWORK_FILE_FOREIGN',
+      say`This file belongs to another network, "${network.name}".`,
+      say`Choose a file of "${known.network.name}". To use the other network too, join it with a new profile or home.`,
+    );
+  if (network.serial < known.network.serial)
+    throw refused('NETWORK_FILE_OLDER', say`This network file is older than yours.`, say`Ask the operator for the current file.`);
+  if (network.serial === known.network.serial || !keepsContracts(known, network)) throw notApproved();
+}
+
+async function approvedFile(known: HeldNetwork, given: HeldNetwork, asking: Asking): Promise<HeldNetwork> {
+  const named = await hashAtNewAddress(known, given, asking);
+  asking.signal?.throwIfAborted();
+  if (named === undefined) throw unconfirmed(given.network);
+  if (named === networkFileHash(given.text)) return given;
+  const authorities = known.network.authorities?.members ?? [];
+  // Before the hand-over, the chain stores no hash, and the operator's signature alone makes a file valid.
+  if (named === null && authorities.length <= 1 && mayReplace(known, given)) return given;
+  // The network may have changed again since the operator sent the file. A stranger's file leads nowhere.
+  const isGenuine = given.signer === known.signer || authorities.some(({ requestKey }) => requestKey === given.signer);
+  if (named === null || !isGenuine) throw notApproved();
+  const later = await firstServed(({ text }) => networkFileHash(text) === named, given.network, asking);
+  if (later === undefined || later.network.serial <= given.network.serial || !keepsContracts(known, later.network)) throw notApproved();
+  return later;
+}
+
+/** `keepsContracts` has checked the address of the contract `Authorities`. */
+function hashAtNewAddress(known: HeldNetwork, given: HeldNetwork, asking: Asking): ReturnType<typeof namedHash> {
+  const { authorities, chain } = given.network;
+  const network = { ...known.network, authorities };
+  // The answers of an external chain prove nothing, so its nodes need the same backing as those of a fetched file.
+  if (network.chain.genesisHash === null) return currentHash(known, network, { ...asking, stored: given });
+  // The file's pins are as unverified as its addresses. Without them, proofs are compulsory even if the network has no checkpoint.
+  return namedHash({ ...network, chain: { ...network.chain, rpcUrls: chain.rpcUrls } }, { ...asking, acceptsAnyCertificate: true });
+}
+
+/** The nodes of a forged file must leave no trace in the home. */
+function readOnly(trust: TrustStore): TrustStore {
+  return { read: () => trust.read(), write: async () => undefined };
+}
+
+function unconfirmed({ chain }: Network): AppError {
+  return refused(
+    'NETWORK_FILE_UNCONFIRMED',
+    say`The file cannot be verified, because your network does not answer at ${hostsAndPorts(chain.rpcUrls).join(', ')}.`,
+    say`Check that this computer may connect to that address, and ask the operator whether the network runs there.`,
+  );
+}
+
+function notApproved(): AppError {
+  return refused(
+    'NETWORK_FILE_NOT_APPROVED',
+    say`The network has not approved this file. It may be forged.`,
+    say`Ask the operator for the current file, through a channel that you trust.`,
+  );
+}
+
+function refused(code: string, what: Sentence, remedy: Sentence): AppError {
+  return new AppError(code, { what, consequence: 'Your network file was kept.', remedy });
+}

@@ -1,0 +1,55 @@
+/** Takes a new network file or an invitation, for a network whose old address does not answer. */
+
+import { useState } from 'react';
+import type { ResponseOf } from '../../../electron/ipc-contract.ts';
+import type { FileView } from '../../../electron/views.ts';
+import { call } from '../../api/client.ts';
+import { useTexts } from '../../app/texts.ts';
+import { useTrader } from '../../app/trader.ts';
+import { DropZone, ErrorPanel, Notice, Stack } from '../../ui/index.ts';
+import { Disclosure } from '../my-requests/disclosure.tsx';
+
+type Outcome =
+  | { readonly kind: 'checking' }
+  | { readonly kind: 'used'; readonly network: ResponseOf<'network.useFile'> }
+  | { readonly kind: 'failed'; readonly error: Error };
+
+export function MovedNetwork() {
+  const t = useTexts('settings');
+  const hasDelegate = Boolean(useTrader()?.delegate);
+  const [outcome, setOutcome] = useState<Outcome | null>(null);
+  const take = (file: FileView) => {
+    setOutcome({ kind: 'checking' });
+    giveToEachHome(file, hasDelegate).then(
+      (network) => setOutcome({ kind: 'used', network }),
+      (error: Error) => setOutcome({ kind: 'failed', error }),
+    );
+  };
+  return (
+    <Disclosure title={t('network.moved')}>
+      <Stack gap={3}>
+        {outcome?.kind === 'checking' ? (
+          <Notice title={t('network.moved.checking')} />
+        ) : (
+          <DropZone kind="network" compact title={t('network.moved.drop')} detail={t('network.moved.help')} onFile={take} />
+        )}
+        {outcome?.kind === 'used' && (
+          <Notice kind="success" title={t('network.moved.done')}>
+            {t('network.moved.address', { name: outcome.network.name, addresses: outcome.network.addresses.join(', ') })}
+          </Notice>
+        )}
+        {outcome?.kind === 'failed' && <ErrorPanel error={outcome.error} compact />}
+      </Stack>
+    </Disclosure>
+  );
+}
+
+/** The delegate has a home of its own. Each home verifies the file by itself, so a stopped delegate does not hold up the profile. */
+async function giveToEachHome({ token: file }: FileView, hasDelegate: boolean): Promise<ResponseOf<'network.useFile'>> {
+  const own = call('network.useFile', { file });
+  const delegated = hasDelegate ? call('network.useFile', { file, ofDelegate: true }) : undefined;
+  await Promise.allSettled([own, delegated]);
+  const network = await own;
+  await delegated;
+  return network;
+}
