@@ -11,6 +11,7 @@ export const findingView = z.strictObject({
     'company-offline',
     'service-offline',
     'unreachable',
+    'not-reached',
     'clock',
     'cannot-vote',
     'share-missing',
@@ -36,14 +37,20 @@ export const findingView = z.strictObject({
 });
 export type Finding = z.infer<typeof findingView>;
 
+/** Whether other computers reach a lone node. Only `recent` is evidence that they do. A `local` node serves only its own computer. */
+export const outsideReachView = z.strictObject({ state: z.enum(['recent', 'earlier', 'never', 'local']), lastAtMs: z.int().nullable() });
+export type OutsideReach = z.infer<typeof outsideReachView>;
+
 export const networkHealthView = z.strictObject({
   trading: z.enum(['possible', 'stopped', 'unknown']),
   /** How long the oldest transaction has waited for a block. Null if no validator reports it. */
   waitedSeconds: z.int().nullable(),
   /** How many more can fail for certain, or -1 if too few work. Null if the network has no such part. */
   spare: z.strictObject({ validators: z.int().nullable(), authorities: z.int(), storage: z.int() }),
-  /** Whether trading continues if any one more company fails. Null in a network without nodes. */
+  /** Whether trading continues if any one more company fails. Null in a network with fewer than two nodes. */
   toleratesCompanyFailure: z.boolean().nullable(),
+  /** Null unless the network has exactly one node. */
+  reach: outsideReachView.nullable(),
   /** The most severe come first. */
   findings: z.array(findingView),
 });

@@ -1,7 +1,8 @@
 /** Implements `vouchsafe network health`, whose lines are also part of `node status`. */
 import { english } from '../../base/sentence.ts';
-import type { NetworkHealth } from '../../operations/network-health.ts';
-import { addResult, print } from '../output.ts';
+import type { NetworkHealth, OutsideReach } from '../../operations/network-health.ts';
+import { isoTime } from '../json-views.ts';
+import { addResult, formatSeconds, print } from '../output.ts';
 import type { HomeOptions } from '../unlock.ts';
 import { withOperator } from './with-operator.ts';
 
@@ -10,7 +11,7 @@ const severityWords = { critical: 'Critical', warning: 'Warning', info: 'Note' }
 
 export async function health(options: HomeOptions): Promise<void> {
   const seen = await withOperator(options, (call) => call('ownNetwork.health', {}));
-  addResult<'network health'>({ ...seen, findings: findingsJson(seen) });
+  addResult<'network health'>({ ...seen, reach: reachJson(seen), findings: findingsJson(seen) });
   print(...healthLines(seen));
 }
 
@@ -18,7 +19,18 @@ export function findingsJson({ findings }: NetworkHealth) {
   return findings.map((finding) => ({ ...finding, what: english(finding.what), remedy: english(finding.remedy) }));
 }
 
-export function healthLines({ trading, waitedSeconds, toleratesCompanyFailure, findings }: NetworkHealth): string[] {
+export function reachJson({ reach }: NetworkHealth) {
+  return reach && { state: reach.state, lastAt: reach.lastAtMs === null ? null : isoTime(reach.lastAtMs / 1000) };
+}
+
+function reachLine({ state, lastAtMs }: OutsideReach): string {
+  if (lastAtMs !== null) return `Last reached from outside: ${formatSeconds(BigInt(Math.floor(lastAtMs / 1000)))}.`;
+  return state === 'local'
+    ? 'Only this computer can reach the node. To change that, run `vouchsafe node move --host NAME`.'
+    : 'Not yet reached from outside.';
+}
+
+export function healthLines({ trading, waitedSeconds, toleratesCompanyFailure, reach, findings }: NetworkHealth): string[] {
   const summary = [tradingWords[trading]];
   if (trading === 'possible' && toleratesCompanyFailure === false) summary.push('The failure of a single company could now stop it.');
   if (waitedSeconds === 0) summary.push('No transaction is delayed.');
@@ -27,5 +39,5 @@ export function healthLines({ trading, waitedSeconds, toleratesCompanyFailure, f
     `${severityWords[severity]}${company === null ? '' : ` about ${company}`}: ${english(what)}`,
     `  ${english(remedy)}`,
   ]);
-  return [summary.join(' '), ...details];
+  return [summary.join(' '), ...(reach === null ? [] : [reachLine(reach)]), ...details];
 }

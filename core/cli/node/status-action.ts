@@ -1,7 +1,7 @@
 /** Implements `vouchsafe node status`. */
 import { english } from '../../base/sentence.ts';
 import { type CompanyStatus, type DiskForecast, diskOutlook, type NodeStatusView, shownState } from '../../operations/node-status.ts';
-import { findingsJson, healthLines } from '../network/health-action.ts';
+import { findingsJson, healthLines, reachJson } from '../network/health-action.ts';
 import { withOperator } from '../network/with-operator.ts';
 import { addResult, alignedRows, print, printFields } from '../output.ts';
 import { command } from '../turns.ts';
@@ -14,8 +14,9 @@ const headers = ['company', 'state', 'release', 'height', 'validators', 'storage
 export async function status(options: HomeOptions): Promise<void> {
   const seen = inEnglish(await withOperator(options, (call) => call('ownNetwork.status', {})));
   const { name, address, companies, limits, switchOff } = seen;
-  addResult<'node status'>(seen);
-  const ports = `${seen.port} for members, ${seen.validatorPort} for validators`;
+  addResult<'node status'>({ ...seen, reach: reachJson(seen) });
+  // A lone node keeps the validators' port to itself.
+  const ports = seen.reach === null ? `${seen.port} for members, ${seen.validatorPort} for validators` : `${seen.port} for members`;
   printFields({ company: name, network: seen.network ?? 'none yet', address, ports, disk: diskWords(seen.disk) });
   if (seen.authorityError !== null)
     print('', seen.authorityError, `If your node is stopped, start it with: ${command('node up', options.home)}`);

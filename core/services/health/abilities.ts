@@ -2,14 +2,14 @@
 import { signatureWindowMs } from '../../adapters/http/request-signature.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { lagMax } from '../../ledger/limits.ts';
-import type { Finding } from '../../operations/network-health.ts';
+import type { Finding, OutsideReach } from '../../operations/network-health.ts';
 import type { CopyStatus } from '../../sharing/copies.ts';
 import type { AuthorityCard, Network, NetworkNode } from '../../sharing/network-file.ts';
 import { nodeUrls } from '../../sharing/nodes/urls.ts';
 import type { Readiness } from '../../sharing/readiness.ts';
 import { type MemberStanding, median } from '../network/validator-survey.ts';
 import { type Problem, problems } from './problems.ts';
-import { type Attempt, type ReachFault, reachOfOther, reachOfOwn } from './reach.ts';
+import { type Attempt, loneNodeOf, type ReachFault, reachOfOther, reachOfOwn } from './reach.ts';
 
 type SurveyedValidator = Pick<MemberStanding, 'key' | 'state' | 'blocker' | 'isConfirmed' | 'clockSkewSeconds'>;
 
@@ -36,6 +36,8 @@ export interface ServiceSurvey {
   readonly waitingMs: number | null;
   /** Set if a listed node asks. `reachedBy` says which authorities could connect to it, by account. Older releases are missing. */
   readonly own?: { readonly account: Hex; readonly reachedBy: ReadonlyMap<Hex, boolean> } | undefined;
+  /** Set if the network's only node asks. */
+  readonly reach?: OutsideReach | undefined;
 }
 
 interface Ability {
@@ -71,6 +73,8 @@ export function authoritiesOf({
 
 export function abilitiesOf(network: Network, survey: ServiceSurvey): Abilities {
   const reported = reportedAbilities(network, survey);
+  // A lone node surveys itself over loopback, which says nothing about its port.
+  if (loneNodeOf(network) !== undefined) return reported;
   const faults = new Map<Service['company'], ReachFault | null>();
   for (const node of network.nodes ?? []) faults.set(node.name, reachOf(node, network, survey, reported));
   const withReach = <Each extends Service>(service: Each): Each => {

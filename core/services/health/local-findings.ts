@@ -12,6 +12,7 @@ import { jsonIn, putJson } from '../company/files.ts';
 import { isNode } from '../company/node-folder.ts';
 import { diskForecastIn } from './disk-forecast.ts';
 import { ledgerFindings } from './ledger-findings.ts';
+import { reachedIn, storeReached } from './outside-reach.ts';
 import { findingOf, problems } from './problems.ts';
 
 const relayedFile = 'node-findings.json';
@@ -26,6 +27,8 @@ export async function localFindingsIn(folder: string, nowMs: number): Promise<Fi
 /** A node's manager calls this, because a confined authority sees only its own home. */
 export async function relayLocalFindings(folder: string, nowMs: number): Promise<void> {
   await putJson(join(folder, 'pkg', relayedFile), await localFindingsIn(folder, nowMs));
+  const reached = await reachedIn(join(folder, 'front'));
+  if (reached !== undefined) await storeReached(join(folder, 'pkg'), reached);
 }
 
 export async function findingsAtAuthority(home: string, nowMs: number): Promise<Finding[]> {

@@ -6,11 +6,13 @@ import type { Network } from '../../sharing/network-file.ts';
 import { authorityNodeCard } from '../company/node-cards.ts';
 import type { ServiceSurvey } from './abilities.ts';
 import { findingsAtAuthority, localFindingsIn } from './local-findings.ts';
+import { reachedIn } from './outside-reach.ts';
 import { surveyServices } from './survey.ts';
 import { verdictOf } from './verdict.ts';
 
 export async function healthIn(folder: string, network: Network, clock: Clock): Promise<NetworkHealth> {
-  return verdictOf(network, await surveyFrom(join(folder, 'pkg'), network, clock), await localFindingsIn(folder, clock.nowMs()));
+  const survey = await surveyFrom(join(folder, 'pkg'), network, clock, join(folder, 'front'));
+  return verdictOf(network, survey, await localFindingsIn(folder, clock.nowMs()));
 }
 
 export async function healthAtAuthority(home: string, network: Network, clock: Clock): Promise<NetworkHealth> {
@@ -18,6 +20,7 @@ export async function healthAtAuthority(home: string, network: Network, clock: C
 }
 
 /** If the authority in `authorityHome` belongs to a node, the survey also finds out whether the others reach that node. */
-export async function surveyFrom(authorityHome: string, network: Network, clock: Clock): Promise<ServiceSurvey> {
-  return surveyServices(network, clock, (await authorityNodeCard(authorityHome))?.authority.account);
+export async function surveyFrom(authorityHome: string, network: Network, clock: Clock, reachHome = authorityHome): Promise<ServiceSurvey> {
+  const card = await authorityNodeCard(authorityHome);
+  return surveyServices(network, clock, card?.authority.account, await reachedIn(reachHome));
 }

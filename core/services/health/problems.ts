@@ -70,6 +70,12 @@ export const problems = {
       say`No other company confirms that it can connect to ${host}, port ${port}.`,
       say`The other nodes try it as soon as they answer. If they run, check that your node can connect to them.`,
     ),
+  notReached: (host: string, port: string) =>
+    problem(
+      'not-reached',
+      say`No other computer has reached your node at ${host}, port ${port}, yet. That is normal until the first member connects.`,
+      say`To test it, open an invitation on another computer. If that fails, let TCP port ${port} through your firewall and router, and check that ${host} leads to the node.`,
+    ),
   ownAddressClosed: (host: string, port: string) =>
     problem(
       'service-offline',

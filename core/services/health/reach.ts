@@ -2,8 +2,15 @@
  * Decides whether other computers can connect to a node's port for members (docs/spec/network-health.md). It is pure.
  * A node's calls to itself prove nothing: they pass no firewall, and many routers do not send them back.
  */
+import { loopbackHosts } from '../../adapters/http/server/http-service.ts';
 import { bareHost } from '../../base/hosts.ts';
+import type { OutsideReach } from '../../operations/network-health.ts';
+import type { Network, NetworkNode } from '../../sharing/network-file.ts';
+import type { Reached } from './outside-reach.ts';
 import { type Problem, problems } from './problems.ts';
+
+/** A running member asks every few seconds. */
+const RECENT_MS = 15 * 60_000;
 
 /** A recent attempt of another computer to connect to our node. */
 export interface Attempt {
@@ -36,6 +43,22 @@ export function reachOfOwn({ url, answers, hasRunningValidators }: SeenNode, att
   if (attempts.length === 0) return { kind: 'unconfirmed', problem: problems.reachUnconfirmed(...placeOf(url)) };
   const companies = attempts.map(({ company }) => company).join(', ');
   return { kind: 'closed', problem: problems.unreachable(...placeOf(url), companies) };
+}
+
+/** Returns the network's node if no other company takes part. */
+export function loneNodeOf({ nodes = [], authorities }: Network): NetworkNode | undefined {
+  return nodes.length === 1 && (authorities?.members.length ?? 1) === 1 ? nodes[0] : undefined;
+}
+
+/** A request to a former address says nothing about the present one. */
+export function outsideReachOf(url: string, reached: Reached | undefined, nowMs: number): OutsideReach {
+  if (loopbackHosts.includes(new URL(url).hostname)) return { state: 'local', lastAtMs: null };
+  if (reached?.url !== url) return { state: 'never', lastAtMs: null };
+  return { state: Math.abs(nowMs - reached.atMs) < RECENT_MS ? 'recent' : 'earlier', lastAtMs: reached.atMs };
+}
+
+export function notReached(url: string): Problem {
+  return problems.notReached(...placeOf(url));
 }
 
 /** The port is a text, because the app would group the digits of a number. */

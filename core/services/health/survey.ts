@@ -18,10 +18,17 @@ import { shareStatusOf } from '../company/authority-cards.ts';
 import { proxyClient } from '../network/proxy-clients.ts';
 import { surveyWithResponses, timeoutMs } from '../network/validator-survey.ts';
 import { authoritiesOf, type Endpoint, type ServiceSurvey } from './abilities.ts';
+import type { Reached } from './outside-reach.ts';
+import { loneNodeOf, outsideReachOf } from './reach.ts';
 import { PROBE_TIMEOUT_MS } from './readiness.ts';
 
-/** `ownAccount` names the company whose node asks. */
-export async function surveyServices(network: Network, clock: Clock, ownAccount: Hex | undefined): Promise<ServiceSurvey> {
+/** `ownAccount` names the company whose node asks, and `reached` is the record of that node's front. */
+export async function surveyServices(
+  network: Network,
+  clock: Clock,
+  ownAccount: Hex | undefined,
+  reached?: Reached,
+): Promise<ServiceSurvey> {
   const [authorities, ofAuthorities, { storage, readiness }, chain, own] = await Promise.all([
     responsesOf(authoritiesOf(network), async (card, signal) => {
       const status = await shareStatusOf(card, network, signal);
@@ -32,7 +39,9 @@ export async function surveyServices(network: Network, clock: Clock, ownAccount:
     surveyChain(network, clock),
     surveyOwnReach(network, ownAccount),
   ]);
-  return { authorities, storage, readiness: new Map([...ofAuthorities, ...readiness]), ...chain, own };
+  const loneNode = loneNodeOf(network);
+  const reach = loneNode && loneNode.account === ownAccount ? outsideReachOf(loneNode.url, reached, clock.nowMs()) : undefined;
+  return { authorities, storage, readiness: new Map([...ofAuthorities, ...readiness]), ...chain, own, reach };
 }
 
 /** Asks the other companies to connect to our node. A company that is alone has nobody to ask. */

@@ -8,6 +8,7 @@ import type { Network } from '../../sharing/network-file.ts';
 import { everyProxy } from '../../sharing/network-proxies.ts';
 import { abilitiesOf, type Service, type ServiceSurvey } from './abilities.ts';
 import { isEnough, mayWork, paceOf, type Spare, spareOf, works } from './capacity.ts';
+import { loneNodeOf } from './reach.ts';
 
 /** After a node is gone for good, its files must survive one more failure. */
 const LASTING_COPIES = 2;
@@ -20,6 +21,14 @@ interface OwnKeys {
 }
 
 export function switchOffAdvice(network: Network, survey: ServiceSurvey, own: OwnKeys): NodeStatusView['switchOff'] {
+  if (loneNodeOf(network)?.account === own.account)
+    return {
+      answer: 'no',
+      reasons: [
+        say`Your company runs this network alone, so members can neither send nor get data while the node is off.`,
+        say`A short stop, such as for an update, loses nothing. Members continue by themselves afterwards.`,
+      ],
+    };
   const abilities = abilitiesOf(network, survey);
   const isOwn = ({ key }: Service) => key !== null && [own.account, ...own.validators, ...own.storage].includes(key);
   const mayRemain = (service: Service) => mayWork(service) && !isOwn(service);

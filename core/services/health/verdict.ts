@@ -6,6 +6,7 @@ import { trustOf } from '../network/trust-view.ts';
 import { type Abilities, abilitiesOf, authoritiesOf, everyService, type ServiceSurvey } from './abilities.ts';
 import { isEnough, mayWork, paceOf, type Spare, spareOf, works } from './capacity.ts';
 import { findingOf, problems } from './problems.ts';
+import { loneNodeOf, notReached } from './reach.ts';
 
 /** Without a chain endpoint, these findings would only hide their cause. */
 export const followsFromNoChain: readonly Finding['code'][] = ['no-majority', 'no-storage', 'chain-unreadable', 'task-blocked'];
@@ -20,6 +21,8 @@ export function verdictOf(network: Network, survey: ServiceSurvey, local: readon
   const ofServices = [...shortages(possible), ...serviceFindings(abilities), ...tasksOutsideNodes(network, survey)];
   const findings = [...ofServices.filter(({ code }) => possible.endpoints >= 0 || !followsFromNoChain.includes(code)), ...local];
   if (pace !== 'normal') findings.push(findingOf(problems.waiting(waitedSeconds ?? 0), pace === 'stopped' ? 'critical' : 'warning'));
+  const loneNode = loneNodeOf(network);
+  if (loneNode !== undefined && survey.reach?.state === 'never') findings.push(findingOf(notReached(loneNode.url), 'info'));
   if (trustOf(network).contributors.length === 0) findings.push(findingOf(problems.developmentKeys, 'info'));
   const rank = ({ severity }: Finding) => findingView.shape.severity.options.indexOf(severity);
   findings.sort((left, right) => rank(left) - rank(right));
@@ -27,6 +30,7 @@ export function verdictOf(network: Network, survey: ServiceSurvey, local: readon
   const isCertain = isEnough(certain) && pace === 'normal';
   const shown = (kind: keyof Spare) => (possible[kind] < 0 ? -1 : Math.max(0, certain[kind]));
   const worksWithout = (name: string) => isEnough(spareOf(network, abilities, (service) => works(service) && service.company !== name));
+  const hasCompanies = network.nodes !== undefined && loneNode === undefined;
   return {
     trading: findings[0]?.severity === 'critical' ? 'stopped' : isCertain ? 'possible' : 'unknown',
     waitedSeconds,
@@ -35,8 +39,8 @@ export function verdictOf(network: Network, survey: ServiceSurvey, local: readon
       authorities: shown('authorities'),
       storage: Math.min(shown('storage'), shown('catalogue')),
     },
-    toleratesCompanyFailure:
-      network.nodes === undefined ? null : isCertain && authoritiesOf(network).every(({ name }) => worksWithout(name)),
+    toleratesCompanyFailure: hasCompanies ? isCertain && authoritiesOf(network).every(({ name }) => worksWithout(name)) : null,
+    reach: survey.reach ?? null,
     findings,
   };
 }

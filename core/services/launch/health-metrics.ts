@@ -26,6 +26,11 @@ export const healthGauges: readonly [string, string, (health: NetworkHealth) => 
     '1 if trading continues when any one more company fails.',
     ({ toleratesCompanyFailure }) => (toleratesCompanyFailure === null ? undefined : Number(toleratesCompanyFailure)),
   ],
+  [
+    'last_reached_timestamp_seconds',
+    'When another computer last reached a lone node at its present address, or 0.',
+    ({ reach }) => (reach === null ? undefined : (reach.lastAtMs ?? 0) / 1000),
+  ],
 ];
 
 /** By the validator's key. */

@@ -18,6 +18,7 @@ import { readNode } from '../company/node-folder.ts';
 import { companyStatuses } from '../health/company-status.ts';
 import { diskForecastIn } from '../health/disk-forecast.ts';
 import { localFindingsIn } from '../health/local-findings.ts';
+import { reachedIn } from '../health/outside-reach.ts';
 import { surveyServices } from '../health/survey.ts';
 import { switchOffAdvice } from '../health/switch-off.ts';
 import { verdictOf } from '../health/verdict.ts';
@@ -35,6 +36,7 @@ const withoutNetwork: Omit<NetworkStatus, 'findings'> = {
   waitedSeconds: null,
   spare: { validators: null, authorities: -1, storage: -1 },
   toleratesCompanyFailure: null,
+  reach: null,
   companies: [],
   limits: [],
   switchOff: { answer: 'for-now', reasons: [say`The node has no network yet. It must run to receive an invitation.`] },
@@ -63,7 +65,7 @@ async function networkStatus(home: string, card: NodeCard, clock: Clock): Promis
   if (!hasJoined(home)) return { ...withoutNetwork, findings: local.filter(({ code }) => code === 'task-blocked') };
   const { network } = await renewedNetwork(home);
   const { account, storage, validators } = networkNodeOf(card);
-  const survey = await surveyServices(network, clock, account);
+  const survey = await surveyServices(network, clock, account, await reachedIn(join(home, 'front')));
   // A founder's folder can run validators that its card does not list.
   const running = (await readChainState(home))?.own ?? [];
   return {

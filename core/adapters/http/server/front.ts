@@ -6,6 +6,7 @@ import { once } from 'node:events';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';
 import { type AddressInfo, isIP, type Socket } from 'node:net';
+import { networkInterfaces } from 'node:os';
 import { createSecureContext } from 'node:tls';
 import { bareHost, urlHost } from '../../../base/hosts.ts';
 import { say } from '../../../base/sentence.ts';
@@ -28,6 +29,8 @@ export interface FrontOptions {
   readonly card: () => Promise<unknown>;
   /** The roles' URLs on 127.0.0.1. */
   readonly routes: { readonly authority: string; readonly storage: readonly string[]; readonly chain: string };
+  /** Called for each request from another machine, with the host and port that it has dialled. */
+  readonly onOutsideRequest?: (dialled: string) => void;
   readonly log: ServiceLog;
 }
 
@@ -41,6 +44,8 @@ const requestsMax = { service: 64, chain: 128 };
  */
 const HEADERS_MAX = 100;
 const IDLE_MS = 60_000;
+/** Listing the machine's addresses is too slow for each request. */
+const OWN_ADDRESSES_MS = 10_000;
 const HANDSHAKE_MS = 10_000;
 const timeouts = { headersTimeout: 10_000, requestTimeout: 120_000, keepAliveTimeout: 5_000, connectionsCheckingInterval: 1000 };
 
@@ -58,12 +63,16 @@ export async function startFront(options: FrontOptions): Promise<RunningService>
   server.setTimeout(IDLE_MS);
   boundConnections(server, CLIENT_CONNECTIONS_MAX, reverseProxy);
   const sockets = openSockets(server);
+  const isOutside = outsideTest(reverseProxy);
   server.on('request', (request, response) => {
     const upstream = upstreams.find((candidate) => candidate.serves(request));
+    const client = clientAddress(request, reverseProxy);
+    const dialled = URL.parse(`https://${request.headers.host}`);
+    if (dialled !== null && isOutside(client, dialled)) options.onOutsideRequest?.(dialled.host);
     if (request.rawHeaders.length > 2 * HEADERS_MAX) response.writeHead(431, { connection: 'close' }).end();
     else if (request.url === nodePaths.card && request.method === 'GET') void sendCard(response, options);
     else if (upstream === undefined) response.writeHead(404).end();
-    else upstream.forward(request, response, clientAddress(request, reverseProxy));
+    else upstream.forward(request, response, client);
   });
   try {
     await once(server.listen(options.fd === undefined ? { port, host: await hostToBind(host, port) } : { fd: options.fd }), 'listening');
@@ -119,6 +128,22 @@ function clientAddress({ socket, headers }: IncomingMessage, reverseProxy: strin
   const named = String(headers['x-forwarded-for']).split(',').at(-1)?.trim() ?? '';
   const isNamed = isSameAddress(socket.remoteAddress, reverseProxy) && isIP(named) !== 0;
   return canonicalAddress(isNamed ? named : (socket.remoteAddress ?? 'unknown'));
+}
+
+/** Returns a test for clients that are neither this machine nor its reverse proxy. */
+function outsideTest(reverseProxy: string | undefined): (client: string, dialled: URL) => boolean {
+  let own = { addresses: [] as string[], atMs: Number.NEGATIVE_INFINITY };
+  return (client, dialled) => {
+    if (isIP(client) === 0 || client.startsWith('127.') || client === '::1' || isSameAddress(client, reverseProxy)) return false;
+    // Some routers send a machine's call to its own public address back, with that address as the sender.
+    if (client === bareHost(dialled.hostname)) return false;
+    if (performance.now() - own.atMs > OWN_ADDRESSES_MS) own = { addresses: ownAddresses(), atMs: performance.now() };
+    return !own.addresses.includes(client);
+  };
+}
+
+function ownAddresses(): string[] {
+  return Object.values(networkInterfaces()).flatMap((entries = []) => entries.map(({ address }) => canonicalAddress(address)));
 }
 
 async function sendCard(response: ServerResponse, { card, log }: FrontOptions): Promise<void> {

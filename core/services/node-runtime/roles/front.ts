@@ -6,6 +6,7 @@ import { type FrontOptions, startFront } from '../../../adapters/http/server/fro
 import { assert } from '../../../base/assert.ts';
 import { jsonIn, textIn } from '../../company/files.ts';
 import { frontListenOf, hostnameOf, LOOPBACK, type NodePlace } from '../../company/node-place.ts';
+import { type Reached, storeReached } from '../../health/outside-reach.ts';
 import { certificatesIn } from '../../node/certificates.ts';
 import { frontFile, frontSchema } from '../../node/role-files.ts';
 import { keepService, type Stoppable, stopAll } from '../../scheduler/kept-service.ts';
@@ -13,17 +14,30 @@ import { failureLog } from '../../scheduler/service-scheduler.ts';
 import type { RoleContext } from './context.ts';
 
 const SYSTEMD_FD = 3;
+const RECORD_MS = 60_000;
 
 export function startFrontRole(context: RoleContext): Promise<Stoppable> {
   const settings = () => textIn(join(context.home, frontFile));
+  const onReached = reachRecorder(context);
   let hasStarted = false;
   const start = async () => {
     if (hasStarted && portFromSystemd() !== undefined) return endProcess();
-    const ports = await openPorts(context);
+    const ports = await openPorts(context, onReached);
     hasStarted = true;
     return ports;
   };
   return keepService({ name: 'front', log: context.log, world: context.scheduler.world, settings, start, mustStart: true });
+}
+
+/** Returns a function that notes that `url` was reached. It stores the first request at once, and then one a minute. */
+function reachRecorder({ home, log, scheduler }: RoleContext): (url: string) => void {
+  let stored: Reached | undefined;
+  return (url) => {
+    const atMs = scheduler.world.clock.nowMs();
+    if (stored?.url === url && Math.abs(atMs - stored.atMs) < RECORD_MS) return;
+    stored = { url, atMs };
+    storeReached(join(home, 'front'), stored).catch(failureLog(log, 'reach-not-recorded'));
+  };
 }
 
 /** A socket unit can open a port that the front may not open itself, such as 443. The socket's name is its port. */
@@ -38,10 +52,14 @@ function endProcess(): Stoppable {
   return { stop: async () => undefined };
 }
 
-async function openPorts({ home, log, open }: RoleContext): Promise<Stoppable> {
+async function openPorts({ home, log, open }: RoleContext, onReached: (url: string) => void): Promise<Stoppable> {
   const settings = await jsonIn(join(home, frontFile), frontSchema);
   assert(settings !== undefined, 'the front must have its settings');
   const { places, routes, card } = settings;
+  const ownHost = new URL(card.url).host;
+  const onOutsideRequest = (dialled: string) => {
+    if (dialled === ownHost) onReached(card.url);
+  };
   const store = await open('front');
   const fronts: Stoppable[] = [];
   const stop = () => stopAll(fronts).finally(() => store.close());
@@ -68,6 +86,7 @@ async function openPorts({ home, log, open }: RoleContext): Promise<Stoppable> {
           reverseProxy,
           routes,
           card: async () => card,
+          onOutsideRequest,
           log,
         }),
       );

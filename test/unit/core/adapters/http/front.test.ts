@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import type { IncomingMessage } from 'node:http';
 import { type RequestOptions, request } from 'node:https';
+import { networkInterfaces } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { connect } from 'node:tls';
@@ -172,6 +173,18 @@ describe('a front', () => {
     for (const clients of ['192.0.2.1', '192.0.2.7, 192.0.2.1', '192.0.2.2'])
       statuses.push((await ask(`${origin}/v1/info`, { headers: { 'x-forwarded-for': clients } })).status);
     expect(statuses).toEqual(expected);
+  });
+
+  it('notes a request from another machine, and none from this one', async () => {
+    const onOutsideRequest = vi.fn();
+    await start({ reverseProxy: host, onOutsideRequest });
+    const own = Object.values(networkInterfaces()).flatMap((entries = []) => entries.map(({ address }) => address));
+    await ask(`${origin}/node`);
+    for (const client of [...own, '127.0.0.9', '::ffff:127.0.0.1', 'nobody'])
+      await ask(`${origin}/node`, { headers: { 'x-forwarded-for': client } });
+    expect(onOutsideRequest).not.toHaveBeenCalled();
+    await ask(`${origin}/node`, { headers: { 'x-forwarded-for': '192.0.2.1', host: 'Birch.example:443' } });
+    expect(onOutsideRequest.mock.calls).toEqual([['birch.example']]);
   });
 
   it('reports a stopped role as unreachable, and logs it once', async () => {

@@ -9,6 +9,7 @@ import { networkHealthView } from '../../../../../core/operations/network-health
 import type { ServiceSurvey } from '../../../../../core/services/health/abilities.ts';
 import { companyStatuses } from '../../../../../core/services/health/company-status.ts';
 import { taskFindings } from '../../../../../core/services/health/local-findings.ts';
+import { outsideReachOf } from '../../../../../core/services/health/reach.ts';
 import { switchOffAdvice } from '../../../../../core/services/health/switch-off.ts';
 import { verdictOf } from '../../../../../core/services/health/verdict.ts';
 import { surveyOf } from '../../../../../core/services/network/validator-survey.ts';
@@ -124,6 +125,28 @@ test('the reported release is the version of the package', () => {
 test.each(['abc', 'abcd', 'abcde'])('each of the companies %s may pause, unless another is offline', (names) => {
   for (const name of names) expect(scene(names).adviceFor(name)).toMatch(/^for-now/);
   expect(scene(names, 'c').adviceFor('b')).toMatch(/^no: .*too few to make blocks/);
+});
+
+test('a lone node says when it was reached, and raises no alarm if nobody has dialled it', () => {
+  const { network, survey } = scene('ab');
+  const node = { ...nodeOf('a'), validators: survey.groups.flat().map(({ key }) => key) };
+  const lone = { ...network, nodes: [node], authorities: { members: [node] } } as unknown as Network;
+  const nowMs = clockOf();
+  const healthAfter = (reached?: { url: string; atMs: number }) => {
+    const { trading, reach, findings, toleratesCompanyFailure } = verdictOf(lone, {
+      ...survey,
+      reach: outsideReachOf(node.url, reached, nowMs),
+    });
+    expect([trading, toleratesCompanyFailure]).toEqual(['possible', null]);
+    return [reach?.state, ...findings.filter(({ code }) => code !== 'development-keys').map(({ code, severity }) => `${severity} ${code}`)];
+  };
+  expect(healthAfter()).toEqual(['never', 'info not-reached']);
+  expect(healthAfter({ url: 'https://former.example', atMs: nowMs })).toEqual(['never', 'info not-reached']);
+  expect(healthAfter({ url: node.url, atMs: nowMs - 60_000 })).toEqual(['recent']);
+  for (const hours of [-1, 1]) expect(healthAfter({ url: node.url, atMs: nowMs + hours * 3600_000 })).toEqual(['earlier']);
+  expect(outsideReachOf('http://127.0.0.1:17800', undefined, nowMs).state).toBe('local');
+  const { answer, reasons } = switchOffAdvice(lone, survey, node);
+  expect([answer, reasons.map(english).join()]).toEqual(['no', expect.stringContaining('runs this network alone')]);
 });
 
 test('neither of two companies may pause', () => {
