@@ -1,4 +1,5 @@
 /** The entry point of the process that ceremony.ts starts for one job. The process exits when its parent exits. */
+import { constants, getPriority, setPriority } from 'node:os';
 import { type ErrorData, type ErrorText, isAppError } from '../../base/app-error.ts';
 import type { Sentence } from '../../base/sentence.ts';
 import { singleThreadedCurve } from '../proving/snarkjs-prover.ts';
@@ -28,6 +29,8 @@ async function perform({ job, input }: { job: JobName; input: never }): Promise<
   process.send?.({ result } satisfies Report);
 }
 
+// A job can fill all cores for many minutes, and validators on this computer must still vote in time. Its threads inherit the priority.
+setPriority(Math.max(getPriority(), constants.priority.PRIORITY_BELOW_NORMAL));
 process.once('message', (request: Parameters<typeof perform>[0]) => void perform(request).catch(reportFailure));
 process.on('uncaughtException', reportFailure);
 process.on('disconnect', () => process.exit(0));

@@ -17,8 +17,13 @@ interface Run {
 export class BackgroundStep {
   #run: Run | undefined;
 
+  /** Null unless a step runs. */
+  get progress(): Progress {
+    return this.#run?.progress ?? null;
+  }
+
   get isRunning(): boolean {
-    return this.#run !== undefined && this.#run.progress !== null;
+    return this.progress !== null;
   }
 
   has(id: string): boolean {

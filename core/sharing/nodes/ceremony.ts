@@ -3,7 +3,7 @@ import { z } from 'zod';
 import type { Hex } from '../../base/bytes.ts';
 import { authoritiesMax, networkNameMax } from '../../base/limits.ts';
 import { localizedTextShape } from '../../base/localized-text-shape.ts';
-import { type Sentence, say } from '../../base/sentence.ts';
+import { listed, type Sentence, say, sentenceOf } from '../../base/sentence.ts';
 import {
   type Ceremony,
   type CeremonyFile,
@@ -14,12 +14,15 @@ import {
   contributorSchema,
   type Hosted,
   hostedSchema,
+  progressSchema,
   usesPublicFile,
 } from '../ceremony.ts';
 import { hexOfLength } from '../enrolment.ts';
 import { planProgressSchema } from './plan-progress.ts';
 
 export const OWN_CODES_MAX = 128;
+/** A command prints a line for each change of the progress. */
+const PERCENT_STEP = 5;
 
 export const ownCodeSchema = contributorSchema.omit({ name: true });
 export type OwnCode = z.infer<typeof ownCodeSchema>;
@@ -42,6 +45,8 @@ export const reportSchema = z.object({
   hosted: hostedSchema.nullable(),
   /** The companies whose signature the host is waiting for. */
   unsigned: z.array(z.string().max(networkNameMax)).max(authoritiesMax),
+  /** The node's running computation. Releases up to 0.3.0 do not report it. */
+  progress: progressSchema.optional(),
   error: localizedTextShape(z.string().max(2000), 5).nullable(),
 });
 export type Report = z.infer<typeof reportSchema>;
@@ -59,7 +64,7 @@ export interface NodeState {
 type Contributions = Pick<Ceremony, 'contributors'>;
 
 export function listsCode({ contributors }: Contributions, phase: 1 | 2, codes: readonly OwnCode[]): boolean {
-  return contributors.some((listed) => listed.phase === phase && codes.some((own) => own.phase === phase && own.code === listed.code));
+  return contributors.some((entry) => entry.phase === phase && codes.some((own) => own.phase === phase && own.code === entry.code));
 }
 
 /** Whether a finished phase 1 is a public file, or lists one of the codes. */
@@ -87,8 +92,21 @@ export function namesOf(nodes: readonly NodeState[]): string {
   return nodes.map(({ name }) => name).join(', ');
 }
 
-/** Says how far an approved ceremony has come, and whom it waits for. */
-export function ceremonyStep({ name, report }: NodeState, nodes: readonly NodeState[]): Sentence {
+/** Says how far an approved ceremony has come, whom it waits for, and what each node is computing. */
+export function ceremonyStep(host: NodeState, nodes: readonly NodeState[]): Sentence {
+  const computations = nodes.flatMap(computationOf);
+  return computations.length === 0 ? stageOf(host, nodes) : listed([stageOf(host, nodes), ...computations], ' ');
+}
+
+/** The last report of a silent node says nothing about its present work. */
+function computationOf({ name, report, failure }: NodeState): Sentence[] {
+  if (!report?.progress || failure !== undefined) return [];
+  const { step, fraction } = report.progress;
+  const percent = Math.floor((100 * fraction) / PERCENT_STEP) * PERCENT_STEP;
+  return [say`${name}: ${sentenceOf(step)}, ${percent} %.`];
+}
+
+function stageOf({ name, report }: NodeState, nodes: readonly NodeState[]): Sentence {
   if (!report?.hosted) return say`The ceremony waits for its host, ${name}.`;
   const { hosted, unsigned } = report;
   const awaited = awaitedNodes(hosted, nodes);

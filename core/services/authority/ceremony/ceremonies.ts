@@ -105,6 +105,7 @@ export class Ceremonies {
       givenUp: store.all().flatMap(({ id, record }) => (record.ending === 'cancelled' ? id : [])),
       hosted: plan === null || plan === this.host.plan ? this.host.info().ceremony : null,
       unsigned: this.#driver.unsigned,
+      progress: this.host.step.progress ?? this.#contributor.progress,
       error: (this.#driver.task.blockingError ?? this.#contributor.task.blockingError)?.what ?? null,
     };
   }
@@ -130,7 +131,8 @@ export class Ceremonies {
     const nodes = this.#parts.reports.nodes(null);
     const awaited = awaitedNodes(open, nodes).filter(({ isTooOld }) => !isTooOld);
     const working = awaited.find(({ failure }) => failure === undefined);
-    if (working !== undefined) return { step: say`Waiting for the node of ${working.name}`, fraction: 0 };
+    if (working !== undefined)
+      return { step: say`Waiting for the node of ${working.name}`, fraction: working.report?.progress?.fraction ?? 0 };
     if (this.host.step.isRunning) return { step: say`Waiting for the host`, fraction: 0 };
     const lacksOwn = withAccount(awaited, this.#context.keys.account.address) !== undefined;
     if (lacksOwn || nodes.length - awaited.length < majorityOf(nodes.length)) throw nodesMissing(awaited);

@@ -9,7 +9,8 @@ import { CeremonyClient } from '../../../adapters/http/clients/ceremony.ts';
 import { keySigner } from '../../../adapters/http/request-signature.ts';
 import { isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
-import { keysId, TURN_MS } from '../../../sharing/ceremony.ts';
+import type { Sentence } from '../../../base/sentence.ts';
+import { keysId, type Progress, TURN_MS } from '../../../sharing/ceremony.ts';
 import { hexOfLength } from '../../../sharing/enrolment.ts';
 import type { AuthorityCard } from '../../../sharing/network-file.ts';
 import { contributorNameOf, listsCode, OWN_CODES_MAX, type OwnCode, ownCodeSchema, trustsPowers } from '../../../sharing/nodes/ceremony.ts';
@@ -33,6 +34,8 @@ type Contribution = z.infer<typeof recordSchema>;
 
 export class NodeContributor {
   readonly task: Task;
+  /** Null unless this node is contributing. */
+  progress: Progress = null;
   readonly #context: AuthorityContext;
   readonly #space: Workspace;
   /** The inviting hosts, oldest first. A host repeats its invitation until it has the contribution. */
@@ -85,6 +88,8 @@ export class NodeContributor {
     } catch (error) {
       // After another contributor's turn, the host invites this node again.
       if (!planChanged.aborted && !isAppError(error, 'CEREMONY_BUSY')) throw error;
+    } finally {
+      this.progress = null;
     }
     // If the host invites no more, the next run deletes the files.
     return RETRY_MS_MAX;
@@ -101,7 +106,10 @@ export class NodeContributor {
     if (open.phase === 2 && !trustsPowers(open, codes)) throw foreignPowers();
     const name = contributorNameOf(withAccount(network.authorities?.members, keys.account.address)?.name ?? '');
     const store = ({ phase, code }: OwnCode) => this.#store({ phase, code, host: host.account, plan });
-    const { phase, code } = await addContribution({ open, client, space: this.#space, name, store }, { signal });
+    const onProgress = (step: Sentence, fraction: number) => {
+      this.progress = { step, fraction: Math.min(fraction, 1) };
+    };
+    const { phase, code } = await addContribution({ open, client, space: this.#space, name, store }, { signal, onProgress });
     log({ event: 'ceremony-contributed', data: { phase, code } });
   }
 

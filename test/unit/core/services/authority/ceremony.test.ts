@@ -1,14 +1,14 @@
 /** Which proving keys a node signs, and what a ceremony's plan covers. */
 import { describe, expect, test } from 'vitest';
 import { nameEffect } from '../../../../../core/adapters/chain/call-effects.ts';
-import { english } from '../../../../../core/base/sentence.ts';
+import { english, say } from '../../../../../core/base/sentence.ts';
 import type { CeremonyHost } from '../../../../../core/services/authority/ceremony/host.ts';
 import { requireCheckedKeys } from '../../../../../core/services/authority/ceremony/policy.ts';
 import { proposedKeysCheck } from '../../../../../core/services/authority/ceremony/proposed-keys.ts';
 import { signPiece } from '../../../../../core/sharing/authorities/changes/document.ts';
 import { type Contributor, contributionCode, contributorName, digestOf } from '../../../../../core/sharing/ceremony.ts';
 import { networkFileHash, readNetworkFile, type TradeMarket } from '../../../../../core/sharing/network-file.ts';
-import { contributorNameOf, fulfilsPlan, type NodeState } from '../../../../../core/sharing/nodes/ceremony.ts';
+import { ceremonyStep, contributorNameOf, fulfilsPlan, type NodeState } from '../../../../../core/sharing/nodes/ceremony.ts';
 import { type Plan, planId, stepSupport } from '../../../../../core/sharing/nodes/plan.ts';
 import { effectsOf, sharedContentOf } from '../../../../../core/sharing/nodes/plan-effects.ts';
 import { missingApprovals, nextStep } from '../../../../../core/sharing/nodes/plan-steps.ts';
@@ -103,6 +103,17 @@ describe("a ceremony's plan", () => {
     for (const position of ofBothPhases.contributors.keys())
       expect(fulfilsPlan({ powers, contributors: ofBothPhases.contributors.toSpliced(position, 1) }, null, nodes)).toBe(false);
   });
+});
+
+test("the step of a ceremony shows each node's computation, but not that of a silent or older node", () => {
+  const report = { codes: [], givenUp: [], hosted: null, unsigned: [], error: null };
+  const progress = { step: say`Beginning phase 1`, fraction: 0.479 };
+  const host: NodeState = { name: 'Alder', account: '0xa', report: { ...report, progress } };
+  const silent: NodeState = { ...host, name: 'Birch', failure: say`The chain does not answer.` };
+  const older: NodeState = { name: 'Cedar', account: '0xc', report };
+  expect(english(ceremonyStep(host, [host, silent, older]))).toBe(
+    'The ceremony waits for its host, Alder. Alder: Beginning phase 1, 45 %.',
+  );
 });
 
 test.each([
