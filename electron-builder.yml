@@ -95,6 +95,9 @@ fileAssociations:
   - ext: vouchsafe-share
     name: Vouchsafe invitation
     mimeType: application/x-vouchsafe-share
+  - ext: vouchsafe-invitation
+    name: Vouchsafe network invitation
+    mimeType: application/x-vouchsafe-invitation
 
 # The publisher sets VOUCHSAFE_UPDATE_URL. Without it the app never updates.
 publish: null

@@ -8,6 +8,7 @@
 import { z } from 'zod';
 import { networkNameMax, proxiesMax, sessionTokenLengthMax } from '../core/base/limits.ts';
 import { importOptionsSchema } from '../core/dataset/import/options.ts';
+import { connectionTestView } from '../core/operations/connection.ts';
 import { delegateName, delegateView } from '../core/operations/delegates.ts';
 import { authorityAddresses, host, nodePorts, port } from '../core/operations/founding.ts';
 import { roleRequestView } from '../core/operations/identity.ts';
@@ -36,6 +37,7 @@ import {
 import { sharePlanView, shareView } from '../core/operations/shares.ts';
 import { operations } from '../core/operations/table.ts';
 import { backupRhythm, daySpans, scheduleView } from '../core/operations/unattended.ts';
+import { statedName } from '../core/sharing/admission.ts';
 import { templateSchema } from '../core/sharing/listings/template.ts';
 import {
   appView,
@@ -52,6 +54,8 @@ import {
 
 const main = operationsIn('main');
 const mainEvenLocked = operationsIn('main', { whileLocked: true });
+/** A newcomer sees its file and tests the connection before it chooses how to protect its keys. */
+const mainAtFirstStart = operationsIn('main', { atFirstStart: true });
 const data = operationsIn('data');
 
 type WithNetwork<Request> = Request extends z.ZodObject<infer Shape> ? z.ZodObject<Shape & typeof networkRef.shape> : never;
@@ -78,10 +82,21 @@ const pendingLinkView = z.strictObject({
   target: z.union([z.strictObject({ about: aboutView }), z.strictObject({ listing: listingName })]),
 });
 export type PendingLinkView = z.infer<typeof pendingLinkView>;
-/** What the file of an invitation claims. `profiles` are this installation's members of its network. */
+/** What the file of an invitation claims. The admission itself is a secret, and stays in the main process. */
+const networkInvitationView = z.strictObject({
+  id: localId,
+  networkName: line(80),
+  /** This installation's profiles in that network. */
+  profiles: z.array(localId),
+  from: statedName.nullable(),
+  invitee: statedName.nullable(),
+  hasAdmission: z.boolean(),
+});
+export type NetworkInvitationView = z.infer<typeof networkInvitationView>;
+/** The invitation to a share. */
 const pendingInvitationView = sharePlanView
   .pick({ kind: true, title: true, price: true, fromMs: true, untilMs: true })
-  .extend({ id: localId, networkName: line(80), profiles: z.array(localId) });
+  .extend(networkInvitationView.shape);
 export type PendingInvitationView = z.infer<typeof pendingInvitationView>;
 
 const linkRef = z.strictObject({ id: localId });
@@ -113,16 +128,22 @@ export const contract = {
   // Links and invitations that wait for the user. The first two calls work before the first start, and do nothing in a locked app.
   'app.links': mainEvenLocked.query(
     nothing,
-    z.strictObject({ links: z.array(pendingLinkView), invitations: z.array(pendingInvitationView) }),
+    z.strictObject({
+      links: z.array(pendingLinkView),
+      invitations: z.array(pendingInvitationView),
+      networkInvitations: z.array(networkInvitationView),
+    }),
   ),
   'app.discardLink': mainEvenLocked.action(linkRef, done),
   'clock.show': main.query(nothing, z.strictObject({ jumpedDays: z.int() })),
   'clock.confirm': main.action(nothing, done),
-  'link.openFile': main.action(z.strictObject({ file: fileToken }), done),
+  'link.openFile': mainAtFirstStart.action(z.strictObject({ file: fileToken }), done),
   /** Selects the network file that an invitation carries. */
-  'link.networkFile': main.query(linkRef, fileView),
+  'link.networkFile': mainAtFirstStart.query(linkRef, fileView),
   /** Gives an invitation to a profile, which becomes the active one. */
   'link.accept': main.action(linkRef.extend({ profileId: localId }), shareView.pick({ shareId: true })),
+  /** Gives the admission in an invitation to the active profile, whose application waits. */
+  'link.admit': main.action(linkRef, done),
   /** Moves the active profile's invitations to feeds into its delegate. */
   'link.handOver': main.action(nothing, done),
   /** `fleet.check` and `fleet.add` for the feed of an invitation, whose link the window must not see. */
@@ -157,7 +178,8 @@ export const contract = {
       realName: line(200).trim().min(1),
       contact: line(300).trim().min(1),
       roles: z.array(roleName).min(1),
-      network: z.union([z.strictObject({ file: fileToken }), z.strictObject({ own: localId })]),
+      /** `invitation` is the id of a waiting invitation. The application carries its admission, if it has one. */
+      network: z.union([z.strictObject({ file: fileToken }), z.strictObject({ own: localId }), z.strictObject({ invitation: localId })]),
       /**
        * If true, the app asks for an existing recovery phrase in the secret window.
        * The app then rebuilds the profile's history from the chain and the proxies.
@@ -193,7 +215,7 @@ export const contract = {
 
   // Files
   /** Shows a dialog for choosing files. Returns an empty list if the user cancels. Only the kind `data` allows several files. */
-  'file.choose': main.action(
+  'file.choose': mainAtFirstStart.action(
     z.strictObject({ kind: z.enum(['data', 'network', 'invitation', 'validator', 'pem', 'backup', 'powers', 'template']) }),
     z.array(fileView),
   ),
@@ -201,7 +223,7 @@ export const contract = {
    * Registers a file that the user dropped on the window. Only the preload script may call this channel.
    * That script gets `path` from Electron, so a page cannot pass a path of its choice.
    */
-  'file.dropped': main.action(z.strictObject({ path: z.string().min(1).max(4096) }), fileView),
+  'file.dropped': mainAtFirstStart.action(z.strictObject({ path: z.string().min(1).max(4096) }), fileView),
   /** Shows a save dialog and writes an account statement. The path is null if the user cancels. */
   'file.saveStatement': main.action(z.strictObject({ format: z.enum(['csv', 'html', 'pdf']), statement: statementView }), savedFile),
   /** Shows a save dialog and writes a picture of the viewer. The prefix is the signature of PNG files. */
@@ -216,7 +238,9 @@ export const contract = {
   'file.sample': main.action(nothing, fileView),
   /** Selects a file that the watched folder lists, for an import by hand. */
   'file.watched': main.action(z.strictObject({ name: z.string().max(255) }), fileView),
-  'file.readNetwork': main.query(z.strictObject({ file: fileToken }), networkFileView),
+  'file.readNetwork': mainAtFirstStart.query(z.strictObject({ file: fileToken }), networkFileView),
+  /** Contacts the hosts in a network file. It sends no name, token or key. */
+  'file.testNetwork': mainAtFirstStart.action(z.strictObject({ file: fileToken }), connectionTestView),
   'file.readTemplate': main.query(z.strictObject({ file: fileToken }), templateSchema),
   'file.readValidator': main.query(z.strictObject({ file: fileToken }), listedValidatorView),
   'file.inspect': data.task(

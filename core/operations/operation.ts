@@ -11,6 +11,8 @@ type AppProcess = 'main' | 'vault' | 'delegate' | 'data' | 'operator';
 export interface WindowRules {
   /** Whether a window may call while the app is locked. Such a call must not involve the user's data. */
   readonly whileLocked?: boolean;
+  /** Whether a window may call before the installation has its key. A locked app still refuses the call. */
+  readonly atFirstStart?: boolean;
   /** Makes the call a task, which the app lists with its progress. The value says whether the user can cancel it. */
   readonly cancellable?: boolean;
   /** The app shows a save dialog that suggests this name, and adds the chosen `path` to the request. */

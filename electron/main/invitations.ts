@@ -1,19 +1,24 @@
-/** Carries the invitation to a share from its file to a profile's vault, and that of a feed on to the profile's delegate. */
+/**
+ * Carries an invitation from its file to a profile's vault, and that of a feed on to the profile's delegate.
+ * Invariant: its secrets, such as the admission, reach neither a window nor a log.
+ */
 
 import { join } from 'node:path';
 import { AppError, isAppError } from '../../core/base/app-error.ts';
 import { createQueue } from '../../core/base/task-queue.ts';
 import type { OperationName, RequestOf, ResponseOf } from '../../core/operations/table.ts';
 import { viewOfError } from '../../core/services/hosting/link.ts';
-import { readInvitation } from '../../core/sharing/listings/invitation.ts';
+import { readJoiningFile } from '../../core/sharing/joining-file.ts';
+import { invitationText, readInvitation } from '../../core/sharing/listings/invitation.ts';
 import { linkOf } from '../../core/sharing/listings/link.ts';
-import { events, type PendingInvitationView } from '../ipc-contract.ts';
+import { events, type NetworkInvitationView, type PendingInvitationView } from '../ipc-contract.ts';
+import type { CallContext } from './call-routing.ts';
 import type { Delegates } from './delegates.ts';
 import type { Installation } from './installation.ts';
 import { networkIdentity, networkOf, readNetworkText } from './network-files.ts';
 import type { PendingLink, PendingLinks } from './pending-links.ts';
 import type { UserPlaces } from './places.ts';
-import { type Profiles, vaultId } from './profiles.ts';
+import { type Newcomer, type Profiles, vaultId } from './profiles.ts';
 import type { Services } from './supervisor.ts';
 
 type NamedMachine = Omit<RequestOf<'fleet.add'>, 'listing'>;
@@ -23,7 +28,7 @@ interface InvitationPorts {
   readonly installation: Installation;
   readonly places: UserPlaces;
   readonly services: Pick<Services, 'call'>;
-  readonly profiles: Pick<Profiles, 'startVault'>;
+  readonly profiles: Pick<Profiles, 'startVault' | 'create'>;
   readonly delegates: Pick<Delegates, 'of' | 'funded'>;
   log(line: string): void;
 }
@@ -39,24 +44,57 @@ export class Invitations {
   /** Checks a file, and keeps it until the user decides. It contacts nobody. @throws AppError `INVITATION_UNREADABLE`, `NETWORK_FILE_*` */
   async open(path: string): Promise<void> {
     const text = await readNetworkText(path);
-    await networkOf(readInvitation(text).network);
-    await this.#ports.links.add('invitation', text);
+    const file = readJoiningFile(text);
+    if (file.kind === 'network') throw noInvitation();
+    await networkOf(file.network);
+    await this.#ports.links.add(file.kind === 'share' ? 'invitation' : 'network-invitation', text);
   }
 
-  async viewOf({ id, text }: PendingLink): Promise<PendingInvitationView> {
-    const { share, network } = readInvitation(text);
-    const { kind, title, price, fromMs, untilMs } = share;
+  async viewOf({ id, text }: PendingLink): Promise<NetworkInvitationView> {
+    const { network, admission, from = null, invitee = null } = readJoiningFile(text);
     const networkName = (await networkOf(network)).network.name;
-    return { id, kind, title, price, fromMs, untilMs, networkName, profiles: await this.#profilesIn(network) };
+    return { id, networkName, profiles: await this.#profilesIn(network), from, invitee, hasAdmission: admission !== undefined };
+  }
+
+  async shareViewOf(link: PendingLink): Promise<PendingInvitationView> {
+    const { kind, title, price, fromMs, untilMs } = readInvitation(link.text).share;
+    return { ...(await this.viewOf(link)), kind, title, price, fromMs, untilMs };
   }
 
   async networkFile(id: string): Promise<string> {
-    return readInvitation(await this.#textOf(id)).network;
+    return readJoiningFile(await this.#textOf(id)).network;
+  }
+
+  /** Creates a profile in the invitation's network. The invitation to a share then still waits for {@link accept}. */
+  async join(id: string, newcomer: Newcomer, context: CallContext): Promise<{ profileId: string }> {
+    const { network, admission } = readJoiningFile(await this.#textOf(id));
+    const created = await this.#ports.profiles.create(newcomer, { text: network, admission }, context);
+    await this.#forgetAdmission(id);
+    return created;
+  }
+
+  /** Adds the invitation's admission to a profile's waiting application. A member leaves it unused. */
+  async admit(id: string, profile: string): Promise<void> {
+    const { profiles, services, installation } = this.#ports;
+    const { admission } = readJoiningFile(await this.#textOf(id));
+    if (admission === undefined) return;
+    await services.call(await profiles.startVault(installation.profile(profile).id), 'addAdmission', admission);
+    await this.#forgetAdmission(id);
+  }
+
+  /** An admission works once, and the operator sees each further attempt. */
+  async #forgetAdmission(id: string): Promise<void> {
+    const { links } = this.#ports;
+    const link = (await links.all()).find((each) => each.id === id);
+    if (link?.kind !== 'invitation') return links.remove(id);
+    const { share, network, from, invitee } = readInvitation(link.text);
+    await links.replace(id, invitationText(share, network, { from, invitee }));
   }
 
   /** Agrees to no price or terms. Anybody can edit the file, so the window asks for consent once it has the signed listing. */
   async accept(id: string, profile: string): Promise<{ shareId: string }> {
     const { profiles, links, installation } = this.#ports;
+    await this.admit(id, profile);
     const invitation = await this.#textOf(id);
     const viaDelegate = readInvitation(invitation).share.kind === 'feed';
     const vault = await profiles.startVault(installation.profile(profile).id);
@@ -134,4 +172,12 @@ export class Invitations {
   #ask<Name extends OperationName>(service: string, name: Name, request: RequestOf<Name>): Promise<ResponseOf<Name>> {
     return this.#ports.services.call(service, name, request);
   }
+}
+
+function noInvitation(): AppError {
+  return new AppError('INVITATION_UNREADABLE', {
+    what: 'This file is no invitation.',
+    consequence: 'Nothing was changed.',
+    remedy: 'Choose another file, or ask the sender to send the invitation again.',
+  });
 }

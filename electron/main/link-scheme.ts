@@ -12,8 +12,8 @@ export function linkAmong(argv: readonly string[]): string | undefined {
 
 /** Returns the absolute path of an invitation. A Linux desktop may pass a `file:` URL. */
 export function invitationAmong(argv: readonly string[], workingFolder: string): string | undefined {
-  // This file loads before the first paint, so it does not import the extension with the invitation's schema.
-  const file = argv.find((argument) => !argument.startsWith('-') && argument.toLowerCase().endsWith('.vouchsafe-share'));
+  // This file loads before the first paint, so it does not import the extensions with the invitations' schemas.
+  const file = argv.find((argument) => !argument.startsWith('-') && /\.vouchsafe-(?:share|invitation)$/i.test(argument));
   if (file === undefined) return undefined;
   try {
     return fileURLToPath(file);

@@ -13,6 +13,7 @@ import { statementCsv } from '../../core/operations/statement-file.ts';
 import { statementPage } from '../../core/operations/statement-page.ts';
 import type { SubscriptionView } from '../../core/operations/subscriptions.ts';
 import { endSchedule, scheduleView } from '../../core/services/company/backup-schedule.ts';
+import { NETWORK_INVITATION_EXTENSION } from '../../core/sharing/joining-file.ts';
 import { INVITATION_EXTENSION } from '../../core/sharing/listings/invitation.ts';
 import { readTemplate } from '../../core/sharing/listings/template.ts';
 import type { RequestOf } from '../ipc-contract.ts';
@@ -43,6 +44,7 @@ import { type Profiles, proverId } from './profiles.ts';
 import type { Recovery } from './recovery.ts';
 import { trySample } from './sample.ts';
 import type { ServiceLogs } from './service-logs.ts';
+import { askOnce } from './short-lived-service.ts';
 import { setStartAtLogin } from './start-at-login.ts';
 import type { Services } from './supervisor.ts';
 import type { Tasks } from './tasks.ts';
@@ -84,9 +86,9 @@ const filtersOf: Record<RequestOf<'file.choose'>['kind'], Electron.FileFilter[]>
     { name: 'CSV, Excel, Parquet, JSON, ZIP, gzip', extensions: [...dataEndings, ...archiveEndings] },
     { name: '*', extensions: ['*'] },
   ],
-  network: [{ name: 'Vouchsafe', extensions: ['json', INVITATION_EXTENSION] }],
+  network: [{ name: 'Vouchsafe', extensions: ['json', INVITATION_EXTENSION, NETWORK_INVITATION_EXTENSION] }],
   invitation: [
-    { name: 'Vouchsafe', extensions: [INVITATION_EXTENSION] },
+    { name: 'Vouchsafe', extensions: [INVITATION_EXTENSION, NETWORK_INVITATION_EXTENSION] },
     { name: '*', extensions: ['*'] },
   ],
   validator: [{ name: 'JSON', extensions: ['json'] }],
@@ -149,7 +151,8 @@ function appHandlers(parts: HandlerParts): MainHandlers {
 function linkHandlers({ links, invitations, installation, profiles, files, lock }: HandlerParts): MainHandlers {
   return {
     'app.links': async () => {
-      const { link = [], invitation = [] } = Object.groupBy(lock.state === 'locked' ? [] : await links.all(), ({ kind }) => kind);
+      const waiting = Object.groupBy(lock.state === 'locked' ? [] : await links.all(), ({ kind }) => kind);
+      const { link = [], invitation = [], 'network-invitation': toNetworks = [] } = waiting;
       const { activeProfile } = installation.state;
       const roles = activeProfile === null ? [] : installation.profile(activeProfile).roles;
       return {
@@ -157,7 +160,8 @@ function linkHandlers({ links, invitations, installation, profiles, files, lock 
           const target = readLink(text, roles);
           return 'invitation' in target ? [] : { id, target };
         }),
-        invitations: await Promise.all(invitation.map((each) => invitations.viewOf(each))),
+        invitations: await Promise.all(invitation.map((each) => invitations.shareViewOf(each))),
+        networkInvitations: await Promise.all(toNetworks.map((each) => invitations.viewOf(each))),
       };
     },
     'app.discardLink': async ({ id }) => {
@@ -166,6 +170,7 @@ function linkHandlers({ links, invitations, installation, profiles, files, lock 
     'link.openFile': ({ file }) => invitations.open(files.get(file).path),
     'link.networkFile': async ({ id }) => files.addText('network.json', await invitations.networkFile(id)),
     'link.accept': ({ id, profileId }) => invitations.accept(id, profileId),
+    'link.admit': ({ id }) => invitations.admit(id, profiles.activeId()),
     'link.checkMachine': async ({ file, ...machine }) =>
       invitations.checkMachine(profiles.activeId(), await files.text(file, readNetworkText), machine),
     'link.addMachine': async ({ file, ...machine }) =>
@@ -206,7 +211,8 @@ function lockHandlers(parts: HandlerParts): MainHandlers {
 function profileHandlers(parts: HandlerParts): MainHandlers {
   const { installation, services, networks, profiles, places, backups, files } = parts;
   return {
-    'profile.create': (request, context) => profiles.create(request, context),
+    'profile.create': ({ network, ...newcomer }, context) =>
+      'invitation' in network ? parts.invitations.join(network.invitation, newcomer, context) : profiles.create(newcomer, network, context),
     'profile.restore': ({ file }, context) => profiles.restore(file, context),
     'profile.replaceDelegate': () => parts.delegates.replace(profiles.activeId()),
     'profile.addRole': ({ role }, context) => profiles.addRole(role, context),
@@ -271,6 +277,7 @@ function fileHandlers(parts: HandlerParts): MainHandlers {
       });
     },
     'file.readNetwork': async ({ file }) => viewOfNetworkFile(await networkText(file)),
+    'file.testNetwork': async ({ file }) => askOnce('connection-test', 'test', await networkText(file)),
     'file.readTemplate': async ({ file }) => readTemplate(await networkText(file)),
     'file.readValidator': async ({ file }) => viewOfValidatorFile(await networkText(file)),
   };

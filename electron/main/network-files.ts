@@ -9,7 +9,7 @@ import { AppError } from '../../core/base/app-error.ts';
 import { tryParseJson } from '../../core/base/json.ts';
 import { decodeText } from '../../core/base/typed-text.ts';
 import { type ListedValidatorView, listedValidatorView } from '../../core/operations/operator-views.ts';
-import { invitationIn } from '../../core/sharing/listings/invitation.ts';
+import { readJoiningFile } from '../../core/sharing/joining-file.ts';
 import type { Network } from '../../core/sharing/network-file.ts';
 import type { ResponseOf } from '../ipc-contract.ts';
 import { unreadable } from './files.ts';
@@ -48,10 +48,9 @@ export async function readNetworkText(path: string): Promise<string> {
   }
 }
 
-/** Reads a chosen network file or validator file. The invitation to a share serves as its network's file. */
+/** Reads a chosen network file or validator file. An invitation serves as its network's file. */
 export async function readChosenText(path: string): Promise<string> {
-  const text = await readNetworkText(path);
-  return invitationIn(text)?.network ?? text;
+  return readJoiningFile(await readNetworkText(path)).network;
 }
 
 /** @throws AppError `NETWORK_FILE_*` */

@@ -17,7 +17,8 @@ import { newLocalId } from './tasks.ts';
 /** Any web page can open links, so they never displace invitations. */
 const PER_KIND_MAX = 10;
 
-const pendingLink = z.object({ id: localId, kind: z.enum(['link', 'invitation']), text: z.string() });
+/** An `invitation` is one to a share. */
+const pendingLink = z.object({ id: localId, kind: z.enum(['link', 'invitation', 'network-invitation']), text: z.string() });
 export type PendingLink = z.infer<typeof pendingLink>;
 const fileSchema = z.union([z.object({ sealed: z.base64() }), z.object({ plain: z.string() })]);
 
@@ -50,6 +51,10 @@ export class PendingLinks {
       const displaced = links.filter((link) => link.kind === kind).slice(PER_KIND_MAX);
       return links.filter((link) => !displaced.includes(link));
     });
+  }
+
+  replace(id: string, text: string): Promise<void> {
+    return this.#change((links) => links.map((link) => (link.id === id ? { ...link, text } : link)));
   }
 
   remove(id: string): Promise<void> {

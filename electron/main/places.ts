@@ -19,7 +19,7 @@ export function preloadScript(window: 'main' | 'secret'): string {
 }
 
 /** Returns the entry file of a utility process. */
-export function serviceProgram(kind: ServiceKind | 'node-role' | 'unseal' | 'backup'): string {
+export function serviceProgram(kind: ServiceKind | 'node-role' | 'unseal' | 'backup' | 'connection-test'): string {
   return join(root, 'electron', 'processes', `${kind}.ts`);
 }
 

@@ -8,8 +8,9 @@ import { randomInt } from 'node:crypto';
 import { z } from 'zod';
 import { AppError, cancelled, isAppError } from '../../core/base/app-error.ts';
 import { say } from '../../core/base/sentence.ts';
-import type { RoleRequestView } from '../../core/operations/identity.ts';
+import type { AdmissionView, RoleRequestView } from '../../core/operations/identity.ts';
 import { address, applicationIdText, type RoleName, roleName } from '../../core/operations/shapes.ts';
+import type { Admission } from '../../core/sharing/admission.ts';
 import type { RequestOf, ResponseOf, SecretPurpose } from '../ipc-contract.ts';
 import type { CallContext } from './call-routing.ts';
 import type { Installation } from './installation.ts';
@@ -75,7 +76,15 @@ export interface NewProfile {
    */
   readonly ownNetwork: string | null;
   readonly phrase: PhraseWay;
+  readonly admission?: Admission | undefined;
 }
+
+/** What the user has typed into the form of a new profile. */
+export type Newcomer = Omit<RequestOf<'profile.create'>, 'network'>;
+
+/** A chosen file, a network of this installation, or the content of an invitation. */
+type NetworkSource =
+  { readonly file: string } | { readonly own: string } | { readonly text: string; readonly admission: Admission | undefined };
 
 /** A profile to restore, whose details the network knows. */
 type KnownProfile = Pick<NewProfile, 'networkFile' | 'ownNetwork'> & { readonly phrase: 'entered' };
@@ -191,21 +200,15 @@ export class Profiles {
     }
   }
 
-  async create(request: RequestOf<'profile.create'>, context: CallContext): Promise<ResponseOf<'profile.create'>> {
-    const { name, realName, contact, roles, network, restore } = request;
-    const profileId = await this.make(
-      {
-        name,
-        realName,
-        contact,
-        roles,
-        networkFile: 'own' in network ? await this.#ports.networks.networkFile(network.own) : await this.#ports.networkText(network.file),
-        ownNetwork: 'own' in network ? network.own : null,
-        phrase: restore ? 'entered' : 'shown',
-      },
-      context,
-    );
+  async create({ restore, ...person }: Newcomer, source: NetworkSource, context: CallContext): Promise<ResponseOf<'profile.create'>> {
+    const profileId = await this.make({ ...person, ...(await this.#networkFrom(source)), phrase: restore ? 'entered' : 'shown' }, context);
     return { profileId };
+  }
+
+  async #networkFrom(source: NetworkSource): Promise<Pick<NewProfile, 'networkFile' | 'ownNetwork' | 'admission'>> {
+    if ('own' in source) return { networkFile: await this.#ports.networks.networkFile(source.own), ownNetwork: source.own };
+    if ('file' in source) return { networkFile: await this.#ports.networkText(source.file), ownNetwork: null };
+    return { networkFile: source.text, ownNetwork: null, admission: source.admission };
   }
 
   /** Restores a profile from its recovery phrase alone. @throws AppError `MEMBER_UNKNOWN` */
@@ -355,12 +358,17 @@ export class Profiles {
    */
   async #enrol(vault: string, profile: NewProfile, reportProgress: (step: string, fraction: number) => void): Promise<void> {
     const { services, networks, log } = this.#ports;
-    const { realName, contact, roles, ownNetwork } = profile;
+    const { realName, contact, roles, ownNetwork, admission } = profile;
     try {
       reportProgress('apply', 0.45);
-      await services.call(vault, 'identity.apply', { realName, contact, roles });
-      // If the network runs elsewhere, its operator must approve the application first.
-      if (ownNetwork === null) return;
+      const { state } = await services.call<AdmissionView>(vault, 'identity.apply', { realName, contact, roles, admission });
+      if (ownNetwork === null) {
+        // Without an admission, the operator must approve first. The vault then enrols by itself.
+        if (state !== 'approved') return;
+        reportProgress('enrol', 0.7);
+        await services.call(vault, 'enrolFirst', {});
+        return;
+      }
       reportProgress('approve', 0.6);
       const operator = await networks.operatorOf(ownNetwork);
       const { applicationId } = summaryResponse.parse(await services.call(vault, 'summary', {}));

@@ -17,9 +17,9 @@ export function useInvitation(): InvitationView | null {
   return useContext(InvitationState);
 }
 
-/** Returns the links and the invitations to shares that wait for the user, newest first. */
+/** Returns the links and the invitations that wait for the user, newest first. */
 export function usePendingLinks() {
-  return useCall('app.links', {}).data ?? { links: [], invitations: [] };
+  return useCall('app.links', {}).data ?? { links: [], invitations: [], networkInvitations: [] };
 }
 
 export const discardLink = (id: string): void => void call('app.discardLink', { id }).catch(toastError);

@@ -1,13 +1,24 @@
-/** Shows on every screen why the app could not send the application, or enrol or renew the profile's pseudonyms. */
+/** Shows on every screen why the app could not send the application, use an admission, or enrol or renew the pseudonyms. */
 import { useAction, useCall } from '../api/client.ts';
 import { ErrorPanel, Notice } from '../ui/index.ts';
 import styles from './shell.module.css';
-import { useTexts } from './texts.ts';
+import { useLocalizedText, useTexts } from './texts.ts';
 
 export function MembershipProblem() {
   const ofSettings = useTexts('settings');
   const identity = useCall('identity.get', {}).data;
   const renew = useAction('identity.renew');
+  const inWords = useLocalizedText();
+  if (identity?.admissionProblem && !identity.problem) {
+    const { what, consequence, remedy } = identity.admissionProblem;
+    return (
+      <div className={styles.failing}>
+        <Notice kind="warning" title={inWords(what)}>
+          {inWords(consequence)} {inWords(remedy)}
+        </Notice>
+      </div>
+    );
+  }
   if (!identity?.problem) return null;
   // The connection's own notices name the host that does not answer.
   if (identity.state === 'sending' && identity.problem.code === 'SERVICE_UNREACHABLE')

@@ -4,6 +4,7 @@ import { useState } from 'react';
 import { useLocation } from 'wouter';
 import type { PendingLinkView } from '../../electron/ipc-contract.ts';
 import { useCall } from '../api/client.ts';
+import { NetworkInvitationDialog } from '../features/first-start/invitation-dialog.tsx';
 import { AddRoleDialog } from '../features/roles/add-role.tsx';
 import { InvitationDialog } from '../features/shares/invitation-dialog.tsx';
 import { useHandOver } from '../features/shares/use-shares.ts';
@@ -17,11 +18,13 @@ import { useTexts } from './texts.ts';
 
 export function PendingLinks() {
   const [path] = useLocation();
-  const { links, invitations } = usePendingLinks();
+  const { links, invitations, networkInvitations } = usePendingLinks();
   useHandOver();
+  const [toNetwork] = networkInvitations;
   const [invitation] = invitations;
   const [link] = links;
   if (path === '/welcome') return null;
+  if (toNetwork !== undefined) return <NetworkInvitationDialog key={toNetwork.id} invitation={toNetwork} />;
   if (invitation !== undefined) return <InvitationDialog key={invitation.id} invitation={invitation} />;
   return link === undefined ? null : <PendingLink key={link.id} link={link} />;
 }

@@ -10,7 +10,7 @@ import { drop } from './drop.ts';
 import { launchSample, type SampleApp } from './sample-app.ts';
 
 const dropData = 'Drop files or a folder here';
-const dropNetwork = 'Drop the network’s file here';
+const dropNetwork = 'Drop the invitation here';
 
 let running: SampleApp;
 const folder = newFolder();
@@ -127,7 +127,7 @@ describe('invalid network files', () => {
     const { window } = running;
     const before = (await ask(window, 'app.get', {})).profiles.length;
     await go('/welcome');
-    await window.getByRole('button', { name: /^Join a network/ }).click();
+    await window.getByRole('button', { name: /^I got an invitation/ }).click();
     await drop(window, dropNetwork, file(`${name.replaceAll(/\W/g, '-')}.json`, make()));
     expect(await alertOf(window, code)).toMatch(words);
     await picture(running.app, `bad-network-${code.toLowerCase()}`);
@@ -142,7 +142,7 @@ describe('invalid network files', () => {
 test('refuses two files where one is expected', async () => {
   const { window } = running;
   await go('/welcome');
-  await window.getByRole('button', { name: /^Join a network/ }).click();
+  await window.getByRole('button', { name: /^I got an invitation/ }).click();
   await drop(window, dropNetwork, file('one.json', '{}'), file('two.json', '{}'));
   expect(await alertOf(window, 'FILE_NOT_ONE')).toMatch(/several files/);
 });

@@ -142,7 +142,7 @@ describe('with a profile', () => {
     ] as const) {
       await openLink(`vouchsafe://network?signer=${invited}&name=Harbour`);
       await question().getByRole('button', { name: 'Open it' }).click();
-      await drop(window, 'Drop the network’s file here', path);
+      await drop(window, 'Drop the invitation here', path);
       const join = window.getByRole('button', { name: 'Join this network' });
       await join.waitFor();
       expect(await join.isEnabled()).toBe(isTaken);

@@ -92,10 +92,12 @@ describe('accessibility and layout of overlays', () => {
       await window.getByRole('button', { name: 'Set it up' }).waitFor();
       await check('first-start-sample');
       await press('Back');
+      await window.getByRole('button', { name: /^Share data with a partner/ }).click();
+      await check('first-start-share');
       await window.getByRole('button', { name: /^Run a network here/ }).click();
       await check('first-start-run');
       await press('Back');
-      await window.getByRole('button', { name: /^Join a network/ }).click();
+      await window.getByRole('button', { name: /^I got an invitation/ }).click();
       await check('first-start-join');
       await press('Back');
       await window.getByRole('button', { name: /^Restore/ }).click();
@@ -186,7 +188,7 @@ describe('accessibility and layout of overlays', () => {
       const [network] = (await ask(window, 'app.get', {})).networks;
       await ask(window, 'ownNetwork.saveFile', { networkId: network?.id ?? '' });
       await goTo('/welcome');
-      await window.getByRole('button', { name: /^Join a network/ }).click();
+      await window.getByRole('button', { name: /^I got an invitation/ }).click();
       await willChoose(app, networkFile);
       await press('Choose a file');
       await window.getByRole('button', { name: 'Join this network' }).waitFor();

@@ -20,12 +20,14 @@ import { copyReport, datasetIds } from '../../../core/services/member/copies/mes
 import { copiedDatasets } from '../../../core/services/member/datasets/copied.ts';
 import { importPresets } from '../../../core/services/member/datasets/import-presets.ts';
 import { holdings } from '../../../core/services/member/delegates/keeping.ts';
+import { notApplied } from '../../../core/services/member/home/membership-errors.ts';
 import type { Participant } from '../../../core/services/member/home/participant.ts';
 import { createParticipant, openParticipant, withLatestNetwork } from '../../../core/services/member/home/participant-home.ts';
 import { enrolFirst } from '../../../core/services/member/membership-upkeep.ts';
 import { type MemberProgram, openProgram } from '../../../core/services/member/program.ts';
 import { roleNames } from '../../../core/services/member/roles/adding.ts';
 import { readingsUnderWay } from '../../../core/services/member/trade/readings-needed.ts';
+import { admissionSchema } from '../../../core/sharing/admission.ts';
 import { serviceWords } from '../../service-words.ts';
 import { collectingReporter } from '../collecting-report.ts';
 import { homeConfig, hostingOf, operationHandlers } from '../member-service.ts';
@@ -69,6 +71,14 @@ function serve(program: MemberProgram, surroundings: Surroundings): StartedServi
         return {};
       },
       enrolFirst: () => enrolFirst(member),
+      addAdmission: async (value: unknown) => {
+        const admission = admissionSchema.parse(value);
+        if (participant.pseudonyms.length > 0) return {};
+        const person = (await participant.membership.unsent()) ?? (await participant.pkg.knownApplicant());
+        if (person === undefined) throw notApplied();
+        await program.call('identity.apply', { realName: person.name, contact: person.contact, roles: roleNames(person.roles), admission });
+        return {};
+      },
       resumeApplication: async () => {
         const person = await participant.membership.resume();
         return person === undefined ? null : { name: person.name, roles: roleNames(person.roles) };

@@ -1,13 +1,12 @@
 /**
  * The setup screen. It appears at the first start of the app, and when the user adds a profile.
- * The user can try the sample data, run a network, join a network or restore a profile.
+ * The user can follow an invitation, share data with a partner, try the sample data or restore a profile.
  * At the first start, the user must also choose how to protect the key that encrypts the app's data.
- * This choice comes before the other setup steps, because those steps already store encrypted data.
+ * This choice comes before any step that stores encrypted data. A newcomer makes it in the form of its profile.
  */
 
-import { ArchiveRestore, ArrowLeft, FlaskConical, type LucideIcon, Network, Waypoints } from 'lucide-react';
+import { ArrowLeft } from 'lucide-react';
 import { useEffect, useState } from 'react';
-import { Button as AriaButton } from 'react-aria-components';
 import { useLocation } from 'wouter';
 import { useIsActing } from '../../api/client.ts';
 import { useInvitation, usePendingLinks } from '../../app/links.tsx';
@@ -18,20 +17,13 @@ import { useTexts } from '../../app/texts.ts';
 import { Button, Notice } from '../../ui/index.ts';
 import { EarlierData } from './earlier-data.tsx';
 import styles from './first-start.module.css';
-import { JoinNetwork } from './join-network.tsx';
+import { JoinNetwork, useOpenedInvitation } from './join-network.tsx';
 import { KeepKeys } from './keep-keys.tsx';
 import { RestoreProfile } from './restore-profile.tsx';
 import { RunAuthority } from './run-authority.tsx';
 import { RunNetwork } from './run-network.tsx';
 import { TrySample } from './try-sample.tsx';
-
-type Way = 'sample' | 'run' | 'join' | 'restore' | 'authority';
-const ways: readonly { readonly id: Way; readonly icon: LucideIcon }[] = [
-  { id: 'sample', icon: FlaskConical },
-  { id: 'run', icon: Network },
-  { id: 'join', icon: Waypoints },
-  { id: 'restore', icon: ArchiveRestore },
-];
+import { SharingWays, type Way, WelcomeWays } from './ways.tsx';
 
 /** Calls `onWay(true)` when the user picks a setup option, and `onWay(false)` when the user goes back or finishes. */
 export default function FirstStart({ onWay }: { readonly onWay?: (isTaken: boolean) => void }) {
@@ -41,16 +33,16 @@ export default function FirstStart({ onWay }: { readonly onWay?: (isTaken: boole
   const openNext = useNextScreen();
   const invitation = useInvitation();
   const [way, setWay] = useState<Way | null>(null);
-  const { links, invitations } = usePendingLinks();
-  const [shared] = invitations;
-  const sharedId = shared?.id;
+  const { links } = usePendingLinks();
+  const opened = useOpenedInvitation();
+  const openedId = opened?.id;
 
   // The Back button is disabled while an action runs. Otherwise the user could start the setup again and create a second network.
   const isActing = useIsActing();
   // biome-ignore lint/correctness/useExhaustiveDependencies: only a new invitation changes the way, and never during an action.
   useEffect(() => {
-    if ((invitation !== null || sharedId !== undefined) && !isActing) setWay('join');
-  }, [invitation, sharedId]);
+    if ((invitation !== null || openedId !== undefined) && !isActing) setWay('join');
+  }, [invitation, openedId]);
   const isTaken = way !== null;
   useEffect(() => onWay?.(isTaken), [onWay, isTaken]);
   const back = () => setWay(null);
@@ -61,6 +53,10 @@ export default function FirstStart({ onWay }: { readonly onWay?: (isTaken: boole
     onWay?.(false);
   };
   const finish = () => finishAt();
+  const leadOf = (taken: Way) => {
+    if (taken !== 'join' || opened === undefined) return t(`way.${taken}.lead`);
+    return 'title' in opened ? t('join.invited', { title: opened.title }) : t('join.invited.network', { name: opened.networkName });
+  };
   const isFirst = app.profiles.length === 0 && app.networks.length === 0;
   return (
     // biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll the page even when it has no focusable control
@@ -80,19 +76,7 @@ export default function FirstStart({ onWay }: { readonly onWay?: (isTaken: boole
               </Notice>
             )}
             {isFirst && <EarlierData />}
-            <ul className={styles.ways}>
-              {ways.map(({ id, icon: Icon }) => (
-                <li key={id}>
-                  <AriaButton className={styles.way ?? ''} onPress={() => setWay(id)} autoFocus={id === 'sample'}>
-                    <span className={styles.wayIcon}>
-                      <Icon />
-                    </span>
-                    <span className={styles.wayTitle}>{t(`way.${id}`)}</span>
-                    <span className={styles.wayText}>{t(`way.${id}.text`)}</span>
-                  </AriaButton>
-                </li>
-              ))}
-            </ul>
+            <WelcomeWays onChoose={setWay} />
             <div className={styles.center}>
               <Button kind="quiet" onPress={() => setWay('authority')}>
                 {t('way.authority')}
@@ -115,13 +99,14 @@ export default function FirstStart({ onWay }: { readonly onWay?: (isTaken: boole
             </div>
             <header className={styles.head}>
               <h1 className={styles.title}>{t(`way.${way}`)}</h1>
-              <p className={styles.lead}>{way === 'join' && shared ? t('join.invited', { title: shared.title }) : t(`way.${way}.lead`)}</p>
+              <p className={styles.lead}>{leadOf(way)}</p>
             </header>
-            {app.lock === 'first-start' ? (
+            {app.lock === 'first-start' && way !== 'share' && way !== 'join' ? (
               <KeepKeys />
             ) : (
               <>
                 {way === 'sample' && <TrySample onDone={finish} />}
+                {way === 'share' && <SharingWays onChoose={setWay} />}
                 {way === 'run' && <RunNetwork onDone={finishAt} />}
                 {way === 'authority' && <RunAuthority onDone={finishAt} />}
                 {way === 'join' && <JoinNetwork onDone={finishAt} />}

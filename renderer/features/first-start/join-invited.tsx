@@ -1,6 +1,7 @@
-/** Joins the network that the invitation to a share carries. The new profile then accepts the invitation. */
+/** Joins the network that an invitation carries. The new profile then accepts the invitation to a share. */
+import { useQueryClient } from '@tanstack/react-query';
 import { useState } from 'react';
-import type { PendingInvitationView } from '../../../electron/ipc-contract.ts';
+import type { NetworkInvitationView, PendingInvitationView } from '../../../electron/ipc-contract.ts';
 import { useCall } from '../../api/client.ts';
 import { discardLink } from '../../app/links.tsx';
 import { Query, Skeleton } from '../../ui/index.ts';
@@ -8,23 +9,38 @@ import { useAccepting } from '../shares/invitation-dialog.tsx';
 import { NetworkContents } from './network-file.tsx';
 import { ProfileForm } from './profile-form.tsx';
 
+export type OpenedInvitation = NetworkInvitationView | PendingInvitationView;
+
 interface JoinProps {
-  readonly invitation: PendingInvitationView;
+  readonly invitation: OpenedInvitation;
   readonly onBegin: () => void;
   readonly onDone: (to?: string) => void;
 }
 
-export function JoinInvited({ invitation: { id }, onBegin, onDone }: JoinProps) {
-  const [token, setToken] = useState<string | null>(null);
-  const file = useCall('link.networkFile', { id }, { enabled: token === null });
+export function JoinInvited({ invitation, onBegin, onDone }: JoinProps) {
+  const { id } = invitation;
+  const queries = useQueryClient();
+  const [stage, setStage] = useState<'file' | 'profile' | 'joined'>('file');
+  const file = useCall('link.networkFile', { id }, { enabled: stage === 'file' });
   const accepting = useAccepting(id);
-  // After a failure, the invitation still waits. Its dialog then opens, tries again and shows the error.
-  const accept = (profileId: string) => void accepting.mutateAsync(profileId).then(onDone, () => onDone());
-  const begin = (accepted: string) => {
-    setToken(accepted);
+  const begin = () => {
+    setStage('profile');
     onBegin();
   };
-  if (!accepting.isIdle) return <Skeleton lines={4} />;
-  if (token !== null) return <ProfileForm network={{ file: token }} restore={false} onDone={accept} />;
-  return <Query result={file}>{(chosen) => <NetworkContents file={chosen} onAccept={begin} onOther={() => discardLink(id)} />}</Query>;
+  const finish = async (profileId: string) => {
+    setStage('joined');
+    // After a failure, the share's invitation still waits. Its dialog then opens, tries again and shows the error.
+    if ('title' in invitation) return onDone(await accepting.mutateAsync(profileId).catch(() => undefined));
+    // Otherwise the next screen would briefly offer the used invitation.
+    await queries.invalidateQueries({ queryKey: ['app.links'] });
+    onDone();
+  };
+  if (stage === 'joined') return <Skeleton lines={4} />;
+  if (stage === 'profile')
+    return <ProfileForm network={{ invitation: id }} opened={invitation} restore={false} onDone={(profileId) => void finish(profileId)} />;
+  return (
+    <Query result={file}>
+      {(chosen) => <NetworkContents file={chosen} opened={invitation} isJoining onAccept={begin} onOther={() => discardLink(id)} />}
+    </Query>
+  );
 }

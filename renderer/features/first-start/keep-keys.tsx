@@ -5,7 +5,7 @@ import { useAction } from '../../api/client.ts';
 import { useApp } from '../../app/state.tsx';
 import { useTexts } from '../../app/texts.ts';
 import { keychainName } from '../../model/keychain.ts';
-import { Button, Card, ErrorPanel, Notice, RadioCards, Stack, Text } from '../../ui/index.ts';
+import { Button, Card, Checkbox, ErrorPanel, Notice, RadioCards, Stack, Text } from '../../ui/index.ts';
 import styles from './first-start.module.css';
 
 /** When the user confirms the choice, the app unlocks and the setup continues. */
@@ -40,9 +40,7 @@ export function KeepKeys() {
             ]}
           />
         ) : (
-          <Notice kind="warning" title={t('keys.none')}>
-            {t('keys.none.text', { backend: keychainName(keychain.backend) })}
-          </Notice>
+          <NoKeychain />
         )}
         <Text tone="quiet">{t('keys.files')}</Text>
         <ErrorPanel error={begin.error} />
@@ -53,5 +51,27 @@ export function KeepKeys() {
         </div>
       </Stack>
     </Card>
+  );
+}
+
+/** The same choice as one field of a form. */
+export function KeysChoice({ withPassphrase, onChange }: { readonly withPassphrase: boolean; readonly onChange: (on: boolean) => void }) {
+  const t = useTexts('first-start');
+  const { keychain } = useApp();
+  if (!keychain.available) return <NoKeychain />;
+  return (
+    <Checkbox isSelected={withPassphrase} onChange={onChange} help={t('keys.also.help', { backend: keychainName(keychain.backend) })}>
+      {t('keys.also')}
+    </Checkbox>
+  );
+}
+
+function NoKeychain() {
+  const t = useTexts('first-start');
+  const { keychain } = useApp();
+  return (
+    <Notice kind="warning" title={t('keys.none')}>
+      {t('keys.none.text', { backend: keychainName(keychain.backend) })}
+    </Notice>
   );
 }

@@ -1,47 +1,76 @@
 /**
  * Lets the user choose a network file. The app verifies the file's signature.
- * The user sees the file's contents and its signer, and then decides whether to accept the file.
+ * The user sees the file's contents and its signer, and then decides whether to accept the file. Nobody is contacted before that.
  */
 
 import { useState } from 'react';
 import type { TrustView } from '../../../core/operations/network.ts';
-import { INVITATION_EXTENSION } from '../../../core/sharing/listings/invitation.ts';
 import { signerCode } from '../../../core/sharing/signer-code.ts';
+import type { NetworkInvitationView } from '../../../electron/ipc-contract.ts';
 import type { FileView, InvitationView } from '../../../electron/views.ts';
-import { useAction, useCall } from '../../api/client.ts';
+import { errorViewOf, useAction, useCall } from '../../api/client.ts';
 import { useInvitation } from '../../app/links.tsx';
 import { useTexts } from '../../app/texts.ts';
 import { Button, Card, Copyable, DropZone, ErrorPanel, KeyValueList, Notice, Query, Row, Stack, Text } from '../../ui/index.ts';
 import { Judges } from '../authorities/trust.tsx';
 import { Keys } from '../ceremony/contributors.tsx';
 import { Disclosure } from '../my-requests/disclosure.tsx';
+import { ConnectionProblem } from './connection-problem.tsx';
+import { useSenderFacts } from './sender-facts.ts';
 
 export interface NetworkFileProps {
   readonly onAccept: (token: string) => void;
+  /** For a newcomer, an invitation is kept whole, and the connection is tested before `onAccept`. */
+  readonly isJoining?: boolean;
 }
 
-export function NetworkFile({ onAccept, opensInvitations = false }: NetworkFileProps & { readonly opensInvitations?: boolean }) {
+export function NetworkFile({ onAccept, isJoining = false }: NetworkFileProps) {
   const t = useTexts('first-start');
   const [file, setFile] = useState<FileView | null>(null);
   const opening = useAction('link.openFile');
+  // The content decides, because a mail program may rename an invitation.
   const take = (chosen: FileView) => {
-    opening.reset();
-    if (opensInvitations && chosen.name.endsWith(`.${INVITATION_EXTENSION}`)) opening.start({ file: chosen.token });
-    else setFile(chosen);
+    if (!isJoining) return setFile(chosen);
+    opening.run({ file: chosen.token }).catch((error: unknown) => {
+      // The panel below shows the other errors.
+      if (errorViewOf(error).code !== 'INVITATION_UNREADABLE' || chosen.name.includes('.vouchsafe-')) return;
+      opening.reset();
+      setFile(chosen);
+    });
   };
-  if (file !== null) return <NetworkContents file={file} onAccept={onAccept} onOther={() => setFile(null)} />;
+  if (file !== null) return <NetworkContents file={file} isJoining={isJoining} onAccept={onAccept} onOther={() => setFile(null)} />;
   return (
     <>
-      <DropZone kind="network" title={t('join.drop')} detail={t('join.drop.text')} onFile={take} />
+      <DropZone
+        kind="network"
+        title={t(isJoining ? 'join.drop.invitation' : 'join.drop')}
+        detail={t(isJoining ? 'join.drop.invitation.text' : 'join.drop.text')}
+        onFile={take}
+      />
       <ErrorPanel error={opening.error} />
     </>
   );
 }
 
-export function NetworkContents({ file, onAccept, onOther }: NetworkFileProps & { readonly file: FileView; readonly onOther: () => void }) {
+interface ContentsProps extends NetworkFileProps {
+  readonly file: FileView;
+  /** The invitation that carries the file. */
+  readonly opened?: NetworkInvitationView;
+  readonly onOther: () => void;
+}
+
+export function NetworkContents({ file, opened, isJoining = false, onAccept, onOther }: ContentsProps) {
   const t = useTexts('first-start');
   const contents = useCall('file.readNetwork', { file: file.token });
   const invitation = useInvitation();
+  const sender = useSenderFacts(opened);
+  const test = useAction('file.testNetwork');
+  const problem = test.value?.problem ?? null;
+  const accept = async () => {
+    // The panel below shows an error.
+    const result = isJoining ? await test.run({ file: file.token }).catch(() => null) : { problem: null };
+    if (result?.problem === null) onAccept(file.token);
+  };
   return (
     <Stack gap={4}>
       <Query result={contents}>
@@ -49,11 +78,12 @@ export function NetworkContents({ file, onAccept, onOther }: NetworkFileProps & 
           <>
             <Card title={network.name}>
               <Stack gap={3}>
+                {sender.length > 0 && <KeyValueList items={sender} />}
                 <Text>{t('join.signer.help')}</Text>
                 <Text size="title" strong>
                   {signerCode(network.signer)}
                 </Text>
-                <Text tone="quiet">{network.reach === null ? t('join.local') : t('join.host', { host: network.reach.host })}</Text>
+                <Text tone="quiet">{network.reach === null ? t('join.local') : t('join.host', { host: hostsOf(network) })}</Text>
                 <Disclosure title={t('details')}>
                   <KeyValueList
                     items={[
@@ -75,11 +105,19 @@ export function NetworkContents({ file, onAccept, onOther }: NetworkFileProps & 
                 {t('join.other-signer.text', { name: invitation?.name ?? network.name })}
               </Notice>
             )}
-            <Trust trust={network.trust} />
-            <Row justify="end">
-              <Button onPress={onOther}>{t('join.other')}</Button>
-              <Button kind="primary" isDisabled={isOther(invitation, network)} onPress={() => onAccept(file.token)}>
-                {t('join.accept')}
+            {problem === null ? <Trust trust={network.trust} /> : <ConnectionProblem problem={problem} />}
+            <ErrorPanel error={test.error} />
+            <Row justify="end" wrap>
+              {problem !== null && (
+                <Button kind="quiet" onPress={() => onAccept(file.token)}>
+                  {t('test.skip')}
+                </Button>
+              )}
+              <Button isDisabled={test.running} onPress={onOther}>
+                {t('join.other')}
+              </Button>
+              <Button kind="primary" busy={test.running} isDisabled={isOther(invitation, network)} onPress={() => void accept()}>
+                {t(test.running ? 'test.running' : problem === null ? 'join.accept' : 'test.again')}
               </Button>
             </Row>
           </>
@@ -92,6 +130,11 @@ export function NetworkContents({ file, onAccept, onOther }: NetworkFileProps & 
       )}
     </Stack>
   );
+}
+
+/** With several companies, each has a chain node at its host. */
+function hostsOf({ pkgUrl, rpcUrls }: { readonly pkgUrl: string; readonly rpcUrls: readonly string[] }): string {
+  return [...new Set([pkgUrl, ...rpcUrls].map((url) => new URL(url).hostname))].join(', ');
 }
 
 function Trust({ trust }: { readonly trust: TrustView }) {

@@ -6,47 +6,58 @@
 import { Database, FileSearch } from 'lucide-react';
 import { type SubmitEvent, useState } from 'react';
 import type { RoleName } from '../../../core/operations/shapes.ts';
-import type { RequestOf } from '../../../electron/ipc-contract.ts';
-import { useTask } from '../../api/client.ts';
+import type { NetworkInvitationView, RequestOf } from '../../../electron/ipc-contract.ts';
+import { useAction, useTask } from '../../api/client.ts';
 import { usePendingLinks } from '../../app/links.tsx';
+import { useApp } from '../../app/state.tsx';
 import { useTexts } from '../../app/texts.ts';
 import { Button, Card, Checkbox, ErrorPanel, Notice, Row, Stack, Text, TextField } from '../../ui/index.ts';
 import styles from './first-start.module.css';
+import { KeysChoice } from './keep-keys.tsx';
 import { ownProfileSteps, profileSteps, restoreSteps, TaskSteps } from './task-steps.tsx';
 
 export interface ProfileFormProps {
   readonly network: RequestOf<'profile.create'>['network'];
   readonly restore: boolean;
+  /** The invitation that `network` names. */
+  readonly opened?: NetworkInvitationView;
   readonly onDone: (profileId: string) => void;
 }
 
-export function ProfileForm({ network, restore, onDone }: ProfileFormProps) {
+export function ProfileForm({ network, restore, opened, onDone }: ProfileFormProps) {
   const t = useTexts('first-start');
   const task = useTask('profile.create');
+  const { lock, keychain } = useApp();
+  const begin = useAction('lock.begin');
+  const [withPassphrase, setWithPassphrase] = useState(!keychain.available);
   const [name, setName] = useState('');
-  const [realName, setRealName] = useState('');
+  const [realName, setRealName] = useState(opened?.invitee ?? '');
   const [contact, setContact] = useState('');
   const { links, invitations } = usePendingLinks();
   const needsData = invitations.length > 0 || links.some(({ target }) => 'listing' in target);
-  const [roles, setRoles] = useState<readonly RoleName[]>([needsData ? 'consumer' : 'owner']);
+  const [chosenRoles, setRoles] = useState<readonly RoleName[]>([needsData ? 'consumer' : 'owner']);
+  const hasAdmission = opened?.hasAdmission === true;
+  const roles: readonly RoleName[] = hasAdmission ? ['owner', 'consumer'] : chosenRoles;
   const [pressed, setPressed] = useState(false);
   const complete = name.trim() !== '' && realName.trim() !== '' && contact.trim() !== '' && roles.length > 0;
   const missing = (text: string) => (pressed && text.trim() === '' ? t('profile.missing') : null);
   const toggle = (role: RoleName, on: boolean) => setRoles((before) => (on ? [...before, role] : before.filter((each) => each !== role)));
+  const create = async () => {
+    if (lock === 'first-start') await begin.run({ withPassphrase });
+    return task.run({ name, realName, contact, roles: [...roles], network, restore });
+  };
   const submit = (event: SubmitEvent) => {
     event.preventDefault();
     setPressed(true);
-    if (!complete) return;
-    task
-      .run({ name, realName, contact, roles: [...roles], network, restore })
-      // The error is in `task.error`, which the panel below shows.
-      .then(
-        ({ profileId }) => onDone(profileId),
-        () => undefined,
-      );
+    if (!complete || begin.running) return;
+    create().then(
+      ({ profileId }) => onDone(profileId),
+      () => undefined, // the panel below shows the error
+    );
   };
   if (task.running) {
-    const steps = restore ? restoreSteps : 'own' in network ? ownProfileSteps : profileSteps;
+    const joiningSteps = hasAdmission ? [...profileSteps, 'enrol'] : profileSteps;
+    const steps = restore ? restoreSteps : 'own' in network ? ownProfileSteps : joiningSteps;
     return <TaskSteps task={task} title={t(restore ? 'profile.restoring' : 'profile.making')} expected={steps} />;
   }
   return (
@@ -83,28 +94,31 @@ export function ProfileForm({ network, restore, onDone }: ProfileFormProps) {
               maxLength={300}
             />
           </div>
-          <Stack gap={3}>
-            <Text size="small" tone="quiet" strong>
-              {t('profile.roles')}
-            </Text>
-            <Checkbox isSelected={roles.includes('owner')} onChange={(on) => toggle('owner', on)} help={t('profile.owner.help')}>
-              <Row gap={1}>
-                <Database /> {t('profile.owner')}
-              </Row>
-            </Checkbox>
-            <Checkbox isSelected={roles.includes('consumer')} onChange={(on) => toggle('consumer', on)} help={t('profile.consumer.help')}>
-              <Row gap={1}>
-                <FileSearch /> {t('profile.consumer')}
-              </Row>
-            </Checkbox>
-            {pressed && roles.length === 0 && <Text tone="danger">{t('profile.roles.missing')}</Text>}
-          </Stack>
+          {!hasAdmission && (
+            <Stack gap={3}>
+              <Text size="small" tone="quiet" strong>
+                {t('profile.roles')}
+              </Text>
+              <Checkbox isSelected={roles.includes('owner')} onChange={(on) => toggle('owner', on)} help={t('profile.owner.help')}>
+                <Row gap={1}>
+                  <Database /> {t('profile.owner')}
+                </Row>
+              </Checkbox>
+              <Checkbox isSelected={roles.includes('consumer')} onChange={(on) => toggle('consumer', on)} help={t('profile.consumer.help')}>
+                <Row gap={1}>
+                  <FileSearch /> {t('profile.consumer')}
+                </Row>
+              </Checkbox>
+              {pressed && roles.length === 0 && <Text tone="danger">{t('profile.roles.missing')}</Text>}
+            </Stack>
+          )}
+          {lock === 'first-start' && <KeysChoice withPassphrase={withPassphrase} onChange={setWithPassphrase} />}
         </Stack>
       </Card>
       <Notice>{t(restore ? 'profile.enter-phrase' : 'profile.new-phrase')}</Notice>
-      <ErrorPanel error={task.error} />
+      <ErrorPanel error={begin.error ?? task.error} />
       <div className={styles.end}>
-        <Button kind="primary" type="submit">
+        <Button kind="primary" type="submit" busy={begin.running}>
           {t(restore ? 'profile.restore' : 'profile.make')}
         </Button>
       </div>

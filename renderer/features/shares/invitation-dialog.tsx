@@ -9,6 +9,7 @@ import { shareRoute } from '../../app/places.ts';
 import { useApp } from '../../app/state.tsx';
 import { useTexts } from '../../app/texts.ts';
 import { Button, Dialog, ErrorPanel, KeyValueList, Select, Stack, Text } from '../../ui/index.ts';
+import { useSenderFacts } from '../first-start/sender-facts.ts';
 import { useKeepRunningChoice } from '../listings/keep-running.tsx';
 import { useShareWords } from './facts.tsx';
 
@@ -30,6 +31,7 @@ export function InvitationDialog({ invitation }: { readonly invitation: PendingI
   const [, navigate] = useLocation();
   const words = useShareWords();
   const app = useApp();
+  const sender = useSenderFacts(invitation);
   const keep = useKeepRunningChoice();
   const { id, kind, title, price, networkName } = invitation;
   const members = app.profiles.filter((profile) => invitation.profiles.includes(profile.id));
@@ -58,6 +60,7 @@ export function InvitationDialog({ invitation }: { readonly invitation: PendingI
       <Stack gap={4}>
         <KeyValueList
           items={[
+            ...sender,
             { label: t('network'), value: networkName },
             { label: t('time'), value: words.time(invitation) },
             { label: t('price'), value: price === '0' ? words.price({ price, periodSeconds: null }) : t('price.next') },

@@ -12,8 +12,8 @@ import { contract } from '../../../electron/ipc-contract.ts';
 const channels: Record<string, Operation> = contract;
 
 test('windows may call exactly the channels in channels.txt', async () => {
-  const lines = Object.entries(channels).map(([name, { runsIn, whileLocked, saveAs, withoutDelegate, funds }]) => {
-    const rules = Object.entries({ whileLocked, saveAs, withoutDelegate, funds }).filter(([, value]) => value !== undefined);
+  const lines = Object.entries(channels).map(([name, { runsIn, whileLocked, atFirstStart, saveAs, withoutDelegate, funds }]) => {
+    const rules = Object.entries({ whileLocked, atFirstStart, saveAs, withoutDelegate, funds }).filter(([, value]) => value !== undefined);
     return [name, runsIn, ...rules.map((rule) => rule.join('='))].join(' ');
   });
   await expect(`${lines.toSorted().join('\n')}\n`).toMatchFileSnapshot('./channels.txt');

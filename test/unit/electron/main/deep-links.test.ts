@@ -63,6 +63,7 @@ test('an invitation is found among the arguments as a relative path, an absolute
   const path = resolve(folder, 'press 4.vouchsafe-share');
   for (const argument of ['press 4.vouchsafe-share', path, pathToFileURL(path).href])
     expect(invitationAmong(['vouchsafe', '--flag', argument], folder)).toBe(path);
+  expect(invitationAmong(['vouchsafe', 'Acme.VOUCHSAFE-INVITATION'], folder)).toBe(resolve(folder, 'Acme.VOUCHSAFE-INVITATION'));
   expect(invitationAmong(['vouchsafe', '--log=a.vouchsafe-share', 'a.csv'], folder)).toBeUndefined();
 });
 

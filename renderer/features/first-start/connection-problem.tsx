@@ -1,0 +1,37 @@
+/** Shows why the connection test failed, and the sentence for the IT department. */
+import { Check, Copy } from 'lucide-react';
+import type { ConnectionProblemView } from '../../../core/operations/connection.ts';
+import { useAction } from '../../api/client.ts';
+import { useLocalizedText, useTexts } from '../../app/texts.ts';
+import { Button, ErrorPanel, Notice, Row, Stack, Text } from '../../ui/index.ts';
+
+export function ConnectionProblem({ problem: { cause, why, remedy, forIt } }: { readonly problem: ConnectionProblemView }) {
+  const t = useTexts('first-start');
+  const inWords = useLocalizedText();
+  const copy = useAction('app.copy');
+  const isCopied = copy.value !== undefined;
+  return (
+    <div role="alert">
+      <Notice kind="warning" title={t(`test.${cause}`)}>
+        <Stack gap={2}>
+          <Text>
+            {inWords(why)} {t('test.unsent')}
+          </Text>
+          <Text>{inWords(remedy)}</Text>
+          {forIt !== null && (
+            <>
+              <Text strong>{t('test.it')}</Text>
+              <Text>{inWords(forIt)}</Text>
+              <Row>
+                <Button size="small" icon={isCopied ? <Check /> : <Copy />} onPress={() => copy.start({ text: inWords(forIt) })}>
+                  {t(isCopied ? 'test.copied' : 'test.copy')}
+                </Button>
+              </Row>
+              <ErrorPanel error={copy.error} compact />
+            </>
+          )}
+        </Stack>
+      </Notice>
+    </div>
+  );
+}

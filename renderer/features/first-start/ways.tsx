@@ -1,0 +1,67 @@
+/** The cards with which the setup begins. */
+import { ArchiveRestore, FlaskConical, type LucideIcon, MailOpen, Network, Share2, Waypoints } from 'lucide-react';
+import { Button as AriaButton } from 'react-aria-components';
+import { useApp } from '../../app/state.tsx';
+import { useTexts } from '../../app/texts.ts';
+import { Stack, Text } from '../../ui/index.ts';
+import styles from './first-start.module.css';
+
+export type Way = 'join' | 'share' | 'run' | 'sample' | 'restore' | 'authority';
+
+interface WaysProps {
+  readonly onChoose: (way: Way) => void;
+}
+
+interface WayCard {
+  readonly way: Way;
+  readonly icon: LucideIcon;
+  /** The name of the card's texts, if it is not the way's. */
+  readonly texts?: string;
+}
+
+const welcomeCards: readonly WayCard[] = [
+  { way: 'join', icon: MailOpen, texts: 'invited' },
+  { way: 'share', icon: Share2 },
+  { way: 'sample', icon: FlaskConical },
+  { way: 'restore', icon: ArchiveRestore },
+];
+const sharingCards: readonly WayCard[] = [
+  { way: 'run', icon: Network },
+  { way: 'join', icon: Waypoints },
+];
+
+export function WelcomeWays({ onChoose }: WaysProps) {
+  return <WayCards cards={welcomeCards} onChoose={onChoose} />;
+}
+
+/** "Share data with a partner": asks which side has the server. */
+export function SharingWays({ onChoose }: WaysProps) {
+  const t = useTexts('first-start');
+  const { profiles } = useApp();
+  return (
+    <Stack gap={4}>
+      <WayCards cards={sharingCards} onChoose={onChoose} />
+      <Text tone="quiet">{t('way.share.hint')}</Text>
+      {profiles.length > 0 && <Text tone="quiet">{t('way.share.member')}</Text>}
+    </Stack>
+  );
+}
+
+function WayCards({ cards, onChoose }: WaysProps & { readonly cards: readonly WayCard[] }) {
+  const t = useTexts('first-start');
+  return (
+    <ul className={styles.ways}>
+      {cards.map(({ way, icon: Icon, texts = way }, position) => (
+        <li key={way}>
+          <AriaButton className={styles.way ?? ''} onPress={() => onChoose(way)} autoFocus={position === 0}>
+            <span className={styles.wayIcon}>
+              <Icon />
+            </span>
+            <span className={styles.wayTitle}>{t(`way.${texts}`)}</span>
+            <span className={styles.wayText}>{t(`way.${texts}.text`)}</span>
+          </AriaButton>
+        </li>
+      ))}
+    </ul>
+  );
+}
