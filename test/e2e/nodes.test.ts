@@ -46,9 +46,6 @@ test("a network's only operator invites the node, and becomes a node too", async
   ({ networkId } = await ask(alder.window, 'ownNetwork.create', { name: 'Valley Works', host, proxies: 3, threshold: 2 }));
   const { open, press, type, agree } = handsAt(alder.window);
   await open('Authorities');
-  await press('Run as a node');
-  await expectGoodLayout(alder, 'node-become');
-  await agree('Cancel');
   await press('Invite a company');
   await type({ 'Name of your company': 'Alder', 'Addresses of the other companies': address });
   await agree('Continue');

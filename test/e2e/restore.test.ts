@@ -46,6 +46,7 @@ describe('backup and restore', () => {
 
   test('the first start reports a missing keyring, and asks for a passphrase', async () => {
     const { app, window } = first;
+    await window.getByRole('button', { name: /^Share data with a partner/ }).click();
     await window.getByRole('button', { name: /^Run a network here/ }).click();
     await window.getByText('This system has no keychain').waitFor();
     await window.getByText('The system offers only “basic_text”, which does not protect keys.', { exact: false }).waitFor();
@@ -70,6 +71,7 @@ describe('backup and restore', () => {
   test('creates a network and a profile, and confirms the recovery phrase', async () => {
     const { app, window } = first;
     await window.getByLabel('Name of the network').fill('A small network');
+    await window.getByText('Only this computer', { exact: true }).click();
     await window.getByRole('button', { name: 'Make the network' }).click();
     await window.getByText('A small network is running').waitFor({ timeout: PATIENCE_MS });
     await fillProfile(window, 'Ada');
@@ -284,7 +286,7 @@ describe('backup and restore', () => {
     await answered(page, () => typePassphrase(page, backupPassphrase));
     await window.getByRole('heading', { name: 'Hello, Ada' }).waitFor({ timeout: PATIENCE_MS });
     const { networks, profiles } = await ask(window, 'app.get', {});
-    expect(networks).toMatchObject([{ name: 'A small network', state: 'running', groups: [3, 3, 3, 3] }]);
+    expect(networks).toMatchObject([{ name: 'A small network', state: 'running', isNode: true }]);
     const networkId = networks[0]?.id ?? '';
     expect(profiles.map((profile) => profile.networkId)).toEqual([networkId, networkId]);
     const { pseudonyms } = await ask(window, 'identity.get', {});

@@ -5,6 +5,7 @@ import { freePorts } from '../../core/adapters/system/free-ports.ts';
 import { type InfluxSource, sendLines } from '../kit/line-protocol.ts';
 import { launch, newFolder, type RunningApp } from './app.ts';
 import { ask } from './bridge.ts';
+import { clicksDuring } from './clicks.ts';
 import { handsAt } from './hands.ts';
 import { expectGoodLayout, patience, says, setUpProfile, start } from './installations.ts';
 import { choosePassphrase, confirmNewPhrase } from './secret-page.ts';
@@ -26,8 +27,10 @@ let kiln: InfluxSource;
 beforeAll(async () => {
   owner = await start();
   const { type, press } = handsAt(owner.window);
+  await owner.window.getByRole('button', { name: /^Share data with a partner/ }).click();
   await owner.window.getByRole('button', { name: /^Run a network here/ }).click();
   await type({ 'Name of the network': 'Valley Works' });
+  await owner.window.getByText('Only this computer', { exact: true }).click();
   await press('Make the network');
   await says(owner, 'Valley Works is running');
   await setUpProfile(owner, 'Ada', 'Ada Pumps Ltd');
@@ -35,16 +38,6 @@ beforeAll(async () => {
   await importFewRows(owner, 'Pump 7');
 }, 600_000);
 afterAll(() => Promise.all([owner.close(), partner.close()]));
-
-async function clicksDuring({ window }: RunningApp, work: () => Promise<unknown>): Promise<number> {
-  const counter = await window.evaluateHandle(() => {
-    const seen = { clicks: 0 };
-    addEventListener('pointerdown', () => seen.clicks++, true);
-    return seen;
-  });
-  await work();
-  return (await counter.jsonValue()).clicks;
-}
 
 async function restartPartner(): Promise<void> {
   await partner.close();
@@ -90,7 +83,11 @@ test('the owner reads what others can see, and gets an invitation with its mail'
     await choose(/Pump 7/);
     await press('Share');
     await says(owner, 'What others can see');
-    await expectGoodLayout(owner, 'share-dialog');
+  });
+  await expectGoodLayout(owner, 'share-dialog');
+  // Without an admission, the newcomer waits for the operator, as in a network that runs elsewhere.
+  await owner.window.getByText('Let the partner join the network with this file').click();
+  ownersClicks += await clicksDuring(owner, async () => {
     await invite('pump');
     await press('Copy the mail');
   });
@@ -117,7 +114,8 @@ test('a newcomer only joins, and the invitation survives a restart before and af
     await confirmNewPhrase(partner.app);
     await says(partner, /^Your membership waits for approval/);
   });
-  expect(clicks).toBe(3);
+  // Two of them are in the window of the 24 words.
+  expect(clicks).toBe(5);
   await openOutside(partner, 'vouchsafe://offer/1');
   await says(partner, 'Your link waits until your membership is approved.');
   await bilingualPicture(partner, 'share-joining');

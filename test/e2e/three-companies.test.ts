@@ -41,8 +41,8 @@ test('the app refuses an invalid company address, and uses valid addresses to in
   const addresses = await Promise.all([runAuthority(birch, 'Birch', host), runAuthority(cedar, 'Cedar', host)]);
   const { window } = alder;
   const { type, press } = handsAt(window);
+  await window.getByRole('button', { name: /^Share data with a partner/ }).click();
   await window.getByRole('button', { name: /^Run a network here/ }).click();
-  await window.getByText('People on other computers').click();
   await window.getByText('Share control with other companies').click();
   await type({ 'Name of the network': 'Valley Works', 'Name or address of this computer': host, 'Name of your company': 'Alder' });
   await type({ 'Addresses of the other companies': 'Birch' });
@@ -88,7 +88,7 @@ test('members join and get their coins once two companies have approved them', a
   await birch.window.keyboard.press('Escape');
   await handsAt(cedar.window).pick('Profile Operator; switch', 'Add a profile');
   for (const member of [buyer, cedar]) {
-    await member.window.getByRole('button', { name: /^Join a network/ }).click();
+    await member.window.getByRole('button', { name: /^I got an invitation/ }).click();
     await willChoose(member.app, file);
     await handsAt(member.window).press('Choose a file');
     await says(member, judges);

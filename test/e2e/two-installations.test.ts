@@ -1,5 +1,6 @@
 /**
- * An operator creates a network for other computers. A buyer joins from a second installation over 127.0.0.2 and buys data.
+ * An operator runs a network of single services, as released versions made it.
+ * A buyer joins from a second installation over 127.0.0.2 and buys data.
  * The operator then marks the buyer's debt as paid in the monthly settlement.
  */
 
@@ -12,7 +13,7 @@ import { ask } from './bridge.ts';
 import { handsAt } from './hands.ts';
 import { expectGoodLayout, patience, says, setUpProfile, start } from './installations.ts';
 import { paid } from './sample-trade.ts';
-import { choosePassphrase } from './secret-page.ts';
+import { choosePassphrase, confirmNewPhrase } from './secret-page.ts';
 import { givePassphrase } from './secret-window.ts';
 import { importFewRows, offered, record, requireFewRows } from './small-trade.ts';
 import { chooseFile, willChoose, willSaveTo } from './system-dialogs.ts';
@@ -34,19 +35,13 @@ beforeAll(async () => {
 });
 afterAll(() => Promise.all([operator.close(), buyer.close()]));
 
-test('the operator makes a network for people on other computers', async () => {
-  const { window } = operator;
-  const { type, press } = handsAt(window);
-  await window.getByRole('button', { name: /^Run a network here/ }).click();
-  await window.getByText('People on other computers').click();
-  await type({ 'Name of the network': 'Valley Works', 'Name or address of this computer': 'not a name' });
-  await press('Make the network');
-  await window.getByText('NETWORK_PLAN_INVALID').waitFor();
-  await type({ 'Name or address of this computer': '127.0.0.2' });
-  await expectGoodLayout(operator, 'joining-new-network');
-  await press('Make the network');
-  await says(operator, 'Valley Works is running');
-  await setUpProfile(operator, 'Ada', 'Ada Pumps Ltd');
+test('the operator of single services for other computers gets a profile', async () => {
+  const { app, window } = operator;
+  const plan = { name: 'Valley Works', proxies: 3, threshold: 2 };
+  await expect(ask(window, 'ownNetwork.create', { ...plan, host: 'not a name' })).rejects.toThrow('NETWORK_PLAN_INVALID');
+  const { networkId } = await ask(window, 'ownNetwork.create', { ...plan, host: '127.0.0.2' });
+  const person = { name: 'Ada', realName: 'Ada Pumps Ltd', contact: 'ada@example.org', restore: false };
+  await Promise.all([ask(window, 'profile.create', { ...person, roles: ['owner'], network: { own: networkId } }), confirmNewPhrase(app)]);
 });
 
 test('the invitation has a message, a fingerprint to compare, and a network file that lists the certificate authority', async () => {
@@ -73,7 +68,7 @@ test('the buyer compares the fingerprint and applies for membership, and the ope
   const shell = await hearShell(operator.app);
   const { app, window } = buyer;
   const { press } = handsAt(window);
-  await window.getByRole('button', { name: /^Join a network/ }).click();
+  await window.getByRole('button', { name: /^I got an invitation/ }).click();
   await willChoose(app, networkFile);
   await press('Choose a file');
   await says(buyer, code);
@@ -168,7 +163,7 @@ test('the operator adds a profile to its own network, without a network file or 
   await window.evaluate(() => {
     location.hash = '/welcome';
   });
-  await window.getByRole('button', { name: /^Join a network/ }).click();
+  await window.getByRole('button', { name: /^I got an invitation/ }).click();
   await expectGoodLayout(operator, 'joining-own');
   await handsAt(window).press('Join “Valley Works” on this computer');
   await setUpProfile(operator, 'Bea', 'Bea Valves Ltd');

@@ -1,9 +1,10 @@
 /** Where members reach a network of one company. A network of single services can move to one port here. */
+import type { OutsideReach } from '../../../core/operations/network-health.ts';
 import { addressWarning } from '../../../core/sharing/address-warning.ts';
 import type { OwnNetworkView } from '../../../electron/views.ts';
 import { useCall } from '../../api/client.ts';
 import { useLocalizedText, useTexts } from '../../app/texts.ts';
-import { KeyValueList, Notice, Query, Row, Section, Stack } from '../../ui/index.ts';
+import { KeyValueList, Notice, Query, Row, Section, Stack, Time } from '../../ui/index.ts';
 import { MoveNode } from './move-node.tsx';
 import { useNodeStatus } from './node-status.ts';
 import { OnePort } from './one-port.tsx';
@@ -27,14 +28,16 @@ export function LoneAddress({ network }: { readonly network: OwnNetworkView }) {
 function NodeAddress({ network }: { readonly network: OwnNetworkView }) {
   const t = useTexts('node');
   const inWords = useLocalizedText();
+  const status = useNodeStatus(network);
   return (
-    <Query result={useNodeStatus(network)}>
+    <Query result={status}>
       {(seen) => {
         const { origin, protocol } = new URL(seen.address);
         const warning = addressWarning([origin]);
         const facts = [
           { label: t('address.members'), value: origin },
           { label: t('address.firewall'), value: t('address.port', { port: String(seen.port) }) },
+          { label: t('address.reached'), value: <LastReached reach={seen.reach} /> },
         ];
         return (
           <Section title={t('address')} actions={<MoveNode networkId={network.id} seen={seen} isAlone />}>
@@ -47,4 +50,9 @@ function NodeAddress({ network }: { readonly network: OwnNetworkView }) {
       }}
     </Query>
   );
+}
+
+function LastReached({ reach }: { readonly reach: OutsideReach | null }) {
+  const t = useTexts('node');
+  return reach?.lastAtMs ? <Time ms={reach.lastAtMs} /> : t('address.never');
 }
