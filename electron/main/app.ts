@@ -28,9 +28,10 @@ import { mainHandlers } from './main-handlers.ts';
 import { setMenu } from './menu.ts';
 import { networkOf, readChosenText } from './network-files.ts';
 import { Networks } from './networks.ts';
+import { runningNodes } from './node-services.ts';
 import { showNotice } from './notifications.ts';
 import { PendingLinks } from './pending-links.ts';
-import { userPlaces } from './places.ts';
+import { type UserPlaces, userPlaces } from './places.ts';
 import { Profiles } from './profiles.ts';
 import { endWithServices, quitIfConfirmed } from './quit.ts';
 import { consequencesOfQuitting, type Running } from './quit-consequences.ts';
@@ -139,7 +140,7 @@ function openParts(frame: WindowFrame) {
   nativeTheme.themeSource = installation.state.settings.theme;
   window.show();
 
-  const { logs, log, services, tasks } = openServices(window, changed);
+  const { logs, log, services, tasks } = openServices(window, places, changed);
   const files = new ChosenFiles();
   const networkText = (token: string) => files.text(token, readChosenText);
   const secretWindow = new SecretWindow(() => window.window, language);
@@ -291,9 +292,10 @@ function callsOf(parts: Parts, languageChanged: () => void): WindowCalls {
 }
 
 /** Creates the logs, the task list, and the supervisor that manages the service processes. */
-function openServices(window: MainWindow, changed: () => void) {
+function openServices(window: MainWindow, places: UserPlaces, changed: () => void) {
   const logs = new ServiceLogs();
-  const services = new Services(utilityProcesses, logs, () => {
+  const handlers = { ...utilityProcesses.handlers, runningNodes: () => runningNodes(services, places) };
+  const services: Services = new Services({ ...utilityProcesses, handlers }, logs, () => {
     window.notify('services.changed', {});
     // The answer of `app.get` includes the state of each network, and that state depends on the network's services.
     changed();

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import { writeFileAtomically } from '../../core/adapters/system/atomic-file.ts';
 import { textFile } from '../../core/adapters/system/text-file.ts';
-import { AppError } from '../../core/base/app-error.ts';
+import { AppError, isAppError } from '../../core/base/app-error.ts';
 import { utf8 } from '../../core/base/bytes.ts';
 import { english, say } from '../../core/base/sentence.ts';
 import type { OperatorRequest } from '../../core/operations/operator.ts';
@@ -88,7 +88,7 @@ export class Networks {
       const { name, development } = (await networkOf(await readNetworkText(networkFileIn(home)))).network;
       this.#register({ id, name, development, groups: [], proxies: 0, threshold: 0, stage: 'ready' });
     };
-    await whileMaking(home, make, () => services.stop(operatorId(id)));
+    await whileMaking(home, make, () => services.stop(operatorId(id))).catch(withPortAdvice);
     await this.start(id, scaled(context, 0.85, 1));
     return id;
   }
@@ -170,7 +170,7 @@ export class Networks {
     this.#conversions.set(id, ended.promise);
     try {
       await this.#stopServices(id);
-      await this.#inNewOperator(id, (operator) => services.call(operator, conversion, node));
+      await this.#inNewOperator(id, (operator) => services.call(operator, conversion, node)).catch(withPortAdvice);
       // Earlier backups lack the node's keys.
       installation.updateNetwork(id, { lastBackupAtMs: null });
     } finally {
@@ -534,6 +534,16 @@ function startsFirst({ kind }: ServicePlan): boolean {
 
 function networkFileIn(home: string): string {
   return networkFolders(home, { proxies: 0, groups: [] }).networkFile;
+}
+
+/** Rethrows an error. The advice about a port names flags, which the app lacks. */
+function withPortAdvice(error: unknown): never {
+  if (!isAppError(error) || !['SERVICE_PORT_TAKEN', 'SERVICE_NOT_LISTENING'].includes(error.code)) throw error;
+  const remedy =
+    error.code === 'SERVICE_PORT_TAKEN'
+      ? say`Enter another port, or stop that program.`
+      : say`Enter a port above 1023. To use port 443 on Linux, host the network with the command line.`;
+  throw new AppError(error.code, { ...error.sentences, remedy }, { data: error.data, cause: error });
 }
 
 function hereAlready(name: string): AppError {

@@ -6,6 +6,7 @@ import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { RoleName } from '../../core/services/company/node-folder.ts';
 import type { ServiceKind } from '../views.ts';
+import type { UserPlaces } from './places.ts';
 import type { ServicePlan, Services } from './supervisor.ts';
 
 interface NodePorts {
@@ -17,6 +18,12 @@ interface NodePorts {
 /** The node's own module would load cryptography into the main process. */
 export function holdsNode(home: string): boolean {
   return existsSync(join(home, 'node.json'));
+}
+
+/** Returns the folders of the nodes whose members' port is open. */
+export function runningNodes(services: Pick<Services, 'views'>, places: UserPlaces): string[] {
+  const fronts = services.views().filter(({ kind, state }) => kind === 'front' && state === 'running');
+  return fronts.flatMap(({ belongsTo }) => (belongsTo === null ? [] : places.network(belongsTo)));
 }
 
 /** Returns the numbers in the names of the storage nodes' homes. */

@@ -1,11 +1,13 @@
 /** What a vault and a delegate share: each opens a home, runs a member's program on it, and answers that program's operations. */
 
 import { z } from 'zod';
+import { addLocalRoute } from '../../core/adapters/http/connection/local-routes.ts';
 import { onSlowService } from '../../core/adapters/http/connection/slow-services.ts';
 import type { AppError } from '../../core/base/app-error.ts';
 import { english } from '../../core/base/sentence.ts';
 import { path } from '../../core/operations/shapes.ts';
 import type { OperationName } from '../../core/operations/table.ts';
+import { localPortIn } from '../../core/services/company/own-port.ts';
 import type { CallContext, Handlers } from '../../core/services/hosting/link.ts';
 import { sealingTask } from '../../core/services/member/conversion-task.ts';
 import { warnOfAuthority } from '../../core/services/member/handlers/network.ts';
@@ -26,6 +28,7 @@ export const homeConfig = z.strictObject({
 export function hostingOf({ home, key, artifactFolder }: z.infer<typeof homeConfig>, { main, log }: Surroundings, workers?: Workers) {
   const host: MemberHost = { notify: (event, value) => main.notify(event, value), log, translate: inLanguage };
   onSlowService((notice) => log(english(notice)));
+  routeToRunningNodes(main);
   const warnings: Member['warnings'] = new Map();
   const logError = ({ code, text }: AppError) => log(`${code} ${text.what}`);
   const place = {
@@ -38,6 +41,15 @@ export function hostingOf({ home, key, artifactFolder }: z.infer<typeof homeConf
     ...sealingTask(home, host),
   };
   return { host, warnings, place, logError };
+}
+
+/** A computer often cannot reach its own public name. A stopped node gets no route, because it may run elsewhere by now. */
+function routeToRunningNodes(main: Surroundings['main']): void {
+  addLocalRoute('running nodes', async (origin) => {
+    const homes = await main.call<string[]>('runningNodes', {});
+    const ports = await Promise.all(homes.map((home) => localPortIn(home, origin)));
+    return ports.find((port) => port !== undefined);
+  });
 }
 
 /** Returns the handlers of the operations `names`, and of `cancelWork`. `complete` may add fields to a request. */

@@ -26,7 +26,6 @@ async function moveTo(running: RunningApp, host: string): Promise<void> {
   await open('Overview');
   await press('Change the address');
   await type({ 'New name or address of this computer': host });
-  await says(running, new RegExp(`^${host} is a loopback address`));
   await expectGoodLayout(running, 'host-move');
   await agree('Make the change');
   await says(running, 'The change has started.');
@@ -74,10 +73,10 @@ describe('a new host', () => {
     await type({ 'Name or address of this computer': '127.0.0.2' });
     await says(host, /^127.0.0.2 is a loopback address/);
     await expectGoodLayout(host, 'host-form');
-    const other = createServer().listen(port, '127.0.0.1');
+    const other = createServer().listen(port, '127.0.0.2');
     await once(other, 'listening');
     await press('Make the network');
-    await window.getByRole('alert').getByText(String(port)).first().waitFor();
+    await says(host, `Another program uses port ${port}.`);
     await expectGoodLayout(host, 'host-port-taken');
     await once(other.close(), 'close');
     expect((await ask(window, 'app.get', {})).networks).toEqual([]);
@@ -186,7 +185,7 @@ describe('a sole operator of single services', () => {
   }, 600_000);
   afterAll(() => operator.close());
 
-  test('moves to one port, and then opens its network to other computers', async () => {
+  test('moves to one port, and then from this computer alone to a public name', async () => {
     const { open, press, agree, button } = handsAt(operator.window);
     await open('Authorities');
     await press('Move to one port');
@@ -196,6 +195,14 @@ describe('a sole operator of single services', () => {
     await agree('Make the change');
     await says(operator, 'The change has started.');
     await settled(operator, '127.0.0.1');
-    await moveTo(operator, '127.0.0.2');
+    await moveTo(operator, 'data.maker.example');
+  });
+
+  test('its own profile becomes a member, although this computer cannot reach that name', async () => {
+    const { app, window } = operator;
+    const { networkId } = await networkOf(operator);
+    const person = { name: 'Ada', realName: 'Ada Pumps Ltd', contact: 'ada@example.org', restore: false };
+    await Promise.all([ask(window, 'profile.create', { ...person, roles: ['owner'], network: { own: networkId } }), confirmNewPhrase(app)]);
+    expect(await ask(window, 'identity.get', {})).toMatchObject({ state: 'enrolled' });
   });
 });

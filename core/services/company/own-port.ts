@@ -7,9 +7,12 @@ import { originOf } from './node-place.ts';
 /** The settings are read for each connection, because the folder can become a node or move while the program runs. */
 export function routeToOwnNode(home: string): void {
   const folder = resolve(home);
-  addLocalRoute(folder, async (origin) => {
-    if (!isNode(folder)) return undefined;
-    const { place, formerPlaces, founded } = await readNode(folder);
-    return [place, ...formerPlaces].some((each) => originOf(each) === origin) ? founded?.localPort : undefined;
-  });
+  addLocalRoute(folder, (origin) => localPortIn(folder, origin));
+}
+
+/** Returns undefined unless `origin` is an address of the founded node in `home`. */
+export async function localPortIn(home: string, origin: string): Promise<number | undefined> {
+  if (!isNode(home)) return undefined;
+  const { place, formerPlaces, founded } = await readNode(home);
+  return [place, ...formerPlaces].some((each) => originOf(each) === origin) ? founded?.localPort : undefined;
 }

@@ -9,19 +9,7 @@ import type { RequestOf } from '../../../electron/ipc-contract.ts';
 import type { FileView } from '../../../electron/views.ts';
 import { useAction } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
-import {
-  Button,
-  Card,
-  Checkbox,
-  ErrorPanel,
-  Notice,
-  RadioCards,
-  Row,
-  Stack,
-  Text,
-  TextField,
-  toastError,
-} from '../../ui/index.ts';
+import { Button, Card, Checkbox, ErrorPanel, Notice, RadioCards, Row, Stack, Text, TextField, toastError } from '../../ui/index.ts';
 import { AddressesField, addressesIn } from '../authorities/addresses-field.tsx';
 import { Disclosure } from '../my-requests/disclosure.tsx';
 import { HostWarning } from '../node/host-warning.tsx';
@@ -193,9 +181,9 @@ function MoreOptions({ draft, onChange }: DraftProps) {
   return (
     <Disclosure title={t('network.more')}>
       <Stack gap={4}>
-          <Checkbox isSelected={tls !== null} onChange={(on) => onChange({ tls: on ? {} : null })} help={t('network.tls.help')}>
-            {t('network.tls')}
-          </Checkbox>
+        <Checkbox isSelected={tls !== null} onChange={(on) => onChange({ tls: on ? {} : null })} help={t('network.tls.help')}>
+          {t('network.tls')}
+        </Checkbox>
         {tls !== null &&
           (['certificate', 'privateKey'] as const).map((part) => (
             <Row key={part} wrap>
