@@ -31,10 +31,17 @@ test('a newcomer learns which ports do not answer, and keeps the application', a
   const file = join(folder, 'valley.json');
   writeFileSync(file, net.networkFile);
   net.dropAll();
-  await window.getByRole('button', { name: /^Join a network/ }).click();
+  await window.getByRole('button', { name: /^I got an invitation/ }).click();
   await willChoose(app, file);
   await press('Choose a file');
   await press('Join this network');
+  await says(running, 'The server’s port cannot be reached');
+  expect(await window.getByRole('textbox').count()).toBe(0);
+  await expectGoodLayout(running, 'firewall-test');
+  await press('Copy the sentence');
+  await says(running, 'Copied');
+  expect(await app.evaluate(({ clipboard }) => clipboard.readText())).toMatch(/^Please allow outgoing TCP connections .* to \[::1\]:\d+/);
+  await press('Continue offline');
   await setUpProfile(running, 'Ada', 'Ada Pumps Ltd');
   await window.getByText(`The key service does not answer at ${net.authority.place}.`).waitFor();
   await says(running, /^Your application is saved/);

@@ -7,6 +7,8 @@ export interface Firewall {
   readonly url: string;
   /** As `host:port`. */
   readonly place: string;
+  /** Counts the connections that have arrived so far. */
+  arrivals(): number;
   drop(): void;
   /** Ends the connections that have lost data, and lets new ones through. */
   allow(): void;
@@ -18,6 +20,7 @@ export async function firewallBefore(guardedUrl: string): Promise<Firewall> {
   const target = { host: url.hostname, port: Number(url.port) };
   const sockets = new Set<Socket>();
   let isDropping = false;
+  let arrivals = 0;
   const forward = (from: Socket, to: Socket) => {
     sockets.add(from);
     from.on('data', (chunk) => isDropping || to.write(chunk));
@@ -29,6 +32,7 @@ export async function firewallBefore(guardedUrl: string): Promise<Firewall> {
     });
   };
   const server = createServer((client) => {
+    arrivals++;
     const service = connect(target);
     forward(client, service);
     forward(service, client);
@@ -42,6 +46,7 @@ export async function firewallBefore(guardedUrl: string): Promise<Firewall> {
   return {
     url: url.href.replace(/\/$/, ''),
     place: url.host,
+    arrivals: () => arrivals,
     drop() {
       isDropping = true;
     },

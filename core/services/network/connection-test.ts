@@ -79,7 +79,7 @@ function partsOf(network: Network): Part[] {
 function describeProblem(fault: ConnectionFault, urls: readonly string[]): ConnectionProblemView {
   const { cause, reason, remedy } = fault;
   const places = hostsAndPorts(urls).join(', ');
-  return { cause, why: say`Vouchsafe cannot work with ${places}: ${reason}.`, remedy, forIt: sentenceForIt(fault, places) };
+  return { cause, why: say`The connection to ${places} fails: ${reason}.`, remedy, forIt: sentenceForIt(fault, places) };
 }
 
 function sentenceForIt({ cause, reason }: ConnectionFault, places: string): Sentence | null {
