@@ -77,7 +77,7 @@ export const fleetOperations = {
     {
       cancellable: false,
       withoutDelegate: 'create',
-      windowRequest: (request) => request.omit({ path: true }).extend(windowDestination),
+      windowRequest: (request) => request.omit({ path: true }).extend(windowDestination).required({ into: true }),
       windowResponse: (response) => response.nullable(),
     },
   ),
