@@ -98,7 +98,7 @@ export function totalsSheet(statement: SettlementView, translate: Translate): Sh
 interface KnownNames {
   /** Used if the home has not stored the name with which the member joined. */
   readonly own?: string | undefined;
-  readonly of?: (address: string, side: RoleName) => string;
+  readonly of?: (address: string, side: RoleName) => string | undefined;
 }
 
 function partyNames({ confirmed }: Pick<SettlementView, 'confirmed'>, translate: Translate, privateName?: KnownNames['of']): NameOf {
@@ -106,11 +106,15 @@ function partyNames({ confirmed }: Pick<SettlementView, 'confirmed'>, translate:
   return (entry) => names.get(entry.other) ?? privateName?.(entry.other, otherRole(entry)) ?? translate(pseudonymOf(entry));
 }
 
+/** A buyer has paid the owners already, so a debt needs its reason. */
+export const reasonForDebt = say`You have paid for your trades in coins. The operator provided those coins, and bills you for them.`;
+
 /** A member's own statement. It has the same trades and amounts as the operator's, but no payments outside the network. */
 export function ownSheet(statement: OwnStatement, translate: Translate, nowMs: number, names: KnownNames = {}): Sheet {
   const { month, network, currency, entries, isSettled } = statement;
   const member = statement.member ?? names.own ?? null;
   const nameOf = partyNames(statement, translate, names.of);
+  const isInDebt = isSettled && (statement.money.owed ?? roundedCoins(statement.owed)).startsWith('-');
   const parts = {
     issuer: network,
     recipient: member,
@@ -124,7 +128,7 @@ export function ownSheet(statement: OwnStatement, translate: Translate, nowMs: n
   return {
     title: translate(say`Statement ${month}: ${(member ?? network).slice(0, 100)}`),
     letter: letterOf(statement, parts, translate, nowMs),
-    notes: notesOf(statement, translate),
+    notes: [...(isInDebt ? [translate(reasonForDebt)] : []), ...notesOf(statement, translate)],
     summary: sumTable(ownSums, statement, currency, translate, isSettled ? directedSums : {}),
     ...tradeTable(entries, currency, translate, (entry) => ({ address: entry.other, name: nameOf(entry) })),
   };

@@ -6,7 +6,7 @@ import type { RoleName } from '../../../core/operations/shapes.ts';
 import { monthOf as utcMonthOf } from '../../../core/sharing/settlement.ts';
 import { useCall } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
-import { Amount, type Figure, Figures, Total } from '../../ui/index.ts';
+import { Amount, type Figure, Figures, Stack, Text, Total } from '../../ui/index.ts';
 import { balanceOf } from '../earnings/money.ts';
 import { monthName } from '../settlement/statement.ts';
 import { useDebt } from '../settlement/sums.tsx';
@@ -22,7 +22,7 @@ function useTradeFigures(side: RoleName, roles: readonly RoleName[], nowSeconds:
 }
 
 /** Returns what the statements of this month and the last one ask for. Only the operator knows whether the last one has been paid. */
-function useDebts(nowSeconds: number, enabled: boolean): Figure[] {
+function useDebts(nowSeconds: number, enabled: boolean): (Figure & { readonly isDebt: boolean })[] {
   const t = useTexts('home');
   const language = useLanguage();
   const debtOf = useDebt();
@@ -32,7 +32,8 @@ function useDebts(nowSeconds: number, enabled: boolean): Figure[] {
   return months.flatMap(({ month, isOver, isSettled, owed, money, currency }) => {
     const { side, amount } = debtOf({ wei: owed, money: money.owed, currency });
     if (!isSettled || month < lastMonth || side === 'even') return [];
-    return { label: t(`figure.${side}.${isOver ? 'last' : 'now'}`, { month: monthName(month, language) }), value: amount, to: '/activity' };
+    const label = t(`figure.${side}.${isOver ? 'last' : 'now'}`, { month: monthName(month, language) });
+    return { label, value: amount, to: '/activity', isDebt: side === 'pays' };
   });
 }
 
@@ -63,5 +64,14 @@ export function KeyFigures({ roles }: { readonly roles: readonly RoleName[] }) {
   // The operator hands out coins, so their worth is no money that the member has.
   const coins = { label: t('figure.balance'), value: balance && <Amount wei={balance} />, to: '/settings/identity' };
   const figures = roles.flatMap((role) => ofRole[role]).filter(({ value }) => value !== 0);
-  return <Figures label={t('figures')} items={[coins, ...debts, ...figures]} />;
+  return (
+    <Stack gap={2}>
+      <Figures label={t('figures')} items={[coins, ...debts, ...figures]} />
+      {debts.some(({ isDebt }) => isDebt) && (
+        <Text size="small" tone="quiet">
+          {t('figure.pays.why')}
+        </Text>
+      )}
+    </Stack>
+  );
 }
