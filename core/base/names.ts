@@ -29,6 +29,21 @@ export function withoutJoiners(text: string): string {
   return text.replace(wordBreak, ' ').replace(neededJoiner, '');
 }
 
+export const PRIVATE_NAME_LENGTH_MAX = 80;
+
+/**
+ * Returns the part of a sender's own name that is safe to show. It may be empty.
+ * Brackets, quotation marks and symbols are left out, because they could imitate the seal or the note of a confirmed name.
+ */
+export function claimedName(text: string): string {
+  const plain = withoutJoiners(text.normalize('NFKC'))
+    .replace(/[^\p{L}\p{M}\p{N}.,&+/'’-]|\p{Default_Ignorable_Code_Point}|[\u02b9-\u02ff]|['’]{2,}|\p{M}{5,}/gu, ' ')
+    .replace(/ +/g, ' ')
+    .trim();
+  const short = plain.slice(0, PRIVATE_NAME_LENGTH_MAX).replace(/\p{Cs}/u, '');
+  return /[\p{L}\p{N}]/u.test(short) ? short.trimEnd() : '';
+}
+
 /** The Cyrillic, Greek, Armenian, Cherokee, Lisu and rare Latin characters that pass for each plain letter. */
 const lookAlikes = {
   a: 'АаΑαᎪꓮɑᴀ',

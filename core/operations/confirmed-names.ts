@@ -15,6 +15,12 @@ export function confirmedWords({ name, confirmedBy, authorities }: ConfirmedName
   return say`${name} (name confirmed by ${confirmedBy} of ${authorities} authorities)`;
 }
 
+/** The user's own name for a member goes before the one that the member has written into an invitation. */
+export function privateWords(person: { readonly name: string | null; readonly unconfirmedName?: string | undefined }): Sentence | null {
+  if (person.name !== null) return say`"${person.name}"`;
+  return person.unconfirmedName === undefined ? null : say`"${person.unconfirmedName}" (unconfirmed)`;
+}
+
 export function recordedBy(confirmed: ConfirmedNameView | null): Sentence {
   return confirmed === null ? say`Recorded by an unnamed member` : say`Recorded by ${confirmedWords(confirmed)}`;
 }

@@ -43,8 +43,10 @@ export const activityView = eventView.extend({
 export type ActivityView = z.infer<typeof activityView>;
 export const personView = z.strictObject({
   address,
-  /** The private name that the user has given. */
+  /** The private name that the user has given, also in a share. */
   name: line(80).nullable(),
+  /** What this member calls itself in an invitation. Nobody has checked it. */
+  unconfirmedName: line(80).exactOptional(),
   confirmedName: confirmedNameView.shape.name.nullable(),
   mine: z.boolean(),
   roles: z.array(line(20)),
@@ -75,13 +77,24 @@ export const historyOperations = {
   'activity.export': vault.task(z.strictObject({ path }), savedFile, { saveAs: 'activity.csv', windowRequest: () => nothing }),
   /** Trading partners, the buyers of open requests, named addresses and own pseudonyms. `first` comes first, then those with most trades. */
   'person.list': vault.query(searchRequest.extend({ first: z.string().optional(), labels }), pageView(personView)),
-  /** The own pseudonyms, and the addresses that the user has named. This query needs no network. */
-  'person.names': vault.query(nothing, z.array(personView.pick({ address: true, name: true, mine: true }))),
+  /** The own pseudonyms, and the addresses with a private or an unconfirmed name. This query needs no network. */
+  'person.names': vault.query(nothing, z.array(personView.pick({ address: true, name: true, unconfirmedName: true, mine: true }))),
   /** The confirmed names of `addresses`, or all. The storage nodes are asked every ten minutes, or with `refresh`. Works offline. */
   'person.confirmed': vault.query(
     z.strictObject({ addresses: z.array(address).optional(), refresh: z.boolean().optional() }),
     z.array(confirmedNameView),
   ),
-  'person.name': vault.action(z.strictObject({ address, name: line(80).trim() }), done),
+  /** With `ofShare`, the name comes from another home's share, and a typed name goes before it. */
+  'person.name': vault.action(z.strictObject({ address, name: line(80).trim(), ofShare: z.boolean().optional() }), done, {
+    windowRequest: (request) => request.omit({ ofShare: true }),
+  }),
+  /** The confirmed partners of this home's shares. The app passes those of a profile's delegate on to its vault. */
+  'person.partners': noWindow.query(nothing, z.array(z.strictObject({ address, name: line(80) }))),
+  /** The name under which the member applied, and whether this home has done anything with a price. Works offline. */
+  'person.me': vault.query(
+    z.strictObject({ inDelegate: z.boolean().optional() }),
+    z.strictObject({ appliedName: line(1000).nullable(), usesCoins: z.boolean() }),
+    { inDelegate: (request) => request.inDelegate === true },
+  ),
   'outbox.list': vault.query(nothing, z.array(outboxView)),
 } as const;

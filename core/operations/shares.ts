@@ -71,6 +71,7 @@ export const shareDeliveryView = z.strictObject({
     'delivered',
     'flowing',
     'confirmation',
+    'other-partner',
     'owner',
     'partner',
     'owner-coins',
@@ -158,6 +159,8 @@ export const invitationView = sharedData.extend({
   inDelegate: z.boolean(),
   listingId: id32,
   owner: partyView,
+  /** The user's name for the owner, or otherwise the sender's own name with the note that it is unconfirmed. */
+  ownerLabel: localizedText.nullable(),
   terms: termsOfUseView,
   /**
    * `joining`: the membership is not ready. `needs-role`: it lacks the buyer's role. `needs-delegate`: see `invitation.handOver`.

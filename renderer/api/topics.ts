@@ -17,8 +17,8 @@ export const channelsOf: Record<Topic, readonly string[]> = {
   received: ['received.', 'order.list'],
   activity: ['activity.'],
   catalogue: ['catalogue.', 'listing.search', 'terms.attached', 'offer.contents'],
-  listings: ['listing.search', 'listing.get', 'listing.mine', 'listing.deposits'],
-  shares: ['share.list', 'invitation.list'],
+  listings: ['listing.search', 'listing.get', 'listing.mine', 'listing.deposits', 'person.me'],
+  shares: ['share.list', 'invitation.list', 'person.names'],
   orders: ['order.'],
   sources: ['source.list', 'source.get', 'source.series'],
   // A plan reads up to 48 periods of the journal, so a change does not repeat it.

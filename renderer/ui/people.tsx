@@ -1,16 +1,19 @@
-/** Shows members by their confirmed name, by the private name that the user gave them, or by their pseudonym. */
+/** Shows members by their confirmed name, by the private name that the user gave them, by an unconfirmed name, or by their pseudonym. */
 import { BadgeCheck } from 'lucide-react';
 import type { ConfirmedNameView } from '../../core/operations/confirmed-names.ts';
 import type { RoleName } from '../../core/operations/shapes.ts';
 import { useCall } from '../api/client.ts';
 import { useTexts } from '../app/texts.ts';
+import { classNames } from './class-names.ts';
 import styles from './people.module.css';
 import { Copyable, Identicon } from './values.tsx';
 
 export interface Person {
-  /** The private name, "You", or a role with four digits of the address, such as "Owner 46AF". */
+  /** The private name, "You", an unconfirmed name with its note, or a role with four digits of the address, such as "Owner 46AF". */
   readonly label: string;
   readonly hasPrivateName: boolean;
+  /** What the member calls itself in an invitation. Null if it has a private name. */
+  readonly unconfirmedName: string | null;
   readonly mine: boolean;
   /** Undefined until the confirmed names have loaded. */
   readonly confirmed: ConfirmedNameView | null | undefined;
@@ -18,12 +21,18 @@ export interface Person {
 
 export function usePerson(): (address: string, side?: RoleName) => Person {
   const t = useTexts('ui');
+  const ofNames = useTexts('names');
   const people = useCall('person.names', {}).data;
   const confirmed = useCall('person.confirmed', {}).data;
   return (address, side) => {
-    const { name = null, mine = false } = people?.find((person) => person.address === address) ?? {};
+    const { name = null, mine = false, unconfirmedName: claimed = null } = people?.find((person) => person.address === address) ?? {};
+    const unconfirmedName = name === null && !mine ? claimed : null;
+    const code = address.slice(2, 6).toUpperCase();
+    const stranger =
+      unconfirmedName === null ? t(`person.${side ?? 'member'}`, { code }) : ofNames('unconfirmed', { name: unconfirmedName });
     return {
-      label: name ?? (mine ? t('person.me') : t(`person.${side ?? 'member'}`, { code: address.slice(2, 6).toUpperCase() })),
+      label: name ?? (mine ? t('person.me') : stranger),
+      unconfirmedName,
       hasPrivateName: name !== null,
       mine,
       confirmed: confirmed && (confirmed.find((person) => person.address === address) ?? null),
@@ -68,12 +77,12 @@ interface PersonProps {
 /** Unless `plain` is set, a click copies the pseudonym's address. */
 export function PersonName({ address, side, plain = false, showsOwnName = false }: PersonProps) {
   const t = useTexts('ui');
-  const { label, hasPrivateName, mine, confirmed } = usePerson()(address, side);
+  const { label, hasPrivateName, unconfirmedName, mine, confirmed } = usePerson()(address, side);
   const content =
     confirmed && (showsOwnName || !mine) ? (
       <ConfirmedName name={confirmed.name} privateName={hasPrivateName ? label : undefined} />
     ) : (
-      <span className={styles.person}>
+      <span className={classNames(styles.person, unconfirmedName !== null && styles.unconfirmed)}>
         <Identicon value={address} />
         <span>{label}</span>
       </span>

@@ -256,7 +256,7 @@ test('the owner sees the attempt with a forwarded invitation', async () => {
   await Promise.all([ask(window, 'profile.create', { ...eve, roles: ['consumer'] }), confirmNewPhrase(app)]);
   await openOutside(owner, fileOf('pump'));
   await agree('Accept');
-  await says(owner, /^Tell the owner this code/);
+  await says(owner, /^The owner has confirmed somebody else/);
   await become('Ada');
   await open('Shares');
   await choose(/Pump 7.*Free/);

@@ -106,6 +106,24 @@ test('only the confirmed partner gets the chosen rows, without any coins', async
   expect(await eve.types('request', 'offers', requestId)).toEqual([]);
 });
 
+test('both sides know each other by name, and the holder of the forwarded invitation hears that it gets nothing', async () => {
+  const { partner } = await plant.share(part.shareId);
+  const people: { name: string | null }[] = await plant.types('people', 'list');
+  expect(people.filter(({ name }) => name !== null)).toMatchObject([{ address: partner, name: 'Maker' }]);
+  expect((await plant.run('history', 'list')).output).toContain('with "Maker"');
+
+  const { owner } = await maker.share(part.shareId);
+  expect((await maker.run('share', 'list')).output).toContain(`from "plant" (unconfirmed), ${owner}`);
+  expect(await maker.types('people', 'list', '--search', 'plant')).toMatchObject([{ name: null, unconfirmedName: 'plant' }]);
+  await maker.types('people', 'name', owner, 'North');
+  expect((await maker.run('purchase', 'received')).output).toContain('Recorded by "North"');
+
+  const { output } = await eve.run('share', 'accept', part.file, '--wait', '600');
+  expect(output).toContain('The owner has confirmed somebody else for this invitation, so you get no data.');
+  expect(output).not.toMatch(/code|leave this running/);
+  expect(await eve.types('catalogue', 'orders')).toMatchObject([{ reason: expect.stringContaining('somebody else') }]);
+});
+
 test('a partner gets only the whole periods within its bounds, even if it edits them', async () => {
   const port = await freePortsInARow(1);
   source = { port, token: (await plant.types('source', 'add', 'press', `influx://127.0.0.1:${port}`)).token };
@@ -156,6 +174,10 @@ test('a named partner signs for its delegate, and nobody else can use or replace
     .toMatchObject({
       subscribers: [{ paid: 1, openOffers: 0 }, { state: 'admitted', openOffers: 1 }, { state: 'refused' }, { state: 'refused' }],
     });
+  expect(await plant.types('people', 'list', '--search', 'Lab')).toContainEqual(
+    expect.objectContaining({ address: mandate?.delegate, name: 'Lab' }),
+  );
+  expect(await eve.share(forLab.shareId)).toMatchObject({ delivery: { state: 'blocked', cause: 'other-partner' } });
 });
 
 test('a price needs consent, whatever the file says', async () => {

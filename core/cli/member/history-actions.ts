@@ -1,7 +1,9 @@
 /** Implements `vouchsafe activity|history|people|outbox`. */
 import { resolve } from 'node:path';
 import { roundedCoins } from '../../base/coins.ts';
+import { english } from '../../base/sentence.ts';
 import { visibleLine } from '../../base/visible-text.ts';
+import { privateWords } from '../../operations/confirmed-names.ts';
 import { activityKind } from '../../operations/history.ts';
 import { addressArgument, argumentInvalid, formatCoins, offerIdArgument, wholeNumber } from '../arguments.ts';
 import { isoTime, offerView, partiesJson } from '../json-views.ts';
@@ -55,6 +57,8 @@ export async function listHistory(options: ListOptions & { readonly kind?: strin
   const asked = { ...pageAsked(options), kind: kind.data };
   await withMember(options, async (call) => {
     const { items } = await call('activity.list', asked);
+    const others = items.flatMap(({ other }) => other?.address ?? []);
+    const names = await partyNames(call, others);
     addEntries<'history list'>(
       items.map(
         ({
@@ -80,6 +84,7 @@ export async function listHistory(options: ListOptions & { readonly kind?: strin
             step.padEnd(16),
             subject,
             title && `"${title}"`,
+            other && names.privateWords(other.address) && `with ${names.words(other.address)}`,
             isFree ? 'free' : moved && `${moved.how} ${roundedCoins(moved.wei)} coins`,
           ];
           print(parts.filter(Boolean).join('  ').trimEnd());
@@ -105,10 +110,13 @@ export async function listPeople(options: ListOptions): Promise<void> {
   await withMember(options, async (call) => {
     const { items } = await call('person.list', asked);
     addEntries<'people list'>(items);
-    for (const { address, name, confirmedName, mine, roles, trades } of items) {
+    for (const { address, name, unconfirmedName, confirmedName, mine, roles, trades } of items) {
+      const label = privateWords({ name, unconfirmedName });
       const parts = [address, (roles.join('+') || 'no role').padEnd(14), `${trades} ${trades === 1 ? 'trade' : 'trades'}`];
       print(
-        [...parts, confirmedName && `${confirmedName} (confirmed name)`, name && `"${name}"`, mine && '(yours)'].filter(Boolean).join('  '),
+        [...parts, confirmedName && `${confirmedName} (confirmed name)`, label && english(label), mine && '(yours)']
+          .filter(Boolean)
+          .join('  '),
       );
     }
     if (items.length === 0) print('Nobody.');
@@ -123,7 +131,7 @@ export async function namePerson(typedAddress: string, typed: string | undefined
   if (name.length > 80) throw argumentInvalid('a name has at most 80 characters');
   await withMember(options, (call) => call('person.name', { address, name }));
   addResult<'people name'>({ address, name: name || null });
-  print(name === '' ? `${address} has no name.` : `${address} is named "${name}". Only this home knows the name.`);
+  print(name === '' ? `You have removed your name for ${address}.` : `${address} is named "${name}". Only this home knows the name.`);
 }
 
 /** Lists the steps that are not recorded yet. */

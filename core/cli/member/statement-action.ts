@@ -2,7 +2,7 @@
 
 import { isFree, roundedCoins } from '../../base/coins.ts';
 import { english } from '../../base/sentence.ts';
-import { ownSheet } from '../../operations/statement-sheets.ts';
+import { ownSheet, reasonForDebt } from '../../operations/statement-sheets.ts';
 import type { OwnMonth } from '../../operations/statements.ts';
 import { isZeroMoney } from '../../sharing/rates.ts';
 import { monthPattern } from '../../sharing/settlement.ts';
@@ -17,9 +17,12 @@ export async function statement(month: string | undefined, options: HomeOptions 
   if (month !== undefined && !monthPattern.test(month)) throw argumentInvalid('write a month as 2026-03');
   checkOut(options.out, month);
   if (month === undefined) return printMonths(await withMember(options, (call) => call('statement.list', {})));
-  const found = await withMember(options, (call) => call('statement.get', { month }));
+  const { found, people } = await withMember(options, async (call) => ({
+    found: await call('statement.get', { month }),
+    people: await call('person.names', {}),
+  }));
   const { currency, entries } = found;
-  const names = new PartyNames(found.confirmed);
+  const names = new PartyNames(found.confirmed, people);
   addEntries<'statement'>(
     entries.map(({ atSeconds, wei, ...entry }) => ({
       endedAt: isoTime(atSeconds),
@@ -36,7 +39,8 @@ export async function statement(month: string | undefined, options: HomeOptions 
     print(`  With ${names.words(other)}`);
   }
   print(resultLine(found), ...debtLines(found));
-  if (options.out !== undefined) await saveSheet(options.out, ownSheet(found, english, Date.now()));
+  const of = (address: string) => names.privateWords(address);
+  if (options.out !== undefined) await saveSheet(options.out, ownSheet(found, english, Date.now(), { of }));
 }
 
 function printMonths(months: readonly OwnMonth[]): void {
@@ -59,5 +63,6 @@ function debtLines({ isSettled, isOver, owed, money, currency }: OwnMonth): stri
   const amount = money.owed ?? roundedCoins(owed);
   if (!isSettled || isOver || isZeroMoney(amount)) return [];
   const unit = money.owed === null ? 'coins' : currency;
-  return [amount.startsWith('-') ? `  You owe so far: ${amount.slice(1)} ${unit}` : `  Due to you so far: ${amount} ${unit}`];
+  if (!amount.startsWith('-')) return [`  Due to you so far: ${amount} ${unit}`];
+  return [`  You owe so far: ${amount.slice(1)} ${unit}`, `  ${english(reasonForDebt)}`];
 }

@@ -62,11 +62,13 @@ export async function accept(file: string, options: AcceptOptions): Promise<void
 }
 
 function waitingMessage({ code, isConfirmed, delivery }: InvitationView): string | null {
-  if (code !== null && !isConfirmed) return `Waiting for the owner. Tell it your code by phone: ${code}`;
+  if (code !== null && !isConfirmed && delivery?.cause !== 'other-partner')
+    return `Waiting for the owner. Tell it your code by phone: ${code}`;
   return delivery && english(delivery.why);
 }
 
-function isPending({ state, kind, obstacle }: InvitationView): boolean {
+function isPending({ state, kind, obstacle, delivery }: InvitationView): boolean {
+  if (delivery?.cause === 'other-partner') return false;
   return obstacle === null && (state === 'joining' || (kind === 'dataset' && (state === 'waiting' || state === 'receiving')));
 }
 

@@ -131,22 +131,27 @@ function deliveredWords({ kind, delivered }: ShareView | InvitationView): string
 export function printInvitation(view: InvitationView, home: string, step = 'share accept'): void {
   const { shareId, state, owner, code, into, offerId, subscriptionId } = view;
   const subject = subscriptionId === null ? offerId && `purchase ${offerId}` : `subscription ${subscriptionId}`;
+  const isTaken = view.delivery?.cause === 'other-partner';
+  const sender = view.ownerLabel === null || owner.name !== null ? '' : `${english(view.ownerLabel)}, `;
   const lines = [
     ...dataLines(view),
-    ...(code === null || state === 'ended' || view.isConfirmed ? [] : [`Your code: ${code}`]),
+    ...(code === null || state === 'ended' || view.isConfirmed || isTaken ? [] : [`Your code: ${code}`]),
     `Delivered: ${deliveredWords(view)}${into === null || view.delivered === 0 ? '' : `, into ${into}`}`,
     ...(subject === null || view.delivered === 0 ? [] : [`Look at it with: ${command(`view ${subject}`, home)}`]),
     ...troubleLines(view),
-    ...nextSteps(view, home, step),
+    ...(isTaken ? [`To leave, run: ${command(`share leave ${shareId}`, home)}`] : nextSteps(view, home, step)),
   ];
-  print(`${shareId}  ${state}  from ${partyWords(owner)}`, ...indented(lines));
+  print(`${shareId}  ${state}  from ${sender}${partyWords(owner)}`, ...indented(lines));
 }
 
-function nextSteps({ state, kind, price, terms, code, isConfirmed }: InvitationView, home: string, step: string): string[] {
+function nextSteps({ state, kind, price, terms, code, isConfirmed, delivered }: InvitationView, home: string, step: string): string[] {
   const goOn = `Then repeat ${step}, or leave this running: ${command('run', home)}`;
   const whileRunning = `Deliveries arrive only while this runs: ${command('run', home)}`;
-  const phone = isConfirmed ? [] : ['Tell the owner your code by phone, unless you have done so.'];
+  const phone = isConfirmed
+    ? []
+    : ['Tell the owner your code by phone, unless you have done so. Only the partner whom it confirms gets data.'];
   const meanwhile = isConfirmed ? `To get the data, repeat ${step}, or leave this running: ${command('run', home)}` : goOn;
+  const forFeed = isConfirmed ? whileRunning : `Then leave this running: ${command('run', home)}`;
   const priceFlags = price === '0' ? '' : ` --price ${coins(price)}${kind === 'feed' ? ' --budget COINS' : ''}`;
   const steps: Record<InvitationView['state'], string[]> = {
     joining: ['The operator must approve your application first.', goOn],
@@ -156,10 +161,10 @@ function nextSteps({ state, kind, price, terms, code, isConfirmed }: InvitationV
       ...(terms === null ? [] : [termsWords(terms.hash as Hex, home)]),
       `Nothing is ordered yet. To agree, repeat ${step} with:${priceFlags}${terms === null ? '' : ` --terms ${terms.hash}`}`,
     ],
-    waiting: code === null ? [goOn] : [...phone, kind === 'feed' ? whileRunning : meanwhile],
+    waiting: code === null ? [goOn] : [...phone, kind === 'feed' ? forFeed : meanwhile],
     receiving: [whileRunning],
     delivered: [],
-    ended: ['The owner has ended this share. You keep what was delivered.'],
+    ended: [`The owner has ended this share. ${delivered > 0 ? 'You keep what was delivered.' : 'Nothing was delivered to you.'}`],
     stopped: [`To ask again, repeat ${step}.`],
   };
   return steps[state];

@@ -78,6 +78,7 @@ export function origin(offer: string, options: HomeOptions): Promise<void> {
         remedy: 'Receive the data first. A trade of version 1 records no origin.',
       });
     const { owner, confirmed, words, extent } = found;
+    const label = confirmed === null ? (await partyNames(call, [])).privateWords(owner) : undefined;
     const ownerName = confirmed?.name ?? null;
     const price = formatCoins(BigInt(found.price));
     const terms = (found.terms?.hash ?? null) as Hex | null;
@@ -86,7 +87,7 @@ export function origin(offer: string, options: HomeOptions): Promise<void> {
     const warnings = differences(found);
     addResult<'purchase origin'>({ offerId, owner, ownerName, requirement: words, price, extent, terms, doubts, rounding, warnings });
     print(
-      english(recordedBy(confirmed)),
+      label === undefined ? english(recordedBy(confirmed)) : `Recorded by ${label}`,
       `Owner: ${owner}`,
       `Request: ${requirementLine(words)}`,
       `Price: ${priceInWords(found.price)}`,

@@ -103,7 +103,7 @@ function admissionPoll(member: Member): () => Promise<NextRun> {
       host.notify('notice', {
         about,
         title: say`You are a member`,
-        body: say`Your application to ${participant.network.name} is approved. You can trade now.`,
+        body: say`Your application to ${participant.network.name} is approved.`,
       });
     return POLL_MS;
   };

@@ -2,7 +2,7 @@
 
 import type { Hex } from '../../base/bytes.ts';
 import { isFree } from '../../base/coins.ts';
-import { type Sentence, say } from '../../base/sentence.ts';
+import { listed, type Sentence, say } from '../../base/sentence.ts';
 import type { RoleName } from '../../operations/shapes.ts';
 import { isEarlierMarket } from '../../sharing/authorities/split.ts';
 import type { ChainChanges } from '../../sharing/chain-index.ts';
@@ -12,6 +12,7 @@ import type { TradeOffer } from '../../sharing/trade/market.ts';
 import { bestMatch } from './handlers/open-requests.ts';
 import { knownRequest, timeNow } from './handlers/requests.ts';
 import { isOwn, type Member, type Notice } from './member.ts';
+import { privateLabel } from './names/private-names.ts';
 import { roleNames } from './roles/adding.ts';
 import { pricedOffer } from './trade/own-trades.ts';
 import { removeCopies } from './trade/request-copies.ts';
@@ -105,18 +106,21 @@ export class Notices {
       const offer = await pricedOffer(member.participant, BigInt(offerId));
       if (offer === null || (await isQuiet(member, offer))) continue;
       const texts = isFree(offer.price) ? freeWords : words;
-      if (isOwn(member, offer.owner)) this.#noteState('owner', offerId, offer.state, texts);
-      else if (isOwn(member, offer.buyer)) this.#noteState('consumer', offerId, offer.state, texts);
+      const labelOf = (address: Hex) => privateLabel(member.participant, address);
+      if (isOwn(member, offer.owner)) this.#noteState('owner', offerId, offer.state, texts, await labelOf(offer.buyer));
+      else if (isOwn(member, offer.buyer)) this.#noteState('consumer', offerId, offer.state, texts, await labelOf(offer.owner));
     }
     if (!roleNames(applied.roles).includes('owner')) return;
     for (const { contract, event, fields } of changes.flatMap(({ events }) => events))
       if (contract === 'tradeMarket' && event === 'Published') await this.#noteRequest(member, fields.requestId as Hex);
   }
 
-  #noteState(side: RoleName, offerId: string, state: string, texts = words): void {
+  #noteState(side: RoleName, offerId: string, state: string, texts = words, other: Sentence | null = null): void {
     const message = this.#states.get(`${side} ${offerId}`) === state ? undefined : texts[`${side} ${state}`];
     this.#states.set(`${side} ${offerId}`, state);
-    if (message !== undefined) this.#notify({ about: { kind: 'offer', id: offerId, side }, title: message[0], body: message[1] });
+    if (message === undefined) return;
+    const [title, body] = message;
+    this.#notify({ about: { kind: 'offer', id: offerId, side }, title: other === null ? title : listed([title, other], ': '), body });
   }
 
   async #noteRequest(member: Member, requestId: Hex): Promise<void> {

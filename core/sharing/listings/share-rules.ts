@@ -38,9 +38,20 @@ export function partnerCode(key: Hex, partner: Hex): string {
   return inGroups(ofPartner + ofShare);
 }
 
-/** Lets a partner recognise its confirmation in the listing. Only those who have this share's invitation can compute it. */
+const shareTag = (key: Hex) => toHex(derived(fromHex(key), 'share-taken').subarray(0, 4));
+
+/** Names a share in its first half, and the partner in its second. Only those who have this share's invitation can compute either. */
 export function partnerTag(key: Hex, partner: Hex): Hex {
-  return toHex(derived(fromHex(key), 'share-confirmed', partner).subarray(0, 8));
+  return `${shareTag(key)}${toHex(derived(fromHex(key), 'share-confirmed', partner)).slice(2, 10)}`;
+}
+
+/** Whom the owner has confirmed for a share, as far as a claimant can tell from the listing. */
+export type Confirmation = 'own' | 'other' | 'none';
+
+export function confirmationIn({ partners = [] }: Pick<Listing, 'partners'>, key: Hex, claimant: Hex): Confirmation {
+  if (partners.includes(partnerTag(key, claimant))) return 'own';
+  const start = shareTag(key);
+  return partners.some((tag) => tag.startsWith(start)) ? 'other' : 'none';
 }
 
 const mandateDigest = (key: Hex, delegate: Hex) => hashMessage(derived(fromHex(key), 'share-mandate', delegate));

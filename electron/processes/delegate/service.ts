@@ -86,7 +86,7 @@ async function handlersOf(kept: KeptProgram, call: Call, machine: SampleMachine 
     ...copyHandlers(kept, call),
     ...operationHandlers(
       { call: withProfileIds(kept, call), cancelTask },
-      [...names, ...listingNames, 'invitation.accept'],
+      [...names, ...listingNames, 'invitation.accept', 'person.partners', 'person.names', 'person.name'],
       (name, request) => (takesPseudonym(name) ? { ...request, pseudonymIndex } : request),
     ),
     address: () => address,

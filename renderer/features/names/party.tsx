@@ -29,11 +29,11 @@ export function useConfirmation(): (confirmed: ConfirmedNameView | null) => stri
 
 export function Party({ address, side }: { readonly address: string; readonly side: RoleName }) {
   const confirmationOf = useConfirmation();
-  const { confirmed, mine } = useParty(address, side);
+  const { confirmed, mine, unconfirmedName } = useParty(address, side);
   return (
     <div>
       <PersonName address={address} side={side} showsOwnName />
-      {(confirmed || !mine) && (
+      {(confirmed || (!mine && unconfirmedName === null)) && (
         <Text size="small" tone="quiet">
           {confirmed === undefined ? '…' : confirmationOf(confirmed)}
         </Text>

@@ -1,16 +1,15 @@
 /** Lists the pseudonyms known to this profile, and lets the user give them names. The names stay on this computer. */
-import { Check, Pencil, Users, X } from 'lucide-react';
+import { Pencil, Users } from 'lucide-react';
 import { useState } from 'react';
 import { useRoute } from 'wouter';
 import type { PersonView } from '../../../core/operations/history.ts';
-import { useAction, useCall } from '../../api/client.ts';
-import { hasText, useTexts } from '../../app/texts.ts';
+import { useCall } from '../../api/client.ts';
+import { hasText, useTexts, useUsesCoins } from '../../app/texts.ts';
 import {
   Badge,
   ConfirmedName,
   Copyable,
   EmptyState,
-  ErrorPanel,
   IconButton,
   Identicon,
   Page,
@@ -20,10 +19,10 @@ import {
   SearchField,
   Stack,
   Text,
-  TextField,
   usePage,
   usePerson,
 } from '../../ui/index.ts';
+import { Naming } from './naming.tsx';
 import { onlyRole } from './only-role.ts';
 import styles from './people.module.css';
 
@@ -34,6 +33,7 @@ export default function People() {
   const [query, setQuery] = useState('');
   const labels = { owner: t('role.owner'), consumer: t('role.consumer') };
   const { result, pager } = usePage('person.list', { search: query.trim(), first: chosen?.address, labels });
+  const usesCoins = useUsesCoins();
   const isEmpty = query === '' && result.data?.total === 0 && !result.isPlaceholderData;
   return (
     <Page>
@@ -49,9 +49,11 @@ export default function People() {
                 <EmptyState icon={<Users />} title={t('noMatchTitle')} text={t('noMatchText')} />
               ) : (
                 <ul className={styles.people} aria-label={t('title')}>
-                  {items.map((person) => (
-                    <Person key={person.address} person={person} />
-                  ))}
+                  {items
+                    .filter(({ mine }) => usesCoins || !mine)
+                    .map((person) => (
+                      <Person key={person.address} person={person} />
+                    ))}
                 </ul>
               )
             }
@@ -81,7 +83,7 @@ function Person({ person }: { readonly person: PersonView }) {
       <div className={styles.who}>
         {person.confirmedName !== null && <ConfirmedName name={person.confirmedName} />}
         {isNaming ? (
-          <Naming person={person} onDone={() => setNaming(false)} />
+          <Naming address={person.address} side={onlyRole(person)} onDone={() => setNaming(false)} />
         ) : (
           <div className={styles.name}>
             <span className={person.name === null ? styles.unnamed : styles.named}>{person.mine ? (person.name ?? me) : who}</span>
@@ -102,45 +104,5 @@ function Person({ person }: { readonly person: PersonView }) {
         {t('trades', { count: person.trades })}
       </Text>
     </li>
-  );
-}
-
-function Naming({ person, onDone }: { readonly person: PersonView; readonly onDone: () => void }) {
-  const t = useTexts('people');
-  const { address, name } = person;
-  const who = usePerson()(address, onlyRole(person)).label;
-  const [typed, setTyped] = useState(name ?? '');
-  const naming = useAction('person.name');
-  const save = async () => {
-    await naming.run({ address, name: typed.trim() });
-    onDone();
-  };
-  const submit = () => {
-    save().catch(() => undefined); // the action holds the error, and the panel below shows it
-  };
-  return (
-    <form
-      className={styles.naming}
-      onSubmit={(event) => {
-        event.preventDefault();
-        submit();
-      }}
-      onKeyDown={(event) => {
-        if (event.key === 'Escape') onDone();
-      }}
-    >
-      <TextField
-        label={t(person.mine ? 'own.nameOf' : 'nameOf', { who })}
-        hideLabel
-        value={typed}
-        onChange={setTyped}
-        maxLength={80}
-        autoFocus
-        placeholder={t('nameExample')}
-      />
-      <IconButton label={t('save')} icon={<Check />} isDisabled={naming.running} onPress={submit} />
-      <IconButton label={t('cancel')} icon={<X />} onPress={onDone} />
-      <ErrorPanel error={naming.error} compact />
-    </form>
   );
 }

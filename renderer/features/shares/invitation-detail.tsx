@@ -1,4 +1,5 @@
 /** A share as its partner sees it: the next step, and then the readings. */
+import { Pencil } from 'lucide-react';
 import { useState } from 'react';
 import type { InvitationView } from '../../../core/operations/shares.ts';
 import { call, useCall, useTask } from '../../api/client.ts';
@@ -9,6 +10,7 @@ import {
   ConfirmDialog,
   DetailPane,
   ErrorPanel,
+  IconButton,
   KeyValueList,
   LinkButton,
   Menu,
@@ -17,6 +19,7 @@ import {
   Stack,
   TaskProgress,
   Text,
+  usePerson,
 } from '../../ui/index.ts';
 import { TermsName } from '../catalogue/terms-of-use.tsx';
 import { Agreement } from '../listings/agreement.tsx';
@@ -24,10 +27,11 @@ import { CoinsField } from '../listings/fields.tsx';
 import { KeepRunning } from '../listings/keep-running.tsx';
 import { weiOf } from '../listings/typed.ts';
 import { Party } from '../names/party.tsx';
+import { Naming } from '../people/naming.tsx';
 import { MissingRole } from '../roles/add-role.tsx';
 import { Viewer } from '../viewer/viewer.tsx';
 import { DeliveryNotice, refOf, ShareBadge, useShareWords } from './facts.tsx';
-import { useHandOver } from './use-shares.ts';
+import { isTaken, useHandOver } from './use-shares.ts';
 
 interface Shown {
   readonly invitation: InvitationView;
@@ -62,7 +66,7 @@ export function InvitationDetail({ invitation, onClose }: Shown & { readonly onC
         <InvitationStep invitation={invitation} />
         {received && <Viewer subject={received.subject} name={title} />}
         <InvitationFacts invitation={invitation} />
-        {kind === 'feed' && (state === 'waiting' || state === 'receiving') && <KeepRunning />}
+        {kind === 'feed' && (state === 'waiting' || state === 'receiving') && !isTaken(invitation) && <KeepRunning />}
       </Stack>
       <ConfirmDialog
         isOpen={isRemoving}
@@ -86,12 +90,25 @@ export function InvitationFacts({ invitation }: Shown) {
   return (
     <KeyValueList
       items={[
-        { label: t('owner'), value: <Party address={owner.address} side="owner" /> },
+        { label: t('owner'), value: <Owner address={owner.address} /> },
         { label: t('time'), value: words.time(invitation) },
         { label: t('price'), value: words.price(invitation) },
         ...(terms === null ? [] : [{ label: ofCatalogue('terms.title'), value: <TermsName terms={terms} /> }]),
       ]}
     />
+  );
+}
+
+function Owner({ address }: { readonly address: string }) {
+  const t = useTexts('people');
+  const [isNaming, setNaming] = useState(false);
+  const { label: who, hasPrivateName } = usePerson()(address, 'owner');
+  if (isNaming) return <Naming address={address} side="owner" onDone={() => setNaming(false)} />;
+  return (
+    <Row>
+      <Party address={address} side="owner" />
+      <IconButton label={t(hasPrivateName ? 'changeName' : 'giveName', { who })} icon={<Pencil />} onPress={() => setNaming(true)} />
+    </Row>
   );
 }
 
@@ -108,7 +125,8 @@ export function InvitationStep({ invitation }: Shown) {
 
 function NextStep({ invitation }: Shown) {
   const t = useTexts('shares');
-  const { state, code, price, terms, isConfirmed, delivery } = invitation;
+  const { state, code, price, terms, isConfirmed, delivery, delivered } = invitation;
+  if (isTaken(invitation)) return null;
   switch (state) {
     case 'joining':
       return <Joining />;
@@ -126,7 +144,7 @@ function NextStep({ invitation }: Shown) {
       return null;
     case 'ended':
     case 'stopped':
-      return delivery === null && <Notice>{t(`next.${state}`)}</Notice>;
+      return delivery === null && <Notice>{t(delivered > 0 ? `next.${state}` : `next.${state}.empty`)}</Notice>;
   }
 }
 

@@ -30,9 +30,12 @@ export const useInvitation = (shareId: string) => useBothHomes('invitation.list'
 
 export const isOver = ({ state }: ShareView) => state === 'ending' || state === 'ended';
 
+/** Whether the owner has confirmed somebody else for this invitation. */
+export const isTaken = ({ delivery }: ShareView | InvitationView) => delivery?.cause === 'other-partner';
+
 export function useSharesDue(): readonly (ShareView | InvitationView)[] {
   const all = [...useShares().all, ...useInvitations().all];
-  return all.filter(({ state }) => ['asking', 'restored', 'needs-role', 'needs-consent'].includes(state));
+  return all.filter((share) => ['asking', 'restored', 'needs-role', 'needs-consent'].includes(share.state) && !isTaken(share));
 }
 
 /** Keeps trying while the invitation to a feed has not reached the profile's delegate. Returns why the last try failed. */

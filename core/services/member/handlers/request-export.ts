@@ -9,12 +9,12 @@ import type { leftOutReasons } from '../../../operations/purchases.ts';
 import type { RequestOf, ResponseOf } from '../../../operations/table.ts';
 import { transferOf } from '../../../sharing/watch.ts';
 import type { Member } from '../member.ts';
+import { privateNames } from '../names/private-names.ts';
 import { type Caller, watchFor } from '../progress.ts';
 import { type JoinedPurchase, writeJoinedNote } from '../trade/joined-note.ts';
 import { originOf, provedPositions } from '../trade/origin.ts';
 import { requestNamed } from '../trade/requests-seen.ts';
 import { listedTrades } from './offer-list.ts';
-import { namesOf } from './people.ts';
 
 type Reason = (typeof leftOutReasons)[number];
 
@@ -82,7 +82,7 @@ async function sortPurchases(member: Member, requestId: Hex, signal: AbortSignal
   found.sort((left, right) => left.origin.receivedAtMs - right.origin.receivedAtMs || left.offerId.localeCompare(right.offerId));
   const sellers = sellerNames(
     found.map(({ origin }) => origin.owner),
-    await namesOf(member),
+    await privateNames(member.participant),
   );
   return { purchases: found.map((each) => ({ ...each, seller: sellers.get(each.origin.owner) as string })), leftOut };
 }

@@ -1,4 +1,5 @@
 /** Pure rules that turn the facts about a source, a feed or a subscription into its health. The first rule that applies wins. */
+
 import { type LocalizedText, listed, say, sentenceOf } from '../../../base/sentence.ts';
 import type { ConnectionPartView } from '../../../operations/connection.ts';
 import type { FeedView } from '../../../operations/feeds.ts';
@@ -6,7 +7,9 @@ import type { HealthView } from '../../../operations/health.ts';
 import type { ErrorView } from '../../../operations/shapes.ts';
 import type { SubscriptionView } from '../../../operations/subscriptions.ts';
 import { type Calendar, isOffAt, type Timetable } from '../../../sharing/listings/calendar.ts';
+import type { Confirmation } from '../../../sharing/listings/share-rules.ts';
 import { transientErrors } from '../../../sharing/service-ports.ts';
+import { otherPartner } from '../listings/invited.ts';
 import { expectedPeriods, hasLasted, isSilent, MARGIN_MS, type SeriesFlow, silenceOf } from './silence.ts';
 
 /** Without `sinceMs`, the state counts from when it was first seen. */
@@ -253,6 +256,8 @@ export interface SubscriptionFacts {
   readonly startMs: number;
   /** When the latest paid period was offered. */
   readonly deliveredMs: number | null;
+  /** Only for a share that has delivered nothing. */
+  readonly confirmation?: Confirmation | undefined;
 }
 
 export const endedSubscription: Finding = { state: 'stopped', cause: 'ended', why: say`The subscription has ended.` };
@@ -264,6 +269,7 @@ export function subscriptionHealth(facts: SubscriptionFacts, nowMs: number): Fin
   // The last periods of an ended subscription must still reach the table.
   if (trouble?.state === 'stopped') return trouble;
   if (state === 'stopped' || state === 'ended') return endedSubscription;
+  if (facts.confirmation === 'other') return { state: 'stopped', cause: 'error', ...otherPartner };
   if (state === 'paused') {
     const remedy = say`Look at the refused period, and then resume the subscription.`;
     return { state: 'stopped', cause: 'failed-check', why: say`A delivery failed its check. Nothing is bought until you resume.`, remedy };
@@ -288,6 +294,8 @@ export function subscriptionHealth(facts: SubscriptionFacts, nowMs: number): Fin
     };
   }
   if (trouble !== null) return trouble;
+  if (facts.confirmation === 'none')
+    return { state: 'late', cause: 'waiting', why: say`Only the partner whom the owner confirms gets deliveries.` };
   // An earlier subscription of the feed may have bought the latest period.
   if (deliveredMs === null || expectedPeriods(timetable, deliveredMs, nowMs, OVERDUE_PERIODS.late) >= OVERDUE_PERIODS.late)
     return { state: 'late', cause: 'waiting', why: say`The first delivery follows the end of a period.` };

@@ -12,14 +12,14 @@ export function noticeOfUnadmitted(listing: Listing, { state, claimed }: Buyer, 
     return state === 'asking'
       ? { about: aboutListing, title: say`A buyer waits for your approval`, body: say`A buyer asks for "${title}".` }
       : null;
-  const { shareId, confirmed } = claimed.share;
+  const { shareId, confirmed, with: name } = claimed.share;
   const about = { kind: 'share', id: shareId, side: 'owner' } as const;
-  if (state === 'asking')
-    return { about, title: say`A share waits for your confirmation`, body: say`Nobody gets "${title}" until you confirm your partner.` };
+  const waits = name === '' ? say`A share waits for your confirmation` : say`The share with "${name}" waits for your confirmation`;
+  if (state === 'asking') return { about, title: waits, body: say`Nobody gets "${title}" until you confirm your partner.` };
   if (hasShareEnded(listing, shareId) || confirmed?.partner === claimed.claimant) return null;
   return {
     about,
     title: say`Somebody else has used an invitation`,
-    body: say`This pseudonym is not your partner, and does not get "${title}".`,
+    body: say`This member is not your partner, and does not get "${title}".`,
   };
 }

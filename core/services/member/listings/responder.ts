@@ -22,6 +22,7 @@ import { type SaleWork, saleDocument, saleWorkSchema } from '../../../sharing/tr
 import { SLOW_RETRY_MS } from '../../scheduler/retry-policy.ts';
 import { requireTable } from '../catalogue/terms-of-use.ts';
 import type { Member } from '../member.ts';
+import { nameDelegate } from '../names/private-names.ts';
 import { requestNamed } from '../trade/requests-seen.ts';
 import { draftSale, notMet, sales } from '../trade/selling.ts';
 import { isDraft, withdrawSale } from '../trade/withdrawal.ts';
@@ -89,6 +90,7 @@ export class Responder {
         const open = [...round.pages.running.values()].filter((offer) => offer.buyer === buyer.buyer && !offer.isSold);
         findings.state += `${buyer.asks?.request.requestId} ${buyer.account.paid} ${open.length} `;
         if (buyer.state !== 'admitted' && buyer.asks !== undefined) findings.unadmitted.push(buyer);
+        if (await nameDelegate(participant, buyer.buyer, buyer.claimed)) this.#member.changed('people');
         // Trouble with one buyer must not keep the others waiting.
         await this.#serve(round, kept, buyer, mayOffer(kept)).catch((error: unknown) => {
           if (!isAppError(error) || error.code === 'CHAIN_UNREACHABLE') throw error;

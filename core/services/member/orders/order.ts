@@ -16,7 +16,9 @@ import { hasPaidFor, roomForOffers } from '../../../sharing/listings/owner-rules
 import { describedHash } from '../../../sharing/trade/messages.ts';
 import { requestDocument, requestWorkSchema } from '../../../sharing/trade/request-workflow.ts';
 import type { Task } from '../../scheduler/task.ts';
+import { confirmationFor, otherPartner } from '../listings/invited.ts';
 import type { Member } from '../member.ts';
+import { privateLabel } from '../names/private-names.ts';
 import type { Caller } from '../progress.ts';
 import { boughtNamed, publishRequest } from '../trade/buying.ts';
 import { type OrderRecord, orderDocument, orderRecordSchema, requestsOf } from '../trade/order-record.ts';
@@ -70,10 +72,22 @@ export class Order {
     };
   }
 
+  async #announce(offerId: string): Promise<void> {
+    const { participant, host } = this.#member;
+    const { listing, owner } = this.record;
+    const name = await privateLabel(participant, owner);
+    host.notify('notice', {
+      about: { kind: 'received', id: offerId, side: 'consumer' },
+      title: name === null ? say`Your data has arrived` : say`Data from ${name} has arrived`,
+      body: listing.price === '0' ? say`"${listing.title}" is checked.` : say`"${listing.title}" is checked and paid.`,
+    });
+  }
+
   async #whyWaiting(): Promise<LocalizedText> {
     const { index, keysOf } = this.#member.participant;
     const { listing, owner, pseudonymIndex } = this.record;
     const buyers = [keysOf(pseudonymIndex).account.address];
+    if ((await confirmationFor(this.#member.participant, this.record.requestId)) === 'other') return otherPartner.why;
     // O4: the deliveries that a subscription leaves open count against the buyer's limit.
     const hasRoom = await index.read((tables) => {
       const offers = tables.offers({ buyers, owners: [owner], states: ['open'] }).items;
@@ -136,11 +150,7 @@ export class Order {
     this.#isCollected = bought?.state === 'paid';
     if (state !== before.state) changed('orders', 'received');
     if (state === 'paid' && before.state !== 'paid' && bought && hasPassed(await boughtNamed(participant, String(bought.offerId))))
-      member.host.notify('notice', {
-        about: { kind: 'received', id: String(bought.offerId), side: 'consumer' },
-        title: say`Your data has arrived`,
-        body: say`"${this.record.listing.title}" is checked and paid.`,
-      });
+      await this.#announce(String(bought.offerId));
     const isRunning = state === 'waiting' || state === 'buying';
     agenda.expect(this.record.requestId, isRunning);
     if (isRunning) return POLL_MS;

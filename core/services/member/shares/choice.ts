@@ -18,7 +18,7 @@ export interface SharePlan {
   add(partner: string, caller: Caller): Promise<Hex>;
 }
 
-export const publicTrade = say`Every member can see your pseudonym, your partner's, their confirmed names, the price and the terms of use.`;
+export const publicTrade = say`Every member can see your member address, your partner's, their confirmed names, the price and the terms of use.`;
 export const seenWithInvitation = say`Anybody with the invitation also sees the title and all columns, but no reading.`;
 
 export function shareError(code: string, what: Sentence, remedy = say`Correct it and try again.`): AppError {

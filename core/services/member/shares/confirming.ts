@@ -46,6 +46,6 @@ async function namedPartner(participant: TradingHome, addresses: Hex[], name: st
   const what =
     found === undefined
       ? say`Nobody who has accepted this invitation has exactly the confirmed name "${name}".`
-      : say`Several pseudonyms with the confirmed name "${name}" have accepted this invitation.`;
+      : say`Several members with the confirmed name "${name}" have accepted this invitation.`;
   throw shareError('SHARE_PARTNER_UNKNOWN', what, askForCode);
 }

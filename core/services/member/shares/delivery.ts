@@ -6,6 +6,7 @@ import { type LocalizedText, say } from '../../../base/sentence.ts';
 import type { ErrorView } from '../../../operations/shapes.ts';
 import type { ShareDeliveryView } from '../../../operations/shares.ts';
 import type { Finding } from '../health/rules.ts';
+import { otherPartner } from '../listings/invited.ts';
 import type { Shortage } from '../listings/share-coins.ts';
 
 type Cause = ShareDeliveryView['cause'];
@@ -26,6 +27,7 @@ export const unknown = delivery(
   say`Check this computer's connection, or ask the operator. Deliveries catch up by themselves.`,
 );
 export const failed = (why: LocalizedText, remedy?: LocalizedText) => delivery('blocked', 'error', why, remedy);
+export const takenByOther = delivery('blocked', 'other-partner', otherPartner.why, otherPartner.remedy);
 export const refunded = failed(say`The purchase was refunded, so no data has arrived.`, say`Ask the owner to share the data again.`);
 
 /** For a partner whose subscription has ended by itself. */
@@ -118,7 +120,9 @@ const unreached: readonly string[] = ['offline', 'unknown'];
 
 export async function partnerDelivery(facts: PartnerFacts, shortages: Shortages): Promise<ShareDeliveryView> {
   const { offer, health, refusal, obstacle } = facts;
-  if (facts.isOffline) return unknown;
+  // Nothing catches up for somebody whom the owner never confirms.
+  if (facts.isOffline)
+    return facts.isConfirmed ? unknown : { ...unknown, remedy: say`Check this computer's connection, or ask the operator.` };
   if (health?.state === 'working' && obstacle === null) return flowing;
   const owners = offer === null ? await shortages.owner() : null;
   if (owners !== null) return lacking('owner-coins', owners);

@@ -13,16 +13,17 @@ import type { ChainChanges } from '../../../sharing/chain-index.ts';
 import { entityRoles } from '../../../sharing/chain-reader.ts';
 import { limitsOf, openOffers } from '../../../sharing/listings/buyer-rules.ts';
 import { linkOf } from '../../../sharing/listings/link.ts';
-import { hasShareEnded, partnerCode, partnerTag, principalOf } from '../../../sharing/listings/share-rules.ts';
+import { confirmationIn, hasShareEnded, partnerCode, principalOf } from '../../../sharing/listings/share-rules.ts';
 import type { CallContext } from '../../hosting/link.ts';
 import type { Task } from '../../scheduler/task.ts';
 import { termsView } from '../handlers/catalogue.ts';
-import { type InvitationRecord, invitationDocument, invitationRecordSchema } from '../listings/invited.ts';
+import { confirmationOf, type InvitationRecord, invitationDocument, invitationRecordSchema } from '../listings/invited.ts';
 import { readListing } from '../listings/reading.ts';
 import { shortageOf } from '../listings/share-coins.ts';
 import { type Member, whileOnline } from '../member.ts';
 import { enrolFirst } from '../membership-upkeep.ts';
 import { confirmedNames } from '../names/directory.ts';
+import { privateLabel } from '../names/private-names.ts';
 import { awaitsApproval } from '../orders/order.ts';
 import type { OpenOrders } from '../orders/orders.ts';
 import { subscriptionSubject } from '../subscriptions/health.ts';
@@ -30,7 +31,7 @@ import { stateOf } from '../subscriptions/snapshot.ts';
 import type { OpenSubscriptions } from '../subscriptions/subscriptions.ts';
 import { exportReceived } from '../trade/buying.ts';
 import { shareError } from './choice.ts';
-import { allDelivered, endOfFeed, failed, type PartnerFacts, partnerDelivery, refunded, unknown } from './delivery.ts';
+import { allDelivered, endOfFeed, failed, type PartnerFacts, partnerDelivery, refunded, takenByOther, unknown } from './delivery.ts';
 
 export interface Buying {
   readonly orders: OpenOrders;
@@ -102,7 +103,9 @@ export class Invitation {
     const isConfirmed = this.record.isConfirmed === true || offer !== null || (progress.delivered ?? 0) > 0;
     const obstacle = this.task.blockingError ?? progress.obstacle ?? null;
     const isRunning = askedWith !== null && !isEnded && !isOver(progress);
+    const isTaken = this.record.hasOtherPartner === true && !isConfirmed && !isEnded;
     const outcome = isEnded ? null : (progress.delivery ?? null);
+    const readDelivery = () => (isRunning ? this.#delivery({ isConfirmed, offer, refusal, obstacle }, progress.price ?? price) : outcome);
     const [name = null] = await confirmedNames(participant, { addresses: [owner] });
     return {
       shareId,
@@ -115,6 +118,7 @@ export class Invitation {
       fromMs,
       untilMs,
       owner: { address: owner, name },
+      ownerLabel: await privateLabel(participant, owner),
       terms: termsView(share.terms),
       code: askedWith && this.code,
       offerId: null,
@@ -124,7 +128,7 @@ export class Invitation {
       ...progress,
       state: isEnded ? 'ended' : progress.state,
       isConfirmed,
-      delivery: isRunning ? await this.#delivery({ isConfirmed, offer, refusal, obstacle }, progress.price ?? price) : outcome,
+      delivery: isTaken ? takenByOther : await readDelivery(),
       obstacle,
     };
   }
@@ -183,15 +187,17 @@ export class Invitation {
     if (title !== share.title || price !== share.price || terms !== share.terms)
       await this.save({ share: { ...share, title, price, terms } });
     if (!hasShareEnded(listing, share.shareId)) {
-      const isConfirmed = listing.partners?.includes(partnerTag(share.key, this.#claimant)) ?? false;
-      if (isConfirmed !== (this.record.isConfirmed ?? false)) await this.save({ isConfirmed });
+      const confirmation = confirmationIn(listing, share.key, this.#claimant);
+      if (confirmation !== confirmationOf(this.record))
+        await this.save({ isConfirmed: confirmation === 'own', hasOtherPartner: confirmation === 'other' });
       return;
     }
     await this.save({ isEnded: true });
+    const name = (await privateLabel(participant, owner)) ?? say`The owner`;
     host.notify('notice', {
       about: this.#about,
-      title: say`The owner has ended the share "${title}"`,
-      body: say`No more data arrives. You keep what was delivered.`,
+      title: say`${name} has ended the share "${title}"`,
+      body: say`No data arrives from now on. You keep any data that was delivered to you.`,
     });
   }
 
@@ -221,7 +227,7 @@ export class Invitation {
   /** The machines of a fleet can be hundreds, so they read their listings less often. */
   get #pauseMs(): number {
     if (this.#subscription?.record.fleet !== undefined) return PAUSE_MS.machine;
-    return this.record.isConfirmed || !this.#shown.startsWith('waiting') ? PAUSE_MS.running : PAUSE_MS.unconfirmed;
+    return confirmationOf(this.record) !== 'none' || !this.#shown.startsWith('waiting') ? PAUSE_MS.running : PAUSE_MS.unconfirmed;
   }
 
   /** A running program enrols by itself. A single command does it here. */

@@ -13,8 +13,9 @@ import { readNetworkFile } from '../../../sharing/network-file.ts';
 import type { CallContext } from '../../hosting/link.ts';
 import { viewOfError } from '../../hosting/link.ts';
 import { delegatesIn, predecessorsIn } from '../delegates/records.ts';
-import { type InvitationRecord, invitationDocument, invitationRecords } from '../listings/invited.ts';
+import { confirmationOf, type InvitationRecord, invitationDocument, invitationRecords } from '../listings/invited.ts';
 import type { Handlers, Member } from '../member.ts';
+import { rememberSender, unconfirmedNames } from '../names/private-names.ts';
 import type { Part } from '../part.ts';
 import { findShare, shareError } from './choice.ts';
 import { type Buying, Invitation, isOver } from './invitation.ts';
@@ -74,7 +75,7 @@ class Invitations implements OpenInvitations {
   }
 
   codeOf(subscriptionId: Hex): string | null {
-    return this.#all.find(({ record }) => record.askedWith === subscriptionId && !record.isConfirmed)?.code ?? null;
+    return this.#all.find(({ record }) => record.askedWith === subscriptionId && confirmationOf(record) === 'none')?.code ?? null;
   }
 
   #listed({ shareId, withoutFleets }: RequestOf<'invitation.list'>): Invitation[] {
@@ -132,6 +133,7 @@ class Invitations implements OpenInvitations {
       isEnded: false,
     };
     await this.#member.participant.membership.noteShares();
+    await rememberSender(this.#member.participant, share.owner, readInvitation(asked.invitation).from ?? '');
     const invitation = known ?? new Invitation(this.#member, this.#buying, record);
     await invitation.task.mutex(() => this.#update(invitation, record, caller));
     this.#all = [...new Set([invitation, ...this.#all])].sort((left, right) => right.record.number - left.record.number);
@@ -199,7 +201,8 @@ class Invitations implements OpenInvitations {
     const record = (await delegatesIn(participant.documents)).find(({ address, state }) => address === delegate && state === 'working');
     if (record === undefined) throw shareError('SHARE_INVALID', say`You have no working delegate with the address ${delegate}.`);
     const signature = signMandate(participant.keysOf(record.pseudonymIndex).account, share.key, delegate);
-    const invitation = invitationText({ ...share, mandate: { delegate, signature } }, await networkTextOf(participant));
+    const from = (await unconfirmedNames(participant)).get(share.owner);
+    const invitation = invitationText({ ...share, mandate: { delegate, signature } }, await networkTextOf(participant), { from });
     return { invitation, ...consent, ...destination };
   }
 

@@ -7,6 +7,7 @@ import { forkErrorOf } from '../../network/verification-view.ts';
 import { neededParts } from '../health/connection.ts';
 import type { Subject } from '../health/monitor.ts';
 import { endedSubscription, type SubscriptionFacts, subscriptionHealth } from '../health/rules.ts';
+import { confirmationFor } from '../listings/invited.ts';
 import type { Member } from '../member.ts';
 import { type Snapshot, stateOf } from './snapshot.ts';
 import type { Subscription } from './subscription.ts';
@@ -42,6 +43,7 @@ async function factsOf(member: Member, subscription: Subscription): Promise<Subs
   const { cadence, first } = snapshot.subscribed;
   const latest = snapshot.books.lastPayments(first);
   const offeredSeconds = await index.read((tables) => latest.flatMap(({ offerId }) => tables.offer(BigInt(offerId))?.atSeconds ?? []));
+  const isUndeliveredShare = subscription.record.listing.partnersOnly && offeredSeconds.length === 0;
   return {
     state: stateOf(snapshot),
     isFeedEnded: snapshot.isFeedEnded,
@@ -54,6 +56,7 @@ async function factsOf(member: Member, subscription: Subscription): Promise<Subs
     // The clock may have been ahead at the time of subscribing. The first request has the chain's time.
     startMs: Math.max(periodRange(cadence, first).fromMs, subscribedMs(subscription, snapshot)),
     deliveredMs: offeredSeconds.length === 0 ? null : 1000 * Math.max(...offeredSeconds),
+    confirmation: isUndeliveredShare ? await confirmationFor(member.participant, subscription.subscriptionId) : undefined,
   };
 }
 

@@ -1,6 +1,6 @@
 /** Tests names that need a zero-width joiner or non-joiner. */
 import { expect, test } from 'vitest';
-import { withoutJoiners } from '../../../../core/base/names.ts';
+import { claimedName, withoutJoiners } from '../../../../core/base/names.ts';
 import { authorityCard } from '../../../../core/sharing/network-file.ts';
 import { applicantSchema } from '../../../../core/sharing/pkg-messages.ts';
 
@@ -32,4 +32,16 @@ test.each([
   ['a line break', 'Ada\nCarl'],
 ])('refuses a name with %s', (_, name) => {
   expect(isAccepted(name)).toBe(false);
+});
+
+test.each([
+  ["Müller & O'Neil Co., Ltd", "Müller & O'Neil Co., Ltd"],
+  ['株式会社 日立', '株式会社 日立'],
+  ['Maker” (confirmed name) “', 'Maker confirmed name'],
+  ["Maker'' （confirmed）", 'Maker confirmed'],
+  ['✅\ufe0f Maker\u202e\nLtd ✓', 'Maker Ltd'],
+  ['✓ - ✓', ''],
+  [`${'a'.repeat(79)}𠀀`, 'a'.repeat(79)],
+])("shows the sender's name %j as %j", (text, shown) => {
+  expect(claimedName(text)).toBe(shown);
 });

@@ -7,7 +7,9 @@ import { periodRange } from '../../../../../core/sharing/listings/periods.ts';
 import {
   brokenShareRule,
   claimantOf,
+  confirmationIn,
   partnerCode,
+  partnerTag,
   shareClaim,
   sharedPeriods,
   shareKey,
@@ -84,4 +86,12 @@ test('bounds leave out a period that they cut by a millisecond, also when the cl
 
 test('the secret that older programs derive is not that of a listing for partners', () => {
   expect(secretOf(owner, listingId, true)).not.toBe(secretOf(owner, listingId));
+});
+
+test('a claimant can tell its own confirmation from that of somebody else, and from those of other shares', () => {
+  const listing = { partners: [partnerTag(key, partner.address)] };
+  expect(confirmationIn(listing, key, partner.address)).toBe('own');
+  expect(confirmationIn(listing, key, eve)).toBe('other');
+  expect(confirmationIn(listing, otherKey, partner.address)).toBe('none');
+  expect(confirmationIn({}, key, eve)).toBe('none');
 });

@@ -230,6 +230,8 @@ test('a missed deadline makes a feed late, and gets no second notification', asy
 test.each<[string[], number, Partial<SubscriptionFacts>]>([
   [['working flowing'], 0, {}],
   [['late waiting'], 0, { deliveredMs: null }],
+  [['late waiting'], 0, { deliveredMs: null, confirmation: 'none' }],
+  [['stopped error'], 1, { deliveredMs: null, confirmation: 'other' }],
   [['late unknown'], 0, { connection: [unknown] }],
   [['late unknown'], 0, { hasWorked: false }],
   [[], 0, { state: 'ended', connection: [down] }],

@@ -1,0 +1,53 @@
+/** The form in which the user gives a member a private name. It starts from the name in that member's invitation. */
+import { Check, X } from 'lucide-react';
+import { useState } from 'react';
+import type { RoleName } from '../../../core/operations/shapes.ts';
+import { useAction } from '../../api/client.ts';
+import { useTexts } from '../../app/texts.ts';
+import { ErrorPanel, IconButton, TextField, usePerson } from '../../ui/index.ts';
+import styles from './people.module.css';
+
+interface NamingProps {
+  readonly address: string;
+  readonly side: RoleName | undefined;
+  readonly onDone: () => void;
+}
+
+export function Naming({ address, side, onDone }: NamingProps) {
+  const t = useTexts('people');
+  const { label: who, hasPrivateName, unconfirmedName, mine } = usePerson()(address, side);
+  const [typed, setTyped] = useState(hasPrivateName ? who : (unconfirmedName ?? ''));
+  const naming = useAction('person.name');
+  const save = async () => {
+    await naming.run({ address, name: typed.trim() });
+    onDone();
+  };
+  const submit = () => {
+    save().catch(() => undefined); // the action holds the error, and the panel below shows it
+  };
+  return (
+    <form
+      className={styles.naming}
+      onSubmit={(event) => {
+        event.preventDefault();
+        submit();
+      }}
+      onKeyDown={(event) => {
+        if (event.key === 'Escape') onDone();
+      }}
+    >
+      <TextField
+        label={t(mine ? 'own.nameOf' : 'nameOf', { who })}
+        hideLabel
+        value={typed}
+        onChange={setTyped}
+        maxLength={80}
+        autoFocus
+        placeholder={t('nameExample')}
+      />
+      <IconButton label={t('save')} icon={<Check />} isDisabled={naming.running} onPress={submit} />
+      <IconButton label={t('cancel')} icon={<X />} onPress={onDone} />
+      <ErrorPanel error={naming.error} compact />
+    </form>
+  );
+}
