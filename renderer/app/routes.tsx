@@ -77,11 +77,13 @@ export const screens: readonly Screen[] = [
   screen('settings', 'bottom', Settings),
 ];
 
+const salesScreens = ['my-offers', 'earnings'];
+
 /** The operator's first screen. */
 export const operatorPath = screens.find(({ group }) => group === 'operate')?.path ?? '/settings';
 
-/** Returns the screens of a trader, or of the operator if `trader` is null. */
-export function screensFor(trader: ProfileView | null): readonly Screen[] {
+/** Returns the screens of a trader, or of the operator if `trader` is null. Without coins, the screens of sales are unlisted. */
+export function screensFor(trader: ProfileView | null, usesCoins = true): readonly Screen[] {
   const shown: Record<RouteGroup, boolean> = {
     top: trader !== null,
     own: trader?.roles.includes('owner') ?? false,
@@ -91,7 +93,7 @@ export function screensFor(trader: ProfileView | null): readonly Screen[] {
     bottom: true,
   };
   return screens.flatMap((each): Screen[] => {
-    if (shown[each.group]) return [each];
+    if (shown[each.group]) return [usesCoins || !salesScreens.includes(each.name) ? each : { ...each, group: 'unlisted' }];
     // The rail lists the activity screen only for buyers. Keep that screen available for owners, who open it from Home.
     return each.name === 'activity' && trader !== null ? [{ ...each, group: 'unlisted' }] : [];
   });

@@ -25,9 +25,10 @@ import { OperatorRestoreNotices, RestoreNotice } from './restore-notice.tsx';
 import { operatorPath, screenOf, screensFor } from './routes.tsx';
 import { SandboxWarning } from './sandbox-warning.tsx';
 import styles from './shell.module.css';
-import { SeveralAuthorities, useTexts } from './texts.ts';
+import { SeveralAuthorities, UsesCoins, useTexts, useUsesCoins } from './texts.ts';
 import { TitleBar } from './title-bar.tsx';
 import { TraderState, useTrader, useTraderAt } from './trader.ts';
+import { useUsesCoinsOf } from './uses-coins.ts';
 
 const FirstStart = lazy(() => import('../features/first-start/index.tsx'));
 
@@ -39,6 +40,7 @@ export function Shell() {
   const operated = useCall('ownNetwork.file', { networkId: network?.id ?? '' }, { enabled: trader === null && network?.stage === 'ready' });
   const trust = (trader === null ? operated : joined).data?.trust;
   const rates = useCall('statement.rates', {}, { enabled: trader !== null, everyMs: 15_000 });
+  const usesCoins = useUsesCoinsOf(trader);
   const who = trader?.id;
   // Toasts belong to one profile, so clear them when the profile changes or the app locks.
   // biome-ignore lint/correctness/useExhaustiveDependencies: the cleanup must run when the profile changes.
@@ -47,7 +49,9 @@ export function Shell() {
     <TraderState value={trader}>
       <SeveralAuthorities value={(trust?.authorities.length ?? 1) > 1}>
         <NetworkRates value={(trader && rates.data) ?? null}>
-          <Frame />
+          <UsesCoins value={usesCoins}>
+            <Frame />
+          </UsesCoins>
         </NetworkRates>
       </SeveralAuthorities>
     </TraderState>
@@ -61,7 +65,7 @@ function Frame() {
   const [palette, setPalette] = useState(false);
   const [drawer, setDrawer] = useState(false);
   const main = useRef<HTMLElement>(null);
-  const available = screensFor(trader);
+  const available = screensFor(trader, useUsesCoins());
   useIncomingCoins(trader !== null);
 
   useEvent('app.command', ({ command }) => {

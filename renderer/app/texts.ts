@@ -44,11 +44,20 @@ export async function changeLanguage(language: Language): Promise<void> {
 /** Whether the current network has several authorities. If so, `useTexts` prefers the text `<key>_several` to the text `<key>`. */
 export const SeveralAuthorities = createContext(false);
 
+/** False for a member who has only shared or received for free. `useTexts` then prefers the text `<key>_free` to the text `<key>`. */
+export const UsesCoins = createContext(true);
+export const useUsesCoins = () => useContext(UsesCoins);
+
 /** Returns the translation function for one area. An area is one file of UI texts. */
 export function useTexts(area: string): TFunction {
   const { t } = useTranslation(area);
-  const several = useCallback((key: string, values?: object) => t(key, { ...values, context: 'several' }), [t]);
-  return (useContext(SeveralAuthorities) ? several : t) as TFunction;
+  const isSeveral = useContext(SeveralAuthorities);
+  const usesCoins = useUsesCoins();
+  const translate = useCallback(
+    (key: string, values?: object) => t(usesCoins ? key : [`${key}_free`, key], { ...values, ...(isSeveral && { context: 'several' }) }),
+    [t, isSeveral, usesCoins],
+  );
+  return (usesCoins && !isSeveral ? t : translate) as TFunction;
 }
 
 export function useLanguage(): Language {

@@ -5,7 +5,7 @@ import { type ReactNode, useState } from 'react';
 import { type ActivityKind, type ActivityView, activityKind } from '../../../core/operations/history.ts';
 import type { RoleName } from '../../../core/operations/shapes.ts';
 import { useCall, useTask } from '../../api/client.ts';
-import { hasText, useTexts } from '../../app/texts.ts';
+import { hasText, useTexts, useUsesCoins } from '../../app/texts.ts';
 import {
   Amount,
   Button,
@@ -46,6 +46,7 @@ const icons: Record<ActivityKind, ReactNode> = {
 
 export default function Activity() {
   const t = useTexts('activity');
+  const usesCoins = useUsesCoins();
   const activity = useCall('activity.list', { limit: 0 });
   const exporting = useTask('activity.export');
   const save = async () => {
@@ -59,7 +60,7 @@ export default function Activity() {
         lead={t('lead')}
         actions={
           <>
-            <OwnStatementButton />
+            {usesCoins && <OwnStatementButton />}
             <Button
               kind="secondary"
               icon={<FileDown />}
@@ -75,7 +76,7 @@ export default function Activity() {
         }
       />
       <Stack gap={5}>
-        <Coins />
+        {usesCoins && <Coins />}
         <TaskProgress task={exporting} />
         <Query result={activity}>
           {({ total }) => (total === 0 ? <EmptyState icon={<History />} title={t('emptyTitle')} text={t('emptyText')} /> : <Entries />)}
@@ -92,6 +93,7 @@ function Entries() {
   const [query, setQuery] = useState('');
   const [kind, setKind] = useState<ActivityKind | 'all'>('all');
   const labels = useLabels();
+  const kinds = useUsesCoins() ? activityKind.options : activityKind.exclude(['money', 'identity']).options;
   const search = query.trim();
   const { result, pager } = usePage('activity.list', { ...(kind !== 'all' && { kind }), ...(search !== '' && { search, labels }) });
   return (
@@ -103,7 +105,7 @@ function Entries() {
           hideLabel
           value={kind}
           onChange={(chosen) => setKind(chosen as ActivityKind | 'all')}
-          options={(['all', ...activityKind.options] as const).map((id) => ({ id, label: t(`kind.${id}`) }))}
+          options={(['all', ...kinds] as const).map((id) => ({ id, label: t(`kind.${id}`) }))}
         />
       </div>
       <Query result={result}>
@@ -163,6 +165,8 @@ function Receipt({ event }: { readonly event: ActivityView }) {
   const t = useTexts('activity');
   const title = useEventTitle()({ newest: event, events: [event] });
   const [, effect] = useEventWords()(event);
+  const usesCoins = useUsesCoins();
+  const fields = Object.entries(event.fields).filter(([name]) => usesCoins || !weiFields.has(name));
   const label = (name: string) => (hasText('activity', `field.${name}`) ? t(`field.${name}`) : name);
   return (
     <KeyValueList
@@ -172,7 +176,7 @@ function Receipt({ event }: { readonly event: ActivityView }) {
         { label: t('block'), value: <Count value={event.blockNumber} /> },
         { label: t('time'), value: <Time seconds={event.atSeconds} /> },
         { label: t('contract'), value: event.contract },
-        ...Object.entries(event.fields).map(([name, value]) => ({ label: label(name), value: <FieldValue name={name} value={value} /> })),
+        ...fields.map(([name, value]) => ({ label: label(name), value: <FieldValue name={name} value={value} /> })),
       ]}
     />
   );

@@ -6,7 +6,7 @@ import { Link } from 'wouter';
 import type { FeedView } from '../../../core/operations/feeds.ts';
 import { call, useAction, useCall } from '../../api/client.ts';
 import { sourceRoute } from '../../app/places.ts';
-import { useLanguage, useTexts } from '../../app/texts.ts';
+import { useLanguage, useTexts, useUsesCoins } from '../../app/texts.ts';
 import { columnName } from '../../model/column-name.ts';
 import {
   Button,
@@ -184,6 +184,8 @@ function Overview({ feed }: Shown) {
   const language = useLanguage();
   const { coverage } = feed.promise;
   const admits = feed.admits === 'link' && feed.needsApproval ? 'linkApproved' : feed.admits;
+  const usesCoins = useUsesCoins();
+  const earned = { label: ofListings('earned'), value: <Total wei={feed.earned} side="owner" of={feed.listingId} /> };
   const sold = feed.subscribers.reduce((sum, { paid }) => sum + paid, 0);
   return (
     <Stack gap={5}>
@@ -194,7 +196,7 @@ function Overview({ feed }: Shown) {
         items={[
           { label: t('subscribers'), value: <Count value={activeSubscribers(feed)} /> },
           { label: t('deliveries'), value: <Count value={sold} /> },
-          { label: ofListings('earned'), value: <Total wei={feed.earned} side="owner" of={feed.listingId} /> },
+          ...(usesCoins ? [earned] : []),
         ]}
       />
       {state !== 'ended' && <KeepRunning />}

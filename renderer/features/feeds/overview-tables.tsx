@@ -3,7 +3,7 @@ import { useLocation } from 'wouter';
 import type { FeedView } from '../../../core/operations/feeds.ts';
 import type { SourceView } from '../../../core/operations/sources.ts';
 import { feedRoute, sourceRoute } from '../../app/places.ts';
-import { useTexts } from '../../app/texts.ts';
+import { useTexts, useUsesCoins } from '../../app/texts.ts';
 import { Count, type DataColumn, DataTable, matches, Time, TitleCell, Total } from '../../ui/index.ts';
 import { usePriceText } from '../listings/facts.tsx';
 import { HealthBadge } from '../listings/health.tsx';
@@ -14,6 +14,14 @@ export function FeedTable({ feeds, search }: { readonly feeds: readonly FeedView
   const t = useTexts('feeds');
   const ofListings = useTexts('listings');
   const priceOf = usePriceText();
+  const usesCoins = useUsesCoins();
+  const earnings: DataColumn<FeedView> = {
+    id: 'earned',
+    header: ofListings('earned'),
+    width: '10rem',
+    secondary: true,
+    cell: ({ earned, listingId }) => <Total wei={earned} side="owner" of={listingId} stacked />,
+  };
   return (
     <Table
       title={t('title')}
@@ -33,13 +41,7 @@ export function FeedTable({ feeds, search }: { readonly feeds: readonly FeedView
           secondary: true,
           cell: (feed) => <Count value={activeSubscribers(feed)} />,
         },
-        {
-          id: 'earned',
-          header: ofListings('earned'),
-          width: '10rem',
-          secondary: true,
-          cell: ({ earned, listingId }) => <Total wei={earned} side="owner" of={listingId} stacked />,
-        },
+        ...(usesCoins ? [earnings] : []),
       ]}
     />
   );

@@ -14,11 +14,25 @@ import {
   ScrollText,
   Send,
 } from 'lucide-react';
+import { useState } from 'react';
 import { Link } from 'wouter';
 import { useCall } from '../../api/client.ts';
 import { useProfile } from '../../app/state.tsx';
-import { useTexts } from '../../app/texts.ts';
-import { Card, classNames, Due, ErrorPanel, LinkButton, Page, PageHeader, Skeleton, Text, Timeline, usePriceText } from '../../ui/index.ts';
+import { useTexts, useUsesCoins } from '../../app/texts.ts';
+import {
+  Button,
+  Card,
+  classNames,
+  Due,
+  ErrorPanel,
+  LinkButton,
+  Page,
+  PageHeader,
+  Skeleton,
+  Text,
+  Timeline,
+  usePriceText,
+} from '../../ui/index.ts';
 import { activityEntries } from '../activity/activity-entries.ts';
 import { useEventWords } from '../activity/coins.tsx';
 import { useEventTitle } from '../activity/event-title.ts';
@@ -58,7 +72,9 @@ export default function Home() {
     health.entries.some((entry) => entry.health.needsAttention) || health.fleets.some(({ needAttention }) => needAttention > 0);
   const isCalm = error === null && health.error === null && !isTroubled;
   const trade = useFirstTrade();
-  const isNew = trade?.next !== undefined;
+  const usesCoins = useUsesCoins();
+  const [wantsToTrade, setWantsToTrade] = useState(false);
+  const isNew = trade?.next !== undefined && (usesCoins || wantsToTrade);
   const roles = profile?.roles ?? [];
   const sells = roles.includes('owner');
   return (
@@ -74,7 +90,7 @@ export default function Home() {
           )
         }
       />
-      <KeyFigures roles={roles} />
+      {usesCoins && <KeyFigures roles={roles} />}
       <ErrorPanel error={error ?? health.error} compact />
       <FaultyAuthorities />
       <CeremonyCall />
@@ -101,6 +117,11 @@ export default function Home() {
         <div className={styles.side}>
           <Running />
           <Happened />
+          {trade?.next !== undefined && !isNew && (
+            <Card title={t('market')} actions={<Button onPress={() => setWantsToTrade(true)}>{t('market.go')}</Button>}>
+              <Text tone="quiet">{t('market.text')}</Text>
+            </Card>
+          )}
         </div>
       </div>
     </Page>

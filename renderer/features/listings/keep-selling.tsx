@@ -8,20 +8,30 @@ import { Checkbox } from '../../ui/index.ts';
 
 /** Suggests yes, unless the dataset has a further pseudonym: everybody can link the delegate to the first one. */
 export function useKeepSelling({ owner }: Pick<DatasetView, 'owner'>): { readonly field: ReactNode; readonly isWanted: boolean } {
-  const t = useTexts('listings');
-  const { settings, collecting } = useApp();
   const first = useCall('identity.get', {}).data?.pseudonyms[0]?.address;
   const [chosen, choose] = useState<boolean | null>(null);
   const isWanted = chosen ?? first === owner;
+  return { field: <KeepSelling isWanted={isWanted} isFirst={first === owner} onChange={choose} />, isWanted };
+}
+
+interface FieldProps {
+  readonly isWanted: boolean;
+  readonly isFirst: boolean;
+  readonly onChange: (isWanted: boolean) => void;
+}
+
+/** A form with a price puts this field inside `UsesCoins`, so that a first seller reads which coins are set aside. */
+function KeepSelling({ isWanted, isFirst, onChange }: FieldProps) {
+  const t = useTexts('listings');
+  const { settings, collecting } = useApp();
   const consequences = [
     t('keepSelling.on'),
-    ...(first === owner ? [] : [t('keepSelling.linked')]),
+    ...(isFirst ? [] : [t('keepSelling.linked')]),
     ...(settings.keepRunning || collecting.running === null ? [] : [t('keepSelling.others')]),
   ];
-  const field = (
-    <Checkbox isSelected={isWanted} onChange={choose} help={isWanted ? consequences.join(' ') : t('keepSelling.off')}>
+  return (
+    <Checkbox isSelected={isWanted} onChange={onChange} help={isWanted ? consequences.join(' ') : t('keepSelling.off')}>
       {t('keepSelling')}
     </Checkbox>
   );
-  return { field, isWanted };
 }

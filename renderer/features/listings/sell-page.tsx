@@ -7,7 +7,7 @@ import { TITLE_LENGTH_MAX } from '../../../core/proofs/conditions/words.ts';
 import { type Task, useCall, useTask } from '../../api/client.ts';
 import { useNextScreen } from '../../app/next-screen.ts';
 import { useProfile } from '../../app/state.tsx';
-import { useLanguage, useTexts } from '../../app/texts.ts';
+import { UsesCoins, useLanguage, useTexts } from '../../app/texts.ts';
 import { keywordsOf } from '../../model/keywords.ts';
 import { Button, Page, PageHeader, Query, Select, Stack, TaskProgress, Text, TextField } from '../../ui/index.ts';
 import { DatasetTerms } from '../catalogue/dataset-terms.tsx';
@@ -76,7 +76,7 @@ function SaleForm(sale: Sale) {
   return (
     <div>
       <div className={styles.columns}>
-        <SaleFields {...sale} draft={draft} change={change} consent={selling.field} />
+        <SaleFields {...sale} draft={draft} change={change} consent={<UsesCoins value>{selling.field}</UsesCoins>} />
         <BuyersView {...sale} seller={seller} draft={draft} />
       </div>
       <Publish {...sale} draft={draft} adding={adding} keepsSelling={selling.isWanted} />

@@ -68,7 +68,7 @@ function OwnOffer({ offer, onClose }: { readonly offer: OfferView; readonly onCl
               {t(chainState === 'accepted' ? 'action.grant' : 'action.continue')}
             </Button>
           )}
-          {chainState === 'paid' && (
+          {chainState === 'paid' && !isFree(offer.price) && (
             <LinkButton to="/earnings" kind="primary">
               {t('action.earnings')}
             </LinkButton>
