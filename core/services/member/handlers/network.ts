@@ -5,7 +5,7 @@ import { textFile } from '../../../adapters/system/text-file.ts';
 import { hostsAndPorts } from '../../../base/hosts.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
 import type { ProgressView } from '../../../operations/shapes.ts';
-import { invitationIn } from '../../../sharing/listings/invitation.ts';
+import { readJoiningFile } from '../../../sharing/joining-file.ts';
 import { ceremonyWatch } from '../../ceremony/call-watch.ts';
 import { verificationOf } from '../../network/verification-view.ts';
 import { ceremonyState, checkOpenCeremony, contribute } from '../ceremony/contribution.ts';
@@ -48,7 +48,7 @@ export function networkHandlers(member: Member): Handlers<'network.' | 'ceremony
     },
     'network.useFile': async ({ path }, { signal }) => {
       const text = await textFile(path, say`the new network file`);
-      const { name, serial, chain } = await participant.adoptNetwork(invitationIn(text)?.network ?? text, signal);
+      const { name, serial, chain } = await participant.adoptNetwork(readJoiningFile(text).network, signal);
       if (serial > participant.network.serial) host.notify('renewed', {});
       return { name, serial, addresses: hostsAndPorts(chain.rpcUrls) };
     },
