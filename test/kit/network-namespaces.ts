@@ -1,11 +1,34 @@
-/** Machines for tests: network namespaces on one bridge, each behind a firewall. Use this only in a program that runs in `isolation`. */
-import { execFileSync } from 'node:child_process';
+/** Machines for tests: network namespaces on one bridge, each behind a firewall. Use them only in a program that `playIsolated` runs. */
+import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { closeSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { basename, join } from 'node:path';
 
 /** Gives a program a private network without a route to any other. Its processes and namespaces end with it. */
-export const isolation = 'unshare --user --map-root-user --net --mount --pid --mount-proc --kill-child'.split(' ');
+const isolation = 'unshare --user --map-root-user --net --mount --pid --mount-proc --kill-child'.split(' ');
 
 /** RFC 5737 reserves these addresses for examples. */
 const subnet = '192.0.2';
+/** The machines reach the program itself at this address. */
+export const switchAddress = `${subnet}.1`;
+const HOSTS_FILE = '/run/hosts';
+
+/** Runs a program of this folder with a new folder as its first argument, and returns its output. A failure keeps that folder. */
+export async function playIsolated(program: string, args: readonly string[], signal: AbortSignal): Promise<string> {
+  const folder = mkdtempSync(join(tmpdir(), `${basename(program, '.ts')}-`));
+  const logFile = join(folder, 'story.log');
+  const log = openSync(logFile, 'w');
+  // The shell is process 1, and reaps the orphans of killed nodes.
+  const story = ['sh', '-c', '"$@"; exit $?', 'sh', process.execPath, join(import.meta.dirname, program), folder, ...args];
+  const [launcher = '', ...words] = [...isolation, ...story];
+  const [code] = await once(spawn(launcher, words, { stdio: ['ignore', log, log], signal, killSignal: 'SIGKILL' }), 'exit');
+  closeSync(log);
+  const output = readFileSync(logFile, 'utf8');
+  if (code !== 0) throw new Error(`${logFile}:\n${output}`);
+  rmSync(folder, { recursive: true });
+  return output;
+}
 
 function run(command: string): string {
   const [program = '', ...args] = command.split(' ');
@@ -21,7 +44,16 @@ export class Machines {
     run('mount -t tmpfs tmpfs /run');
     run('ip link set lo up');
     run('ip link add switch address 02:00:00:00:00:01 up type bridge');
-    run(`ip address add ${subnet}.1/24 dev switch`);
+    run(`ip address add ${switchAddress}/24 dev switch`);
+    this.name({});
+    writeFileSync('/run/nsswitch.conf', 'hosts: files\n');
+    for (const file of ['hosts', 'nsswitch.conf']) run(`mount --bind /run/${file} /etc/${file}`);
+  }
+
+  /** Sets the only host names that the machines know, with their addresses. */
+  name(addresses: Readonly<Record<string, string>>): void {
+    const lines = Object.entries({ localhost: '127.0.0.1', ...addresses }).map(([name, address]) => `${address} ${name}\n`);
+    writeFileSync(HOSTS_FILE, lines.join(''));
   }
 
   /** Creates a machine that accepts connections only on `ports`, and returns its address. */
@@ -34,6 +66,28 @@ export class Machines {
     run(`ip netns exec ${name} nft add table inet firewall { chain input { type filter hook input priority 0; ${rule}; }; }`);
     this.connect(name);
     return this.readdress(name);
+  }
+
+  openPort(name: string, port: number): void {
+    run(`ip netns exec ${name} nft insert rule inet firewall input tcp dport ${port} accept`);
+  }
+
+  /** Drops the machine's own attempts to connect that fit `match`, an expression of nftables. */
+  refuseCalls(name: string, match: string): void {
+    const rule = `${match} tcp flags & (syn | ack) == syn counter drop`;
+    run(`ip netns exec ${name} nft add table inet outgoing { chain output { type filter hook output priority 0; ${rule}; }; }`);
+  }
+
+  /** Returns the number of packets that {@link refuseCalls} has dropped. */
+  refusedCalls(name: string): number {
+    return Number(/packets (\d+)/.exec(run(`ip netns exec ${name} nft list table inet outgoing`))?.[1]);
+  }
+
+  /** Returns the TCP and UDP ports on which the machine listens at any address but loopback. */
+  publicPorts(name: string): number[] {
+    const sockets = run(`ip netns exec ${name} ss --listening --tcp --udp --numeric --no-header`).trim().split('\n');
+    const places = sockets.map((line) => line.split(/ +/)[4] ?? '').filter((place) => !/^(?:127\.|\[::1\])/.test(place));
+    return [...new Set(places.map((place) => Number(place.split(':').at(-1))))].sort((left, right) => left - right);
   }
 
   /** Replaces the machine's address, and returns the new one. */
