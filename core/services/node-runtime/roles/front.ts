@@ -55,7 +55,7 @@ function endProcess(): Stoppable {
 async function openPorts({ home, log, open }: RoleContext, onReached: (url: string) => void): Promise<Stoppable> {
   const settings = await jsonIn(join(home, frontFile), frontSchema);
   assert(settings !== undefined, 'the front must have its settings');
-  const { places, routes, card } = settings;
+  const { places, routes, card, localPort } = settings;
   const ownHost = new URL(card.url).host;
   const onOutsideRequest = (dialled: string) => {
     if (dialled === ownHost) onReached(card.url);
@@ -91,6 +91,8 @@ async function openPorts({ home, log, open }: RoleContext, onReached: (url: stri
         }),
       );
     };
+    if (localPort !== undefined)
+      fronts.push(await startFront({ host: LOOPBACK, port: localPort, certificates: [], routes, card: async () => card, log }));
     const [current = [], ...former] = Map.groupBy(places, (place) => frontListenOf(place).port).values();
     await serve(current);
     for (const sharing of former) await serve(sharing).catch(failureLog(log, 'former-port-closed'));
