@@ -132,11 +132,13 @@ function reportedAbilities(network: Network, survey: ServiceSurvey): Abilities {
   const { nodes = [] } = network;
   const listed = authoritiesOf(network);
   const companyWith = (has: (node: NetworkNode) => boolean) => nodes.find(has)?.name ?? null;
+  // A founded node also runs the first validators, which its card does not list.
+  const soleCompany = listed.length === 1 ? companyWith(({ account }) => account === listed[0]?.account) : null;
   // Each company has one authority, so their median gives each company one voice.
   const commonMs = median(listed.flatMap(({ url }) => survey.readiness.get(url)?.nowMs ?? []));
   const groups = survey.groups.map((group) =>
     group.map((validator) => {
-      const company = companyWith(({ validators }) => validators.includes(validator.key));
+      const company = companyWith(({ validators }) => validators.includes(validator.key)) ?? soleCompany;
       return { key: validator.key, company, ...validatorAbility(validator, company !== null) };
     }),
   );

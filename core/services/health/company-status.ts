@@ -34,8 +34,8 @@ export function companyStatuses(network: Network, survey: ServiceSurvey, ownAcco
 
 function figuresOf(node: NetworkNode, { groups, storage }: Abilities, survey: ServiceSurvey): Figures {
   const endpoint = survey.endpoints.get(nodeUrls(node.url).chain);
-  const count = (services: readonly Service[], keys: readonly (Hex | null)[]) => {
-    const own = services.filter(({ key }) => keys.includes(key));
+  const count = (services: readonly Service[]) => {
+    const own = services.filter(({ company }) => company === node.name);
     return { running: own.filter(mayWork).length, all: own.length };
   };
   // A storage node has counted nothing before its first round.
@@ -46,8 +46,8 @@ function figuresOf(node: NetworkNode, { groups, storage }: Abilities, survey: Se
   return {
     release: endpoint?.release ?? null,
     height: endpoint?.height ?? null,
-    validators: count(groups.flat(), node.validators),
-    storage: count(storage, node.storage),
+    validators: count(groups.flat()),
+    storage: count(storage),
     missingCopies: missingCopies > 0 || (copies.length > 0 && isComplete) ? missingCopies : null,
   };
 }

@@ -129,7 +129,7 @@ test.each(['abc', 'abcd', 'abcde'])('each of the companies %s may pause, unless 
 
 test('a lone node says when it was reached, and raises no alarm if nobody has dialled it', () => {
   const { network, survey } = scene('ab');
-  const node = { ...nodeOf('a'), validators: survey.groups.flat().map(({ key }) => key) };
+  const node = nodeOf('a');
   const lone = { ...network, nodes: [node], authorities: { members: [node] } } as unknown as Network;
   const nowMs = clockOf();
   const healthAfter = (reached?: { url: string; atMs: number }) => {
@@ -145,6 +145,7 @@ test('a lone node says when it was reached, and raises no alarm if nobody has di
   expect(healthAfter({ url: node.url, atMs: nowMs - 60_000 })).toEqual(['recent']);
   for (const hours of [-1, 1]) expect(healthAfter({ url: node.url, atMs: nowMs + hours * 3600_000 })).toEqual(['earlier']);
   expect(outsideReachOf('http://127.0.0.1:17800', undefined, nowMs).state).toBe('local');
+  expect(companyStatuses(lone, survey, node.account)).toMatchObject([{ state: 'working', validators: { running: 12, all: 12 } }]);
   const { answer, reasons } = switchOffAdvice(lone, survey, node);
   expect([answer, reasons.map(english).join()]).toEqual(['no', expect.stringContaining('runs this network alone')]);
 });
