@@ -3,17 +3,20 @@ import type { DeletionView } from '../../core/operations/deletions.ts';
 import { pageOf } from '../../core/operations/page.ts';
 import type { ShareView } from '../../core/operations/shares.ts';
 import type { OperationName, RequestOf, ResponseOf } from '../../core/operations/table.ts';
+import { viewOfError } from '../../core/services/hosting/link.ts';
 import { type ChannelName, contract, type RequestOf as WindowRequest } from '../ipc-contract.ts';
 import type { CallContext } from './call-routing.ts';
 import type { Copies } from './copies.ts';
 import type { DelegateCallPorts } from './delegate-calls.ts';
 import type { Delegates } from './delegates.ts';
+import { exchangeNames } from './partner-names.ts';
 import type { SavedInvitations } from './saved-invitations.ts';
 
 interface Ports extends Pick<DelegateCallPorts, 'ask' | 'askWhereToSave' | 'vaultOf'> {
   readonly delegates: Delegates;
   readonly copies: Copies;
   readonly saved: SavedInvitations;
+  log(line: string): void;
 }
 type Ask = <Name extends OperationName>(name: Name, request: RequestOf<Name>) => Promise<ResponseOf<Name>>;
 
@@ -41,6 +44,11 @@ const handlers: { readonly [Name in ChannelName]?: (homes: Homes, request: Windo
   'listing.end': async (homes, request) => {
     if (!(await isOfDelegate(homes, request.listingId))) return homes.vault('listing.end', request);
     return endInDelegate(homes, 'listing.end', request);
+  },
+  'person.names': ({ delegates, profile, vault, delegate, log }) => {
+    // The names must not wait for a delegate that is starting, or has failed.
+    if (delegates.has(profile)) exchangeNames(vault, delegate).catch((error) => log(`no names exchanged: ${viewOfError(error).code}`));
+    return vault('person.names', {});
   },
   'share.add': addShare,
   'share.save': saveShare,

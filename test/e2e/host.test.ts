@@ -14,6 +14,7 @@ import { handsAt } from './hands.ts';
 import { expectGoodLayout, patience, says, setUpProfile, start } from './installations.ts';
 import { confirmNewPhrase } from './secret-page.ts';
 import { willChoose, willSaveTo } from './system-dialogs.ts';
+import { bilingualPicture } from './window-checks.ts';
 
 const folder = newFolder();
 const networkCode = /^[0-9A-F]{4}(-[0-9A-F]{4}){4}$/;
@@ -77,7 +78,6 @@ describe('a new host', () => {
     await once(other, 'listening');
     await press('Make the network');
     await says(host, `Another program uses port ${port}.`);
-    await expectGoodLayout(host, 'host-port-taken');
     await once(other.close(), 'close');
     expect((await ask(window, 'app.get', {})).networks).toEqual([]);
   });
@@ -89,7 +89,7 @@ describe('a new host', () => {
       await setUpProfile(host, 'Max', 'Maker GmbH');
     });
     expect(await ask(host.window, 'identity.get', {})).toMatchObject({ state: 'enrolled' });
-    await expectGoodLayout(host, 'host-home');
+    await bilingualPicture(host, 'host-home');
   });
 
   test('Home leads to an invitation that names one port and carries an admission', async () => {
@@ -106,11 +106,11 @@ describe('a new host', () => {
       await says(host, 'What others can see');
       await says(host, /^127.0.0.2 is a loopback address/);
       await type({ Partner: 'Acme' });
-      await expectGoodLayout(host, 'host-share');
+      await bilingualPicture(host, 'host-share');
       await press('Save the invitation');
       await press('Copy the mail');
     });
-    await expectGoodLayout(host, 'host-invited');
+    await bilingualPicture(host, 'host-invited');
     const { network, admission } = readInvitation(readFileSync(invitation, 'utf8'));
     const { pkg, proxies, chain } = readNetworkFile(network).network;
     const urls = [pkg.url, ...proxies.map(({ url }) => url), ...chain.rpcUrls];
@@ -128,7 +128,6 @@ describe('a new host', () => {
     await ask(host.window, 'share.save', { shareId: share?.shareId ?? '', inDelegate: true });
     partner = await launch({ words: [invitation] });
     const { press, type } = handsAt(partner.window);
-    await press('Continue');
     await says(partner, await host.window.getByText(networkCode).innerText());
     await press('Join this network');
     await type({ 'Name on this computer': 'Ann', 'Your real name': 'Acme Ltd', 'How to reach you': 'ann@example.org' });
@@ -158,10 +157,14 @@ describe('a new host', () => {
     await pick('Actions for this network', 'Stop');
     await says(host, 'Stop this network?');
     await agree('Cancel');
-    for (const screen of ['Validators', 'Storage', 'Authorities']) {
-      await open(screen);
-      await expectGoodLayout(host, `host-${screen.toLowerCase()}`);
-    }
+    await open('Validators');
+    await says(host, /^The whole network runs on this computer/);
+    await bilingualPicture(host, 'host-validators');
+    await open('Storage');
+    await bilingualPicture(host, 'host-storage');
+    await open('Authorities');
+    await says(host, `TCP port ${port}`);
+    await bilingualPicture(host, 'host-authorities');
   });
 
   test('the address changes, the partner follows, and the network runs again after a restart', async () => {

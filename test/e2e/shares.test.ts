@@ -104,7 +104,6 @@ test('a newcomer only joins, and the invitation survives a restart before and af
   await restartPartner();
   const { press, type } = handsAt(partner.window);
   const clicks = await clicksDuring(partner, async () => {
-    await press('Continue');
     await says(partner, /^Ask the operator or the sender for the network’s code/);
     await expectGoodLayout(partner, 'share-join');
     await press('Join this network');
@@ -115,7 +114,7 @@ test('a newcomer only joins, and the invitation survives a restart before and af
     await says(partner, /^Your membership waits for approval/);
   });
   // Two of them are in the window of the 24 words.
-  expect(clicks).toBe(5);
+  expect(clicks).toBe(4);
   await openOutside(partner, 'vouchsafe://offer/1');
   await says(partner, 'Your link waits until your membership is approved.');
   await bilingualPicture(partner, 'share-joining');

@@ -40,6 +40,7 @@ import { FaultyAuthorities } from '../authorities/trust.tsx';
 import { CeremonyCall } from '../ceremony/contribute.tsx';
 import { TrendCard } from '../earnings/monthly-trend.tsx';
 import { useHealth } from '../listings/attention.ts';
+import { ShareData } from '../shares/share-data.tsx';
 import { ShareNotices } from '../shares/share-links.tsx';
 import { TaskRow } from '../tasks/index.tsx';
 import { Checklist, useFirstTrade } from './checklist.tsx';
@@ -77,17 +78,21 @@ export default function Home() {
   const isNew = trade?.next !== undefined && (usesCoins || wantsToTrade);
   const roles = profile?.roles ?? [];
   const sells = roles.includes('owner');
+  const sharesFirst = sells && !usesCoins && !isNew;
+  const nextKind = forMe.length === 0 ? 'primary' : 'secondary';
   return (
     <Page width="wide">
       <PageHeader
         title={t('title', { name: profile?.name ?? '' })}
         actions={
-          trade !== null &&
-          !isNew && (
-            <LinkButton to={sells ? '/datasets/import' : '/requirements/new'} kind={forMe.length === 0 ? 'primary' : 'secondary'}>
-              {t(sells ? 'first.import.go' : 'first.ask.go')}
-            </LinkButton>
-          )
+          <>
+            <ShareData kind={sharesFirst ? nextKind : 'secondary'} />
+            {trade !== null && !isNew && (
+              <LinkButton to={sells ? '/datasets/import' : '/requirements/new'} kind={sharesFirst ? 'secondary' : nextKind}>
+                {t(sells ? 'first.import.go' : 'first.ask.go')}
+              </LinkButton>
+            )}
+          </>
         }
       />
       {usesCoins && <KeyFigures roles={roles} />}

@@ -10,6 +10,7 @@ import { Button, ErrorPanel, Row, Section, Stack, toastError } from '../../ui/in
 import styles from '../members/members.module.css';
 import { Disclosure } from '../my-requests/disclosure.tsx';
 import { refOf } from './facts.tsx';
+import { useSenderField } from './sender-field.tsx';
 
 type Saved = NonNullable<ResponseOf<'share.save'>>;
 
@@ -28,21 +29,23 @@ export function InvitationMail({ share }: { readonly share: ShareView }) {
   const t = useTexts('shares');
   const remember = useRememberSaved();
   const saving = useAction('share.save');
+  const sender = useSenderField();
   const { data: saved } = useQuery<Saved>({ queryKey: keyOf(share), queryFn: skipToken });
   if (saved !== undefined) return <Mail saved={saved} />;
   const save = async () => {
-    const again = await saving.run(refOf(share)).catch(() => null); // the panel below shows the error
+    const again = await saving.run({ ...refOf(share), from: sender.from }).catch(() => null); // the panel below shows the error
     if (again !== null) await remember(again);
   };
   return (
-    <>
+    <Stack gap={2}>
+      {sender.field}
       <Row>
         <Button icon={<FileDown />} busy={saving.running} onPress={() => void save()}>
           {t('save.again')}
         </Button>
       </Row>
       <ErrorPanel error={saving.error} compact />
-    </>
+    </Stack>
   );
 }
 

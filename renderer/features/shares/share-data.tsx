@@ -12,7 +12,7 @@ const ways = [
   { id: 'feed', to: '/feeds', icon: <Activity /> },
 ] as const;
 
-export function ShareData({ kind = 'secondary' }: { readonly kind?: ButtonKind }) {
+export function ShareData({ kind }: { readonly kind: ButtonKind }) {
   const t = useTexts('shares');
   const [, navigate] = useLocation();
   const trader = useTrader();

@@ -11,7 +11,7 @@ import { sampleNetworkName } from '../../../electron/views.ts';
 import { useCall, useTask } from '../../api/client.ts';
 import { useNextScreen } from '../../app/next-screen.ts';
 import { useApp, useProfile } from '../../app/state.tsx';
-import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
+import { UsesCoins, useLanguage, useLocalizedText, useTexts, useUsesCoins } from '../../app/texts.ts';
 import {
   Button,
   Checkbox,
@@ -42,6 +42,7 @@ import { zoneOfDataset } from '../parts/part-draft.ts';
 import type { Range } from '../viewer/ranges.ts';
 import { routeOfShare, useShareWords } from './facts.tsx';
 import { useRememberSaved } from './invitation-mail.tsx';
+import { useSenderField } from './sender-field.tsx';
 import { limitsOf, shareDraftOf } from './share-draft.ts';
 import { isOver, useShares } from './use-shares.ts';
 
@@ -149,12 +150,14 @@ function ShareDialog({ name, subject, range, zone, keep, children, onClose }: Di
   const remember = useRememberSaved();
   const adding = useTask('share.add');
   const [partner, setPartner] = useState('');
+  const sender = useSenderField();
   const admission = useAdmission();
+  const usesCoins = useUsesCoins();
   const [draft, setDraft] = useState(() => shareDraftOf(range, zone, language));
   const limits = limitsOf(draft, zone, language);
   const { plan, error, planned } = usePlan(limits && { ...subject, ...limits });
   const save = async (choice: ShareChoice) => {
-    const request = { ...choice, ...keep.consent, with: partner.trim(), admits: admission.isWanted };
+    const request = { ...choice, ...keep.consent, with: partner.trim(), from: sender.from, admits: admission.isWanted };
     const saved = await adding.run(request).catch(() => null); // TaskProgress shows it
     if (saved === null) return;
     keep.save?.();
@@ -184,7 +187,10 @@ function ShareDialog({ name, subject, range, zone, keep, children, onClose }: Di
           </div>
         )}
         <AddressWarning />
-        <TextField label={t('partner')} value={partner} onChange={setPartner} help={t('partner.help')} maxLength={80} autoFocus />
+        <Fields>
+          <TextField label={t('partner')} value={partner} onChange={setPartner} help={t('partner.help')} maxLength={80} autoFocus />
+          {sender.field}
+        </Fields>
         {!adding.running && !adding.value && <EarlierShares partner={partner.trim()} datasetId={subject.datasetId ?? null} />}
         <Disclosure title={t('options')}>
           <Stack gap={3}>
@@ -204,7 +210,7 @@ function ShareDialog({ name, subject, range, zone, keep, children, onClose }: Di
         {limits === null && <Text tone="danger">{t('options.unclear')}</Text>}
         {limits !== null && error === null && (plan ? <Plan plan={plan} /> : <Skeleton lines={4} />)}
         {admission.field}
-        {keep.field}
+        <UsesCoins value={usesCoins || draft.price.trim() !== ''}>{keep.field}</UsesCoins>
       </Stack>
     </Dialog>
   );
