@@ -21,7 +21,7 @@ import { type OwnNetworkView, ownNetworkView } from '../views.ts';
 import type { CallContext } from './call-routing.ts';
 import type { Installation, NetworkRecord } from './installation.ts';
 import { networkIdentity, networkOf, readNetworkText } from './network-files.ts';
-import { holdsNode, nodeServices } from './node-services.ts';
+import { holdsLoneNode, holdsNode, nodeServices } from './node-services.ts';
 import type { UserPlaces } from './places.ts';
 import type { ServicePlan, Services } from './supervisor.ts';
 import { newLocalId } from './tasks.ts';
@@ -492,6 +492,8 @@ export class Networks {
       if (['pseudonyms-enrolled', 'network-joined', 'network-file-renewed'].includes(event)) this.#catchUp(id);
       // Earlier backups lack the authority's new share, so the app asks for a new backup.
       if (event === 'share-received') installation.updateNetwork(id, { lastBackupAtMs: null });
+      // A lone company makes and approves every proposal itself, so none is news.
+      if (event === 'approval-needed' && holdsLoneNode(places.network(id))) return;
       this.#ports.onEvent(service, event, value);
     };
     if (this.#isNode(id)) return nodeServices(id, places.network(id), { services, key: () => this.#ports.serviceKey(), onEvent });

@@ -2,8 +2,10 @@
  * Describes the processes of a company's node: its manager, and one for each role.
  * Only the manager gets the sealing key. It gives each role its homes' keys, so a role can restart while the app is locked.
  */
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { z } from 'zod';
+import { tryParseJson } from '../../core/base/json.ts';
 import type { RoleName } from '../../core/services/company/node-folder.ts';
 import type { ServiceKind } from '../views.ts';
 import type { UserPlaces } from './places.ts';
@@ -18,6 +20,12 @@ interface NodePorts {
 /** The node's own module would load cryptography into the main process. */
 export function holdsNode(home: string): boolean {
   return existsSync(join(home, 'node.json'));
+}
+
+/** Like `isAloneIn` in the node's own module. */
+export function holdsLoneNode(home: string): boolean {
+  const file = join(home, 'validators', 'founded.json');
+  return existsSync(file) && z.object({ isAlone: z.literal(true) }).safeParse(tryParseJson(readFileSync(file, 'utf8'))).success;
 }
 
 /** Returns the folders of the nodes whose members' port is open. */

@@ -14,6 +14,7 @@ import { handsAt } from './hands.ts';
 import { expectGoodLayout, patience, says, setUpProfile, start } from './installations.ts';
 import { confirmNewPhrase } from './secret-page.ts';
 import { willChoose, willSaveTo } from './system-dialogs.ts';
+import { hearShell } from './system-words.ts';
 import { bilingualPicture } from './window-checks.ts';
 
 const folder = newFolder();
@@ -83,12 +84,14 @@ describe('a new host', () => {
   });
 
   test('the host is a member of its network without an approval', async () => {
+    const shell = await hearShell(host.app);
     await counted(async () => {
       await handsAt(host.window).press('Make the network');
       await says(host, 'Maker is running');
       await setUpProfile(host, 'Max', 'Maker GmbH');
     });
     expect(await ask(host.window, 'identity.get', {})).toMatchObject({ state: 'enrolled' });
+    expect((await shell.notices()).join()).not.toMatch(/proposal|application/i);
     await bilingualPicture(host, 'host-home');
   });
 
@@ -152,7 +155,6 @@ describe('a new host', () => {
     await says(host, 'Network is working');
     await says(host, `TCP port ${port}`);
     expect(await window.getByRole('main').innerText()).not.toMatch(/single company|switch off|Companies/);
-    await window.getByText(`TCP port ${port}`).scrollIntoViewIfNeeded();
     await expectGoodLayout(host, 'host-overview');
     await pick('Actions for this network', 'Stop');
     await says(host, 'Stop this network?');

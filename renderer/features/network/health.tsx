@@ -14,7 +14,7 @@ const kinds = { working: 'success', weakened: 'warning', troubled: 'warning', un
 const often = { everyMs: HEALTH_REFRESH_MS };
 
 /** The Overview shows these findings beside the steps that mend them. */
-const upkeep = /^(backup-|development-keys)/;
+const upkeep = /^(backup-|development-keys|not-reached)/;
 
 /** `children` are extra lines about fault tolerance. They show only while the network is known to work. */
 export function Health({ network, children }: { readonly network: OwnNetworkView; readonly children?: ReactNode }) {

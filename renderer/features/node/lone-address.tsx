@@ -34,6 +34,7 @@ function NodeAddress({ network }: { readonly network: OwnNetworkView }) {
       {(seen) => {
         const { origin, protocol } = new URL(seen.address);
         const warning = addressWarning([origin]);
+        const unreached = seen.findings.find(({ code }) => code === 'not-reached');
         const facts = [
           { label: t('address.members'), value: origin },
           { label: t('address.firewall'), value: t('address.port', { port: String(seen.port) }) },
@@ -44,6 +45,7 @@ function NodeAddress({ network }: { readonly network: OwnNetworkView }) {
             <Stack gap={3}>
               {protocol === 'https:' && <KeyValueList items={facts} />}
               {warning !== null && <Notice>{inWords(warning)}</Notice>}
+              {warning === null && unreached && <Notice>{`${inWords(unreached.what)} ${inWords(unreached.remedy)}`}</Notice>}
             </Stack>
           </Section>
         );
