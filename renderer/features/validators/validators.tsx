@@ -43,7 +43,9 @@ export function Validators({ network }: { readonly network: OwnNetworkView }) {
   const validators = useCall('ownNetwork.validators', { networkId }, { everyMs: 2_000 });
   const services = useCall('app.services', {});
   const [change, setChange] = useState<WantedChange | null>(null);
-  const serviceOf = (group: number) => services.data?.find(({ id }) => id === `validator-${networkId}-${group + 1}`);
+  // One process runs all validators of a node, so no group can stop alone.
+  const serviceOf = (group: number) =>
+    network.isNode ? undefined : services.data?.find(({ id }) => id === `validator-${networkId}-${group + 1}`);
   return (
     <Query result={validators}>
       {(seen) => (
@@ -185,7 +187,7 @@ function Group({ networkId, group, members, seen, service, onChange }: GroupProp
             align: 'end',
             secondary: true,
             cell: ({ peers, state }: MemberView) =>
-              state === 'unreachable'
+              state === 'unreachable' || peers.length === 0
                 ? '–'
                 : t('ofMembers', { signed: peers.filter(({ isConnected }) => isConnected).length, members: peers.length }),
           },
