@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import { writeFileAtomically } from '../../core/adapters/system/atomic-file.ts';
 import { textFile } from '../../core/adapters/system/text-file.ts';
-import { AppError } from '../../core/base/app-error.ts';
+import { AppError, isAppError } from '../../core/base/app-error.ts';
 import { utf8 } from '../../core/base/bytes.ts';
 import { english, say } from '../../core/base/sentence.ts';
 import type { OperatorRequest } from '../../core/operations/operator.ts';
@@ -21,7 +21,7 @@ import { type OwnNetworkView, ownNetworkView } from '../views.ts';
 import type { CallContext } from './call-routing.ts';
 import type { Installation, NetworkRecord } from './installation.ts';
 import { networkIdentity, networkOf, readNetworkText } from './network-files.ts';
-import { holdsNode, nodeServices } from './node-services.ts';
+import { holdsLoneNode, holdsNode, nodeServices } from './node-services.ts';
 import type { UserPlaces } from './places.ts';
 import type { ServicePlan, Services } from './supervisor.ts';
 import { newLocalId } from './tasks.ts';
@@ -78,8 +78,23 @@ export class Networks {
     });
   }
 
+  /** Creates and starts a node with a network of this one company. A failed creation leaves no files. */
+  async host(node: OperatorRequest<'ownNetwork.foundNode'>, context: CallContext): Promise<string> {
+    const { services, places } = this.#ports;
+    const id = newLocalId();
+    const home = places.network(id);
+    const make = async () => {
+      await this.#inNewOperator(id, (operator) => services.call(operator, 'ownNetwork.foundNode', node, scaled(context, 0, 0.85)));
+      const { name, development } = (await networkOf(await readNetworkText(networkFileIn(home)))).network;
+      this.#register({ id, name, development, groups: [], proxies: 0, threshold: 0, stage: 'ready' });
+    };
+    await whileMaking(home, make, () => services.stop(operatorId(id))).catch(withPortAdvice);
+    await this.start(id, scaled(context, 0.85, 1));
+    return id;
+  }
+
   /**
-   * Creates and starts a network. `plan.tls` holds file paths, not the file tokens (random ids) that the window sent.
+   * Creates and starts a network of single services, as for the sample. `plan.tls` holds file paths, not the window's file tokens.
    * A failure leaves no files. With other founders, this creates the company's node and proposes the founding.
    */
   async create(plan: RequestOf<'ownNetwork.create'>, context: CallContext): Promise<string> {
@@ -148,13 +163,14 @@ export class Networks {
   }
 
   /** Turns a network's folder into a node. The services start again in any case. */
-  async becomeNode(id: string, node: OperatorRequest<'ownNetwork.initNode'>): Promise<void> {
+  async becomeNode(id: string, { staysAlone, ...node }: Omit<RequestOf<'ownNetwork.becomeNode'>, 'networkId'>): Promise<void> {
     const { services, installation } = this.#ports;
+    const conversion = staysAlone ? 'ownNetwork.foundNode' : 'ownNetwork.initNode';
     const ended = Promise.withResolvers<void>();
     this.#conversions.set(id, ended.promise);
     try {
       await this.#stopServices(id);
-      await this.#inNewOperator(id, (operator) => services.call(operator, 'ownNetwork.initNode', node));
+      await this.#inNewOperator(id, (operator) => services.call(operator, conversion, node)).catch(withPortAdvice);
       // Earlier backups lack the node's keys.
       installation.updateNetwork(id, { lastBackupAtMs: null });
     } finally {
@@ -476,6 +492,8 @@ export class Networks {
       if (['pseudonyms-enrolled', 'network-joined', 'network-file-renewed'].includes(event)) this.#catchUp(id);
       // Earlier backups lack the authority's new share, so the app asks for a new backup.
       if (event === 'share-received') installation.updateNetwork(id, { lastBackupAtMs: null });
+      // A lone company makes and approves every proposal itself, so none is news.
+      if (event === 'approval-needed' && holdsLoneNode(places.network(id))) return;
       this.#ports.onEvent(service, event, value);
     };
     if (this.#isNode(id)) return nodeServices(id, places.network(id), { services, key: () => this.#ports.serviceKey(), onEvent });
@@ -518,6 +536,16 @@ function startsFirst({ kind }: ServicePlan): boolean {
 
 function networkFileIn(home: string): string {
   return networkFolders(home, { proxies: 0, groups: [] }).networkFile;
+}
+
+/** Rethrows an error. The advice about a port names flags, which the app lacks. */
+function withPortAdvice(error: unknown): never {
+  if (!isAppError(error) || !['SERVICE_PORT_TAKEN', 'SERVICE_NOT_LISTENING'].includes(error.code)) throw error;
+  const remedy =
+    error.code === 'SERVICE_PORT_TAKEN'
+      ? say`Enter another port, or stop that program.`
+      : say`Enter a port above 1023. To use port 443 on Linux, host the network with the command line.`;
+  throw new AppError(error.code, { ...error.sentences, remedy }, { data: error.data, cause: error });
 }
 
 function hereAlready(name: string): AppError {

@@ -2,10 +2,13 @@
  * Describes the processes of a company's node: its manager, and one for each role.
  * Only the manager gets the sealing key. It gives each role its homes' keys, so a role can restart while the app is locked.
  */
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { z } from 'zod';
+import { tryParseJson } from '../../core/base/json.ts';
 import type { RoleName } from '../../core/services/company/node-folder.ts';
 import type { ServiceKind } from '../views.ts';
+import type { UserPlaces } from './places.ts';
 import type { ServicePlan, Services } from './supervisor.ts';
 
 interface NodePorts {
@@ -17,6 +20,18 @@ interface NodePorts {
 /** The node's own module would load cryptography into the main process. */
 export function holdsNode(home: string): boolean {
   return existsSync(join(home, 'node.json'));
+}
+
+/** Like `isAloneIn` in the node's own module. */
+export function holdsLoneNode(home: string): boolean {
+  const file = join(home, 'validators', 'founded.json');
+  return existsSync(file) && z.object({ isAlone: z.literal(true) }).safeParse(tryParseJson(readFileSync(file, 'utf8'))).success;
+}
+
+/** Returns the folders of the nodes whose members' port is open. */
+export function runningNodes(services: Pick<Services, 'views'>, places: UserPlaces): string[] {
+  const fronts = services.views().filter(({ kind, state }) => kind === 'front' && state === 'running');
+  return fronts.flatMap(({ belongsTo }) => (belongsTo === null ? [] : places.network(belongsTo)));
 }
 
 /** Returns the numbers in the names of the storage nodes' homes. */

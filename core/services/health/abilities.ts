@@ -2,14 +2,14 @@
 import { signatureWindowMs } from '../../adapters/http/request-signature.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { lagMax } from '../../ledger/limits.ts';
-import type { Finding } from '../../operations/network-health.ts';
+import type { Finding, OutsideReach } from '../../operations/network-health.ts';
 import type { CopyStatus } from '../../sharing/copies.ts';
 import type { AuthorityCard, Network, NetworkNode } from '../../sharing/network-file.ts';
 import { nodeUrls } from '../../sharing/nodes/urls.ts';
 import type { Readiness } from '../../sharing/readiness.ts';
 import { type MemberStanding, median } from '../network/validator-survey.ts';
 import { type Problem, problems } from './problems.ts';
-import { type Attempt, type ReachFault, reachOfOther, reachOfOwn } from './reach.ts';
+import { type Attempt, loneNodeOf, type ReachFault, reachOfOther, reachOfOwn } from './reach.ts';
 
 type SurveyedValidator = Pick<MemberStanding, 'key' | 'state' | 'blocker' | 'isConfirmed' | 'clockSkewSeconds'>;
 
@@ -36,6 +36,8 @@ export interface ServiceSurvey {
   readonly waitingMs: number | null;
   /** Set if a listed node asks. `reachedBy` says which authorities could connect to it, by account. Older releases are missing. */
   readonly own?: { readonly account: Hex; readonly reachedBy: ReadonlyMap<Hex, boolean> } | undefined;
+  /** Set if the network's only node asks. */
+  readonly reach?: OutsideReach | undefined;
 }
 
 interface Ability {
@@ -71,6 +73,8 @@ export function authoritiesOf({
 
 export function abilitiesOf(network: Network, survey: ServiceSurvey): Abilities {
   const reported = reportedAbilities(network, survey);
+  // A lone node surveys itself over loopback, which says nothing about its port.
+  if (loneNodeOf(network) !== undefined) return reported;
   const faults = new Map<Service['company'], ReachFault | null>();
   for (const node of network.nodes ?? []) faults.set(node.name, reachOf(node, network, survey, reported));
   const withReach = <Each extends Service>(service: Each): Each => {
@@ -128,11 +132,13 @@ function reportedAbilities(network: Network, survey: ServiceSurvey): Abilities {
   const { nodes = [] } = network;
   const listed = authoritiesOf(network);
   const companyWith = (has: (node: NetworkNode) => boolean) => nodes.find(has)?.name ?? null;
+  // A founded node also runs the first validators, which its card does not list.
+  const soleCompany = listed.length === 1 ? companyWith(({ account }) => account === listed[0]?.account) : null;
   // Each company has one authority, so their median gives each company one voice.
   const commonMs = median(listed.flatMap(({ url }) => survey.readiness.get(url)?.nowMs ?? []));
   const groups = survey.groups.map((group) =>
     group.map((validator) => {
-      const company = companyWith(({ validators }) => validators.includes(validator.key));
+      const company = companyWith(({ validators }) => validators.includes(validator.key)) ?? soleCompany;
       return { key: validator.key, company, ...validatorAbility(validator, company !== null) };
     }),
   );

@@ -10,6 +10,7 @@ import { Button, ErrorPanel, Row, Section, Stack, toastError } from '../../ui/in
 import styles from '../members/members.module.css';
 import { Disclosure } from '../my-requests/disclosure.tsx';
 import { refOf } from './facts.tsx';
+import { useSenderField } from './sender-field.tsx';
 
 type Saved = NonNullable<ResponseOf<'share.save'>>;
 
@@ -18,9 +19,9 @@ const keyOf = ({ shareId }: ShareView) => ['saved invitation', shareId];
 /** Keeps the path and the mail in the window's cache, which the lock clears. */
 export function useRememberSaved(): (saved: Saved) => Promise<void> {
   const queries = useQueryClient();
-  return (saved) => {
+  return async (saved) => {
     queries.setQueryData(keyOf(saved), saved);
-    return queries.invalidateQueries({ queryKey: ['share.list'] });
+    await Promise.all(['share.list', 'share.networkCodes'].map((name) => queries.invalidateQueries({ queryKey: [name] })));
   };
 }
 
@@ -28,25 +29,27 @@ export function InvitationMail({ share }: { readonly share: ShareView }) {
   const t = useTexts('shares');
   const remember = useRememberSaved();
   const saving = useAction('share.save');
+  const sender = useSenderField();
   const { data: saved } = useQuery<Saved>({ queryKey: keyOf(share), queryFn: skipToken });
   if (saved !== undefined) return <Mail saved={saved} />;
   const save = async () => {
-    const again = await saving.run(refOf(share)).catch(() => null); // the panel below shows the error
+    const again = await saving.run({ ...refOf(share), from: sender.from }).catch(() => null); // the panel below shows the error
     if (again !== null) await remember(again);
   };
   return (
-    <>
+    <Stack gap={2}>
+      {sender.field}
       <Row>
         <Button icon={<FileDown />} busy={saving.running} onPress={() => void save()}>
           {t('save.again')}
         </Button>
       </Row>
       <ErrorPanel error={saving.error} compact />
-    </>
+    </Stack>
   );
 }
 
-function Mail({ saved: { path, mail, networkCode } }: { readonly saved: Saved }) {
+function Mail({ saved: { path, mail } }: { readonly saved: Saved }) {
   const t = useTexts('shares');
   const inWords = useLocalizedText();
   const copying = useAction('app.copy');
@@ -69,7 +72,6 @@ function Mail({ saved: { path, mail, networkCode } }: { readonly saved: Saved })
         <Disclosure title={t('mail')}>
           <p className={styles.message}>{text}</p>
         </Disclosure>
-        <p className={styles.saved}>{t('send.code', { code: networkCode })}</p>
       </Stack>
     </Section>
   );
