@@ -53,6 +53,12 @@ export function invitationIn(text: string): Invitation | null {
 export function readInvitation(text: string): Invitation {
   const invitation = invitationIn(text);
   if (invitation !== null) return invitation;
+  if (/"format"\s*:\s*"vouchsafe-invitation-/.test(text))
+    throw new AppError('INVITATION_UNREADABLE', {
+      what: 'This file invites you to a network, and holds no share.',
+      consequence: 'Nothing was changed.',
+      remedy: 'Join the network with it. To receive data, ask its owner for the invitation to a share.',
+    });
   throw new AppError('INVITATION_UNREADABLE', {
     what: 'This file is no invitation to a share, is damaged, or needs a newer Vouchsafe.',
     consequence: 'Nothing was changed.',
