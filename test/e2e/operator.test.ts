@@ -142,6 +142,7 @@ describe('an operator', () => {
     expect(await applyAs('Late', late)).toBe('pending');
     await hands.press('Approve several');
     await window.getByText('All applications').click();
+    await says(window, 'You will send 200 coins.');
     expect.soft(await checkWindow(running, 'operator-approve-several')).toEqual([]);
     await hands.press('Approve');
     await says(window, '2 applications are approved.');

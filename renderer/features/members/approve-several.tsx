@@ -60,7 +60,7 @@ function Choice({ networkId, pending, invitations, onDone }: SeveralProps & { re
       <CoinsForm
         step="approve"
         busy={deciding.running}
-        isDisabled={chosen.length === 0}
+        recipients={chosen.length}
         // TaskProgress shows the error.
         onSubmit={(wei) => void approve(wei).catch(() => undefined)}
       />

@@ -7,21 +7,22 @@ import { useTypedCoins, weiMax } from './typed-coins.ts';
 export function CoinsForm({
   step,
   busy,
-  isDisabled = false,
+  recipients = 1,
   onSubmit,
 }: {
   readonly step: 'approve' | 'send';
   readonly busy: boolean;
-  readonly isDisabled?: boolean;
+  /** The number of members who each get the amount. */
+  readonly recipients?: number;
   readonly onSubmit: (wei: string) => void;
 }) {
   const t = useTexts('members');
   const [typed, setTyped] = useState('100');
-  const { wei, meaning, advice } = useTypedCoins(typed);
+  const { wei, meaning, advice } = useTypedCoins(typed, recipients);
   const isValid = wei !== null && wei <= weiMax && (wei > 0n || step === 'approve');
   const submit = (event: SubmitEvent) => {
     event.preventDefault();
-    if (isValid && !isDisabled && !busy) onSubmit(String(wei));
+    if (isValid && recipients > 0 && !busy) onSubmit(String(wei));
   };
   return (
     <form onSubmit={submit}>
@@ -34,7 +35,7 @@ export function CoinsForm({
           problem={isValid ? null : (advice ?? t('noAmount'))}
         />
         <Row>
-          <Button kind="primary" type="submit" isDisabled={isDisabled || !isValid} busy={busy}>
+          <Button kind="primary" type="submit" isDisabled={recipients === 0 || !isValid} busy={busy}>
             {t(step)}
           </Button>
           {isValid && <Text tone="quiet">{meaning}</Text>}

@@ -16,12 +16,13 @@ interface TypedCoins {
   readonly advice: string | null;
 }
 
-export function useTypedCoins(typed: string): TypedCoins {
+export function useTypedCoins(typed: string, recipients = 1): TypedCoins {
   const t = useTexts('members');
   const language = useLanguage();
   const read = readCoins(typed, decimalMarkOf(language));
   if (read.ok) {
-    const meaning = read.value === 0n ? null : t('amount.meaning', { amount: formatCoins(String(read.value), language) });
+    const total = read.value * BigInt(recipients);
+    const meaning = total === 0n ? null : t('amount.meaning', { amount: formatCoins(String(total), language) });
     return { wei: read.value, meaning, advice: null };
   }
   const spellings = new Intl.ListFormat(language, { type: 'disjunction' }).format(read.suggestions);
