@@ -112,6 +112,8 @@ test("a share's invitation admits its partner, and does not reveal the owner's n
   expect(accepted).toMatchObject({ state: 'waiting', isConfirmed: false, code: expect.any(String) });
   expect(await invitationFor('Slow payer')).toMatchObject({ usedBy: { name: 'Lab' } });
 
+  await acme.types('share', 'save', added.shareId, '--out', file, '--sender', '');
+  expect(Object.keys(contentOf(file))).toEqual(['kind', 'share', 'network']);
   await invite('Works');
   await acme.types('share', 'save', added.shareId, '--out', file, '--admission', fileOf('Works'), '--sender', 'Acme Ltd');
   expect(contentOf(file)).toMatchObject({

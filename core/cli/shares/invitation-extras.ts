@@ -22,10 +22,10 @@ export async function extrasFrom(options: ExtrasOptions) {
   const { networkHome } = options;
   if (options.coins !== undefined && networkHome === undefined) throw argumentInvalid('--coins goes with --network-home');
   const startingCoins = String(parseCoins(options.coins ?? '0', '--coins'));
-  const sender = options.sender === undefined ? undefined : statedNameArgument(options.sender, '--sender');
+  const sender = options.sender ? statedNameArgument(options.sender, '--sender') : undefined;
   const given = options.admission === undefined ? {} : await admissionIn(options.admission);
   return async <Saved>(call: Call, partner: string, write: Write<Saved>): Promise<Saved> => {
-    const from = sender ?? statedName.safeParse((await call('identity.stored', {})).realName).data;
+    const from = options.sender === undefined ? statedName.safeParse((await call('identity.stored', {})).realName).data : sender;
     const writeAndReport: Write<Saved> = async (extras) => {
       const saved = await write({ ...extras, from });
       report({ ...extras, from });
@@ -80,6 +80,6 @@ async function networkLock(options: ExtrasOptions, networkHome: string) {
 function report({ from, admission }: InvitationExtras): void {
   const admissionId = admission === undefined ? null : admissionIdOf(admissionKeyOf(admission));
   addResult<'share save'>({ sender: from ?? null, admissionId });
-  if (from !== undefined) print(`The invitation names you as ${JSON.stringify(from)}. --sender gives another name.`);
+  if (from !== undefined) print(`The invitation names you as ${JSON.stringify(from)}. --sender gives another name, or "" for none.`);
   if (admissionId !== null) print(`It also admits the first newcomer who uses it. The operator's list has it as ${admissionId}.`);
 }

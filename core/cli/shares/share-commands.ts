@@ -64,7 +64,7 @@ export function shareCommand(): Command {
 /** Adds the options for what an invitation carries beside the share. */
 function invitationOptions(command: Command): Command {
   return command
-    .option('--sender <name>', 'your name in the invitation (default: the name with which you joined)')
+    .option('--sender <name>', 'your name in the invitation, or "" for none (default: the name with which you joined)')
     .addOption(new Option('--network-home <folder>', 'admit a newcomer in advance, as the operator of this node').conflicts('admission'))
     .option('--network-passphrase-fd <number>', "read that node's passphrase from this file descriptor (default: that of your home)")
     .option('--coins <amount>', 'with --network-home: starting coins for the newcomer (default: none)')
