@@ -61,8 +61,7 @@ function Choice({ networkId, pending, invitations, onDone }: SeveralProps & { re
         step="approve"
         busy={deciding.running}
         recipients={chosen.length}
-        // TaskProgress shows the error.
-        onSubmit={(wei) => void approve(wei).catch(() => undefined)}
+        onSubmit={(wei) => void approve(wei).catch(() => undefined)} // TaskProgress shows the error
       />
       <TaskProgress task={deciding} />
     </Stack>
