@@ -60,9 +60,8 @@ function Choice({ networkId, pending, invitations, onDone }: SeveralProps & { re
       <CoinsForm
         step="approve"
         busy={deciding.running}
-        isDisabled={chosen.length === 0}
-        // TaskProgress shows the error.
-        onSubmit={(wei) => void approve(wei).catch(() => undefined)}
+        recipients={chosen.length}
+        onSubmit={(wei) => void approve(wei).catch(() => undefined)} // TaskProgress shows the error
       />
       <TaskProgress task={deciding} />
     </Stack>
