@@ -1,8 +1,7 @@
 /** Whether the chain, the authorities and the storage nodes answer a member (docs/spec/health.md#the-connection). */
 import { z } from 'zod';
 import { english, type LocalizedText } from '../base/sentence.ts';
-import { noWindow } from './operation.ts';
-import { line, localizedText, nothing } from './shapes.ts';
+import { line, localizedText } from './shapes.ts';
 
 export const connectionParts = ['chain', 'authorities', 'storage'] as const;
 export type ConnectionPart = (typeof connectionParts)[number];
@@ -45,11 +44,6 @@ export type ConnectionProblemView = z.infer<typeof connectionProblemView>;
 /** `problem` is null if enough hosts answer for a member to work. */
 export const connectionTestView = z.strictObject({ problem: connectionProblemView.nullable() });
 export type ConnectionTestView = z.infer<typeof connectionTestView>;
-
-export const connectionOperations = {
-  /** Runs the test that a newcomer runs before joining. */
-  'connection.test': noWindow.query(nothing, connectionTestView),
-} as const;
 
 /** Returns the causes of the parts, and then each of their remedies once. */
 export function explainParts(parts: readonly ConnectionPartView[]): LocalizedText[] {

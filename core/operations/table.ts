@@ -6,7 +6,6 @@
 
 import type { z } from 'zod';
 import { catalogueOperations } from './catalogue.ts';
-import { connectionOperations } from './connection.ts';
 import { datasetOperations } from './datasets.ts';
 import { delegateOperations } from './delegates.ts';
 import { deletionOperations } from './deletions.ts';
@@ -56,7 +55,6 @@ export const operations = {
   ...identityOperations,
   ...namingOperations,
   ...networkOperations,
-  ...connectionOperations,
   ...reconciliationOperations,
   ...feeOperations,
   ...statementOperations,

@@ -1,7 +1,10 @@
-/** Prints the connection test, for `vouchsafe join` and `vouchsafe status`. */
+/** Runs and prints the connection test, for `vouchsafe join` and `vouchsafe status`. */
+import { join } from 'node:path';
+import { textFile } from '../../adapters/system/text-file.ts';
 import { AppError } from '../../base/app-error.ts';
-import { english } from '../../base/sentence.ts';
+import { english, say } from '../../base/sentence.ts';
 import type { ConnectionProblemView, ConnectionTestView } from '../../operations/connection.ts';
+import { networkFileName } from '../../services/network/folders.ts';
 import { readNetworkFile } from '../../sharing/network-file.ts';
 import { addResult, warn } from '../output.ts';
 
@@ -11,8 +14,7 @@ import { addResult, warn } from '../output.ts';
  * @throws AppError `CONNECTION_TEST_FAILED`, `NETWORK_FILE_*`
  */
 export async function testBeforeJoining(networkFile: string, { mustPass }: { readonly mustPass: boolean }): Promise<void> {
-  const { testConnection } = await import('../../services/network/connection-test.ts');
-  const test = await testConnection(readNetworkFile(networkFile).network);
+  const test = await testFile(networkFile);
   addResult<'join'>({ connectionTest: connectionTestJson(test) });
   const { problem } = test;
   if (problem === null) return;
@@ -23,6 +25,16 @@ export async function testBeforeJoining(networkFile: string, { mustPass }: { rea
     { what, consequence: 'No home was made, and neither your name nor the invitation was sent.', remedy: advice.join(' ') },
     { data: { cause: problem.cause } },
   );
+}
+
+/** The command tests by itself, because the `vouchsafe run` that holds the home may be an older version. */
+export async function testHome(home: string): Promise<ConnectionTestView> {
+  return testFile(await textFile(join(home, networkFileName), say`the network file in this home`));
+}
+
+async function testFile(networkFile: string): Promise<ConnectionTestView> {
+  const { testConnection } = await import('../../services/network/connection-test.ts');
+  return testConnection(readNetworkFile(networkFile).network);
 }
 
 export function problemLines({ why, remedy, forIt }: ConnectionProblemView): string[] {

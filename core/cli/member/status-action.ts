@@ -10,7 +10,7 @@ import { addResult, formatSeconds, print, printFields } from '../output.ts';
 import { updateLines } from '../trades/preview-actions.ts';
 import { command } from '../turns.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
-import { connectionTestJson, problemLines } from './connection-test.ts';
+import { connectionTestJson, problemLines, testHome } from './connection-test.ts';
 
 const chainWords = {
   current: 'answers',
@@ -25,7 +25,7 @@ export async function showStatus(options: HomeOptions & { readonly dismiss?: str
     if (options.dismiss !== undefined) await call('network.dismissWarning', { company: options.dismiss.slice(0, 80) });
     const [status, test, updatesNeeded] = await Promise.all([
       call('network.status', { readsClock: true }),
-      call('connection.test', {}),
+      testHome(options.home),
       call('offer.updatesNeeded', {}),
     ]);
     return {

@@ -45,7 +45,6 @@ export function lazyHandlers(member: Member, watched: () => Promise<WatchedFiles
     ...route(['activity.', 'person.', 'outbox.'], async () => (await import('./handlers/history.ts')).historyHandlers(member)),
     ...route(['identity.'], async () => (await import('./handlers/identity.ts')).identityHandlers(member)),
     ...route(['network.', 'ceremony.'], async () => (await import('./handlers/network.ts')).networkHandlers(member)),
-    ...route(['connection.'], async () => (await import('./handlers/connection.ts')).connectionHandlers(member)),
     ...route(['fees.'], async () => (await import('./handlers/fees.ts')).feeHandlers(member)),
     ...route(['statement.'], async () => (await import('./handlers/statements.ts')).statementHandlers(member)),
   };

@@ -19,7 +19,6 @@ const TIMEOUT_MS = 10_000;
 
 interface TestOptions {
   readonly clock?: Clock;
-  readonly signal?: AbortSignal | undefined;
   readonly timeoutMs?: number;
 }
 
@@ -34,7 +33,7 @@ export async function testConnection(network: Network, options: TestOptions = {}
   const { clock = systemClock, timeoutMs = TIMEOUT_MS } = options;
   const parts = partsOf(network);
   const ended = new AbortController();
-  const signal = AbortSignal.any([ended.signal, ...(options.signal ? [options.signal] : [])]);
+  const { signal } = ended;
   setMaxListeners(0, signal);
   const outcomes = new Map<string, ConnectionFault | null>();
   const lacking = () => parts.filter(({ hosts, needed }) => hosts.filter((host) => outcomes.get(originOf(host)) === null).length < needed);

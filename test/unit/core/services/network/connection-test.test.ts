@@ -86,8 +86,6 @@ test('names a port that a firewall drops, and does not wait for one that no memb
   });
   const open = `127.0.0.1:${await serveNode()}`;
   expect(await testAt(open, { timeoutMs: 2 ** 30 }, [wall.url, `https://${open}`])).toMatchObject({ passed: true });
-  const cancelled = testAt(wall.place, { timeoutMs: 2 ** 30, signal: AbortSignal.timeout(50) });
-  await expect(cancelled).rejects.toMatchObject({ name: 'TimeoutError' });
 });
 
 test('names a port whose connections a firewall cuts', async () => {
