@@ -36,7 +36,7 @@ afterAll(async () => {
 /** Returns an invitation whose network file leads through the firewalls, which count the connections. */
 async function invite(invitee: string) {
   const path = join(folder, `${invitee}.vouchsafe-invitation`);
-  await memberAt(home, { passphrase }).types('node', 'invite', '--for', invitee, '--from', 'Maker GmbH', '--out', path);
+  await memberAt(home, { passphrase }).types('node', 'invite', '--for', invitee, '--sender', 'Maker GmbH', '--out', path);
   const { admission, from } = readJoiningFile(readFileSync(path, 'utf8'));
   if (admission === undefined) throw new Error('the invitation has no admission');
   writeFileSync(path, networkInvitationText({ admission, from, invitee, network: net.networkFile }));
@@ -53,6 +53,10 @@ test('a customer needs one file, one code and at most 6 clicks from an empty app
   const { press, type } = handsAt(window);
   await says(running, 'I got an invitation');
   await expectGoodLayout(running, 'invitation-welcome');
+  await window.getByRole('button', { name: /^Share data with a partner/ }).click();
+  await says(running, /^One of your two companies needs a server that both can reach/);
+  await expectGoodLayout(running, 'invitation-share');
+  await press('Back');
   await willChoose(app, acme.path);
   const clicks = await clicksDuring(running, async () => {
     await window.getByRole('button', { name: /^I got an invitation/ }).click();
@@ -91,7 +95,7 @@ test('a forwarded invitation opens by a double click, and its second user is tol
   await choosePassphrase(app, passphrase);
   await confirmNewPhrase(app);
   await says(running, /^This invitation has been used already/);
-  await says(running, 'Awaiting approval');
+  expect(await identity()).toMatchObject({ state: 'pending' });
   await expectGoodLayout(running, 'invitation-used');
   expect((await ask(window, 'app.get', {})).keychain.mode).toBe('keychain-and-passphrase');
 });
