@@ -30,7 +30,7 @@ export function JoinInvited({ invitation, onBegin, onDone }: JoinProps) {
   const finish = async (profileId: string) => {
     setStage('joined');
     // After a failure, the share's invitation still waits. Its dialog then opens, tries again and shows the error.
-    if ('title' in invitation) return onDone(await accepting.mutateAsync(profileId).catch(() => undefined));
+    if ('title' in invitation) return accepting.mutateAsync(profileId).then(onDone, () => onDone());
     // Otherwise the next screen would briefly offer the used invitation.
     await queries.invalidateQueries({ queryKey: ['app.links'] });
     onDone();

@@ -67,8 +67,8 @@ export function NetworkContents({ file, opened, isJoining = false, onAccept, onO
   const test = useAction('file.testNetwork');
   const problem = test.value?.problem ?? null;
   const accept = async () => {
-    // The panel below shows an error.
-    const result = isJoining ? await test.run({ file: file.token }).catch(() => null) : { problem: null };
+    if (!isJoining) return onAccept(file.token);
+    const result = await test.run({ file: file.token }).catch(() => null); // the panel below shows the error
     if (result?.problem === null) onAccept(file.token);
   };
   return (
