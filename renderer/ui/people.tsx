@@ -4,7 +4,6 @@ import type { ConfirmedNameView } from '../../core/operations/confirmed-names.ts
 import type { RoleName } from '../../core/operations/shapes.ts';
 import { useCall } from '../api/client.ts';
 import { useTexts } from '../app/texts.ts';
-import { classNames } from './class-names.ts';
 import styles from './people.module.css';
 import { Copyable, Identicon } from './values.tsx';
 
@@ -66,6 +65,16 @@ export function ConfirmedName({ name, privateName }: { readonly name: string; re
   );
 }
 
+/** A long name is cut, so that it cannot push its note out of sight. */
+function UnconfirmedName({ name }: { readonly name: string }) {
+  const t = useTexts('names');
+  return (
+    <span className={styles.unconfirmed}>
+      <span>{t('unconfirmed.name', { name })}</span> <span>{t('unconfirmed.note')}</span>
+    </span>
+  );
+}
+
 interface PersonProps {
   readonly address: string;
   readonly side?: RoleName;
@@ -82,9 +91,9 @@ export function PersonName({ address, side, plain = false, showsOwnName = false 
     confirmed && (showsOwnName || !mine) ? (
       <ConfirmedName name={confirmed.name} privateName={hasPrivateName ? label : undefined} />
     ) : (
-      <span className={classNames(styles.person, unconfirmedName !== null && styles.unconfirmed)}>
+      <span className={styles.person}>
         <Identicon value={address} />
-        <span>{label}</span>
+        {unconfirmedName === null ? <span>{label}</span> : <UnconfirmedName name={unconfirmedName} />}
       </span>
     );
   if (plain) return content;

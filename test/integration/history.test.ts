@@ -3,12 +3,14 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import type { z } from 'zod';
 import { ChainIndex } from '../../core/adapters/chain/index/chain-index.ts';
 import { indexedMarkets } from '../../core/adapters/chain/index/indexed-trade.ts';
 import type { Hex } from '../../core/base/bytes.ts';
 import type { RequestOf } from '../../core/operations/table.ts';
 import { historyHandlers } from '../../core/services/member/handlers/history.ts';
 import { freshnessOf } from '../../core/services/member/handlers/network-status.ts';
+import { recordsIn } from '../../core/services/member/home/person-home.ts';
 import type { Member } from '../../core/services/member/member.ts';
 import { type MarketChain, startMarketChain } from '../kit/market-chain.ts';
 import { MemoryDocuments } from '../kit/services-scene.ts';
@@ -29,14 +31,15 @@ beforeAll(async () => {
   chain = await startMarketChain();
   [owner, buyer, other, stranger] = chain.members as [Hex, Hex, Hex, Hex];
   index = new ChainIndex(chain.provider, { network: chain.network() }, folder);
+  const documents = new MemoryDocuments();
   const participant = {
     index,
     trade: indexedMarkets(index),
     network: { ...chain.network(), name: 'Test' },
     pseudonyms: [{ index: 0, address: owner }],
     applied: { roles: 1 },
-    documents: new MemoryDocuments(),
-    records: async () => [],
+    documents,
+    records: (chosen: string | string[], schema: z.ZodType) => recordsIn(documents, chosen, schema, (error) => expect.fail(error.code)),
   };
   handlers = historyHandlers({ participant, changed: () => undefined } as unknown as Member);
   for (const place of [0, 1, 2, 3]) await chain.enrol(place);

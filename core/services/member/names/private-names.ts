@@ -25,8 +25,10 @@ const namesSchema = z.strictObject({
 
 const mutex = createKeyedQueue<LocalHome>();
 
-async function load({ documents }: LocalHome, origin: Origin): Promise<Map<Hex, string>> {
-  return new Map((await documents.load(documentOf[origin], namesSchema))?.names ?? []);
+/** A damaged document is reported, and holds up no delivery. */
+async function load(participant: LocalHome, origin: Origin): Promise<Map<Hex, string>> {
+  const [stored] = await participant.records([documentOf[origin]], namesSchema);
+  return new Map(stored?.names);
 }
 
 function save({ documents }: LocalHome, origin: Origin, names: Map<Hex, string>): Promise<void> {
@@ -61,7 +63,8 @@ export async function privateLabel(participant: LocalHome, address: Hex): Promis
 /** An empty name removes the one that the user has typed. Returns whether anything has changed. */
 export function saveTypedName(participant: LocalHome, address: Hex, name: string): Promise<boolean> {
   return mutex(participant, async () => {
-    const names = await load(participant, 'typed');
+    // This fails for a damaged document, instead of replacing the user's names.
+    const names = new Map((await participant.documents.load(documentOf.typed, namesSchema))?.names);
     if ((names.get(address) ?? '') === name) return false;
     if (name === '') names.delete(address);
     else names.set(address, name);

@@ -1,7 +1,9 @@
 /** Tests which private or unconfirmed name a home shows for an address. */
 import { expect, test } from 'vitest';
+import type { z } from 'zod';
 import type { Hex } from '../../../../../core/base/bytes.ts';
 import { english } from '../../../../../core/base/sentence.ts';
+import { recordsIn } from '../../../../../core/services/member/home/person-home.ts';
 import type { LocalHome } from '../../../../../core/services/member/home/ports.ts';
 import {
   nameDelegate,
@@ -20,7 +22,12 @@ function share(name: string, partner: Hex | null, createdAtMs = 0): Share {
   return { shareId: '0x00', with: name, createdAtMs, firstVersion: 1, fromMs: null, untilMs: null, confirmed };
 }
 
-const homeWith = (...shares: Share[]) => ({ documents: new MemoryDocuments(), records: async () => [{ shares }] }) as unknown as LocalHome;
+function homeWith(...shares: Share[]): LocalHome {
+  const documents = new MemoryDocuments();
+  const records = async (chosen: string | string[], schema: z.ZodType) =>
+    chosen === 'listing-' ? [{ shares }] : recordsIn(documents, chosen, schema, (error) => expect.fail(error.code));
+  return { documents, records } as unknown as LocalHome;
+}
 
 async function label(home: LocalHome, address: Hex): Promise<string | null> {
   const words = await privateLabel(home, address);
