@@ -33,7 +33,8 @@ async function addMember(name: string, realName: string): Promise<string> {
     ask(window, 'profile.create', { ...member, roles: ['owner', 'consumer'] }),
     confirmNewPhrase(app),
   ]);
-  await expect.poll(async () => (await ask(window, 'identity.get', {})).state, patience).toBe('enrolled');
+  const identity = () => ask(window, 'identity.get', {});
+  await until('the enrolment', identity, ({ state }) => state === 'enrolled');
   await says(running, `Hello, ${name}`);
   return profileId;
 }
@@ -68,7 +69,7 @@ async function read(name: string): Promise<void> {
     await picture(app, `free-${title}`);
   };
   await check(name);
-  for (const [place, tab] of (await window.getByRole('tab').all()).slice(1).entries()) {
+  for (const [place, tab] of (await window.getByRole('tablist').first().getByRole('tab').all()).slice(1).entries()) {
     await tab.click();
     await check(`${name}-tab-${place + 2}`);
   }
@@ -128,6 +129,7 @@ test('the owner of free shares reads no word about money, and knows the partner 
   const first = (Math.floor(Date.now() / 1000 / HOUR) - 2) * HOUR;
   const lines = Array.from({ length: 13 }, (_, row) => `kiln heat=${200 + row}.5 ${first + row * 600}`);
   await sendLines({ port, token: source?.token ?? '' }, lines.join('\n'));
+  await expect.poll(() => ask(window, 'source.list', {}), patience).toMatchObject([{ series: 1 }]);
   await share({ source: 'Kiln', inDelegate: true }, 'kiln');
   const screens = await readAll('owner');
   expect(screens).toEqual([

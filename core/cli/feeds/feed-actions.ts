@@ -1,7 +1,7 @@
 /** Implements `vouchsafe feed ...` and `vouchsafe source import`. */
 
+import { sumInWords } from '../price-words.ts';
 import type { Hex } from '../../base/bytes.ts';
-import { roundedCoins } from '../../base/coins.ts';
 import { feedSettingList, settingText } from '../../base/feed-settings.ts';
 import { english } from '../../base/sentence.ts';
 import { intervalText } from '../../dataset/table/intervals.ts';
@@ -112,7 +112,7 @@ export async function list(options: HomeOptions): Promise<void> {
   if (feeds.length === 0) print('You have no feeds.');
   for (const feed of feeds) {
     const active = feed.subscribers.filter(({ isActive, state }) => isActive && state === 'admitted').length;
-    print(`${feed.name}  ${feed.state}  ${priceWords(feed)}  subscribers: ${active}  earned: ${roundedCoins(feed.earned)} coins`);
+    print(`${feed.name}  ${feed.state}  ${priceWords(feed)}  subscribers: ${active}  earned: ${sumInWords(feed.earned)}`);
     if (feed.state !== 'ended') print(`  ${healthWords(feed.health)}`);
   }
 }
@@ -128,7 +128,7 @@ export async function show(name: string, options: HomeOptions & { readonly all?:
     print(termsWords((feed.terms?.hash ?? null) as Hex | null, options.home), ...conditionLines(feed));
     for (const { buyer, state, isActive, paid, earned, version } of feed.subscribers)
       print(
-        `Subscriber ${buyer}  ${isActive ? state : 'inactive'}  paid periods: ${paid}  earned: ${roundedCoins(earned)} coins  version: ${version}  ${names.words(buyer)}`,
+        `Subscriber ${buyer}  ${isActive ? state : 'inactive'}  paid periods: ${paid}  earned: ${sumInWords(earned)}  version: ${version}  ${names.words(buyer)}`,
       );
     for (const period of periods) print(periodLine(period), ...coverageLines(period.columns ?? []));
   });
@@ -197,7 +197,7 @@ async function report(call: Call, feed: FeedView, options: HomeOptions): Promise
     'First period': iso(feed.cadence.firstMs),
     Listing: `${feed.listingId}, version ${feed.version}`,
     Link: feed.partnersOnly ? 'none, only for partners (see share list)' : feed.link,
-    Earned: `${roundedCoins(feed.earned)} coins`,
+    Earned: sumInWords(feed.earned),
     ...(feed.late > 0 && { 'Late readings': feed.late }),
   });
   if (feed.obstacle !== null) warn(`${english(feed.obstacle.what)} ${english(feed.obstacle.remedy)}`);

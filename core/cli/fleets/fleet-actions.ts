@@ -1,9 +1,9 @@
 /** Implements `vouchsafe fleet ...`, apart from `add`. */
 
+import { sumInWords } from '../price-words.ts';
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { textFile } from '../../adapters/system/text-file.ts';
-import { roundedCoins } from '../../base/coins.ts';
 import { tryParseJson } from '../../base/json.ts';
 import { english, verbatim } from '../../base/sentence.ts';
 import { requireLocalPath } from '../../operations/destination.ts';
@@ -66,7 +66,7 @@ export function list(options: HomeOptions): Promise<void> {
   return withMember(options, async (call) => {
     const views = await call('fleet.list', {});
     if (views.length === 0) print(`No fleet yet. Create one with: ${command('fleet create NAME --like LINK --into FOLDER', options.home)}`);
-    for (const view of views) print(`${view.name}  machines: ${countWords(view)}  ${roundedCoins(view.spent)} coins  ${view.into}`);
+    for (const view of views) print(`${view.name}  machines: ${countWords(view)}  spent: ${sumInWords(view.spent)}  ${view.into}`);
     addEntries<'fleet list'>(views.map(summaryJson));
   });
 }

@@ -1,5 +1,6 @@
 /** Prints fleets and their machines, and converts them to JSON. */
 
+import { sumInWords } from '../price-words.ts';
 import { roundedCoins } from '../../base/coins.ts';
 import { english } from '../../base/sentence.ts';
 import { intervalText } from '../../dataset/table/intervals.ts';
@@ -45,7 +46,7 @@ export function reportFleet({ template, machines, ...summary }: FleetView): void
     ...(summary.keepDays !== null && { 'days kept in the home': summary.keepDays }),
     machines: countWords(summary),
     'paid periods': summary.paid,
-    spent: `${roundedCoins(summary.spent)} coins`,
+    spent: sumInWords(summary.spent),
   });
   if (machines.length > 0) printMachines(machines);
   if (summary.keepDays !== null) warn(keepDaysWarning);

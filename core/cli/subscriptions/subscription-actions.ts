@@ -1,5 +1,6 @@
 /** Implements `vouchsafe subscription ...`. */
 
+import { sumInWords } from '../price-words.ts';
 import { isAppError } from '../../base/app-error.ts';
 import { roundedCoins } from '../../base/coins.ts';
 import { english } from '../../base/sentence.ts';
@@ -86,7 +87,7 @@ export function show(subscriptionId: string, options: HomeOptions & { period?: s
   return withMember(options, async (call) => {
     const view = await call('subscription.get', { subscriptionId, refresh: true });
     const periods = await report(call, view, { atMs, withColumns: true });
-    for (const { month, paid, cost } of view.months) print(`${month}  ${paid} paid, ${roundedCoins(cost)} coins`);
+    for (const { month, paid, cost } of view.months) print(`${month}  ${paid} delivered, for ${sumInWords(cost)}`);
     for (const period of periods.slice(-view.recent.length)) print(periodLine(period));
     if (atMs !== undefined && periods.length === 0) print('No ended period of this subscription holds that time.');
     const latest = periods.findLast(({ columns }) => columns !== undefined);

@@ -4,7 +4,7 @@ import { useState } from 'react';
 import { type FleetView, fleetOnChain } from '../../../core/operations/fleets.ts';
 import type { Template } from '../../../core/sharing/listings/template.ts';
 import { call } from '../../api/client.ts';
-import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
+import { useLanguage, useLocalizedText, useTexts, useUsesCoins } from '../../app/texts.ts';
 import { columnName } from '../../model/column-name.ts';
 import { localDecimal } from '../../model/figures.ts';
 import {
@@ -45,11 +45,13 @@ export function FleetDetail({ fleet, error, onClose }: FleetProps & { readonly e
   const [tab, setTab] = useState('machines');
   const exporting = useExporting(fleet);
   const dialogs = useMachineDialogs(fleet.name);
-  const lead = (
+  const deliveries = ofSubscriptions('deliveries.count', { count: fleet.paid });
+  const withCost = (
     <>
-      {ofSubscriptions('deliveries.count', { count: fleet.paid })} · <Amount wei={fleet.spent} />
+      {deliveries} · <Amount wei={fleet.spent} />
     </>
   );
+  const lead = useUsesCoins() ? withCost : deliveries;
   const actions = (
     <>
       <Button kind="primary" icon={<Plus />} onPress={dialogs.add}>

@@ -5,7 +5,7 @@ import { useLocation } from 'wouter';
 import type { FleetMachineView, FleetView } from '../../../core/operations/fleets.ts';
 import type { InvitationView } from '../../../core/operations/shares.ts';
 import { call } from '../../api/client.ts';
-import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
+import { useLanguage, useLocalizedText, useTexts, useUsesCoins } from '../../app/texts.ts';
 import {
   Amount,
   Badge,
@@ -92,6 +92,7 @@ function useColumns(onReplace: (name: string) => void, onRemove: (machine: Machi
   const t = useTexts('fleets');
   const ofListings = useTexts('listings');
   const language = useLanguage();
+  const usesCoins = useUsesCoins();
   const menu = (machine: MachineRow) => {
     const { name, state, invitation } = machine;
     const isBuying = invitation !== undefined || (state !== null && state !== 'stopped' && state !== 'ended');
@@ -102,6 +103,7 @@ function useColumns(onReplace: (name: string) => void, onRemove: (machine: Machi
     return <Menu label={t('machine.more', { machine: name })} items={items} />;
   };
   const figure = { width: '6rem', align: 'end', secondary: true } as const;
+  const cost: DataColumn<MachineRow> = { ...figure, id: 'cost', header: t('cost'), cell: ({ spent }) => <Amount wei={spent} /> };
   return [
     {
       id: 'machine',
@@ -126,7 +128,7 @@ function useColumns(onReplace: (name: string) => void, onRemove: (machine: Machi
       header: t('coverage'),
       cell: ({ coverage }) => (coverage === null ? '–' : percentText(coverage, language)),
     },
-    { ...figure, id: 'cost', header: t('cost'), cell: ({ spent }) => <Amount wei={spent} /> },
+    ...(usesCoins ? [cost] : []),
     { id: 'more', header: t('more.column'), width: '2.25rem', align: 'end', cell: menu },
   ];
 }
