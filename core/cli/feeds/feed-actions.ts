@@ -1,6 +1,5 @@
 /** Implements `vouchsafe feed ...` and `vouchsafe source import`. */
 
-import { sumInWords } from '../price-words.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { feedSettingList, settingText } from '../../base/feed-settings.ts';
 import { english } from '../../base/sentence.ts';
@@ -17,6 +16,7 @@ import { blockingErrorJson, coins, iso } from '../json-views.ts';
 import { completenessWords, deadlineWords, hoursWords, rowWords } from '../listings/listing-words.ts';
 import { addEntries, addResult, print, printFields, printMessage, warn } from '../output.ts';
 import { type PartyNames, partyNames } from '../party-names.ts';
+import { sumInWords } from '../price-words.ts';
 import { confirms } from '../questions.ts';
 import { termsWords } from '../requests/catalogue-actions.ts';
 import { claimWords, slotName } from '../trades/trade-words.ts';

@@ -1,6 +1,5 @@
 /** Implements `vouchsafe fleet ...`, apart from `add`. */
 
-import { sumInWords } from '../price-words.ts';
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { textFile } from '../../adapters/system/text-file.ts';
@@ -13,6 +12,7 @@ import { readTemplate, TEMPLATE_FORMAT, templateText } from '../../sharing/listi
 import { argumentInvalid } from '../arguments.ts';
 import { nameOf } from '../feeds/feed-options.ts';
 import { addEntries, addResult, print, printMessage } from '../output.ts';
+import { sumInWords } from '../price-words.ts';
 import { printProgress } from '../progress.ts';
 import { type DestinationOptions, destinationIn } from '../subscriptions/destination.ts';
 import { type ExportOptions, exportIn, reportExport } from '../subscriptions/exporting.ts';

@@ -1,6 +1,5 @@
 /** Prints fleets and their machines, and converts them to JSON. */
 
-import { sumInWords } from '../price-words.ts';
 import { roundedCoins } from '../../base/coins.ts';
 import { english } from '../../base/sentence.ts';
 import { intervalText } from '../../dataset/table/intervals.ts';
@@ -10,6 +9,7 @@ import { healthJson } from '../health-words.ts';
 import { coins, iso } from '../json-views.ts';
 import { completenessWords, deadlineWords, rowWords } from '../listings/listing-words.ts';
 import { addResult, alignedRows, formatSeconds, print, printFields, warn } from '../output.ts';
+import { sumInWords } from '../price-words.ts';
 import { keepDaysWarning } from '../subscriptions/destination.ts';
 
 const NAMES_SHOWN = 5;

@@ -1,6 +1,5 @@
 /** Implements `vouchsafe subscription ...`. */
 
-import { sumInWords } from '../price-words.ts';
 import { isAppError } from '../../base/app-error.ts';
 import { roundedCoins } from '../../base/coins.ts';
 import { english } from '../../base/sentence.ts';
@@ -15,6 +14,7 @@ import { blockingErrorJson, coins, iso } from '../json-views.ts';
 import { deadlineWords, hoursWords, rowWords } from '../listings/listing-words.ts';
 import { addEntries, addResult, print, printFields, printMessage, warn } from '../output.ts';
 import { type PartyNames, partyNames } from '../party-names.ts';
+import { sumInWords } from '../price-words.ts';
 import { printProgress } from '../progress.ts';
 import { printBeforeFirstTrade } from '../trades/trust-words.ts';
 import { command } from '../turns.ts';
