@@ -9,6 +9,7 @@ import { healthJson } from '../health-words.ts';
 import { coins, iso } from '../json-views.ts';
 import { completenessWords, deadlineWords, rowWords } from '../listings/listing-words.ts';
 import { addResult, alignedRows, formatSeconds, print, printFields, warn } from '../output.ts';
+import { sumInWords } from '../price-words.ts';
 import { keepDaysWarning } from '../subscriptions/destination.ts';
 
 const NAMES_SHOWN = 5;
@@ -45,7 +46,7 @@ export function reportFleet({ template, machines, ...summary }: FleetView): void
     ...(summary.keepDays !== null && { 'days kept in the home': summary.keepDays }),
     machines: countWords(summary),
     'paid periods': summary.paid,
-    spent: `${roundedCoins(summary.spent)} coins`,
+    spent: sumInWords(summary.spent),
   });
   if (machines.length > 0) printMachines(machines);
   if (summary.keepDays !== null) warn(keepDaysWarning);
