@@ -20,7 +20,7 @@ import { systemRandom } from '../../adapters/system/system-random.ts';
 import { textFile } from '../../adapters/system/text-file.ts';
 import type { Seeds } from '../../adapters/validator/ledger-peers.ts';
 import { voteLogName } from '../../adapters/validator/vote-log.ts';
-import { AppError } from '../../base/app-error.ts';
+import { AppError, isAppError } from '../../base/app-error.ts';
 import { utf8 } from '../../base/bytes.ts';
 import { bareHost } from '../../base/hosts.ts';
 import { tryParseJson } from '../../base/json.ts';
@@ -128,6 +128,11 @@ async function seedsOf(network: Network): Promise<Seeds | undefined> {
   const asked = await askAll(chainNodesOf(network), (url, signal) =>
     new ValidatorClient(url, timeoutMs, issuerAt(network, url), signal).epoch(),
   );
+  // A lone host can restart between two requests. Without seeds, a new validator would never find one that has moved.
+  const silences = asked.flatMap((outcome) =>
+    outcome.status === 'rejected' && isAppError(outcome.reason, 'SERVICE_UNREACHABLE') ? outcome.reason : [],
+  );
+  if (silences.length === asked.length) throw silences[0];
   const epochs = asked.flatMap((outcome) => (outcome.status === 'fulfilled' ? outcome.value : []));
   const later = epochs.filter(({ number }) => number > 0);
   const own = network.ownNode !== undefined && asked[0]?.status === 'fulfilled' ? asked[0].value : undefined;
