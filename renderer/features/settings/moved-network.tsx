@@ -28,17 +28,17 @@ export function MovedNetwork() {
   return (
     <Disclosure title={t('network.moved')}>
       <Stack gap={3}>
-        {outcome?.kind === 'checking' ? (
-          <Notice title={t('network.moved.checking')} />
-        ) : (
-          <DropZone kind="network" compact title={t('network.moved.drop')} detail={t('network.moved.help')} onFile={take} />
-        )}
         {outcome?.kind === 'used' && (
           <Notice kind="success" title={t('network.moved.done')}>
             {t('network.moved.address', { name: outcome.network.name, addresses: outcome.network.addresses.join(', ') })}
           </Notice>
         )}
         {outcome?.kind === 'failed' && <ErrorPanel error={outcome.error} compact />}
+        {outcome?.kind === 'checking' ? (
+          <Notice title={t('network.moved.checking')} />
+        ) : (
+          <DropZone kind="network" compact title={t('network.moved.drop')} detail={t('network.moved.help')} onFile={take} />
+        )}
       </Stack>
     </Disclosure>
   );
