@@ -78,7 +78,7 @@ export class Machines {
     run(`ip netns exec ${name} nft add table inet outgoing { chain output { type filter hook output priority 0; ${rule}; }; }`);
   }
 
-  /** Returns the number of packets that {@link refuseCalls} has dropped. */
+  /** Returns the number of packets that the machine's first rule from {@link refuseCalls} has dropped. */
   refusedCalls(name: string): number {
     return Number(/packets (\d+)/.exec(run(`ip netns exec ${name} nft list table inet outgoing`))?.[1]);
   }
