@@ -27,8 +27,8 @@ import {
 } from '../operations/listings.ts';
 import { certificateView, machineItemView, machineView, rule } from '../operations/machines.ts';
 import { namingView } from '../operations/naming.ts';
-import { ceremonyView, freshnessView, networkStatusView, verificationView } from '../operations/network.ts';
-import { findingView, networkHealthView } from '../operations/network-health.ts';
+import { ceremonyView, freshnessView, networkStatusView, usedFileView, verificationView } from '../operations/network.ts';
+import { findingView, networkHealthView, outsideReachView } from '../operations/network-health.ts';
 import { nodeStatusView } from '../operations/node-status.ts';
 import { statedView } from '../operations/offers.ts';
 import { operatorOperations } from '../operations/operator.ts';
@@ -94,6 +94,7 @@ const header = pick(operator.blockDetailView, 'hash', 'parentHash', 'epoch', 'vi
 const members = list({ ...operator.authoritiesView.shape.members.element.shape, account: text });
 const survey = { ...pick(operator.authoritiesView, 'threshold', 'mayFail', 'handOverPending'), members };
 const changedAuthorities = { ...survey, isNew: flag, faulty: texts, unfunded: texts };
+const reach = object({ state: outsideReachView.shape.state, lastAt: textOrNull }).nullable();
 const findings = list({ ...findingView.shape, what: text, remedy: text });
 const webhook = object({ ...webhookView.shape, failure: textOrNull }, '`host` is null if no webhook is set.');
 const plan = object(
@@ -381,6 +382,7 @@ export const jsonFields = {
     { home: text, ...verification, ...pick(verificationView, 'anchor', 'conflict') },
     '`anchor` is the newest verified block. `conflict` has the blocks of a fork with their votes; save it before `--reset`.',
   ),
+  'network use': object(usedFileView.shape, '`addresses` are the hosts and ports of the chain.'),
   'network reconcile': object(
     {
       ...pick(reconciliationView, 'state', 'olderFile', 'lost', 'lostOffers'),
@@ -414,13 +416,14 @@ export const jsonFields = {
   'webhook show': webhook,
   'webhook test': webhook,
   'webhook remove': webhook,
-  'network health': object({ ...networkHealthView.shape, findings }, '`trading` is `possible`, `stopped` or `unknown`.'),
+  'network health': object({ ...networkHealthView.shape, reach, findings }, '`trading` is `possible`, `stopped` or `unknown`.'),
   'node status': object(
     {
       ...nodeStatusView.shape,
       authorityError: textOrNull,
       companies: list({ ...nodeStatusView.shape.companies.element.shape, problems: texts }),
       changes: list({ ...nodeStatusView.shape.changes.element.shape, step: text, error: textOrNull }),
+      reach,
       findings,
       limits: texts,
       switchOff: object({ ...nodeStatusView.shape.switchOff.shape, reasons: texts }),

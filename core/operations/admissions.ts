@@ -1,7 +1,6 @@
 /** An operator's operations on admissions: approvals in advance, which invitations carry (docs/spec/admissions.md). */
 import { z } from 'zod';
-import { ADMISSION_DAYS_MAX, admissionSchema, INVITEE_LENGTH_MAX, statedName } from '../sharing/admission.ts';
-import { admissionStates } from '../sharing/admission-messages.ts';
+import { ADMISSION_DAYS_MAX, admissionSchema, admissionStates, INVITEE_LENGTH_MAX, statedName } from '../sharing/admission.ts';
 import { NETWORK_INVITATION_EXTENSION } from '../sharing/joining-file.ts';
 import { noWindow, operator } from './operation.ts';
 import { applicationIdText, line, nothing, path, wei } from './shapes.ts';

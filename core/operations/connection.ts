@@ -48,7 +48,10 @@ export type ConnectionTestView = z.infer<typeof connectionTestView>;
 /** Returns the causes of the parts, and then each of their remedies once. */
 export function explainParts(parts: readonly ConnectionPartView[]): LocalizedText[] {
   const texts = [...parts.flatMap(({ why }) => why ?? []), ...parts.flatMap(({ remedy }) => remedy ?? [])];
-  return [...new Map(texts.map((text) => [english(text), text])).values()];
+  const distinct = new Map(texts.map((text) => [english(text), text]));
+  // The chain's remedy can begin with that of the other parts.
+  const isRepeated = (words: string) => [...distinct.keys()].some((other) => other.startsWith(`${words} `));
+  return [...distinct].filter(([words]) => !isRepeated(words)).map(([, text]) => text);
 }
 
 /** Returns the parts that are known to hold up trading. */

@@ -2,11 +2,9 @@
 import { z } from 'zod';
 import { AppError } from '../base/app-error.ts';
 import { type Sentence, say } from '../base/sentence.ts';
-import { ADMISSION_DAYS_MAX, statedName } from './admission.ts';
+import { ADMISSION_DAYS_MAX, admissionStates, statedName } from './admission.ts';
 import { hexOfLength } from './enrolment.ts';
 import { applicantSchema } from './pkg-messages.ts';
-
-export const admissionStates = ['open', 'used', 'expired', 'withdrawn', 'cancelled'] as const;
 
 const version = z.literal(3);
 const wei = z.string().regex(/^(0|[1-9][0-9]{0,35})$/);

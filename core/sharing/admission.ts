@@ -8,6 +8,7 @@ import { hexOfLength } from './enrolment.ts';
 
 export const ADMISSION_DAYS_MAX = 365;
 export const INVITEE_LENGTH_MAX = 200;
+export const admissionStates = ['open', 'used', 'expired', 'withdrawn', 'cancelled'] as const;
 
 export const admissionSchema = z.object({
   /** An Ed25519 private key. */

@@ -267,6 +267,7 @@ function callsOf(parts: Parts, languageChanged: () => void): WindowCalls {
   const ports: RoutingPorts = {
     ask: (service, method, value, context) => services.call(service, method, value, context),
     requireUnlocked: () => void lock.key(),
+    isFirstStart: () => lock.state === 'first-start',
     serviceFor: (kind) => (kind === 'vault' ? profiles.vault() : profiles.dataService()),
     operatorOf: (networkId) => networks.operatorOf(networkId),
     askDelegate: (name, request, context) =>

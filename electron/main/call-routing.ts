@@ -13,6 +13,7 @@ import { isNamedAsData } from '../../core/dataset/import/formats/file-names.ts';
 import { type AboutView, type CallResponse, subjectLengthMax } from '../../core/operations/shapes.ts';
 import { sideOfStep, type TradeStep } from '../../core/operations/trade-steps.ts';
 import { responseOf } from '../../core/services/hosting/link.ts';
+import { invitationFileName } from '../../core/sharing/joining-file.ts';
 import { type ChannelName, contract, type RequestOf, type ResponseOf } from '../ipc-contract.ts';
 import type { FileView } from '../views.ts';
 import type { TaskRun, Tasks } from './tasks.ts';
@@ -43,6 +44,8 @@ export interface RoutingPorts {
   ask(service: string, method: string, value: unknown, context: CallContext): Promise<unknown>;
   /** @throws AppError `LOCKED` */
   requireUnlocked(): void;
+  /** Whether the installation has no key yet. */
+  isFirstStart?(): boolean;
   /**
    * Returns the id of a service, and starts that service if needed.
    * `vault` is the process that holds the keys of the active profile. `data` is the data service that all profiles share.
@@ -119,8 +122,8 @@ export class CallRouting {
   }
 
   async #route(name: ChannelName, request: Record<string, unknown>): Promise<unknown> {
-    const { whileLocked, cancellable } = contract[name];
-    if (!whileLocked) this.#ports.requireUnlocked();
+    const { whileLocked, atFirstStart, cancellable } = contract[name];
+    if (!whileLocked && !(atFirstStart && this.#ports.isFirstStart?.())) this.#ports.requireUnlocked();
     this.#ports.onCall?.(name);
     const work = async (context: CallContext) => {
       const response = contract[name].response.safeParse(await this.#handle(name, request, context));
@@ -147,6 +150,10 @@ export class CallRouting {
     if (runsIn === 'delegate' || inDelegate?.(request)) return this.#ports.askDelegate(name, request, context);
     if (runsIn === 'operator') {
       const service = await this.#ports.operatorOf(request.networkId as string);
+      if (saveAs !== undefined) {
+        const path = await this.#ports.askWhereToSave(await this.#suggestionFor(name, saveAs, service, request, context));
+        return path === null ? null : this.#ports.ask(service, name, { ...request, path }, context);
+      }
       const chosen = typeof request.file === 'string' && { path: this.#ports.fileOf(request.file).path };
       return this.#ports.ask(service, name, { ...request, ...chosen }, context);
     }
@@ -193,6 +200,7 @@ export class CallRouting {
   ): Promise<string> {
     const ending = String(request.format).replace(/-.*/, '');
     if (name === 'requirement.export' || name === 'viewer.export') return `${fallback}.${ending}`;
+    if (name === 'ownNetwork.invite') return invitationFileName(String(request.invitee));
     if (!name.startsWith('received.')) return fallback;
     const list = contract['received.list'].response.safeParse(
       await this.#ports.ask(service, 'received.list', { offerId: request.offerId }, context),

@@ -72,7 +72,7 @@ async function withPaths(ports: DelegateCallPorts, name: ChannelName, request: R
     const files = tls && { tls: { certificate: ports.fileOf(tls.certificate).path, key: ports.fileOf(tls.key).path } };
     return url === null ? null : { ...rest, url, ...files };
   }
-  if (name === 'reconciliation.useFile') return { path: ports.fileOf(request.file as string).path };
+  if (name === 'reconciliation.useFile' || name === 'network.useFile') return { path: ports.fileOf(request.file as string).path };
   const { saveAs } = contract[name];
   if (saveAs !== undefined) {
     const ending = typeof request.format === 'string' ? `.${request.format.replace(/-.*/, '')}` : '';

@@ -1,5 +1,5 @@
 /** A firewall drops a member's packets: all of them, later, or those for some ports. Nothing is good without a recent answer. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest';
@@ -9,10 +9,12 @@ import { explainParts, troubledParts } from '../../core/operations/connection.ts
 import { createParticipant, openParticipant } from '../../core/services/member/home/participant-home.ts';
 import { type MemberProgram, openProgram } from '../../core/services/member/program.ts';
 import { memberMetrics } from '../../core/services/member/running/metrics.ts';
+import { signNetworkFile } from '../../core/sharing/network-file.ts';
 import { cheapCost } from '../kit/cheap-passphrase.ts';
 import { vouchsafe } from '../kit/command-line.ts';
 import type { Firewall } from '../kit/firewall.ts';
 import { type FirewalledNetwork, startFirewalledNetwork } from '../kit/firewalled-network.ts';
+import { operatorKey, repeated } from '../kit/network-file.ts';
 import { memberAt } from '../kit/typing-member.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'firewall-'));
@@ -136,4 +138,32 @@ test('`status` and `join` give the same sentence for IT, and `join` still makes 
   expect(joined.errors).toContain(sentence);
   expect(joined.errors).toContain('application is saved');
   expect(joined.output).toContain('Write these 24 words down');
+});
+
+test('a member takes a new network file while the old addresses are silent, and refuses a forged, older or foreign one', async () => {
+  const moved = JSON.parse(readFileSync(join(folder, 'network', 'network.json'), 'utf8')).network;
+  const old = JSON.parse(net.networkFile).network;
+  const path = join(folder, 'given.json');
+  const give = (change: object, key = operatorKey) => {
+    writeFileSync(path, signNetworkFile({ ...moved, serial: old.serial + 1, ...change }, key));
+    return path;
+  };
+  net.dropAll();
+  const { call } = await start();
+  const refusals = [
+    ['NETWORK_FILE_NOT_APPROVED', {}, new Uint8Array(32).fill(8)],
+    ['NETWORK_FILE_NOT_APPROVED', { serial: old.serial }],
+    ['NETWORK_FILE_FOREIGN', { pkg: { ...moved.pkg, parametersHash: repeated('ab', 32) } }],
+  ] as const;
+  for (const [code, change, key] of refusals)
+    await expect(call('network.useFile', { path: give(change, key) })).rejects.toMatchObject({ code });
+  expect(readFileSync(join(home, 'network.json'), 'utf8')).toBe(net.networkFile);
+  await stop();
+
+  const member = memberAt(home, run);
+  expect(await member.types('network', 'use', give({}))).toMatchObject({ name: 'Valley', serial: old.serial + 1 });
+  expect(await member.types('network', 'use', path)).toMatchObject({ serial: old.serial + 1 });
+  const { code, errors } = await vouchsafe(['network', 'use', give({ serial: old.serial }), '--home', home], run);
+  expect([code, errors]).toEqual([1, expect.stringContaining('older than yours')]);
+  expect(await member.types('status')).toMatchObject({ chain: 'current', connection: { state: 'working' } });
 });

@@ -37,3 +37,9 @@ test.each([
   expect(taking(operations, field)).toContain(taker);
   expect(taking(channels, field)).toEqual([]);
 });
+
+test('a window must say where a new fleet writes', () => {
+  const fleet = { name: 'Presses', template: '{}' };
+  const { request } = contract['fleet.create'];
+  expect([fleet, { ...fleet, into: 'table' }].map((each) => request.safeParse(each).success)).toEqual([false, true]);
+});

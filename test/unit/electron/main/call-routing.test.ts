@@ -9,10 +9,15 @@ const id = `0x${'11'.repeat(32)}`;
 const networkId = 'network1';
 const file = { token: 'token001', name: 'pump.csv', path: '/data/pump.csv', bytes: 5 };
 
+const locked = () => {
+  throw new AppError('LOCKED', { what: 'Vouchsafe is locked.', consequence: 'Nothing was done.', remedy: 'Unlock it.' });
+};
+
 function routing(
   handlers: MainHandlers,
   handler: (service: string, method: string, value: unknown) => unknown = () => ({}),
   requireUnlocked = (): void => undefined,
+  isFirstStart = () => false,
 ) {
   const asked: unknown[] = [];
   const lines: string[] = [];
@@ -22,6 +27,7 @@ function routing(
       return handler(service, method, value);
     },
     requireUnlocked,
+    isFirstStart,
     serviceFor: async (kind) => `the-${kind}`,
     operatorOf: async (network) => `operator-${network}`,
     askDelegate: async (method, value) => handler('the-delegate', method, value),
@@ -41,9 +47,6 @@ test('the main process answers its own channels', async () => {
 });
 
 test('only the app.* and lock.* channels answer while the app is locked', async () => {
-  const locked = () => {
-    throw new AppError('LOCKED', { what: 'Vouchsafe is locked.', consequence: 'Nothing was done.', remedy: 'Unlock it.' });
-  };
   const { perform, asked } = routing(
     { 'app.copy': () => undefined, 'lock.lock': () => undefined, 'file.sample': () => file },
     undefined,
@@ -61,6 +64,16 @@ test('only the app.* and lock.* channels answer while the app is locked', async 
   ] as const)
     expect(await perform(channel, request)).toMatchObject({ ok: false, error: { code: 'LOCKED' } });
   expect(asked).toEqual([]);
+});
+
+test('a newcomer can choose a file before the first start, but not in a locked app', async () => {
+  let isFirstStart = true;
+  const { perform } = routing({ 'file.choose': () => [file], 'file.sample': () => file }, undefined, locked, () => isFirstStart);
+  const refusal = { ok: false, error: { code: 'LOCKED' } };
+  expect(await perform('file.choose', { kind: 'network' })).toEqual({ ok: true, value: [file] });
+  expect(await perform('file.sample', {})).toMatchObject(refusal);
+  isFirstStart = false;
+  expect(await perform('file.choose', { kind: 'network' })).toMatchObject(refusal);
 });
 
 test.each([
@@ -165,6 +178,12 @@ test("if a network runs on this machine, a call about that network goes to the n
   const { perform, asked } = routing({}, () => []);
   await perform('ownNetwork.applications', { networkId });
   expect(asked).toMatchObject([{ service: `operator-${networkId}`, method: 'ownNetwork.applications' }]);
+});
+
+test("an operator's invitation goes where the user chooses, and its suggested name is a plain file name", async () => {
+  const { perform, asked } = routing({}, () => null);
+  await perform('ownNetwork.invite', { networkId, invitee: '../Acme' });
+  expect(asked).toMatchObject([{ service: `operator-${networkId}`, value: { path: '/saved/_Acme.vouchsafe-invitation' } }]);
 });
 
 test('a malformed answer from a service is refused, and the log omits the content of the answer', async () => {
