@@ -57,7 +57,10 @@ async function run(options: PlanOptions, propose: Propose): Promise<void> {
   if (!options.wait) return;
   if (await isAloneIn(options.home)) {
     print('The change is in effect. Running members follow by themselves while the former address answers.');
-    return print('Send the new network.json to all others, who take it with `vouchsafe network use FILE`. Save a new backup.', ...firewallLines(await readNode(options.home)));
+    return print(
+      'Send the new network.json to all others, who take it with `vouchsafe network use FILE`. Save a new backup.',
+      ...firewallLines(await readNode(options.home)),
+    );
   }
   print('The change is in effect. Give new members only the new network.json.');
   print('Every company should now make a new backup and destroy its old ones.');

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Hex } from '../../../../core/base/bytes.ts';
 import { invitationFileName, networkInvitationText, readJoiningFile } from '../../../../core/sharing/joining-file.ts';
-import { type InvitedShare, invitationText } from '../../../../core/sharing/listings/invitation.ts';
+import { type InvitedShare, invitationText, readInvitation } from '../../../../core/sharing/listings/invitation.ts';
 import { signNetworkFile } from '../../../../core/sharing/network-file.ts';
 import { operatorKey, paperNetwork } from '../../../kit/network-file.ts';
 
@@ -27,6 +27,7 @@ const share: InvitedShare = {
 test('tells the three files apart', () => {
   expect(readJoiningFile(network)).toEqual({ kind: 'network', network });
   expect(readJoiningFile(invitation)).toEqual({ kind: 'invitation', network, ...extras });
+  expect(() => readInvitation(invitation)).toThrow('holds no share');
   expect(readJoiningFile(invitationText(share, network))).toEqual({ kind: 'share', network, share });
   expect(readJoiningFile(invitationText(share, network, extras))).toEqual({ kind: 'share', network, share, ...extras });
 });
