@@ -88,10 +88,10 @@ export function commandLine(): Command {
 
 /** A command that names a node's folder runs on that node's computer, which may be unable to reach the node's public name. */
 async function reachOwnNodeLocally(command: Command): Promise<void> {
-  const { home, networkHome } = command.opts<{ home?: string; networkHome?: string }>();
-  for (const folder of [home, networkHome])
-    if (folder !== undefined && existsSync(join(folder, 'node.json')))
-      (await import('../services/company/own-port.ts')).routeToOwnNode(folder);
+  // `validator` takes several homes.
+  const { home = [], networkHome = [] } = command.opts<{ home?: string | string[]; networkHome?: string }>();
+  const nodes = [home, networkHome].flat().filter((folder) => existsSync(join(folder, 'node.json')));
+  for (const folder of nodes) (await import('../services/company/own-port.ts')).routeToOwnNode(folder);
 }
 
 /** Adds the shared options and `~` to every command. Also makes the `commander` library throw an error instead of exiting the process. */
