@@ -236,7 +236,8 @@ assert.partialDeepStrictEqual(fresh.findings, [{ code: 'not-reached', severity: 
 
 const customers = mode === 'direct' ? ['bolt', 'acme'] : ['bolt'];
 const [, boltsProgram] = await admit(['office', ...customers]);
-const charts = await Promise.all(customers.map(share));
+const charts: (() => Promise<void>)[] = [];
+for (const customer of customers) charts.push(await share(customer));
 await checkLoneServer();
 
 if (mode === 'direct') {
