@@ -2,7 +2,8 @@
 import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { keptListings, newestOf, saltOf, storeDraft } from '../../core/services/member/listings/own.ts';
+import { keptListings } from '../../core/services/member/home/listing-records.ts';
+import { newestOf, saltOf, storeDraft } from '../../core/services/member/listings/own.ts';
 import { type Service, serve } from '../kit/command-line.ts';
 import { HOUR_MS } from '../kit/feed-scene.ts';
 import { type InfluxSource, sendLines } from '../kit/line-protocol.ts';

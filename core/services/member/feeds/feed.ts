@@ -10,7 +10,8 @@ import { type Calendar, calendarOf } from '../../../sharing/listings/calendar.ts
 import type { PeriodPromise } from '../../../sharing/listings/coverage.ts';
 import { periodRange } from '../../../sharing/listings/periods.ts';
 import type { Task } from '../../scheduler/task.ts';
-import { type KeptListing, keptListing, newestOf } from '../listings/own.ts';
+import type { KeptListing } from '../home/listing-records.ts';
+import { keptListing, newestOf } from '../listings/own.ts';
 import type { Selling } from '../listings/selling.ts';
 import type { StockItem, Wanted } from '../listings/stock.ts';
 import type { Member } from '../member.ts';

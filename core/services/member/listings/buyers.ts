@@ -8,9 +8,10 @@ import { keepsVersion } from '../../../sharing/listings/later-chart.ts';
 import { type Listing, needsApproval } from '../../../sharing/listings/listing.ts';
 import { answeredRequest, brokenRule, firstAskedAt } from '../../../sharing/listings/owner-rules.ts';
 import { brokenShareRule, type Claimed, hasShareEnded } from '../../../sharing/listings/share-rules.ts';
+import type { KeptListing } from '../home/listing-records.ts';
 import type { LocalHome } from '../home/ports.ts';
 import { type Account, type BookedRequest, historyKey, type Pages } from './book.ts';
-import { type KeptListing, knownOf } from './own.ts';
+import { knownOf } from './own.ts';
 import { claimedBy, epochOf } from './partners.ts';
 
 export interface Buyer {

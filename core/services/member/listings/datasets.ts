@@ -22,12 +22,13 @@ import { lineageOf } from '../datasets/lineage.ts';
 import { makePart, planPart } from '../datasets/parts.ts';
 import { termsView } from '../handlers/catalogue.ts';
 import { originalOf } from '../handlers/contents.ts';
+import type { KeptListing } from '../home/listing-records.ts';
 import type { LocalHome } from '../home/ports.ts';
 import type { Member } from '../member.ts';
 import { type Caller, watchFor } from '../progress.ts';
 import { requirementProblem } from '../trade/buying.ts';
 import { nodesKnowing } from '../trade/updates.ts';
-import { type KeptListing, type ListingDraft, listingsOf, newestOf, saltOf } from './own.ts';
+import { type ListingDraft, listingsOf, newestOf, saltOf } from './own.ts';
 
 async function knownColumns(participant: LocalHome, datasetId: Hex): Promise<KnownColumn[]> {
   await requireTable(participant, datasetId);

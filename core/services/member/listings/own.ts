@@ -13,27 +13,25 @@ import { createKeyedQueue } from '../../../base/task-queue.ts';
 import type { PreviewLevel } from '../../../dataset/table/preview-shape.ts';
 import { KEYWORD_LENGTH_MAX, KEYWORDS_MAX, TITLE_LENGTH_MAX } from '../../../proofs/conditions/words.ts';
 import { noContract } from '../../../sharing/chain.ts';
-import { hexOfLength } from '../../../sharing/enrolment.ts';
 import {
   DESCRIPTION_LENGTH_MAX,
   type Listing,
   listingIdOf,
   listingIn,
-  listingSchema,
   openListing,
   SHARES_MAX,
   type SignedListing,
   sealForLink,
   secretOf,
-  signedListingSchema,
   signListing,
   VERSIONS_MAX,
 } from '../../../sharing/listings/listing.ts';
 import { fitsInOrders } from '../../../sharing/listings/order.ts';
-import { hasShareEnded, partnerTag, type Share, shareKey, shareSchema } from '../../../sharing/listings/share-rules.ts';
+import { hasShareEnded, partnerTag, type Share, shareKey } from '../../../sharing/listings/share-rules.ts';
 import { whileOnline } from '../../../sharing/while-online.ts';
 import { catalogueSources, leaveAtProxies } from '../catalogue/sources.ts';
 import { leaveTerms } from '../catalogue/terms-of-use.ts';
+import { type KeptListing, keptListings, keptSchema, listingDocument, type Version } from '../home/listing-records.ts';
 import type { Participant } from '../home/participant.ts';
 import type { LocalHome, TradingHome } from '../home/ports.ts';
 import { tradeTools } from '../home/trade-tools.ts';
@@ -57,34 +55,12 @@ export interface ListingDraft
   readonly preview?: { readonly datasetId: Hex; readonly level: PreviewLevel } | null | undefined;
 }
 
-const versionSchema = z.strictObject({ listing: listingSchema, signed: signedListingSchema });
-type Version = z.infer<typeof versionSchema>;
-const keptSchema = z.strictObject({
-  version: z.literal(1),
-  pseudonymIndex: z.int().min(0),
-  /** Oldest first. */
-  versions: z.array(versionSchema).min(1),
-  /** The newest version that enough nodes have, and the market of those nodes. */
-  sent: z.strictObject({ version: z.int(), market: hexOfLength(20) }).nullable(),
-  /** The buyers whom the owner has approved (true) or refused (false). */
-  buyers: z.record(z.string(), z.boolean()),
-  /** As in {@link ListingDraft}. */
-  sourceId: hexOfLength(32).exactOptional(),
-  shares: z.array(shareSchema).exactOptional(),
-});
-export type KeptListing = z.infer<typeof keptSchema>;
-
-const listingDocument = (listingId: Hex) => `listing-${listingId.slice(2)}`;
 const previewPrefix = (listingId: Hex) => `listed-preview-${listingId.slice(2, 34)}-`;
 const previewDocument = (listingId: Hex, hash: Hex) => `${previewPrefix(listingId)}${hash.slice(2, 34)}`;
 const previewSchema = z.strictObject({ version: z.literal(1), text: z.string() });
 const mutexOf = createKeyedQueue<LocalHome>();
 
 export const newestOf = ({ versions }: KeptListing): Listing => (versions.at(-1) as Version).listing;
-
-export function keptListings(participant: LocalHome): Promise<KeptListing[]> {
-  return participant.records(listingDocument('0x'), keptSchema);
-}
 
 /** Returns the listings of a dataset, and those of its copy without the original file. */
 export async function listingsOf(participant: LocalHome, datasetId: Hex): Promise<KeptListing[]> {

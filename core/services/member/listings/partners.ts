@@ -9,8 +9,9 @@ import type { Listing } from '../../../sharing/listings/listing.ts';
 import { type Order, orderIn, type ShareClaim } from '../../../sharing/listings/order.ts';
 import { brokenShareRule, type Claimed, claimantOf, type Share, sharedPeriods, shareKey } from '../../../sharing/listings/share-rules.ts';
 import type { SaleWork } from '../../../sharing/trade/offer-workflow.ts';
+import { type KeptListing, keptListings } from '../home/listing-records.ts';
 import type { LocalHome, ReadingHome } from '../home/ports.ts';
-import { type KeptListing, keptListings, newestOf } from './own.ts';
+import { newestOf } from './own.ts';
 
 /** Backups hold only documents and data, also those that older programs make. So every restore loses this file (S3). */
 const epochFile = ({ home }: LocalHome) => join(home, 'share-epoch');

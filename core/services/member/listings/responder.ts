@@ -21,6 +21,7 @@ import { depositOf } from '../../../sharing/trade/market.ts';
 import { type SaleWork, saleDocument, saleWorkSchema } from '../../../sharing/trade/offer-workflow.ts';
 import { SLOW_RETRY_MS } from '../../scheduler/retry-policy.ts';
 import { requireTable } from '../catalogue/terms-of-use.ts';
+import type { KeptListing } from '../home/listing-records.ts';
 import type { Member } from '../member.ts';
 import { nameDelegate } from '../names/private-names.ts';
 import { requestNamed } from '../trade/requests-seen.ts';
@@ -29,7 +30,7 @@ import { isDraft, withdrawSale } from '../trade/withdrawal.ts';
 import { type Book, DAY_SECONDS, type Pages, type Running } from './book.ts';
 import { type Buyer, buyersIn } from './buyers.ts';
 import { depositLimit, limitReached } from './deposits.ts';
-import { type KeptListing, newestOf } from './own.ts';
+import { newestOf } from './own.ts';
 import { fundShare } from './share-coins.ts';
 import type { Stock, StockItem } from './stock.ts';
 

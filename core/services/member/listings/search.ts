@@ -12,9 +12,9 @@ import { ofLiveOwners, readCatalogue } from '../catalogue/catalogue.ts';
 import { catalogueSources } from '../catalogue/sources.ts';
 import { termsView } from '../handlers/catalogue.ts';
 import { searchedNames } from '../handlers/people.ts';
+import { keptListings } from '../home/listing-records.ts';
 import type { TradingHome } from '../home/ports.ts';
 import type { Handlers, Member } from '../member.ts';
-import { keptListings } from './own.ts';
 import { entryViewOf, type KnownListing, newestListings } from './reading.ts';
 
 /** A window gets a long catalogue from memory for this long, so that typing a search does not read all nodes for each letter. */

@@ -12,6 +12,7 @@ import { transientErrors } from '../../../sharing/service-ports.ts';
 import { depositOf } from '../../../sharing/trade/market.ts';
 import { viewOfError } from '../../hosting/link.ts';
 import { type NextRun, RECHECK_MS, type Task } from '../../scheduler/task.ts';
+import { type KeptListing, keptListings } from '../home/listing-records.ts';
 import { type Member, whileOnline } from '../member.ts';
 import type { OnFault, Part } from '../part.ts';
 import { Book, type Pages } from './book.ts';
@@ -21,9 +22,7 @@ import { listingHandlers } from './handlers.ts';
 import { noticeOfUnadmitted } from './notices.ts';
 import {
   isSent,
-  type KeptListing,
   keptListing,
-  keptListings,
   knownOf,
   type ListingDraft,
   newestOf,

@@ -7,8 +7,9 @@ import { chainPrice } from '../../../sharing/listings/order.ts';
 import { ownerLimits } from '../../../sharing/listings/owner-rules.ts';
 import { depositOf } from '../../../sharing/trade/market.ts';
 import { feeReserve } from '../delegates/payments.ts';
+import type { KeptListing } from '../home/listing-records.ts';
 import type { Participant } from '../home/participant.ts';
-import { type KeptListing, newestOf } from './own.ts';
+import { newestOf } from './own.ts';
 
 const COVERED_PERIODS = 1000n;
 

@@ -11,8 +11,8 @@ import { createKeyedQueue } from '../../../base/task-queue.ts';
 import { privateWords } from '../../../operations/confirmed-names.ts';
 import { hexOfLength } from '../../../sharing/enrolment.ts';
 import type { Claimed } from '../../../sharing/listings/share-rules.ts';
+import { keptListings } from '../home/listing-records.ts';
 import type { LocalHome } from '../home/ports.ts';
-import { keptListings } from '../listings/own.ts';
 
 /** Released programs read `people`, so the other names have documents of their own. */
 const documentOf = { typed: 'people', partner: 'partner-names', sender: 'sender-names' } as const;

@@ -5,8 +5,9 @@ import type { Hex } from '../../../base/bytes.ts';
 import { datasetDocument } from '../../../sharing/dataset-record.ts';
 import { marketOutcomes } from '../../../sharing/trade/market.ts';
 import { deletionDocument, deletionSchema } from '../datasets/deletion-records.ts';
+import { keptListings } from '../home/listing-records.ts';
 import type { TradingHome } from '../home/ports.ts';
-import { keptListings, newestOf } from '../listings/own.ts';
+import { newestOf } from '../listings/own.ts';
 
 /** A pseudonym with at most this many datasets is restored whole. */
 export const shortHistory = 100;

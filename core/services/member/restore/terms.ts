@@ -8,8 +8,9 @@ import { statedIn } from '../../../sharing/trade/terms-of-use.ts';
 import { entryOf } from '../catalogue/catalogue.ts';
 import { attachedDocument, termsChoiceSchema } from '../catalogue/terms-of-use.ts';
 import { datasets } from '../datasets/datasets.ts';
+import { keptListings } from '../home/listing-records.ts';
 import type { ReadingHome, TradingHome } from '../home/ports.ts';
-import { keptListings, newestOf } from '../listings/own.ts';
+import { newestOf } from '../listings/own.ts';
 
 /**
  * Attaches terms of use to each restored dataset. The terms come from the dataset's listing, or from its newest offer.

@@ -4,7 +4,7 @@ import type { Hex } from '../../../base/bytes.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
 import type { SharePlanView } from '../../../operations/shares.ts';
 import type { Share } from '../../../sharing/listings/share-rules.ts';
-import type { KeptListing } from '../listings/own.ts';
+import type { KeptListing } from '../home/listing-records.ts';
 import type { Caller } from '../progress.ts';
 
 export interface OwnShare {

@@ -4,8 +4,8 @@ import type { Hex } from '../../../base/bytes.ts';
 import { PRICE_MIN_WEI } from '../../../base/coins.ts';
 import { whileOnline } from '../../../sharing/while-online.ts';
 import { ownAddresses } from '../delegates/records.ts';
+import { keptListings } from '../home/listing-records.ts';
 import type { ReadingHome } from '../home/ports.ts';
-import { keptListings } from '../listings/own.ts';
 
 /** The totals cover all paid trades. Only those that are still running, or ended unpaid, need a look at single requests. */
 const NEWEST = { limit: 100 };

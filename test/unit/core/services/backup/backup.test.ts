@@ -97,7 +97,7 @@ describe('a backup', () => {
     expect(await rehearseBackup(at('backup'), passphrase)).toEqual(summary);
     expect(existsSync(at('restored'))).toBe(false);
     const seen: number[] = [];
-    expect(await restore({ onProgress: ({ done }: { done: number }) => seen.push(done) })).toEqual(summary);
+    expect(await restore({ onProgress: ({ done }: { done: number }) => seen.push(done) })).toEqual({ ...summary, cancelledInvitations: 0 });
     expect(seen.at(-1)).toBe(summary.bytes);
     expect(await codeOf(HomeStore.open(at('restored'), lock))).toBe('SEALED_WRONG_KEY');
     const restored = await HomeStore.open(at('restored'), otherLock);

@@ -1,0 +1,30 @@
+/** The documents in which a home keeps its own listings. Only listings/own.ts writes them. */
+import { z } from 'zod';
+import type { Hex } from '../../../base/bytes.ts';
+import { hexOfLength } from '../../../sharing/enrolment.ts';
+import { listingSchema, signedListingSchema } from '../../../sharing/listings/listing.ts';
+import { shareSchema } from '../../../sharing/listings/share-rules.ts';
+import type { LocalHome } from './ports.ts';
+
+const versionSchema = z.strictObject({ listing: listingSchema, signed: signedListingSchema });
+export type Version = z.infer<typeof versionSchema>;
+export const keptSchema = z.strictObject({
+  version: z.literal(1),
+  pseudonymIndex: z.int().min(0),
+  /** Oldest first. */
+  versions: z.array(versionSchema).min(1),
+  /** The newest version that enough nodes have, and the market of those nodes. */
+  sent: z.strictObject({ version: z.int(), market: hexOfLength(20) }).nullable(),
+  /** The buyers whom the owner has approved (true) or refused (false). */
+  buyers: z.record(z.string(), z.boolean()),
+  /** The dataset that the owner gave the price, if the listing sells its copy without the original file. */
+  sourceId: hexOfLength(32).exactOptional(),
+  shares: z.array(shareSchema).exactOptional(),
+});
+export type KeptListing = z.infer<typeof keptSchema>;
+
+export const listingDocument = (listingId: Hex) => `listing-${listingId.slice(2)}`;
+
+export function keptListings(participant: LocalHome): Promise<KeptListing[]> {
+  return participant.records(listingDocument('0x'), keptSchema);
+}
