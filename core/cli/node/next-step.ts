@@ -1,4 +1,5 @@
 /** Tells an operator what to do until the network lists the node. */
+import { isWildcard } from '../../adapters/system/ip-addresses.ts';
 import { hostAndPort } from '../../base/hosts.ts';
 import type { NodeStatusView } from '../../operations/node-status.ts';
 import { isFounded, type NodeSettings } from '../../services/company/node-folder.ts';
@@ -29,5 +30,7 @@ export function firewallLines({ place }: NodeSettings): string[] {
   const { host, port, listen, reverseProxy } = place;
   if (host === undefined) return [];
   const lines = [`Members must reach ${hostAndPort({ host, port })}. Open this one TCP port in your firewall.`];
-  return (listen ?? reverseProxy) === undefined ? lines : [...lines, `Forward its connections to ${hostAndPort(frontListenOf(place))}.`];
+  if ((listen ?? reverseProxy) === undefined) return lines;
+  const target = frontListenOf(place);
+  return [...lines, `Forward its connections to ${isWildcard(target.host) ? `port ${target.port} of this computer` : hostAndPort(target)}.`];
 }
