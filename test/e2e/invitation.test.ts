@@ -61,7 +61,7 @@ test('a customer needs one file, one code and at most 6 clicks from an empty app
   const clicks = await clicksDuring(running, async () => {
     await window.getByRole('button', { name: /^I got an invitation/ }).click();
     await press('Choose a file');
-    await says(running, 'Maker GmbH (not confirmed)');
+    await says(running, '“Maker GmbH” (unconfirmed)');
     await says(running, signerCode(readNetworkFile(net.networkFile).signer));
     await expectGoodLayout(running, 'invitation-file');
     expect(JSON.stringify(await ask(window, 'app.links', {}))).not.toContain(acme.secret);
