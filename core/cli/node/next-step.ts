@@ -32,5 +32,8 @@ export function firewallLines({ place }: NodeSettings): string[] {
   const lines = [`Members must reach ${hostAndPort({ host, port })}. Open this one TCP port in your firewall.`];
   if ((listen ?? reverseProxy) === undefined) return lines;
   const target = frontListenOf(place);
-  return [...lines, `Forward its connections to ${isWildcard(target.host) ? `port ${target.port} of this computer` : hostAndPort(target)}.`];
+  return [
+    ...lines,
+    `Forward its connections to ${isWildcard(target.host) ? `port ${target.port} of this computer` : hostAndPort(target)}.`,
+  ];
 }

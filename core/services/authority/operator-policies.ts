@@ -3,7 +3,6 @@
 import { argumentsOf, revocationEffect } from '../../adapters/chain/call-effects.ts';
 import { askValidators } from '../../adapters/chain/epoch-reader.ts';
 import { isRevokedIn } from '../../adapters/chain/revocation-check.ts';
-import { requireCaughtUp } from '../../adapters/validator/learner-check.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
 import { orderFault } from '../../ledger/system-transactions.ts';
@@ -11,7 +10,7 @@ import { validatorChangeWords } from '../../sharing/authorities/call-words.ts';
 import type { AuthoritiesCall } from '../../sharing/authorities/calls.ts';
 import type { AuthorityContext } from './context.ts';
 import type { CallPolicy, Signatures } from './signatures.ts';
-import { deliverOrder, orderIn } from './validator-orders.ts';
+import { deliverOrder, orderIn, requireNewValidatorReady } from './validator-orders.ts';
 
 /**
  * The operator approves the revocation of only one of a member's pseudonyms.
@@ -73,7 +72,7 @@ export function validatorPolicy(context: AuthorityContext): CallPolicy {
     // An approval can come days after the proposal. It stays valid, and the authority signs once the new validator is ready.
     async beforeSigning(call) {
       const order = orderIn(context, call);
-      if (order !== null) await requireCaughtUp(provider, (await askValidators(provider, followed.network)).validators, order);
+      if (order !== null) await requireNewValidatorReady(context, order);
     },
     async afterMade(call) {
       const order = orderIn(context, call);

@@ -13,7 +13,10 @@ import { LOOPBACK } from '../company/node-place.ts';
 import { readServiceDescription } from '../hosting/service-description.ts';
 import type { AuthorityContext } from './context.ts';
 
-type OrderContext = Pick<AuthorityContext, 'provider' | 'random'> & { readonly followed: Pick<AuthorityContext['followed'], 'network'> };
+type OrderContext = Pick<AuthorityContext, 'provider' | 'random'> & {
+  readonly followed: Pick<AuthorityContext['followed'], 'network'>;
+  readonly home?: string;
+};
 
 /** Returns the order that a call approves, or null for any other call. */
 export function orderIn({ followed }: OrderContext, call: AuthoritiesCall): MembershipOrder | null {
@@ -22,13 +25,22 @@ export function orderIn({ followed }: OrderContext, call: AuthoritiesCall): Memb
 }
 
 /** Checks that the chain keeps its quorum after a plan's order. @throws AppError `MEMBERSHIP_CHANGE_REFUSED`, `VALIDATORS_OUTDATED` */
-export async function requireStepReady(context: OrderContext & { readonly home?: string }, order: MembershipOrder): Promise<void> {
-  const { followed, provider, home } = context;
+export async function requireStepReady(context: OrderContext, order: MembershipOrder): Promise<void> {
+  const { present, next } = await listsToDial(context, order);
+  if (order.changesGroups) await requireCaughtUp(context.provider, present, next);
+  else await requireQuorumAfter(context.provider, present, next);
+}
+
+/** Checks that the validator which any order adds has the newest block. @throws AppError as {@link requireStepReady} */
+export async function requireNewValidatorReady(context: OrderContext, order: MembershipOrder): Promise<void> {
+  const { present, next } = await listsToDial(context, order);
+  await requireCaughtUp(context.provider, present, next);
+}
+
+async function listsToDial({ followed, provider, home }: OrderContext, order: MembershipOrder) {
   const dialled = await dialledFrom(home, followed.network);
-  const present = dialled((await askValidators(provider, followed.network)).validators);
-  const next = { ...order, validators: dialled(order.validators) };
-  if (order.changesGroups) await requireCaughtUp(provider, present, next);
-  else await requireQuorumAfter(provider, present, next);
+  const { validators } = await askValidators(provider, followed.network);
+  return { present: dialled(validators), next: { ...order, validators: dialled(order.validators) } };
 }
 
 /** A founded node calls its own validators over loopback, because it may be unable to reach its public name. Alone, it has them all. */
