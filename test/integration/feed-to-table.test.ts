@@ -260,7 +260,11 @@ test('archived deliveries show, export, repair and restore as before', async () 
   const file = join(net.folder, 'buyer.backup');
   const { summary } = await saveBackup(await openForBackup(buyer.home, net.lock), file, net.lock.passphrase);
   buyer = memberAt(join(net.folder, 'restored'), net.lock);
-  expect(await restoreBackup(file, net.lock.passphrase, buyer.home, net.lock)).toEqual({ ...summary, received: 6 });
+  expect(await restoreBackup(file, net.lock.passphrase, buyer.home, net.lock)).toEqual({
+    ...summary,
+    received: 6,
+    cancelledInvitations: 0,
+  });
   await makeOpeningCheap(buyer.home, net.lock.passphrase);
   expect(await inHome(shown)).toEqual(before);
   expect(await buyer.types('subscription', 'export', subscriptionId, join(net.folder, 'mill.csv'))).toMatchObject({ rows: 180 });
