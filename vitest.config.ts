@@ -7,17 +7,17 @@
 import { globSync, readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config';
-import { workersMax } from './test/kit/ports.ts';
-import { SlowestFirst } from './test/kit/timings.ts';
+import { workersMax } from './test/kit/runner/ports.ts';
+import { SlowestFirst } from './test/kit/runner/timings.ts';
 
 const long = ['test/**/*.long.test.ts'];
 /** Twelve validator processes under load need the whole machine, so this test runs alone. */
-const soak = ['test/integration/soak-each-fault.long.test.ts'];
+const soak = ['test/integration/consensus/soak-each-fault.long.test.ts'];
 const endToEnd = ['test/e2e/**/*.test.ts'];
 /** These tests need programs, devices, signals or loopback addresses that macOS or Windows lacks. */
 export const linuxTools = [
   'test/**/*-linux.test.ts',
-  'test/integration/{headless,node-founding,proxy-script,rpc-for-others,shell-command}.test.ts',
+  'test/integration/*/{headless,node-founding,proxy-script,rpc-for-others,shell-command}.test.ts',
   'test/unit/scripts/{check-sandbox,system-libraries,electron-runtime,run,test-user}.test.ts',
   'test/unit/core/adapters/system/core-files.test.ts',
 ];
@@ -30,7 +30,7 @@ const networked = [
   'test/unit/core/services/{authority,hosting,proxy}/**/*.test.ts',
 ];
 /** These are the only tests of `networked` that `npm test` runs. */
-const stories = ['test/integration/{story-proofs,feed-to-table}.test.ts'];
+const stories = ['test/integration/*/{story-proofs,feed-to-table}.test.ts'];
 const heavy = ['test/{circuits,contracts,simulator}/**/*.test.ts'];
 
 const root = import.meta.dirname.replaceAll('\\', '/');
@@ -47,7 +47,7 @@ function suite(name: string, include: string[], exclude: string[], timeoutMs: nu
   const files = globSync(include, { cwd: root }).map((file) => file.replaceAll('\\', '/'));
   const mocking = files.filter((file) => /\bvi\.mock\(|^import \* as /m.test(readFileSync(`${root}/${file}`, 'utf8')));
   const shared = {
-    setupFiles: ['test/kit/set-up.ts'],
+    setupFiles: ['test/kit/runner/set-up.ts'],
     // Network tests spend much of their time waiting, so there is one more worker than cores.
     maxWorkers: Math.min(availableParallelism() + 1, workersMax),
     isolate: include !== pure,
@@ -69,7 +69,7 @@ export default defineConfig({
     pool: 'forks',
     // A shared server would let one project decide how another loads its modules.
     sharedViteServer: false,
-    setupFiles: ['test/kit/fixed-seeds.ts'],
+    setupFiles: ['test/kit/runner/fixed-seeds.ts'],
     // A command under test must never open the developer's own home.
     env: { VOUCHSAFE_HOME: '', VOUCHSAFE_PASSPHRASE_FILE: '' },
     allowOnly: false,

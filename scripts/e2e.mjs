@@ -50,10 +50,13 @@ export async function runEndToEnd(args) {
 /** Runs end-to-end tests like {@link runEndToEnd}, but resolves to their results. */
 export async function countEndToEnd(args) {
   const { files, workers, pictures, options } = parseArguments(args);
-  await makeFixture('The keys for quick proofs', ['test/kit/quick-proofs.ts']);
+  await makeFixture('The keys for quick proofs', ['test/kit/runner/quick-proofs.ts']);
   // The input of the ceremony takes minutes to compute, and the test user's own cache lasts only one run.
   if (files.some((file) => file.includes('growing-network')))
-    await makeFixture('The phase 1 file', ['--eval', "import('./test/kit/ceremony-files.ts').then((kit) => kit.cachedKnownPowers(17))"]);
+    await makeFixture('The phase 1 file', [
+      '--eval',
+      "import('./test/kit/crypto/ceremony-files.ts').then((kit) => kit.cachedKnownPowers(17))",
+    ]);
   return inSession(async (place, runNode) => {
     const isolated = await canIsolate(place);
     if (!isolated && process.platform === 'linux') console.log('User namespaces are not available, so the test files run one at a time.');

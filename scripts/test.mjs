@@ -64,7 +64,7 @@ async function runVitest(projects, args, runOnNode = runElectronNode) {
     'run',
     ...projects.map((name) => `--project=${name}*`),
     '--reporter=default',
-    '--reporter=./test/kit/timings.ts',
+    '--reporter=./test/kit/runner/timings.ts',
     '--reporter=json',
     `--outputFile.json=${reportFile}`,
     ...args,

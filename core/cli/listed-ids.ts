@@ -1,5 +1,5 @@
 /** The lists in which commands look up a shortened id. */
-import type { Call } from '../services/member/member.ts';
+import type { Call } from '../services/member/work/member.ts';
 import { withOperator } from './network/with-operator.ts';
 import { warn } from './output.ts';
 import { withStored } from './stored-handlers.ts';

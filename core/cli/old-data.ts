@@ -1,5 +1,5 @@
 /** Warns if a command has printed data from an index that is not up to date. */
-import type { Call } from '../services/member/member.ts';
+import type { Call } from '../services/member/work/member.ts';
 import { formatSeconds, warn } from './output.ts';
 
 const reasons = {

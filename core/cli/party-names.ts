@@ -3,7 +3,7 @@ import { english, type Sentence } from '../base/sentence.ts';
 import { type ConfirmedNameView, confirmedWords, privateWords } from '../operations/confirmed-names.ts';
 import type { OfferView } from '../operations/offers.ts';
 import type { ResponseOf } from '../operations/table.ts';
-import type { Call } from '../services/member/member.ts';
+import type { Call } from '../services/member/work/member.ts';
 
 export class PartyNames {
   readonly #confirmed: ReadonlyMap<string, ConfirmedNameView>;

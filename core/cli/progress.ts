@@ -1,5 +1,5 @@
 /** Prints the progress of a member's operation. */
-import type { Progress } from '../services/member/progress.ts';
+import type { Progress } from '../services/member/work/progress.ts';
 import { printMessage } from './output.ts';
 
 export function printProgress({ step, state, count, faultyProxy }: Progress): void {

@@ -4,8 +4,8 @@ import type { FolderKeys } from '../adapters/datasets/home-folders.ts';
 import { type PassphraseRequest, readNewPassphrase, readPassphrase } from '../adapters/home/passphrase-input.ts';
 import { english, type Sentence } from '../base/sentence.ts';
 import type { DocumentLock } from '../crypto/sealed-document.ts';
-import type { Call } from '../services/member/member.ts';
-import type { RunningHome } from '../services/member/running/client.ts';
+import type { RunningHome } from '../services/member/program/run/client.ts';
+import type { Call } from '../services/member/work/member.ts';
 import type { Documents } from '../sharing/documents.ts';
 import { argumentInvalid } from './arguments.ts';
 import { invocation } from './invocation.ts';
@@ -56,7 +56,7 @@ export async function servedOrAlone<Result>(
   alone: (lock: DocumentLock) => Promise<Result>,
 ): Promise<Result> {
   const lock = await lockOf(options);
-  const { reachRunning } = await import('../services/member/running/client.ts');
+  const { reachRunning } = await import('../services/member/program/run/client.ts');
   const running = await reachRunning(options.home, lock, (warning) => (typeof warning === 'string' ? warn(warning) : printError(warning)));
   return running === null ? alone(lock) : served(running).finally(running.close);
 }
@@ -107,7 +107,7 @@ export function withMember<Result>(options: HomeOptions, work: (call: Call) => P
 
 /** Opens the home's program for one command, and always closes it. */
 async function withOwnProgram<Result>(home: string, lock: DocumentLock, work: (call: Call) => Promise<Result>): Promise<Result> {
-  const { withCommandProgram } = await import('../services/member/running/command-program.ts');
+  const { withCommandProgram } = await import('../services/member/program/command-program.ts');
   const { expectFewSignatures } = await import('../crypto/request-key.ts');
   expectFewSignatures();
   const onFaultyAuthority = (_: string, warning: Sentence) => warn(english(warning));

@@ -1,6 +1,6 @@
 /**
  * The interface of a type-3 pairing e : G1 x G2 -> GT of prime order p on BLS12-381.
- * mcl-engine.ts implements the interface. Tests compare the results of that engine with those of test/kit/noble-engine.ts.
+ * mcl-engine.ts implements the interface. Tests compare the results of that engine with those of test/kit/crypto/noble-engine.ts.
  * Invariant: every element has order p or is the identity element. Decoders refuse the identity element.
  */
 import type { Scalar } from './scalar.ts';

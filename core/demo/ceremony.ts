@@ -1,7 +1,7 @@
 /** The demo's ceremony. It is a rehearsal with a small circuit, because a ceremony for the real circuits takes many minutes. */
 import { english } from '../base/sentence.ts';
-import { ceremonyState, checkOpenCeremony, contribute } from '../services/member/ceremony/contribution.ts';
 import type { Participant } from '../services/member/home/participant.ts';
+import { ceremonyState, checkOpenCeremony, contribute } from '../services/member/membership/network/ceremony-contribution.ts';
 import type { NetworkOperator } from '../services/operator/operator.ts';
 import type { CeremonyWatch } from '../sharing/ceremony.ts';
 import type { StoryListener } from './story-parts.ts';

@@ -11,10 +11,10 @@ import { encodeSlots } from '../proofs/conditions/encoding.ts';
 import { tradeBinding, tradeOfferId } from '../proofs/conditions/identifiers.ts';
 import { requirementStatement } from '../proofs/conditions/statements.ts';
 import type { Requirement } from '../proofs/conditions/words.ts';
-import { datasetNamed } from '../services/member/datasets/datasets.ts';
+import { datasetNamed } from '../services/member/data/datasets/datasets.ts';
 import { openParticipant } from '../services/member/home/participant-home.ts';
-import { requestNamed } from '../services/member/trade/requests-seen.ts';
-import { sendSale } from '../services/member/trade/selling.ts';
+import { requestNamed } from '../services/member/market/requests/published-requests.ts';
+import { sendSale } from '../services/member/selling/offers/offers.ts';
 import type { DataNotFitting } from './sale.ts';
 import type { StoryListener, StoryPlan } from './story-parts.ts';
 

@@ -49,7 +49,7 @@ export const presetView = z.strictObject({
   accepted: z.array(z.string()).readonly().exactOptional(),
 });
 export const quietSecondsMax = 604_800;
-/** The watched folder, whose new files are imported automatically as datasets (core/services/member/watched/watched-folder.ts). */
+/** The watched folder, whose new files are imported automatically as datasets (core/services/member/data/watched-folder/watched-folder.ts). */
 export const watchedFolderView = z.strictObject({
   /** A file is imported once it has not changed for `quietSeconds`. */
   folder: z.strictObject({ path: line(4096), quietSeconds: z.int(), error: errorView.nullable() }).nullable(),

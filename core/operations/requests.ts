@@ -57,7 +57,7 @@ export const requirementView = z.strictObject({
   obstacle: errorView.nullable(),
 });
 export type RequirementView = z.infer<typeof requirementView>;
-/** The result of matching one of the user's datasets against a request (core/services/member/trade/matcher.ts). */
+/** The result of matching one of the user's datasets against a request (core/services/member/selling/offers/matcher.ts). */
 export const matchView = z.strictObject({
   datasetId: id32,
   datasetName: line(200),

@@ -111,7 +111,7 @@ export const offerRef = z.strictObject({ offerId: offerIdText });
 export const path = z.string().min(1).max(4096);
 /** The additional files of an import. They are joined with the first file into one table. */
 export const morePaths = z.array(path).max(499).exactOptional();
-/** A random id by which a window names a file that the user chose (electron/main/files.ts). */
+/** A random id by which a window names a file that the user chose (electron/main/calls/file-tokens.ts). */
 export const fileToken = localId;
 export const moreFiles = z.array(fileToken).max(499).exactOptional();
 /** The path is null if the user cancels the save dialog. */

@@ -1,4 +1,4 @@
-/** Types and errors shared by the steps of a restore (core/services/member/restore/restore.ts). */
+/** Types and errors shared by the steps of a restore (core/services/member/recovery/restore/restore.ts). */
 import { AppError } from '../base/app-error.ts';
 import type { Sentence } from '../base/sentence.ts';
 import type { PseudonymKeys } from '../crypto/key-derivation.ts';

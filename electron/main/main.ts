@@ -7,12 +7,12 @@ import { app, dialog, session } from 'electron';
 import { preventCoreFiles } from '../../core/adapters/system/core-files.ts';
 import { isHeadless, runHeadless } from '../headless.ts';
 import type { RunningApp } from './app.ts';
-import { declareAppScheme, serveApp } from './app-protocol.ts';
-import { applyContentRules, applySessionRules } from './content-rules.ts';
-import { invitationAmong, linkAmong, linkScheme, wordsWithoutLongLink } from './link-scheme.ts';
+import { handleWindowCalls } from './calls/router.ts';
+import { invitationAmong, linkAmong, linkScheme, wordsWithoutLongLink } from './links/link-scheme.ts';
 import { rendererFolder } from './places.ts';
-import { handleWindowCalls } from './router.ts';
-import { openFrame } from './window-frame.ts';
+import { declareAppScheme, serveApp } from './windows/app-protocol.ts';
+import { applyContentRules, applySessionRules } from './windows/content-rules.ts';
+import { openFrame } from './windows/window-frame.ts';
 
 const started = Promise.withResolvers<RunningApp>();
 /** Resolves to the running app. Only `npm run dev` uses it (scripts/dev/in-app.mjs). */
@@ -41,7 +41,7 @@ function startAgain([, ...words]: readonly string[]): void {
 function leave(): void {
   app
     .whenReady()
-    .then(async () => (await import('./disk.ts')).requireWritable(app.getPath('userData')))
+    .then(async () => (await import('./installation/disk.ts')).requireWritable(app.getPath('userData')))
     .then(() => app.quit(), failToStart);
 }
 

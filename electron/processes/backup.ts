@@ -13,7 +13,7 @@ import { backupRhythm } from '../../core/operations/unattended.ts';
 import { openForBackup, readBackupManifest, rehearseBackup, restoreBackup, saveBackup } from '../../core/services/backup/backup.ts';
 import { setSchedule } from '../../core/services/backup/scheduled-backups.ts';
 import type { CallContext } from '../../core/services/hosting/link.ts';
-import { restoreHome } from '../../core/services/member/restore/restore.ts';
+import { restoreHome } from '../../core/services/member/recovery/restore/restore.ts';
 import { serviceWords } from '../service-words.ts';
 import { runService } from './service-process.ts';
 

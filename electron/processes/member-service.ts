@@ -9,12 +9,12 @@ import { path } from '../../core/operations/shapes.ts';
 import type { OperationName } from '../../core/operations/table.ts';
 import { localPortIn } from '../../core/services/company/own-port.ts';
 import type { CallContext, Handlers } from '../../core/services/hosting/link.ts';
-import { sealingTask } from '../../core/services/member/conversion-task.ts';
-import { warnOfAuthority } from '../../core/services/member/handlers/network.ts';
 import type { Workers } from '../../core/services/member/home/world.ts';
-import type { Member, MemberHost } from '../../core/services/member/member.ts';
-import type { MemberProgram } from '../../core/services/member/program.ts';
-import { progressShown } from '../../core/services/member/progress.ts';
+import { warnOfAuthority } from '../../core/services/member/membership/network/handlers.ts';
+import type { MemberProgram } from '../../core/services/member/program/program.ts';
+import { sealingTask } from '../../core/services/member/work/conversion-task.ts';
+import type { Member, MemberHost } from '../../core/services/member/work/member.ts';
+import { progressShown } from '../../core/services/member/work/progress.ts';
 import { inLanguage } from '../language.ts';
 import type { Surroundings } from './service-process.ts';
 

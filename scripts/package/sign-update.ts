@@ -4,7 +4,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { parseUpdateInfo } from 'electron-updater/out/providers/Provider.js';
-import { ownPlatform, sha512Of, signedRelease, signRelease, type UpdateTrust } from '../../electron/main/signed-update.ts';
+import { ownPlatform, sha512Of, signedRelease, signRelease, type UpdateTrust } from '../../electron/main/lifecycle/signed-update.ts';
 
 /** Signs with each key in `pems`. One of them must belong to `trust.key`, or the new app could never update itself. */
 export async function signUpdates(folder: string, pems: string, trust: UpdateTrust): Promise<void> {

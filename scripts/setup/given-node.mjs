@@ -32,7 +32,7 @@ function refusal(what) {
   return new SetUpError(what, 'Nothing was run.', `After --node, give the program of Node ${MAJOR_MIN} or newer, such as DIR/bin/node.`);
 }
 
-/** A child that looks for `node` in PATH gets the same program. Each test file asserts the version (test/kit/set-up.ts). */
+/** A child that looks for `node` in PATH gets the same program. Each test file asserts the version (test/kit/runner/set-up.ts). */
 async function runOn({ program, version }, args, options) {
   console.error(`running on Node ${version}`);
   const env = {

@@ -1,7 +1,7 @@
 /** Starts anvil, an Ethereum test chain that runs in memory on a single node. The benchmarks compare our chain with anvil. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
-import { foundryProgram } from '../kit/platform.ts';
+import { foundryProgram } from '../kit/runner/platform.ts';
 
 /** Starts anvil with a gas price of zero. `accounts` is the number of standard test accounts that get a balance. */
 export async function launchAnvil(chainId: number, accounts: number): Promise<{ child: ChildProcess; url: string }> {

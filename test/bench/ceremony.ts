@@ -15,7 +15,7 @@ import { loadPoseidon } from '../../core/adapters/proving/poseidon.ts';
 import { createProver } from '../../core/adapters/proving/prover.ts';
 import { assert } from '../../core/base/assert.ts';
 import { provingFiles, readingsExample } from '../circuits/readings-example.ts';
-import { cachedKnownPowers } from '../kit/ceremony-files.ts';
+import { cachedKnownPowers } from '../kit/crypto/ceremony-files.ts';
 import { figure } from './figures.ts';
 
 /** /proc reports processor time in ticks. This is the number of ticks in a second. */

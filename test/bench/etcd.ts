@@ -9,7 +9,7 @@ import { connect } from 'node:http2';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { concatBytes, utf8 } from '../../core/base/bytes.ts';
-import { freePortsInARow } from '../kit/story-network.ts';
+import { freePortsInARow } from '../kit/networks/story-network.ts';
 
 const nodes = 3;
 const startMsMax = 60_000;

@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { HOUR_MS, hourOfLines, ownerWithSource, running, subscriber, until } from '../kit/feed-scene.ts';
+import { HOUR_MS, hourOfLines, ownerWithSource, running, subscriber, until } from '../kit/feeds/feed-scene.ts';
 import { agedTable } from './feeds/aged-table.ts';
 import { compaction } from './feeds/compaction.ts';
 import { fleet } from './feeds/fleet.ts';
@@ -48,7 +48,7 @@ if (only.some((name) => !Object.hasOwn(rows, name)) || !Number.isInteger(closing
   process.stderr.write(`usage: npm run bench -- feeds ${options}\n`);
   process.exit(2);
 }
-/** The grace that test/kit/feed-scene.ts gives its feed. The period closes after it. */
+/** The grace that test/kit/feeds/feed-scene.ts gives its feed. The period closes after it. */
 const GRACE_SECONDS = 1;
 const REST_SECONDS = 65;
 for (const [name, row] of Object.entries(rows)) if (only.includes(name)) await row();

@@ -7,8 +7,8 @@ import { appendFileSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { vouchsafe } from '../kit/command-line.ts';
-import { createStoryNetwork } from '../kit/story-network.ts';
+import { vouchsafe } from '../kit/commands/command-line.ts';
+import { createStoryNetwork } from '../kit/networks/story-network.ts';
 import { duckdb } from './duckdb.ts';
 import { figure } from './figures.ts';
 

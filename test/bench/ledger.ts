@@ -12,7 +12,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { bn254 } from '@noble/curves/bn254.js';
-import { testWallet } from '../kit/ledger-network.ts';
+import { testWallet } from '../kit/ledger/ledger-network.ts';
 import { launchAnvil } from './anvil.ts';
 import { figure } from './figures.ts';
 import { measure } from './transaction-rate.ts';
@@ -60,7 +60,7 @@ try {
 }
 
 async function launchLedger(): Promise<{ child: ChildProcess; url: string }> {
-  const script = fileURLToPath(new URL('../kit/ledger-process.ts', import.meta.url));
+  const script = fileURLToPath(new URL('../kit/ledger/ledger-process.ts', import.meta.url));
   const child = spawn(process.execPath, [script, folder, '0'], { stdio: ['ignore', 'pipe', 'inherit'] });
   const [line] = (await once(createInterface(child.stdout), 'line')) as [string];
   return { child, url: (JSON.parse(line) as { rpcUrl: string }).rpcUrl };

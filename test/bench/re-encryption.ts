@@ -19,8 +19,8 @@ import { encapsulate } from '../../core/crypto/identity-encryption.ts';
 import { createMclEngine } from '../../core/crypto/mcl-engine.ts';
 import type { PairingEngine } from '../../core/crypto/pairing-engine.ts';
 import { createFragment, open } from '../../core/crypto/re-encryption.ts';
-import { createNobleEngine } from '../kit/noble-engine.ts';
-import { deliveryOf, fragmentsOf, grantOf, network } from '../kit/sharing-scene.ts';
+import { createNobleEngine } from '../kit/crypto/noble-engine.ts';
+import { deliveryOf, fragmentsOf, grantOf, network } from '../kit/crypto/sharing-scene.ts';
 import { figure } from './figures.ts';
 
 const WARM_UP_ROUNDS = 5;

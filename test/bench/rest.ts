@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { createNode } from '../../core/services/node/creation.ts';
-import { begin } from '../kit/command-line.ts';
-import { typist } from '../kit/typing-member.ts';
+import { begin } from '../kit/commands/command-line.ts';
+import { typist } from '../kit/commands/typing-member.ts';
 import { usageOf } from './feeds/usage.ts';
 import { report } from './figures.ts';
 

@@ -12,7 +12,7 @@ import { freePorts } from '../../core/adapters/system/free-ports.ts';
 import { readServiceDescription, writeServiceDescription } from '../../core/services/hosting/service-description.ts';
 import { networkFolders, smallestGroups } from '../../core/services/network/folders.ts';
 import { FOLLOW_MS } from '../../core/services/network/following.ts';
-import { begin, vouchsafe } from '../kit/command-line.ts';
+import { begin, vouchsafe } from '../kit/commands/command-line.ts';
 import { projectRoot } from '../tidy/project.ts';
 import { figure } from './figures.ts';
 

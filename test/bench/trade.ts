@@ -15,7 +15,7 @@ import { createWasmProver } from '../../core/adapters/proving/wasm-prover.ts';
 import { mapConcurrently } from '../../core/base/task-queue.ts';
 import { provingFiles, readingsExample } from '../circuits/readings-example.ts';
 import { calculateWitness } from '../circuits/witness.ts';
-import { vouchsafeProcess } from '../kit/command-line.ts';
+import { vouchsafeProcess } from '../kit/commands/command-line.ts';
 import { duckdb } from './duckdb.ts';
 import { figure } from './figures.ts';
 import { type Market, type Member, startMarket } from './trade/market.ts';

@@ -8,8 +8,8 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { keccak256 } from 'ethers';
 import type { Hex } from '../../core/base/bytes.ts';
-import { testWallet } from '../kit/ledger-network.ts';
-import { makeValidators } from '../kit/validators.ts';
+import { makeValidators } from '../kit/consensus/validators.ts';
+import { testWallet } from '../kit/ledger/ledger-network.ts';
 import { ask, type Member, statusOf, type ValidatorProcess, ValidatorProcesses } from '../soak/validator-processes.ts';
 
 const groups = [3, 3, 3, 3];

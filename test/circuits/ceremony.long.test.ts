@@ -18,7 +18,7 @@ import { constraintsOf } from '../../core/adapters/proving/circuit-artifacts.ts'
 import { loadPoseidon } from '../../core/adapters/proving/poseidon.ts';
 import { singleThreadedCurve, verifyProof } from '../../core/adapters/proving/snarkjs-prover.ts';
 import { createWasmProver } from '../../core/adapters/proving/wasm-prover.ts';
-import { cachedKnownPowers, writeTinyCircuit } from '../kit/ceremony-files.ts';
+import { cachedKnownPowers, writeTinyCircuit } from '../kit/crypto/ceremony-files.ts';
 import { readingsExample } from './readings-example.ts';
 import { calculateWitness } from './witness.ts';
 

@@ -11,7 +11,7 @@ import { loadPoseidon } from '../../core/adapters/proving/poseidon.ts';
 import { createProver } from '../../core/adapters/proving/prover.ts';
 import { verifyProof } from '../../core/adapters/proving/snarkjs-prover.ts';
 import { assert } from '../../core/base/assert.ts';
-import { seededRandom } from '../kit/seeded-random.ts';
+import { seededRandom } from '../kit/runner/seeded-random.ts';
 import { provingFiles, readingsExample } from './readings-example.ts';
 
 const AT_A_TIME = 2;

@@ -8,7 +8,7 @@ import { afterAll, expect, it } from 'vitest';
 import { SECRET_BYTES, writeProvingKey } from '../../circuits/proving-key-writer.ts';
 import { fromBigEndian } from '../../core/base/bytes.ts';
 import { FIELD_ORDER } from '../../core/dataset/constants.ts';
-import { seededRandom } from '../kit/seeded-random.ts';
+import { seededRandom } from '../kit/runner/seeded-random.ts';
 
 const folder = mkdtempSync(path.join(os.tmpdir(), 'vouchsafe-key-'));
 const file = path.join(folder, 'key.zkey');

@@ -28,8 +28,8 @@ import { type EncodedClaim, type EncodedSlot, encodeSlots } from '../../core/pro
 import { readingsProofs, requirementStatement } from '../../core/proofs/conditions/statements.ts';
 import type { Requirement } from '../../core/proofs/conditions/words.ts';
 import type { WitnessInput, WitnessInputs } from '../../core/proofs/proof.ts';
-import { seededRandom } from '../kit/seeded-random.ts';
-import { type FilledColumn, tableOf } from '../kit/small-table.ts';
+import { seededRandom } from '../kit/runner/seeded-random.ts';
+import { type FilledColumn, tableOf } from '../kit/tables/small-table.ts';
 
 /** A statement, and whether its circuit must accept it. */
 export interface Case {

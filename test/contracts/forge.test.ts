@@ -6,7 +6,7 @@ import { execFile } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { foundryProgram, isWindows } from '../kit/platform.ts';
+import { foundryProgram, isWindows } from '../kit/runner/platform.ts';
 
 interface ForgeResult {
   readonly status: 'Success' | 'Failure' | 'Skipped';

@@ -17,18 +17,18 @@ import { HomeStore } from '../../core/adapters/home/home-store.ts';
 import { assert } from '../../core/base/assert.ts';
 import type { Hex } from '../../core/base/bytes.ts';
 import { parseGenesisDocument } from '../../core/ledger/genesis.ts';
-import { datasets } from '../../core/services/member/datasets/datasets.ts';
+import { boughtOffers } from '../../core/services/member/buying/purchases/purchases.ts';
+import { datasets } from '../../core/services/member/data/datasets/datasets.ts';
 import type { Participant } from '../../core/services/member/home/participant.ts';
 import { openParticipant } from '../../core/services/member/home/participant-home.ts';
 import { tradeTools } from '../../core/services/member/home/trade-tools.ts';
-import { boughtOffers } from '../../core/services/member/trade/buying.ts';
-import { sales } from '../../core/services/member/trade/selling.ts';
+import { sales } from '../../core/services/member/selling/offers/offers.ts';
 import { networkFolders } from '../../core/services/network/folders.ts';
 import { datasetIdentity } from '../../core/sharing/dataset-workflow.ts';
 import type { Network } from '../../core/sharing/network-file.ts';
 import { receiverOf } from '../../core/sharing/trade/tools.ts';
-import { replayLedger } from '../kit/ledger-replay.ts';
-import { storyShape } from '../kit/story-network.ts';
+import { replayLedger } from '../kit/ledger/ledger-replay.ts';
+import { storyShape } from '../kit/networks/story-network.ts';
 
 /** The violations that the checks found, and the number of checked items of each kind. */
 export interface Aftermath {

@@ -16,10 +16,10 @@ import { createAuthorityHome } from '../../core/services/authority/home.ts';
 import { createNetwork } from '../../core/services/operator/founding/creation.ts';
 import { openOwnAuthority } from '../../core/services/operator/operator.ts';
 import type { AuthoritiesReader } from '../../core/sharing/authorities/reader.ts';
-import { begin, vouchsafe } from '../kit/command-line.ts';
-import { seededRandom } from '../kit/seeded-random.ts';
-import { sharesIn } from '../kit/stored-shares.ts';
-import { startSite } from '../kit/trade-network.ts';
+import { begin, vouchsafe } from '../kit/commands/command-line.ts';
+import { startSite } from '../kit/networks/trade-network.ts';
+import { seededRandom } from '../kit/runner/seeded-random.ts';
+import { sharesIn } from '../kit/services/stored-shares.ts';
 import { ProcessUnderFire } from './process-under-fire.ts';
 
 /**

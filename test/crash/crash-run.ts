@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { spawnService } from '../../core/demo/service-processes.ts';
-import { createStoryNetwork, writeSampleRows } from '../kit/story-network.ts';
+import { createStoryNetwork, writeSampleRows } from '../kit/networks/story-network.ts';
 import { type Acknowledgement, type Aftermath, examineHomes, examineStories } from './aftermath.ts';
 import { killPlan, type PlannedKill } from './kill-plan.ts';
 import { ProcessUnderFire } from './process-under-fire.ts';

@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { startMarket } from '../bench/trade/market.ts';
-import { HOUR_MS, hourOfLines, ownerWithSource, running, subscriber, until } from '../kit/feed-scene.ts';
-import { seededRandom } from '../kit/seeded-random.ts';
+import { HOUR_MS, hourOfLines, ownerWithSource, running, subscriber, until } from '../kit/feeds/feed-scene.ts';
+import { seededRandom } from '../kit/runner/seeded-random.ts';
 
 /** A delivery takes about this long, so kills hit all of its steps. */
 const PAUSE_MS_MAX = 6000;

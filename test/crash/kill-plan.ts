@@ -1,5 +1,5 @@
 /** Plans which process to kill and when. The same seed gives the same plan, but the timing of the processes still varies between runs. */
-import { seededRandom } from '../kit/seeded-random.ts';
+import { seededRandom } from '../kit/runner/seeded-random.ts';
 
 /** The processes that can be killed. `workflow` is the process that runs the demo trade. */
 const victims = ['group 1', 'group 2', 'group 3', 'group 4', 'PKG', 'proxy 1', 'proxy 2', 'proxy 3', 'proxy 4', 'workflow'] as const;

@@ -2,9 +2,9 @@
 import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { begin, vouchsafe } from '../kit/command-line.ts';
-import { handlesSignals } from '../kit/platform.ts';
-import { seededRandom } from '../kit/seeded-random.ts';
+import { begin, vouchsafe } from '../kit/commands/command-line.ts';
+import { handlesSignals } from '../kit/runner/platform.ts';
+import { seededRandom } from '../kit/runner/seeded-random.ts';
 
 /** `run` reads the chain of a crash test within this time after it is ready. */
 const indexingMsMax = 400;

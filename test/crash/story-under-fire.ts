@@ -1,10 +1,10 @@
 /** Runs one story (the demo trade) and tracks its output. Restarts the story after each kill, until the story is complete. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import type { StoryLine } from '../kit/story-process.ts';
+import type { StoryLine } from '../kit/networks/story-process.ts';
 import { ProcessUnderFire } from './process-under-fire.ts';
 
-const script = fileURLToPath(new URL('../kit/story-process.ts', import.meta.url));
+const script = fileURLToPath(new URL('../kit/networks/story-process.ts', import.meta.url));
 
 /** If a service is down, a step fails with one of these error codes. The story then retries the step. */
 const interruptions = new Set(['SERVICE_UNREACHABLE', 'SERVICE_STOPPING', 'SERVICE_BUSY', 'CHAIN_UNREACHABLE']);

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { _electron, type ElectronApplication, type Page } from '@playwright/test';
-import { hasSandbox } from '../kit/sandbox.ts';
+import { hasSandbox } from '../kit/runner/sandbox.ts';
 import { ask } from './bridge.ts';
 import { watchDocuments } from './document-scrolls.ts';
 import { inMain } from './in-main.ts';
@@ -41,7 +41,7 @@ interface LaunchOptions {
   readonly words?: readonly string[];
   /** A program to start instead of the app's entry point. */
   readonly program?: string;
-  /** Gives new networks the real development keys. In `npm run e2e`, they otherwise get those of test/kit/quick-proofs.ts. */
+  /** Gives new networks the real development keys. In `npm run e2e`, they otherwise get those of test/kit/runner/quick-proofs.ts. */
   readonly realProofs?: boolean;
   /** Keeps the pages' animations, which are off by default. */
   readonly animations?: boolean;

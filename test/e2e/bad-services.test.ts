@@ -6,7 +6,7 @@ import { globSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'n
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { start as startValidator, type Validator } from '../../core/services/validator/validator.ts';
-import { alone } from '../kit/local-proposer.ts';
+import { alone } from '../kit/ledger/local-proposer.ts';
 import { alertOf } from './alert.ts';
 import { launch, picture } from './app.ts';
 import { killAtEachStart } from './app-processes.ts';

@@ -2,7 +2,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { freePorts } from '../../core/adapters/system/free-ports.ts';
-import { type InfluxSource, sendLines } from '../kit/line-protocol.ts';
+import { type InfluxSource, sendLines } from '../kit/sources/line-protocol.ts';
 import type { RunningApp } from './app.ts';
 import { ask } from './bridge.ts';
 import { handsAt } from './hands.ts';

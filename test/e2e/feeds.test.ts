@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { datasetPaths } from '../../core/adapters/datasets/home-folders.ts';
 import { freePorts } from '../../core/adapters/system/free-ports.ts';
-import { delegateHome } from '../../electron/main/delegate-key.ts';
+import { delegateHome } from '../../electron/main/profiles/delegate-key.ts';
 import { newFolder, type RunningApp } from './app.ts';
 import { killService, pidsOf } from './app-processes.ts';
 import { ask, until } from './bridge.ts';

@@ -2,8 +2,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { cheapCost } from '../kit/cheap-passphrase.ts';
-import { type FirewalledNetwork, startFirewalledNetwork } from '../kit/firewalled-network.ts';
+import { type FirewalledNetwork, startFirewalledNetwork } from '../kit/networks/firewalled-network.ts';
+import { cheapCost } from '../kit/runner/cheap-passphrase.ts';
 import { newFolder, type RunningApp } from './app.ts';
 import { handsAt } from './hands.ts';
 import { expectGoodLayout, says, setUpProfile, start } from './installations.ts';

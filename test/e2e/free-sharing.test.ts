@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { freePorts } from '../../core/adapters/system/free-ports.ts';
 import type { RequestOf } from '../../electron/ipc-contract.ts';
-import { sendLines } from '../kit/line-protocol.ts';
+import { sendLines } from '../kit/sources/line-protocol.ts';
 import { newFolder, picture, type RunningApp } from './app.ts';
 import { ask, until } from './bridge.ts';
 import { handsAt } from './hands.ts';

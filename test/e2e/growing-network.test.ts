@@ -4,7 +4,7 @@
  */
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { cachedKnownPowers } from '../kit/ceremony-files.ts';
+import { cachedKnownPowers } from '../kit/crypto/ceremony-files.ts';
 import type { RunningApp } from './app.ts';
 import { restarted } from './app-processes.ts';
 import { ask } from './bridge.ts';

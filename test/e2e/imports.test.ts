@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { createWriteStream, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { workbookOf, zipOf } from '../kit/zip.ts';
+import { workbookOf, zipOf } from '../kit/tables/zip.ts';
 import { alertOf } from './alert.ts';
 import { newFolder, picture, type RunningApp, remove } from './app.ts';
 import { ask, until } from './bridge.ts';

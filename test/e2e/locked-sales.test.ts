@@ -2,9 +2,9 @@
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { delegateHome } from '../../electron/main/delegate-key.ts';
-import { makeOpeningCheap } from '../kit/cheap-passphrase.ts';
-import { memberAt } from '../kit/typing-member.ts';
+import { delegateHome } from '../../electron/main/profiles/delegate-key.ts';
+import { memberAt } from '../kit/commands/typing-member.ts';
+import { makeOpeningCheap } from '../kit/runner/cheap-passphrase.ts';
 import { launch, newFolder, type RunningApp } from './app.ts';
 import { pidsOf } from './app-processes.ts';
 import { ask, until } from './bridge.ts';

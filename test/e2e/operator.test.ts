@@ -17,7 +17,7 @@ import { openValidatorKeys } from '../../core/services/validator/state.ts';
 import { entityRoles } from '../../core/sharing/chain-reader.ts';
 import { type JoiningFile, readJoiningFile } from '../../core/sharing/joining-file.ts';
 import { readNetworkFile } from '../../core/sharing/network-file.ts';
-import { voteTwice } from '../kit/double-voter.ts';
+import { voteTwice } from '../kit/consensus/double-voter.ts';
 import { newFolder, picture, type RunningApp } from './app.ts';
 import { killService, restarted } from './app-processes.ts';
 import { ask, until } from './bridge.ts';

@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { unpack } from '../kit/archive.ts';
+import { unpack } from '../kit/released/archive.ts';
 import { launch, newFolder, type RunningApp } from './app.ts';
 import { ask } from './bridge.ts';
 import { answered, choosePassphrase, enterPhrase, secretPage, typePassphrase } from './secret-page.ts';

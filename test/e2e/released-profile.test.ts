@@ -2,10 +2,10 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { unpack } from '../kit/archive.ts';
-import { startBroker } from '../kit/broker.ts';
-import { type InfluxSource, sendLines } from '../kit/line-protocol.ts';
-import { type HomesArchive, lockPortsOf } from '../kit/released-ports.ts';
+import { unpack } from '../kit/released/archive.ts';
+import { type HomesArchive, lockPortsOf } from '../kit/released/released-ports.ts';
+import { startBroker } from '../kit/sources/broker.ts';
+import { type InfluxSource, sendLines } from '../kit/sources/line-protocol.ts';
 import { launch, newFolder, picture } from './app.ts';
 import { ask } from './bridge.ts';
 import { handsAt } from './hands.ts';

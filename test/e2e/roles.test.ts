@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { memberAt } from '../kit/typing-member.ts';
+import { memberAt } from '../kit/commands/typing-member.ts';
 import { newFolder } from './app.ts';
 import { ask } from './bridge.ts';
 import { handsAt } from './hands.ts';

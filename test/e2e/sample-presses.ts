@@ -3,7 +3,7 @@ import type { Page } from '@playwright/test';
 import { freePorts } from '../../core/adapters/system/free-ports.ts';
 import { templateChoice } from '../../core/operations/feeds.ts';
 import type { Template } from '../../core/sharing/listings/template.ts';
-import { sendLines } from '../kit/line-protocol.ts';
+import { sendLines } from '../kit/sources/line-protocol.ts';
 import { ask } from './bridge.ts';
 
 const HOUR_MS = 3_600_000;

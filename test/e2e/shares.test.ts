@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { freePorts } from '../../core/adapters/system/free-ports.ts';
-import { type InfluxSource, sendLines } from '../kit/line-protocol.ts';
+import { type InfluxSource, sendLines } from '../kit/sources/line-protocol.ts';
 import { launch, newFolder, type RunningApp } from './app.ts';
 import { ask } from './bridge.ts';
 import { clicksDuring } from './clicks.ts';

@@ -3,7 +3,7 @@ import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { signNetworkFile } from '../../core/sharing/network-file.ts';
-import { operatorKey } from '../kit/network-file.ts';
+import { operatorKey } from '../kit/networks/network-file.ts';
 import { newFolder } from './app.ts';
 import { ask } from './bridge.ts';
 import { handsAt } from './hands.ts';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { Locator, Page } from '@playwright/test';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { freePorts } from '../../core/adapters/system/free-ports.ts';
-import { exportedCells } from '../kit/exported-cells.ts';
+import { exportedCells } from '../kit/tables/exported-cells.ts';
 import { newFolder, picture, type RunningApp } from './app.ts';
 import { ask } from './bridge.ts';
 import { handsAt } from './hands.ts';

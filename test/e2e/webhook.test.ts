@@ -3,7 +3,7 @@ import { renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { freePorts } from '../../core/adapters/system/free-ports.ts';
-import { startWebhookServer, webhookToken } from '../kit/webhook-server.ts';
+import { startWebhookServer, webhookToken } from '../kit/services/webhook-server.ts';
 import { ask } from './bridge.ts';
 import { handsAt } from './hands.ts';
 import { launchSample } from './sample-app.ts';

@@ -22,9 +22,9 @@ import {
   unmaskingOf,
 } from '../../core/crypto/scheme-algebra.ts';
 import { identityScalar, keyOf, maskOf } from '../../core/crypto/scheme-hashes.ts';
-import { mcl as engine } from '../kit/pairing-engines.ts';
-import { seededRandom } from '../kit/seeded-random.ts';
-import { grantContextOf, network, receivingIdentityOf, sourceContextOf } from '../kit/sharing-scene.ts';
+import { mcl as engine } from '../kit/crypto/pairing-engines.ts';
+import { grantContextOf, network, receivingIdentityOf, sourceContextOf } from '../kit/crypto/sharing-scene.ts';
+import { seededRandom } from '../kit/runner/seeded-random.ts';
 import {
   type Ciphertext,
   combineG1,

@@ -6,7 +6,7 @@
  */
 import { expect, test } from 'vitest';
 import { addScalars, divideScalars, multiplyScalars, randomScalar, type Scalar, toScalar } from '../../core/crypto/scalar.ts';
-import { seededRandom } from '../kit/seeded-random.ts';
+import { seededRandom } from '../kit/runner/seeded-random.ts';
 
 const random = seededRandom('generic attackers');
 const draw = () => randomScalar(random);

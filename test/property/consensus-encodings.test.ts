@@ -27,8 +27,8 @@ import { decodeRecord, encodeRecord } from '../../core/consensus/record-encoding
 import type { Certificate, GroupVote } from '../../core/consensus/vote.ts';
 import { encodeBlock } from '../../core/ledger/block.ts';
 import { blockBytesMax, blockGasMax, blockTransactionsMax, transactionBytesMax } from '../../core/ledger/limits.ts';
-import { durableRecord, envelope } from '../kit/consensus-values.ts';
-import { fuzz } from '../kit/mutation.ts';
+import { durableRecord, envelope } from '../kit/consensus/consensus-values.ts';
+import { fuzz } from '../kit/runner/mutation.ts';
 
 const fuzzInputs = 100_000;
 const one = <T>(values: readonly T[]): T => {

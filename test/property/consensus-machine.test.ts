@@ -15,7 +15,7 @@ import { decodeRecord, encodeRecord } from '../../core/consensus/record-encoding
 import type { MemberSignature } from '../../core/consensus/signing.ts';
 import type { NewView, ViewChange } from '../../core/consensus/view-change.ts';
 import type { Certificate, GroupVote, MemberVote } from '../../core/consensus/vote.ts';
-import { blockOf, committeeOf, genesisHash, hashOf } from '../kit/consensus-scene.ts';
+import { blockOf, committeeOf, genesisHash, hashOf } from '../kit/consensus/consensus-scene.ts';
 import { Seeded } from '../simulator/seeded.ts';
 
 const committee = committeeOf(4, 3);

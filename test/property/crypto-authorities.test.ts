@@ -28,8 +28,8 @@ import {
   openShare,
   sealingKeyOf,
 } from '../../core/crypto/sealed-shares.ts';
-import { mcl as engine } from '../kit/pairing-engines.ts';
-import { seededRandom } from '../kit/seeded-random.ts';
+import { mcl as engine } from '../kit/crypto/pairing-engines.ts';
+import { seededRandom } from '../kit/runner/seeded-random.ts';
 
 const random = seededRandom('authorities');
 const identity = 'a dataset';

@@ -29,9 +29,9 @@ import {
   encodePublicParameters,
 } from '../../core/crypto/scheme-encodings.ts';
 import { challengeOf } from '../../core/crypto/scheme-hashes.ts';
-import { engines, mcl, noble } from '../kit/pairing-engines.ts';
-import { seededRandom } from '../kit/seeded-random.ts';
-import { fragmentsOf, grantOf, network } from '../kit/sharing-scene.ts';
+import { engines, mcl, noble } from '../kit/crypto/pairing-engines.ts';
+import { fragmentsOf, grantOf, network } from '../kit/crypto/sharing-scene.ts';
+import { seededRandom } from '../kit/runner/seeded-random.ts';
 
 const { Fp, Fp12 } = bls12_381.fields;
 const q = Fp.ORDER;

@@ -10,10 +10,10 @@ import { generateReEncryptionKey, shareReEncryptionKey } from '../../core/crypto
 import { groupOrder, type Scalar } from '../../core/crypto/scalar.ts';
 import { encodeFragment, encodeGrant, encodeHeader, encodeIdentityKey, encodeProxyShare } from '../../core/crypto/scheme-encodings.ts';
 import { grantHash } from '../../core/crypto/scheme-hashes.ts';
-import { generateIdentityKey } from '../kit/first-identity-key.ts';
-import { engines } from '../kit/pairing-engines.ts';
-import { seededRandom } from '../kit/seeded-random.ts';
-import { fragmentsOf, grantContextOf, network, proxyKeys, receivingIdentityOf } from '../kit/sharing-scene.ts';
+import { engines } from '../kit/crypto/pairing-engines.ts';
+import { fragmentsOf, grantContextOf, network, proxyKeys, receivingIdentityOf } from '../kit/crypto/sharing-scene.ts';
+import { generateIdentityKey } from '../kit/released/first-identity-key.ts';
+import { seededRandom } from '../kit/runner/seeded-random.ts';
 
 const scalar = fc.bigInt({ min: 1n, max: groupOrder - 1n }).map((value) => value as Scalar);
 const edge = fc.constantFrom(0n, 1n, 2n, groupOrder - 1n).map((value) => value as Scalar);

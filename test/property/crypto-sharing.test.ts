@@ -27,7 +27,7 @@ import {
 } from '../../core/crypto/scheme-algebra.ts';
 import type { Grant } from '../../core/crypto/scheme-encodings.ts';
 import { headerHash, keyOf, maskOf } from '../../core/crypto/scheme-hashes.ts';
-import { mcl as engine, engines } from '../kit/pairing-engines.ts';
+import { mcl as engine, engines } from '../kit/crypto/pairing-engines.ts';
 import {
   consumer,
   deliveryOf,
@@ -39,7 +39,7 @@ import {
   proxyKeys,
   receivingIdentityOf,
   sourceContextOf,
-} from '../kit/sharing-scene.ts';
+} from '../kit/crypto/sharing-scene.ts';
 
 const at = <Value>(values: readonly Value[], position: number): Value => {
   const value = values[position];

@@ -6,7 +6,7 @@ import { isAppError } from '../../core/base/app-error.ts';
 import { readTable } from '../../core/dataset/import/reading.ts';
 import { tableOf } from '../../core/dataset/import/rows/filled-table.ts';
 import { commitTable } from '../../core/dataset/table/commitment.ts';
-import { textSource } from '../kit/text-source.ts';
+import { textSource } from '../kit/tables/text-source.ts';
 
 const day = fc.date({ min: new Date('1801-01-01'), max: new Date('2199-01-01'), noInvalidDate: true });
 const number = fc.oneof(

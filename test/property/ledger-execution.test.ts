@@ -21,7 +21,7 @@ import { genesisAccounts } from '../../core/ledger/genesis.ts';
 import { blockGasMax } from '../../core/ledger/limits.ts';
 import { emptyTrieRoot } from '../../core/ledger/merkle-patricia-trie.ts';
 import { ledgerCommon, ledgerEips, transactionDecoder } from '../../core/ledger/transaction.ts';
-import { compileContract, memoryStore, testGenesis, testWallet } from '../kit/ledger-network.ts';
+import { compileContract, memoryStore, testGenesis, testWallet } from '../kit/ledger/ledger-network.ts';
 
 const seed = 20_261_122;
 const chainId = 7331;

@@ -22,8 +22,8 @@ import type { Requirement } from '../../core/proofs/conditions/words.ts';
 import { offerNotes } from '../../core/sharing/trade/offer-notes.ts';
 import { concealedIn, roundingOf } from '../../core/sharing/trade/stated-rounding.ts';
 import { describedOffer, statedIn } from '../../core/sharing/trade/terms-of-use.ts';
-import { exportedCells } from '../kit/exported-cells.ts';
-import { testKeys } from '../kit/folder-keys.ts';
+import { testKeys } from '../kit/crypto/folder-keys.ts';
+import { exportedCells } from '../kit/tables/exported-cells.ts';
 import {
   converted,
   fileWriters,
@@ -35,7 +35,7 @@ import {
   measuredTable,
   ONE,
   quantities,
-} from '../kit/measured-table.ts';
+} from '../kit/tables/measured-table.ts';
 
 const RUNS = 6;
 const folder = mkdtempSync(join(tmpdir(), 'vouchsafe-meaning-'));

@@ -3,9 +3,9 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { ChangeSink } from '../../core/dataset/readings/machine-readings.ts';
 import { MessageDecoder } from '../../core/dataset/readings/messages/decoder.ts';
-import { decoding, messageOf, NOW } from '../kit/decoded.ts';
-import { fuzz } from '../kit/mutation.ts';
-import { quality, sparkplug, types, unit } from '../kit/sparkplug.ts';
+import { fuzz } from '../kit/runner/mutation.ts';
+import { decoding, messageOf, NOW } from '../kit/sources/decoded.ts';
+import { quality, sparkplug, types, unit } from '../kit/sources/sparkplug.ts';
 
 /** Returns a sink that throws for a reading that the journal could not store. */
 function strictSink(): ChangeSink & { readings: number } {

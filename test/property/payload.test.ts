@@ -20,7 +20,7 @@ import { Encoder } from '../../core/base/codec.ts';
 import { encodeIntegers, encodeTexts } from '../../core/dataset/table/frames.ts';
 import { encodeManifest } from '../../core/dataset/table/payload.ts';
 import { decimalsOf, EMPTY } from '../../core/dataset/table/table.ts';
-import { keyed } from '../kit/folder-keys.ts';
+import { keyed } from '../kit/crypto/folder-keys.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'vouchsafe-payload-'));
 afterAll(() => rmSync(folder, { recursive: true }));

@@ -1,7 +1,7 @@
 /** Sends several sensors on one topic into a real journal, in generated shapes, with reordering, duplicates and restarts. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { messageJournal, minuteMs } from '../kit/message-journal.ts';
+import { messageJournal, minuteMs } from '../kit/sources/message-journal.ts';
 
 type Part = Record<string, unknown>;
 interface Parts {

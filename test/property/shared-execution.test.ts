@@ -17,7 +17,7 @@ import { createGenesisDocument } from '../../core/ledger/genesis.ts';
 import { Ledger } from '../../core/ledger/ledger.ts';
 import type { LedgerStore } from '../../core/ledger/ledger-store.ts';
 import { ledgerCommon, rememberingDecoder, transactionDecoder } from '../../core/ledger/transaction.ts';
-import { memoryStore, testWallet } from '../kit/ledger-network.ts';
+import { memoryStore, testWallet } from '../kit/ledger/ledger-network.ts';
 
 const seed = 20_261_217;
 const chainId = 7331;

@@ -9,7 +9,7 @@ import { commitTable } from '../../core/dataset/table/commitment.ts';
 import { SPREAD_MAX } from '../../core/dataset/table/constants.ts';
 import { textNumber } from '../../core/dataset/table/facts.ts';
 import { INTEGER_END } from '../../core/dataset/table/table.ts';
-import { type FilledColumn, tableOf } from '../kit/small-table.ts';
+import { type FilledColumn, tableOf } from '../kit/tables/small-table.ts';
 
 const hash = await loadPoseidon();
 const apart = BigInt(SPREAD_MAX);

@@ -1,8 +1,8 @@
 /** One generated plant arrives as messages, as a long file, as a wide file and as one file for each tag. All must give its readings. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { folderJournal } from '../kit/folder-journal.ts';
-import { messageJournal, minuteMs, type readingsIn } from '../kit/message-journal.ts';
+import { folderJournal } from '../kit/sources/folder-journal.ts';
+import { messageJournal, minuteMs, type readingsIn } from '../kit/sources/message-journal.ts';
 
 const PLANTS = 30;
 const MINUTES = 12;

@@ -13,8 +13,8 @@ import { ready, spawnService } from '../../core/demo/service-processes.ts';
 import { readServiceDescription } from '../../core/services/hosting/service-description.ts';
 import { createParticipant } from '../../core/services/member/home/participant-home.ts';
 import { networkFolders } from '../../core/services/network/folders.ts';
-import { createStoryNetwork, freePortsInARow, type ServiceHomes, storyShape, writeSampleRows } from '../kit/story-network.ts';
-import type { StoryLine } from '../kit/story-process.ts';
+import { createStoryNetwork, freePortsInARow, type ServiceHomes, storyShape, writeSampleRows } from '../kit/networks/story-network.ts';
+import type { StoryLine } from '../kit/networks/story-process.ts';
 import { allowedPlaces } from './allowed-places.ts';
 import { findSecrets, type SecretsReport } from './findings.ts';
 import { knownSecrets, type Person } from './known-secrets.ts';
@@ -22,7 +22,7 @@ import { copyMemory, keepersOf } from './process-memory.ts';
 import { recordService, type TrafficRecorder } from './traffic-recorder.ts';
 
 const passphrase = 'planted passphrase 7c1e: whoever reads this found a leak';
-const storyProcess = fileURLToPath(new URL('../kit/story-process.ts', import.meta.url));
+const storyProcess = fileURLToPath(new URL('../kit/networks/story-process.ts', import.meta.url));
 /**
  * The memory of the story's process is dumped when stage 8 starts.
  * At that point the proxies have their shares, and the buyer has not decrypted anything yet.

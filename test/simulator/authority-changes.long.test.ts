@@ -10,7 +10,7 @@ import { say } from '../../core/base/sentence.ts';
 import { ATTEMPT_SECONDS } from '../../core/services/authority/changes/pieces.ts';
 import { changeInvalid, documentId, signPiece } from '../../core/sharing/authorities/changes/document.ts';
 import { type AskAuthority, type AttemptOutcome, driveAttempt } from '../../core/sharing/authorities/changes/driver.ts';
-import { ChangeScene, type Company, storedShares } from '../kit/change-scene.ts';
+import { ChangeScene, type Company, storedShares } from '../kit/services/change-scene.ts';
 
 const STEPS = 400;
 

@@ -2,7 +2,7 @@
 import { groupMembersMin, groupsMin } from '../../core/consensus/limits.ts';
 import { validatorLayout } from '../../core/sharing/nodes/layout.ts';
 import { validatorSteps } from '../../core/sharing/nodes/validator-steps.ts';
-import { listed } from '../kit/listed-validators.ts';
+import { listed } from '../kit/consensus/listed-validators.ts';
 import { type SeedOptions, setUpOf } from './run.ts';
 import { Seeded } from './seeded.ts';
 

@@ -3,7 +3,7 @@
 import { loadVerifier } from '../../core/adapters/chain/load-verifier.ts';
 import { fromHex, type Hex } from '../../core/base/bytes.ts';
 import { genesisHash } from '../../core/ledger/genesis.ts';
-import type { ValidatorNetwork } from '../kit/validators.ts';
+import type { ValidatorNetwork } from '../kit/consensus/validators.ts';
 import { type Acknowledged, counterAbi } from './transfer-load.ts';
 import { ask, type Member } from './validator-processes.ts';
 

@@ -8,7 +8,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { OrderingStatus } from '../../core/adapters/validator/rbft-ordering.ts';
 import { spawnService } from '../../core/demo/service-processes.ts';
 import { ProcessUnderFire } from '../crash/process-under-fire.ts';
-import type { ValidatorNetwork } from '../kit/validators.ts';
+import type { ValidatorNetwork } from '../kit/consensus/validators.ts';
 
 const timeoutMsMax = 5_000;
 const pollMs = 100;

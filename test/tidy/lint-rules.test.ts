@@ -122,7 +122,7 @@ const elsewhere: Planted[] = [
   })),
   {
     file: 'renderer/api/main.ts',
-    source: "export { open } from '../../electron/main/windows.ts';\n",
+    source: "export { open } from '../../electron/main/windows/windows.ts';\n",
     rule: 'lint/style/noRestrictedImports',
   },
   { file: 'renderer/api/node.ts', source: "export { readFileSync } from 'node:fs';\n", rule: 'lint/correctness/noNodejsModules' },
@@ -159,7 +159,7 @@ const allowedInElectron: Planted[] = [
     rule: null,
   },
   {
-    file: 'electron/main/keychain.ts',
+    file: 'electron/main/lock/keychain.ts',
     source: "import { safeStorage } from 'electron';\nexport const go = () => safeStorage.encryptString('x');\n",
     rule: null,
   },
@@ -233,8 +233,8 @@ test('few modules use the index of version 1', () => {
     'core/services/data/file-work.ts',
     'core/services/data/files.ts',
     'core/services/data/table-viewer.ts',
-    'core/services/member/handlers/version-1-overlay.ts',
     'core/services/member/home/participant.ts',
     'core/services/member/home/world.ts',
+    'core/services/member/program/version-1-overlay.ts',
   ]);
 });

@@ -1,7 +1,7 @@
 /** Checks that the commands, options and screens in the documentation exist. manual.long.test.ts runs the commands of the manual. */
 import { expect, test } from 'vitest';
 import { commandLine } from '../../core/cli/command-line.ts';
-import { mentionedCommands } from '../kit/manual-commands.ts';
+import { mentionedCommands } from '../kit/commands/manual-commands.ts';
 import { projectFiles, readProjectFile } from './project.ts';
 
 const pages = projectFiles().filter((file) => /^docs\/(?:manual|operate)\//.test(file));

@@ -2,7 +2,7 @@
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { describe, expect, test } from 'vitest';
-import { givenNode } from '../kit/runtime.ts';
+import { givenNode } from '../kit/runner/runtime.ts';
 import { projectFiles, readProjectFile } from './project.ts';
 
 interface Package {

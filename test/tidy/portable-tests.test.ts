@@ -1,4 +1,4 @@
-/** Keeps what only Linux has out of the tests that run on macOS and Windows too. test/kit/platform.ts has some alternatives. */
+/** Keeps what only Linux has out of the tests that run on macOS and Windows too. test/kit/runner/platform.ts has some alternatives. */
 import { matchesGlob } from 'node:path/posix';
 import { expect, test } from 'vitest';
 import { linuxTools } from '../../vitest.config.ts';

@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { vouchsafe } from '../kit/command-line.ts';
+import { vouchsafe } from '../kit/commands/command-line.ts';
 import { projectRoot } from './project.ts';
 
 const sources = {

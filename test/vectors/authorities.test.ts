@@ -12,7 +12,7 @@ import { toScalar } from '../../core/crypto/scalar.ts';
 import { encodeIdentityKey } from '../../core/crypto/scheme-encodings.ts';
 import { identityScalar } from '../../core/crypto/scheme-hashes.ts';
 import { openShare, sealingKeyOf } from '../../core/crypto/sealed-shares.ts';
-import { engines } from '../kit/pairing-engines.ts';
+import { engines } from '../kit/crypto/pairing-engines.ts';
 import vectors from './authorities.json' with { type: 'json' };
 
 const { identity, context, secrets, nonces, coefficient, sealingSecrets, blinds, partRandomness } = vectors.inputs;

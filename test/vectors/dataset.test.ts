@@ -2,7 +2,7 @@
  * Checks the dataset code in core/ against the known answers in dataset.json. As a second check, plain-commitment.ts also computes the root
  * hash of the sample dataset.
  */
-import { keyed } from '../kit/folder-keys.ts';
+import { keyed } from '../kit/crypto/folder-keys.ts';
 import { fileURLToPath } from 'node:url';
 import { normalizeKeyword } from '../../core/dataset/keywords.ts';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';

@@ -8,7 +8,7 @@ import { encodeScalar, toScalar } from '../../core/crypto/scalar.ts';
 import { commitmentOf, fragmentOf, type IdentityKey, identityKeyOf, type MasterSecret, publicParametersOf, sharesOf } from '../../core/crypto/scheme-algebra.ts';
 import { encodeFragment, encodeGrant, encodeHeader, encodeIdentityKey, encodeMasterSecret, encodeProxyShare, encodePublicParameters, type Grant } from '../../core/crypto/scheme-encodings.ts';
 import { challengeOf, grantHash, hashTags, headerHash, identityScalar, keyOf, maskOf, publicParametersHash, randomnessOf } from '../../core/crypto/scheme-hashes.ts';
-import { engines } from '../kit/pairing-engines.ts';
+import { engines } from '../kit/crypto/pairing-engines.ts';
 
 const vectors = JSON.parse(readFileSync(new URL('formats-crypto.json', import.meta.url), 'utf8'));
 const { inputs } = vectors;

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { fromHex, toHex } from '../../core/base/bytes.ts';
 import { decodeScalar, type Scalar } from '../../core/crypto/scalar.ts';
 import { commitmentOf, decapsulationOf, encapsulationOf, type Fragment, fragmentFits, fragmentOf, type Header, type IdentityKey, identityKeyFits, identityKeyOf, identityPoint, interpolate, publicParametersOf, reEncryptionKeyFits, sharesOf, transformationOf, unmaskingOf } from '../../core/crypto/scheme-algebra.ts';
-import { engines } from '../kit/pairing-engines.ts';
+import { engines } from '../kit/crypto/pairing-engines.ts';
 
 interface HeaderVector {
   C1: string;

@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { fromHex, utf8 } from '../../core/base/bytes.ts';
 import { previewHash, previewOf } from '../../core/dataset/table/preview.ts';
 import { PREVIEW_BYTES_MAX, type PreviewLevel, previewLevels, readPreview } from '../../core/dataset/table/preview-shape.ts';
-import { tableOf } from '../kit/small-table.ts';
+import { tableOf } from '../kit/tables/small-table.ts';
 import { type PlainColumn, plainPreview } from './plain-preview.ts';
 
 /** The file's field `about` explains how this describes columns. */

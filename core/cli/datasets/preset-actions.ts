@@ -4,7 +4,7 @@ import type { Inputs } from '../../adapters/import/input-file.ts';
 import { readHeader } from '../../adapters/import/inspect.ts';
 import type { ImportOptions } from '../../dataset/import/options.ts';
 import { type Preset, presetFor } from '../../dataset/import/preset.ts';
-import { presetNamed } from '../../services/member/datasets/import-presets.ts';
+import { presetNamed } from '../../services/member/data/datasets/import-presets.ts';
 import { addEntries, addResult, print } from '../output.ts';
 import { withStored } from '../stored-handlers.ts';
 import { command, shellWord } from '../turns.ts';

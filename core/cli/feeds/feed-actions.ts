@@ -7,7 +7,7 @@ import { intervalText } from '../../dataset/table/intervals.ts';
 import { unitForPeople } from '../../dataset/units/for-people.ts';
 import { type FeedChoice, type FeedPeriodView, type FeedPlanView, type FeedView, readersOfHours } from '../../operations/feeds.ts';
 import { refusalEffect } from '../../operations/listings.ts';
-import type { Call } from '../../services/member/member.ts';
+import type { Call } from '../../services/member/work/member.ts';
 import { contentOf, type Template, takeOf } from '../../sharing/listings/template.ts';
 import { addressArgument, argumentInvalid, timeArgument, wholeNumber } from '../arguments.ts';
 import { everyOf } from '../datasets/cut-action.ts';

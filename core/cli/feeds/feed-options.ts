@@ -8,7 +8,7 @@ import { say } from '../../base/sentence.ts';
 import { takes } from '../../dataset/table/cut-choice.ts';
 import { intervalUnits } from '../../dataset/table/intervals.ts';
 import { type FeedChoice, settingsUnder, templateChoice } from '../../operations/feeds.ts';
-import type { Call } from '../../services/member/member.ts';
+import type { Call } from '../../services/member/work/member.ts';
 import { DAY_SECONDS } from '../../sharing/listings/periods.ts';
 import { readTemplate } from '../../sharing/listings/template.ts';
 import { argumentInvalid, numberArgument, parseCoins, timeArgument, wholeNumber, zoneArgument } from '../arguments.ts';

@@ -5,7 +5,7 @@ import { sureSpelling } from '../../dataset/units/spelling.ts';
 import type { FeedChoice } from '../../operations/feeds.ts';
 import { matches } from '../../operations/page.ts';
 import type { SourceSeriesView } from '../../operations/sources.ts';
-import type { Call } from '../../services/member/member.ts';
+import type { Call } from '../../services/member/work/member.ts';
 import { contentOf, type Template, type TemplateColumn } from '../../sharing/listings/template.ts';
 import { seriesDiffers, seriesFit, suggestedSeries, unitStatement } from '../../sharing/listings/template-series.ts';
 import { argumentInvalid } from '../arguments.ts';

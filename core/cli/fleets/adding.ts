@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { textFile } from '../../adapters/system/text-file.ts';
 import { english, verbatim } from '../../base/sentence.ts';
 import { OPEN_END_MS } from '../../operations/subscriptions.ts';
-import type { Call } from '../../services/member/member.ts';
+import type { Call } from '../../services/member/work/member.ts';
 import { readInvitation } from '../../sharing/listings/invitation.ts';
 import { linkOf } from '../../sharing/listings/link.ts';
 import { argumentInvalid } from '../arguments.ts';

@@ -7,7 +7,7 @@ import { tryParseJson } from '../../base/json.ts';
 import { english, verbatim } from '../../base/sentence.ts';
 import { requireLocalPath } from '../../operations/destination.ts';
 import { fleetOnChain } from '../../operations/fleets.ts';
-import type { Call } from '../../services/member/member.ts';
+import type { Call } from '../../services/member/work/member.ts';
 import { readTemplate, TEMPLATE_FORMAT, templateText } from '../../sharing/listings/template.ts';
 import { argumentInvalid } from '../arguments.ts';
 import { nameOf } from '../feeds/feed-options.ts';

@@ -5,8 +5,8 @@ import { documentFile } from '../../adapters/home/home-store.ts';
 import { readNewPassphrase, readPassphrase } from '../../adapters/home/passphrase-input.ts';
 import { type BackupSummary, openForBackup, rehearseBackup, restoreBackup, saveBackup } from '../../services/backup/backup.ts';
 import { isNode } from '../../services/company/node-folder.ts';
-import { backlogDocument, backlogWarning } from '../../services/member/datasets/backlog.ts';
-import type { RestoreProgress } from '../../services/member/restore/restore.ts';
+import { backlogDocument, backlogWarning } from '../../services/member/data/datasets/backlog.ts';
+import type { RestoreProgress } from '../../services/member/recovery/restore/restore.ts';
 import { canReplaceValidators } from '../../services/node/restore.ts';
 import { addResult, print, printFields, printMessage, warn } from '../output.ts';
 import { command as commandLine, shellWord } from '../turns.ts';
@@ -96,7 +96,8 @@ export async function restoreIdentity(options: HomeOptions & { readonly backgrou
   const { report, hasPseudonyms } = await servedOrAlone(
     options,
     (running) => running.restore(inBackground, onProgress),
-    async (lock) => (await import('../../services/member/running/kept-program.ts')).restored({ home, lock }, { inBackground, onProgress }),
+    async (lock) =>
+      (await import('../../services/member/program/reopening-program.ts')).restored({ home, lock }, { inBackground, onProgress }),
   );
   addResult<'identity restore'>({ restored: report.restored, missing: report.missing, pending: report.pending ?? 0 });
   for (const { kind, id, state, known } of report.restored) print(`${kind} ${id}  ${state}${known ? ' (already in this home)' : ''}`);

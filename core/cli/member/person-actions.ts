@@ -12,7 +12,7 @@ import type { RequestOf, ResponseOf } from '../../operations/table.ts';
 import { errorOf } from '../../services/hosting/link.ts';
 import { delegateCannot } from '../../services/member/home/delegation.ts';
 import { identityDocument, identitySchema } from '../../services/member/home/person-home.ts';
-import type { Call } from '../../services/member/member.ts';
+import type { Call } from '../../services/member/work/member.ts';
 import { ENROLMENT_BATCH } from '../../sharing/enrolment.ts';
 import { type JoiningFile, readJoiningFile } from '../../sharing/joining-file.ts';
 import { readNetworkFile } from '../../sharing/network-file.ts';

@@ -1,7 +1,7 @@
 /** Implements `vouchsafe run`. */
 import { resolve } from 'node:path';
-import type { Call } from '../../services/member/member.ts';
-import { runMember } from '../../services/member/running/server.ts';
+import { runMember } from '../../services/member/program/run/server.ts';
+import type { Call } from '../../services/member/work/member.ts';
 import type { MetricsOptions } from '../hosting/metrics-option.ts';
 import { printEvent, printLog } from '../output.ts';
 import { stopSignals } from '../stop-signals.ts';
@@ -40,7 +40,7 @@ export async function run(options: HomeOptions & MetricsOptions): Promise<void> 
 
 async function serveMetrics({ host, port }: NonNullable<MetricsOptions['metrics']>, home: string, call: Promise<Call>) {
   const { MetricsPage } = await import('../../services/hosting/metrics-page.ts');
-  const { memberMetrics } = await import('../../services/member/running/metrics.ts');
+  const { memberMetrics } = await import('../../services/member/program/run/metrics.ts');
   const page = new MetricsPage(async () => memberMetrics(home, await call));
   return { page, url: await page.listen(host, port) };
 }

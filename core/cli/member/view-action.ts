@@ -6,7 +6,7 @@ import { nameForPeople } from '../../dataset/table/exported.ts';
 import { requireLocalPath } from '../../operations/destination.ts';
 import type { RequestOf } from '../../operations/table.ts';
 import { ROWS_READ_MAX, SERIES_READ_MAX, type ViewerOutline, type ViewerSeries, viewerSubject } from '../../operations/viewer.ts';
-import type { Call } from '../../services/member/member.ts';
+import type { Call } from '../../services/member/work/member.ts';
 import { argumentInvalid, endArgument, id32, offerIdArgument, timeArgument, wholeNumber } from '../arguments.ts';
 import { iso } from '../json-views.ts';
 import { addResult, print, printFields, warn } from '../output.ts';

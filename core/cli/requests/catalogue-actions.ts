@@ -12,7 +12,7 @@ import type { Extent } from '../../dataset/table/extent.ts';
 import type { PreviewLevel } from '../../dataset/table/preview-shape.ts';
 import { type ListingView, listingTexts, type TermsOfUseView } from '../../operations/catalogue.ts';
 import { type ListingBuyerView, type PricedView, refusalEffect } from '../../operations/listings.ts';
-import type { Call } from '../../services/member/member.ts';
+import type { Call } from '../../services/member/work/member.ts';
 import { listingNameIn } from '../../sharing/listings/link.ts';
 import { licenceOf } from '../../sharing/trade/terms-of-use.ts';
 import { whileOnline } from '../../sharing/while-online.ts';

@@ -7,7 +7,7 @@ import type { RequestOf } from '../../operations/table.ts';
 import { trySample } from '../../proofs/conditions/sample-trial.ts';
 import { isMet } from '../../proofs/conditions/trial.ts';
 import type { Requirement } from '../../proofs/conditions/words.ts';
-import type { Call } from '../../services/member/member.ts';
+import type { Call } from '../../services/member/work/member.ts';
 import { argumentInvalid, id32, timeInWords } from '../arguments.ts';
 import { trialView } from '../json-views.ts';
 import { ownPseudonym } from '../member/person-actions.ts';

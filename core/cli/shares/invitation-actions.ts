@@ -8,7 +8,7 @@ import { utf8 } from '../../base/bytes.ts';
 import { english, verbatim } from '../../base/sentence.ts';
 import type { InvitationView } from '../../operations/shares.ts';
 import type { RequestOf } from '../../operations/table.ts';
-import type { Call } from '../../services/member/member.ts';
+import type { Call } from '../../services/member/work/member.ts';
 import { type Invitation, readInvitation } from '../../sharing/listings/invitation.ts';
 import { readNetworkFile } from '../../sharing/network-file.ts';
 import { argumentInvalid, hexArgument, parseCoins, wholeNumber } from '../arguments.ts';

@@ -3,7 +3,7 @@ import { readPassphrase } from '../../adapters/home/passphrase-input.ts';
 import { textFile } from '../../adapters/system/text-file.ts';
 import { AppError, isAppError } from '../../base/app-error.ts';
 import { verbatim } from '../../base/sentence.ts';
-import type { Call } from '../../services/member/member.ts';
+import type { Call } from '../../services/member/work/member.ts';
 import { type InvitationExtras, statedName } from '../../sharing/admission.ts';
 import { admissionIdOf, admissionKeyOf } from '../../sharing/admission-proof.ts';
 import { readJoiningFile } from '../../sharing/joining-file.ts';

@@ -4,7 +4,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { kindAt } from '../../adapters/sources/kinds.ts';
 import { english } from '../../base/sentence.ts';
 import type { ConnectionView, LiveValueView, MachineItemView } from '../../operations/machines.ts';
-import type { Call } from '../../services/member/member.ts';
+import type { Call } from '../../services/member/work/member.ts';
 import { argumentInvalid, wholeNumber } from '../arguments.ts';
 import { iso } from '../json-views.ts';
 import { addEntries, addResult, print, printEvent, printStream, warn } from '../output.ts';

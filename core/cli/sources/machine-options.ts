@@ -6,7 +6,7 @@ import { isAppError } from '../../base/app-error.ts';
 import type { CertificateView, ConnectionView, MachineAccess } from '../../operations/machines.ts';
 import type { RequestOf } from '../../operations/table.ts';
 import { errorOf } from '../../services/hosting/link.ts';
-import type { Call } from '../../services/member/member.ts';
+import type { Call } from '../../services/member/work/member.ts';
 import { argumentInvalid, timeArgument } from '../arguments.ts';
 import { warn } from '../output.ts';
 import { confirms } from '../questions.ts';

@@ -5,7 +5,7 @@ import { english } from '../../base/sentence.ts';
 import { hasWildcard, ruleToEdit, withRule } from '../../dataset/readings/rule-list.ts';
 import type { PreviewView, RuleView } from '../../operations/machines.ts';
 import type { RequestOf } from '../../operations/table.ts';
-import type { Call } from '../../services/member/member.ts';
+import type { Call } from '../../services/member/work/member.ts';
 import { argumentInvalid, wholeNumber } from '../arguments.ts';
 import { iso } from '../json-views.ts';
 import { addResult, print, warn } from '../output.ts';

@@ -2,7 +2,7 @@
 import { isAppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { english } from '../../base/sentence.ts';
-import type { Call } from '../../services/member/member.ts';
+import type { Call } from '../../services/member/work/member.ts';
 import { hexArgument, parseCoins } from '../arguments.ts';
 import { coins } from '../json-views.ts';
 import { ownPseudonym } from '../member/person-actions.ts';

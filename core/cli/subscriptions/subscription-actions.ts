@@ -5,7 +5,7 @@ import { roundedCoins } from '../../base/coins.ts';
 import { english } from '../../base/sentence.ts';
 import type { DeliveryView, SubscriptionView } from '../../operations/subscriptions.ts';
 import type { RequestOf } from '../../operations/table.ts';
-import type { Call } from '../../services/member/member.ts';
+import type { Call } from '../../services/member/work/member.ts';
 import { argumentInvalid, hexArgument, parseCoins, timeArgument, timeInWords } from '../arguments.ts';
 import { coverageJson, coverageLines } from '../feeds/coverage-output.ts';
 import { recordWithinOf } from '../feeds/feed-options.ts';

@@ -1,7 +1,7 @@
 /** Implements `offer revoke|claim|expire|post` and `purchase refund|acknowledge|not-delivered`. */
 import type { OfferView } from '../../operations/offers.ts';
 import type { RequestOf } from '../../operations/table.ts';
-import type { Progress } from '../../services/member/progress.ts';
+import type { Progress } from '../../services/member/work/progress.ts';
 import { offerIdArgument } from '../arguments.ts';
 import { offerView, purchaseView } from '../json-views.ts';
 import { addResult, print } from '../output.ts';

@@ -3,7 +3,7 @@ import { english } from '../../base/sentence.ts';
 import { isNoPart, titleList } from '../../dataset/table/cut-plan.ts';
 import type { RequestOf } from '../../operations/table.ts';
 import type { TriedSlot } from '../../proofs/conditions/trial.ts';
-import type { Call } from '../../services/member/member.ts';
+import type { Call } from '../../services/member/work/member.ts';
 import { timeInWords } from '../arguments.ts';
 import { print, printMessage, warn } from '../output.ts';
 

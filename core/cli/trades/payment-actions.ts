@@ -3,7 +3,7 @@
 import { isFree, roundedCoins } from '../../base/coins.ts';
 import { periodText } from '../../operations/offers.ts';
 import type { RoleName } from '../../operations/shapes.ts';
-import type { Call } from '../../services/member/member.ts';
+import type { Call } from '../../services/member/work/member.ts';
 import { argumentInvalid } from '../arguments.ts';
 import { coins, isoTime, partiesJson } from '../json-views.ts';
 import { addEntries, formatSeconds, print } from '../output.ts';

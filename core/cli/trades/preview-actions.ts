@@ -4,7 +4,7 @@ import { nameForPeople } from '../../dataset/table/exported.ts';
 import type { PreviewLevel } from '../../dataset/table/preview-shape.ts';
 import type { PreviewView } from '../../operations/previews.ts';
 import type { RequestOf, ResponseOf } from '../../operations/table.ts';
-import type { Call } from '../../services/member/member.ts';
+import type { Call } from '../../services/member/work/member.ts';
 import { offerIdArgument } from '../arguments.ts';
 import { addResult, alignedRows, print } from '../output.ts';
 import { precisionWords } from '../precision-words.ts';

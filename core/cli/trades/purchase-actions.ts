@@ -5,7 +5,7 @@ import type { Hex } from '../../base/bytes.ts';
 import { FALSE_PREVIEW } from '../../dataset/table/preview-shape.ts';
 import { isDeleted } from '../../operations/offer-states.ts';
 import type { OfferView, TradeTrustView } from '../../operations/offers.ts';
-import type { Call } from '../../services/member/member.ts';
+import type { Call } from '../../services/member/work/member.ts';
 import { hexArgument, offerIdArgument } from '../arguments.ts';
 import { errorView, purchaseView } from '../json-views.ts';
 import { addEntries, addResult, print, printMessage } from '../output.ts';

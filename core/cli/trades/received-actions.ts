@@ -12,7 +12,7 @@ import { recordedBy } from '../../operations/confirmed-names.ts';
 import { notePathOf } from '../../operations/purchases.ts';
 import type { RequirementWordsView } from '../../operations/requests.ts';
 import type { ResponseOf } from '../../operations/table.ts';
-import type { Call } from '../../services/member/member.ts';
+import type { Call } from '../../services/member/work/member.ts';
 import { id32, offerIdArgument } from '../arguments.ts';
 import { addEntries, addResult, print, setExitCode } from '../output.ts';
 import { partyNames } from '../party-names.ts';

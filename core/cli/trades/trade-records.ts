@@ -2,7 +2,7 @@
 import { AppError } from '../../base/app-error.ts';
 import type { OfferView } from '../../operations/offers.ts';
 import type { RoleName } from '../../operations/shapes.ts';
-import type { Call } from '../../services/member/member.ts';
+import type { Call } from '../../services/member/work/member.ts';
 import { askingOthers } from '../offline.ts';
 
 /** Asks the chain only if a record `needsChain`. If that fails, `show` gets the stored records and the error. */

@@ -1,7 +1,7 @@
 /** Describes the parties that owners and buyers must trust: the judges, and the contributors to the proving keys. */
 
 import type { TradeTrustView } from '../../operations/offers.ts';
-import type { Call } from '../../services/member/member.ts';
+import type { Call } from '../../services/member/work/member.ts';
 import { printMessage } from '../output.ts';
 
 /**

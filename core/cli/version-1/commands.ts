@@ -8,7 +8,7 @@ import { resolve } from 'node:path';
 import { AppError, isAppError } from '../../base/app-error.ts';
 import type { RequestOf } from '../../operations/table.ts';
 import type { PurchaseView } from '../../operations/version-1.ts';
-import type { Call } from '../../services/member/member.ts';
+import type { Call } from '../../services/member/work/member.ts';
 import { argumentInvalid, id32, offerIdArgument } from '../arguments.ts';
 import { errorView } from '../json-views.ts';
 import { askingOthers } from '../offline.ts';

@@ -2,11 +2,18 @@
 import type { AboutView } from '../../../core/operations/shapes.ts';
 import type { OperationName } from '../../../core/operations/table.ts';
 import type { CallContext, Handlers } from '../../../core/services/hosting/link.ts';
-import { copyOf, deleteCopies, heldCopies, reportCopies, salePrices, takeCopy } from '../../../core/services/member/copies/holding.ts';
-import { copyGrant, datasetIds } from '../../../core/services/member/copies/messages.ts';
 import type { LocalHome } from '../../../core/services/member/home/ports.ts';
-import type { Call } from '../../../core/services/member/member.ts';
-import type { KeptProgram } from '../../../core/services/member/running/kept-program.ts';
+import type { KeptProgram } from '../../../core/services/member/program/reopening-program.ts';
+import {
+  copyOf,
+  deleteCopies,
+  heldCopies,
+  reportCopies,
+  salePrices,
+  takeCopy,
+} from '../../../core/services/member/selling/copies/delegate-copies.ts';
+import { copyGrant, datasetIds } from '../../../core/services/member/selling/copies/messages.ts';
+import type { Call } from '../../../core/services/member/work/member.ts';
 
 /** The operations of a vault that main also sends to the delegate. */
 export const listingNames: readonly OperationName[] = [

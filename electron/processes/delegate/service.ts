@@ -11,10 +11,10 @@ import type { Preset } from '../../../core/dataset/import/preset.ts';
 import { wei } from '../../../core/operations/shapes.ts';
 import { type OperationName, operations } from '../../../core/operations/table.ts';
 import { type CallContext, type Handlers, viewOfError } from '../../../core/services/hosting/link.ts';
-import { savePreset } from '../../../core/services/member/datasets/import-presets.ts';
-import { createDelegateHome, delegateGrantSchema, keepOnly } from '../../../core/services/member/delegates/creation.ts';
-import type { Call, MemberEvents, MemberHost } from '../../../core/services/member/member.ts';
-import { KeptProgram } from '../../../core/services/member/running/kept-program.ts';
+import { savePreset } from '../../../core/services/member/data/datasets/import-presets.ts';
+import { createDelegateHome, delegateGrantSchema, keepOnly } from '../../../core/services/member/membership/delegates/creation.ts';
+import { KeptProgram } from '../../../core/services/member/program/reopening-program.ts';
+import type { Call, MemberEvents, MemberHost } from '../../../core/services/member/work/member.ts';
 import { collectingReporter } from '../collecting-report.ts';
 import { homeConfig, hostingOf, operationHandlers } from '../member-service.ts';
 import type { StartedService, Surroundings } from '../service-process.ts';
@@ -100,7 +100,7 @@ async function handlersOf(kept: KeptProgram, call: Call, machine: SampleMachine 
     },
     tableOfStretch: async (value: unknown) => {
       const request = operations['source.import'].request.parse(value);
-      const { fitForMessage, tableOfStretch } = await import('../../../core/services/member/feeds/importing.ts');
+      const { fitForMessage, tableOfStretch } = await import('../../../core/services/member/selling/feeds/importing.ts');
       return kept.use(async ({ journalOf }) => fitForMessage(await tableOfStretch(await journalOf(request.name), request)));
     },
     setUpSample: async (price: unknown, { signal }: CallContext) => {

@@ -2,9 +2,9 @@
 import { z } from 'zod';
 import { delegateName } from '../../../core/operations/delegates.ts';
 import { path, wei } from '../../../core/operations/shapes.ts';
-import { createGateway } from '../../../core/services/member/delegates/gateway.ts';
-import { grantOf } from '../../../core/services/member/delegates/grant.ts';
-import type { MemberProgram } from '../../../core/services/member/program.ts';
+import { createGateway } from '../../../core/services/member/membership/delegates/gateway.ts';
+import { grantOf } from '../../../core/services/member/membership/delegates/grant.ts';
+import type { MemberProgram } from '../../../core/services/member/program/program.ts';
 
 const request = z.strictObject({ name: delegateName, workingBalance: wei, home: path, passphrase: z.string() });
 

@@ -14,19 +14,19 @@ import { shortName, wei } from '../../../core/operations/shapes.ts';
 import { type OperationName, operations } from '../../../core/operations/table.ts';
 import { madeTable } from '../../../core/services/data/table-work.ts';
 import type { CallContext, Link } from '../../../core/services/hosting/link.ts';
-import type { Agenda } from '../../../core/services/member/agenda/agenda.ts';
-import { grantCopy, noteCopies } from '../../../core/services/member/copies/granting.ts';
-import { copyReport, datasetIds } from '../../../core/services/member/copies/messages.ts';
-import { copiedDatasets } from '../../../core/services/member/datasets/copied.ts';
-import { importPresets } from '../../../core/services/member/datasets/import-presets.ts';
-import { holdings } from '../../../core/services/member/delegates/keeping.ts';
+import { copiedDatasets } from '../../../core/services/member/data/datasets/copy-records.ts';
+import { importPresets } from '../../../core/services/member/data/datasets/import-presets.ts';
 import { notApplied } from '../../../core/services/member/home/membership-errors.ts';
 import type { Participant } from '../../../core/services/member/home/participant.ts';
 import { createParticipant, openParticipant, withLatestNetwork } from '../../../core/services/member/home/participant-home.ts';
-import { enrolFirst } from '../../../core/services/member/membership-upkeep.ts';
-import { type MemberProgram, openProgram } from '../../../core/services/member/program.ts';
-import { roleNames } from '../../../core/services/member/roles/adding.ts';
-import { readingsUnderWay } from '../../../core/services/member/trade/readings-needed.ts';
+import { holdings } from '../../../core/services/member/membership/delegates/maintenance.ts';
+import { enrolFirst } from '../../../core/services/member/membership/identity/renewal.ts';
+import { roleNames } from '../../../core/services/member/membership/identity/roles.ts';
+import { type MemberProgram, openProgram } from '../../../core/services/member/program/program.ts';
+import { grantCopy, noteCopies } from '../../../core/services/member/selling/copies/member-copies.ts';
+import { copyReport, datasetIds } from '../../../core/services/member/selling/copies/messages.ts';
+import { readingsUnderWay } from '../../../core/services/member/selling/offers/readings-needed.ts';
+import type { Agenda } from '../../../core/services/member/work/agenda/agenda.ts';
 import { admissionSchema } from '../../../core/sharing/admission.ts';
 import { serviceWords } from '../../service-words.ts';
 import { collectingReporter } from '../collecting-report.ts';
@@ -95,7 +95,7 @@ function serve(program: MemberProgram, surroundings: Surroundings): StartedServi
       presets: () => importPresets(participant.documents),
       addStretch: async (value: unknown, { signal }: CallContext) => {
         const { request, table } = z.strictObject({ request: operations['source.import'].request, table: madeTable }).parse(value);
-        const { addStretch } = await import('../../../core/services/member/feeds/importing.ts');
+        const { addStretch } = await import('../../../core/services/member/selling/feeds/importing.ts');
         return addStretch(member, request, table, signal);
       },
       copiedDatasets: () => copiedDatasets(participant),
@@ -107,7 +107,7 @@ function serve(program: MemberProgram, surroundings: Surroundings): StartedServi
       coinsForDelegate: async () => String(await holdings(participant, participant.keysOf(0).account.address)),
       grantDelegate: async (value: unknown) => {
         const { name, coins } = z.strictObject({ name: shortName, coins: wei }).parse(value);
-        const { grantDelegate } = await import('../../../core/services/member/delegates/creation.ts');
+        const { grantDelegate } = await import('../../../core/services/member/membership/delegates/creation.ts');
         return grantDelegate(member, { name, coins: BigInt(coins) });
       },
     },

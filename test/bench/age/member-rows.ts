@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import { monthOf } from '../../../core/operations/offer-states.ts';
-import { reachRunning } from '../../../core/services/member/running/client.ts';
-import { makeOpeningCheap } from '../../kit/cheap-passphrase.ts';
+import { reachRunning } from '../../../core/services/member/program/run/client.ts';
+import { makeOpeningCheap } from '../../kit/runner/cheap-passphrase.ts';
 import { weigh } from './folders.ts';
 import { isRecent } from './migration.ts';
 import { lock, type Program } from './programs.ts';

@@ -2,10 +2,10 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { makeOpeningCheap } from '../../kit/cheap-passphrase.ts';
-import { HOUR_MS, hourOfLines } from '../../kit/feed-scene.ts';
-import { sendLines } from '../../kit/line-protocol.ts';
-import { freePortsInARow } from '../../kit/story-network.ts';
+import { HOUR_MS, hourOfLines } from '../../kit/feeds/feed-scene.ts';
+import { freePortsInARow } from '../../kit/networks/story-network.ts';
+import { makeOpeningCheap } from '../../kit/runner/cheap-passphrase.ts';
+import { sendLines } from '../../kit/sources/line-protocol.ts';
 import { lock, type Programs } from './programs.ts';
 import { paidSales } from './scene.ts';
 

@@ -15,8 +15,8 @@ import type { TableRoom } from '../../../core/dataset/import/rows/filled-table.t
 import type { Participant } from '../../../core/services/member/home/participant.ts';
 import { openParticipant } from '../../../core/services/member/home/participant-home.ts';
 import { boughtDocument, boughtWorkSchema } from '../../../core/sharing/trade/purchase-workflow.ts';
-import { delegateHome, delegateKey } from '../../../electron/main/delegate-key.ts';
-import { HOUR_MS } from '../../kit/feed-scene.ts';
+import { delegateHome, delegateKey } from '../../../electron/main/profiles/delegate-key.ts';
+import { HOUR_MS } from '../../kit/feeds/feed-scene.ts';
 
 const ROWS = 3600;
 

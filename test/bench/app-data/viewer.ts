@@ -8,8 +8,8 @@ import { freePorts } from '../../../core/adapters/system/free-ports.ts';
 import { type RunningApp, savePicture } from '../../e2e/app.ts';
 import { ask } from '../../e2e/bridge.ts';
 import type { Sample } from '../../e2e/sample-trade.ts';
-import { HOUR_MS, hourOfLines, until } from '../../kit/feed-scene.ts';
-import { sendLines } from '../../kit/line-protocol.ts';
+import { HOUR_MS, hourOfLines, until } from '../../kit/feeds/feed-scene.ts';
+import { sendLines } from '../../kit/sources/line-protocol.ts';
 import { figure } from '../figures.ts';
 import { addDeliveries, openDelegate } from './deliveries.ts';
 

@@ -11,7 +11,7 @@ import { folderStore } from '../../../core/adapters/export/growing/folder-store.
 import { FilePeriods } from '../../../core/adapters/export/growing/machine-periods.ts';
 import { originsName } from '../../../core/adapters/export/growing/origins.ts';
 import { machineKey, periodFileName } from '../../../core/adapters/export/growing/shapes.ts';
-import { deliver, FIRST, machineOf, targetAt } from '../../kit/delivered-tables.ts';
+import { deliver, FIRST, machineOf, targetAt } from '../../kit/tables/delivered-tables.ts';
 import { report } from '../figures.ts';
 import { HOURS, hourOf, ROWS } from './compaction.ts';
 

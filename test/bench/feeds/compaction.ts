@@ -5,9 +5,9 @@ import { join } from 'node:path';
 import { mock } from 'node:test';
 import { REPLACED_MS } from '../../../core/adapters/export/growing/delta-properties.ts';
 import { systemClock } from '../../../core/adapters/system/system-clock.ts';
-import { deliver, firstHours, maintain, numbers, targetAt, times } from '../../kit/delivered-tables.ts';
-import { tableOf } from '../../kit/small-table.ts';
-import { readInPython } from '../../kit/table-readers.ts';
+import { deliver, firstHours, maintain, numbers, targetAt, times } from '../../kit/tables/delivered-tables.ts';
+import { tableOf } from '../../kit/tables/small-table.ts';
+import { readInPython } from '../../kit/tables/table-readers.ts';
 import { figure } from '../figures.ts';
 
 export const HOURS = 8760;

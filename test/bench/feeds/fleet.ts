@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { enableQuickProofs } from '../../kit/quick-proofs.ts';
+import { enableQuickProofs } from '../../kit/runner/quick-proofs.ts';
 import { projectRoot } from '../../tidy/project.ts';
 import { copyFolder, keep } from '../age/folders.ts';
 import { Programs } from '../age/programs.ts';

@@ -11,13 +11,13 @@ import { systemSealing } from '../../../core/adapters/home/argon2id.ts';
 import { documentFile, HomeStore } from '../../../core/adapters/home/home-store.ts';
 import { toHex } from '../../../core/base/bytes.ts';
 import { sealDocument } from '../../../core/crypto/sealed-document.ts';
-import { PeriodDocuments } from '../../../core/services/member/feeds/period-documents.ts';
-import { periodSchema } from '../../../core/services/member/feeds/stored.ts';
 import { periodDocument } from '../../../core/services/member/home/period-names.ts';
+import { PeriodDocuments } from '../../../core/services/member/selling/feeds/period-documents.ts';
+import { periodSchema } from '../../../core/services/member/selling/feeds/records.ts';
 import { datasetDocument, datasetWorkSchema } from '../../../core/sharing/dataset-record.ts';
 import { orderIn } from '../../../core/sharing/listings/order.ts';
-import { HOUR_MS } from '../../kit/feed-scene.ts';
-import type { TradeNetwork } from '../../kit/trade-network.ts';
+import { HOUR_MS } from '../../kit/feeds/feed-scene.ts';
+import type { TradeNetwork } from '../../kit/networks/trade-network.ts';
 
 const randomId = () => toHex(randomBytes(32));
 

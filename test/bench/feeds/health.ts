@@ -1,6 +1,6 @@
 /** Measures on a virtual clock how soon the user hears that data does not flow. */
 import { intervalText } from '../../../core/dataset/table/intervals.ts';
-import { deadMachineMs, HOUR_MS, MINUTE_MS, missingDeliveryMs } from '../../kit/health-scene.ts';
+import { deadMachineMs, HOUR_MS, MINUTE_MS, missingDeliveryMs } from '../../kit/feeds/health-scene.ts';
 import { figure } from '../figures.ts';
 
 export async function measureHealth(): Promise<void> {

@@ -6,7 +6,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { freePorts } from '../../../core/adapters/system/free-ports.ts';
 import { poll } from '../../../core/adapters/system/polling.ts';
-import { sourceScene } from '../../kit/source-scene.ts';
+import { sourceScene } from '../../kit/sources/source-scene.ts';
 import { figure } from '../figures.ts';
 
 /** Telegraf's default is 1,000 lines in a request. Each of 100 machines has 4 fields. */

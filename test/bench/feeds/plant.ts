@@ -1,8 +1,8 @@
 /** Compares an owner's `run` with one hourly feed, with 50, and with 50 whose retention is full. Each feed has three subscribers. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { feedSettingTable } from '../../../core/base/feed-settings.ts';
-import { HOUR_MS, until } from '../../kit/feed-scene.ts';
-import { startTradeNetwork } from '../../kit/trade-network.ts';
+import { HOUR_MS, until } from '../../kit/feeds/feed-scene.ts';
+import { startTradeNetwork } from '../../kit/networks/trade-network.ts';
 import { fillRetention } from './full-retention.ts';
 import { addFeed, addSource, log, openBuyers, paidOffers, startOwner } from './plant-scene.ts';
 

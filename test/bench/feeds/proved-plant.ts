@@ -3,8 +3,8 @@
  * Two feeds each deliver one hour to three subscribers. The first must start the prover, and the second finds it running, as in a busy plant.
  */
 import { setTimeout as delay } from 'node:timers/promises';
-import { HOUR_MS, until } from '../../kit/feed-scene.ts';
-import { startTradeNetwork } from '../../kit/trade-network.ts';
+import { HOUR_MS, until } from '../../kit/feeds/feed-scene.ts';
+import { startTradeNetwork } from '../../kit/networks/trade-network.ts';
 import { descendants, procFile } from '../trade/meter.ts';
 import { addFeed, addSource, log, openBuyers, paidOffers, SERIES, startOwner } from './plant-scene.ts';
 import { usageOf } from './usage.ts';

@@ -1,8 +1,8 @@
 /** A program that makes a subscriber's calls on the table at its first argument, for as many machines as the second says. */
 import { HOUR_MS } from '../../../core/adapters/export/growing/delta-properties.ts';
 import { checkTable, deliveriesHeld, maintainTable } from '../../../core/adapters/export/growing/growing-table.ts';
-import { deliver, FIRST, maintain } from '../../kit/delivered-tables.ts';
-import { shiftDate } from '../../kit/shifted-clock.ts';
+import { shiftDate } from '../../kit/runner/shifted-clock.ts';
+import { deliver, FIRST, maintain } from '../../kit/tables/delivered-tables.ts';
 import { machineAt } from './aged-table.ts';
 import { hourOf } from './compaction.ts';
 

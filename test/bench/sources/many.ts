@@ -3,12 +3,12 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { begin, serve } from '../../kit/command-line.ts';
-import { HOUR_MS, hourOfLines } from '../../kit/feed-scene.ts';
-import { sendLines } from '../../kit/line-protocol.ts';
-import { startOpcuaServer } from '../../kit/opcua-server.ts';
-import { freePortsInARow } from '../../kit/story-network.ts';
-import { admit, type Member, typist } from '../../kit/typing-member.ts';
+import { begin, serve } from '../../kit/commands/command-line.ts';
+import { admit, type Member, typist } from '../../kit/commands/typing-member.ts';
+import { HOUR_MS, hourOfLines } from '../../kit/feeds/feed-scene.ts';
+import { freePortsInARow } from '../../kit/networks/story-network.ts';
+import { sendLines } from '../../kit/sources/line-protocol.ts';
+import { startOpcuaServer } from '../../kit/sources/opcua-server.ts';
 import { usageOf } from '../feeds/usage.ts';
 import { figure } from '../figures.ts';
 

@@ -5,8 +5,8 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
-import { mosquittoProgram, run, startMosquitto } from '../../kit/mosquitto.ts';
-import { type SourceScene, sourceScene } from '../../kit/source-scene.ts';
+import { mosquittoProgram, run, startMosquitto } from '../../kit/sources/mosquitto.ts';
+import { type SourceScene, sourceScene } from '../../kit/sources/source-scene.ts';
 import { figure } from '../figures.ts';
 import { descendants } from '../trade/meter.ts';
 

@@ -1,8 +1,8 @@
 /** Measures an OPC UA source over a signed and encrypted connection, and its memory under load. Needs Linux's /proc. */
 import { readFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
-import { startOpcuaServer } from '../../kit/opcua-server.ts';
-import { type SourceScene, sourceScene } from '../../kit/source-scene.ts';
+import { startOpcuaServer } from '../../kit/sources/opcua-server.ts';
+import { type SourceScene, sourceScene } from '../../kit/sources/source-scene.ts';
 import { figure } from '../figures.ts';
 import { descendants } from '../trade/meter.ts';
 

@@ -4,8 +4,8 @@ import type { ChildProcess } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { ready, spawnService, stopService } from '../../../core/demo/service-processes.ts';
-import { vouchsafe } from '../../kit/command-line.ts';
-import { createStoryNetwork } from '../../kit/story-network.ts';
+import { vouchsafe } from '../../kit/commands/command-line.ts';
+import { createStoryNetwork } from '../../kit/networks/story-network.ts';
 import { projectRoot } from '../../tidy/project.ts';
 
 export const passphrase = 'a passphrase of a benchmark';

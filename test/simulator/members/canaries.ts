@@ -24,7 +24,7 @@ export const canaries: readonly Canary[] = [
   {
     name: 'a paid period is checked against the newest version of its feed',
     edit: {
-      file: 'core/services/member/subscriptions/collector.ts',
+      file: 'core/services/member/buying/subscriptions/collector.ts',
       find: 'version === record.listing.version',
       replace: 'true',
     },
@@ -34,7 +34,7 @@ export const canaries: readonly Canary[] = [
   {
     name: 'a subscription without deliveries counts as working',
     edit: {
-      file: 'core/services/member/health/rules.ts',
+      file: 'core/services/member/work/health/rules.ts',
       find: '{ late: 2, stopped: 6 }',
       replace: '{ late: 20, stopped: 60 }',
     },
@@ -75,7 +75,7 @@ export const canaries: readonly Canary[] = [
   },
   {
     name: 'a period that a restore has lost is not recorded again',
-    edit: { file: 'core/services/member/reconciliation/step-back.ts', find: 'await compareOwned(comparison);', replace: '' },
+    edit: { file: 'core/services/member/recovery/reconciliation/step-back.ts', find: 'await compareOwned(comparison);', replace: '' },
     options: '--days 1 --seed 1 --events restore-all',
     caughtAs: /"lost payments are repeated or listed" is violated: \S+ has not paid again/,
   },

@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { temporaryIn } from '../../kit/platform.ts';
+import { temporaryIn } from '../../kit/runner/platform.ts';
 import type { Edit } from '../canaries.ts';
 import { newRunFolder } from './folder.ts';
 

@@ -12,8 +12,8 @@ import {
   missingTrieNode,
   otherCode,
   releasedValidator,
-} from '../../kit/lies.ts';
-import { honest } from '../../kit/lying-node.ts';
+} from '../../kit/ledger/lies.ts';
+import { honest } from '../../kit/ledger/lying-node.ts';
 import { companyEvents } from './company-events.ts';
 import type { Computer } from './computer.ts';
 import { COIN } from './network.ts';

@@ -2,7 +2,7 @@
 import { rmSync } from 'node:fs';
 import { inspect, parseArgs } from 'node:util';
 import { figure } from '../../bench/figures.ts';
-import { confineProductPorts } from '../../kit/ports.ts';
+import { confineProductPorts } from '../../kit/runner/ports.ts';
 import { newRunFolder } from './folder.ts';
 import { installStandIns } from './stand-ins/install.ts';
 import { Story, Violation } from './story.ts';

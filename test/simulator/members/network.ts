@@ -12,7 +12,7 @@ import { plansAt } from '../../../core/services/node/plans.ts';
 import { changeProxies } from '../../../core/services/operator/changes/proxies.ts';
 import { openNetworkOperator } from '../../../core/services/operator/operator.ts';
 import type { PlanProgress } from '../../../core/sharing/nodes/plan-progress.ts';
-import type { Ask } from '../../kit/lying-node.ts';
+import type { Ask } from '../../kit/ledger/lying-node.ts';
 import { Company, lock } from './company.ts';
 import { routeChainCalls } from './link.ts';
 import type { Story } from './story.ts';

@@ -1,6 +1,6 @@
 /** What the owners and buyers do, and what they remember of it. The checks compare the programs with these records. */
 import type { Hex } from '../../../core/base/bytes.ts';
-import { type InfluxSource, sendLines } from '../../kit/line-protocol.ts';
+import { type InfluxSource, sendLines } from '../../kit/sources/line-protocol.ts';
 import { Computer } from './computer.ts';
 import { COIN } from './network.ts';
 import { type Row, readTable } from './tables.ts';

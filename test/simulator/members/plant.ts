@@ -1,8 +1,8 @@
 /** A plant with a weekly shift, a counter, and a gateway that sends every second shift late. It meets only the faults of the network. */
 import { isDeepStrictEqual } from 'node:util';
 import { Zone } from '../../../core/dataset/import/time/zones.ts';
-import { type InfluxSource, sendLines } from '../../kit/line-protocol.ts';
-import { typedHours } from '../../kit/working-hours.ts';
+import { typedHours } from '../../kit/feeds/working-hours.ts';
+import { type InfluxSource, sendLines } from '../../kit/sources/line-protocol.ts';
 import { Computer, type Environment } from './computer.ts';
 import { COIN } from './network.ts';
 import { AMPLE_BUDGET, KEEP_DAYS } from './people.ts';

@@ -1,7 +1,7 @@
 /** The virtual clock and timers. The clock also runs by itself, because rate limits and single requests wait in real time. */
 import type { Clock, Timers } from '../../../core/base/ports.ts';
 import { tickMs } from '../../../core/consensus/limits.ts';
-import { movableClock } from '../../kit/shifted-clock.ts';
+import { movableClock } from '../../kit/runner/shifted-clock.ts';
 import { onEveryTick } from './stand-ins/ticks.ts';
 
 export const MINUTE_MS = 60_000;

@@ -4,7 +4,7 @@ import { bn254 } from '@noble/curves/bn254.js';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { hashOfSources, programNames, sourcesSection } from '../../../circuits/groth16/build.ts';
 import { toHex } from '../../../core/base/bytes.ts';
-import { seededRandom } from '../../kit/seeded-random.ts';
+import { seededRandom } from '../../kit/runner/seeded-random.ts';
 
 const FIELD = bn254.fields.Fp.ORDER;
 const ORDER = bn254.fields.Fr.ORDER;

@@ -10,7 +10,7 @@ import { serviceSettings, withDefaults } from '../../../core/adapters/blobs/buck
 import { BucketStore } from '../../../core/adapters/export/growing/bucket-store.ts';
 import { readBucketAccess } from '../../../core/cli/bucket-credentials.ts';
 import type { BucketOptions } from '../../../core/cli/bucket-options.ts';
-import { storageScene } from '../../kit/storage-suite.ts';
+import { storageScene } from '../../kit/services/storage-suite.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'bucket-credentials-'));
 const credentials = join(folder, 'credentials');

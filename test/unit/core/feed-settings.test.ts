@@ -4,7 +4,7 @@ import { feedSettingList, settingText } from '../../../core/base/feed-settings.t
 import { feedCommand } from '../../../core/cli/feeds/feed-commands.ts';
 import { changeOf } from '../../../core/cli/feeds/feed-options.ts';
 import { feedOperations, feedSettings } from '../../../core/operations/feeds.ts';
-import { settingsOf, storedSettings } from '../../../core/services/member/feeds/stored.ts';
+import { settingsOf, storedSettings } from '../../../core/services/member/selling/feeds/records.ts';
 import { readProjectFile } from '../../tidy/project.ts';
 
 test.each(feedSettingList)('a change of %s is read, names no other setting, and is stored', async (name, setting) => {

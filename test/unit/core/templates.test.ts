@@ -5,11 +5,11 @@ import { english } from '../../../core/base/sentence.ts';
 import type { JournalReader, Series } from '../../../core/dataset/readings/readings.ts';
 import { takes } from '../../../core/dataset/table/cut-choice.ts';
 import { type FeedChoice, settingsUnder, templateChoice } from '../../../core/operations/feeds.ts';
-import { listedTakes } from '../../../core/services/member/feeds/listing.ts';
-import { planFeed } from '../../../core/services/member/feeds/plan.ts';
+import { listedTakes } from '../../../core/services/member/selling/feeds/listing.ts';
+import { planFeed } from '../../../core/services/member/selling/feeds/plan.ts';
 import { misfitOf, readTemplate, type Shaped, type Template, templateOf, templateText } from '../../../core/sharing/listings/template.ts';
 import { seriesFit, suggestedSeries } from '../../../core/sharing/listings/template-series.ts';
-import { presses } from '../../kit/templates.ts';
+import { presses } from '../../kit/feeds/templates.ts';
 
 const NOW_MS = Date.UTC(2027, 0, 5, 12);
 

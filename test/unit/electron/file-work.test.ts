@@ -14,7 +14,7 @@ import type { ReadyDataset } from '../../../core/sharing/dataset-record.ts';
 import { startData } from '../../../electron/processes/data/service.ts';
 import type { StartedService } from '../../../electron/processes/service-process.ts';
 import { remoteWorkers } from '../../../electron/processes/vault/workers.ts';
-import { testKeys } from '../../kit/folder-keys.ts';
+import { testKeys } from '../../kit/crypto/folder-keys.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'vouchsafe-file-work-'));
 const datasetId = `0x00${'1'.repeat(62)}` as const;

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { withFolder } from '../../kit/ledger-network.ts';
+import { withFolder } from '../../kit/ledger/ledger-network.ts';
 
 test('fails only if user namespaces are forbidden, and then suggests a fix that works', () =>
   withFolder(async (tools) => {

@@ -18,7 +18,7 @@ const replaced = [
   'crypto/request-key.ts',
   'ledger/limits.ts',
   'services/authority/keeper/keeper-client.ts',
-  'services/member/subscriptions/archiving.ts',
+  'services/member/buying/subscriptions/archiving.ts',
 ];
 
 /** All programs share the results of these functions. */

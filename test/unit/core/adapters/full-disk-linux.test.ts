@@ -6,7 +6,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { writing } from '../../../../core/adapters/system/atomic-file.ts';
 import type { Hex } from '../../../../core/base/bytes.ts';
 import { entityRoles } from '../../../../core/sharing/chain-reader.ts';
-import { codeOf, createWorld, freshPseudonym } from '../../../kit/services-scene.ts';
+import { codeOf, createWorld, freshPseudonym } from '../../../kit/services/services-scene.ts';
 
 test('a write reports a full disk', async () => {
   const full = await open('/dev/full', 'w');

@@ -5,8 +5,8 @@ import type { Command } from 'commander';
 import { expect, it } from 'vitest';
 import { commandLine } from '../../../../core/cli/command-line.ts';
 import { commandGroups } from '../../../../core/cli/help.ts';
-import { vouchsafe } from '../../../kit/command-line.ts';
-import { loadedBy } from '../../../kit/loaded-modules.ts';
+import { vouchsafe } from '../../../kit/commands/command-line.ts';
+import { loadedBy } from '../../../kit/commands/loaded-modules.ts';
 import { projectRoot } from '../../../tidy/project.ts';
 import { commandReference, runnableCommands } from './command-reference.ts';
 

@@ -1,9 +1,9 @@
-/** Tests `--json` on commands that need no network. The tests for the trade commands are in test/integration/cli-json.long.test.ts. */
+/** Tests `--json` on commands that need no network. The tests for the trade commands are in test/integration/commands/cli-json.long.test.ts. */
 import { expect, test } from 'vitest';
 import { commandLine } from '../../../../core/cli/command-line.ts';
 import { jsonFields } from '../../../../core/cli/json-fields.ts';
-import { vouchsafe, vouchsafeProcess } from '../../../kit/command-line.ts';
-import { requireDeclaredFields } from '../../../kit/json-fields.ts';
+import { vouchsafe, vouchsafeProcess } from '../../../kit/commands/command-line.ts';
+import { requireDeclaredFields } from '../../../kit/commands/json-fields.ts';
 import { runnableCommands } from './command-reference.ts';
 
 test('every command accepts --json, and declares what it prints', () => {

@@ -8,7 +8,7 @@ import { describe, expect, test } from 'vitest';
 import { z } from 'zod';
 import { commandLine } from '../../../../core/cli/command-line.ts';
 import { fieldsOf, unwrapped } from '../../../../core/cli/json-help.ts';
-import { schemaOf } from '../../../kit/json-fields.ts';
+import { schemaOf } from '../../../kit/commands/json-fields.ts';
 
 /** Words are separated by spaces. `1` stands for any value, and `1 2` for several. */
 interface ReleasedCommand {

@@ -8,9 +8,9 @@ import { HomeStore } from '../../../../core/adapters/home/home-store.ts';
 import { commandLine } from '../../../../core/cli/command-line.ts';
 import { identityDocument, identitySchema } from '../../../../core/services/member/home/person-home.ts';
 import { readNetworkFile, signNetworkFile } from '../../../../core/sharing/network-file.ts';
-import { cheapCost } from '../../../kit/cheap-passphrase.ts';
-import { type Run, vouchsafe } from '../../../kit/command-line.ts';
-import { operatorKey, paperNetwork } from '../../../kit/network-file.ts';
+import { type Run, vouchsafe } from '../../../kit/commands/command-line.ts';
+import { operatorKey, paperNetwork } from '../../../kit/networks/network-file.ts';
+import { cheapCost } from '../../../kit/runner/cheap-passphrase.ts';
 import { runnableCommands } from './command-reference.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'shared options-'));

@@ -25,7 +25,7 @@ import {
   signerOf,
   verify,
   viewChange,
-} from '../../../kit/consensus-scene.ts';
+} from '../../../kit/consensus/consensus-scene.ts';
 
 const committee = committeeOf(4, 3);
 const epochStart = { height: 0, blockHash: genesisHash };

@@ -4,7 +4,7 @@ import { appendBytesMax, bodiesBytesMax, logBytesMax } from '../../../../core/co
 import { Replica } from '../../../../core/consensus/pbft/replica.ts';
 import { Raft, type RaftMessage } from '../../../../core/consensus/raft/raft.ts';
 import { VoteBook } from '../../../../core/consensus/vote-book.ts';
-import { blockOf, committeeOf, genesisHash, signerOf } from '../../../kit/consensus-scene.ts';
+import { blockOf, committeeOf, genesisHash, signerOf } from '../../../kit/consensus/consensus-scene.ts';
 
 const committee = committeeOf(1, 3);
 const signature = new Uint8Array(64);

@@ -6,7 +6,7 @@ import { describe, expect, test } from 'vitest';
 import { electionMs, heartbeatMs, tickMs } from '../../../../core/consensus/limits.ts';
 import { Raft, type RaftMessage, type RaftState } from '../../../../core/consensus/raft/raft.ts';
 import type { MemberSignature } from '../../../../core/consensus/signing.ts';
-import { committeeOf } from '../../../kit/consensus-scene.ts';
+import { committeeOf } from '../../../kit/consensus/consensus-scene.ts';
 import { Seeded } from '../../../simulator/seeded.ts';
 
 type Message = RaftMessage<number>;

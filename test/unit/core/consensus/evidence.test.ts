@@ -1,7 +1,7 @@
 /** Checks that a proof of misbehaviour is accepted against a faulty member, but never against an honest member. */
 import { describe, expect, test } from 'vitest';
 import { accusedBy, type Evidence, isProof } from '../../../../core/consensus/evidence.ts';
-import { certificate, committeeOf, hashOf, memberVote, proposal, verify, viewChange } from '../../../kit/consensus-scene.ts';
+import { certificate, committeeOf, hashOf, memberVote, proposal, verify, viewChange } from '../../../kit/consensus/consensus-scene.ts';
 
 const committee = committeeOf(4, 3);
 const holds = (evidence: Evidence) => isProof(committee, verify, evidence);

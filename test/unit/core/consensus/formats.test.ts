@@ -8,7 +8,7 @@ import { proposalBytes } from '../../../../core/consensus/proposal.ts';
 import { termVoteBytes } from '../../../../core/consensus/raft/raft.ts';
 import { viewChangeBytes } from '../../../../core/consensus/view-change.ts';
 import { voteBytes } from '../../../../core/consensus/vote.ts';
-import { committeeOf, hashOf } from '../../../kit/consensus-scene.ts';
+import { committeeOf, hashOf } from '../../../kit/consensus/consensus-scene.ts';
 
 const committee = committeeOf(4, 3, 5, hashOf(0xaa));
 const hash = (number: number) => hashOf(number).slice(2);

@@ -8,7 +8,7 @@ import { describe, expect, test } from 'vitest';
 import { english, type Sentence } from '../../../../core/base/sentence.ts';
 import { Committee } from '../../../../core/consensus/committee.ts';
 import { changeMembers, type Members, membershipFault } from '../../../../core/consensus/membership.ts';
-import { genesisHash } from '../../../kit/consensus-scene.ts';
+import { genesisHash } from '../../../kit/consensus/consensus-scene.ts';
 
 /** Returns a distinct dummy key for each number. */
 function key(number: number): Uint8Array {

@@ -4,7 +4,7 @@ import { Replica } from '../../../../core/consensus/pbft/replica.ts';
 import type { DurableRecord } from '../../../../core/consensus/record.ts';
 import { neededRecords } from '../../../../core/consensus/record-compaction.ts';
 import { VoteBook } from '../../../../core/consensus/vote-book.ts';
-import { blockOf, certificate, committeeOf, genesisHash, newViewOf, signerOf } from '../../../kit/consensus-scene.ts';
+import { blockOf, certificate, committeeOf, genesisHash, newViewOf, signerOf } from '../../../kit/consensus/consensus-scene.ts';
 
 const committee = committeeOf(4, 3);
 const ignore = () => undefined;

@@ -26,7 +26,7 @@ import {
   proposal,
   signerOf,
   verify,
-} from '../../../kit/consensus-scene.ts';
+} from '../../../kit/consensus/consensus-scene.ts';
 
 const committee = committeeOf(4, 3);
 const self = 11;

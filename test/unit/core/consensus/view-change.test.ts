@@ -16,7 +16,7 @@ import {
   quorumOf,
   verify,
   viewChange,
-} from '../../../kit/consensus-scene.ts';
+} from '../../../kit/consensus/consensus-scene.ts';
 
 const committee = committeeOf(4, 3);
 const start = { height: 0, blockHash: genesisHash };

@@ -7,7 +7,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { forgets } from '../../../../core/consensus/evidence.ts';
 import { type Signed, type SignedRecord, VoteBook } from '../../../../core/consensus/vote-book.ts';
-import { committeeOf, genesisHash, hashOf, signerOf } from '../../../kit/consensus-scene.ts';
+import { committeeOf, genesisHash, hashOf, signerOf } from '../../../kit/consensus/consensus-scene.ts';
 import { quickKeys } from '../../../simulator/keys.ts';
 
 const committee = committeeOf(4, 3);

@@ -24,7 +24,7 @@ import {
   receivingIdentityOf,
   records,
   sourceContextOf,
-} from '../../../kit/sharing-scene.ts';
+} from '../../../kit/crypto/sharing-scene.ts';
 
 const dataset: Identity = { kind: 'dataset', chainId, contract: records, pseudonym: owner, datasetId: `0x${'0f'.repeat(32)}` };
 const reception: Identity = { kind: 'receive', chainId, contract: market, pseudonym: consumer, offerId: 2n ** 256n - 1n };

@@ -4,7 +4,7 @@ import type { ImportOptions } from '../../../../core/dataset/import/options.ts';
 import { readTable } from '../../../../core/dataset/import/reading.ts';
 import { tableOf } from '../../../../core/dataset/import/rows/filled-table.ts';
 import { EMPTY } from '../../../../core/dataset/table/table.ts';
-import { textSource } from '../../../kit/text-source.ts';
+import { textSource } from '../../../kit/tables/text-source.ts';
 
 /** Imports `text` and formats each column as `kind title [unit] decimals: cells`. */
 async function filled(text: string, importOptions?: ImportOptions): Promise<string[]> {

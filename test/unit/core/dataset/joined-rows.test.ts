@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { english } from '../../../../core/base/sentence.ts';
 import { readTable } from '../../../../core/dataset/import/reading.ts';
 import { joinedRows } from '../../../../core/dataset/import/rows/joined-rows.ts';
-import { textSource } from '../../../kit/text-source.ts';
+import { textSource } from '../../../kit/tables/text-source.ts';
 
 const joined = async (...texts: string[]) =>
   readTable(

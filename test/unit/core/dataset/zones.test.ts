@@ -5,7 +5,7 @@ import type { ImportOptions } from '../../../../core/dataset/import/options.ts';
 import { readTable } from '../../../../core/dataset/import/reading.ts';
 import { tableOf } from '../../../../core/dataset/import/rows/filled-table.ts';
 import { Zone } from '../../../../core/dataset/import/time/zones.ts';
-import { textSource } from '../../../kit/text-source.ts';
+import { textSource } from '../../../kit/tables/text-source.ts';
 
 const berlin = { zone: 'Europe/Berlin' };
 

@@ -11,10 +11,10 @@ import { finalBlockOf, logsOf } from '../../../../core/ledger/linked-block.ts';
 import { orderedTrieRoot } from '../../../../core/ledger/merkle-patricia-trie.ts';
 import { encodeReceipts, type Receipt } from '../../../../core/ledger/receipt.ts';
 import { encodeMembershipOrder, membershipAddress } from '../../../../core/ledger/system-transactions.ts';
-import { certificateFor } from '../../../kit/certified-proposer.ts';
-import { hashOf } from '../../../kit/consensus-scene.ts';
-import { append, copyOptions, genesis, makeChain } from '../../../kit/copied-chain.ts';
-import { testWallet } from '../../../kit/ledger-network.ts';
+import { hashOf } from '../../../kit/consensus/consensus-scene.ts';
+import { certificateFor } from '../../../kit/ledger/certified-proposer.ts';
+import { append, copyOptions, genesis, makeChain } from '../../../kit/ledger/copied-chain.ts';
+import { testWallet } from '../../../kit/ledger/ledger-network.ts';
 
 const { ledger, store } = await makeChain();
 const { decodeTransaction, keccak256 } = await copyOptions(store);

@@ -21,7 +21,7 @@ import { type LogFilter, matchesLog } from '../../../../core/ledger/log-filter.t
 import { emptyTrieRoot } from '../../../../core/ledger/merkle-patricia-trie.ts';
 import { ledgerCommon, transactionDecoder } from '../../../../core/ledger/transaction.ts';
 import { WorkQueue } from '../../../../core/ledger/work-queue.ts';
-import { memoryStore, testGenesis, testWallet } from '../../../kit/ledger-network.ts';
+import { memoryStore, testGenesis, testWallet } from '../../../kit/ledger/ledger-network.ts';
 
 const chainId = 7331;
 const certificate = { kind: 'local', votes: new Uint8Array(0) };

@@ -19,11 +19,11 @@ import {
 import { orderFor } from '../../../../core/ledger/validator-changes.ts';
 import { membersOf, type ValidatorList } from '../../../../core/ledger/validators.ts';
 import { validatorChangeWords } from '../../../../core/sharing/authorities/call-words.ts';
-import { certificateFor } from '../../../kit/certified-proposer.ts';
-import { hashOf, memberVote } from '../../../kit/consensus-scene.ts';
-import { append, begunIn, genesis, openLedger } from '../../../kit/copied-chain.ts';
-import { memoryStore } from '../../../kit/ledger-network.ts';
-import { validators as four, listed } from '../../../kit/listed-validators.ts';
+import { hashOf, memberVote } from '../../../kit/consensus/consensus-scene.ts';
+import { validators as four, listed } from '../../../kit/consensus/listed-validators.ts';
+import { certificateFor } from '../../../kit/ledger/certified-proposer.ts';
+import { append, begunIn, genesis, openLedger } from '../../../kit/ledger/copied-chain.ts';
+import { memoryStore } from '../../../kit/ledger/ledger-network.ts';
 
 const fifth = [12, 13, 14].map(listed);
 const five = [...four, fifth];

@@ -9,9 +9,9 @@ import { decodeBlockHeader } from '../../../../core/ledger/block.ts';
 import { isResumable, LedgerCopy, pastBlocks, statePart } from '../../../../core/ledger/ledger-copy.ts';
 import { blockKey, codeKey, type LedgerStore } from '../../../../core/ledger/ledger-store.ts';
 import { stateByteGasMin } from '../../../../core/ledger/limits.ts';
-import { certificateFor } from '../../../kit/certified-proposer.ts';
-import { append, begunIn, copyOptions, makeChain, openLedger } from '../../../kit/copied-chain.ts';
-import { memoryStore, testWallet } from '../../../kit/ledger-network.ts';
+import { certificateFor } from '../../../kit/ledger/certified-proposer.ts';
+import { append, begunIn, copyOptions, makeChain, openLedger } from '../../../kit/ledger/copied-chain.ts';
+import { memoryStore, testWallet } from '../../../kit/ledger/ledger-network.ts';
 import { Seeded } from '../../../simulator/seeded.ts';
 
 let original: LedgerStore;

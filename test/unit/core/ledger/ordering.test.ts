@@ -20,8 +20,8 @@ import {
 } from '../../../../core/ledger/limits.ts';
 import { emptyTrieRoot } from '../../../../core/ledger/merkle-patricia-trie.ts';
 import { ledgerCommon, transactionDecoder } from '../../../../core/ledger/transaction.ts';
-import { memoryStore, testGenesis, testWallet } from '../../../kit/ledger-network.ts';
-import { LocalProposer } from '../../../kit/local-proposer.ts';
+import { memoryStore, testGenesis, testWallet } from '../../../kit/ledger/ledger-network.ts';
+import { LocalProposer } from '../../../kit/ledger/local-proposer.ts';
 
 const chainId = 7331;
 const place = { view: 0 };

@@ -28,9 +28,9 @@ import {
 import { ledgerCommon, transactionDecoder } from '../../../../core/ledger/transaction.ts';
 import { type ListedValidator, membersOf, type ValidatorList } from '../../../../core/ledger/validators.ts';
 import { signCall } from '../../../../core/sharing/authorities/calls.ts';
-import { certificate as certificateOf, hashOf, memberVote, proposal, verify, viewChange } from '../../../kit/consensus-scene.ts';
-import { compileContract, memoryStore, testWallet } from '../../../kit/ledger-network.ts';
-import { listed, validators } from '../../../kit/listed-validators.ts';
+import { certificate as certificateOf, hashOf, memberVote, proposal, verify, viewChange } from '../../../kit/consensus/consensus-scene.ts';
+import { listed, validators } from '../../../kit/consensus/listed-validators.ts';
+import { compileContract, memoryStore, testWallet } from '../../../kit/ledger/ledger-network.ts';
 
 const chainId = 7331;
 const place = { view: 0 };

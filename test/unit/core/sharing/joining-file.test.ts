@@ -3,7 +3,7 @@ import type { Hex } from '../../../../core/base/bytes.ts';
 import { invitationFileName, networkInvitationText, readJoiningFile } from '../../../../core/sharing/joining-file.ts';
 import { type InvitedShare, invitationText, readInvitation } from '../../../../core/sharing/listings/invitation.ts';
 import { signNetworkFile } from '../../../../core/sharing/network-file.ts';
-import { operatorKey, paperNetwork } from '../../../kit/network-file.ts';
+import { operatorKey, paperNetwork } from '../../../kit/networks/network-file.ts';
 
 const hex = (bytes: number): Hex => `0x${'ab'.repeat(bytes)}`;
 const network = signNetworkFile(paperNetwork, operatorKey);

@@ -7,7 +7,7 @@ import canonicalize from 'canonicalize';
 import { describe, expect, test } from 'vitest';
 import { toHex, utf8 } from '../../../../core/base/bytes.ts';
 import { NETWORK_FILE_BYTES_MAX, readNetworkFile, signNetworkFile } from '../../../../core/sharing/network-file.ts';
-import { paperNetwork as network, operatorKey, repeated, tradeNetwork } from '../../../kit/network-file.ts';
+import { paperNetwork as network, operatorKey, repeated, tradeNetwork } from '../../../kit/networks/network-file.ts';
 
 const file = signNetworkFile(network, operatorKey);
 

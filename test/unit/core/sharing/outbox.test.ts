@@ -9,7 +9,7 @@ import { AppError } from '../../../../core/base/app-error.ts';
 import { type Hex, toBigEndian, toHex } from '../../../../core/base/bytes.ts';
 import type { ChainCall, ContractCall, SignedTransaction, TransactionFate, TransactionSender } from '../../../../core/sharing/chain.ts';
 import { Outbox } from '../../../../core/sharing/outbox.ts';
-import { freshPseudonym, MemoryDocuments } from '../../../kit/services-scene.ts';
+import { freshPseudonym, MemoryDocuments } from '../../../kit/services/services-scene.ts';
 
 const { account } = freshPseudonym();
 const call = (method: 'claim' | 'expire' | 'refund' | 'revoke'): ContractCall => ({ contract: 'sharingMarket', method, arguments: [1] });

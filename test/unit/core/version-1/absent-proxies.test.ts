@@ -25,9 +25,9 @@ import { advance } from '../../../../core/sharing/workflow.ts';
 import type { MarketReader } from '../../../../core/version-1/market.ts';
 import { type OfferWork, offerMachine } from '../../../../core/version-1/offer-workflow.ts';
 import { type PurchaseWork, purchaseMachine } from '../../../../core/version-1/purchase-workflow.ts';
-import { mcl as engine } from '../../../kit/pairing-engines.ts';
-import { freshPseudonym, MemoryDocuments } from '../../../kit/services-scene.ts';
-import { chainId, market, network, records } from '../../../kit/sharing-scene.ts';
+import { mcl as engine } from '../../../kit/crypto/pairing-engines.ts';
+import { chainId, market, network, records } from '../../../kit/crypto/sharing-scene.ts';
+import { freshPseudonym, MemoryDocuments } from '../../../kit/services/services-scene.ts';
 
 const OFFER = 5n;
 const START = 1_000_000n;

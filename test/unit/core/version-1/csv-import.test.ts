@@ -9,7 +9,7 @@ import { importCsv } from '../../../../core/version-1/csv-import.ts';
 import { csvRecords, csvText } from '../../../../core/version-1/csv-records.ts';
 import { DatasetFolder } from '../../../../core/version-1/dataset-folder.ts';
 import type { PromisedColumn, Schema } from '../../../../core/version-1/schema.ts';
-import { keyed } from '../../../kit/folder-keys.ts';
+import { keyed } from '../../../kit/crypto/folder-keys.ts';
 
 const calendar = { format: 'calendar', zoneOffsetMinutes: 0 } as const;
 const commas = { delimiter: ',', header: true, decimalMark: '.', time: calendar } as const;

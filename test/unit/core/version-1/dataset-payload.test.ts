@@ -17,7 +17,7 @@ import { importCsv } from '../../../../core/version-1/csv-import.ts';
 import { DatasetFolder } from '../../../../core/version-1/dataset-folder.ts';
 import { type ExpectedDataset, type ReceivedPayload, receivePayload } from '../../../../core/version-1/dataset-payload.ts';
 import { MANIFEST_BYTES_MAX, type PayloadManifest } from '../../../../core/version-1/payload.ts';
-import { keyed } from '../../../kit/folder-keys.ts';
+import { keyed } from '../../../kit/crypto/folder-keys.ts';
 import { payloadBytes, payloadLength, payloadManifest } from './payload-writer.ts';
 
 const seed = `0x${'07'.repeat(32)}` as const;

@@ -27,9 +27,7 @@ import { advance } from '../../../../core/sharing/workflow.ts';
 import type { MarketReader, PostedDelivery } from '../../../../core/version-1/market.ts';
 import { type OfferWork, offerMachine } from '../../../../core/version-1/offer-workflow.ts';
 import { type PurchaseWork, purchaseMachine, purchaseWorkSchema } from '../../../../core/version-1/purchase-workflow.ts';
-import { mcl as engine } from '../../../kit/pairing-engines.ts';
-import { seededRandom } from '../../../kit/seeded-random.ts';
-import { freshPseudonym, MemoryDocuments } from '../../../kit/services-scene.ts';
+import { mcl as engine } from '../../../kit/crypto/pairing-engines.ts';
 import {
   chainId,
   consumer,
@@ -40,7 +38,9 @@ import {
   owner,
   receivingIdentityOf,
   records,
-} from '../../../kit/sharing-scene.ts';
+} from '../../../kit/crypto/sharing-scene.ts';
+import { seededRandom } from '../../../kit/runner/seeded-random.ts';
+import { freshPseudonym, MemoryDocuments } from '../../../kit/services/services-scene.ts';
 
 const OFFER = 1n;
 const HOUR = 3600n;

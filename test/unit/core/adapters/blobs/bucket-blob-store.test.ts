@@ -1,4 +1,4 @@
-/** Plays the answers of storage services that no test can run. The tests with real buckets are in test/integration/buckets.long.test.ts. */
+/** Plays the answers of storage services that no test can run. The tests with real buckets are in test/integration/networks/buckets.long.test.ts. */
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';

@@ -37,7 +37,7 @@ import { singleThreadedCurve } from '../../../../../core/adapters/proving/snarkj
 import { fromHex, toHex } from '../../../../../core/base/bytes.ts';
 import { proofShape } from '../../../../../core/proofs/proof.ts';
 import { type PublicFile, publicFiles } from '../../../../../core/sharing/public-files.ts';
-import { tinyWitness, writeKnownPowers, writeTinyCircuit } from '../../../../kit/ceremony-files.ts';
+import { tinyWitness, writeKnownPowers, writeTinyCircuit } from '../../../../kit/crypto/ceremony-files.ts';
 
 type Change = (sections: Map<number, Uint8Array>) => unknown;
 

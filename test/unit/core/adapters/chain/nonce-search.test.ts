@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { transactionWithNonce } from '../../../../../core/adapters/chain/nonce-search.ts';
 import { signed } from '../../../../../core/adapters/chain/transaction-delivery.ts';
 import type { Hex } from '../../../../../core/base/bytes.ts';
-import { testWallet } from '../../../../kit/ledger-network.ts';
+import { testWallet } from '../../../../kit/ledger/ledger-network.ts';
 
 const { privateKey, address } = testWallet(0);
 const from = address.toLowerCase() as Hex;

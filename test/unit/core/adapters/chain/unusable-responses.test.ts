@@ -17,8 +17,8 @@ import type { Hex } from '../../../../../core/base/bytes.ts';
 import { say } from '../../../../../core/base/sentence.ts';
 import type { SignedTransaction } from '../../../../../core/sharing/chain.ts';
 import { createEthersMarket } from '../../../../../core/version-1/ethers-market.ts';
-import { writeCertificate } from '../../../../kit/certificate.ts';
-import { codeOf } from '../../../../kit/services-scene.ts';
+import { writeCertificate } from '../../../../kit/services/certificate.ts';
+import { codeOf } from '../../../../kit/services/services-scene.ts';
 
 const account: Hex = `0x${'11'.repeat(20)}`;
 const contracts = { entityRegistry: account, dataRecords: account, groth16Verifier: account, sharingMarket: account };

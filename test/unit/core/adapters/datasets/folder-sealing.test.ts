@@ -9,8 +9,8 @@ import { writeFailure } from '../../../../../core/adapters/system/atomic-file.ts
 import { KeyedFile } from '../../../../../core/adapters/system/keyed-file.ts';
 import type { AppError } from '../../../../../core/base/app-error.ts';
 import { openTableViewer } from '../../../../../core/services/data/table-viewer.ts';
-import { unpack } from '../../../../kit/archive.ts';
-import { originalIn, testKeys } from '../../../../kit/folder-keys.ts';
+import { originalIn, testKeys } from '../../../../kit/crypto/folder-keys.ts';
+import { unpack } from '../../../../kit/released/archive.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'vouchsafe-sealing-'));
 beforeAll(() => Promise.all(['ffa6960', '6e627a0'].map((commit) => unpack(`homes-${commit}.tar.zst`, join(root, commit)))));

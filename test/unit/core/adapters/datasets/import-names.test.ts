@@ -9,7 +9,7 @@ import { loadPoseidon } from '../../../../../core/adapters/proving/poseidon.ts';
 import { english } from '../../../../../core/base/sentence.ts';
 import { importOptionsIn } from '../../../../../core/cli/datasets/import-flags.ts';
 import { withOptions } from '../../../../../core/dataset/import/options.ts';
-import { testKeys } from '../../../../kit/folder-keys.ts';
+import { testKeys } from '../../../../kit/crypto/folder-keys.ts';
 
 const wide = 'time,Power (kW),Power (kW),state\n2026-01-30T00:10Z,1.5,20.25,on\n2026-01-30T00:20Z,2.5,21.25,off\n';
 const long = 'time,sensor,value\n2026-01-30T00:10Z,a,1\n2026-01-30T00:10Z,b,2\n2026-01-30T00:20Z,a,3\n2026-01-30T00:20Z,b,4\n';

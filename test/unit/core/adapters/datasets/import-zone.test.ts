@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { TableDatasets } from '../../../../../core/adapters/datasets/table-datasets.ts';
 import { loadPoseidon } from '../../../../../core/adapters/proving/poseidon.ts';
-import { testKeys } from '../../../../kit/folder-keys.ts';
+import { testKeys } from '../../../../kit/crypto/folder-keys.ts';
 
 test.each([
   ['the time zone from a title line of the file', 'Time zone: Asia/Tokyo\n', {}, '2026-01-29'],

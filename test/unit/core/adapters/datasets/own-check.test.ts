@@ -9,7 +9,7 @@ import { TableDatasets } from '../../../../../core/adapters/datasets/table-datas
 import { loadPoseidon } from '../../../../../core/adapters/proving/poseidon.ts';
 import { KeyedFile, randomKey, sealBytes } from '../../../../../core/adapters/system/keyed-file.ts';
 import { fromHex } from '../../../../../core/base/bytes.ts';
-import { testKeys } from '../../../../kit/folder-keys.ts';
+import { testKeys } from '../../../../kit/crypto/folder-keys.ts';
 
 const home = mkdtempSync(join(tmpdir(), 'vouchsafe-own-check-'));
 mkdirSync(join(home, 'ciphertexts'));

@@ -10,7 +10,7 @@ import { randomKey } from '../../../../../core/adapters/system/keyed-file.ts';
 import type { Hex } from '../../../../../core/base/bytes.ts';
 import type { ReadingsProofs } from '../../../../../core/proofs/conditions/statements.ts';
 import { type Prover, proofShape } from '../../../../../core/proofs/proof.ts';
-import { testKeys } from '../../../../kit/folder-keys.ts';
+import { testKeys } from '../../../../kit/crypto/folder-keys.ts';
 
 const home = mkdtempSync(join(tmpdir(), 'vouchsafe-readings-'));
 afterAll(() => rmSync(home, { recursive: true }));

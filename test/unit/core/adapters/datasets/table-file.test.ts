@@ -14,8 +14,8 @@ import { ByteSource } from '../../../../../core/base/byte-source.ts';
 import { SPREAD_MAX } from '../../../../../core/dataset/table/constants.ts';
 import { blocksOf } from '../../../../../core/dataset/table/exported.ts';
 import { EMPTY, MalformedTable, type Table } from '../../../../../core/dataset/table/table.ts';
-import { keyed } from '../../../../kit/folder-keys.ts';
-import { type FilledColumn, tableOf } from '../../../../kit/small-table.ts';
+import { keyed } from '../../../../kit/crypto/folder-keys.ts';
+import { type FilledColumn, tableOf } from '../../../../kit/tables/small-table.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'vouchsafe-table-'));
 let files = 0;

@@ -7,8 +7,8 @@ import { afterAll, expect, test } from 'vitest';
 import { payloadOf, withTable, writeTableFolder } from '../../../../../core/adapters/datasets/table-folder.ts';
 import { readTable } from '../../../../../core/dataset/import/reading.ts';
 import { fillTable, type TableRoom } from '../../../../../core/dataset/import/rows/filled-table.ts';
-import { keyed } from '../../../../kit/folder-keys.ts';
-import { textSource } from '../../../../kit/text-source.ts';
+import { keyed } from '../../../../kit/crypto/folder-keys.ts';
+import { textSource } from '../../../../kit/tables/text-source.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'vouchsafe-folder-'));
 afterAll(() => rmSync(folder, { recursive: true }));

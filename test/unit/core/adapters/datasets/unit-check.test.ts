@@ -9,7 +9,7 @@ import { describeFolder } from '../../../../../core/adapters/datasets/table-fold
 import { loadPoseidon } from '../../../../../core/adapters/proving/poseidon.ts';
 import { english } from '../../../../../core/base/sentence.ts';
 import { misreadUnits, misreadWords } from '../../../../../core/dataset/units/misread.ts';
-import { testKeys } from '../../../../kit/folder-keys.ts';
+import { testKeys } from '../../../../kit/crypto/folder-keys.ts';
 
 const home = mkdtempSync(join(tmpdir(), 'unit-check-'));
 afterAll(() => rmSync(home, { recursive: true }));

@@ -6,8 +6,8 @@ import { afterAll, expect, test } from 'vitest';
 import { exportDeliveries } from '../../../../../core/adapters/export/deliveries.ts';
 import { english } from '../../../../../core/base/sentence.ts';
 import type { ExportFormat } from '../../../../../core/dataset/table/exported.ts';
-import { numbers, texts, times } from '../../../../kit/delivered-tables.ts';
-import { type FilledColumn, tableOf } from '../../../../kit/small-table.ts';
+import { numbers, texts, times } from '../../../../kit/tables/delivered-tables.ts';
+import { type FilledColumn, tableOf } from '../../../../kit/tables/small-table.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'stretch-'));
 afterAll(() => rmSync(root, { recursive: true }));

@@ -25,9 +25,9 @@ import {
   targetAt,
   texts,
   times,
-} from '../../../../kit/delivered-tables.ts';
-import { cleanLog, logOf, optimize, vacuumLikeTrino } from '../../../../kit/other-delta-writer.ts';
-import { tableOf } from '../../../../kit/small-table.ts';
+} from '../../../../kit/tables/delivered-tables.ts';
+import { cleanLog, logOf, optimize, vacuumLikeTrino } from '../../../../kit/tables/other-delta-writer.ts';
+import { tableOf } from '../../../../kit/tables/small-table.ts';
 import { readTable } from '../../../../simulator/members/tables.ts';
 
 vi.mock('../../../../../core/adapters/export/growing/folder-store.ts', { spy: true });

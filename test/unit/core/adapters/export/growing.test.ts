@@ -7,8 +7,8 @@ import { parquetReadObjects } from 'hyparquet';
 import { afterAll, describe, expect, test, vi } from 'vitest';
 import { commitPath } from '../../../../../core/adapters/export/growing/delta-log.ts';
 import { chooseTable, deliveriesHeld } from '../../../../../core/adapters/export/growing/growing-table.ts';
-import { deliver, deliverChanging, FIRST, hourOf, id, targetAt } from '../../../../kit/delivered-tables.ts';
-import { exportedCells } from '../../../../kit/exported-cells.ts';
+import { deliver, deliverChanging, FIRST, hourOf, id, targetAt } from '../../../../kit/tables/delivered-tables.ts';
+import { exportedCells } from '../../../../kit/tables/exported-cells.ts';
 
 vi.mock('node:fs/promises', { spy: true });
 

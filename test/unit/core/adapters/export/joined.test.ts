@@ -7,9 +7,9 @@ import { exportJoined } from '../../../../../core/adapters/export/export-table.t
 import { english } from '../../../../../core/base/sentence.ts';
 import { type ExportFormat, exportFormats } from '../../../../../core/dataset/table/exported.ts';
 import type { RequirementSlot } from '../../../../../core/proofs/conditions/words.ts';
-import { sellerNames } from '../../../../../core/services/member/handlers/request-export.ts';
-import { exportedCells } from '../../../../kit/exported-cells.ts';
-import { type FilledColumn, tableOf } from '../../../../kit/small-table.ts';
+import { sellerNames } from '../../../../../core/services/member/history/trades/request-export.ts';
+import { exportedCells } from '../../../../kit/tables/exported-cells.ts';
+import { type FilledColumn, tableOf } from '../../../../kit/tables/small-table.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'joined-'));
 afterAll(() => rmSync(folder, { recursive: true }));

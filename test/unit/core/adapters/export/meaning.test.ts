@@ -7,8 +7,8 @@ import { type ExportTarget, exportTable } from '../../../../../core/adapters/exp
 import { english } from '../../../../../core/base/sentence.ts';
 import type { ExportFormat } from '../../../../../core/dataset/table/exported.ts';
 import type { RequirementSlot } from '../../../../../core/proofs/conditions/words.ts';
-import { exportedCells } from '../../../../kit/exported-cells.ts';
-import { type FilledColumn, tableOf } from '../../../../kit/small-table.ts';
+import { exportedCells } from '../../../../kit/tables/exported-cells.ts';
+import { type FilledColumn, tableOf } from '../../../../kit/tables/small-table.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'export-'));
 afterAll(() => rmSync(folder, { recursive: true }));

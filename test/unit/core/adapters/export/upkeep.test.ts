@@ -9,8 +9,8 @@ import { writeFlushed } from '../../../../../core/adapters/export/growing/files.
 import { folderStore } from '../../../../../core/adapters/export/growing/folder-store.ts';
 import { checkTable, chooseTable, deliveriesHeld } from '../../../../../core/adapters/export/growing/growing-table.ts';
 import { type GrowingTarget, periodFileName } from '../../../../../core/adapters/export/growing/shapes.ts';
-import { deliver, deliverChanging, FIRST, firstHours, hourOf, id, maintain, targetAt } from '../../../../kit/delivered-tables.ts';
-import { cleanLog, commit, logOf, optimize, setProperties, vacuumLikeTrino } from '../../../../kit/other-delta-writer.ts';
+import { deliver, deliverChanging, FIRST, firstHours, hourOf, id, maintain, targetAt } from '../../../../kit/tables/delivered-tables.ts';
+import { cleanLog, commit, logOf, optimize, setProperties, vacuumLikeTrino } from '../../../../kit/tables/other-delta-writer.ts';
 import { readTable } from '../../../../simulator/members/tables.ts';
 
 vi.mock('../../../../../core/adapters/export/growing/files.ts', { spy: true });

@@ -9,7 +9,7 @@ import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { z } from 'zod';
 import { HomeStore } from '../../../../../core/adapters/home/home-store.ts';
-import { shownMode } from '../../../../kit/file-mode.ts';
+import { shownMode } from '../../../../kit/runner/file-mode.ts';
 
 const cost = { memoryKibibytes: 64, passes: 1, lanes: 1 };
 const lock = { passphrase: 'a test passphrase', cost };

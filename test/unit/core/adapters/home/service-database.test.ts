@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { copyServiceDatabase, openServiceDatabase } from '../../../../../core/adapters/home/service-database.ts';
-import { withFolder } from '../../../../kit/ledger-network.ts';
+import { withFolder } from '../../../../kit/ledger/ledger-network.ts';
 
 test('flushes each commit to the drive, also on macOS', () =>
   withFolder(async (folder) => {

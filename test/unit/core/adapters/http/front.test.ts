@@ -18,9 +18,9 @@ import { freePorts } from '../../../../../core/adapters/system/free-ports.ts';
 import { systemRandom } from '../../../../../core/adapters/system/system-random.ts';
 import type { RpcMethod } from '../../../../../core/ledger/json-rpc.ts';
 import { nodeUrls } from '../../../../../core/sharing/nodes/urls.ts';
-import { trustCertificate, writeCertificate } from '../../../../kit/certificate.ts';
-import { repeated } from '../../../../kit/network-file.ts';
-import { createTrade, createWorld, MemoryDocuments, type World } from '../../../../kit/services-scene.ts';
+import { repeated } from '../../../../kit/networks/network-file.ts';
+import { trustCertificate, writeCertificate } from '../../../../kit/services/certificate.ts';
+import { createTrade, createWorld, MemoryDocuments, type World } from '../../../../kit/services/services-scene.ts';
 
 const host = '127.0.0.1';
 const [port, closedPort] = (await freePorts(2)) as [number, number];

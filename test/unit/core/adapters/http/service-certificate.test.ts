@@ -5,8 +5,8 @@ import type { AddressInfo } from 'node:net';
 import { connect, type SecureVersion } from 'node:tls';
 import { expect, test, vi } from 'vitest';
 import { keepCertificateFresh, readCertificate } from '../../../../../core/adapters/http/certificates/service-certificate.ts';
-import { certificate, writeCertificate } from '../../../../kit/certificate.ts';
-import { withFolder } from '../../../../kit/ledger-network.ts';
+import { withFolder } from '../../../../kit/ledger/ledger-network.ts';
+import { certificate, writeCertificate } from '../../../../kit/services/certificate.ts';
 
 test('still refuses TLS 1.2 after the hourly reload of the certificate', () =>
   withFolder(async (folder) => {

@@ -20,7 +20,7 @@ import { freePorts } from '../../../../../core/adapters/system/free-ports.ts';
 import { systemClock } from '../../../../../core/adapters/system/system-clock.ts';
 import { systemRandom } from '../../../../../core/adapters/system/system-random.ts';
 import { say } from '../../../../../core/base/sentence.ts';
-import { withFolder } from '../../../../kit/ledger-network.ts';
+import { withFolder } from '../../../../kit/ledger/ledger-network.ts';
 
 const company = makeAuthority();
 const portOf = (server: Server) => (server.address() as AddressInfo).port;

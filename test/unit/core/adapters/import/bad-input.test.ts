@@ -7,7 +7,7 @@ import { parquetWriteBuffer } from 'hyparquet-writer';
 import { afterAll, expect, test } from 'vitest';
 import { inspectTable } from '../../../../../core/adapters/import/inspect.ts';
 import { tableOf } from '../../../../../core/dataset/import/rows/filled-table.ts';
-import { workbookOf } from '../../../../kit/zip.ts';
+import { workbookOf } from '../../../../kit/tables/zip.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'vouchsafe-bad-'));
 afterAll(() => rmSync(folder, { recursive: true }));

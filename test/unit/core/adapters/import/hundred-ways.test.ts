@@ -7,7 +7,7 @@ import { afterAll, expect, test } from 'vitest';
 import { inspectTable } from '../../../../../core/adapters/import/inspect.ts';
 import { tableOf } from '../../../../../core/dataset/import/rows/filled-table.ts';
 import { csvOf } from '../../../../../core/dataset/table/csv.ts';
-import { workbookOf } from '../../../../kit/zip.ts';
+import { workbookOf } from '../../../../kit/tables/zip.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'vouchsafe-ways-'));
 afterAll(() => rmSync(folder, { recursive: true }));

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { parquetWriteBuffer } from 'hyparquet-writer';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { inspectTable } from '../../../../../core/adapters/import/inspect.ts';
-import { workbookOf } from '../../../../kit/zip.ts';
+import { workbookOf } from '../../../../kit/tables/zip.ts';
 
 let folder = '';
 beforeAll(async () => {

@@ -11,7 +11,7 @@ import { english } from '../../../../../core/base/sentence.ts';
 import { type ImportFlags, importOptionsIn } from '../../../../../core/cli/datasets/import-flags.ts';
 import { tableOf } from '../../../../../core/dataset/import/rows/filled-table.ts';
 import { csvOf } from '../../../../../core/dataset/table/csv.ts';
-import { workbookOf } from '../../../../kit/zip.ts';
+import { workbookOf } from '../../../../kit/tables/zip.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'answers-'));
 const file = join(folder, 'file');

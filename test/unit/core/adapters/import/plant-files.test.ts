@@ -16,7 +16,7 @@ import { requireSettled, topicsOf } from '../../../../../core/dataset/import/dou
 import { asWritten, type ImportOptions } from '../../../../../core/dataset/import/options.ts';
 import { tableOf } from '../../../../../core/dataset/import/rows/filled-table.ts';
 import { csvOf } from '../../../../../core/dataset/table/csv.ts';
-import { workbookOf, zipOf } from '../../../../kit/zip.ts';
+import { workbookOf, zipOf } from '../../../../kit/tables/zip.ts';
 
 type Files = Readonly<Record<string, string | Uint8Array>>;
 

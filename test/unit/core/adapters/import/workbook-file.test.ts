@@ -9,7 +9,7 @@ import { english } from '../../../../../core/base/sentence.ts';
 import { requireSettled } from '../../../../../core/dataset/import/doubts.ts';
 import type { ImportOptions } from '../../../../../core/dataset/import/options.ts';
 import { tableOf } from '../../../../../core/dataset/import/rows/filled-table.ts';
-import { workbookOf, workbookParts, zipOf } from '../../../../kit/zip.ts';
+import { workbookOf, workbookParts, zipOf } from '../../../../kit/tables/zip.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'vouchsafe-files-'));
 const path = join(folder, 'file');

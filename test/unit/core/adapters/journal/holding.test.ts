@@ -13,9 +13,9 @@ import { Holding } from '../../../../../core/dataset/readings/holding.ts';
 import type { Held, ReadingValue } from '../../../../../core/dataset/readings/readings.ts';
 import { tableOfReadings } from '../../../../../core/dataset/readings/table-of-readings.ts';
 import type { Take } from '../../../../../core/dataset/table/cut-choice.ts';
-import type { ClosedPeriods } from '../../../../../core/services/member/feeds/closed-periods.ts';
-import { OpenPeriods } from '../../../../../core/services/member/feeds/open-periods.ts';
-import type { StoredFeed } from '../../../../../core/services/member/feeds/stored.ts';
+import type { ClosedPeriods } from '../../../../../core/services/member/selling/feeds/closed-periods.ts';
+import { OpenPeriods } from '../../../../../core/services/member/selling/feeds/open-periods.ts';
+import type { StoredFeed } from '../../../../../core/services/member/selling/feeds/records.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'vouchsafe-holding-'));
 afterAll(() => rmSync(root, { recursive: true }));

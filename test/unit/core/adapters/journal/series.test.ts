@@ -9,11 +9,11 @@ import { JournalWriter } from '../../../../../core/adapters/journal/journal-writ
 import type { SeriesSettings, SoldSeries } from '../../../../../core/adapters/journal/series-register.ts';
 import { randomKey } from '../../../../../core/adapters/system/keyed-file.ts';
 import type { ReadingValue } from '../../../../../core/dataset/readings/readings.ts';
-import type { ClosedPeriods } from '../../../../../core/services/member/feeds/closed-periods.ts';
-import { OpenPeriods } from '../../../../../core/services/member/feeds/open-periods.ts';
-import type { StoredFeed } from '../../../../../core/services/member/feeds/stored.ts';
-import { problemsOf } from '../../../../../core/services/member/sources/questions.ts';
-import type { StoredSource } from '../../../../../core/services/member/sources/stored-sources.ts';
+import { problemsOf } from '../../../../../core/services/member/data/sources/questions.ts';
+import type { StoredSource } from '../../../../../core/services/member/data/sources/stored-sources.ts';
+import type { ClosedPeriods } from '../../../../../core/services/member/selling/feeds/closed-periods.ts';
+import { OpenPeriods } from '../../../../../core/services/member/selling/feeds/open-periods.ts';
+import type { StoredFeed } from '../../../../../core/services/member/selling/feeds/records.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'vouchsafe-series-'));
 afterAll(() => rmSync(root, { recursive: true }));

@@ -7,7 +7,7 @@ import { checkedStore } from '../../../../../core/adapters/ledger/checked-store.
 import { openLevel, openLevelLedgerStore } from '../../../../../core/adapters/ledger/level-ledger-store.ts';
 import { toHex, utf8 } from '../../../../../core/base/bytes.ts';
 import { blockKey, codeKey, headKey, type LedgerStore, logKey, pendingKey } from '../../../../../core/ledger/ledger-store.ts';
-import { withFolder } from '../../../../kit/ledger-network.ts';
+import { withFolder } from '../../../../kit/ledger/ledger-network.ts';
 
 const entry = { key: codeKey(sha256(utf8('key'))), value: sha256(utf8('value')) };
 const damaged = () => new Error('damaged');

@@ -8,7 +8,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { openLevelLedgerStore } from '../../../../../core/adapters/ledger/level-ledger-store.ts';
 import { toBigEndian, toHex } from '../../../../../core/base/bytes.ts';
 import { blockKey, headKey, transactionKey } from '../../../../../core/ledger/ledger-store.ts';
-import { withFolder } from '../../../../kit/ledger-network.ts';
+import { withFolder } from '../../../../kit/ledger/ledger-network.ts';
 
 const corrupt = { code: 'LEDGER_STORE_CORRUPT' };
 const original = mkdtempSync(join(tmpdir(), 'vouchsafe-files-'));

@@ -13,8 +13,8 @@ import type { FinalBlock } from '../../../../../core/ledger/final-blocks.ts';
 import { corruptStore } from '../../../../../core/ledger/head-record.ts';
 import type { Ledger } from '../../../../../core/ledger/ledger.ts';
 import { accountKey, headKey, type LedgerStore, slotKey } from '../../../../../core/ledger/ledger-store.ts';
-import { append, openLedger } from '../../../../kit/copied-chain.ts';
-import { memoryStore, testWallet, withFolder } from '../../../../kit/ledger-network.ts';
+import { append, openLedger } from '../../../../kit/ledger/copied-chain.ts';
+import { memoryStore, testWallet, withFolder } from '../../../../kit/ledger/ledger-network.ts';
 
 const seed = 20_261_230;
 const corrupt = { code: 'LEDGER_STORE_CORRUPT' };

@@ -7,7 +7,7 @@ import { CopyFolder } from '../../../../../core/adapters/ledger/copy-folder.ts';
 import { openLedgerFolder } from '../../../../../core/adapters/ledger/ledger-folder.ts';
 import { openLevelLedgerStore } from '../../../../../core/adapters/ledger/level-ledger-store.ts';
 import { type LedgerCopy, pastBlocks, statePart } from '../../../../../core/ledger/ledger-copy.ts';
-import { copyOptions } from '../../../../kit/copied-chain.ts';
+import { copyOptions } from '../../../../kit/ledger/copied-chain.ts';
 
 const [source, folder, steps] = process.argv.slice(2) as [string, string, string];
 let acknowledged = 0;

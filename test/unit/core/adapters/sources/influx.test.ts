@@ -1,6 +1,6 @@
 /** Tests the write API as Telegraf's outputs for InfluxDB 1 and 3 use it. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { type SourceScene, sourceScene } from '../../../../kit/source-scene.ts';
+import { type SourceScene, sourceScene } from '../../../../kit/sources/source-scene.ts';
 
 const S = Date.UTC(2024, 0, 20) / 1000;
 let scene: SourceScene;

@@ -1,4 +1,4 @@
-/** The MQTT source against aedes, with a real journal. test/integration/mqtt.long.test.ts has Mosquitto and MQTT 5. */
+/** The MQTT source against aedes, with a real journal. test/integration/sources/mqtt.long.test.ts has Mosquitto and MQTT 5. */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -21,10 +21,10 @@ import { PACKET_BYTES_MAX, PacketCutter } from '../../../../../core/adapters/sou
 import { pauseAfter } from '../../../../../core/adapters/sources/reconnect-pause.ts';
 import type { MachineSettings, MachineTarget } from '../../../../../core/adapters/sources/source-kind.ts';
 import { machineItemView } from '../../../../../core/operations/machines.ts';
-import { type Broker, type BrokerOptions, startBroker } from '../../../../kit/broker.ts';
-import { certificate, writeCertificate } from '../../../../kit/certificate.ts';
-import { startSlowBroker } from '../../../../kit/slow-broker.ts';
-import { compressed, sparkplug, types, unit } from '../../../../kit/sparkplug.ts';
+import { certificate, writeCertificate } from '../../../../kit/services/certificate.ts';
+import { type Broker, type BrokerOptions, startBroker } from '../../../../kit/sources/broker.ts';
+import { startSlowBroker } from '../../../../kit/sources/slow-broker.ts';
+import { compressed, sparkplug, types, unit } from '../../../../kit/sources/sparkplug.ts';
 
 const patiently = { timeout: 30_000, interval: 20 };
 const timed = (heat: number, second: number) => JSON.stringify({ time: new Date(Date.UTC(2025, 0, 1, 0, 0, second)), heat });

@@ -1,4 +1,4 @@
-/** Follows the variables of a real OPC UA server into a journal. test/integration/opcua.long.test.ts has restarts and kills. */
+/** Follows the variables of a real OPC UA server into a journal. test/integration/sources/opcua.long.test.ts has restarts and kills. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -20,7 +20,7 @@ import type { MachineSettings, MachineTarget, SourceContext } from '../../../../
 import { randomKey, sealBytes } from '../../../../../core/adapters/system/keyed-file.ts';
 import { english } from '../../../../../core/base/sentence.ts';
 import { samplesOf } from '../../../../../core/dataset/readings/held-values.ts';
-import { type OpcuaServer, plantNamespace, readingServices, startOpcuaServer } from '../../../../kit/opcua-server.ts';
+import { type OpcuaServer, plantNamespace, readingServices, startOpcuaServer } from '../../../../kit/sources/opcua-server.ts';
 
 vi.setConfig({ testTimeout: 120_000, hookTimeout: 120_000 });
 const patiently = { timeout: 60_000, interval: 100 };

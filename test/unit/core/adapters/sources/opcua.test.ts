@@ -40,7 +40,7 @@ const { MessageSecurityMode, SecurityPolicy, StatusCodes, UserTokenPolicy, UserT
 );
 const { connect } = await import('../../../../../core/adapters/sources/opcua/connection.ts');
 const { explore } = await import('../../../../../core/adapters/sources/opcua/explorer.ts');
-const { freePort, readingServices, startOpcuaServer } = await import('../../../../kit/opcua-server.ts');
+const { freePort, readingServices, startOpcuaServer } = await import('../../../../kit/sources/opcua-server.ts');
 
 const [own, identity] = (await Promise.all([source.makeOwnCertificate?.(), source.makeOwnCertificate?.()])) as [KeyPair, KeyPair];
 const password = 'correct horse';

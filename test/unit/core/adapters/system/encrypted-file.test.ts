@@ -12,7 +12,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { AtomicFile, clearPartialFiles } from '../../../../../core/adapters/system/atomic-file.ts';
 import { encryptToFile, fileSource, readDecrypted } from '../../../../../core/adapters/system/encrypted-file.ts';
 import { utf8 } from '../../../../../core/base/bytes.ts';
-import { shownMode } from '../../../../kit/file-mode.ts';
+import { shownMode } from '../../../../kit/runner/file-mode.ts';
 
 let folder = '';
 beforeEach(async () => {

@@ -1,4 +1,4 @@
-/** These tests also pass on a machine without IPv6. test/integration/ipv6.test.ts makes the connections. */
+/** These tests also pass on a machine without IPv6. test/integration/networks/ipv6.test.ts makes the connections. */
 import { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import { type AddressInfo, createServer, Server } from 'node:net';

@@ -11,8 +11,8 @@ import type { CertifiedBlock } from '../../../../../core/consensus/rbft/message.
 import { rbftCertificate } from '../../../../../core/ledger/chain-verifier.ts';
 import { genesisBlock } from '../../../../../core/ledger/genesis.ts';
 import type { OrderedLedger } from '../../../../../core/ledger/ordering.ts';
-import { certificate, committeeOf, hashOf } from '../../../../kit/consensus-scene.ts';
-import { testGenesis } from '../../../../kit/ledger-network.ts';
+import { certificate, committeeOf, hashOf } from '../../../../kit/consensus/consensus-scene.ts';
+import { testGenesis } from '../../../../kit/ledger/ledger-network.ts';
 
 const genesis = genesisBlock(testGenesis());
 const votes = encodeAs(certificateFormat, certificate(committeeOf(4, 3), 'commit', { height: 1, view: 0, blockHash: hashOf(1) }));

@@ -4,8 +4,8 @@ import { LedgerPeers, pauseFetching } from '../../../../../core/adapters/validat
 import type { PeerTransport } from '../../../../../core/adapters/validator/peer-transport.ts';
 import type { Message } from '../../../../../core/consensus/rbft/message.ts';
 import type { Envelope, Runtime } from '../../../../../core/consensus/runtime.ts';
-import { openLedger } from '../../../../kit/copied-chain.ts';
-import { memoryStore } from '../../../../kit/ledger-network.ts';
+import { openLedger } from '../../../../kit/ledger/copied-chain.ts';
+import { memoryStore } from '../../../../kit/ledger/ledger-network.ts';
 
 const ledger = await openLedger(memoryStore());
 const messages: Message[] = [

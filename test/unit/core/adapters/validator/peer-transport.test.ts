@@ -23,7 +23,7 @@ import { decodeEnvelope, encodeEnvelope, envelopeBytesMax } from '../../../../..
 import { knownVotesMax, pastBlocksMax } from '../../../../../core/consensus/limits.ts';
 import type { Message } from '../../../../../core/consensus/rbft/message.ts';
 import type { Envelope } from '../../../../../core/consensus/runtime.ts';
-import { fuzz } from '../../../../kit/mutation.ts';
+import { fuzz } from '../../../../kit/runner/mutation.ts';
 import { Seeded } from '../../../../simulator/seeded.ts';
 
 const genesisHash: Hex = `0x${'11'.repeat(32)}`;

@@ -8,7 +8,7 @@ import { ProposedBlocks, proposedBlockOf } from '../../../../../core/adapters/va
 import { fromHex } from '../../../../../core/base/bytes.ts';
 import { type Block, blockHash } from '../../../../../core/ledger/block.ts';
 import { genesisBlock } from '../../../../../core/ledger/genesis.ts';
-import { testGenesis } from '../../../../kit/ledger-network.ts';
+import { testGenesis } from '../../../../kit/ledger/ledger-network.ts';
 
 const hash = (bytes: Uint8Array) => fromHex(keccak256(bytes));
 const genesis = genesisBlock(testGenesis());

@@ -19,9 +19,9 @@ import { Runtime } from '../../../../../core/consensus/runtime.ts';
 import type { Ledger } from '../../../../../core/ledger/ledger.ts';
 import type { LedgerStore } from '../../../../../core/ledger/ledger-store.ts';
 import { membersOf } from '../../../../../core/ledger/validators.ts';
-import { certificate, groupVote, hashOf, memberVote, proposal, signerOf, verify } from '../../../../kit/consensus-scene.ts';
-import { genesis, makeChain, openLedger } from '../../../../kit/copied-chain.ts';
-import { memoryStore, withFolder } from '../../../../kit/ledger-network.ts';
+import { certificate, groupVote, hashOf, memberVote, proposal, signerOf, verify } from '../../../../kit/consensus/consensus-scene.ts';
+import { genesis, makeChain, openLedger } from '../../../../kit/ledger/copied-chain.ts';
+import { memoryStore, withFolder } from '../../../../kit/ledger/ledger-network.ts';
 
 const fail = (error: unknown) => expect.unreachable(String(error));
 const ignore = () => undefined;

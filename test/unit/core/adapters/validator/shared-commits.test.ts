@@ -5,8 +5,8 @@ import { OrderedConsensusLedger } from '../../../../../core/adapters/validator/c
 import { ProposedBlocks, proposedBlockOf } from '../../../../../core/adapters/validator/proposed-blocks.ts';
 import type { CertifiedBlock } from '../../../../../core/consensus/rbft/message.ts';
 import type { Ledger } from '../../../../../core/ledger/ledger.ts';
-import { makeChain, openLedger } from '../../../../kit/copied-chain.ts';
-import { memoryStore } from '../../../../kit/ledger-network.ts';
+import { makeChain, openLedger } from '../../../../kit/ledger/copied-chain.ts';
+import { memoryStore } from '../../../../kit/ledger/ledger-network.ts';
 
 const ignore = () => undefined;
 const chain: CertifiedBlock[] = [];

@@ -29,9 +29,9 @@ import type { Ledger } from '../../../../../core/ledger/ledger.ts';
 import { type LedgerCopy, pastBlocks, statePart } from '../../../../../core/ledger/ledger-copy.ts';
 import { type LedgerStore, pendingKey, receiptsKey, type StoreWrite } from '../../../../../core/ledger/ledger-store.ts';
 import { membersOf } from '../../../../../core/ledger/validators.ts';
-import { hashOf, memberVote, signerOf, verify } from '../../../../kit/consensus-scene.ts';
-import { append, begunIn, copyOptions, genesis, makeChain, openLedger } from '../../../../kit/copied-chain.ts';
-import { memoryStore } from '../../../../kit/ledger-network.ts';
+import { hashOf, memberVote, signerOf, verify } from '../../../../kit/consensus/consensus-scene.ts';
+import { append, begunIn, copyOptions, genesis, makeChain, openLedger } from '../../../../kit/ledger/copied-chain.ts';
+import { memoryStore } from '../../../../kit/ledger/ledger-network.ts';
 
 let store: LedgerStore;
 let ledger: Ledger;

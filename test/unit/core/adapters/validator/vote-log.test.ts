@@ -15,9 +15,9 @@ import { DecodeError } from '../../../../../core/base/codec.ts';
 import type { DurableRecord } from '../../../../../core/consensus/record.ts';
 import { neededRecords } from '../../../../../core/consensus/record-compaction.ts';
 import { encodeRecord } from '../../../../../core/consensus/record-encoding.ts';
-import { fuzz } from '../../../../kit/mutation.ts';
-import { PowerLossDisk } from '../../../../kit/power-loss-disk.ts';
-import { certificateOf, voteHistory, voteOf } from '../../../../kit/vote-history.ts';
+import { certificateOf, voteHistory, voteOf } from '../../../../kit/consensus/vote-history.ts';
+import { PowerLossDisk } from '../../../../kit/ledger/power-loss-disk.ts';
+import { fuzz } from '../../../../kit/runner/mutation.ts';
 import { Seeded } from '../../../../simulator/seeded.ts';
 
 const errors: AppError[] = [];

@@ -21,7 +21,7 @@ import type { Cells } from '../../../../../core/dataset/table/exported.ts';
 import { type Column, EMPTY } from '../../../../../core/dataset/table/table.ts';
 import { viewerTrace } from '../../../../../core/operations/viewer.ts';
 import { openTableViewer } from '../../../../../core/services/data/table-viewer.ts';
-import { keyed } from '../../../../kit/folder-keys.ts';
+import { keyed } from '../../../../kit/crypto/folder-keys.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'vouchsafe-viewer-'));
 afterAll(() => rmSync(root, { recursive: true }));

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { requireSettled, topicsOf } from '../../../../../core/dataset/import/doubts.ts';
 import { readTable } from '../../../../../core/dataset/import/reading.ts';
-import { textSource } from '../../../../kit/text-source.ts';
+import { textSource } from '../../../../kit/tables/text-source.ts';
 
 test.each([
   ['time,level\n2026-01-01 08:00,1\n2026-01-01 09:00,2', '["zone"]', 'In which time zone are the times?'],

@@ -12,7 +12,7 @@ import { type Commitment, commitTable, runningTotals, stateHash, summaryHash } f
 import { BLOCK_ROWS } from '../../../../../core/dataset/table/constants.ts';
 import { factNames, placeOfFact } from '../../../../../core/dataset/table/facts.ts';
 import type { ColumnKind } from '../../../../../core/dataset/table/table.ts';
-import { type FilledColumn, tableOf } from '../../../../kit/small-table.ts';
+import { type FilledColumn, tableOf } from '../../../../kit/tables/small-table.ts';
 
 interface Vectors {
   readonly table: {

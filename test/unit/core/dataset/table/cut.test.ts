@@ -8,7 +8,7 @@ import { type CutChoice, takes } from '../../../../../core/dataset/table/cut-cho
 import { type BlockTable, countBlankRows, planCut } from '../../../../../core/dataset/table/cut-plan.ts';
 import { intervalEnd, intervalStart } from '../../../../../core/dataset/table/intervals.ts';
 import { EMPTY } from '../../../../../core/dataset/table/table.ts';
-import type { FilledColumn } from '../../../../kit/small-table.ts';
+import type { FilledColumn } from '../../../../kit/tables/small-table.ts';
 
 type Cell = number | bigint | null;
 const MINUTE = 60_000;

@@ -4,7 +4,7 @@ import { matcherOf, matchOf } from '../../../../../core/proofs/conditions/matchi
 import { withAskedUnits } from '../../../../../core/proofs/conditions/missing-units.ts';
 import { sampleColumns } from '../../../../../core/proofs/conditions/sample-trial.ts';
 import type { RequirementSlot } from '../../../../../core/proofs/conditions/words.ts';
-import { tableOf } from '../../../../kit/small-table.ts';
+import { tableOf } from '../../../../kit/tables/small-table.ts';
 
 const column = (title: string, unit: string, greatest: bigint) =>
   ({ kind: 'number', title, unit, decimals: 0, rounded: false, cells: [0n, greatest] }) as const;

@@ -1,7 +1,7 @@
 /** A cell's text can differ from the requested text but have the same hash. Such a collision must count as the owner's fault. */
 import { expect, test } from 'vitest';
 import { hasTextOfSameNumber } from '../../../../../core/proofs/conditions/texts.ts';
-import { tableOf } from '../../../../kit/small-table.ts';
+import { tableOf } from '../../../../kit/tables/small-table.ts';
 
 test.each([
   ['different letter case is not a fault', 'RUNNING', 'Running', false],

@@ -10,8 +10,8 @@ import { AdmissionStore } from '../../../../../core/services/authority/pkg/admis
 import type { Admission } from '../../../../../core/sharing/admission.ts';
 import { admissionKeyOf, proveAdmission } from '../../../../../core/sharing/admission-proof.ts';
 import { entityRolesAll } from '../../../../../core/sharing/chain-reader.ts';
-import { paperNetwork } from '../../../../kit/network-file.ts';
-import { codeOf, createWorld, freshKeySigner, type World } from '../../../../kit/services-scene.ts';
+import { paperNetwork } from '../../../../kit/networks/network-file.ts';
+import { codeOf, createWorld, freshKeySigner, type World } from '../../../../kit/services/services-scene.ts';
 
 let world: World;
 let service: RunningService;

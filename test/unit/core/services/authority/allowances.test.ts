@@ -11,7 +11,7 @@ import {
 } from '../../../../../core/services/authority/allowances.ts';
 import type { CoinTransfer, TransactionSender } from '../../../../../core/sharing/chain.ts';
 import { Outbox } from '../../../../../core/sharing/outbox.ts';
-import { freshPseudonym, MemoryDocuments } from '../../../../kit/services-scene.ts';
+import { freshPseudonym, MemoryDocuments } from '../../../../kit/services/services-scene.ts';
 
 const hexOf = (number: number, bytes: number) => toHex(toBigEndian(BigInt(number), bytes));
 const [ann, bob] = [hexOf(1, 20), hexOf(2, 20)];

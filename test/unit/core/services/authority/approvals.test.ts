@@ -4,7 +4,7 @@ import { expect, test, vi } from 'vitest';
 import type { Hex } from '../../../../../core/base/bytes.ts';
 import { Approvals, type StoredApproval } from '../../../../../core/services/authority/approvals.ts';
 import { APPROVAL_SECONDS } from '../../../../../core/sharing/authorities/approvals.ts';
-import { codeOf, MemoryDocuments } from '../../../../kit/services-scene.ts';
+import { codeOf, MemoryDocuments } from '../../../../kit/services/services-scene.ts';
 
 const id = (number: number) => toBeHex(number, 32) as Hex;
 

@@ -34,10 +34,10 @@ import { type Ceremony, type CeremonyFile, type Contributor, digestOf, type Host
 import { networkFileHash, readNetworkFile, type TradeMarket } from '../../../../../core/sharing/network-file.ts';
 import { sharedContentOf } from '../../../../../core/sharing/nodes/plan-effects.ts';
 import { type PublicFile, publicFiles } from '../../../../../core/sharing/public-files.ts';
-import { writeKnownPowers, writeTinyCircuit } from '../../../../kit/ceremony-files.ts';
-import { foundedState, paperCompany, withContent } from '../../../../kit/plan-scene.ts';
-import { MemoryDocuments } from '../../../../kit/services-scene.ts';
-import { writeAsPublic } from '../../../../kit/tiny-ceremony.ts';
+import { writeKnownPowers, writeTinyCircuit } from '../../../../kit/crypto/ceremony-files.ts';
+import { writeAsPublic } from '../../../../kit/crypto/tiny-ceremony.ts';
+import { foundedState, paperCompany, withContent } from '../../../../kit/nodes/plan-scene.ts';
+import { MemoryDocuments } from '../../../../kit/services/services-scene.ts';
 
 vi.mock('../../../../../core/adapters/ceremony/ceremony.ts');
 vi.mock('../../../../../core/adapters/proving/circuit-artifacts.ts');

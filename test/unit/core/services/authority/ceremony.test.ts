@@ -13,7 +13,7 @@ import { type Plan, planId, stepSupport } from '../../../../../core/sharing/node
 import { effectsOf, sharedContentOf } from '../../../../../core/sharing/nodes/plan-effects.ts';
 import { missingApprovals, nextStep } from '../../../../../core/sharing/nodes/plan-steps.ts';
 import { planWords } from '../../../../../core/sharing/nodes/plan-words.ts';
-import { foundedState, paperCompany, paperPlan, withContent } from '../../../../kit/plan-scene.ts';
+import { foundedState, paperCompany, paperPlan, withContent } from '../../../../kit/nodes/plan-scene.ts';
 
 const companies = ['Alder', 'Birch', 'Cedar'].map((name) => paperCompany(name));
 const state = foundedState(companies);

@@ -10,9 +10,17 @@ import { systemRandom } from '../../../../../core/adapters/system/system-random.
 import { toHex } from '../../../../../core/base/bytes.ts';
 import { Judge, type JudgeOptions } from '../../../../../core/services/authority/judge/judge.ts';
 import type { TradeMarket } from '../../../../../core/sharing/network-file.ts';
-import { generateIdentityKey } from '../../../../kit/first-identity-key.ts';
-import { askOnChain, DAY, MemoryTrade, marketOfOne, type RecordedDataset, recordDataset, setOffer } from '../../../../kit/sale-scene.ts';
-import { createWorld, network, type World } from '../../../../kit/services-scene.ts';
+import { generateIdentityKey } from '../../../../kit/released/first-identity-key.ts';
+import {
+  askOnChain,
+  DAY,
+  MemoryTrade,
+  marketOfOne,
+  type RecordedDataset,
+  recordDataset,
+  setOffer,
+} from '../../../../kit/services/sale-scene.ts';
+import { createWorld, network, type World } from '../../../../kit/services/services-scene.ts';
 
 let world: World;
 let server: Server | undefined;

@@ -8,7 +8,7 @@ import { Applications, newApplication } from '../../../../../core/services/autho
 import { countNames } from '../../../../../core/sharing/authorities/member-lists.ts';
 import { nameDigest } from '../../../../../core/sharing/confirmed-name.ts';
 import type { NameDecision, NameRequest } from '../../../../../core/sharing/name-messages.ts';
-import { pkgNetwork } from '../../../../kit/pkg-network.ts';
+import { pkgNetwork } from '../../../../kit/services/pkg-network.ts';
 import {
   codeOf,
   createWorld,
@@ -17,7 +17,7 @@ import {
   MemoryDocuments,
   network,
   type World,
-} from '../../../../kit/services-scene.ts';
+} from '../../../../kit/services/services-scene.ts';
 
 const NAME = 'Metering Ltd';
 const LOOK_ALIKE = 'METERING  Ltd.';

@@ -15,7 +15,7 @@ import { decodePublicParameters } from '../../../../../core/crypto/scheme-encodi
 import { publicParametersHash } from '../../../../../core/crypto/scheme-hashes.ts';
 import { entityRoles } from '../../../../../core/sharing/chain-reader.ts';
 import { contractDomain } from '../../../../../core/sharing/enrolment.ts';
-import { firstPkg } from '../../../../kit/pkg-network.ts';
+import { firstPkg } from '../../../../kit/services/pkg-network.ts';
 import {
   codeOf,
   createWorld,
@@ -24,7 +24,7 @@ import {
   MemoryDocuments,
   network,
   type World,
-} from '../../../../kit/services-scene.ts';
+} from '../../../../kit/services/services-scene.ts';
 
 const offline = () => new AppError('CHAIN_UNREACHABLE', { what: 'The chain does not answer.', consequence: 'Nothing.', remedy: 'Wait.' });
 

@@ -15,9 +15,9 @@ import { networkFileHash, readNetworkFile, signNetworkFile, type TradeMarket } f
 import { lastSecondOf, type Plan, planId, stepSupport } from '../../../../../core/sharing/nodes/plan.ts';
 import { effectsOf, sharedContentOf } from '../../../../../core/sharing/nodes/plan-effects.ts';
 import type { PlanState } from '../../../../../core/sharing/nodes/plan-steps.ts';
-import { repeated } from '../../../../kit/network-file.ts';
-import { carryOut, foundedState, type PaperCompany, paperCompany, paperPlan, withContent } from '../../../../kit/plan-scene.ts';
-import { MemoryDocuments } from '../../../../kit/services-scene.ts';
+import { repeated } from '../../../../kit/networks/network-file.ts';
+import { carryOut, foundedState, type PaperCompany, paperCompany, paperPlan, withContent } from '../../../../kit/nodes/plan-scene.ts';
+import { MemoryDocuments } from '../../../../kit/services/services-scene.ts';
 
 const alder = paperCompany('Alder');
 const birch = paperCompany('Birch');

@@ -15,8 +15,8 @@ import { ServiceScheduler } from '../../../../../core/services/scheduler/service
 import { deadlineAfter, STARTING_COINS_UNTIL } from '../../../../../core/sharing/authorities/approvals.ts';
 import type { AuthoritiesCall } from '../../../../../core/sharing/authorities/calls.ts';
 import { readNetworkFile } from '../../../../../core/sharing/network-file.ts';
-import { foundedState, paperCompany } from '../../../../kit/plan-scene.ts';
-import { MemoryDocuments } from '../../../../kit/services-scene.ts';
+import { foundedState, paperCompany } from '../../../../kit/nodes/plan-scene.ts';
+import { MemoryDocuments } from '../../../../kit/services/services-scene.ts';
 
 const alder = paperCompany('Alder');
 const birch = paperCompany('Birch');

@@ -13,9 +13,9 @@ import { viewOfProposal } from '../../../../../core/services/operator/proposals.
 import { deadlineAfter, STARTING_COINS_UNTIL } from '../../../../../core/sharing/authorities/approvals.ts';
 import type { AuthoritiesCall } from '../../../../../core/sharing/authorities/calls.ts';
 import { readNetworkFile } from '../../../../../core/sharing/network-file.ts';
-import { repeated } from '../../../../kit/network-file.ts';
-import { foundedState, paperCompany } from '../../../../kit/plan-scene.ts';
-import { MemoryDocuments } from '../../../../kit/services-scene.ts';
+import { repeated } from '../../../../kit/networks/network-file.ts';
+import { foundedState, paperCompany } from '../../../../kit/nodes/plan-scene.ts';
+import { MemoryDocuments } from '../../../../kit/services/services-scene.ts';
 
 const respond = vi.hoisted(() => vi.fn());
 vi.mock('../../../../../core/adapters/http/clients/authority.ts', async (original) => ({

@@ -11,8 +11,8 @@ import { Verdicts, verdictCall } from '../../../../../core/services/authority/ve
 import { type AuthoritiesCall, signCall } from '../../../../../core/sharing/authorities/calls.ts';
 import { readNetworkFile } from '../../../../../core/sharing/network-file.ts';
 import type { TradeOffer } from '../../../../../core/sharing/trade/market.ts';
-import { ChangeScene, type Company } from '../../../../kit/change-scene.ts';
-import { paperNetwork, repeated } from '../../../../kit/network-file.ts';
+import { paperNetwork, repeated } from '../../../../kit/networks/network-file.ts';
+import { ChangeScene, type Company } from '../../../../kit/services/change-scene.ts';
 
 const offer = { offerId: 1n, market: repeated('0a', 20), state: 'sold', dueAt: 2_000_000_000n } as TradeOffer;
 const paid = verdictCall(offer, false);

@@ -31,8 +31,8 @@ import { encodeFileHeader, FileSealer } from '../../../../../core/crypto/file-st
 import { openDocument, sealDocument } from '../../../../../core/crypto/sealed-document.ts';
 import { rehearseBackup, restoreBackup, saveBackup } from '../../../../../core/services/backup/backup.ts';
 import { signNetworkFile } from '../../../../../core/sharing/network-file.ts';
-import { shownMode } from '../../../../kit/file-mode.ts';
-import { operatorKey, paperNetwork } from '../../../../kit/network-file.ts';
+import { operatorKey, paperNetwork } from '../../../../kit/networks/network-file.ts';
+import { shownMode } from '../../../../kit/runner/file-mode.ts';
 
 const passphrase = 'correct horse battery';
 const cost = { memoryKibibytes: 64, passes: 1, lanes: 1 };

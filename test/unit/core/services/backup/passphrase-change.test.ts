@@ -7,7 +7,7 @@ import { HomeStore, sealedHomeKey, shareHomeKey } from '../../../../../core/adap
 import * as files from '../../../../../core/adapters/system/atomic-file.ts';
 import type { DocumentLock } from '../../../../../core/crypto/sealed-document.ts';
 import { changePassphrase } from '../../../../../core/services/backup/passphrase-change.ts';
-import { cheapCost } from '../../../../kit/cheap-passphrase.ts';
+import { cheapCost } from '../../../../kit/runner/cheap-passphrase.ts';
 
 const lockOf = (word: string) => ({ passphrase: `the ${word} long passphrase`, cost: cheapCost });
 const old = lockOf('old');

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import type { BackupManifest } from '../../../../../core/adapters/home/backup-manifest.ts';
 import { FileWriter } from '../../../../../core/services/backup/many-files.ts';
 import { ledgerKeepers, linkLedgers } from '../../../../../core/services/backup/restored-ledgers.ts';
-import { withFolder } from '../../../../kit/ledger-network.ts';
+import { withFolder } from '../../../../kit/ledger/ledger-network.ts';
 
 test("stores a sole operator's tables twice and a node's once, and shares no file that changes", () =>
   withFolder(async (folder) => {

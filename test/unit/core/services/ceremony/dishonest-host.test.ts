@@ -10,8 +10,8 @@ import type { z } from 'zod';
 import { sha256OfFile } from '../../../../../core/adapters/proving/artifact-store.ts';
 import { findCeremony } from '../../../../../core/services/ceremony/hosts.ts';
 import { Workspace } from '../../../../../core/services/ceremony/workspace.ts';
-import { ceremonyState, contribute } from '../../../../../core/services/member/ceremony/contribution.ts';
 import type { Participant } from '../../../../../core/services/member/home/participant.ts';
+import { ceremonyState, contribute } from '../../../../../core/services/member/membership/network/ceremony-contribution.ts';
 import { contributionCode, contributorName, digestOf } from '../../../../../core/sharing/ceremony.ts';
 
 vi.mock('../../../../../core/services/ceremony/hosts.ts');

@@ -11,8 +11,8 @@ import { noteShare } from '../../../../../core/services/company/backup-notes.ts'
 import { endSchedule, scheduleView } from '../../../../../core/services/company/backup-schedule.ts';
 import { backupState } from '../../../../../core/services/company/backup-state.ts';
 import { signNetworkFile } from '../../../../../core/sharing/network-file.ts';
-import { cheapCost } from '../../../../kit/cheap-passphrase.ts';
-import { operatorKey, paperNetwork } from '../../../../kit/network-file.ts';
+import { operatorKey, paperNetwork } from '../../../../kit/networks/network-file.ts';
+import { cheapCost } from '../../../../kit/runner/cheap-passphrase.ts';
 
 const passphrase = 'correct horse battery';
 const hourMs = 3_600_000;

@@ -3,9 +3,9 @@ import { inspect } from 'node:util';
 import { expect, test, vi } from 'vitest';
 import { type HealthChange, WAITING_MAX, Webhook } from '../../../../../core/services/health/webhook.ts';
 import { CHANGES_PER_POST, webhookBody } from '../../../../../core/services/health/webhook-body.ts';
-import { manualWorld } from '../../../../kit/manual-world.ts';
-import { MemoryDocuments } from '../../../../kit/services-scene.ts';
-import { startWebhookServer, webhookToken } from '../../../../kit/webhook-server.ts';
+import { manualWorld } from '../../../../kit/runner/manual-world.ts';
+import { MemoryDocuments } from '../../../../kit/services/services-scene.ts';
+import { startWebhookServer, webhookToken } from '../../../../kit/services/webhook-server.ts';
 
 const changeOf = (name: string): HealthChange => ({ kind: 'feed', name, state: 'late', cause: 'silent', why: 'No data.', remedy: 'Look.' });
 

@@ -1,8 +1,8 @@
 /** Tests HTTPS with TLS 1.3 on the Node runtime inside Electron, because the app ships with that runtime. */
 import { get } from 'node:https';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { certificate, writeCertificate } from '../../../../kit/certificate.ts';
-import { createWorld, type World } from '../../../../kit/services-scene.ts';
+import { certificate, writeCertificate } from '../../../../kit/services/certificate.ts';
+import { createWorld, type World } from '../../../../kit/services/services-scene.ts';
 
 let world: World;
 beforeEach(async () => {

@@ -16,9 +16,9 @@ import { serviceChainReader } from '../../../../../core/services/hosting/service
 import { rounds } from '../../../../../core/sharing/authorities/changes/document.ts';
 import { entityRoles } from '../../../../../core/sharing/chain-reader.ts';
 import type { SaleState, TradeOffer } from '../../../../../core/sharing/trade/market.ts';
-import { ChangeScene } from '../../../../kit/change-scene.ts';
-import { paperNetwork, repeated } from '../../../../kit/network-file.ts';
-import { startPanel } from '../../../../kit/panel-scene.ts';
+import { paperNetwork, repeated } from '../../../../kit/networks/network-file.ts';
+import { ChangeScene } from '../../../../kit/services/change-scene.ts';
+import { startPanel } from '../../../../kit/services/panel-scene.ts';
 import {
   askOnChain,
   DAY,
@@ -28,7 +28,7 @@ import {
   type RecordedDataset,
   recordDataset,
   setOffer,
-} from '../../../../kit/sale-scene.ts';
+} from '../../../../kit/services/sale-scene.ts';
 import {
   codeOf,
   createTrade,
@@ -37,7 +37,7 @@ import {
   grantMessage,
   headerMessage,
   type World,
-} from '../../../../kit/services-scene.ts';
+} from '../../../../kit/services/services-scene.ts';
 
 let world: World;
 let dataset: RecordedDataset;

@@ -10,7 +10,7 @@ import { systemRandom } from '../../../../../core/adapters/system/system-random.
 import { utf8 } from '../../../../../core/base/bytes.ts';
 import { say } from '../../../../../core/base/sentence.ts';
 import { entityRoles } from '../../../../../core/sharing/chain-reader.ts';
-import { codeOf, createWorld, freshPseudonym, type World } from '../../../../kit/services-scene.ts';
+import { codeOf, createWorld, freshPseudonym, type World } from '../../../../kit/services/services-scene.ts';
 
 interface Sent {
   method: string;

@@ -9,7 +9,7 @@ import { nextAgreement, nextNodes, requireServingNodes } from '../../../../../co
 import { renewNetworkFile } from '../../../../../core/services/network/renewal.ts';
 import { chainNodeWords } from '../../../../../core/sharing/authorities/call-words.ts';
 import { readNetworkFile, signNetworkFile } from '../../../../../core/sharing/network-file.ts';
-import { operatorKey, paperNetwork, repeated } from '../../../../kit/network-file.ts';
+import { operatorKey, paperNetwork, repeated } from '../../../../kit/networks/network-file.ts';
 
 const a = 'https://a.example';
 const b = 'https://b.example';

@@ -11,10 +11,10 @@ import { systemClock } from '../../../../../core/adapters/system/system-clock.ts
 import { connectionTestJson } from '../../../../../core/cli/member/connection-test.ts';
 import { testConnection } from '../../../../../core/services/network/connection-test.ts';
 import { readNetworkFile, signNetworkFile } from '../../../../../core/sharing/network-file.ts';
-import { trustCertificate, writeCertificate } from '../../../../kit/certificate.ts';
-import { firewallBefore } from '../../../../kit/firewall.ts';
-import { withFolder } from '../../../../kit/ledger-network.ts';
-import { operatorKey, tradeNetwork } from '../../../../kit/network-file.ts';
+import { withFolder } from '../../../../kit/ledger/ledger-network.ts';
+import { firewallBefore } from '../../../../kit/networks/firewall.ts';
+import { operatorKey, tradeNetwork } from '../../../../kit/networks/network-file.ts';
+import { trustCertificate, writeCertificate } from '../../../../kit/services/certificate.ts';
 
 let issuer: ReturnType<typeof makeAuthority>;
 let requests: IncomingMessage[];

@@ -7,7 +7,7 @@ import { HomeStore } from '../../../../../core/adapters/home/home-store.ts';
 import { onSlowService } from '../../../../../core/adapters/http/connection/slow-services.ts';
 import { english } from '../../../../../core/base/sentence.ts';
 import { trustIn } from '../../../../../core/services/network/home-trust.ts';
-import { repeated } from '../../../../kit/network-file.ts';
+import { repeated } from '../../../../kit/networks/network-file.ts';
 
 const lock = { key: new Uint8Array(32).fill(1) };
 const genesisHash = repeated('ab', 32);

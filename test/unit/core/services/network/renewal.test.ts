@@ -7,7 +7,7 @@ import type { Hex } from '../../../../../core/base/bytes.ts';
 import { renewNetworkFile } from '../../../../../core/services/network/renewal.ts';
 import { type Network, readNetworkFile, type SignedNetwork, signNetworkFile } from '../../../../../core/sharing/network-file.ts';
 import { keepsContracts, mayReplace, signSplit } from '../../../../../core/sharing/network-succession.ts';
-import { operatorKey, paperNetwork, repeated } from '../../../../kit/network-file.ts';
+import { operatorKey, paperNetwork, repeated } from '../../../../kit/networks/network-file.ts';
 
 const text = signNetworkFile(paperNetwork, operatorKey);
 const { signer } = readNetworkFile(text);

@@ -7,7 +7,7 @@ import { nextProxies, type ProxyChange } from '../../../../../core/services/oper
 import type { SignedNetwork } from '../../../../../core/sharing/network-file.ts';
 import { firstProxies, retiredProxies } from '../../../../../core/sharing/network-proxies.ts';
 import { mayReplace } from '../../../../../core/sharing/network-succession.ts';
-import { paperNetwork, repeated } from '../../../../kit/network-file.ts';
+import { paperNetwork, repeated } from '../../../../kit/networks/network-file.ts';
 
 const signer = repeated('0a', 32);
 const url = (name: number) => `https://node-${name}.example`;

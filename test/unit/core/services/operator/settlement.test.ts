@@ -11,7 +11,7 @@ import { settlementSheet, totalsSheet } from '../../../../../core/operations/sta
 import { Settlement } from '../../../../../core/services/operator/settlement.ts';
 import type { Rates } from '../../../../../core/sharing/rates.ts';
 import type { TradePayment } from '../../../../../core/sharing/settlement.ts';
-import { MemoryDocuments } from '../../../../kit/services-scene.ts';
+import { MemoryDocuments } from '../../../../kit/services/services-scene.ts';
 
 const hex = (digit: string, bytes = 20): Hex => `0x${digit.repeat(2 * bytes)}`;
 const ada = { applicationId: hex('1', 16), name: 'Ada', contact: '', addresses: [hex('a'), hex('b'), hex('9')] };

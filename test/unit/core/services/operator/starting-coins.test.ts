@@ -4,7 +4,7 @@ import type { Hex } from '../../../../../core/base/bytes.ts';
 import { createQueue } from '../../../../../core/base/task-queue.ts';
 import { StartingCoins } from '../../../../../core/services/operator/starting-coins.ts';
 import type { ApplicationState } from '../../../../../core/sharing/pkg-messages.ts';
-import { MemoryDocuments } from '../../../../kit/services-scene.ts';
+import { MemoryDocuments } from '../../../../kit/services/services-scene.ts';
 
 const hex = (bytes: number): Hex => `0x${'11'.repeat(bytes)}`;
 const { signal } = new AbortController();

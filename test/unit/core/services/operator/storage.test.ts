@@ -5,7 +5,7 @@ import type { AddressInfo } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
 import type { Link } from '../../../../../core/services/hosting/link.ts';
 import { storageViews } from '../../../../../core/services/operator/inspection/storage.ts';
-import { paperNetwork, repeated } from '../../../../kit/network-file.ts';
+import { paperNetwork, repeated } from '../../../../kit/networks/network-file.ts';
 
 const address = repeated('a1', 20);
 const keys = (name: number) => ({ signingKey: repeated(`1${name}`, 32), messageKey: repeated(`2${name}`, 32) });

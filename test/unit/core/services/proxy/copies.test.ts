@@ -15,9 +15,9 @@ import { type CopyStatus, hasCopiesOf, PAGE_ITEMS } from '../../../../../core/sh
 import { type Listing, listingIdOf, sealForLink, signListing } from '../../../../../core/sharing/listings/listing.ts';
 import { signEntry, wordsOfListing } from '../../../../../core/sharing/trade/catalogue.ts';
 import { termsHash } from '../../../../../core/sharing/trade/terms-of-use.ts';
-import { copyScene } from '../../../../kit/copy-scene.ts';
-import { askOnChain, DAY, makeGrant, setOffer } from '../../../../kit/sale-scene.ts';
-import { codeOf, freshPseudonym, network } from '../../../../kit/services-scene.ts';
+import { copyScene } from '../../../../kit/services/copy-scene.ts';
+import { askOnChain, DAY, makeGrant, setOffer } from '../../../../kit/services/sale-scene.ts';
+import { codeOf, freshPseudonym, network } from '../../../../kit/services/services-scene.ts';
 
 type Scene = Awaited<ReturnType<typeof copyScene>>;
 type Node = Awaited<ReturnType<Scene['addNode']>>;

@@ -22,8 +22,8 @@ import {
   type RecordedDataset,
   recordDataset,
   setOffer,
-} from '../../../../kit/sale-scene.ts';
-import { codeOf, createWorld, freshPseudonym, network, type World } from '../../../../kit/services-scene.ts';
+} from '../../../../kit/services/sale-scene.ts';
+import { codeOf, createWorld, freshPseudonym, network, type World } from '../../../../kit/services/services-scene.ts';
 
 let world: World;
 let trade: MemoryTrade;

@@ -20,7 +20,7 @@ import {
   headerMessage,
   type Trade,
   type World,
-} from '../../../../kit/services-scene.ts';
+} from '../../../../kit/services/services-scene.ts';
 
 describe('a proxy', () => {
   let world: World;

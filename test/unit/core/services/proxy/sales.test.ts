@@ -29,8 +29,8 @@ import type { TradeMarket } from '../../../../../core/sharing/network-file.ts';
 import type { SaleState } from '../../../../../core/sharing/trade/market.ts';
 import { isReceiptOf } from '../../../../../core/sharing/trade/messages.ts';
 import { PREVIEW_BOX_BYTES_MAX } from '../../../../../core/sharing/trade/preview-claim.ts';
-import { manualWorld } from '../../../../kit/manual-world.ts';
-import { pkgNetwork } from '../../../../kit/pkg-network.ts';
+import { manualWorld } from '../../../../kit/runner/manual-world.ts';
+import { pkgNetwork } from '../../../../kit/services/pkg-network.ts';
 import {
   type AskedRequest,
   askOnChain,
@@ -41,8 +41,8 @@ import {
   type RecordedDataset,
   recordDataset,
   setOffer,
-} from '../../../../kit/sale-scene.ts';
-import { codeOf, createWorld, freshPseudonym, network, type World } from '../../../../kit/services-scene.ts';
+} from '../../../../kit/services/sale-scene.ts';
+import { codeOf, createWorld, freshPseudonym, network, type World } from '../../../../kit/services/services-scene.ts';
 
 const receiverIn = ({ address: contract }: TradeMarket, pseudonym: Hex, offerId: bigint) =>
   formatIdentity({ kind: 'receive', chainId: network.chainId, contract, pseudonym, offerId });

@@ -1,6 +1,6 @@
 /**
  * Tests how a proxy stores files on disk, and how it handles an S3 bucket that it cannot use.
- * The tests with real buckets are in test/integration/buckets.long.test.ts.
+ * The tests with real buckets are in test/integration/networks/buckets.long.test.ts.
  */
 import { once } from 'node:events';
 import { createServer } from 'node:http';
@@ -9,7 +9,7 @@ import type { AddressInfo } from 'node:net';
 import { inspect } from 'node:util';
 import { afterAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { bucketOf, moveStorage } from '../../../../../core/services/proxy/storage.ts';
-import { storageScene, storageSuite } from '../../../../kit/storage-suite.ts';
+import { storageScene, storageSuite } from '../../../../kit/services/storage-suite.ts';
 
 const asked: string[] = [];
 const server = createServer((request, response) => {

@@ -11,7 +11,7 @@ import type { Hex } from '../../../../../core/base/bytes.ts';
 import type { PseudonymKeys } from '../../../../../core/crypto/key-derivation.ts';
 import { entityRoles } from '../../../../../core/sharing/chain-reader.ts';
 import { uploadIdOf } from '../../../../../core/sharing/proxy-messages.ts';
-import { codeOf, createWorld, freshPseudonym, type World } from '../../../../kit/services-scene.ts';
+import { codeOf, createWorld, freshPseudonym, type World } from '../../../../kit/services/services-scene.ts';
 
 describe('ciphertext transfers', () => {
   let world: World;

@@ -5,7 +5,7 @@ import { beforeEach, expect, test, vi } from 'vitest';
 import { AppError } from '../../../../../core/base/app-error.ts';
 import { english } from '../../../../../core/base/sentence.ts';
 import type { NextRun, TaskOptions } from '../../../../../core/services/scheduler/task.ts';
-import { testScheduler } from '../../../../kit/scheduler.ts';
+import { testScheduler } from '../../../../kit/runner/scheduler.ts';
 
 const failing = (code: string) => () =>
   Promise.reject(new AppError(code, { what: 'It broke.', consequence: 'Nothing.', remedy: 'Mend it.' }));

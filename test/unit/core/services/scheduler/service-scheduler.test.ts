@@ -3,7 +3,7 @@ import { expect, test, vi } from 'vitest';
 import { AppError } from '../../../../../core/base/app-error.ts';
 import { keepService } from '../../../../../core/services/scheduler/kept-service.ts';
 import { ServiceScheduler } from '../../../../../core/services/scheduler/service-scheduler.ts';
-import { manualWorld } from '../../../../kit/manual-world.ts';
+import { manualWorld } from '../../../../kit/runner/manual-world.ts';
 
 const away = new AppError('CHAIN_UNREACHABLE', { what: 'It is away.', consequence: 'None.', remedy: 'Wait.' });
 

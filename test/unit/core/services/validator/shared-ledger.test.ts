@@ -14,9 +14,9 @@ import { CHECK_AFTER_MS } from '../../../../../core/services/validator/ledger-ch
 import { sharedLedgerFolders } from '../../../../../core/services/validator/ledger-sharing.ts';
 import type { OpenLedger } from '../../../../../core/services/validator/open-ledger.ts';
 import { type LedgerControls, type LedgerUser, ledgerFor } from '../../../../../core/services/validator/shared-ledger.ts';
-import { hashOf, verify } from '../../../../kit/consensus-scene.ts';
-import { append, genesis, openLedger } from '../../../../kit/copied-chain.ts';
-import { testWallet } from '../../../../kit/ledger-network.ts';
+import { hashOf, verify } from '../../../../kit/consensus/consensus-scene.ts';
+import { append, genesis, openLedger } from '../../../../kit/ledger/copied-chain.ts';
+import { testWallet } from '../../../../kit/ledger/ledger-network.ts';
 
 const to: Hex = `0x${'77'.repeat(20)}`;
 const clock = { nowMs: () => 1_800_000_000_000 };

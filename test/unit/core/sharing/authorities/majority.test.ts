@@ -12,7 +12,7 @@ import { noMajority, panelOf } from '../../../../../core/sharing/authorities/pan
 import type { Network } from '../../../../../core/sharing/network-file.ts';
 import type { ApplicationState } from '../../../../../core/sharing/pkg-messages.ts';
 import type { TradeOffer } from '../../../../../core/sharing/trade/market.ts';
-import { paperNetwork, repeated } from '../../../../kit/network-file.ts';
+import { paperNetwork, repeated } from '../../../../kit/networks/network-file.ts';
 
 const HOUR = 3600n;
 const pkg = paperNetwork.pkg.enrolmentAddress;

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { english } from '../../../../../core/base/sentence.ts';
 import { endorsementsIn, keepingWords, type MemberEntry } from '../../../../../core/sharing/authorities/member-lists.ts';
-import { repeated } from '../../../../kit/network-file.ts';
+import { repeated } from '../../../../kit/networks/network-file.ts';
 
 const mia: MemberEntry = { applicantKey: repeated('11', 32), name: 'Mia', contact: 'mia', roles: 1, state: 'admitted' };
 

@@ -5,7 +5,7 @@ import { marketWords } from '../../../../../core/sharing/authorities/call-words.
 import { type FoundingProposal, matchesFounding } from '../../../../../core/sharing/authorities/founding-file.ts';
 import { noContract } from '../../../../../core/sharing/chain.ts';
 import type { Network, TradeMarket } from '../../../../../core/sharing/network-file.ts';
-import { paperNetwork } from '../../../../kit/network-file.ts';
+import { paperNetwork } from '../../../../kit/networks/network-file.ts';
 
 test.each(['account', 'messageKey'])('an operator sees the new %s of a storage node if the proposal changes that value', (field) => {
   const market = (change: object) =>

@@ -2,8 +2,8 @@
 import { expect, test } from 'vitest';
 import type { Hex } from '../../../../../core/base/bytes.ts';
 import { english } from '../../../../../core/base/sentence.ts';
-import { holdsFeed, stateOf, warningsOf } from '../../../../../core/services/member/subscriptions/snapshot.ts';
-import { isSuccessor } from '../../../../../core/services/member/subscriptions/versions.ts';
+import { holdsFeed, stateOf, warningsOf } from '../../../../../core/services/member/buying/subscriptions/snapshot.ts';
+import { isSuccessor } from '../../../../../core/services/member/buying/subscriptions/versions.ts';
 import { isPreviewAsListed, type Promised } from '../../../../../core/sharing/listings/as-listed.ts';
 import {
   isOver,
@@ -21,7 +21,7 @@ import { deliveryOf } from '../../../../../core/sharing/listings/delivery.ts';
 import { FeedBooks, type FeedOffer, type FeedRequest } from '../../../../../core/sharing/listings/feed-books.ts';
 import { BUDGET_MAX, limitsField, limitsIn } from '../../../../../core/sharing/listings/limits.ts';
 import type { Listing } from '../../../../../core/sharing/listings/listing.ts';
-import { seededRandom } from '../../../../kit/seeded-random.ts';
+import { seededRandom } from '../../../../kit/runner/seeded-random.ts';
 
 const DAY = 86_400;
 const id = (byte: string): Hex => `0x${byte.repeat(32)}`;

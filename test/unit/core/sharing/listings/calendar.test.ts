@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { readDaysOff, readShifts, shiftsText } from '../../../../../core/dataset/typed/hours.ts';
 import { fixedCalendar, workingTimes } from '../../../../../core/sharing/listings/calendar.ts';
-import { typedHours } from '../../../../kit/working-hours.ts';
+import { typedHours } from '../../../../kit/feeds/working-hours.ts';
 
 test.each([
   ['monday to friday 7:30 – 16:15', 'Mon-Fri 07:30-16:15'],

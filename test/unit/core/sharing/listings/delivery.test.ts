@@ -1,8 +1,8 @@
 /** Tests the check of a feed's table against the claim in its offer. */
 import { expect, test } from 'vitest';
 import { columnsHash, deliveryIn, deliveryOf, fitsInOffers, matchesDelivery } from '../../../../../core/sharing/listings/delivery.ts';
-import { id, numbers, texts, times } from '../../../../kit/delivered-tables.ts';
-import { type FilledColumn, tableOf } from '../../../../kit/small-table.ts';
+import { id, numbers, texts, times } from '../../../../kit/tables/delivered-tables.ts';
+import { type FilledColumn, tableOf } from '../../../../kit/tables/small-table.ts';
 
 const time = times(0, 3600n, 7199n);
 const heat = numbers('heat', 'Cel', 1, 1n, 2n);

@@ -16,7 +16,7 @@ import {
   signMandate,
 } from '../../../../../core/sharing/listings/share-rules.ts';
 import { isSameCode } from '../../../../../core/sharing/signer-code.ts';
-import { seededRandom } from '../../../../kit/seeded-random.ts';
+import { seededRandom } from '../../../../kit/runner/seeded-random.ts';
 
 const random = seededRandom('shares');
 const account = () => pseudonymKeys(storedSeed(random.bytes(64)), 0).account;

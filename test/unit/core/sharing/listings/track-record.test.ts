@@ -4,7 +4,7 @@ import type { Hex } from '../../../../../core/base/bytes.ts';
 import { calendarOf } from '../../../../../core/sharing/listings/calendar.ts';
 import { trackRecord } from '../../../../../core/sharing/listings/track-record.ts';
 import type { SaleState } from '../../../../../core/sharing/trade/market.ts';
-import { typedHours } from '../../../../kit/working-hours.ts';
+import { typedHours } from '../../../../kit/feeds/working-hours.ts';
 
 const listingId: Hex = `0x${'11'.repeat(32)}`;
 const nowMs = Date.parse('2026-04-10T02:30Z');

@@ -4,7 +4,7 @@ import { issuerAt, unpinnedEndpoints } from '../../../../../core/sharing/network
 import { type NetworkNode, readNetworkFile, signNetworkFile } from '../../../../../core/sharing/network-file.ts';
 import { keepsContracts } from '../../../../../core/sharing/network-succession.ts';
 import { movedContent } from '../../../../../core/sharing/nodes/move.ts';
-import { operatorKey, repeated, tradeNetwork } from '../../../../kit/network-file.ts';
+import { operatorKey, repeated, tradeNetwork } from '../../../../kit/networks/network-file.ts';
 
 function nodeAt(host: string, byte: string, storage: string[] = []): NetworkNode {
   const certificate = `-----BEGIN CERTIFICATE-----\n${btoa(host)}\n-----END CERTIFICATE-----\n`;

@@ -7,7 +7,7 @@ import { planCode, planId } from '../../../../../core/sharing/nodes/plan.ts';
 import { effectsOf, locksOutOlderMembers, sharedContentOf } from '../../../../../core/sharing/nodes/plan-effects.ts';
 import { missingApprovals, nextStep, type PlanState } from '../../../../../core/sharing/nodes/plan-steps.ts';
 import { planWords } from '../../../../../core/sharing/nodes/plan-words.ts';
-import { carryOut, foundedState, type PaperCompany, paperCompany, paperPlan, withContent } from '../../../../kit/plan-scene.ts';
+import { carryOut, foundedState, type PaperCompany, paperCompany, paperPlan, withContent } from '../../../../kit/nodes/plan-scene.ts';
 
 const alder = paperCompany('Alder');
 const birch = paperCompany('Birch');

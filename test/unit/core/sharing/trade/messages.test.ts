@@ -9,7 +9,7 @@ import { expect, test } from 'vitest';
 import type { Hex } from '../../../../../core/base/bytes.ts';
 import { addressOfPrivateKey } from '../../../../../core/crypto/key-derivation.ts';
 import { isReceiptOf, judgementRequestSchema, signReceipt } from '../../../../../core/sharing/trade/messages.ts';
-import { repeated } from '../../../../kit/network-file.ts';
+import { repeated } from '../../../../kit/networks/network-file.ts';
 
 const privateKey = new Uint8Array(32).fill(1);
 const address = addressOfPrivateKey(privateKey);

@@ -5,7 +5,7 @@ import { utf8 } from '../../../../../core/base/bytes.ts';
 import { messageKeyFrom, sealBox } from '../../../../../core/crypto/message-box.ts';
 import { previewHash, previewOf } from '../../../../../core/dataset/table/preview.ts';
 import { bindingClaimIn, claimIn, openPreview, previewLabel } from '../../../../../core/sharing/trade/preview-claim.ts';
-import { tableOf } from '../../../../kit/small-table.ts';
+import { tableOf } from '../../../../kit/tables/small-table.ts';
 
 const key = messageKeyFrom(systemRandom.bytes(32));
 const cells = Array.from({ length: 40 }, (_, row) => BigInt(row));

@@ -9,7 +9,7 @@ import { columnMappingOf } from '../../../../../core/proofs/conditions/column-ma
 import { outlierNotes, statedOutliers } from '../../../../../core/sharing/trade/stated-outliers.ts';
 import { roundingOf } from '../../../../../core/sharing/trade/stated-rounding.ts';
 import { describedOffer, statedIn } from '../../../../../core/sharing/trade/terms-of-use.ts';
-import { textSource } from '../../../../kit/text-source.ts';
+import { textSource } from '../../../../kit/tables/text-source.ts';
 
 const rows = ['1,1.5', '2,-1.8e17', '-9999,2.5', '3,-1.8e17', '4,3.5', ',4.5'].map((cells, hour) => `2026-01-01T0${hour}:00:00Z,${cells}`);
 const source = textSource(['time,secret,level', '1970-01-01T00:00:00Z,2,2.5', ...rows].join('\n'));

@@ -10,7 +10,7 @@ import { decodeRow, encodeRow } from '../../../../../../core/adapters/chain/inde
 import { SharedTexts, sharedTextsSchema } from '../../../../../../core/adapters/chain/index/shared-texts.ts';
 import { toHex } from '../../../../../../core/base/bytes.ts';
 import { monthlyStatements, spanOfMonth, type TradePayment } from '../../../../../../core/sharing/settlement.ts';
-import { feedEvents, feedNetwork, feedOwner } from '../../../../../kit/feed-events.ts';
+import { feedEvents, feedNetwork, feedOwner } from '../../../../../kit/feeds/feed-events.ts';
 
 /** All hours of January, and two days of February. */
 const SALES = 33 * 24;

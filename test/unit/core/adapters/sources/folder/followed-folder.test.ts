@@ -2,8 +2,8 @@
 import { gzipSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
 import { english } from '../../../../../../core/base/sentence.ts';
-import { folderJournal } from '../../../../../kit/folder-journal.ts';
-import { workbookOf, zipOf } from '../../../../../kit/zip.ts';
+import { folderJournal } from '../../../../../kit/sources/folder-journal.ts';
+import { workbookOf, zipOf } from '../../../../../kit/tables/zip.ts';
 
 const ms = (minute: number) => Date.UTC(2025, 2, 16, 8) + minute * 60_000;
 /** Each entry is one minute, and spaces separate its rows. */

@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Message } from '../../../../../../core/dataset/readings/machine-readings.ts';
 import { readUnit } from '../../../../../../core/dataset/units/spelling.ts';
-import { decoding, messageOf, NOW } from '../../../../../kit/decoded.ts';
+import { decoding, messageOf, NOW } from '../../../../../kit/sources/decoded.ts';
 
 const read = (content: unknown, topic = 'm', more: Partial<Message> = {}) => decoding().send(topic, content, more);
 const S = NOW / 1000;

@@ -1,6 +1,6 @@
 /** Tests long lists in messages, with a real journal. */
 import { expect, test } from 'vitest';
-import { messageJournal, minuteMs } from '../../../../../kit/message-journal.ts';
+import { messageJournal, minuteMs } from '../../../../../kit/sources/message-journal.ts';
 
 const count = (length: number) => [...Array(length).keys()];
 const timestamp = minuteMs(0);

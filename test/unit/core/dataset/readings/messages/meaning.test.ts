@@ -2,8 +2,8 @@
 import { describe, expect, test } from 'vitest';
 import { previewOf } from '../../../../../../core/dataset/readings/messages/preview.ts';
 import { isTopicFilter, matchesFilter } from '../../../../../../core/dataset/readings/messages/rules.ts';
-import { decoding, messageOf, NOW } from '../../../../../kit/decoded.ts';
-import { messageJournal, minuteMs } from '../../../../../kit/message-journal.ts';
+import { decoding, messageOf, NOW } from '../../../../../kit/sources/decoded.ts';
+import { messageJournal, minuteMs } from '../../../../../kit/sources/message-journal.ts';
 
 const T = (minute: number) => new Date(minuteMs(minute)).toISOString();
 const S = (minute: number) => minuteMs(minute) / 1000;

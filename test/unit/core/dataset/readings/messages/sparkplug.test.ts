@@ -2,8 +2,8 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { ChangeSink, Message } from '../../../../../../core/dataset/readings/machine-readings.ts';
-import { decoding, NOW } from '../../../../../kit/decoded.ts';
-import { quality, sparkplug, types, unit } from '../../../../../kit/sparkplug.ts';
+import { decoding, NOW } from '../../../../../kit/sources/decoded.ts';
+import { quality, sparkplug, types, unit } from '../../../../../kit/sources/sparkplug.ts';
 
 const session = (long: number) => ({ name: 'bdSeq', datatype: types.uint64, long });
 const heat = { name: 'heat', alias: 1, datatype: types.float, float: 21.3, ...unit('°C') };

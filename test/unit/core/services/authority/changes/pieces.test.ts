@@ -9,7 +9,7 @@ import { EXIT_DELAY_MS } from '../../../../../../core/services/authority/keeper/
 import { PENDING_SHARES_MAX } from '../../../../../../core/services/authority/keeper/shares.ts';
 import { documentId, rounds, signPiece } from '../../../../../../core/sharing/authorities/changes/document.ts';
 import { driveAttempt } from '../../../../../../core/sharing/authorities/changes/driver.ts';
-import { ChangeScene, engine, storedShares } from '../../../../../kit/change-scene.ts';
+import { ChangeScene, engine, storedShares } from '../../../../../kit/services/change-scene.ts';
 
 async function sceneWith(founders: number) {
   const scene = new ChangeScene('pieces');

@@ -9,7 +9,7 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { HomeStore } from '../../../../../../core/adapters/home/home-store.ts';
 import type { Hex } from '../../../../../../core/base/bytes.ts';
 import { type RunningKeeper, startKeeper } from '../../../../../../core/services/authority/keeper/keeper-client.ts';
-import { sharesIn } from '../../../../../kit/stored-shares.ts';
+import { sharesIn } from '../../../../../kit/services/stored-shares.ts';
 
 const lock = { key: new Uint8Array(32).fill(7) };
 const stateWith = (changes: number, shares: Hex) => ({ changes, shares, accounts: [], threshold: 1, networkFile: null, blockSeconds: 0 });

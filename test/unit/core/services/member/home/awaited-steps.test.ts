@@ -6,7 +6,7 @@ import { awaitedSteps } from '../../../../../../core/services/member/home/awaite
 import { datasetDocument } from '../../../../../../core/sharing/dataset-record.ts';
 import { requestDocument } from '../../../../../../core/sharing/trade/request-workflow.ts';
 import { requirementDocumentName } from '../../../../../../core/version-1/requirement-workflow.ts';
-import { MemoryDocuments } from '../../../../../kit/services-scene.ts';
+import { MemoryDocuments } from '../../../../../kit/services/services-scene.ts';
 
 const id: Hex = `0x${'ab'.repeat(32)}`;
 

@@ -7,8 +7,8 @@ import type { AuthorityBase } from '../../../../../../core/services/authority/co
 import { proposalCode, termsOf } from '../../../../../../core/sharing/authorities/changes/document.ts';
 import { changeWords, contentWithList, nextList, requireOnlyListChanged } from '../../../../../../core/sharing/authorities/changes/list.ts';
 import { type AuthorityCard, readNetworkFile, signNetworkFile } from '../../../../../../core/sharing/network-file.ts';
-import { ChangeScene } from '../../../../../kit/change-scene.ts';
-import { operatorKey } from '../../../../../kit/network-file.ts';
+import { operatorKey } from '../../../../../kit/networks/network-file.ts';
+import { ChangeScene } from '../../../../../kit/services/change-scene.ts';
 
 const scene = new ChangeScene('list');
 const newCard = async () => (await scene.newCompany()).card;

@@ -21,8 +21,8 @@ import { checkDeal } from '../../../../../../core/crypto/sealed-shares.ts';
 import { type Attempt, documentId, type Piece, rounds, signPiece } from '../../../../../../core/sharing/authorities/changes/document.ts';
 import { driveAttempt } from '../../../../../../core/sharing/authorities/changes/driver.ts';
 import { ChangeRounds } from '../../../../../../core/sharing/authorities/changes/rounds.ts';
-import { ChangeScene, engine } from '../../../../../kit/change-scene.ts';
-import { repeated } from '../../../../../kit/network-file.ts';
+import { repeated } from '../../../../../kit/networks/network-file.ts';
+import { ChangeScene, engine } from '../../../../../kit/services/change-scene.ts';
 
 const scene = new ChangeScene('rounds');
 const a = await scene.newCompany();

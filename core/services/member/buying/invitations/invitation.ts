@@ -1,0 +1,347 @@
+/** One accepted invitation at work: it waits for the membership, orders or subscribes, and notices the end of its share. */
+import { mkdir } from 'node:fs/promises';
+import { dirname, extname, join } from 'node:path';
+import { writing } from '../../../../adapters/system/atomic-file.ts';
+import { AppError } from '../../../../base/app-error.ts';
+import type { Hex } from '../../../../base/bytes.ts';
+import { say } from '../../../../base/sentence.ts';
+import { plainFileName } from '../../../../base/visible-text.ts';
+import { exportFormats } from '../../../../dataset/table/exported.ts';
+import type { InvitationView, ShareDeliveryView } from '../../../../operations/shares.ts';
+import { OPEN_END_MS } from '../../../../operations/subscriptions.ts';
+import type { ChainChanges } from '../../../../sharing/chain-index.ts';
+import { entityRoles } from '../../../../sharing/chain-reader.ts';
+import { limitsOf, openOffers } from '../../../../sharing/listings/buyer-rules.ts';
+import { linkOf } from '../../../../sharing/listings/link.ts';
+import { confirmationIn, hasShareEnded, partnerCode, principalOf } from '../../../../sharing/listings/share-rules.ts';
+import type { CallContext } from '../../../hosting/link.ts';
+import type { Task } from '../../../scheduler/task.ts';
+import {
+  confirmationOf,
+  type InvitationRecord,
+  invitationDocument,
+  invitationRecordSchema,
+} from '../../market/catalogue/accepted-invitations.ts';
+import { termsView } from '../../market/catalogue/handlers.ts';
+import { readListing } from '../../market/catalogue/read-listings.ts';
+import { shortageOf } from '../../market/share-coins.ts';
+import {
+  allDelivered,
+  endOfFeed,
+  failed,
+  type PartnerFacts,
+  partnerDelivery,
+  refunded,
+  takenByOther,
+  unknown,
+} from '../../market/share-delivery.ts';
+import { enrolFirst } from '../../membership/identity/renewal.ts';
+import { confirmedNames } from '../../membership/names/directory.ts';
+import { privateLabel } from '../../membership/names/private-names.ts';
+import { shareError } from '../../selling/shares/choice.ts';
+import { type Member, whileOnline } from '../../work/member.ts';
+import { awaitsApproval } from '../orders/order.ts';
+import type { OpenOrders } from '../orders/orders.ts';
+import { exportReceived } from '../purchases/purchases.ts';
+import { subscriptionSubject } from '../subscriptions/health.ts';
+import { stateOf } from '../subscriptions/snapshot.ts';
+import type { OpenSubscriptions } from '../subscriptions/subscriptions.ts';
+
+export interface Buying {
+  readonly orders: OpenOrders;
+  readonly subscriptions: OpenSubscriptions;
+}
+
+interface Progress extends Partial<InvitationView>, Partial<Pick<PartnerFacts, 'offer' | 'refusal'>> {
+  readonly state: InvitationView['state'];
+}
+
+const PAUSE_MS = { joining: 3000, unconfirmed: 15_000, running: 60_000, machine: 10 * 60_000, over: 10 * 60_000 };
+
+export const isOver = ({ state }: Progress): boolean => ['delivered', 'ended', 'stopped'].includes(state);
+
+export class Invitation {
+  record: InvitationRecord;
+  readonly task: Task;
+  readonly #member: Member;
+  readonly #buying: Buying;
+  #readAtMs = 0;
+  #shown = '';
+  /** Checking a mandate takes milliseconds, and a fleet's page shows many codes. */
+  #code: string | undefined;
+
+  constructor(member: Member, buying: Buying, record: InvitationRecord) {
+    this.#member = member;
+    this.#buying = buying;
+    this.record = record;
+    this.task = member.scheduler.add({
+      name: `invitation ${record.share.shareId}`,
+      run: (signal) => this.round({ signal, onProgress: () => undefined }),
+      topics: ['shares'],
+      notice: { about: this.#about, title: say`A share cannot go on` },
+    });
+  }
+
+  get buyer(): Hex {
+    return this.#member.participant.keysOf(this.record.pseudonymIndex).account.address;
+  }
+
+  get code(): string {
+    this.#code ??= partnerCode(this.record.share.key, this.#claimant);
+    return this.#code;
+  }
+
+  get #claimant(): Hex {
+    const { key, mandate } = this.record.share;
+    return principalOf(key, this.buyer, mandate?.signature);
+  }
+
+  isAffectedBy(changes: ChainChanges): boolean {
+    return this.#subscription?.isAffectedBy(changes) ?? (changes.everything || changes.accounts.has(this.buyer));
+  }
+
+  /** Run it under the task's mutex. */
+  async save(change: Partial<InvitationRecord>): Promise<void> {
+    const record = { ...this.record, ...change };
+    await this.#member.participant.documents.save(invitationDocument(record.share.shareId), invitationRecordSchema, record);
+    this.record = record;
+    this.#code = undefined;
+    this.#member.changed('shares');
+  }
+
+  async view(): Promise<InvitationView> {
+    const { participant } = this.#member;
+    const { share, askedWith, savedAs, destination, isEnded } = this.record;
+    const { shareId, kind, title, price, fromMs, untilMs, owner } = share;
+    const { offer = null, refusal = null, ...progress } = await participant.index.reading(() => this.#progress(), { orOld: true });
+    const isConfirmed = this.record.isConfirmed === true || offer !== null || (progress.delivered ?? 0) > 0;
+    const obstacle = this.task.blockingError ?? progress.obstacle ?? null;
+    const isRunning = askedWith !== null && !isEnded && !isOver(progress);
+    const isTaken = this.record.hasOtherPartner === true && !isConfirmed && !isEnded;
+    const outcome = isEnded ? null : (progress.delivery ?? null);
+    const readDelivery = () => (isRunning ? this.#delivery({ isConfirmed, offer, refusal, obstacle }, progress.price ?? price) : outcome);
+    const [name = null] = await confirmedNames(participant, { addresses: [owner] });
+    return {
+      shareId,
+      inDelegate: participant.delegate !== undefined,
+      listingId: share.listingId,
+      kind,
+      title,
+      price,
+      periodSeconds: share.periodSeconds,
+      fromMs,
+      untilMs,
+      owner: { address: owner, name },
+      ownerLabel: await privateLabel(participant, owner),
+      terms: termsView(share.terms),
+      code: askedWith && this.code,
+      offerId: null,
+      subscriptionId: null,
+      delivered: 0,
+      into: savedAs ?? destination.path ?? null,
+      ...progress,
+      state: isEnded ? 'ended' : progress.state,
+      isConfirmed,
+      delivery: isTaken ? takenByOther : await readDelivery(),
+      obstacle,
+    };
+  }
+
+  #delivery(facts: Omit<PartnerFacts, 'isOffline' | 'health'>, price: string): Promise<ShareDeliveryView> {
+    const { participant } = this.#member;
+    const subscription = this.#subscription;
+    const read = async () => {
+      const health = subscription && (await subscriptionSubject(this.#member, subscription).examine(participant.clock.nowMs()));
+      return partnerDelivery(
+        { ...facts, health: health ?? null, isOffline: participant.connection.view().chain.state !== 'working' },
+        {
+          owner: () => shortageOf(participant, 'owner', this.record.share.owner, price),
+          partner: () => shortageOf(participant, 'partner', this.buyer, price),
+        },
+      );
+    };
+    return whileOnline(read, unknown);
+  }
+
+  /** Takes the next steps, and returns the pause before the next round. */
+  async round(caller: CallContext): Promise<number | null> {
+    const { participant, changed, throttles } = this.#member;
+    if (!(await this.#isMember())) return PAUSE_MS.joining;
+    const isStale = Math.abs(participant.clock.nowMs() - this.#readAtMs) >= this.#pauseMs;
+    if (caller.isCommand || this.record.askedWith === null) await this.refresh();
+    else if (isStale) await throttles.listings(caller.signal, () => this.refresh());
+    if (this.record.isEnded) await this.stop(caller);
+    else if (await this.#shouldAsk()) await this.#ask(caller);
+    const order = this.#order;
+    if (order !== undefined && !order.task.isActive && !this.task.isActive) await order.task.mutex(() => order.round(caller));
+    const progress = await this.#progress();
+    if (progress.offerId) await this.#writeDataset(progress.offerId, caller);
+    const shown = `${progress.state} ${progress.delivered}`;
+    if (shown !== this.#shown) changed('shares');
+    this.#shown = shown;
+    if (this.record.isEnded) return null;
+    return isOver(progress) ? PAUSE_MS.over : this.#pauseMs;
+  }
+
+  /** Reads the signed listing, which overrules the file. Run it under the task's mutex. */
+  async refresh(): Promise<void> {
+    const { participant, host } = this.#member;
+    const { share, isEnded } = this.record;
+    if (isEnded || participant.pseudonyms.length === 0) return;
+    const { listing, owner } = await readListing(participant, linkOf(share));
+    this.#readAtMs = participant.clock.nowMs();
+    const isSameKind = share.kind === 'dataset' ? listing.feed === null : listing.feed?.cadence.periodSeconds === share.periodSeconds;
+    if (!listing.partnersOnly || owner !== share.owner || !isSameKind)
+      throw shareError(
+        'INVITATION_FALSE',
+        say`The invitation differs from what its owner has signed.`,
+        say`Ask the owner to send it again.`,
+      );
+    const { title, price, terms } = listing;
+    if (title !== share.title || price !== share.price || terms !== share.terms)
+      await this.save({ share: { ...share, title, price, terms } });
+    if (!hasShareEnded(listing, share.shareId)) {
+      const confirmation = confirmationIn(listing, share.key, this.#claimant);
+      if (confirmation !== confirmationOf(this.record))
+        await this.save({ isConfirmed: confirmation === 'own', hasOtherPartner: confirmation === 'other' });
+      return;
+    }
+    await this.save({ isEnded: true });
+    const name = (await privateLabel(participant, owner)) ?? say`The owner`;
+    host.notify('notice', {
+      about: this.#about,
+      title: say`${name} has ended the share "${title}"`,
+      body: say`No data arrives from now on. You keep any data that was delivered to you.`,
+    });
+  }
+
+  /** Closes the requests. A purchase that has begun still finishes. */
+  async stop(caller: CallContext): Promise<void> {
+    const { orders, subscriptions } = this.#buying;
+    const { askedWith } = this.record;
+    if (askedWith === null || isOver(await this.#progress())) return;
+    if (this.#order !== undefined) await orders.handlers['order.cancel']({ requestId: askedWith }, caller);
+    else await subscriptions.handlers['subscription.stop']({ subscriptionId: askedWith }, caller);
+  }
+
+  get #about() {
+    return { kind: 'share', id: this.record.share.shareId, side: 'consumer' } as const;
+  }
+
+  get #order() {
+    const { askedWith } = this.record;
+    return askedWith === null ? undefined : this.#buying.orders.find(askedWith);
+  }
+
+  get #subscription() {
+    const { askedWith } = this.record;
+    return this.#buying.subscriptions.all.find(({ subscriptionId }) => subscriptionId === askedWith);
+  }
+
+  /** The machines of a fleet can be hundreds, so they read their listings less often. */
+  get #pauseMs(): number {
+    if (this.#subscription?.record.fleet !== undefined) return PAUSE_MS.machine;
+    return confirmationOf(this.record) !== 'none' || !this.#shown.startsWith('waiting') ? PAUSE_MS.running : PAUSE_MS.unconfirmed;
+  }
+
+  /** A running program enrols by itself. A single command does it here. */
+  async #isMember(): Promise<boolean> {
+    const { participant } = this.#member;
+    if (participant.pseudonyms.length > 0) return true;
+    if (this.task.isActive) return false;
+    const { state } = await participant.membership.application();
+    if (state === 'pending') return false;
+    if (state !== 'approved')
+      throw new AppError('INVITATION_NEEDS_MEMBERSHIP', {
+        what: 'The network has refused or revoked your membership.',
+        consequence: 'The invitation is stored, but no data arrives.',
+        remedy: 'Ask the operator of the network for the reason.',
+      });
+    await enrolFirst(this.#member);
+    return true;
+  }
+
+  async #shouldAsk(): Promise<boolean> {
+    const isUnasked = this.record.askedWith === null || (await this.#order?.view())?.state === 'lapsed';
+    return isUnasked && (await this.#readiness()) === 'waiting';
+  }
+
+  /** Says what is missing before the home can ask. */
+  async #readiness(): Promise<InvitationView['state']> {
+    const { pseudonyms, chain, applied } = this.#member.participant;
+    const { share, consent, viaDelegate } = this.record;
+    if (pseudonyms.length === 0) return 'joining';
+    const roles = (await whileOnline(() => chain.entity(this.buyer), null))?.roles ?? applied.roles;
+    if ((roles & entityRoles.consumer) === 0) return 'needs-role';
+    const hasBudget = share.kind === 'dataset' || BigInt(consent.budget ?? 0) >= BigInt(share.price);
+    if (share.price !== '0' && (share.price !== consent.price || !hasBudget)) return 'needs-consent';
+    if (share.terms !== null && share.terms !== consent.terms) return 'needs-consent';
+    return viaDelegate ? 'needs-delegate' : 'waiting';
+  }
+
+  /** After a crash, both operations return what they have made before. */
+  async #ask(caller: CallContext): Promise<void> {
+    const { orders, subscriptions } = this.#buying;
+    const { share, consent, pseudonymIndex, destination } = this.record;
+    const accepted = { listing: linkOf(share), price: share.price, terms: consent.terms, pseudonymIndex };
+    if (share.kind === 'dataset') {
+      const { requestId } = await orders.handlers['order.place']({ ...accepted, waitSeconds: 0 }, caller);
+      return this.save({ askedWith: requestId as Hex });
+    }
+    const limits = { fromMs: share.fromMs ?? 0, untilMs: Math.min(share.untilMs ?? Infinity, OPEN_END_MS), budget: consent.budget };
+    const table = subscriptions.fleets.destinationOf(share.listingId) === undefined ? destination : {};
+    const asked = { ...accepted, ...limits, ...table, payAgain: share.price === '0' };
+    const { subscriptionId } = await subscriptions.handlers['subscription.add'](asked, caller);
+    // From here on, only the subscription says what to delete. A later acceptance must not bring an old limit back.
+    await this.save({ askedWith: subscriptionId as Hex, destination: { ...destination, keepDays: undefined } });
+  }
+
+  async #progress(): Promise<Progress> {
+    const { askedWith } = this.record;
+    if (askedWith === null) return { state: await this.#readiness() };
+    const order = await this.#order?.view();
+    if (order !== undefined) {
+      const { state, offerId, reason, obstacle } = order;
+      if (state === 'paid' && reason !== null) return { state: 'delivered', delivered: 1, delivery: failed(reason), obstacle };
+      if (state === 'paid') return { state: 'delivered', delivered: 1, offerId, delivery: allDelivered, obstacle };
+      if (state === 'refunded') return { state: 'stopped', delivery: refunded };
+      if (state === 'cancelled') return { state: 'stopped' };
+      const refusal = reason === awaitsApproval ? null : reason;
+      if (state === 'buying') return { state: 'receiving', offer: offerId === null ? 'open' : 'sold', refusal, obstacle };
+      return { state: 'waiting', refusal, obstacle };
+    }
+    const subscription = this.#subscription;
+    if (subscription === undefined) return { state: 'stopped' };
+    const snapshot = await subscription.snapshot();
+    const delivered = snapshot.books.paidCount(askedWith);
+    const { into, listing } = subscription.record;
+    const facts = { subscriptionId: askedWith, delivered, into, price: listing.price, obstacle: subscription.task.blockingError };
+    const state = stateOf(snapshot);
+    if (state === 'stopped') return { ...facts, state };
+    if (state === 'ended') {
+      const { isOwnerRevoked, books } = snapshot;
+      const delivery = endOfFeed({ isOwnerRevoked, hasLastPeriod: books.paidFor(limitsOf(snapshot).last) !== undefined });
+      return { ...facts, state: delivered > 0 ? 'delivered' : 'stopped', delivery };
+    }
+    const sold = snapshot.books.unpaidOf(askedWith).some((offer) => offer.state === 'sold') ? 'sold' : null;
+    return { ...facts, state: delivered > 0 ? 'receiving' : 'waiting', offer: openOffers(snapshot).length > 0 ? 'open' : sold };
+  }
+
+  /** A path without the ending of a format is a folder. The owner chose the title, so no file is replaced. */
+  async #writeDataset(offerId: string, { signal }: CallContext): Promise<void> {
+    const { destination, savedAs, share } = this.record;
+    const { path: into } = destination;
+    if (into === undefined || savedAs !== null) return;
+    const format = exportFormats.find((each) => `.${each}` === extname(into).toLowerCase());
+    const name = plainFileName(share.title).replace(/\.(csv|xlsx|parquet)$/i, '') || 'data';
+    const path = format === undefined ? join(into, `${name}.csv`) : into;
+    await writing(path, () => mkdir(dirname(path), { recursive: true }));
+    await exportReceived(
+      this.#member.participant,
+      offerId,
+      { path, format: format ?? 'csv', replaces: false, forPeople: true },
+      { signal },
+    );
+    await this.save({ savedAs: path });
+  }
+}

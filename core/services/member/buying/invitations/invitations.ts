@@ -1,0 +1,250 @@
+/** Handles the partner's operations on shares, and keeps the accepted invitations going (docs/spec/shares.md). */
+import { isDeepStrictEqual } from 'node:util';
+import { isAppError } from '../../../../base/app-error.ts';
+import type { Hex } from '../../../../base/bytes.ts';
+import { say } from '../../../../base/sentence.ts';
+import { createQueue, mapConcurrently } from '../../../../base/task-queue.ts';
+import { requireLocalPath } from '../../../../operations/destination.ts';
+import type { InvitationView } from '../../../../operations/shares.ts';
+import type { RequestOf } from '../../../../operations/table.ts';
+import { type InvitedShare, invitationText, readInvitation } from '../../../../sharing/listings/invitation.ts';
+import { principalOf, signMandate } from '../../../../sharing/listings/share-rules.ts';
+import { readNetworkFile } from '../../../../sharing/network-file.ts';
+import type { CallContext } from '../../../hosting/link.ts';
+import { viewOfError } from '../../../hosting/link.ts';
+import {
+  confirmationOf,
+  type InvitationRecord,
+  invitationDocument,
+  invitationRecords,
+} from '../../market/catalogue/accepted-invitations.ts';
+import { delegatesIn, predecessorsIn } from '../../membership/delegates/records.ts';
+import { rememberSender, unconfirmedNames } from '../../membership/names/private-names.ts';
+import { findShare, shareError } from '../../selling/shares/choice.ts';
+import { networkTextOf } from '../../selling/shares/invitation-file.ts';
+import type { Part } from '../../work/feature.ts';
+import type { Handlers, Member } from '../../work/member.ts';
+import { type Buying, Invitation, isOver } from './invitation.ts';
+
+type Acceptance = RequestOf<'invitation.accept'>;
+type Consent = InvitationRecord['consent'];
+
+export interface OpenInvitations extends Part<'invitation.'> {
+  /** Returns null unless an invitation has made this subscription, and the owner may still need its code. */
+  codeOf(subscriptionId: Hex): string | null;
+  /** Does `invitation.remove` for all invitations to a listing. */
+  leave(listingId: Hex, caller: CallContext): Promise<void>;
+}
+
+export async function openInvitations(member: Member, buying: Buying): Promise<OpenInvitations> {
+  return new Invitations(member, buying, await invitationRecords(member.participant));
+}
+
+class Invitations implements OpenInvitations {
+  readonly #member: Member;
+  readonly #buying: Buying;
+  /** Newest first. */
+  #all: readonly Invitation[];
+  readonly #changing = createQueue();
+  #hasBegun = false;
+
+  constructor(member: Member, buying: Buying, records: readonly InvitationRecord[]) {
+    this.#member = member;
+    this.#buying = buying;
+    this.#all = records.map((record) => new Invitation(member, buying, record));
+  }
+
+  readonly handlers: Handlers<'invitation.'> = {
+    'invitation.accept': async (asked, caller) => this.#advance(await this.#changing(() => this.#store(asked, caller)), caller),
+    'invitation.consent': async (asked, caller) => {
+      const invitation = this.#named(asked.shareId);
+      await invitation.task.mutex(() => invitation.save({ consent: consentOf(asked, invitation.record.consent) }));
+      return this.#advance(invitation, caller);
+    },
+    'invitation.handOver': ({ shareId, delegate }) => this.#handOver(this.#named(shareId).record, delegate as Hex),
+    'invitation.list': (asked, { isCommand }) =>
+      mapConcurrently(this.#listed(asked), 4, (each) => (isCommand ? refreshedView(each) : each.view())),
+    'invitation.remove': async ({ shareId }, caller) => {
+      await this.#changing(() => this.#remove(this.#named(shareId), caller));
+      return {};
+    },
+  };
+
+  begin(): void {
+    this.#hasBegun = true;
+    this.#member.participant.index.onChange((changes) => {
+      for (const invitation of this.#all)
+        if (invitation.task.blockingError === null && invitation.isAffectedBy(changes)) invitation.task.wake();
+    });
+    for (const { task } of this.#all) task.start();
+  }
+
+  codeOf(subscriptionId: Hex): string | null {
+    return this.#all.find(({ record }) => record.askedWith === subscriptionId && confirmationOf(record) === 'none')?.code ?? null;
+  }
+
+  #listed({ shareId, withoutFleets }: RequestOf<'invitation.list'>): Invitation[] {
+    const { fleets } = this.#buying.subscriptions;
+    return this.#all.filter(({ record: { share, askedWith } }) => {
+      if (withoutFleets && askedWith !== null && fleets.destinationOf(share.listingId) !== undefined) return false;
+      return shareId === undefined || shareId === share.shareId;
+    });
+  }
+
+  leave(listingId: Hex, caller: CallContext): Promise<void> {
+    return this.#changing(async () => {
+      for (const invitation of this.#all) if (invitation.record.share.listingId === listingId) await this.#remove(invitation, caller);
+    });
+  }
+
+  #named(typed: string): Invitation {
+    return findShare(this.#all, typed, ({ record: { share, isEnded } }) => ({ shareId: share.shareId, label: share.title, isEnded }));
+  }
+
+  async #advance(invitation: Invitation, caller: CallContext): Promise<InvitationView> {
+    const { task } = invitation;
+    if (this.#hasBegun) task.resume();
+    await task
+      .runNow(() => invitation.round(caller))
+      .catch((error: unknown) => {
+        // The invitation is stored and goes on, so its view shows the error.
+        if (!isAppError(error) || caller.signal.aborted) throw error;
+      });
+    return invitation.view();
+  }
+
+  async #store(asked: Acceptance, caller: CallContext): Promise<Invitation> {
+    const share = this.#checked(asked);
+    await this.#requireOwnMandate(share);
+    const known = this.#all.find(({ record }) => record.share.shareId === share.shareId);
+    if (known?.record.isEnded) return known;
+    const rivals = this.#all.filter((other) => other !== known && other.record.share.listingId === share.listingId);
+    for (const rival of rivals) {
+      if (!isOver(await refreshedView(rival))) throw acceptedAlready(rival);
+      await rival.task.mutex(() => rival.stop(caller));
+    }
+    const { path, compact, bucket, keepDays, viaDelegate = false, pseudonymIndex = known?.record.pseudonymIndex ?? 0 } = asked;
+    const table = path === undefined ? (known?.record.destination ?? {}) : { path, compact, bucket };
+    const record: InvitationRecord = {
+      version: 1,
+      number: (this.#all[0]?.record.number ?? 0) + 1,
+      share,
+      consent: consentOf(asked, known?.record.share.listingId === share.listingId ? known.record.consent : {}),
+      pseudonymIndex,
+      viaDelegate,
+      destination: keepDays === undefined ? table : { ...table, keepDays },
+      askedWith: null,
+      savedAs: null,
+      isEnded: false,
+    };
+    await this.#member.participant.membership.noteShares();
+    await rememberSender(this.#member.participant, share.owner, readInvitation(asked.invitation).from ?? '');
+    const invitation = known ?? new Invitation(this.#member, this.#buying, record);
+    await invitation.task.mutex(() => this.#update(invitation, record, caller));
+    this.#all = [...new Set([invitation, ...this.#all])].sort((left, right) => right.record.number - left.record.number);
+    return invitation;
+  }
+
+  /** An invitation that has asked keeps its request, and can only get another destination. */
+  async #update(invitation: Invitation, next: InvitationRecord, caller: CallContext): Promise<void> {
+    const { askedWith, share, pseudonymIndex, destination } = invitation.record;
+    if (askedWith === null || (await invitation.view()).state === 'stopped') return invitation.save(next);
+    const isSame = next.share.key === share.key && next.share.mandate?.signature === share.mandate?.signature;
+    if (!isSame || next.pseudonymIndex !== pseudonymIndex) throw acceptedAlready(invitation);
+    const { keepDays, ...table } = next.destination;
+    const isChanged = table.path !== destination.path || !isDeepStrictEqual(table.bucket, destination.bucket);
+    if (share.kind === 'feed' && (isChanged || keepDays !== undefined))
+      await this.#buying.subscriptions.handlers['subscription.into'](
+        { subscriptionId: askedWith, keepDays, ...(isChanged && table) },
+        caller,
+      );
+    if (isChanged) await invitation.save({ destination: table, savedAs: null });
+  }
+
+  #checked({ invitation, path, keepDays, pseudonymIndex = 0 }: Acceptance): InvitedShare {
+    const { network: own, pseudonyms, keysOf } = this.#member.participant;
+    const { share, network: text } = readInvitation(invitation);
+    const { network } = readNetworkFile(text);
+    if (network.chain.chainId !== own.chain.chainId || network.contracts.entityRegistry !== own.contracts.entityRegistry)
+      throw shareError(
+        'INVITATION_OTHER_NETWORK',
+        say`This invitation is for another network, "${network.name}".`,
+        say`Accept it with a new home or profile, which then joins that network.`,
+      );
+    if (pseudonyms.some(({ address }) => address === share.owner))
+      throw shareError('INVITATION_OWN', say`This is your own invitation.`, say`Send the file to your partner.`);
+    if (pseudonymIndex > 0 && !pseudonyms.some(({ index }) => index === pseudonymIndex))
+      throw shareError('SHARE_INVALID', say`The pseudonym ${pseudonymIndex} is not enrolled.`);
+    if (share.mandate !== undefined && share.mandate.delegate !== keysOf(pseudonymIndex).account.address)
+      throw shareError(
+        'INVITATION_OF_DELEGATE',
+        say`This invitation is signed for the delegate ${share.mandate.delegate}.`,
+        say`Accept it in the home of that delegate.`,
+      );
+    if (share.kind === 'dataset' && keepDays) throw shareError('SHARE_INVALID', say`Days to keep are only for a feed.`);
+    if (share.kind === 'dataset' && path !== undefined) requireLocalPath(path);
+    return share;
+  }
+
+  /** With a stranger's mandate, this home would show the stranger's code, and the owner would confirm the stranger. */
+  async #requireOwnMandate({ key, mandate }: InvitedShare): Promise<void> {
+    if (mandate === undefined) return;
+    const { documents, delegate } = this.#member.participant;
+    // A delegate of 0.1.0 knows only its payout address, which by default is its funder.
+    const [funder = delegate?.payout] = await predecessorsIn(documents);
+    if (principalOf(key, mandate.delegate, mandate.signature) === funder) return;
+    throw shareError(
+      'INVITATION_FALSE',
+      say`This invitation would ask for the data in somebody else's name.`,
+      say`Ask the owner to send it again.`,
+    );
+  }
+
+  /** The delegate's funder signs, because the delegate knows no other pseudonym of its member. */
+  async #handOver({ share, consent, destination }: InvitationRecord, delegate: Hex) {
+    const { participant } = this.#member;
+    const record = (await delegatesIn(participant.documents)).find(({ address, state }) => address === delegate && state === 'working');
+    if (record === undefined) throw shareError('SHARE_INVALID', say`You have no working delegate with the address ${delegate}.`);
+    const signature = signMandate(participant.keysOf(record.pseudonymIndex).account, share.key, delegate);
+    const from = (await unconfirmedNames(participant)).get(share.owner);
+    const invitation = invitationText({ ...share, mandate: { delegate, signature } }, await networkTextOf(participant), { from });
+    return { invitation, ...consent, ...destination };
+  }
+
+  async #remove(invitation: Invitation, caller: CallContext): Promise<void> {
+    const { task, record } = invitation;
+    await task.mutex(async () => {
+      await invitation.stop(caller);
+      task.pause();
+    });
+    await task.stop();
+    await this.#member.participant.documents.remove(invitationDocument(record.share.shareId));
+    this.#all = this.#all.filter((other) => other !== invitation);
+    this.#member.changed('shares');
+  }
+}
+
+function consentOf(asked: Consent, earlier: Consent): Consent {
+  const { price = earlier.price, terms = earlier.terms, budget = earlier.budget } = asked;
+  return { price, terms, budget };
+}
+
+/** Asks the storage nodes whether the share has ended. */
+async function refreshedView(invitation: Invitation): Promise<InvitationView> {
+  try {
+    await invitation.task.mutex(() => invitation.refresh());
+  } catch (error) {
+    if (!isAppError(error)) throw error;
+    return { ...(await invitation.view()), obstacle: viewOfError(error) };
+  }
+  if (invitation.record.isEnded) invitation.task.wake();
+  return invitation.view();
+}
+
+function acceptedAlready({ record }: Invitation) {
+  return shareError(
+    'INVITATION_EXISTS',
+    say`You have asked for this data already, with another invitation or pseudonym: ${record.share.shareId}.`,
+    say`Leave that share first.`,
+  );
+}

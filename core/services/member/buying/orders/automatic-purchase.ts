@@ -1,0 +1,77 @@
+/** The steps of a purchase that an order or a subscription takes by itself. Each runs as a job of the agenda. */
+
+import { finalNonce } from '../../../../adapters/chain/final-nonce.ts';
+import { hasReceived } from '../../../../adapters/datasets/received-files.ts';
+import { AppError, isAppError } from '../../../../base/app-error.ts';
+import type { Hex } from '../../../../base/bytes.ts';
+import { type LocalizedText, say } from '../../../../base/sentence.ts';
+import type { Guard } from '../../../../sharing/outbox.ts';
+import { isServed } from '../../../../sharing/trade/market.ts';
+import { type BoughtWork, type BuyingRule, boughtDocument } from '../../../../sharing/trade/purchase-workflow.ts';
+import type { ReadingHome } from '../../home/ports.ts';
+import type { Member } from '../../work/member.ts';
+import type { Caller } from '../../work/progress.ts';
+import { boughtNamed } from '../purchases/purchases.ts';
+
+/** B9: returns a guard that asks `refusal` only after the index holds every transaction below the nonce. */
+export function guardOf({ participant }: Member, account: Hex, signal: AbortSignal, refusal: () => Promise<LocalizedText | null>): Guard {
+  return async () => {
+    const nonce = await finalNonce(participant.index, account, signal);
+    const what = await refusal();
+    if (what === null) return nonce;
+    throw new AppError('RULE_OBJECTS', { what, consequence: 'Nothing was sent.', remedy: 'You need not do anything.' });
+  };
+}
+
+/** A refusal of a guard is no failure: the chain has moved on, and the next round decides again. */
+export function unlessObjected(error: unknown): void {
+  if (!isAppError(error, 'RULE_OBJECTS')) throw error;
+}
+
+/** Receives and checks a purchase, and confirms it if it passes. Buys only with a `rule`. */
+export function runPurchase({ agenda }: Member, offerId: string, caller: Caller, rule?: BuyingRule): Promise<void> {
+  // As for a command, every error comes back, and a failed job is dropped unless money is locked.
+  return agenda.attend({ kind: 'purchase', id: offerId }, { ...caller, isCommand: true, rule }, { confirm: true });
+}
+
+export function hasPassed(work: BoughtWork | undefined): boolean {
+  return work?.state === 'received' || (work?.state === 'ended' && work.received);
+}
+
+/** Whether the storage nodes still serve the data of a purchase. */
+export async function isStillServed({ trade }: ReadingHome, offerId: string): Promise<boolean> {
+  const offer = await trade.offer(BigInt(offerId));
+  return offer !== null && isServed(offer, await trade.timeSeconds());
+}
+
+/** Receives a paid purchase that this home lacks: another computer bought it, or the judges have overruled the check here (B12). */
+export async function collect(member: Member, offerId: string, caller: Caller): Promise<void> {
+  const { participant } = member;
+  const stored = () => boughtNamed(participant, offerId);
+  if (hasPassed(await stored()) || !(await isStillServed(participant, offerId))) return;
+  await member.throttles.purchases(caller.signal, async () => {
+    await rememberNonce(member, offerId, caller.signal);
+    if ((await stored())?.state === 'refused') await runPurchase(member, offerId, caller);
+    const work = await stored();
+    if (work?.state === 'ended' && !work.received) await participant.documents.remove(boughtDocument(offerId));
+    await runPurchase(member, offerId, caller);
+  });
+}
+
+/** After a restore of the network, this home must also void the purchases that another computer has signed (L4). */
+async function rememberNonce({ participant: { index, trade, memory } }: Member, offerId: string, signal: AbortSignal): Promise<void> {
+  const offer = (await index.provider.follower?.requiresProofs()) ? await trade.offer(BigInt(offerId)) : null;
+  if (offer === null) return;
+  const next = await finalNonce(index, offer.buyer, signal);
+  await memory.relyOn(await index.catchUp(), { from: offer.buyer, nonce: next - 1 });
+}
+
+/** Returns why the home lacks the checked data of a paid purchase, or null if it has the data. */
+export async function whyAbsent(participant: ReadingHome, offerId: string): Promise<LocalizedText | null> {
+  const work = await boughtNamed(participant, offerId);
+  if (hasPassed(work)) return hasReceived(participant, offerId) ? null : say`The data of this purchase is deleted from this computer.`;
+  if (work?.state === 'ended') return say`The judges found the data correct, but it fails its check here.`;
+  return (await participant.index.reading(() => isStillServed(participant, offerId)))
+    ? say`The data is not on this computer.`
+    : say`The data is not on this computer, and the storage nodes keep it for only 30 days. A backup may still have it.`;
+}

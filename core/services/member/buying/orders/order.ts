@@ -1,0 +1,217 @@
+/**
+ * An order of a listed dataset: one open request, and a rule that buys one offer for it (docs/spec/subscriptions.md).
+ * Its state is read from the chain, so a restored backup buys nothing twice.
+ */
+
+import { isAppError } from '../../../../base/app-error.ts';
+import type { Hex } from '../../../../base/bytes.ts';
+import type { LocalizedText } from '../../../../base/sentence.ts';
+import { say } from '../../../../base/sentence.ts';
+import type { OrderView } from '../../../../operations/listings.ts';
+import type { IndexedOffer } from '../../../../sharing/chain-index.ts';
+import { offerReplaced, refusalOfOrdered } from '../../../../sharing/listings/buyer-rules.ts';
+import { needsApproval } from '../../../../sharing/listings/listing.ts';
+import { chainPrice, orderIn } from '../../../../sharing/listings/order.ts';
+import { hasPaidFor, roomForOffers } from '../../../../sharing/listings/owner-rules.ts';
+import { describedHash } from '../../../../sharing/trade/messages.ts';
+import { requestDocument, requestWorkSchema } from '../../../../sharing/trade/request-workflow.ts';
+import type { Task } from '../../../scheduler/task.ts';
+import { confirmationFor, otherPartner } from '../../market/catalogue/accepted-invitations.ts';
+import { privateLabel } from '../../membership/names/private-names.ts';
+import type { Member } from '../../work/member.ts';
+import type { Caller } from '../../work/progress.ts';
+import { boughtNamed, publishRequest } from '../purchases/purchases.ts';
+import { closeRequest } from '../requests/closing.ts';
+import { collect, guardOf, hasPassed, runPurchase, unlessObjected, whyAbsent } from './automatic-purchase.ts';
+import { type OrderRecord, orderDocument, orderRecordSchema, requestsOf } from './record.ts';
+import { draftSuccessor, hasRetiredNodes } from './successor.ts';
+
+const POLL_MS = 10 * 60_000;
+/** The codes with which a purchase fails if the storage nodes of its offer are gone. */
+const LOST_OFFER = /^(OFFER_DATA_GONE|NOT_FOUND|SERVICE_|PROXY_)/;
+
+export class Order {
+  record: OrderRecord;
+  readonly task: Task;
+  readonly #member: Member;
+  #isCollected = false;
+
+  constructor(member: Member, record: OrderRecord) {
+    this.#member = member;
+    this.record = record;
+    this.task = member.scheduler.add({
+      name: `order ${record.requestId}`,
+      run: (signal) => this.round({ signal, onProgress: () => undefined }),
+      topics: ['orders'],
+      notice: { about: { kind: 'listing', id: record.listing.listingId, side: 'consumer' }, title: say`A purchase cannot go on` },
+    });
+  }
+
+  async view(): Promise<OrderView> {
+    const { requestId, listing, owner, deadline } = this.record;
+    const { state, bought, open } = await this.#read();
+    const isRefused =
+      bought?.state === 'sold' && (await boughtNamed(this.#member.participant, String(bought.offerId)))?.state === 'refused';
+    const refusals = open.filter((offer) => offer.owner === owner).map((offer) => refusalOfOrdered(offer, this.record));
+    const absence = bought?.state === 'paid' ? await whyAbsent(this.#member.participant, String(bought.offerId)) : null;
+    return {
+      requestId,
+      listingId: listing.listingId,
+      title: listing.title,
+      owner,
+      price: listing.price,
+      state,
+      deadline,
+      offerId: bought === undefined ? null : String(bought.offerId),
+      reason: isRefused
+        ? failedCheck
+        : state === 'waiting'
+          ? (refusals.find((message) => message !== null) ?? (await this.#whyWaiting()))
+          : absence,
+      obstacle: this.task.blockingError,
+    };
+  }
+
+  async #announce(offerId: string): Promise<void> {
+    const { participant, host } = this.#member;
+    const { listing, owner } = this.record;
+    const name = await privateLabel(participant, owner);
+    host.notify('notice', {
+      about: { kind: 'received', id: offerId, side: 'consumer' },
+      title: name === null ? say`Your data has arrived` : say`Data from ${name} has arrived`,
+      body: listing.price === '0' ? say`"${listing.title}" is checked.` : say`"${listing.title}" is checked and paid.`,
+    });
+  }
+
+  async #whyWaiting(): Promise<LocalizedText> {
+    const { index, keysOf } = this.#member.participant;
+    const { listing, owner, pseudonymIndex } = this.record;
+    const buyers = [keysOf(pseudonymIndex).account.address];
+    if ((await confirmationFor(this.#member.participant, this.record.requestId)) === 'other') return otherPartner.why;
+    // O4: the deliveries that a subscription leaves open count against the buyer's limit.
+    const hasRoom = await index.read((tables) => {
+      const offers = tables.offers({ buyers, owners: [owner], states: ['open'] }).items;
+      const open = offers.filter(({ requestId }) => orderIn(tables.request(requestId)?.words ?? '')?.subscription !== undefined);
+      if (open.length === 0) return true;
+      const prices = tables.dailyPayments({ from: buyers, to: [owner], kind: 'price' });
+      const hasPaid = prices.some(({ wei }) => hasPaidFor(chainPrice(listing.price), wei));
+      return roomForOffers(open.length, hasPaid) > 0;
+    });
+    if (!hasRoom)
+      return say`The owner waits until you buy the open deliveries of a subscription. If its budget is used up, raise the budget or stop it.`;
+    return needsApproval(listing) ? awaitsApproval : say`The owner must be online.`;
+  }
+
+  /** Stores the user's wish first, so that nothing is bought even if the request cannot be closed now. */
+  cancel(): Promise<void> {
+    return this.#save({ isCancelled: true });
+  }
+
+  get #newestRequest(): Hex {
+    return this.record.successors?.at(-1) ?? this.record.requestId;
+  }
+
+  async #save(change: Partial<OrderRecord>): Promise<void> {
+    this.record = { ...this.record, ...change };
+    await this.#member.participant.documents.save(orderDocument(this.record.requestId), orderRecordSchema, this.record);
+  }
+
+  /** Publishes the request, unless it is on the chain. */
+  async publish({ signal, onProgress }: Caller): Promise<void> {
+    const { participant } = this.#member;
+    const requestId = this.#newestRequest;
+    const isOnChain = (await participant.trade.request(requestId)) !== null;
+    // A backup may hold the draft of a request that was published later.
+    if (isOnChain && !(await participant.outbox.has(`publish-${requestId.slice(2)}`))) return;
+    if (this.record.successors !== undefined) {
+      // The earlier request is closed first. A backup that knows only that one then buys nothing.
+      await this.#close((await this.#read()).openRequests.filter((id) => id !== requestId));
+      if ((await this.#read()).bought !== undefined) return;
+    }
+    await publishRequest(participant, requestId, { signal, onState: (step) => onProgress({ step, fraction: null }) });
+  }
+
+  /** Takes the next steps. Returns null if the order has come to its end. */
+  async round(caller: Caller): Promise<number | null> {
+    const member = this.#member;
+    const { participant, agenda, changed } = member;
+    const before = await this.#read();
+    if (before.state === 'waiting' && !before.isOpen) await this.publish(caller);
+    if (before.state === 'waiting') await this.#move(caller);
+    if (before.bought === undefined && before.wanted !== undefined)
+      await this.#buy(before.wanted, caller).catch(async (error: unknown) => {
+        const isLost = isAppError(error) && LOST_OFFER.test(error.code);
+        if (!isLost || !(await this.#move(caller))) throw error;
+      });
+    const work = before.bought && (await boughtNamed(participant, String(before.bought.offerId)));
+    if (before.bought?.state === 'sold' && work?.state !== 'refused') await runPurchase(member, String(before.bought.offerId), caller);
+    const { state, bought, openRequests } = await this.#read();
+    if (bought?.state === 'paid' && !this.#isCollected) await collect(member, String(bought.offerId), caller);
+    this.#isCollected = bought?.state === 'paid';
+    if (state !== before.state) changed('orders', 'received');
+    if (state === 'paid' && before.state !== 'paid' && bought && hasPassed(await boughtNamed(participant, String(bought.offerId))))
+      await this.#announce(String(bought.offerId));
+    const isRunning = state === 'waiting' || state === 'buying';
+    agenda.expect(this.record.requestId, isRunning);
+    if (isRunning) return POLL_MS;
+    // An open request would keep getting offers, which lock their owners' deposits.
+    await this.#close(openRequests);
+    return null;
+  }
+
+  async #close(requestIds: readonly Hex[]): Promise<void> {
+    const { participant } = this.#member;
+    for (const requestId of requestIds) {
+      const request = await participant.documents.load(requestDocument(requestId), requestWorkSchema);
+      if (request !== undefined) await closeRequest(participant, request);
+    }
+  }
+
+  /** Asks again on the newest market, if the order's market has lost storage nodes. Returns whether it has asked. */
+  async #move(caller: Caller): Promise<boolean> {
+    const { participant } = this.#member;
+    if (participant.network.markets.length === 1) return false;
+    const { isOpen, bought, market } = await this.#read();
+    if (!isOpen || bought !== undefined || !hasRetiredNodes(participant.network, market)) return false;
+    const successor = await draftSuccessor(participant, this.record);
+    if (successor === null) return false;
+    await this.#save({ successors: [...(this.record.successors ?? []), successor] });
+    await this.publish(caller);
+    return true;
+  }
+
+  async #buy(offer: IndexedOffer, caller: Caller): Promise<void> {
+    const refusal = async (described: Hex) => {
+      const { bought, wanted } = await this.#read();
+      if (bought !== undefined) return say`An offer for this order is bought already.`;
+      return wanted?.offerId === offer.offerId && describedHash(wanted.answer, wanted.words) === described ? null : offerReplaced;
+    };
+    const rule = (described: Hex) => guardOf(this.#member, offer.buyer, caller.signal, () => refusal(described))();
+    await runPurchase(this.#member, String(offer.offerId), caller, rule).catch(unlessObjected);
+  }
+
+  /** Reads the order's requests and offers from one block. */
+  #read() {
+    const { index, clock } = this.#member.participant;
+    return index.read((tables, cursor) => {
+      const { deadline, isCancelled } = this.record;
+      const requestIds = requestsOf(this.record);
+      const newest = this.#newestRequest;
+      const offers = requestIds.flatMap((requestId) => tables.offers({ requestId }).items);
+      const isClosed = (requestId: Hex) => tables.named('Closed', requestId).length > 0;
+      const isPast = Math.max(cursor.seconds, clock.nowMs() / 1000) > deadline;
+      const openRequests = requestIds.filter((id) => tables.request(id) !== undefined && !isClosed(id) && !isPast);
+      const isOpen = openRequests.includes(newest);
+      const bought = offers.findLast(({ state }) => state !== 'open' && state !== 'unsold');
+      const open = isOpen && !isCancelled ? offers.filter(({ state, requestId }) => state === 'open' && requestId === newest) : [];
+      const wanted = open.find((offer) => refusalOfOrdered(offer, this.record) === null);
+      const unbought = isClosed(newest) || isCancelled ? 'cancelled' : isPast ? 'lapsed' : wanted === undefined ? 'waiting' : 'buying';
+      const state: OrderView['state'] = bought === undefined ? unbought : (boughtStates[bought.state] ?? 'refunded');
+      return { state, isOpen, openRequests, market: tables.request(newest)?.market, bought, open, wanted };
+    });
+  }
+}
+
+const boughtStates: Partial<Record<IndexedOffer['state'], OrderView['state']>> = { sold: 'buying', paid: 'paid' };
+export const awaitsApproval = say`The owner must approve you, and must be online.`;
+export const failedCheck = say`The data failed its check. The judges decide whether you get the price back.`;

@@ -1,0 +1,28 @@
+/** The stored record of an order. */
+import { z } from 'zod';
+import type { Hex } from '../../../../base/bytes.ts';
+import { hexOfLength } from '../../../../sharing/enrolment.ts';
+import { listingSchema } from '../../../../sharing/listings/listing.ts';
+import { MARKETS_MAX } from '../../../../sharing/network-file.ts';
+
+/** The fields of a stored order or subscription that hold its version of the listing. */
+export const acceptedShape = {
+  listing: listingSchema,
+  owner: hexOfLength(20),
+  secret: hexOfLength(32).nullable(),
+  pseudonymIndex: z.int().min(0),
+};
+
+export const orderRecordSchema = z.strictObject({
+  version: z.literal(1),
+  ...acceptedShape,
+  /** The first request, which names the order. */
+  requestId: hexOfLength(32),
+  /** The requests that have replaced it on later markets, oldest first. */
+  successors: z.array(hexOfLength(32)).max(MARKETS_MAX).exactOptional(),
+  deadline: z.int(),
+  isCancelled: z.boolean(),
+});
+export type OrderRecord = z.infer<typeof orderRecordSchema>;
+export const orderDocument = (requestId: Hex) => `order-${requestId.slice(2)}`;
+export const requestsOf = ({ requestId, successors = [] }: OrderRecord): Hex[] => [requestId, ...successors];

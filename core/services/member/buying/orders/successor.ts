@@ -1,0 +1,36 @@
+/** Drafts the request by which an order moves to the newest market, after its own market has lost storage nodes. */
+
+import { type Hex, toHex } from '../../../../base/bytes.ts';
+import { keepsVersion } from '../../../../sharing/listings/later-chart.ts';
+import { linkOf } from '../../../../sharing/listings/link.ts';
+import { derived } from '../../../../sharing/listings/listing.ts';
+import { orderWords } from '../../../../sharing/listings/order.ts';
+import type { Network } from '../../../../sharing/network-file.ts';
+import { draftRequest, requestDocument, requestWorkSchema } from '../../../../sharing/trade/request-workflow.ts';
+import type { TradingHome } from '../../home/ports.ts';
+import { tradeTools } from '../../home/trade-tools.ts';
+import { claimFor } from '../../market/catalogue/accepted-invitations.ts';
+import { readListing } from '../../market/catalogue/read-listings.ts';
+import { termsFor } from './accepted-listing.ts';
+import type { OrderRecord } from './record.ts';
+
+/** Whether a storage node of the market is missing from the newest one. */
+export function hasRetiredNodes({ markets, proxies }: Network, address: Hex | undefined): boolean {
+  const current = new Set(proxies.map(({ signingKey }) => signingKey));
+  return markets.some((market) => market.address === address && market.proxies.some(({ signingKey }) => !current.has(signingKey)));
+}
+
+/** Returns the id of the stored draft. Returns null if the listing has changed, because its owner would not answer (O6). */
+export async function draftSuccessor(participant: TradingHome, record: OrderRecord): Promise<Hex | null> {
+  const { listing, secret, requestId, deadline, pseudonymIndex } = record;
+  const { listing: newest } = await readListing(participant, linkOf({ listingId: listing.listingId, secret }));
+  if (newest.version !== listing.version && !keepsVersion(listing, newest)) return null;
+  const keys = participant.keysOf(pseudonymIndex);
+  // Every copy of the home drafts the same request, so the order cannot become two.
+  const salt = toHex(derived(keys.account.privateKey, 'successor', requestId));
+  const { address } = keys.account;
+  const words = orderWords(record, address, undefined, await claimFor(participant, listing, address));
+  const draft = draftRequest(tradeTools(participant), keys, words, termsFor(listing, deadline), salt);
+  await participant.documents.save(requestDocument(draft.requestId), requestWorkSchema, draft);
+  return draft.requestId;
+}

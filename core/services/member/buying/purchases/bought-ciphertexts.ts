@@ -1,0 +1,30 @@
+/** Deletes the ciphertexts that a buyer does not need. */
+import { rm } from 'node:fs/promises';
+import { writing } from '../../../../adapters/system/atomic-file.ts';
+import { datasetDocument } from '../../../../sharing/dataset-record.ts';
+import { type BoughtWork, boughtDocument, boughtWorkSchema } from '../../../../sharing/trade/purchase-workflow.ts';
+import type { LocalHome } from '../../home/ports.ts';
+
+/** Whether a purchase is paid, and its data was checked and stored. */
+export function isFinished(work: BoughtWork | undefined): boolean {
+  return work?.state === 'ended' && work.outcome === 'paid' && work.received;
+}
+
+/** Deletes the ciphertexts of these purchases. That of an own dataset or of another running purchase stays. */
+export async function dropCiphertexts(
+  participant: LocalHome,
+  ended: readonly Pick<BoughtWork, 'offerId' | 'datasetId'>[],
+  signal?: AbortSignal,
+): Promise<void> {
+  const offerIds = new Set(ended.map(({ offerId }) => offerId));
+  const works = await participant.records(boughtDocument(''), boughtWorkSchema);
+  const needed = new Set(
+    works.filter(({ offerId, state }) => state !== 'ended' && !offerIds.has(offerId)).map(({ datasetId }) => datasetId),
+  );
+  for (const { datasetId } of ended) {
+    signal?.throwIfAborted();
+    if (needed.has(datasetId) || (await participant.documents.list(datasetDocument(datasetId))).length > 0) continue;
+    const path = participant.folders.ciphertextPath(datasetId);
+    await writing(path, () => rm(path, { force: true }));
+  }
+}

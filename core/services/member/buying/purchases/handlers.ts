@@ -1,0 +1,39 @@
+/** Handles the operations on purchases. Every step runs as a job of the agenda. */
+
+import { ifWritable } from '../../../../adapters/system/atomic-file.ts';
+import type { Hex } from '../../../../base/bytes.ts';
+import { agreeToTerms } from '../../data/terms-of-use.ts';
+import { offerGet } from '../../history/trades/offer-views.ts';
+import type { Handlers, Member } from '../../work/member.ts';
+import type { Caller } from '../../work/progress.ts';
+import { noteOfferRead } from './offers-read.ts';
+import { demandName } from './owner-names.ts';
+
+export function purchaseHandlers(member: Member): Handlers<'purchase.'> {
+  const { participant } = member;
+  /** Buying and confirming each need the user's decision. The purchase stops before a step that the user has not decided on. */
+  const resume = async (offerId: string, decided: { readonly accept?: boolean; readonly confirm?: boolean }, caller: Caller) => {
+    await member.agenda.attend({ kind: 'purchase', id: offerId }, caller, decided);
+    member.changed('received');
+    return offerGet(member, offerId, { side: 'consumer' }, caller);
+  };
+  return {
+    'purchase.read': async ({ offers }) => {
+      for (const { offerId, described } of offers) {
+        // A waiting decision to buy applies to the description that the user had seen then.
+        if (member.agenda.view({ kind: 'purchase', id: offerId })?.entry.decided.accept) continue;
+        await ifWritable(() => noteOfferRead(participant, offerId, described as Hex));
+      }
+      return {};
+    },
+    'purchase.fetch': ({ offerId }, caller) => resume(offerId, {}, caller),
+    'purchase.accept': async ({ offerId, terms, described, ownerName, confirms = true }, caller) => {
+      await demandName(participant, offerId, ownerName);
+      if (described !== undefined) await noteOfferRead(participant, offerId, described as Hex);
+      if (terms !== undefined) await agreeToTerms(participant, offerId, terms as Hex);
+      return resume(offerId, { accept: true, confirm: confirms }, caller);
+    },
+    'purchase.receive': ({ offerId }, caller) => resume(offerId, {}, caller),
+    'purchase.confirm': ({ offerId }, caller) => resume(offerId, { confirm: true }, caller),
+  };
+}

@@ -1,0 +1,41 @@
+/** Stores the name that the buyer demands for a purchase, and the entry that its owner had at payment. */
+import { z } from 'zod';
+import type { Hex } from '../../../../base/bytes.ts';
+import { companyName } from '../../../../base/company-name.ts';
+import type { ConfirmedNameView } from '../../../../operations/confirmed-names.ts';
+import { nameEntrySchema } from '../../../../sharing/confirmed-name.ts';
+import type { LocalHome, TradingHome } from '../../home/ports.ts';
+import { requireOwnerName } from '../../membership/names/demands.ts';
+import { authorityCount, confirmedNames, nameViewOf } from '../../membership/names/directory.ts';
+
+const demandDocument = (offerId: string) => `demanded-name-${offerId}`;
+const demandSchema = z.strictObject({ version: z.literal(1), name: z.string() });
+const keptDocument = (offerId: string) => `owner-name-${offerId}`;
+const keptSchema = z.strictObject({ version: z.literal(1), entry: nameEntrySchema, authorities: z.int() });
+
+/** The demand belongs to the latest decision to buy, which may be carried out after a restart. @throws AppError `NAME_INVALID` */
+export async function demandName({ documents }: LocalHome, offerId: string, name: string | undefined): Promise<void> {
+  if (name === undefined) await documents.remove(demandDocument(offerId));
+  else await documents.save(demandDocument(offerId), demandSchema, { version: 1, name: companyName(name) });
+}
+
+/** Runs just before the price is locked. @throws AppError of {@link requireOwnerName} */
+export async function checkNameAtPayment(participant: TradingHome, offerId: string, owner: Hex, named = false): Promise<void> {
+  const { documents } = participant;
+  const demand = await documents.load(demandDocument(offerId), demandSchema);
+  const entry = await requireOwnerName(participant, owner, { named, ownerName: demand?.name });
+  const document = keptDocument(offerId);
+  if (entry !== undefined) await documents.save(document, keptSchema, { version: 1, entry, authorities: authorityCount(participant) });
+  else if ((await keptName(participant, offerId)) !== null) await documents.remove(document);
+}
+
+/** A damaged record is reported, and does not keep the buyer from the data. */
+export async function keptName(participant: LocalHome, offerId: string): Promise<ConfirmedNameView | null> {
+  const [kept] = await participant.records([keptDocument(offerId)], keptSchema);
+  return kept === undefined ? null : nameViewOf(kept.entry, kept.authorities);
+}
+
+/** Returns the name at payment, or otherwise the current one. Another computer may have paid. Works offline. */
+export async function nameOfPurchase(participant: TradingHome, offerId: string, owner: Hex): Promise<ConfirmedNameView | null> {
+  return (await keptName(participant, offerId)) ?? (await confirmedNames(participant, { addresses: [owner] }))[0] ?? null;
+}

@@ -1,0 +1,362 @@
+/** Implements a buyer's actions in a version 2 network: request, buy, receive, check and pay. Every action is safe to repeat. */
+
+import { existsSync } from 'node:fs';
+import { hasReceived } from '../../../../adapters/datasets/received-files.ts';
+import type { Exported, ExportTarget } from '../../../../adapters/export/export-table.ts';
+import { archivedDocuments } from '../../../../adapters/home/home-store.ts';
+import { loadPoseidon } from '../../../../adapters/proving/poseidon.ts';
+import { proveStatement } from '../../../../adapters/proving/prove-statement.ts';
+import { AppError } from '../../../../base/app-error.ts';
+import type { Hex } from '../../../../base/bytes.ts';
+import { say } from '../../../../base/sentence.ts';
+import { FALSE_PREVIEW } from '../../../../dataset/table/preview-shape.ts';
+import { type ColumnMapping, readPublishedMapping } from '../../../../proofs/conditions/column-mapping.ts';
+import { encodeSlots, UnusableClaim } from '../../../../proofs/conditions/encoding.ts';
+import { exampleFor } from '../../../../proofs/conditions/example.ts';
+import { tradeBinding } from '../../../../proofs/conditions/identifiers.ts';
+import { requirementStatement } from '../../../../proofs/conditions/statements.ts';
+import type { Requirement } from '../../../../proofs/conditions/words.ts';
+import { isEarlierMarket } from '../../../../sharing/authorities/split.ts';
+import { namesUnsupported } from '../../../../sharing/confirmed-name.ts';
+import { deliveryIn, FALSE_DELIVERY } from '../../../../sharing/listings/delivery.ts';
+import type { Guard } from '../../../../sharing/outbox.ts';
+import type { Offered } from '../../../../sharing/trade/as-requested.ts';
+import type { TradeOffer } from '../../../../sharing/trade/market.ts';
+import { requireFreeElsewhere } from '../../../../sharing/trade/markets.ts';
+import { describedHash } from '../../../../sharing/trade/messages.ts';
+import { type OfferNotes, offerNotes } from '../../../../sharing/trade/offer-notes.ts';
+import { claimIn } from '../../../../sharing/trade/preview-claim.ts';
+import {
+  type BoughtWork,
+  type BuyingRule,
+  boughtDocument,
+  boughtMachine,
+  boughtWorkSchema,
+  unknownHere,
+} from '../../../../sharing/trade/purchase-workflow.ts';
+import {
+  draftRequest,
+  impossibleRequirement,
+  type RequestWork,
+  requestDocument,
+  requestMachine,
+  requestWorkSchema,
+  requirementOf,
+  type StoredTerms,
+} from '../../../../sharing/trade/request-workflow.ts';
+import { requireStatedPrice } from '../../../../sharing/trade/stated-price.ts';
+import { type Stated, statedIn } from '../../../../sharing/trade/terms-of-use.ts';
+import type { TradeTools } from '../../../../sharing/trade/tools.ts';
+import { transferOf, type Watch } from '../../../../sharing/watch.ts';
+import { advance } from '../../../../sharing/workflow.ts';
+import { requireAgreed } from '../../data/terms-of-use.ts';
+import type { Participant } from '../../home/participant.ts';
+import type { LocalHome, ReadingHome, TradingHome } from '../../home/ports.ts';
+import { provingKeyOf, tradeTools } from '../../home/trade-tools.ts';
+import { isAsPreviewed } from '../../market/previews/previews.ts';
+import { marketOfRequest, requestNamed, requestOfPurchase } from '../../market/requests/published-requests.ts';
+import { keepOrigin, provedPositions } from '../received/origin.ts';
+import { dropCiphertexts, isFinished } from './bought-ciphertexts.ts';
+import { isAsDelivered } from './delivery-check.ts';
+import { deliveredPeriod } from './lost-payments.ts';
+import { requireOfferAsRead } from './offers-read.ts';
+import { checkNameAtPayment } from './owner-names.ts';
+
+/** Returns an error if no data can meet the requirement, or if one of its bounds is invalid. Otherwise returns null. */
+export async function requirementProblem({ random }: Pick<Participant, 'random'>, requirement: Requirement): Promise<AppError | null> {
+  try {
+    return exampleFor(requirement, random, await loadPoseidon()) === null ? impossibleRequirement() : null;
+  } catch (error) {
+    if (!(error instanceof UnusableClaim)) throw error;
+    const { claim } = error;
+    return new AppError('REQUIREMENT_INVALID', {
+      what: say`"${'atMost' in claim ? claim.atMost : claim.atLeast}" is not a valid limit for this condition.`,
+      consequence: 'Nothing was published.',
+      remedy: 'Write a number such as -3.5, or a time such as 2026-01-31T00:00:00Z.',
+    });
+  }
+}
+
+/** Saves a draft of a request, without publishing it. @throws AppError `REQUIREMENT_*`, `TERMS_INVALID`, `IDENTITY_NOT_LIVE` */
+export async function askFor(
+  participant: Participant,
+  requirement: Requirement,
+  terms: StoredTerms,
+  pseudonymIndex: number,
+): Promise<RequestWork> {
+  if (requirement.named && participant.network.authorities === undefined) throw namesUnsupported();
+  const work = draftRequest(tradeTools(participant), participant.keysOf(pseudonymIndex), requirement, terms);
+  const problem = await requirementProblem(participant, requirement);
+  if (problem !== null) throw problem;
+  await participant.membership.requireLive(pseudonymIndex, 'consumer');
+  await participant.documents.save(requestDocument(work.requestId), requestWorkSchema, work);
+  return work;
+}
+
+/** Publishes a drafted request, together with a proof that its conditions can be met. @throws AppError `REQUIREMENT_UNKNOWN` */
+export async function publishRequest(participant: TradingHome, requestId: Hex, watch: Watch = {}): Promise<RequestWork> {
+  const work = await participant.documents.load(requestDocument(requestId), requestWorkSchema);
+  if (work === undefined) throw unknownHere('REQUIREMENT_UNKNOWN', say`request`, requestId);
+  return publishDraft(participant, work, watch);
+}
+
+/** With a `guard`, only the published request is stored. So nothing can resume the draft without the guard. */
+export async function publishDraft(participant: TradingHome, work: RequestWork, watch: Watch, guard?: Guard): Promise<RequestWork> {
+  const { requestId } = work;
+  // The request's id is derived from the market's address.
+  // So publish the request on the market that was current when the request was drafted.
+  const tools = tradeTools(participant, watch, marketOfRequest(participant, work));
+  const prove = async () => {
+    const hash = await loadPoseidon();
+    const requirement = requirementOf(work);
+    const example = exampleFor(requirement, participant.random, hash);
+    if (example === null) throw impossibleRequirement();
+    const statement = requirementStatement(example, encodeSlots(requirement), [...requirement.slots.keys()], tradeBinding(requestId), hash);
+    return proveStatement(participant.prover, 'requirement', statement, { signal: watch.signal, key: provingKeyOf(tools, 'requirement') });
+  };
+  const machine = requestMachine(guarded(tools, 'publish', guard), prove);
+  const save = async (next: RequestWork) => (guard === undefined || next.state === 'published' ? machine.save(next) : undefined);
+  return advance({ ...machine, save }, work, { onState: ({ state }) => watch.onState?.(state) });
+}
+
+/** Returns tools whose outbox asks `guard` before it signs a call of `method`. */
+function guarded(tools: TradeTools, method: 'publish' | 'buy', guard: Guard | undefined): TradeTools {
+  const perform: TradeTools['outbox']['perform'] = (name, account, call, signal) =>
+    tools.outbox.perform(name, account, call, signal, call.method === method ? guard : undefined);
+  return { ...tools, outbox: { ...tools.outbox, perform } };
+}
+
+/**
+ * Whether the request is on a market that was deployed before the PKG was split into authorities.
+ * A request on such a market gets no more offers. This function works offline.
+ */
+export function isMarketClosed(participant: LocalHome, work: RequestWork): boolean {
+  const market = marketOfRequest(participant, work);
+  return market !== undefined && isEarlierMarket(participant.network, market);
+}
+
+/** Lists the user's own requests. */
+export function requests(participant: LocalHome): Promise<RequestWork[]> {
+  return participant.records(requestDocument('0x'), requestWorkSchema);
+}
+
+/** An offer as a buyer sees it. */
+export interface OfferSeen extends TradeOffer, Stated {
+  /** The offered columns; null if the owner's description does not match the proof. */
+  readonly answer: ColumnMapping | null;
+  readonly described: Hex;
+  /** Null if `answer` is null. */
+  readonly notes: OfferNotes | null;
+  readonly preview: ReturnType<typeof claimIn>;
+}
+
+/** Reads the description of an offer. `requirement` belongs to the offer's request. */
+export async function offerSeen({ trade }: ReadingHome, offer: TradeOffer, requirement: Requirement): Promise<OfferSeen> {
+  const { words, answer: proved } = await trade.offerWords(offer.offerId);
+  const stated = statedIn(words);
+  const mapping = readPublishedMapping(words, requirement, proved, await loadPoseidon());
+  const notes = mapping && offerNotes(requirement, mapping, stated.rounding, stated.outliers);
+  return { ...offer, ...stated, answer: mapping, described: describedHash(proved, words), notes, preview: claimIn(words) };
+}
+
+/** Starts the purchase of an offer, or returns the existing purchase. The offer must be for one of the user's own requests. */
+async function beginBuying(participant: ReadingHome, offerId: bigint): Promise<BoughtWork> {
+  const { documents, trade, pseudonyms } = participant;
+  const known = await documents.load(boughtDocument(offerId.toString()), boughtWorkSchema);
+  if (known !== undefined && (known.state !== 'ended' || known.outcome !== 'unsold')) return known;
+  const offer = await trade.offer(offerId);
+  if (offer === null) throw unknownHere('OFFER_UNKNOWN', say`offer`, offerId.toString());
+  const pseudonym = pseudonyms.find(({ address }) => address === offer.buyer);
+  if (pseudonym === undefined)
+    throw new AppError('OFFER_NOT_YOURS', {
+      what: "The offer was made for another buyer's request.",
+      consequence: 'Nothing was fetched and nothing was paid.',
+      remedy: 'Use the home that published the request.',
+    });
+  const { requestId, datasetId } = offer;
+  const work: BoughtWork = {
+    version: 2,
+    state: 'found',
+    offerId: offerId.toString(),
+    requestId,
+    datasetId,
+    pseudonymIndex: pseudonym.index,
+  };
+  await documents.save(boughtDocument(work.offerId), boughtWorkSchema, work);
+  return work;
+}
+
+/** Returns the user's purchase of an offer, or undefined if there is none. */
+export function boughtNamed({ documents }: LocalHome, offerId: string): Promise<BoughtWork | undefined> {
+  return documents.load(boughtDocument(offerId), boughtWorkSchema);
+}
+
+/** Reads all purchases, which takes long for a subscriber. */
+export async function boughtOffers(participant: LocalHome): Promise<BoughtWork[]> {
+  const prefix = boughtDocument('');
+  const names = new Set([...(await participant.documents.list(prefix)), ...archivedDocuments(participant.home, prefix)]);
+  return participant.records([...names].sort(), boughtWorkSchema);
+}
+
+/** Leaves out only finished deliveries of subscriptions. */
+export function unarchivedPurchases(participant: LocalHome): Promise<BoughtWork[]> {
+  return participant.records(boughtDocument(''), boughtWorkSchema);
+}
+
+/**
+ * Advances a purchase through its steps: fetch, buy, decrypt, check and confirm.
+ * Without `decided.buy` or a rule, a new purchase stops after the encrypted data is fetched.
+ * @throws AppError `OFFER_WORDS_WRONG`, and the errors of the steps
+ */
+export async function advanceBuying(
+  participant: TradingHome,
+  offerId: bigint,
+  { rule, ...decided }: { readonly buy: boolean; readonly confirm: boolean; readonly rule?: BuyingRule | undefined },
+  watch: Watch = {},
+): Promise<BoughtWork> {
+  const work = await beginBuying(participant, offerId);
+  const tables = await participant.tables;
+  const { request, requirement } = await requestNamed(participant, work.requestId);
+  const { words, answer: proved } = await participant.trade.offerWords(offerId);
+  const mapping = readPublishedMapping(words, requirement, proved, await loadPoseidon());
+  // While the offer is open, the owner can still change the offer's description. So check the description on every attempt.
+  // Once the offer is bought, a wrong description must not block delivery.
+  if (mapping === null && (await participant.trade.offer(offerId))?.state === 'open')
+    throw new AppError('OFFER_WORDS_WRONG', {
+      what: 'The columns that the owner describes differ from those that were proved.',
+      consequence: 'Nothing was paid.',
+      remedy: 'Do not buy this offer.',
+    });
+  const asked = mapping === null ? null : { requirement, positions: mapping.columns.map(({ position }) => position) };
+  const described = describedHash(proved, words);
+  const machine = boughtMachine(guarded(tradeTools(participant, watch, request.market), 'buy', rule && (() => rule(described))), {
+    decided: { ...decided, buy: decided.buy || rule !== undefined },
+    onFaultyProxy: watch.onFaultyProxy,
+    requireAgreed: async ({ owner }) => {
+      await requireStatedPrice(participant.trade, { offerId, requestId: work.requestId });
+      await requireSameData(participant, work.offerId, watch);
+      await checkNameAtPayment(participant, work.offerId, owner, requirement.named);
+      await requireFreeElsewhere(participant.trade, request, work.datasetId);
+      // A rule compares the description with the terms that the user has accepted.
+      if (rule !== undefined) return described;
+      await requireAgreed(participant, work.offerId, words);
+      await requireOfferAsRead(participant, work.offerId, described);
+      return described;
+    },
+    ciphertextPath: tables.ciphertextPath(work.datasetId),
+    hasCiphertext: () => existsSync(tables.ciphertextPath(work.datasetId)),
+    unpack: async ({ offerId: id, requestId, datasetId }, key, label, { owner, datasetRoot, ciphertextHash }) => {
+      const { words: sold } = await participant.trade.offerWords(offerId);
+      const delivery = deliveredPeriod.safeParse(deliveryIn(sold)).data;
+      const origin = { owner, requestId, datasetId, stated: statedIn(sold), ...(delivery && { delivery }) };
+      const checkClaims = async () => {
+        if (!(await isAsDelivered(participant, id, sold))) return FALSE_DELIVERY;
+        if (await isAsPreviewed(participant, id, sold, watch.signal)) return null;
+        await keepOrigin(participant, id, { ...origin, hasFalsePreview: true });
+        return FALSE_PREVIEW;
+      };
+      // `tables.receive` creates a folder at this path only after it has unpacked and checked the data.
+      // So if the folder exists, only the offer's claims are left to check.
+      if (hasReceived(participant, id)) return checkClaims();
+      await keepOrigin(participant, id, origin);
+      await provedPositions(participant, id, requirement);
+      const expected = { datasetId, datasetRoot, ciphertextHash, asked };
+      const verdict = await tables.receive(id, datasetId, key, label, expected, transferOf(participant, watch));
+      return verdict.ok ? checkClaims() : verdict.reason;
+    },
+  });
+  const { signal, onState } = watch;
+  const save = async (next: BoughtWork) => {
+    // The ciphertext goes first, because no job returns to a purchase that has ended.
+    if (isFinished(next) && hasReceived(participant, next.offerId)) await dropCiphertexts(participant, [next]);
+    await machine.save(next);
+  };
+  return advance({ ...machine, save }, work, {
+    ...(signal ? { signal } : {}),
+    ...(onState ? { onState: ({ state }) => onState(state) } : {}),
+  });
+}
+
+/** After a restore of the network, an offer can return with the id of data that has arrived. That data would pass for the new one. */
+async function requireSameData(participant: ReadingHome, offerId: string, watch: Watch): Promise<void> {
+  if (!hasReceived(participant, offerId)) return;
+  if ((await checkBought(participant, offerId, watch)).every(({ local, chain }) => local === chain)) return;
+  throw new AppError('OFFER_OTHER_DATA', {
+    what: 'This offer has other data than you received for it before the network was restored.',
+    consequence: 'Nothing was paid.',
+    remedy: 'Do not buy this offer.',
+  });
+}
+
+/**
+ * Recomputes the hashes of received data. Returns each hash next to its expected value, for the caller to compare.
+ * @throws AppError `PURCHASE_NOT_RECEIVED`
+ */
+export async function checkBought(
+  participant: ReadingHome,
+  offerId: string,
+  watch: Watch = {},
+): Promise<readonly { readonly what: string; readonly local: string; readonly chain: string }[]> {
+  const work = await boughtNamed(participant, offerId);
+  const tables = await participant.tables;
+  const record = work && (await participant.chain.dataRecord(work.datasetId));
+  if (record === undefined || record === null || !hasReceived(participant, offerId)) throw notReceived(offerId);
+  const { root, fileSha256 } = await tables.recompute(offerId, record.datasetId, transferOf(participant, watch));
+  const { original } = await tables.received(offerId);
+  return [
+    { what: 'dataset-root', local: String(root), chain: String(record.datasetRoot) },
+    ...(original === null || fileSha256 === null ? [] : [{ what: 'file-sha256', local: fileSha256, chain: original.sha256 }]),
+  ];
+}
+
+/**
+ * Writes received data to a new file. The new file is either the owner's original file or the table as CSV.
+ * @throws AppError `PURCHASE_NOT_RECEIVED`, `FILE_*`
+ */
+export async function saveBought(
+  participant: LocalHome,
+  offerId: string,
+  path: string,
+  watch: Watch = {},
+): Promise<{ readonly sha256: Hex; readonly bytes: number; readonly name: string }> {
+  const tables = await participant.tables;
+  if (hasReceived(participant, offerId)) return tables.save(offerId, path, transferOf(participant, watch));
+  throw notReceived(offerId);
+}
+
+/**
+ * Exports received data as a table for other programs. Works for trades of version 1 and 2.
+ * `asRequested` gives the requested columns the names and units of the request, and needs a trade of version 2.
+ * @throws AppError `PURCHASE_NOT_RECEIVED`, `EXPORT_NOT_POSSIBLE`, `FILE_*`
+ */
+export async function exportReceived(
+  participant: ReadingHome,
+  offerId: string,
+  { asRequested = false, ...target }: Omit<ExportTarget, 'asked'> & { readonly asRequested?: boolean },
+  watch: Watch = {},
+): Promise<Exported> {
+  const tables = await participant.tables;
+  if (!hasReceived(participant, offerId)) throw notReceived(offerId);
+  const requested = asRequested ? { forPeople: true, asked: await offeredIn(participant, offerId) } : {};
+  return tables.export(offerId, { ...target, ...requested }, transferOf(participant, watch));
+}
+
+async function offeredIn(participant: ReadingHome, offerId: string): Promise<Offered> {
+  const work = await boughtNamed(participant, offerId);
+  const requirement = work && (await requestOfPurchase(participant, work.requestId)).requirement;
+  const positions = requirement && (await provedPositions(participant, offerId, requirement));
+  if (requirement && positions) return { requirement, positions };
+  throw new AppError('EXPORT_NOT_POSSIBLE', {
+    what: 'This offer does not say which of its columns answer your request.',
+    consequence: 'No file was written. The received data is kept.',
+    remedy: "Save the table with the owner's names and units.",
+  });
+}
+
+function notReceived(offerId: string): AppError {
+  return new AppError('PURCHASE_NOT_RECEIVED', {
+    what: say`The data of offer ${offerId} has not been received here.`,
+    consequence: 'Nothing was copied or changed.',
+    remedy: 'Receive the data first. You can then copy it as often as you like.',
+  });
+}

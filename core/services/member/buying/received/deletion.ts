@@ -1,0 +1,71 @@
+/** Deletes received data from a buyer's computer. */
+
+import { hasReceived } from '../../../../adapters/datasets/received-files.ts';
+import { archiveOf } from '../../../../adapters/home/archive.ts';
+import { deleteSummaries } from '../../../../adapters/viewer/summaries.ts';
+import { AppError } from '../../../../base/app-error.ts';
+import type { Hex } from '../../../../base/bytes.ts';
+import type { OfferView } from '../../../../operations/offers.ts';
+import { deliveryIn } from '../../../../sharing/listings/delivery.ts';
+import { boughtDocument, boughtWorkSchema } from '../../../../sharing/trade/purchase-workflow.ts';
+import { whileOnline } from '../../../../sharing/while-online.ts';
+import type { LocalHome, ReadingHome } from '../../home/ports.ts';
+import { dropCiphertexts } from '../purchases/bought-ciphertexts.ts';
+import { noteDataDeleted } from '../purchases/lost-payments.ts';
+import { boughtNamed } from '../purchases/purchases.ts';
+
+/** Safe to repeat. @throws AppError `PURCHASE_NOT_ENDED`, `PURCHASE_NOT_RECEIVED` */
+export async function deleteReceived(
+  participant: ReadingHome,
+  { offerId, side, workState, ...offer }: Pick<OfferView, 'offerId' | 'side' | 'workState' | 'datasetId'>,
+): Promise<void> {
+  const datasetId = offer.datasetId as Hex;
+  if (side !== 'consumer' || (workState !== 'ended' && !hasReceived(participant, offerId)))
+    throw new AppError('PURCHASE_NOT_RECEIVED', {
+      what: 'This computer has received no data for this offer.',
+      consequence: 'Nothing was deleted.',
+      remedy: 'Look up the id in the list, and try again.',
+    });
+  if (workState !== 'ended')
+    throw new AppError('PURCHASE_NOT_ENDED', {
+      what: 'This purchase has not ended yet.',
+      consequence: 'Nothing was deleted, because you need the data until then.',
+      remedy: 'Confirm the purchase, or wait until it has been checked. Then delete the data.',
+    });
+  await dropCiphertexts(participant, [{ offerId, datasetId }]);
+  await removeData(participant, [offerId]);
+  await deletePeriodSummaries(participant, offerId);
+}
+
+/** Deletes the data of ended purchases, from their folders and from the archive. */
+export async function removeData(participant: LocalHome, offerIds: readonly string[]): Promise<void> {
+  const archive = archiveOf(participant.home);
+  for (const offerId of offerIds) {
+    await noteDataDeleted(participant, offerId);
+    await (await participant.tables).removeReceived(offerId);
+  }
+  archive.removeData(offerIds);
+  for (const offerId of offerIds.filter((each) => !archive.has(each))) {
+    // The lists remember an ended purchase until its document is saved.
+    const work = await boughtNamed(participant, offerId);
+    if (work !== undefined) await participant.documents.save(boughtDocument(offerId), boughtWorkSchema, work);
+  }
+}
+
+/** The viewer's summaries of a subscription span several deliveries, so they lie outside a delivery's folder. */
+async function deletePeriodSummaries({ index, folders }: ReadingHome, offerId: string): Promise<void> {
+  const read = () => index.read((tables) => tables.offer(BigInt(offerId))?.words ?? '');
+  const delivery = deliveryIn(await whileOnline(() => index.reading(read, { orOld: true, freshMs: Infinity }), ''));
+  if (delivery !== null) deleteSummaries(folders.periodSummaries('received', delivery.listing), delivery.period, delivery.period);
+}
+
+/** Deleted data cannot be received again, so the usual advice for missing data would not work. @throws AppError `PURCHASE_NOT_RECEIVED` */
+export async function requireReceivedKept(participant: LocalHome, offerId: string): Promise<void> {
+  const work = await boughtNamed(participant, offerId);
+  if (work?.state !== 'ended' || !work.received || hasReceived(participant, offerId)) return;
+  throw new AppError('PURCHASE_NOT_RECEIVED', {
+    what: 'The data of this purchase is deleted from this computer.',
+    consequence: 'Nothing was copied or changed.',
+    remedy: 'Use a file that you have saved, or restore a backup.',
+  });
+}

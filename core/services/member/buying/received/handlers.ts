@@ -1,0 +1,134 @@
+/** Lists, checks and saves the data that a buyer has received. */
+
+import { replacing } from '../../../../adapters/system/atomic-file.ts';
+import type { Hex } from '../../../../base/bytes.ts';
+import type { OfferView } from '../../../../operations/offers.ts';
+import { matches, pageOf } from '../../../../operations/page.ts';
+import type { ReceivedView } from '../../../../operations/purchases.ts';
+import type { RequestOf, ResponseOf } from '../../../../operations/table.ts';
+import { renamedColumns } from '../../../../sharing/trade/as-requested.ts';
+import { clipped, tableColumnView } from '../../../data/column-view.ts';
+import { searchedNames } from '../../history/people/handlers.ts';
+import { listedTrades } from '../../history/trades/offer-list.ts';
+import { isReceived, listedView } from '../../history/trades/offer-views.ts';
+import { termsView } from '../../market/catalogue/handlers.ts';
+import type { Handlers, Member } from '../../work/member.ts';
+import { watchFor } from '../../work/progress.ts';
+import { orderDocument, orderRecordSchema, requestsOf } from '../orders/record.ts';
+import { checkBought, exportReceived, saveBought } from '../purchases/purchases.ts';
+import { requireReceivedKept } from './deletion.ts';
+import { columnNotes, originOf, type SavedFile, writeOriginNote } from './origin.ts';
+
+export function receivedHandlers(member: Member): Omit<Handlers<'received.' | 'market.origin'>, 'received.delete'> {
+  const { participant } = member;
+  return {
+    'received.list': (asked) => listReceived(member, asked),
+    'received.check': async ({ offerId }, caller) => {
+      await requireReceivedKept(participant, offerId);
+      const lines = await checkBought(participant, offerId, watchFor(caller, 'check'));
+      return { checks: lines.map((line) => ({ ...line, holds: line.local === line.chain })) };
+    },
+    'received.save': async (asked, caller) => {
+      const { offerId, path, keepsExisting = false } = asked;
+      await requireReceivedKept(participant, offerId);
+      const save = (target: string) => saveBought(participant, offerId, target, watchFor(caller, 'copy'));
+      return withNote(member, asked, { path, ...(await (keepsExisting ? save(path) : replacing(path, save))) });
+    },
+    'received.export': async (asked, caller) => {
+      const { offerId, path, format, asRequested = false, keepsExisting = false, forPrograms = false } = asked;
+      await requireReceivedKept(participant, offerId);
+      const target = { path, format, replaces: !keepsExisting, forPeople: !forPrograms, asRequested };
+      const { bytes, description, notes } = await exportReceived(participant, offerId, target, watchFor(caller, 'copy'));
+      return withNote(member, asked, { path, bytes, description, notes: [...notes] });
+    },
+    'market.origin': async ({ offerId }) => {
+      const origin = isReceived(member, offerId) ? await originOf(participant, offerId) : null;
+      if (origin === null) return null;
+      const { requirement, request, extent, isAsStated, stated, positions, columns } = origin;
+      return {
+        owner: origin.owner,
+        confirmed: origin.confirmed,
+        words: requirement,
+        price: String(request.price),
+        extent,
+        isAsStated,
+        ...(origin.hasFalsePreview && { hasFalsePreview: origin.hasFalsePreview }),
+        terms: termsView(stated.terms),
+        ...columnNotes(origin),
+        renamed: positions === null ? [] : renamedColumns({ requirement, positions }, columns),
+      };
+    },
+  };
+}
+
+/** Lists received data, newest first. `older` is the data from an earlier market. Works offline. */
+export async function listReceived(
+  member: Member,
+  asked: RequestOf<'received.list'>,
+  older: readonly ReceivedView[] = [],
+): Promise<ResponseOf<'received.list'>> {
+  const { offerId, search } = asked;
+  const { entries: trades, rest } = await listedTrades(member, { ...asked, side: 'consumer', onlyWithData: true }, {});
+  const all = [...trades, ...older.filter((view) => view.offerId === (offerId ?? view.offerId))];
+  const orders = await member.participant.records(orderDocument('0x'), orderRecordSchema);
+  const titles = new Map<string, string>(orders.flatMap((order) => requestsOf(order).map((id) => [id, order.listing.title] as const)));
+  const viewsOf = async (entries: typeof all) => {
+    const views: ReceivedView[] = [];
+    for (const entry of entries)
+      views.push('view' in entry ? await receivedView(member, entry.view, titles.get(entry.view.requestId)) : entry);
+    return views;
+  };
+  if (!search) return { items: await viewsOf(pageOf(all, asked).items), total: all.length + rest.count };
+  const names = await searchedNames(member);
+  const found = (await viewsOf(all)).filter(({ listingTitle, fileName, owner, words, datasetId, columns }) =>
+    matches(
+      search,
+      listingTitle,
+      fileName,
+      owner,
+      names.get(owner as Hex),
+      words?.title,
+      datasetId,
+      ...columns.map(({ name }) => name),
+      ...(words?.slots ?? []).map(({ asks }) => asks),
+    ),
+  );
+  return pageOf(found, asked);
+}
+
+type FileFacts = Pick<ReceivedView, 'fileName' | 'fileBytes' | 'fileSha256' | 'rows' | 'columns'>;
+/** The description of received data never changes, and a search needs all of them. */
+const described = new WeakMap<Member, Map<string, FileFacts>>();
+
+async function receivedView(member: Member, brief: OfferView, listingTitle: string | undefined): Promise<ReceivedView> {
+  const { offerId, requestId, datasetId, owner, workState, words } = await listedView(member, brief);
+  const known = described.get(member) ?? new Map<string, FileFacts>();
+  const facts = known.get(offerId) ?? (await fileFacts(member, offerId));
+  described.set(member, known.set(offerId, facts));
+  return { offerId, requestId, datasetId, ...facts, owner, state: workState ?? '', words, ...(listingTitle && { listingTitle }) };
+}
+
+async function fileFacts({ participant }: Member, offerId: string): Promise<FileFacts> {
+  const { original, rows, columns } = await (await participant.tables).received(offerId);
+  return {
+    fileName: clipped(original?.name ?? '', 255),
+    fileBytes: original?.size ?? 0,
+    fileSha256: original?.sha256 ?? `0x${'00'.repeat(32)}`,
+    rows,
+    columns: columns.map(tableColumnView),
+  };
+}
+
+/** Writes a note next to the saved file. The note says where the data comes from. */
+export async function withNote<Saved extends SavedFile>(
+  { participant, host }: Member,
+  { offerId, note }: { readonly offerId: string; readonly note?: RequestOf<'received.save'>['note'] },
+  saved: Saved,
+): Promise<Saved> {
+  if (note !== undefined)
+    await writeOriginNote(participant, offerId, saved, {
+      spoken: (message) => host.translate(message, note.language),
+      conditions: note.conditions,
+    });
+  return saved;
+}

@@ -1,0 +1,77 @@
+/** Chooses the deliveries for the home's archive (docs/spec/formats-files.md, "The archive"). */
+
+import { setImmediate as breathe } from 'node:timers/promises';
+import type { FinishedDelivery } from '../../../../adapters/datasets/archiving.ts';
+import { archiveOf } from '../../../../adapters/home/archive.ts';
+import { isAppError } from '../../../../base/app-error.ts';
+import { isServed } from '../../../../sharing/trade/market.ts';
+import { boughtDocument, boughtWorkSchema } from '../../../../sharing/trade/purchase-workflow.ts';
+import { conversionTask } from '../../work/conversion-task.ts';
+import type { Member } from '../../work/member.ts';
+import { dropCiphertexts, isFinished } from '../purchases/bought-ciphertexts.ts';
+import { unarchivedPurchases } from '../purchases/purchases.ts';
+import type { Subscription } from './subscription.ts';
+
+/** A home with fewer deliveries gets no archive, so earlier releases can still open it. */
+const BATCH = 200;
+/** The user sees a task for this many deliveries. That takes some seconds, and happens after an update. */
+const SHOWN_MIN = 1000;
+
+/** Archives the finished deliveries of all subscriptions, if at least `least` are waiting. */
+export async function archiveFinished(member: Member, all: readonly Subscription[], signal: AbortSignal, least = BATCH): Promise<void> {
+  const { participant } = member;
+  const archive = archiveOf(participant.home);
+  const works = await unarchivedPurchases(participant);
+  // A crash after a commit leaves a delivery in both places, and so can a backup.
+  if (archive.reopen(works.map(({ offerId }) => offerId))) for (const subscription of all) await subscription.reloadBooks();
+  // Earlier releases keep every ciphertext. This comes first, because it makes room on a full disk.
+  await dropCiphertexts(participant, works.filter(isFinished), signal);
+  const waiting = [...(await participant.index.reading(() => waitingPeriods(member, all)))];
+  if (waiting.length < least) return;
+  await participant.prepareFolders();
+  const task = waiting.length >= SHOWN_MIN ? conversionTask(participant.home, member.host, 'archive') : undefined;
+  try {
+    for (let done = 0; done < waiting.length; done += BATCH) {
+      signal.throwIfAborted();
+      task?.onProgress(done, waiting.length);
+      await participant.archive(await deliveriesOf(member, waiting.slice(done, done + BATCH)));
+      await breathe();
+    }
+  } catch (error) {
+    if (isAppError(error) && !signal.aborted) task?.onFailure(error);
+    throw error;
+  }
+  for (const subscription of all) await subscription.reloadBooks();
+  task?.onProgress(waiting.length, waiting.length);
+}
+
+/** Returns the periods by their offers. An offer that the user has bought from another owner or feed is left out. */
+async function waitingPeriods({ participant }: Member, all: readonly Subscription[]): Promise<Map<string, number>> {
+  const archive = archiveOf(participant.home);
+  const waiting = new Map<string, number>();
+  for (const subscription of all) {
+    const { books, subscribed, blockSeconds } = await subscription.snapshot();
+    const delivered = books.paidOffersOf(subscribed.owner, subscribed.listingId);
+    for (const { offerId, period } of books.unarchived) {
+      if (!delivered.has(offerId) || archive.has(offerId)) continue;
+      const [work] = await participant.records([boughtDocument(offerId)], boughtWorkSchema);
+      // After a restore from the phrase, old deliveries have at most a first record, and their data has left the storage nodes.
+      const isUnfetched = work ? work.state === 'found' : (await participant.documents.list(boughtDocument(offerId))).length === 0;
+      const unfetched = isUnfetched ? await participant.trade.offer(BigInt(offerId)) : null;
+      if (isFinished(work) || (unfetched !== null && !isServed(unfetched, BigInt(blockSeconds)))) waiting.set(offerId, period);
+    }
+    await breathe();
+  }
+  return waiting;
+}
+
+function deliveriesOf({ participant }: Member, periods: readonly [offerId: string, period: number][]): Promise<FinishedDelivery[]> {
+  return participant.index.read((tables) =>
+    periods.flatMap(([offerId, period]) => {
+      const offer = tables.offer(BigInt(offerId));
+      if (offer?.state !== 'paid') return [];
+      const { requestId, owner, buyer, price, dueAt } = offer;
+      return { offerId, requestId, owner, buyer, price, period, seconds: Number(dueAt) };
+    }),
+  );
+}

@@ -1,0 +1,161 @@
+/** Keeps the books of one pseudonym and one feed in step with the index. After the first reading, it reads only what new blocks name. */
+
+import type { IndexTables } from '../../../../adapters/chain/index/index-tables.ts';
+import { type Archive, archiveOf } from '../../../../adapters/home/archive.ts';
+import type { Hex } from '../../../../base/bytes.ts';
+import type { ChainAccount } from '../../../../crypto/key-derivation.ts';
+import type { ChainChanges, IndexedOffer, IndexedRequest } from '../../../../sharing/chain-index.ts';
+import { provedIn } from '../../../../sharing/listings/as-listed.ts';
+import { deliveryIn } from '../../../../sharing/listings/delivery.ts';
+import { FeedBooks, type FeedOffer, type FeedRequest } from '../../../../sharing/listings/feed-books.ts';
+import { limitsIn } from '../../../../sharing/listings/limits.ts';
+import { orderIn } from '../../../../sharing/listings/order.ts';
+import { describedHash } from '../../../../sharing/trade/messages.ts';
+import { statedIn } from '../../../../sharing/trade/terms-of-use.ts';
+import type { Participant } from '../../home/participant.ts';
+import type { ReadingHome } from '../../home/ports.ts';
+import { splitOffers } from '../purchases/archived-offers.ts';
+
+export function feedOffer(tables: IndexTables, offer: IndexedOffer, subscriptionId: Hex): FeedOffer {
+  const { offerId, market, state, owner, price, dueAt, answer, words } = offer;
+  return {
+    offerId: String(offerId),
+    requestId: offer.requestId,
+    subscriptionId,
+    market,
+    state,
+    owner,
+    price,
+    dueAt: Number(dueAt),
+    described: describedHash(answer, words),
+    terms: statedIn(words).terms,
+    delivery: deliveryIn(words),
+    proved: provedIn(words),
+    recordedSeconds: tables.recordedSeconds(offer.datasetId),
+  };
+}
+
+export class Bookkeeper {
+  /** Stops following the index. */
+  readonly close: () => void;
+  readonly #index: Participant['index'];
+  readonly #archive: Archive;
+  readonly #account: ChainAccount;
+  readonly #listingId: Hex;
+  readonly #changed = { requests: new Set<Hex>(), offers: new Set<bigint>() };
+  /** Undefined if everything must be read again. */
+  #books: FeedBooks | undefined;
+
+  constructor({ home, index }: ReadingHome, account: ChainAccount, listingId: Hex) {
+    this.#index = index;
+    this.#archive = archiveOf(home);
+    this.#account = account;
+    this.#listingId = listingId;
+    this.close = index.onChange((changes) => {
+      if (changes.everything) this.#books = undefined;
+      for (const requestId of this.#requestsIn(changes)) {
+        this.#changed.requests.add(requestId);
+        for (const offerId of changes.offersByRequest.get(requestId) ?? []) this.#changed.offers.add(offerId);
+      }
+    });
+  }
+
+  /** Whether new blocks may have changed the books. The account's trades in other feeds do not. */
+  isAffectedBy(changes: ChainChanges): boolean {
+    if (changes.everything) return true;
+    return this.#books === undefined ? changes.accounts.has(this.#account.address) : this.#requestsIn(changes).length > 0;
+  }
+
+  /** Returns the books at the newest final block. @throws AppError `CHAIN_UNREACHABLE` */
+  read(): Promise<{ readonly books: FeedBooks; readonly blockSeconds: number }> {
+    return this.#index.read((tables, { seconds, hash }) => {
+      const known = this.#books;
+      // A reading that fails halfway must not leave half of a block in the books.
+      this.#books = undefined;
+      const books = known ?? new FeedBooks();
+      const { requests, offers } = this.#changed;
+      if (known === undefined) {
+        for (const requestId of requestsByListing(tables, hash, this.#account.address).get(this.#listingId) ?? [])
+          this.#noteRequest(books, tables, tables.request(requestId));
+        const others = [...books.requests.values()].flatMap((request) => this.#noteArchived(books, tables, request));
+        for (const offer of others) noteOffer(books, tables, offer);
+      } else {
+        for (const requestId of requests) this.#noteRequest(books, tables, tables.request(requestId));
+        for (const offerId of offers) noteOffer(books, tables, tables.offer(offerId));
+      }
+      requests.clear();
+      offers.clear();
+      this.#books = books;
+      return { books, blockSeconds: seconds };
+    });
+  }
+
+  /** Makes the next reading start again, which frees the memory of newly archived deliveries. */
+  reset(): void {
+    this.#books = undefined;
+  }
+
+  /** The guard relies on this: each request for the feed is in the books, waits for the next reading, or is published in these blocks. */
+  #requestsIn(changes: ChainChanges): Hex[] {
+    if (!changes.accounts.has(this.#account.address)) return [];
+    const published = listingsOrderedIn(changes);
+    const isKnown = (requestId: Hex) => this.#books?.requests.has(requestId) || this.#changed.requests.has(requestId);
+    return [...changes.requests].filter((requestId) => isKnown(requestId) || published.get(requestId) === this.#listingId);
+  }
+
+  /** Returns the request's other offers. */
+  #noteArchived(books: FeedBooks, tables: IndexTables, request: FeedRequest): IndexedOffer[] {
+    const { periods, offers } = splitOffers(tables, this.#archive, request.requestId);
+    books.noteArchived(request, periods, (period) => this.#archive.offerOf(request.requestId, period));
+    return offers;
+  }
+
+  #noteRequest(books: FeedBooks, tables: IndexTables, request: IndexedRequest | undefined): void {
+    const order = request?.buyer === this.#account.address ? orderIn(request.words) : null;
+    if (request === undefined || order?.listing !== this.#listingId || order.subscription === undefined) return;
+    const { requestId, market, words, atSeconds, deadline } = request;
+    books.noteRequest({
+      requestId,
+      subscriptionId: order.subscription.id,
+      market,
+      version: order.version,
+      price: request.price,
+      publishedAt: atSeconds,
+      deadline: Number(deadline),
+      isClosed: tables.named('Closed', requestId).length > 0,
+      limits: limitsIn(words, this.#account.privateKey, order.subscription.last),
+    });
+  }
+}
+
+type ListingIds = ReadonlyMap<string | undefined, Hex | undefined>;
+const orderedListings = new WeakMap<ChainChanges, ListingIds>();
+
+/** Returns the listing that each new request names. All subscriptions share one parsing. */
+function listingsOrderedIn(changes: ChainChanges): ListingIds {
+  const known = orderedListings.get(changes);
+  if (known !== undefined) return known;
+  const published = changes.events.filter(({ event }) => event === 'Published');
+  const listings = new Map(published.map(({ fields }) => [fields.requestId, orderIn(fields.words ?? '')?.listing]));
+  orderedListings.set(changes, listings);
+  return listings;
+}
+
+type RequestIds = ReadonlyMap<Hex | undefined, readonly Hex[]>;
+const lastRequests = new WeakMap<IndexTables, { readonly stamp: string; readonly ids: RequestIds }>();
+
+/** Returns a buyer's requests, oldest first. All its subscriptions start at the same block, so they share one reading. */
+function requestsByListing(tables: IndexTables, block: Hex, buyer: Hex): RequestIds {
+  const stamp = `${block} ${buyer} ${tables.revisionOf(buyer)}`;
+  const last = lastRequests.get(tables);
+  if (last?.stamp === stamp) return last.ids;
+  const groups = Map.groupBy(tables.requests({ buyers: [buyer] }).items.reverse(), ({ words }) => orderIn(words)?.listing);
+  const ids = new Map([...groups].map(([listingId, requests]) => [listingId, requests.map(({ requestId }) => requestId)]));
+  lastRequests.set(tables, { stamp, ids });
+  return ids;
+}
+
+function noteOffer(books: FeedBooks, tables: IndexTables, offer: IndexedOffer | undefined): void {
+  const request = offer && books.requests.get(offer.requestId);
+  if (offer !== undefined && request !== undefined) books.noteOffer(feedOffer(tables, offer, request.subscriptionId));
+}

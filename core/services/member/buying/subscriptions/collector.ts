@@ -1,0 +1,305 @@
+/**
+ * Brings each paid period of a subscription into the home, and from there into the buyer's table (docs/spec/deliveries.md).
+ * Invariant: a paid period that has been compared with the table is either in the table, or in `gaps`.
+ */
+
+import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { keepsChanging, knownAs } from '../../../../adapters/export/growing/refusals.ts';
+import { type GrowingTarget, machineKey, periodFileName } from '../../../../adapters/export/growing/shapes.ts';
+import { type AppError, isAppError } from '../../../../base/app-error.ts';
+import { assert } from '../../../../base/assert.ts';
+import { type LocalizedText, say, sentenceOf } from '../../../../base/sentence.ts';
+import { isCsvPath } from '../../../../operations/destination.ts';
+import { coveredRange, paymentsCovered, refusalOfPaid, type Standing } from '../../../../sharing/listings/buyer-rules.ts';
+import { type FeedBooks, isWanted, type PaidPeriod } from '../../../../sharing/listings/feed-books.ts';
+import { linkOf } from '../../../../sharing/listings/link.ts';
+import type { Listing } from '../../../../sharing/listings/listing.ts';
+import { orderIn } from '../../../../sharing/listings/order.ts';
+import { PeriodSet } from '../../../../sharing/listings/period-set.ts';
+import { misfitOf, type Template } from '../../../../sharing/listings/template.ts';
+import { transientErrors } from '../../../../sharing/service-ports.ts';
+import type { Task } from '../../../scheduler/task.ts';
+import { readListing } from '../../market/catalogue/read-listings.ts';
+import { type Member, progressOf } from '../../work/member.ts';
+import type { Caller } from '../../work/progress.ts';
+import { collect, whyAbsent } from '../orders/automatic-purchase.ts';
+import { feedOffer } from './bookkeeper.ts';
+import { withTableLock, writeDeliveries } from './delivery-table.ts';
+import { type Destination, targetOf } from './destination.ts';
+import type { SubscriptionRecord } from './record.ts';
+import { TableWatcher, type TableWriter } from './table-watcher.ts';
+
+/** The limits of one fill. The next check takes up the remaining steps of a compaction. */
+const WRITES_MAX = 4;
+const STEPS_MAX = 100;
+
+const takenText = say`The table already has this period from another feed of the machine.`;
+
+interface Watched {
+  readonly target: GrowingTarget;
+  readonly watcher: TableWatcher;
+}
+
+export class Collector implements TableWriter {
+  /** Why the data of a paid offer could not be fetched. */
+  readonly failures = new Map<string, LocalizedText>();
+  /** The paid periods that the table lacks, each with its reason. A period without a reason only waits to be written. */
+  readonly gaps = new Map<number, LocalizedText | null>();
+  /** The periods whose writing has begun since their last event. A write that fails may have added some of them. */
+  readonly written = new Set<number>();
+  readonly #member: Member;
+  /** The paid periods that the table has. */
+  #held = new PeriodSet();
+  /** The unarchived offers that have been fetched, or that cannot be. */
+  #fetched = new Set<string>();
+  /** The other versions of the listing under which periods were bought, or why they cannot be read. */
+  readonly #versions = new Map<number, Listing | AppError>();
+  readonly #beforeUpkeep: (standing: Standing) => Promise<void>;
+  #watched: Watched | undefined;
+  /** The snapshot of the table that has all of `#held`. */
+  #snapshotId: string | undefined;
+  /** The table that was compared last, and its own setting. */
+  #table: { readonly target: GrowingTarget; readonly compact: boolean } | undefined;
+  /** Whether the next fill must compare the table, even if nothing new is paid. */
+  #isStale = true;
+  #filling: Task | undefined;
+  /** How many payments the books had when the table was last filled. */
+  #filled = 0;
+
+  /** `beforeUpkeep` runs while each new delivery still has a file of its own. */
+  constructor(member: Member, beforeUpkeep: (standing: Standing) => Promise<void>) {
+    this.#member = member;
+    this.#beforeUpkeep = beforeUpkeep;
+  }
+
+  /** From the next {@link fill} on, the table is checked regularly, and `filling` is woken if it needs another. */
+  watch(filling: Task): void {
+    this.#filling = filling;
+  }
+
+  wake(): void {
+    this.#isStale = true;
+    this.#filling?.wake();
+  }
+
+  async findLosses(snapshotId: string, signal?: AbortSignal): Promise<boolean> {
+    const held = this.#held;
+    if (this.#watched === undefined || snapshotId === this.#snapshotId || held.size === 0) return false;
+    const { target, watcher } = this.#watched;
+    const { missing, damaged } = await watcher.holdings(this, target, held.list(), signal);
+    // The user may have chosen another table meanwhile.
+    if (held !== this.#held) return false;
+    this.#snapshotId = snapshotId;
+    for (const period of missing) {
+      held.delete(period);
+      this.gaps.set(period, null);
+    }
+    if (missing.length > 0) watcher.reportDamage(damaged);
+    return missing.length > 0;
+  }
+
+  async close(): Promise<void> {
+    await this.#watched?.watcher.leave(this);
+  }
+
+  destinationView({ into, compact = false, bucket, keepDays }: Destination) {
+    return {
+      keepDays: keepDays ?? null,
+      compact: this.#table?.target.path === into ? this.#table.compact : compact,
+      bucket: bucket ? { endpoint: bucket.endpoint, region: bucket.region, awsProfile: bucket.awsProfile } : null,
+    };
+  }
+
+  isBehind(books: FeedBooks): boolean {
+    return this.#filled < books.paidCount();
+  }
+
+  /** Returns null for a period that has not been compared with a table. */
+  isInTable(period: number): boolean | null {
+    if (this.#held.has(period)) return true;
+    return this.gaps.has(period) ? false : null;
+  }
+
+  /** Returns the full paths or bucket addresses of the files with a delivery, or null if it is still on its way. */
+  async filesOf(payment: PaidPeriod, { into }: Destination): Promise<string[] | null> {
+    const { period } = payment;
+    if (!this.#isFetched(payment)) return null;
+    if (into === null) return [];
+    const target = this.#table?.target;
+    if (target?.path !== into || !this.#held.has(period)) return null;
+    if (isCsvPath(into)) return [into];
+    const { participant, closing: signal } = this.#member;
+    // The file of a delivery that an earlier program has written may have been merged and deleted.
+    const names = this.written.has(period)
+      ? [periodFileName(period, machineKey(target.fleet?.machine))]
+      : await withTableLock(participant, target, (tables) => tables.deliveryFiles(target, period, { signal }));
+    return names.length === 0 ? null : names.map((name) => (target.bucket === null ? join(into, name) : `${into}/${name}`));
+  }
+
+  /** Makes the next {@link fill} try everything again, as after a start of the program. */
+  reset(): void {
+    this.failures.clear();
+    this.#fetched.clear();
+    this.#versions.clear();
+    this.#watched?.watcher.forgetFailures();
+    this.#forgetTable();
+  }
+
+  /** Fetches the paid periods that the home lacks, and writes those that the table lacks. */
+  async fill(standing: Standing, record: SubscriptionRecord, caller: Caller): Promise<void> {
+    const count = standing.books.paidCount();
+    const covered = coveredRange(standing);
+    const unarchived = standing.books.unarchived.filter((payment) => isWanted(payment, covered));
+    this.#fetched = new Set(unarchived.map(({ offerId }) => offerId).filter((offerId) => this.#fetched.has(offerId)));
+    for (const payment of unarchived) if (!this.#fetched.has(payment.offerId)) await this.#fetch(payment, caller);
+    const watched = await this.#follow(record);
+    if (this.#filling !== undefined) watched?.watcher.start();
+    const fresh = watched === undefined ? [] : this.#lacking(standing).filter(({ period }) => !this.gaps.get(period));
+    // They count as lacking even if the table cannot be reached.
+    if (this.#table !== undefined) for (const { period } of fresh) this.gaps.set(period, null);
+    if (watched !== undefined && (this.#isStale || fresh.length > 0)) await this.#reconcile(watched, standing, record, caller);
+    this.#filled = count;
+  }
+
+  /** Finds the gaps without fetching or writing data, for a command that runs no background work. */
+  async inspect(standing: Standing, record: SubscriptionRecord): Promise<void> {
+    const watched = await this.#follow(record);
+    if (watched === undefined) return;
+    const payments = paymentsCovered(standing, this.#held);
+    if (payments.some(({ period }) => !this.gaps.has(period))) await this.#compare(watched, payments, standing, record);
+  }
+
+  /** Joins the watcher of the subscription's present table. */
+  async #follow(record: SubscriptionRecord): Promise<Watched | undefined> {
+    const target = targetOf(record.listing, record) ?? undefined;
+    const before = this.#watched?.target;
+    if (isDeepStrictEqual(target, before)) return this.#watched;
+    await this.#watched?.watcher.leave(this);
+    if (target?.path !== before?.path || !isDeepStrictEqual(target?.fleet, before?.fleet)) this.#forgetTable();
+    this.#watched = target && { target, watcher: TableWatcher.join(this.#member, target, record, this) };
+    return this.#watched;
+  }
+
+  /** The books may have got further payments since the fetch, which wait for the next fill. */
+  #lacking(standing: Standing): PaidPeriod[] {
+    return paymentsCovered(standing, this.#held).filter((payment) => this.#isFetched(payment));
+  }
+
+  #isFetched(payment: PaidPeriod): boolean {
+    return payment.isArchived ?? this.#fetched.has(payment.offerId);
+  }
+
+  /** Deliveries come before upkeep, so a compaction that finds no room holds up none of them. */
+  async #reconcile(watched: Watched, standing: Standing, record: SubscriptionRecord, caller: Caller): Promise<void> {
+    const { target, watcher } = watched;
+    const { participant } = this.#member;
+    const { signal } = caller;
+    let writes = 0;
+    this.#isStale = true;
+    for (let step = 0; step < STEPS_MAX; step++) {
+      signal.throwIfAborted();
+      const payments = this.#lacking(standing);
+      const { damaged, needsUpkeep, snapshotId } = await this.#compare(watched, payments, standing, record, signal);
+      if (damaged.length > 0) watcher.reportDamage(damaged);
+      if (await this.findLosses(snapshotId, signal)) continue;
+      const paid = payments.filter(({ period }) => this.gaps.get(period) === null);
+      if (paid.length > 0 || damaged.length > 0) writes++;
+      if (writes > WRITES_MAX) throw keepsChanging(target.path);
+      for (const { period } of paid) this.written.add(period);
+      if (paid.length > 0) await writeDeliveries(participant, target, paid, { signal, onProgress: progressOf('copy', caller.onProgress) });
+      else if (needsUpkeep) {
+        await this.#beforeUpkeep(standing);
+        if (!(await watcher.maintain(this, target, signal))) break;
+      } else break;
+    }
+    this.#isStale = false;
+    this.#member.changed('subscriptions');
+  }
+
+  async #fetch({ offerId, period }: PaidPeriod, caller: Caller): Promise<void> {
+    caller.signal.throwIfAborted();
+    try {
+      await collect(this.#member, offerId, caller);
+    } catch (error) {
+      // One delivery that is lost for good must not hold up the later ones.
+      if (!isAppError(error) || transientErrors.includes(error.code) || error.code.startsWith('DISK_')) throw error;
+      this.failures.set(offerId, error.sentences.what);
+    }
+    this.#fetched.add(offerId);
+    // An inspection may have found the data absent.
+    this.gaps.delete(period);
+  }
+
+  /** Sorts the payments into those that the table has and the gaps. */
+  async #compare(
+    { target, watcher }: Watched,
+    payments: readonly PaidPeriod[],
+    standing: Standing,
+    record: SubscriptionRecord,
+    signal?: AbortSignal,
+  ) {
+    const periods = payments.map(({ period }) => period);
+    const holdings = await watcher.holdings(this, target, periods, signal);
+    const missing = new Set(holdings.missing);
+    this.#table = { target, compact: holdings.compact };
+    if (this.#held.size === 0) this.#snapshotId = holdings.snapshotId;
+    for (const period of periods.filter((each) => !missing.has(each))) {
+      this.#held.add(period);
+      this.gaps.delete(period);
+    }
+    if (holdings.otherName !== null) for (const period of missing) this.gaps.set(period, knownAs(holdings.otherName));
+    for (const period of holdings.taken) this.gaps.set(period, takenText);
+    for (const payment of payments.filter(({ period }) => missing.has(period) && !this.gaps.get(period)))
+      this.gaps.set(payment.period, await this.whyLeftOut(payment, standing, record, record.fleet?.template));
+    return holdings;
+  }
+
+  #forgetTable(): void {
+    this.#held = new PeriodSet();
+    this.written.clear();
+    this.gaps.clear();
+    this.#table = undefined;
+    this.#isStale = true;
+  }
+
+  /** Leaves out absent data, offers that the user has bought by hand against the rules, and what does not fit `template`. */
+  async whyLeftOut(
+    { offerId, subscriptionId }: PaidPeriod,
+    standing: Standing,
+    record: SubscriptionRecord,
+    template?: Template,
+  ): Promise<LocalizedText | null> {
+    const { participant } = this.#member;
+    const absence = await whyAbsent(participant, offerId);
+    if (absence !== null) return this.failures.get(offerId) ?? absence;
+    const title = template === undefined ? null : await (await participant.tables).misfitColumn(offerId, template.columns);
+    if (title !== null) return say`The delivery lacks the column "${title}" with the kind and unit of the fleet's template.`;
+    const { offer, version } = await participant.index.read((tables) => {
+      const indexed = tables.offer(BigInt(offerId));
+      const order = indexed && orderIn(tables.request(indexed.requestId)?.words ?? '');
+      assert(indexed !== undefined && !!order, 'a paid delivery must answer a subscription');
+      return { offer: feedOffer(tables, indexed, subscriptionId), version: order.version };
+    });
+    const refusalUnder = (listing: Listing) => refusalOfPaid(offer, standing, listing) ?? (template ? misfitOf(template, listing) : null);
+    // Most versions differ only in price or terms. Their deliveries need no answer from the storage nodes.
+    const refusal = refusalUnder(record.listing);
+    if ((refusal === null && template === undefined) || version === record.listing.version) return refusal;
+    const bought = await this.#readVersion(record, version);
+    if (!isAppError(bought)) return refusalUnder(bought);
+    return say`The purchase cannot be checked against version ${version} of the listing. ${sentenceOf(bought.sentences.what)}`;
+  }
+
+  /** @throws AppError `CATALOGUE_UNREACHABLE` */
+  async #readVersion({ listing: { listingId }, secret }: SubscriptionRecord, version: number): Promise<Listing | AppError> {
+    let found = this.#versions.get(version);
+    try {
+      found ??= (await readListing(this.#member.participant, linkOf({ listingId, secret }), version)).listing;
+    } catch (error) {
+      if (!isAppError(error) || !error.code.startsWith('LISTING_')) throw error;
+      found = error;
+    }
+    this.#versions.set(version, found);
+    return found;
+  }
+}

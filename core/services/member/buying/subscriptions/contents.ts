@@ -1,0 +1,39 @@
+/** Says what a paid delivery holds. The figures come from the received table, and not from the owner's offer. */
+import type { Sentence } from '../../../../base/sentence.ts';
+import { roundingNote } from '../../../../dataset/table/rounding.ts';
+import type { ColumnCoverage } from '../../../../sharing/listings/coverage.ts';
+import type { PaidPeriod } from '../../../../sharing/listings/feed-books.ts';
+import type { Cadence } from '../../../../sharing/listings/periods.ts';
+import type { LocalHome } from '../../home/ports.ts';
+import type { Versions } from './versions.ts';
+
+/** Measuring reads every cell, so the results for this many deliveries are kept. */
+const MEASURED_MAX = 100;
+
+/** The data of each delivery that is asked for must be in the home. */
+export class Contents {
+  readonly #participant: LocalHome;
+  readonly #versions: Versions;
+  readonly #measured = new Map<string, ColumnCoverage[]>();
+
+  constructor(participant: LocalHome, versions: Versions) {
+    this.#participant = participant;
+    this.#versions = versions;
+  }
+
+  async outline(offerId: string): Promise<{ rows: number; rounding: Sentence[] }> {
+    const { rows, columns } = await (await this.#participant.tables).received(offerId);
+    return { rows, rounding: columns.flatMap((column) => roundingNote(column) ?? []) };
+  }
+
+  /** The version under which the period was bought says what is proved. */
+  async coverage({ offerId, period, version }: PaidPeriod, cadence: Cadence): Promise<ColumnCoverage[]> {
+    const known = this.#measured.get(offerId);
+    if (known !== undefined) return known;
+    const promised = { ...(await this.#versions.read(version)), cadence };
+    const columns = await (await this.#participant.tables).receivedCoverage(offerId, promised, period);
+    if (this.#measured.size >= MEASURED_MAX) this.#measured.clear();
+    this.#measured.set(offerId, columns);
+    return columns;
+  }
+}

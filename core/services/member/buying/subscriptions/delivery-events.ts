@@ -1,0 +1,87 @@
+/**
+ * Tells the host of each delivery. `vouchsafe run` writes these events to its log (docs/manual/scripts.md).
+ * Invariant: a period is stored as announced only after its event. A crash can therefore repeat an event, but loses none.
+ */
+
+import { english } from '../../../../base/sentence.ts';
+import { paymentsCovered, type Standing } from '../../../../sharing/listings/buyer-rules.ts';
+import type { PaidPeriod } from '../../../../sharing/listings/feed-books.ts';
+import { PeriodSet } from '../../../../sharing/listings/period-set.ts';
+import { type Cadence, periodRange } from '../../../../sharing/listings/periods.ts';
+import type { Task } from '../../../scheduler/task.ts';
+import type { Member } from '../../work/member.ts';
+import { whyAbsent } from '../orders/automatic-purchase.ts';
+import type { Collector } from './collector.ts';
+import type { Contents } from './contents.ts';
+import type { SubscriptionRecord } from './record.ts';
+
+interface SubscriptionParts {
+  readonly record: SubscriptionRecord;
+  readonly task: Task;
+  readonly collector: Collector;
+  readonly contents: Contents;
+  save(change: Partial<SubscriptionRecord>): Promise<void>;
+}
+
+export class DeliveryEvents {
+  isLatestRounded = false;
+  readonly #member: Member;
+  readonly #subscription: SubscriptionParts;
+
+  constructor(member: Member, subscription: SubscriptionParts) {
+    this.#member = member;
+    this.#subscription = subscription;
+  }
+
+  /** Call this before a purchase. The periods that were paid before the subscription's first round are no news. */
+  async begin({ books }: Standing): Promise<void> {
+    if (this.#subscription.record.announced === undefined) await this.#save(PeriodSet.of(books.payments().map(({ period }) => period)));
+  }
+
+  /** Announces the new deliveries that have arrived, and those that were written again. */
+  async send(standing: Standing): Promise<void> {
+    const { task, collector } = this.#subscription;
+    // A single command has no log, so new deliveries wait for the next `run`.
+    if (!task.isActive) return;
+    await this.begin(standing);
+    const { record } = this.#subscription;
+    const announced = new PeriodSet(record.announced);
+    const countBefore = announced.size;
+    const unchanged = new PeriodSet(record.announced);
+    for (const period of collector.written) unchanged.delete(period);
+    const due = paymentsCovered(standing, unchanged);
+    for (const payment of due.sort((left, right) => left.period - right.period)) {
+      const files = await collector.filesOf(payment, record);
+      if (files === null) continue;
+      const absence = await whyAbsent(this.#member.participant, payment.offerId);
+      if (absence === null) await this.#notify(record, standing.subscribed.cadence, payment, files);
+      announced.add(payment.period);
+      collector.written.delete(payment.period);
+    }
+    if (announced.size > countBefore) await this.#save(announced);
+  }
+
+  #save(periods: PeriodSet): Promise<void> {
+    return this.#subscription.save({ announced: periods.runs });
+  }
+
+  async #notify(record: SubscriptionRecord, cadence: Cadence, { offerId, period }: PaidPeriod, files: string[]): Promise<void> {
+    const { rows, rounding } = await this.#subscription.contents.outline(offerId);
+    const { fromMs, toMs } = periodRange(cadence, period);
+    this.isLatestRounded = rounding.length > 0;
+    this.#member.host.notify('delivery', {
+      subscriptionId: record.subscriptionId,
+      listingId: record.listing.listingId,
+      title: record.listing.title,
+      ...(record.fleet && { fleet: record.fleet.name, machine: record.fleet.machine }),
+      offerId,
+      period,
+      start: new Date(fromMs).toISOString(),
+      end: new Date(toMs).toISOString(),
+      rows,
+      rounding: rounding.map(english),
+      into: record.into,
+      files,
+    });
+  }
+}

@@ -1,0 +1,52 @@
+/** Writes a subscription's paid deliveries into the buyer's Delta table or CSV file (docs/spec/deliveries.md). */
+
+import type { GrowingTarget, PaidDelivery } from '../../../../adapters/export/growing/shapes.ts';
+import { assert } from '../../../../base/assert.ts';
+import { toBigEndian, toHex } from '../../../../base/bytes.ts';
+import { createKeyedQueue } from '../../../../base/task-queue.ts';
+import type { TransferOptions } from '../../../../sharing/service-ports.ts';
+import { statedIn } from '../../../../sharing/trade/terms-of-use.ts';
+import type { LocalHome, ReadingHome } from '../../home/ports.ts';
+import { keptName } from '../purchases/owner-names.ts';
+
+/** A CSV file is copied once for each batch. */
+const BATCH = 200;
+const mutex = createKeyedQueue<string>();
+
+/** Two subscriptions may share a table, even under two paths. A bucket has a lock of its own, because it can be silent for long. */
+export function withTableLock<Result>(
+  participant: LocalHome,
+  { bucket, path }: GrowingTarget,
+  work: (tables: Awaited<LocalHome['tables']>) => Promise<Result>,
+): Promise<Result> {
+  return mutex(bucket === null ? 'disk' : path, async () => work(await participant.tables));
+}
+
+/**
+ * Adds the paid purchases that the table lacks, oldest first. They must have passed their check, and their data must be in the home.
+ * @throws AppError `FOLDER_HOLDS_OTHER_DATA`, `FOLDER_CHANGED`, `TABLE_BUCKET_FAILED`, `DISK_FULL`, `DISK_NOT_WRITABLE`
+ */
+export async function writeDeliveries(
+  participant: ReadingHome,
+  target: GrowingTarget,
+  paid: readonly { readonly offerId: string; readonly period: number }[],
+  { signal, onProgress }: TransferOptions = {},
+): Promise<void> {
+  const sorted = paid.toSorted((left, right) => left.period - right.period);
+  for (let done = 0; done < sorted.length; done += BATCH) {
+    onProgress?.(done, sorted.length);
+    const batch: PaidDelivery[] = [];
+    for (const { offerId, period } of sorted.slice(done, done + BATCH)) batch.push(await described(participant, offerId, period));
+    await withTableLock(participant, target, (tables) => tables.addDeliveries(target, batch, signal ? { signal } : {}));
+  }
+}
+
+async function described(participant: ReadingHome, offerId: string, period: number): Promise<PaidDelivery> {
+  const { trade, chain } = participant;
+  const offer = await trade.offer(BigInt(offerId));
+  const record = offer && (await chain.dataRecord(offer.datasetId));
+  assert(record !== null, 'a paid delivery must be recorded');
+  const { terms } = statedIn((await trade.offerWords(BigInt(offerId))).words);
+  const ownerName = (await keptName(participant, offerId))?.name;
+  return { offerId, period, root: toHex(toBigEndian(record.datasetRoot, 32)), terms, ownerName };
+}

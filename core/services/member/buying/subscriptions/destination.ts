@@ -1,0 +1,107 @@
+/** Checks the table that a user chooses for a subscription. */
+import { isAbsolute } from 'node:path';
+import { serviceSettings, settingsProblem, withDefaults } from '../../../../adapters/blobs/bucket-settings.ts';
+import type { GrowingTarget, Series } from '../../../../adapters/export/growing/shapes.ts';
+import { assert } from '../../../../base/assert.ts';
+import type { Hex } from '../../../../base/bytes.ts';
+import { say } from '../../../../base/sentence.ts';
+import {
+  type AskedAccess,
+  type BucketAccess,
+  invalidDestination,
+  isBucketAddress,
+  isCsvPath,
+  parseBucketAddress,
+  requireLocalPath,
+} from '../../../../operations/destination.ts';
+import type { Listing } from '../../../../sharing/listings/listing.ts';
+import type { Template } from '../../../../sharing/listings/template.ts';
+import type { Member } from '../../work/member.ts';
+import { cannotBuy } from '../orders/accepted-listing.ts';
+import { withTableLock } from './delivery-table.ts';
+
+export interface FleetPlace {
+  readonly name: string;
+  readonly machine: string;
+  readonly tableId: Hex;
+  readonly template: Template;
+}
+
+export interface Destination {
+  readonly into: string | null;
+  /** The setting with which a deleted table is written again. An existing table has its own. */
+  readonly compact?: boolean | undefined;
+  readonly bucket?: BucketAccess | null | undefined;
+  readonly keepDays?: number | undefined;
+  /** Set if this is the table of a fleet. */
+  readonly fleet?: FleetPlace;
+}
+
+interface Choice {
+  readonly path?: string | undefined;
+  readonly compact?: boolean | 'if-new' | undefined;
+  readonly bucket?: AskedAccess | undefined;
+  readonly keepDays?: number | null | undefined;
+}
+
+/** What a table holds, apart from where it is. */
+type TableContent = Omit<GrowingTarget, 'path' | 'compact' | 'bucket'>;
+
+const seriesOf = ({ title, unit, kind }: Series): Series => ({ title, unit, kind });
+
+export function feedTable({ listingId, columns, feed }: Listing): TableContent {
+  assert(feed !== null, 'a subscription is for a feed');
+  return { listingId, columns: columns.map(seriesOf), cadence: feed.cadence };
+}
+
+export function fleetTable({ tableId, template }: Pick<FleetPlace, 'tableId' | 'template'>, machine: string | null): TableContent {
+  return { listingId: tableId, fleet: { tableId, machine }, columns: template.columns.map(seriesOf), cadence: template.cadence };
+}
+
+export function targetOf(listing: Listing, { into, compact = false, bucket = null, fleet }: Destination): GrowingTarget | null {
+  if (into === null) return null;
+  const content = fleet === undefined ? feedTable(listing) : fleetTable(fleet, fleet.machine);
+  return { ...content, listingId: listing.listingId, path: into, compact, bucket };
+}
+
+/** Returns what to store. Without a path, the choice is about the `current` table. @throws AppError if deliveries cannot go there */
+export async function chooseDestination({ participant }: Member, content: TableContent, asked: Choice, current?: Destination) {
+  const into = asked.path === undefined ? (current?.into ?? null) : checkedPath(asked.path);
+  const kept = into === current?.into ? current : undefined;
+  const bucket = checkedAccess(into, asked.bucket, kept?.bucket ?? null);
+  if (asked.compact === true && (into === null || isCsvPath(into)))
+    throw invalidDestination(say`Only a Delta table can be compacted.`, say`Choose a folder or a bucket for the deliveries.`);
+  const keepDays = asked.keepDays === null ? undefined : (asked.keepDays ?? current?.keepDays);
+  if (keepDays !== undefined && into === null)
+    throw invalidDestination(
+      say`Without a table, this computer has the only copy of the deliveries.`,
+      say`Choose a folder or a bucket for the deliveries.`,
+    );
+  if (into === null) return { into, compact: false, bucket };
+  const target = { ...content, path: into, bucket, compact: kept?.compact ?? false };
+  const compact = await withTableLock(participant, target, (tables) => tables.chooseTable(target, asked.compact ?? null, {}));
+  return { into, compact, bucket, keepDays };
+}
+
+export function checkedPath(path: string): string {
+  if (isBucketAddress(path)) return parseBucketAddress(path).address;
+  requireLocalPath(path);
+  if (!isAbsolute(path)) throw cannotBuy('SUBSCRIPTION_INVALID', say`The folder needs its complete path.`);
+  return path;
+}
+
+function checkedAccess(into: string | null, asked: AskedAccess | undefined, stored: BucketAccess | null): BucketAccess | null {
+  const access = asked ?? stored;
+  if (into === null || !isBucketAddress(into)) {
+    if (access === null) return null;
+    throw invalidDestination(say`An endpoint and keys are only for an address of the form s3://bucket/path.`);
+  }
+  if (access === null)
+    throw invalidDestination(
+      say`A bucket needs the endpoint of its service, and keys.`,
+      say`Add --endpoint. The command then asks for the keys.`,
+    );
+  const checked = serviceSettings.safeParse(withDefaults(access, stored));
+  if (!checked.success) throw invalidDestination(settingsProblem(checked.error));
+  return checked.data;
+}

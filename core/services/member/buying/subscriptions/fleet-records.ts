@@ -1,0 +1,101 @@
+/**
+ * The fleets as their home stores them (docs/spec/fleets.md). One document decides where all its machines write, so a change is atomic.
+ * Invariant: a listing belongs to at most one machine.
+ */
+
+import { sha256 } from '@noble/hashes/sha2.js';
+import { z } from 'zod';
+import { folded } from '../../../../adapters/export/growing/shapes.ts';
+import { type Hex, toHex, utf8 } from '../../../../base/bytes.ts';
+import { say } from '../../../../base/sentence.ts';
+import { storedDestination } from '../../../../operations/destination.ts';
+import type { Documents } from '../../../../sharing/documents.ts';
+import { hexOfLength } from '../../../../sharing/enrolment.ts';
+import type { Listing } from '../../../../sharing/listings/listing.ts';
+import { misfitOf, type Template, takeOf, templateSchema } from '../../../../sharing/listings/template.ts';
+import type { LocalHome } from '../../home/ports.ts';
+import { cannotBuy } from '../orders/accepted-listing.ts';
+import type { Destination, FleetPlace } from './destination.ts';
+
+const machineSchema = z.strictObject({
+  name: z.string(),
+  listingId: hexOfLength(32),
+  title: z.string(),
+  owner: hexOfLength(20),
+  /** The listings of the feeds that it had before, oldest first. */
+  earlier: z.array(hexOfLength(32)),
+});
+export type Machine = z.infer<typeof machineSchema>;
+
+const fleetSchema = z.strictObject({
+  version: z.literal(1),
+  name: z.string(),
+  tableId: hexOfLength(32),
+  sinceMs: z.int(),
+  template: templateSchema,
+  into: z.string(),
+  ...storedDestination,
+  machines: z.array(machineSchema),
+});
+export type FleetRecord = z.infer<typeof fleetSchema>;
+
+const fleetDocument = (tableId: Hex) => `fleet-${tableId.slice(2)}`;
+
+export const listingsOf = ({ earlier, listingId }: Machine): Hex[] => [...earlier, listingId];
+
+/** A fleet that is created again with the same name and shape continues its table. */
+export function tableIdOf({ name, columns, cadence }: Template): Hex {
+  const { periodSeconds, zone, every } = cadence;
+  const shape = columns.map(({ title, unit, kind, take }) => [title, unit, kind, takeOf({ kind, take }, cadence)]);
+  return toHex(sha256(utf8(JSON.stringify(['vouchsafe fleet', folded(name), shape, periodSeconds, zone, every?.ms]))));
+}
+
+export function requireFit(template: Template, listing: Listing, remedy = say`Ask the owner for a feed from the fleet's template.`): void {
+  const misfit = misfitOf(template, listing);
+  if (misfit !== null) throw cannotBuy('FEED_DOES_NOT_FIT', misfit, remedy);
+}
+
+export class FleetRecords {
+  /** Newest first. */
+  all: readonly FleetRecord[] = [];
+  readonly #documents: Documents;
+  readonly #destinations = new Map<Hex, Destination & { readonly fleet: FleetPlace }>();
+
+  private constructor(documents: Documents, records: readonly FleetRecord[]) {
+    this.#documents = documents;
+    this.#set(records);
+  }
+
+  static async open(participant: LocalHome): Promise<FleetRecords> {
+    return new FleetRecords(participant.documents, await participant.records(fleetDocument('0x'), fleetSchema));
+  }
+
+  /** Returns undefined unless the feed is a machine. */
+  destinationOf(listingId: Hex) {
+    return this.#destinations.get(listingId);
+  }
+
+  async save(record: FleetRecord): Promise<void> {
+    await this.#documents.save(fleetDocument(record.tableId), fleetSchema, record);
+    this.#set([record, ...this.#without(record)]);
+  }
+
+  async remove(record: FleetRecord): Promise<void> {
+    await this.#documents.remove(fleetDocument(record.tableId));
+    this.#set(this.#without(record));
+  }
+
+  #without({ tableId }: FleetRecord): FleetRecord[] {
+    return this.all.filter((other) => other.tableId !== tableId);
+  }
+
+  #set(records: readonly FleetRecord[]): void {
+    this.all = records.toSorted((left, right) => right.sinceMs - left.sinceMs);
+    this.#destinations.clear();
+    for (const { name, tableId, template, machines, into, compact, bucket, keepDays } of records)
+      for (const machine of machines) {
+        const fleet = { name, tableId, template, machine: machine.name };
+        for (const listingId of listingsOf(machine)) this.#destinations.set(listingId, { into, compact, bucket, keepDays, fleet });
+      }
+  }
+}

@@ -1,0 +1,33 @@
+/** Keeps a subscriber's home small in the background. */
+
+import { ClockWatch } from '../../../../adapters/system/clock-watch.ts';
+import { isAppError } from '../../../../base/app-error.ts';
+import { say } from '../../../../base/sentence.ts';
+import { SLOW_RETRY_MS } from '../../../scheduler/retry-policy.ts';
+import type { Task } from '../../../scheduler/task.ts';
+import type { Member } from '../../work/member.ts';
+import { archiveFinished } from './archiving.ts';
+import { dropExpired } from './retention.ts';
+import type { Subscription } from './subscription.ts';
+
+const PAUSE_MS = 3_600_000;
+
+export function housekeeping(member: Member, all: readonly Subscription[]): Task {
+  const { home, clock, index } = member.participant;
+  const clockWatch = new ClockWatch(home, clock);
+  /** Each step runs even if another fails: one unreachable table must not let the disk fill up. */
+  const run = async (signal: AbortSignal) => {
+    const failures: unknown[] = [];
+    const attempt = (step: Promise<void>) => step.catch((error: unknown) => void failures.push(error));
+    await attempt(archiveFinished(member, all, signal));
+    // The watch cannot see every jump, so the chain's time has to agree too.
+    const nowMs = Math.min(clockWatch.trustedMs(), 1000 * (index.status().blockSeconds ?? 0));
+    for (const subscription of [...all]) await attempt(dropExpired(member, subscription, all, nowMs, signal));
+    // A backup that copies the archive is no failure.
+    const failure = failures.find((error) => !isAppError(error, 'HOME_BUSY'));
+    if (failure !== undefined) throw failure;
+    return failures.length > 0 ? SLOW_RETRY_MS : PAUSE_MS;
+  };
+  const notice = { about: { kind: 'subscription', id: '', side: 'consumer' }, title: say`Old deliveries cannot be cleaned up` } as const;
+  return member.scheduler.add({ name: 'old deliveries', run, notice });
+}

@@ -1,0 +1,134 @@
+/** Finds the member's unfinished subscriptions that no home of this computer runs, as after a restore from the recovery phrase. */
+import { isAppError } from '../../../../base/app-error.ts';
+import type { Hex } from '../../../../base/bytes.ts';
+import { say } from '../../../../base/sentence.ts';
+import type { ChainAccount } from '../../../../crypto/key-derivation.ts';
+import type { FoundSubscriptionView } from '../../../../operations/subscriptions.ts';
+import { latestLimits, requestOfNewestVersion, requestTimes } from '../../../../sharing/listings/buyer-rules.ts';
+import { type FeedBooks, type FeedRequest, FREE_WEI, type Limits } from '../../../../sharing/listings/feed-books.ts';
+import { listingNameIn } from '../../../../sharing/listings/link.ts';
+import { periodRange } from '../../../../sharing/listings/periods.ts';
+import type { Participant } from '../../home/participant.ts';
+import { readListing } from '../../market/catalogue/read-listings.ts';
+import { type DelegateRecord, delegatesIn, isFoundByRestore, ownAddresses } from '../../membership/delegates/records.ts';
+import { cannotBuy } from '../orders/accepted-listing.ts';
+import { Bookkeeper } from './bookkeeper.ts';
+import { periodsBought, subscriptionRequests } from './earlier-buyers.ts';
+import { recordDocument, recordSchema, type SubscriptionRecord } from './record.ts';
+import { readRequested } from './versions.ts';
+
+export interface Found {
+  readonly subscriptionId: Hex;
+  readonly listingId: Hex;
+  readonly buyer: Hex;
+  /** A delegate, or the index of a pseudonym. */
+  readonly holder: DelegateRecord | number;
+  readonly first: number;
+  readonly limits: Limits;
+  /** A request for the accepted version. */
+  readonly request: FeedRequest;
+  readonly books: FeedBooks;
+}
+
+/** Reads only the chain, so the result includes subscriptions whose time has passed. */
+export async function findSubscriptions(participant: Participant): Promise<Found[]> {
+  const known = await participant.records(recordDocument('0x'), recordSchema);
+  // A user who ends one of this home's own delegates stops its subscriptions on purpose.
+  const lost = (await delegatesIn(participant.documents)).filter(isFoundByRestore);
+  const requests = await subscriptionRequests(participant, await ownAddresses(participant));
+  const found: Found[] = [];
+  for (const [listingId, ofFeed] of Map.groupBy(requests, (request) => request.listingId))
+    for (const [buyer, [newest]] of Map.groupBy(ofFeed, (request) => request.buyer)) {
+      const delegate = lost.find(({ address }) => address === buyer);
+      const holder = delegate ?? participant.pseudonyms.find(({ address }) => address === buyer)?.index;
+      if (newest === undefined || holder === undefined || known.some(({ subscriptionId }) => subscriptionId === newest.id)) continue;
+      // A subscription that began after this one's last request has taken its place.
+      const earlier = new Set(ofFeed.slice(ofFeed.indexOf(newest)).map(({ id }) => id));
+      if (ofFeed.some(({ id }) => !earlier.has(id))) continue;
+      const { account } = typeof holder === 'number' ? participant.keysOf(holder) : participant.delegateKeys(holder.number);
+      const books = await readBooks(participant, account, listingId);
+      const own = books.requestsOf(newest.id);
+      const request = requestOfNewestVersion(own);
+      if (!request?.limits || (await wasStopped(participant, buyer, newest.requestId))) continue;
+      const limits = latestLimits(own, request.limits);
+      found.push({ subscriptionId: newest.id, listingId, buyer, holder, first: newest.first, limits, request, books });
+    }
+  return found;
+}
+
+/** Ending a lost delegate closes its requests too, after its revocation. That is not the buyer's wish to stop. */
+function wasStopped({ index }: Participant, buyer: Hex, requestId: Hex): Promise<boolean> {
+  return index.read((tables) => {
+    const [closed] = tables.named('Closed', requestId);
+    const [revoked] = tables.named('Revoked', buyer);
+    return closed !== undefined && (revoked === undefined || closed.block.number < revoked.block.number);
+  });
+}
+
+async function readBooks(participant: Participant, account: ChainAccount, listingId: Hex): Promise<FeedBooks> {
+  const bookkeeper = new Bookkeeper(participant, account, listingId);
+  return (await bookkeeper.read().finally(bookkeeper.close)).books;
+}
+
+/** The chain has the id of an unlisted feed, but not the secret of its link. */
+const linkFor = ({ listingId }: Found, link = '') => (listingNameIn(link)?.listingId === listingId ? link : listingId);
+
+export async function foundViews(participant: Participant, link?: string): Promise<FoundSubscriptionView[]> {
+  const views = await Promise.all((await findSubscriptions(participant)).map((found) => foundView(participant, found, link)));
+  return views.filter((view) => view !== null);
+}
+
+/** Returns null if nothing is left to buy. */
+async function foundView(participant: Participant, found: Found, link: string | undefined): Promise<FoundSubscriptionView | null> {
+  const { subscriptionId, listingId, buyer, holder, first, limits, request, books } = found;
+  const bought = await periodsBought(participant, await ownAddresses(participant), listingId);
+  const next = Math.max(first, (bought.findLast((period) => period <= limits.last) ?? -1) + 1);
+  if (next > limits.last) return null;
+  const budget = limits.budget ?? 0n;
+  const spent = books.chargedWei(subscriptionId) - books.freeWei(subscriptionId);
+  const onChain = {
+    subscriptionId,
+    listingId,
+    buyer,
+    delegate: typeof holder === 'number' ? null : { number: holder.number, isEnded: holder.state === 'ended' },
+    price: request.price === FREE_WEI ? '0' : String(request.price),
+    budget: String(budget),
+    spent: String(spent),
+    budgetLeft: String(budget > spent ? budget - spent : 0n),
+    paid: books.paidCount(subscriptionId),
+  };
+  try {
+    const { title, feed, ended } = (await readListing(participant, linkFor(found, link))).listing;
+    if (ended || feed === null) return null;
+    const untilMs = periodRange(feed.cadence, limits.last).toMs;
+    if (untilMs + 1000 * requestTimes.late < participant.clock.nowMs()) return null;
+    return { ...onChain, title, problem: null, nextMs: periodRange(feed.cadence, next).fromMs, untilMs };
+  } catch (error) {
+    if (!isAppError(error)) throw error;
+    return { ...onChain, title: null, problem: error.sentences.what, nextMs: null, untilMs: null };
+  }
+}
+
+/** Rebuilds the record of a pseudonym's subscription, without its table. */
+export async function recordOfFound(participant: Participant, found: Found, link: string | undefined): Promise<SubscriptionRecord> {
+  const { subscriptionId, holder, first, limits, request } = found;
+  if (typeof holder !== 'number')
+    throw cannotBuy(
+      'SUBSCRIPTION_OF_DELEGATE',
+      say`This subscription belongs to the delegate ${holder.name}.`,
+      say`Follow the steps that "vouchsafe subscription found" shows for it.`,
+    );
+  return {
+    version: 1,
+    subscriptionId,
+    ...(await readRequested(participant, linkFor(found, link), request)),
+    pseudonymIndex: holder,
+    sinceMs: participant.clock.nowMs(),
+    first,
+    limits: { ...limits, budget: limits.budget === null ? null : String(limits.budget) },
+    isStopped: false,
+    into: null,
+    acknowledged: [],
+    told: [],
+  };
+}

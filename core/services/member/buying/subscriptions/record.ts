@@ -1,0 +1,62 @@
+/** A subscription as its home stores it. What was bought and paid is not in it, because the chain says that. */
+
+import { z } from 'zod';
+import { runShape } from '../../../../adapters/export/growing/shapes.ts';
+import { assert } from '../../../../base/assert.ts';
+import type { Hex } from '../../../../base/bytes.ts';
+import { storedDestination } from '../../../../operations/destination.ts';
+import { wei } from '../../../../operations/shapes.ts';
+import { hexOfLength } from '../../../../sharing/enrolment.ts';
+import type { Subscribed } from '../../../../sharing/listings/buyer-rules.ts';
+import { periodNumber } from '../../../../sharing/listings/listing.ts';
+import { chainPrice } from '../../../../sharing/listings/order.ts';
+import { acceptedShape } from '../orders/record.ts';
+import type { Destination } from './destination.ts';
+
+export const recordSchema = z.strictObject({
+  version: z.literal(1),
+  subscriptionId: hexOfLength(32),
+  ...acceptedShape,
+  sinceMs: z.int(),
+  first: periodNumber,
+  limits: z.strictObject({ revision: z.int().min(1), last: periodNumber, budget: wei.nullable() }),
+  isStopped: z.boolean(),
+  into: z.string().nullable(),
+  ...storedDestination,
+  /** The member's accounts that this home may not know. Their purchases of this feed must not be repeated. */
+  otherBuyers: z.array(hexOfLength(20)).optional(),
+  /** The user has chosen to buy periods that another account of the member has. */
+  paysAgain: z.literal(true).optional(),
+  /** The paid periods that need no `delivery` event any more. */
+  announced: z.array(runShape).optional(),
+  /** The offers whose failed deliveries the buyer has looked at. */
+  acknowledged: z.array(z.string()),
+  /** The latest warnings of which the user has had a notice. */
+  told: z.array(z.string()),
+});
+export type StoredSubscription = z.infer<typeof recordSchema>;
+/** With `fleet`, the destination is that fleet's, and not the stored one. */
+export type SubscriptionRecord = StoredSubscription & Pick<Destination, 'fleet'>;
+
+export const recordDocument = (subscriptionId: Hex) => `subscription-${subscriptionId.slice(2)}`;
+
+export function subscribedIn({ subscriptionId, listing, owner, first, limits, isStopped }: SubscriptionRecord): Subscribed {
+  const { listingId, terms, price, feed } = listing;
+  assert(feed !== null, 'a subscription is for a feed');
+  return {
+    subscriptionId,
+    listingId,
+    owner,
+    terms,
+    first,
+    isStopped,
+    promised: listing,
+    price: chainPrice(price),
+    isFree: price === '0',
+    version: listing.version,
+    cadence: feed.cadence,
+    recordWithinSeconds: feed.recordWithinSeconds,
+    columns: feed.columns,
+    limits: { ...limits, budget: limits.budget === null ? null : BigInt(limits.budget) },
+  };
+}

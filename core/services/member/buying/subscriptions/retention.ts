@@ -1,0 +1,101 @@
+/**
+ * Deletes the home's copy of old deliveries, for a subscription with `keepDays` (docs/spec/deliveries.md, "The home's copy").
+ * The record of a purchase stays, so its data is never fetched again.
+ */
+
+import { setImmediate as breathe } from 'node:timers/promises';
+import { hasReceived } from '../../../../adapters/datasets/received-files.ts';
+import { archiveOf } from '../../../../adapters/home/archive.ts';
+import { deleteSummaries } from '../../../../adapters/viewer/summaries.ts';
+import { coveredRange } from '../../../../sharing/listings/buyer-rules.ts';
+import { isWanted } from '../../../../sharing/listings/feed-books.ts';
+import { PeriodSet } from '../../../../sharing/listings/period-set.ts';
+import { periodAt } from '../../../../sharing/listings/periods.ts';
+import type { Member } from '../../work/member.ts';
+import { isFinished } from '../purchases/bought-ciphertexts.ts';
+import { boughtNamed } from '../purchases/purchases.ts';
+import { removeData } from '../received/deletion.ts';
+import { withTableLock } from './delivery-table.ts';
+import { targetOf } from './destination.ts';
+import type { Snapshot } from './snapshot.ts';
+import type { Subscription } from './subscription.ts';
+
+const DAY_MS = 86_400_000;
+/** One deletion blocks the process, and needs as much free space as it frees. */
+const BATCH = 20;
+
+interface Copy {
+  readonly offerId: string;
+  readonly period: number;
+}
+
+/** `nowMs` must be a time that is not ahead. Subscriptions of one feed share their copies, so each that covers a period must let it go. */
+export async function dropExpired(member: Member, own: Subscription, all: readonly Subscription[], nowMs: number, signal: AbortSignal) {
+  const { participant } = member;
+  if (own.record.keepDays === undefined) return;
+  const { listingId } = own.record.listing;
+  const sharing = () => all.filter(({ record }) => record.listing.listingId === listingId);
+  const settings = () => JSON.stringify(sharing().map(({ record }) => [record.into, record.keepDays, record.limits.last]));
+  const checkedSettings = settings();
+  let expired = await expiredCopies(member, own, nowMs);
+  for (const subscription of sharing()) if (expired.length > 0) expired = await releasedBy(member, subscription, expired, nowMs, signal);
+  for (let done = 0; done < expired.length && settings() === checkedSettings; done += BATCH) {
+    signal.throwIfAborted();
+    const copies = expired.slice(done, done + BATCH);
+    const periods = copies.map(({ period }) => period);
+    const offerIds = copies.map(({ offerId }) => offerId);
+    await removeData(participant, offerIds);
+    deleteSummaries(participant.folders.periodSummaries('received', listingId), Math.min(...periods), Math.max(...periods));
+    member.changed('subscriptions', 'received');
+    await breathe();
+  }
+}
+
+/** The periods before this one have ended at least `keepDays` ago. */
+function firstKept({ record: { keepDays } }: Subscription, { subscribed }: Snapshot, nowMs: number): number {
+  return keepDays === undefined ? 0 : periodAt(subscribed.cadence, Math.max(0, nowMs - keepDays * DAY_MS));
+}
+
+async function expiredCopies({ participant }: Member, subscription: Subscription, nowMs: number): Promise<Copy[]> {
+  const snapshot = await subscription.snapshot();
+  const { books, subscribed } = snapshot;
+  const before = firstKept(subscription, snapshot, nowMs);
+  const archived = [...books.requests.keys()].flatMap((requestId) => archiveOf(participant.home).withData(requestId, before));
+  const copies: Copy[] = archived.filter(({ period }) => books.paidFor(period)?.isArchived);
+  // What the user has bought from another owner is not in the table, even if its period is.
+  const delivered = books.paidOffersOf(subscribed.owner, subscribed.listingId);
+  for (const { offerId, period } of books.unarchived)
+    if (
+      period < before &&
+      delivered.has(offerId) &&
+      hasReceived(participant, offerId) &&
+      isFinished(await boughtNamed(participant, offerId))
+    )
+      copies.push({ offerId, period });
+  const covered = periodsCovered(snapshot, copies);
+  return copies.filter(({ period }) => covered.has(period));
+}
+
+function periodsCovered(snapshot: Snapshot, copies: readonly Copy[]): Set<number> {
+  const covered = coveredRange(snapshot);
+  const payments = copies.flatMap(({ period }) => snapshot.books.paidFor(period) ?? []);
+  return new Set(payments.filter((payment) => isWanted(payment, covered)).map(({ period }) => period));
+}
+
+/** Returns the copies that a subscription does not need. It looks at the table now, because an earlier comparison may be outdated. */
+async function releasedBy({ participant }: Member, subscription: Subscription, copies: Copy[], nowMs: number, signal: AbortSignal) {
+  const snapshot = await subscription.snapshot();
+  const { record } = subscription;
+  const needed = periodsCovered(snapshot, copies);
+  const before = firstKept(subscription, snapshot, nowMs);
+  // The event of a delivery reads its data.
+  const announced = new PeriodSet(record.announced);
+  const old = [...needed].filter((period) => period < before && announced.has(period));
+  const target = targetOf(record.listing, record);
+  if (target !== null && old.length > 0) {
+    const { missing, damaged } = await withTableLock(participant, target, (tables) => tables.deliveriesHeld(target, old, { signal }));
+    const lacking = new Set(missing);
+    if (damaged.length === 0) for (const period of old) if (!lacking.has(period)) needed.delete(period);
+  }
+  return copies.filter(({ period }) => !needed.has(period));
+}

@@ -1,0 +1,101 @@
+/** Says which state a subscription is in, and what its buyer should know. */
+import { english, type LocalizedText, type Sentence, say, sentenceOf } from '../../../../base/sentence.ts';
+import type { SubscriptionView } from '../../../../operations/subscriptions.ts';
+import {
+  doubtsOf,
+  endSeconds,
+  isOver,
+  isRefused,
+  isStoppedOnChain,
+  limitsOf,
+  openOffers,
+  periodsLeft,
+  refusalOf,
+  type Standing,
+} from '../../../../sharing/listings/buyer-rules.ts';
+import type { FeedOffer } from '../../../../sharing/listings/feed-books.ts';
+import { periodAt, periodRange } from '../../../../sharing/listings/periods.ts';
+
+export interface Snapshot extends Standing {
+  /** The sold offers whose data has failed its check in this home. */
+  readonly refused: ReadonlySet<string>;
+  readonly isOwnerRevoked: boolean;
+  readonly isFeedEnded: boolean;
+  /** The paid periods that the table lacks, with their reasons (collector.ts). */
+  readonly gaps: ReadonlyMap<number, LocalizedText | null>;
+}
+
+/** A warning comes when this share of the budget or of the time is left. */
+const WARNING_SHARE = 0.1;
+const WARNING_SECONDS_MAX = 7 * 86_400;
+
+/** The deliveries that the buyer must look at before the subscription goes on. */
+export function failedDeliveries(snapshot: Snapshot): FeedOffer[] {
+  return doubtsOf(snapshot).filter(({ offerId, state }) => state !== 'sold' || snapshot.refused.has(offerId));
+}
+
+export function stateOf(snapshot: Snapshot): SubscriptionView['state'] {
+  const { subscribed, books } = snapshot;
+  if (subscribed.isStopped) return 'stopped';
+  const isBuying =
+    books.unpaidOf(subscribed.subscriptionId).some(({ state, offerId }) => state === 'sold' && !snapshot.refused.has(offerId)) ||
+    openOffers(snapshot).some((offer) => refusalOf(offer, snapshot) === null);
+  // The owner offers the oldest period first, so little follows the last one.
+  const isDone = isOver(snapshot) || (books.paidFor(limitsOf(snapshot).last) !== undefined && !isBuying);
+  if (isDone || snapshot.isOwnerRevoked) return 'ended';
+  if (isStoppedOnChain(snapshot)) return 'stopped';
+  if (failedDeliveries(snapshot).length > 0) return 'paused';
+  return periodsLeft(snapshot) === 0 && !isBuying ? 'used-up' : 'running';
+}
+
+/** Whether a subscription keeps its feed from getting another. A used-up one does, or a repeated command would renew its budget. */
+export function holdsFeed(snapshot: Snapshot): boolean {
+  return !['stopped', 'ended'].includes(stateOf(snapshot));
+}
+
+/** Returns the last period of the subscription that has ended. It is below `first` if none has. */
+export function lastEnded(standing: Standing): number {
+  return Math.min(limitsOf(standing).last, periodAt(standing.subscribed.cadence, 1000 * standing.nowSeconds) - 1);
+}
+
+/** Returns one warning for each reason that keeps paid periods out of the table. */
+function gapWarnings({ gaps }: Snapshot): Map<string, Sentence> {
+  const reasons = [...gaps.values()].filter((reason) => reason !== null);
+  const warnings = new Map<string, Sentence>();
+  for (const [text, same] of Map.groupBy(reasons, (reason) => english(reason)))
+    warnings.set(
+      `gaps ${same.length} ${text}`,
+      say`Your table lacks ${same.length} of the paid periods. ${sentenceOf(same[0] as LocalizedText)}`,
+    );
+  return warnings;
+}
+
+/** Returns the warnings by a key that stays the same until the user has changed something. */
+export function warningsOf(snapshot: Snapshot): Map<string, Sentence> {
+  const { subscribed, books, nowSeconds } = snapshot;
+  const { revision, last } = limitsOf(snapshot);
+  const state = stateOf(snapshot);
+  const left = periodsLeft(snapshot);
+  const end = endSeconds(snapshot);
+  const warnings = gapWarnings(snapshot);
+  if (state === 'stopped') return warnings;
+  if (snapshot.isOwnerRevoked) return warnings.set('revoked', say`The owner of this feed is not a member any more. No deliveries follow.`);
+  if (snapshot.isFeedEnded && state !== 'ended') warnings.set('ended', say`The owner has ended this feed.`);
+  if (state === 'paused')
+    warnings.set(`paused ${failedDeliveries(snapshot)[0]?.offerId}`, say`A delivery failed its check. Nothing is bought until you resume.`);
+  if (state === 'used-up') warnings.set(`used-up ${revision}`, say`The budget is used up. Raise it to get further periods.`);
+  if (state !== 'running') return warnings;
+  const newest = books.requestsOf(subscribed.subscriptionId).at(-1);
+  if (newest !== undefined && isRefused(newest))
+    warnings.set(`clock ${revision}`, say`The clock of this computer was days ahead, so the owner makes no offers. Set the clock right.`);
+  const sold = books.unpaidOf(subscribed.subscriptionId).filter((offer) => offer.state === 'sold');
+  const bought = sold.length + books.paidCount(subscribed.subscriptionId);
+  const toCome = last - subscribed.first + 1 - bought;
+  const affordable = bought + left;
+  if (left > 0 && left < Math.min(toCome, affordable) && left <= Math.ceil(WARNING_SHARE * affordable))
+    warnings.set(`budget ${revision}`, say`The budget is almost used up. Periods that it still pays for: ${left}.`);
+  const length = end - periodRange(subscribed.cadence, subscribed.first).fromMs / 1000;
+  if (nowSeconds < end && end - nowSeconds <= Math.min(WARNING_SHARE * length, WARNING_SECONDS_MAX))
+    warnings.set(`time ${last}`, say`The subscription ends soon: ${new Date(1000 * end)}.`);
+  return warnings;
+}

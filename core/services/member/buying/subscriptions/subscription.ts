@@ -1,0 +1,361 @@
+/**
+ * One subscription at work (docs/spec/subscriptions.md). A round reconciles its requests, buys at most one period, and fills its folder.
+ * Invariant: it publishes and buys only through a guard, which reads the rules again at the moment of signing.
+ */
+
+import { AppError, isAppError } from '../../../../base/app-error.ts';
+import type { Hex } from '../../../../base/bytes.ts';
+import { english, type LocalizedText, type Sentence, say } from '../../../../base/sentence.ts';
+import { createQueue } from '../../../../base/task-queue.ts';
+import type { ChainAccount } from '../../../../crypto/key-derivation.ts';
+import type { ChainChanges, IndexedEvent } from '../../../../sharing/chain-index.ts';
+import {
+  acceptedElsewhere,
+  isStoppedOnChain,
+  limitsOf,
+  nextDeadline,
+  offerReplaced,
+  openOffers,
+  refusal,
+  refusalOf,
+  requestStep,
+} from '../../../../sharing/listings/buyer-rules.ts';
+import type { FeedOffer } from '../../../../sharing/listings/feed-books.ts';
+import { keepsVersion } from '../../../../sharing/listings/later-chart.ts';
+import { limitsField } from '../../../../sharing/listings/limits.ts';
+import type { Listing } from '../../../../sharing/listings/listing.ts';
+import { orderWords } from '../../../../sharing/listings/order.ts';
+import { periodAt, periodRange } from '../../../../sharing/listings/periods.ts';
+import { transientErrors } from '../../../../sharing/service-ports.ts';
+import { draftRequest } from '../../../../sharing/trade/request-workflow.ts';
+import type { Task } from '../../../scheduler/task.ts';
+import { agreeToTerms } from '../../data/terms-of-use.ts';
+import { tradeTools } from '../../home/trade-tools.ts';
+import { claimFor } from '../../market/catalogue/accepted-invitations.ts';
+import { renewFirst } from '../../membership/identity/renewal.ts';
+import type { Member } from '../../work/member.ts';
+import type { Caller } from '../../work/progress.ts';
+import { isRevoked, termsFor } from '../orders/accepted-listing.ts';
+import { guardOf, hasPassed, runPurchase, unlessObjected } from '../orders/automatic-purchase.ts';
+import { judgesKnowDeliveries } from '../purchases/delivery-check.ts';
+import { boughtNamed, publishDraft } from '../purchases/purchases.ts';
+import { Bookkeeper } from './bookkeeper.ts';
+import { Collector } from './collector.ts';
+import { Contents } from './contents.ts';
+import { DeliveryEvents } from './delivery-events.ts';
+import type { FleetRecords } from './fleet-records.ts';
+import { recordDocument, recordSchema, type StoredSubscription, type SubscriptionRecord, subscribedIn } from './record.ts';
+import { holdsFeed, lastEnded, type Snapshot, stateOf, warningsOf } from './snapshot.ts';
+import { changesBetween, isOvertaken, isSuccessor, readRequested, Versions } from './versions.ts';
+
+/** The pauses between two rounds: at rest, and while an offer waits for something that no event announces. */
+const PAUSE_MS = { rest: 10 * 60_000, waiting: 15_000 };
+const NOTIFIED_MAX = 20;
+/** The keys of the warnings that the health monitor announces. */
+const HEALTH_WARNINGS = /^(ended|paused|used-up)\b/;
+
+export class Subscription {
+  readonly subscriptionId: Hex;
+  readonly listingId: Hex;
+  lastSnapshot: Snapshot | undefined;
+  readonly task: Task;
+  readonly collector: Collector;
+  readonly versions: Versions;
+  readonly contents: Contents;
+  /** The open offers whose purchase failed through their own fault. They wait, so that they do not hold up the others. */
+  readonly setAside = new Map<string, { readonly reason: LocalizedText; readonly atMs: number }>();
+  readonly #member: Member;
+  readonly #account: ChainAccount;
+  readonly #bookkeeper: Bookkeeper;
+  readonly #stopListening: () => void;
+  readonly #saving = createQueue();
+  readonly #events: DeliveryEvents;
+  readonly #fleets: FleetRecords;
+  #stored: StoredSubscription;
+  #mustRefill = false;
+
+  constructor(member: Member, record: StoredSubscription, fleets: FleetRecords) {
+    this.#member = member;
+    this.subscriptionId = record.subscriptionId;
+    this.listingId = record.listing.listingId;
+    this.#stored = record;
+    this.#fleets = fleets;
+    this.#account = member.participant.keysOf(record.pseudonymIndex).account;
+    this.versions = new Versions(member.participant, record);
+    this.contents = new Contents(member.participant, this.versions);
+    this.#events = new DeliveryEvents(member, this);
+    this.collector = new Collector(member, (standing) => this.#events.send(standing));
+    this.task = member.scheduler.add({
+      name: `subscription ${record.subscriptionId}`,
+      run: (signal) => this.#round({ signal, onProgress: () => undefined }),
+      topics: ['subscriptions'],
+    });
+    this.#bookkeeper = new Bookkeeper(member.participant, this.#account, record.listing.listingId);
+    this.#stopListening = member.participant.index.onChange((changes) => {
+      if (!this.isAffectedBy(changes)) return;
+      member.changed('subscriptions');
+      this.task.wake();
+    });
+  }
+
+  get record(): SubscriptionRecord {
+    const destination = this.#fleets.destinationOf(this.listingId);
+    return destination === undefined ? this.#stored : { ...this.#stored, ...destination };
+  }
+
+  /** The name in notices. Many machines of a fleet can have the same title. */
+  get name(): string {
+    const { fleet, listing } = this.record;
+    return fleet === undefined ? listing.title : `${fleet.name}: ${fleet.machine}`;
+  }
+
+  /** Call it after the destination has changed. The next fill then tries everything again. */
+  refill(): void {
+    this.#mustRefill = true;
+    this.task.wake();
+  }
+
+  save(change: Partial<StoredSubscription>): Promise<void> {
+    return this.#saving(async () => {
+      const record = { ...this.#stored, ...change };
+      // The user may accept a version while an earlier one is being adopted.
+      if (record.listing.version < this.record.listing.version) return;
+      await this.#member.participant.documents.save(recordDocument(record.subscriptionId), recordSchema, record);
+      this.#stored = record;
+      this.#member.changed('subscriptions');
+    });
+  }
+
+  async close(): Promise<void> {
+    await this.task.stop();
+    await this.collector.close();
+    this.#bookkeeper.close();
+    this.#stopListening();
+  }
+
+  /** Whether new blocks concern this feed's trades, or the membership of its buyer or owner. */
+  isAffectedBy(changes: ChainChanges): boolean {
+    const parties: (string | undefined)[] = [this.#account.address, this.#stored.owner];
+    const isOfParty = ({ contract, fields }: IndexedEvent) =>
+      contract === 'entityRegistry' && parties.includes(fields.pseudonym?.toLowerCase());
+    return this.#bookkeeper.isAffectedBy(changes) || changes.events.some(isOfParty);
+  }
+
+  /** Call it after the archive has changed. */
+  reloadBooks(): Promise<void> {
+    return this.task.mutex(async () => this.#bookkeeper.reset());
+  }
+
+  /** Reads the chain and the home. The books in the result follow later readings. @throws AppError `CHAIN_UNREACHABLE` */
+  snapshot(): Promise<Snapshot> {
+    const { participant } = this.#member;
+    return participant.index.reading(async () => {
+      const isOwnerRevoked = await isRevoked(this.#member, this.record.owner);
+      const { books, blockSeconds } = await this.#bookkeeper.read();
+      const cleared = new Set(this.record.acknowledged);
+      const refused = new Set<string>();
+      for (const { offerId, state } of books.unpaidOf(this.record.subscriptionId)) {
+        const work = state === 'open' ? undefined : await boughtNamed(participant, offerId);
+        if (hasPassed(work)) cleared.add(offerId);
+        else if (work?.state === 'refused') refused.add(offerId);
+      }
+      this.lastSnapshot = {
+        subscribed: subscribedIn(this.record),
+        books,
+        cleared,
+        refused,
+        blockSeconds,
+        isOwnerRevoked,
+        market: participant.network.contracts.tradeMarket as Hex,
+        nowSeconds: Math.max(blockSeconds, Math.floor(participant.clock.nowMs() / 1000)),
+        isFeedEnded: this.versions.newest.ended,
+        gaps: this.collector.gaps,
+      };
+      return this.lastSnapshot;
+    });
+  }
+
+  /** Like {@link snapshot}, but first adopts a version that the buyer has accepted on another computer, or after this home's backup. */
+  async adoptVersion(): Promise<Snapshot> {
+    const { participant } = this.#member;
+    const current = this.record.listing;
+    const snapshot = await this.snapshot();
+    const request = acceptedElsewhere(snapshot);
+    if (request === undefined || this.record.isStopped || isStoppedOnChain(snapshot)) return snapshot;
+    const { listing } = await readRequested(participant, this.versions.link, request, current);
+    if (listing.terms !== null) await agreeToTerms(participant, listing.listingId.slice(2), listing.terms);
+    await this.save({ listing });
+    return this.snapshot();
+  }
+
+  /** Returns the newest version, if accepting it would change something for the buyer. */
+  newVersion(snapshot: Snapshot): Listing | null {
+    const { newest } = this.versions;
+    const { listing } = this.record;
+    if (!isSuccessor(listing, newest) || !holdsFeed(snapshot) || acceptedElsewhere(snapshot)?.version === newest.version) return null;
+    if (keepsVersion(listing, newest)) return null;
+    return changesBetween(listing, newest).length > 0 || isOvertaken(snapshot, newest) ? newest : null;
+  }
+
+  /** Adds the news of the listing and of the latest delivery to {@link warningsOf}. */
+  warnings(snapshot: Snapshot): Map<string, Sentence> {
+    const warnings = warningsOf({ ...snapshot, isFeedEnded: this.versions.newest.ended });
+    const next = this.newVersion(snapshot);
+    if (next !== null && isOvertaken(snapshot, next))
+      warnings.set(
+        `version ${next.version}`,
+        say`The owner replaced your version before your request arrived. Accept the new version to get deliveries.`,
+      );
+    if (this.#events.isLatestRounded)
+      warnings.set('rounded', say`The latest delivery has rounded values. Its period names the columns and steps.`);
+    return warnings;
+  }
+
+  /** Publishes the next request if it is due, and closes those of a stopped subscription. Run it under the task's mutex. */
+  async reconcileRequests(caller: Caller): Promise<void> {
+    const { participant } = this.#member;
+    for (let hasPublished = false; ; ) {
+      const snapshot = await this.adoptVersion();
+      const step = requestStep(snapshot);
+      if (step === null || (step.kind === 'publish' && (hasPublished || snapshot.isOwnerRevoked))) return;
+      hasPublished ||= step.kind === 'publish';
+      if (step.kind === 'publish') await this.#publish(snapshot, caller).catch(unlessObjected);
+      else {
+        const { requestId, market } = step.request;
+        const call = { contract: 'tradeMarket', method: 'close', arguments: [requestId] } as const;
+        await tradeTools(participant, {}, market).outbox.performAgain(`close-${requestId.slice(2)}`, this.#account, call);
+      }
+    }
+  }
+
+  /** Fetches the paid periods that the home lacks, and writes them into the folder. Run it under the task's mutex. */
+  async fillFolder(caller: Caller): Promise<void> {
+    const snapshot = await this.snapshot();
+    if (this.#mustRefill) this.collector.reset();
+    this.#mustRefill = false;
+    await this.collector.fill(snapshot, this.record, caller).finally(() => this.#events.send(snapshot));
+  }
+
+  async #publish(snapshot: Snapshot, caller: Caller): Promise<void> {
+    const { participant } = this.#member;
+    const { subscriptionId: id, first, listing, secret, pseudonymIndex } = this.record;
+    const { address, privateKey } = this.#account;
+    const { signal, onProgress } = caller;
+    const limits = limitsOf(snapshot);
+    await renewFirst(this.#member, signal);
+    await participant.membership.requireLive(pseudonymIndex, 'consumer');
+    const order = orderWords({ listing, secret }, address, { id, first, last: limits.last }, await claimFor(participant, listing, address));
+    const words = { ...order, limits: limitsField(participant.random, privateKey, limits) };
+    const terms = termsFor(listing, nextDeadline(snapshot));
+    const draft = draftRequest(tradeTools(participant), participant.keysOf(pseudonymIndex), words, terms);
+    const guard = guardOf(this.#member, address, signal, async () => {
+      const now = await this.snapshot();
+      const isDue = requestStep(now)?.kind === 'publish' && limitsOf(now).revision === limits.revision;
+      return isDue && now.subscribed.version === listing.version ? null : say`The subscription has changed.`;
+    });
+    await publishDraft(participant, draft, { signal, onState: (step) => onProgress({ step, fraction: null }) }, guard);
+  }
+
+  /** Each step runs even if another fails: a folder that cannot be written must not let a request lapse. */
+  async #round(caller: Caller): Promise<number | null> {
+    this.collector.watch(this.task);
+    const failures: unknown[] = [];
+    const attempt = <Result>(step: Promise<Result>) => step.catch((error: unknown) => void failures.push(error));
+    await attempt(this.reconcileRequests(caller));
+    const hasTried = await attempt(this.#buyNext(caller));
+    await attempt(this.fillFolder(caller));
+    const pauseMs = await attempt(this.#rest());
+    if (failures.length > 0) throw failures[0];
+    return hasTried ? 0 : (pauseMs ?? null);
+  }
+
+  /** Finishes what is sold, and then buys the oldest period that the rules allow. Returns whether there was one. */
+  async #buyNext(caller: Caller): Promise<boolean> {
+    const { participant, throttles } = this.#member;
+    let snapshot = await this.snapshot();
+    await this.#events.begin(snapshot);
+    for (const { offerId, state } of snapshot.books.unpaidOf(this.record.subscriptionId))
+      if (state === 'sold' && !snapshot.refused.has(offerId)) {
+        await throttles.purchases(caller.signal, () => runPurchase(this.#member, offerId, caller));
+        snapshot = await this.snapshot();
+      }
+    for (const [offerId, { atMs }] of this.setAside)
+      if (Math.abs(participant.clock.nowMs() - atMs) >= PAUSE_MS.rest) this.setAside.delete(offerId);
+    const offer = openOffers(snapshot).find((open) => !this.setAside.has(open.offerId) && refusalOf(open, snapshot) === null);
+    if (offer === undefined || snapshot.isOwnerRevoked) return false;
+    await throttles.purchases(caller.signal, () => this.#buy(offer, snapshot, caller));
+    return true;
+  }
+
+  async #buy(offer: FeedOffer, snapshot: Snapshot, caller: Caller): Promise<void> {
+    const { offerId } = offer;
+    const judgesKnow = await judgesKnowDeliveries(this.#member.participant, offer.market);
+    const what = refusal({ offer, described: offer.described, judgesKnow }, snapshot);
+    if (what !== null && !judgesKnow)
+      throw new AppError('JUDGES_CANNOT_CHECK', {
+        what,
+        consequence: 'Nothing was paid.',
+        remedy: 'The subscription goes on by itself afterwards.',
+      });
+    const work = await boughtNamed(this.#member.participant, offerId);
+    // An external chain can go back without a reconciliation. The purchase would do nothing, and each round would try it again at once.
+    if (work?.state === 'ended' && work.outcome !== 'unsold') {
+      const reason = say`This computer has bought this offer, but the chain shows it as open.`;
+      this.setAside.set(offerId, { reason, atMs: this.#member.participant.clock.nowMs() });
+      return;
+    }
+    const rule = (described: Hex) =>
+      guardOf(this.#member, this.#account.address, caller.signal, async () => {
+        const now = await this.snapshot();
+        const current = openOffers(now).find((open) => open.offerId === offerId);
+        return current === undefined ? offerReplaced : refusal({ offer: current, described, judgesKnow }, now);
+      })();
+    try {
+      await runPurchase(this.#member, offerId, caller, rule);
+    } catch (error) {
+      if (!isAppError(error) || transientErrors.includes(error.code) || !/^(OFFER|HEADER|DOWNLOAD)_/.test(error.code))
+        return unlessObjected(error);
+      this.setAside.set(offerId, { reason: error.sentences.what, atMs: this.#member.participant.clock.nowMs() });
+    }
+  }
+
+  /** Tells the user what is new, and returns the pause before the next round. */
+  async #rest(): Promise<number | null> {
+    const { agenda, participant, host, throttles, closing } = this.#member;
+    const snapshot = await this.snapshot();
+    const { subscribed, books } = snapshot;
+    const state = stateOf(snapshot);
+    const period = lastEnded(snapshot);
+    const nowMs = participant.clock.nowMs();
+    const isOverdue = state === 'running' && period >= subscribed.first && books.paidFor(period) === undefined;
+    agenda.expect(subscribed.subscriptionId, isOverdue && !snapshot.isFeedEnded);
+    const { version } = this.versions.newest;
+    if (holdsFeed(snapshot) && this.versions.isOlderThan(PAUSE_MS.rest)) await throttles.listings(closing, () => this.versions.refresh());
+    if (this.versions.newest.version !== version) this.#member.changed('subscriptions');
+    const warnings = this.warnings(snapshot);
+    // A new version gets a notice. The view has no warning for it, because the buyer may keep its own for good.
+    const next = this.newVersion(snapshot);
+    if (next !== null && !isOvertaken(snapshot, next))
+      warnings.set(
+        `version ${next.version}`,
+        say`The owner has changed this feed. You keep your price and conditions until you accept the new version.`,
+      );
+    const fresh = [...warnings].filter(([key]) => !this.record.told.includes(key) && !HEALTH_WARNINGS.test(key));
+    if (fresh.length > 0) await this.save({ told: [...new Set([...this.record.told, ...warnings.keys()])].slice(-NOTIFIED_MAX) });
+    for (const [, warning] of fresh) {
+      // The log of `vouchsafe run` shows only the title of a notice.
+      host.log(english(warning));
+      host.notify('notice', { ...this.#notice, body: warning });
+    }
+    if (state === 'stopped') return null;
+    const isEarly = ({ delivery }: FeedOffer) => delivery !== null && delivery.to > 1000 * snapshot.blockSeconds && delivery.to <= nowMs;
+    if (openOffers(snapshot).some(isEarly)) return PAUSE_MS.waiting;
+    const { toMs } = periodRange(subscribed.cadence, periodAt(subscribed.cadence, nowMs));
+    return Math.min(PAUSE_MS.rest, toMs - nowMs + 1000);
+  }
+
+  get #notice() {
+    const title = say`Subscription "${this.name}"`;
+    return { about: { kind: 'subscription', id: this.subscriptionId, side: 'consumer' }, title } as const;
+  }
+}

@@ -1,0 +1,160 @@
+/** Checks one table regularly, for all subscriptions that write into it (docs/spec/deliveries.md, "Repair"). */
+
+import { contentIdOf, type GrowingTarget, type Holdings, type TableStatus } from '../../../../adapters/export/growing/shapes.ts';
+import { type AppError, isAppError, isCancelled } from '../../../../base/app-error.ts';
+import { english, type LocalizedText, say } from '../../../../base/sentence.ts';
+import { isCsvPath } from '../../../../operations/destination.ts';
+import type { Notice, Task } from '../../../scheduler/task.ts';
+import type { Member } from '../../work/member.ts';
+import { withTableLock } from './delivery-table.ts';
+import type { SubscriptionRecord } from './record.ts';
+
+/** Each request to a bucket costs money. */
+const CHECK_MS = { disk: 40_000, bucket: 30 * 60_000 };
+/** Longer than the pause before a subscription's retry. */
+const FAILURE_MS = 120_000;
+
+export interface TableWriter {
+  /** Asks whether the table still has the writer's periods, unless it has asked this snapshot. Returns whether some are lost. */
+  findLosses(snapshotId: string, signal: AbortSignal): Promise<boolean>;
+  /** Asks for a fill, which also does the table's upkeep and shows its errors. */
+  wake(): void;
+}
+
+type Step = 'read' | 'upkeep';
+const watchersOfMembers = new WeakMap<Member, Map<string, TableWatcher>>();
+const keyOf = (target: GrowingTarget) => JSON.stringify([target.path, target.bucket, contentIdOf(target)]);
+
+export class TableWatcher {
+  readonly #member: Member;
+  readonly #target: GrowingTarget;
+  readonly #name: string;
+  readonly #notice: Omit<Notice, 'body'>;
+  readonly #pauseMs: number;
+  readonly #writers = new Set<TableWriter>();
+  /** Only the writer that has met a failure tries again. Otherwise a fleet would wait for a silent bucket once for each machine. */
+  readonly #failures = new Map<Step, { readonly writer: TableWriter; readonly error: AppError; readonly atMs: number }>();
+  #task: Task | undefined;
+  #snapshotId: string | undefined;
+  /** How often damage was reported since the last check that found none. */
+  #reports = 0;
+  #turn = 0;
+
+  private constructor(member: Member, target: GrowingTarget, { subscriptionId: id, listing, fleet }: SubscriptionRecord) {
+    this.#member = member;
+    this.#target = target;
+    this.#name = fleet ? `table of fleet ${fleet.name}` : `table of subscription ${id}`;
+    const title = fleet ? say`Fleet "${fleet.name}"` : say`Subscription "${listing.title}"`;
+    this.#notice = { about: { kind: 'subscription', id, side: 'consumer' }, title };
+    this.#pauseMs = target.bucket === null ? CHECK_MS.disk : CHECK_MS.bucket;
+  }
+
+  static join(member: Member, target: GrowingTarget, record: SubscriptionRecord, writer: TableWriter): TableWatcher {
+    const watchers = watchersOfMembers.get(member) ?? new Map<string, TableWatcher>();
+    const watcher = watchers.get(keyOf(target)) ?? new TableWatcher(member, target, record);
+    watchersOfMembers.set(member, watchers.set(keyOf(target), watcher));
+    watcher.#writers.add(writer);
+    return watcher;
+  }
+
+  async leave(writer: TableWriter): Promise<void> {
+    this.#writers.delete(writer);
+    this.forgetFailures();
+    if (this.#writers.size > 0) return;
+    watchersOfMembers.get(this.#member)?.delete(keyOf(this.#target));
+    await this.#task?.stop();
+  }
+
+  start(): void {
+    this.#task ??= this.#member.scheduler.add({ name: this.#name, run: (signal) => this.#check(signal) }).start(this.#pauseMs);
+  }
+
+  forgetFailures(): void {
+    this.#failures.clear();
+  }
+
+  async holdings(writer: TableWriter, target: GrowingTarget, periods: readonly number[], signal?: AbortSignal): Promise<Holdings> {
+    const holdings = await withTableLock(this.#member.participant, target, (tables) => {
+      const failure = this.#failureOfOther('read', writer);
+      if (failure !== undefined) throw failure;
+      return this.#attempt('read', writer, tables.deliveriesHeld(target, periods, signal ? { signal } : {}));
+    });
+    // The other writers may have lost periods too.
+    if (holdings.snapshotId !== this.#snapshotId) this.#task?.wake(CHECK_MS.disk);
+    return holdings;
+  }
+
+  /** Does one step of the upkeep. Returns false if another writer has failed at it, and shows that error. */
+  maintain(writer: TableWriter, target: GrowingTarget, signal: AbortSignal): Promise<boolean> {
+    return withTableLock(this.#member.participant, target, async (tables) => {
+      if (this.#failureOfOther('upkeep', writer) !== undefined) return false;
+      await this.#attempt('upkeep', writer, tables.maintainTable(target, { signal }));
+      return true;
+    });
+  }
+
+  /** The user gets one notice, however many writers find the damage. */
+  reportDamage(damaged: readonly string[]): void {
+    this.#reports++;
+    if (this.#reports > 1) return;
+    const body = damageText(this.#target.path, damaged);
+    this.#member.host.log(english(body));
+    this.#member.host.notify('notice', { ...this.#notice, body });
+  }
+
+  async #check(signal: AbortSignal): Promise<number> {
+    const target = this.#target;
+    const reports = this.#reports;
+    try {
+      const status = await withTableLock(this.#member.participant, target, (tables) => tables.checkTable(target, { signal }));
+      await this.#wakeWriters(status, signal);
+      if (this.#reports === reports) this.#reports = 0;
+    } catch (error) {
+      if (!isAppError(error)) throw error;
+      // The fill meets the same error, and shows it on the subscription.
+      (this.#failures.get('read')?.writer ?? this.#nextWriter())?.wake();
+    }
+    return this.#pauseMs;
+  }
+
+  async #wakeWriters({ snapshotId, damaged, needsUpkeep }: TableStatus, signal: AbortSignal): Promise<void> {
+    this.#snapshotId = snapshotId;
+    this.#failures.get('read')?.writer.wake();
+    this.#failures.delete('read');
+    if (damaged.length > 0) this.reportDamage(damaged);
+    for (const writer of this.#writers) if (await writer.findLosses(snapshotId, signal)) writer.wake();
+    if (needsUpkeep) this.#nextWriter()?.wake();
+  }
+
+  /** They take turns, because a writer's fill can fail before it reaches the table. */
+  #nextWriter(): TableWriter | undefined {
+    this.#turn++;
+    return [...this.#writers][this.#turn % this.#writers.size];
+  }
+
+  #failureOfOther(step: Step, writer: TableWriter): AppError | undefined {
+    const failure = this.#failures.get(step);
+    if (failure === undefined || failure.writer === writer) return undefined;
+    return Math.abs(this.#member.participant.clock.nowMs() - failure.atMs) < FAILURE_MS ? failure.error : undefined;
+  }
+
+  async #attempt<Result>(step: Step, writer: TableWriter, work: Promise<Result>): Promise<Result> {
+    try {
+      const result = await work;
+      this.#failures.delete(step);
+      return result;
+    } catch (error) {
+      if (isAppError(error) && !isCancelled(error))
+        this.#failures.set(step, { writer, error, atMs: this.#member.participant.clock.nowMs() });
+      throw error;
+    }
+  }
+}
+
+function damageText(path: string, damaged: readonly string[]): LocalizedText {
+  const [first] = damaged;
+  if (first === undefined) return say`Deliveries have disappeared from ${path}. Vouchsafe writes them again.`;
+  if (isCsvPath(path))
+    return say`${path} was changed or damaged. Vouchsafe writes it again, and keeps the other file with ".changed" in its name.`;
+  return say`Vouchsafe repairs ${path}. Missing or damaged files: ${damaged.length}, beginning with ${first}.`;
+}

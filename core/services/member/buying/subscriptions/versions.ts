@@ -1,0 +1,98 @@
+/** The versions of a subscribed listing: the newest, and those under which periods were bought (docs/spec/subscriptions.md). */
+
+import { isDeepStrictEqual } from 'node:util';
+import { AppError, isAppError } from '../../../../base/app-error.ts';
+import { say } from '../../../../base/sentence.ts';
+import { versionChanges } from '../../../../operations/subscriptions.ts';
+import type { Standing } from '../../../../sharing/listings/buyer-rules.ts';
+import { type Calendar, fixedCalendar } from '../../../../sharing/listings/calendar.ts';
+import { recordsWithin } from '../../../../sharing/listings/deadline.ts';
+import type { FeedRequest } from '../../../../sharing/listings/feed-books.ts';
+import { linkOf } from '../../../../sharing/listings/link.ts';
+import type { Listing } from '../../../../sharing/listings/listing.ts';
+import { chainPrice } from '../../../../sharing/listings/order.ts';
+import type { TradingHome } from '../../home/ports.ts';
+import { readCalendar } from '../../market/catalogue/past-hours.ts';
+import { type KnownListing, readListing } from '../../market/catalogue/read-listings.ts';
+
+export class Versions {
+  readonly link: string;
+  newest: Listing;
+  /** Working hours need no acceptance. Until the storage nodes have answered, those of the accepted version count. */
+  calendar: Calendar;
+  readonly #participant: TradingHome;
+  readonly #known = new Map<number, Listing>();
+  #readAtMs = 0;
+
+  constructor(participant: TradingHome, { listing, secret }: KnownListing) {
+    this.#participant = participant;
+    this.link = linkOf({ listingId: listing.listingId, secret });
+    this.newest = listing;
+    this.calendar = fixedCalendar(listing.feed?.hours);
+    this.#known.set(listing.version, listing);
+  }
+
+  /** Whether the last attempt to read the newest version is that long ago. */
+  isOlderThan(ageMs: number): boolean {
+    return Math.abs(this.#participant.clock.nowMs() - this.#readAtMs) >= ageMs;
+  }
+
+  /** Reads the newest version. Returns a failure, because no delivery depends on it. */
+  async refresh(): Promise<AppError | null> {
+    this.#readAtMs = this.#participant.clock.nowMs();
+    try {
+      const known = await readListing(this.#participant, this.link);
+      this.newest = known.listing;
+      this.calendar = await readCalendar(this.#participant, known);
+      return null;
+    } catch (error) {
+      if (!isAppError(error)) throw error;
+      return error;
+    }
+  }
+
+  /** @throws the errors of {@link readListing} */
+  async read(version: number): Promise<Listing> {
+    const listing = this.#known.get(version) ?? (await readListing(this.#participant, this.link, version)).listing;
+    this.#known.set(version, listing);
+    return listing;
+  }
+}
+
+/** Reads the version that the buyer has accepted with a request, perhaps on another computer. It must follow `current`, if given. */
+export async function readRequested(
+  participant: TradingHome,
+  link: string,
+  { version, price }: FeedRequest,
+  current?: Listing,
+): Promise<KnownListing> {
+  const known = await readListing(participant, link, version);
+  const follows = current === undefined || isSuccessor(current, known.listing);
+  if (follows && known.listing.feed !== null && chainPrice(known.listing.price) === price) return known;
+  throw new AppError('LISTING_CHANGED', {
+    what: say`Version ${version} of the listing differs from the one that you accepted.`,
+    consequence: 'Nothing was paid.',
+    remedy: 'Subscribe again.',
+  });
+}
+
+/** Whether a subscription can go on under `next`. With other periods, the same readings could be paid again under other numbers. */
+export function isSuccessor(current: Listing, next: Listing): boolean {
+  if (next.version <= current.version || next.ended) return false;
+  const keepsColumns = current.columns.every(({ title, unit }, at) => next.columns[at]?.title === title && next.columns[at].unit === unit);
+  const keepsPeriods = isDeepStrictEqual(next.feed?.cadence, current.feed?.cadence);
+  const keepsDeadline = recordsWithin(next.feed, current.feed?.recordWithinSeconds);
+  return keepsColumns && keepsPeriods && keepsDeadline;
+}
+
+export function changesBetween(current: Listing, next: Listing): (typeof versionChanges)[number][] {
+  return versionChanges.filter(
+    (field) => !isDeepStrictEqual(current[field], next[field]) || (field === 'conditions' && current.everyReading !== next.everyReading),
+  );
+}
+
+/** Whether the owner had replaced the accepted version before the first request for it. That request gets no offers (O6). */
+export function isOvertaken({ subscribed, books }: Standing, next: Listing): boolean {
+  const first = books.requestsOf(subscribed.subscriptionId).find(({ version }) => version === subscribed.version);
+  return first !== undefined && first.publishedAt > next.sinceSeconds;
+}

@@ -1,0 +1,103 @@
+/** Shows a subscription: the paid periods whose checked data is in the home. */
+import { stat } from 'node:fs/promises';
+import { hasReceived } from '../../../../adapters/datasets/received-files.ts';
+import { archiveOf } from '../../../../adapters/home/archive.ts';
+import type { Chunk, Range } from '../../../../adapters/viewer/subject.ts';
+import { periodBlocks } from '../../../../adapters/viewer/tables.ts';
+import { Viewer } from '../../../../adapters/viewer/viewer.ts';
+import { AppError } from '../../../../base/app-error.ts';
+import { SERIES_READ_MAX, type ViewerPeriod, type ViewerPeriods } from '../../../../operations/viewer.ts';
+import { paymentsCovered } from '../../../../sharing/listings/buyer-rules.ts';
+import type { PaidPeriod } from '../../../../sharing/listings/feed-books.ts';
+import { joinPeriods, listedSeries, periodsWithin, timeOfPeriod } from '../../data/viewer/periods.ts';
+import type { ReadingHome } from '../../home/ports.ts';
+import type { Member } from '../../work/member.ts';
+import { whyAbsent } from '../orders/automatic-purchase.ts';
+import type { Snapshot } from './snapshot.ts';
+import type { Subscription } from './subscription.ts';
+import { lastShown, pageIn, periodStates } from './views.ts';
+
+export interface Viewed {
+  readonly subscription: Subscription;
+  readonly snapshot: Snapshot;
+}
+
+/** Listing a year of periods takes longer than a zoom, so the result is kept until something changes. Least recently used first. */
+const viewers = new WeakMap<ReadingHome, Map<object, { readonly stamp: string; readonly viewer: Viewer }>>();
+/** Enough for one chart. A user may look through all machines of a fleet. */
+const VIEWERS_MAX = 2 * SERIES_READ_MAX;
+
+/** `subject` is the subscription or machine, and `viewed` is what `create` reads. */
+export async function cachedViewer(
+  participant: ReadingHome,
+  subject: object,
+  viewed: readonly Viewed[],
+  create: () => Viewer,
+): Promise<Viewer> {
+  const { mtimeMs, nlink } = await stat(participant.receivedFolder(''));
+  const stamp = [mtimeMs, nlink, archiveOf(participant.home).revision, ...viewed.map(stampOf)].join();
+  const cache = viewers.get(participant) ?? new Map();
+  viewers.set(participant, cache);
+  const known = cache.get(subject);
+  const viewer = known?.stamp === stamp ? known.viewer : create();
+  cache.delete(subject);
+  cache.set(subject, { stamp, viewer });
+  if (cache.size > VIEWERS_MAX) cache.delete(cache.keys().next().value);
+  return viewer;
+}
+
+function stampOf({ subscription: { record, versions }, snapshot }: Viewed): string {
+  const refused = [...snapshot.gaps.values()].filter((reason) => reason !== null);
+  return [snapshot.books.paidCount(), refused.length, record.listing.version, versions.newest.version, record.limits.last].join();
+}
+
+export function subscriptionViewer(participant: ReadingHome, { subscription: { record, versions }, snapshot }: Viewed): Viewer {
+  const { folders } = participant;
+  const { cadence, listingId } = snapshot.subscribed;
+  const chunks = deliveredChunks(participant, snapshot);
+  // A subscriber gets the added columns of a version that it has not accepted.
+  const columns = [...record.listing.columns, ...versions.newest.columns.slice(record.listing.columns.length)];
+  const series = listedSeries({ ...record.listing, columns, cadence });
+  return new Viewer({ axis: 'time', zone: cadence.zone, series, chunks, summaries: folders.periodSummaries('received', listingId) });
+}
+
+export function deliveredChunks(participant: ReadingHome, snapshot: Snapshot): Chunk[] {
+  const { folders } = participant;
+  const { cadence, listingId, owner } = snapshot.subscribed;
+  const delivered = snapshot.books.paidOffersOf(owner, listingId);
+  const archived = [...snapshot.books.requests.keys()].flatMap((requestId) => archiveOf(participant.home).withData(requestId));
+  const byPeriod = new Map(archived.map((delivery) => [delivery.period, delivery]));
+  const withData = (paid: PaidPeriod) => {
+    if (paid.isArchived) return byPeriod.get(paid.period);
+    return delivered.has(paid.offerId) && hasReceived(participant, paid.offerId) ? paid : undefined;
+  };
+  const chunkOf = ({ offerId, period }: Pick<PaidPeriod, 'offerId' | 'period'>): Chunk => ({
+    number: period,
+    ...timeOfPeriod(cadence, period),
+    stamp: offerId,
+    async *blocks(series, range) {
+      const what = await whyAbsent(participant, offerId);
+      if (what !== null)
+        throw new AppError('PURCHASE_NOT_RECEIVED', { what, consequence: 'Nothing was read.', remedy: 'Choose another time.' });
+      yield* periodBlocks(folders.receivedFiles(offerId), series, range);
+    },
+  });
+  return paymentsCovered(snapshot)
+    .flatMap((paid) => withData(paid) ?? [])
+    .map(chunkOf)
+    .filter(({ from }) => from <= 1000 * snapshot.nowSeconds)
+    .sort((left, right) => left.number - right.number);
+}
+
+export function subscriptionPeriods(subscription: Subscription, snapshot: Snapshot, range: Range): ViewerPeriods[] {
+  const { cadence, first } = snapshot.subscribed;
+  const stateOf = periodStates(subscription, snapshot);
+  const periods = periodsWithin(cadence, first, lastShown(snapshot), range).map((period) => ({ period, state: stateOf(period) }));
+  return joinPeriods(cadence, periods);
+}
+
+/** A buyer has no readings of an unsold period, so there is no cause to show. */
+export async function subscriptionPeriod(member: Member, subscription: Subscription, atMs: number): Promise<ViewerPeriod | null> {
+  const [view] = (await pageIn(member, subscription, await subscription.snapshot(), { atMs })).items;
+  return view === undefined ? null : { startMs: view.startMs, endMs: view.endMs, state: view.state, reason: view.reason, cause: null };
+}

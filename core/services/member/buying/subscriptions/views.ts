@@ -1,0 +1,275 @@
+/** Builds the views of a subscription and of its periods. */
+
+import { setTimeout as delay } from 'node:timers/promises';
+import { isAppError } from '../../../../base/app-error.ts';
+import { say, sentenceOf } from '../../../../base/sentence.ts';
+import type { Page } from '../../../../operations/page.ts';
+import type { ErrorView } from '../../../../operations/shapes.ts';
+import type { DeliveryView, SubscriptionView } from '../../../../operations/subscriptions.ts';
+import type { RequestOf } from '../../../../operations/table.ts';
+import {
+  laterSubscriptions,
+  limitsOf,
+  openOffers,
+  purchaseRules,
+  refusalOf,
+  uncountedWei,
+} from '../../../../sharing/listings/buyer-rules.ts';
+import { isOff } from '../../../../sharing/listings/calendar.ts';
+import { promiseOf, summaryOf } from '../../../../sharing/listings/coverage.ts';
+import { type FeedOffer, FREE_WEI, type PaidPeriod } from '../../../../sharing/listings/feed-books.ts';
+import type { Listing } from '../../../../sharing/listings/listing.ts';
+import { periodAt, periodRange } from '../../../../sharing/listings/periods.ts';
+import { licenceOf, statedIn } from '../../../../sharing/trade/terms-of-use.ts';
+import { viewOfError } from '../../../hosting/link.ts';
+import { rulesAndHours } from '../../market/catalogue/read-listings.ts';
+import type { Member } from '../../work/member.ts';
+import { whyAbsent } from '../orders/automatic-purchase.ts';
+import { failedCheck } from '../orders/order.ts';
+import { lostPayments } from '../purchases/lost-payments.ts';
+import { subscriptionSubject } from './health.ts';
+import { monthlyCosts } from './monthly-costs.ts';
+import { failedDeliveries, lastEnded, type Snapshot, stateOf } from './snapshot.ts';
+import type { Subscription } from './subscription.ts';
+import { changesBetween } from './versions.ts';
+
+type PageRequest = Omit<RequestOf<'subscription.periods'>, 'subscriptionId'>;
+
+const RECENT = 48;
+const MEASURED_MAX = 50;
+const PAGE_MAX = 10_000;
+const WRITING_MS = 3000;
+const noDetails = {
+  offerId: null,
+  reason: null,
+  inTable: null,
+  rows: null,
+  recordedAfterSeconds: null,
+  coverage: null,
+  longestGapMs: null,
+  rounding: [],
+};
+
+/**
+ * Gives a delivery that has just been paid a moment to reach the folder. A script that sees "paid" then finds its rows.
+ * Without background work, it looks up which periods the table lacks.
+ */
+export async function settled(
+  subscription: Subscription,
+  { waits = true } = {},
+): Promise<{ snapshot: Snapshot; obstacle: ErrorView | null }> {
+  const snapshot = await subscription.snapshot();
+  const { task, collector, record } = subscription;
+  try {
+    if (!task.isActive) await task.mutex(() => collector.inspect(snapshot, record));
+    else if (waits && record.into !== null && task.blockingError === null && collector.isBehind(snapshot.books))
+      await Promise.race([task.mutex.idle(), delay(WRITING_MS, undefined, { ref: false })]);
+    return { snapshot, obstacle: task.blockingError };
+  } catch (error) {
+    if (!isAppError(error)) throw error;
+    return { snapshot, obstacle: viewOfError(error) };
+  }
+}
+
+export function viewOf(member: Member, subscription: Subscription, isBrief = false): Promise<SubscriptionView> {
+  return member.participant.index.reading(async () => {
+    const { snapshot, obstacle } = await settled(subscription);
+    const { subscribed, books } = snapshot;
+    const { subscriptionId, cadence, first } = subscribed;
+    const { listing, owner, into, fleet } = subscription.record;
+    const { listingId, feed } = listing;
+    const next = subscription.newVersion(snapshot);
+    const uncounted = uncountedWei(snapshot);
+    const { budget, last } = limitsOf(snapshot);
+    const state = stateOf(snapshot);
+    const runs = books.paidRuns(subscriptionId).map((run) => (uncounted > 0n && run.price === FREE_WEI ? { ...run, price: 0n } : run));
+    const needsRun = (state === 'running' || [...snapshot.gaps.values()].includes(null)) && !subscription.task.isActive;
+    return {
+      subscriptionId,
+      listingId,
+      ...versionView(listing),
+      newVersion: next && {
+        ...versionView(next),
+        addedColumns: next.columns.slice(listing.columns.length).map(({ title }) => title),
+        changes: changesBetween(listing, next),
+      },
+      owner,
+      state,
+      into,
+      fleet: fleet === undefined ? null : { name: fleet.name, machine: fleet.machine },
+      ...subscription.collector.destinationView(subscription.record),
+      budget: subscribed.isFree ? '0' : String(budget ?? 0n),
+      spent: String(books.paidWei(subscriptionId) - uncounted),
+      fromMs: periodRange(cadence, first).fromMs,
+      untilMs: periodRange(cadence, last).toMs,
+      cadence: {
+        ...cadence,
+        ...rulesAndHours(subscription.versions.newest),
+        firstMs: periodRange(cadence, feed?.firstPeriod ?? first).fromMs,
+      },
+      recordWithinSeconds: subscribed.recordWithinSeconds ?? null,
+      paid: books.paidCount(subscriptionId),
+      notInTable: snapshot.gaps.size,
+      months: monthlyCosts(runs, cadence.periodSeconds),
+      warnings: [
+        ...subscription.warnings(snapshot).values(),
+        ...(needsRun ? [say`Deliveries arrive only while "vouchsafe run" is running.`] : []),
+      ],
+      obstacle,
+      health: await member.health.of(subscriptionSubject(member, subscription)),
+      recent: isBrief
+        ? recentStates(subscription, snapshot)
+        : (await pageIn(member, subscription, snapshot, { limit: RECENT })).items.reverse(),
+    };
+  });
+}
+
+function recentStates(subscription: Subscription, snapshot: Snapshot): DeliveryView[] {
+  const { cadence, first } = snapshot.subscribed;
+  const last = lastShown(snapshot);
+  const stateIn = periodStates(subscription, snapshot);
+  const views: DeliveryView[] = [];
+  for (let period = Math.max(first, last - RECENT + 1); period <= last; period++) {
+    const { fromMs: startMs, toMs: endMs } = periodRange(cadence, period);
+    views.push({ startMs, endMs, state: stateIn(period), ...noDetails });
+  }
+  return views;
+}
+
+/** Returns a function that gives a period's state from the books alone. */
+export function periodStates(subscription: Subscription, snapshot: Snapshot): (period: number) => DeliveryView['state'] {
+  const offers = unpaidOffers(snapshot);
+  return (period) => (snapshot.books.paidFor(period) ? 'paid' : unpaidOutcome(subscription, snapshot, period, offers.get(period)).state);
+}
+
+/** Like {@link viewOf}, but first asks the storage nodes for the newest version. */
+export async function refreshedView(member: Member, subscription: Subscription): Promise<SubscriptionView> {
+  const failure = await subscription.versions.refresh();
+  const view = await viewOf(member, subscription);
+  if (failure === null) return view;
+  return { ...view, warnings: [...view.warnings, say`The feed may have a new version. ${sentenceOf(failure.sentences.what)}`] };
+}
+
+function versionView(listing: Listing) {
+  const { version, title, price, conditions, everyReading } = listing;
+  const terms = listing.terms && { hash: listing.terms, licence: licenceOf(listing.terms) };
+  return { version, title, price, conditions, everyReading, terms, promise: promiseOf(listing) };
+}
+
+/** Returns the periods that have ended, newest first. */
+export function periodsOf(member: Member, subscription: Subscription, page: PageRequest): Promise<Page<DeliveryView>> {
+  return member.participant.index.reading(async () => {
+    const { snapshot } = await settled(subscription);
+    const periods = await pageIn(member, subscription, snapshot, page);
+    await measure(subscription, snapshot, periods.items, page.withColumns === true);
+    return periods;
+  });
+}
+
+/** Adds coverage and rounding to the paid periods whose data is in the home. A failure becomes the period's reason. */
+async function measure({ collector, contents, record }: Subscription, snapshot: Snapshot, views: DeliveryView[], withColumns: boolean) {
+  const { cadence } = snapshot.subscribed;
+  for (const view of views.filter(({ state }) => state === 'paid').slice(0, MEASURED_MAX)) {
+    const paid = snapshot.books.paidFor(periodAt(cadence, view.startMs)) as PaidPeriod;
+    try {
+      if ((await collector.whyLeftOut(paid, snapshot, record)) !== null) continue;
+      Object.assign(view, await contents.outline(paid.offerId));
+      const columns = await contents.coverage(paid, cadence);
+      Object.assign(view, summaryOf(columns), withColumns && { columns });
+    } catch (error) {
+      if (!isAppError(error)) throw error;
+      view.reason ??= say`Its coverage is unknown. ${sentenceOf(error.sentences.what)}`;
+      // Each further period would wait for the storage nodes again.
+      if (error.code === 'CATALOGUE_UNREACHABLE') return;
+    }
+  }
+}
+
+export async function pageIn(
+  member: Member,
+  subscription: Subscription,
+  snapshot: Snapshot,
+  page: PageRequest,
+): Promise<Page<DeliveryView>> {
+  const { offset = 0, limit = PAGE_MAX } = page;
+  const { subscribed, books } = snapshot;
+  const only = page.atMs === undefined ? undefined : periodAt(subscribed.cadence, page.atMs);
+  const newest = Math.min(lastShown(snapshot), only ?? Number.POSITIVE_INFINITY);
+  const total = Math.max(0, newest - Math.max(subscribed.first, only ?? 0) + 1);
+  const byPeriod = unpaidOffers(snapshot);
+  const later = laterSubscriptions(snapshot);
+  const lost = (await lostPayments(member.participant)).filter(({ listingId }) => listingId === subscribed.listingId);
+  const received = new Set(lost.map(({ delivery }) => delivery?.period));
+  const items: DeliveryView[] = [];
+  for (let place = offset; place < Math.min(total, offset + Math.min(limit, PAGE_MAX)); place++) {
+    const period = newest - place;
+    const { fromMs: startMs, toMs: endMs } = periodRange(subscribed.cadence, period);
+    const paid = books.paidFor(period);
+    const offer = byPeriod.get(period);
+    const offerId = paid?.offerId ?? offer?.offerId ?? null;
+    const outcome =
+      paid === undefined ? unpaidOutcome(subscription, snapshot, period, offer) : await paidOutcome(member, subscription, paid, later);
+    if (offerId === null && received.has(period))
+      outcome.reason = say`You have received this period, but the restored network has lost its payment.`;
+    const inTable = subscription.collector.isInTable(period);
+    const facts = await factsOf(member, offerId, endMs);
+    items.push({ startMs, endMs, offerId, ...outcome, inTable, ...facts, coverage: null, longestGapMs: null, rounding: [] });
+  }
+  return { items, total };
+}
+
+/** By period. */
+function unpaidOffers(snapshot: Snapshot): Map<number | undefined, FeedOffer> {
+  const { subscribed, books } = snapshot;
+  const bought = books.unpaidOf(subscribed.subscriptionId).filter(({ state }) => state !== 'open');
+  // Of several offers for one period, the view shows the last in this list.
+  const offers = [...openOffers(snapshot).filter(({ owner }) => owner === subscribed.owner), ...bought];
+  return new Map(offers.map((offer) => [offer.delivery?.period, offer]));
+}
+
+export const lastShown = (snapshot: Snapshot): number => Math.min(lastEnded(snapshot), stoppedIn(snapshot));
+
+/** Periods after a stop are not missing. */
+function stoppedIn({ subscribed, books }: Snapshot): number {
+  const newest = books.requestsOf(subscribed.subscriptionId).at(-1);
+  return newest?.isClosed ? periodAt(subscribed.cadence, 1000 * newest.deadline) - 1 : Number.POSITIVE_INFINITY;
+}
+
+type Outcome = Pick<DeliveryView, 'state' | 'reason'>;
+
+async function paidOutcome({ participant }: Member, { collector }: Subscription, paid: PaidPeriod, later: Set<string>): Promise<Outcome> {
+  const { offerId, subscriptionId, period } = paid;
+  if (later.has(subscriptionId)) return { state: 'paid', reason: say`A later subscription has bought this period.` };
+  const absence = await whyAbsent(participant, offerId);
+  const reason = absence === null ? null : (collector.failures.get(offerId) ?? absence);
+  return { state: 'paid', reason: collector.gaps.get(period) ?? reason };
+}
+
+function unpaidOutcome({ setAside, versions }: Subscription, snapshot: Snapshot, period: number, offer: FeedOffer | undefined): Outcome {
+  if (offer === undefined && isOff(versions.calendar, periodRange(snapshot.subscribed.cadence, period)))
+    return { state: 'off-hours', reason: null };
+  if (offer === undefined) return { state: 'missing', reason: say`The owner has not offered this period.` };
+  if (offer.state === 'at-fault')
+    return { state: 'refused', reason: say`The data was faulty. You have the price back, and the owner's deposit.` };
+  if (offer.state === 'no-verdict') return { state: 'refused', reason: say`Nobody checked the data in time. You have the price back.` };
+  if (offer.state === 'sold')
+    return snapshot.refused.has(offer.offerId) ? { state: 'refused', reason: failedCheck } : { state: 'waiting', reason: null };
+  const { B1, B15, B4, B5, B16, B13 } = purchaseRules;
+  const lasting = refusalOf(offer, snapshot, { B1, B15, B4, B5, B16, B13 }) ?? setAside.get(offer.offerId)?.reason ?? null;
+  if (lasting !== null) return { state: 'missing', reason: lasting };
+  // While another period is being bought, B7 objects without anything being wrong.
+  const { B7: _, ...others } = purchaseRules;
+  return { state: 'waiting', reason: refusalOf(offer, snapshot, failedDeliveries(snapshot).length > 0 ? purchaseRules : others) };
+}
+
+async function factsOf({ participant }: Member, offerId: string | null, endMs: number) {
+  if (offerId === null) return { rows: null, recordedAfterSeconds: null };
+  return participant.index.read((tables) => {
+    const offer = tables.offer(BigInt(offerId));
+    const recordedAt = offer === undefined ? null : tables.recordedSeconds(offer.datasetId);
+    return {
+      rows: (offer && statedIn(offer.words).extent?.rows) ?? null,
+      recordedAfterSeconds: recordedAt === null ? null : Math.round(recordedAt - endMs / 1000),
+    };
+  });
+}

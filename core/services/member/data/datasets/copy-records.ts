@@ -1,0 +1,34 @@
+/** A member's record of a dataset that its delegate has copied. It outlasts the dataset, as the lineage does. */
+import { z } from 'zod';
+import type { Hex } from '../../../../base/bytes.ts';
+import { hexOfLength } from '../../../../sharing/enrolment.ts';
+import type { LocalHome } from '../../home/ports.ts';
+
+const copiedSchema = z.strictObject({
+  version: z.literal(1),
+  datasetId: hexOfLength(32),
+  /** Whether the delegate may make an offer at any moment. The member then makes no exclusive offer of these readings. */
+  isOnSale: z.boolean(),
+  /** The delegate's copies and their parts. */
+  copyIds: z.array(hexOfLength(32)),
+});
+export type Copied = z.infer<typeof copiedSchema>;
+
+const copiedDocument = (datasetId: Hex) => `copied-${datasetId.slice(2)}`;
+
+export function copiedDatasets(participant: LocalHome): Promise<Copied[]> {
+  return participant.records(copiedDocument('0x'), copiedSchema);
+}
+
+export async function copiedOf({ documents }: LocalHome, datasetId: Hex): Promise<Copied> {
+  return (await documents.load(copiedDocument(datasetId), copiedSchema)) ?? { version: 1, datasetId, isOnSale: false, copyIds: [] };
+}
+
+export function saveCopied({ documents }: LocalHome, copied: Copied): Promise<void> {
+  return documents.save(copiedDocument(copied.datasetId), copiedSchema, copied);
+}
+
+/** Returns the member's own dataset for the id of a delegate's copy. Any other id is returned as it is. */
+export async function sourceOfCopy(participant: LocalHome, datasetId: Hex): Promise<Hex> {
+  return (await copiedDatasets(participant)).find(({ copyIds }) => copyIds.includes(datasetId))?.datasetId ?? datasetId;
+}

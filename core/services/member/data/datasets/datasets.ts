@@ -1,0 +1,113 @@
+/** Lists, loads and deletes the datasets of a home, for both version 1 and version 2. */
+
+import { AppError } from '../../../../base/app-error.ts';
+import type { Hex } from '../../../../base/bytes.ts';
+import { say } from '../../../../base/sentence.ts';
+import { type DatasetWork, datasetDocument, datasetWorkSchema } from '../../../../sharing/dataset-record.ts';
+import { lineageDocument, lineageSchema } from '../../../../sharing/lineage.ts';
+import { saleDocument, saleWorkSchema } from '../../../../sharing/trade/offer-workflow.ts';
+import { otherDatasetDocuments } from '../../home/period-names.ts';
+import type { LocalHome, TradingHome } from '../../home/ports.ts';
+import { requireUndeleted } from './deletion-records.ts';
+
+/** How many datasets are read from the disk at a time. */
+export const READS_AT_ONCE = 16;
+
+const lastListed = new WeakMap<LocalHome, { readonly all: DatasetWork[]; readonly own: DatasetWork[] }>();
+
+/** Lists the datasets, without the periods of feeds. Returns the same array until one of these datasets changes. */
+export async function datasets(participant: LocalHome): Promise<DatasetWork[]> {
+  const all = await participant.records(await otherDatasetDocuments(participant.documents), datasetWorkSchema);
+  const last = lastListed.get(participant);
+  if (last?.all === all) return last.own;
+  const found = all.filter(({ ofFeed }) => ofFeed !== true);
+  const own = last?.own.length === found.length && found.every((work, place) => work === last.own[place]) ? last.own : found;
+  lastListed.set(participant, { all, own });
+  return own;
+}
+
+interface Overview {
+  readonly newestFirst: readonly DatasetWork[];
+  /** The datasets that have left the state `imported`, but are not ready. */
+  readonly halfDone: readonly DatasetWork[];
+}
+/** `datasets` returns the same array until a dataset changes, so an overview is valid for as long as its array. */
+const overviews = new WeakMap<readonly DatasetWork[], Overview>();
+
+export async function datasetOverview(participant: LocalHome): Promise<Overview> {
+  const all = await datasets(participant);
+  const overview = overviews.get(all) ?? {
+    newestFirst: all.toSorted((left, right) => right.createdAtMs - left.createdAtMs),
+    halfDone: all.filter(({ state }) => state !== 'imported' && state !== 'ready'),
+  };
+  overviews.set(all, overview);
+  return overview;
+}
+
+/** Loads a dataset by its id. @throws AppError `DATASET_UNKNOWN`, `DATASET_DELETED` */
+export async function datasetNamed({ documents }: LocalHome, datasetId: Hex): Promise<DatasetWork> {
+  await requireUndeleted(documents, datasetId);
+  return (await documents.load(datasetDocument(datasetId), datasetWorkSchema)) ?? unknown(datasetId);
+}
+
+/**
+ * Deletes a dataset that is not recorded on the chain. `stop` must cancel any background work on the dataset.
+ * @throws AppError `DATASET_UNKNOWN`, `DATASET_ON_CHAIN`
+ */
+export async function removeDataset(
+  participant: TradingHome,
+  datasetId: Hex,
+  stop: () => Promise<void> = async () => undefined,
+): Promise<void> {
+  await requireUnrecorded(participant, datasetId);
+  await stop();
+  await requireUnrecorded(participant, datasetId);
+  // Remove the document last. After a crash, the dataset is then still listed, and the user can delete it again.
+  await (await participant.tables).remove(datasetId);
+  await participant.removeDocument(datasetDocument(datasetId));
+  // Nobody was offered the dataset, so only its parts still need its lineage.
+  const known = await participant.records(lineageDocument('0x'), lineageSchema);
+  if (known.every(({ part }) => part?.sourceId !== datasetId)) await participant.documents.remove(lineageDocument(datasetId));
+}
+
+/**
+ * Returns whether a dataset can be deleted.
+ * Deletion is refused if the dataset is recorded on the chain, or if a pending transaction or an offer is about to record it.
+ */
+export async function isRemovable(participant: TradingHome, { state, datasetId }: DatasetWork): Promise<boolean> {
+  if (state === 'recorded' || state === 'ready' || (await participant.outbox.has(`record-${datasetId.slice(2)}`))) return false;
+  return (await participant.records(saleDocument(''), saleWorkSchema)).every((sale) => sale.datasetId !== datasetId);
+}
+
+async function requireUnrecorded(participant: TradingHome, datasetId: Hex): Promise<void> {
+  const work = await datasetNamed(participant, datasetId);
+  if (await isRemovable(participant, work)) return;
+  throw new AppError(
+    'DATASET_ON_CHAIN',
+    {
+      what: say`The dataset "${work.name}" is recorded on the chain, or is being recorded.`,
+      consequence: 'Nothing was removed. Without its files you could neither prove nor deliver it, and you could lose a deposit.',
+      remedy: 'To take its offers back and delete it at the storage nodes too, use: vouchsafe dataset delete DATASET.',
+    },
+    { data: { datasetId } },
+  );
+}
+
+function unknown(datasetId: Hex): never {
+  throw new AppError(
+    'DATASET_UNKNOWN',
+    {
+      what: say`There is no dataset ${datasetId} here.`,
+      consequence: 'Nothing was changed.',
+      remedy: 'Look up the id in the list, and try again.',
+    },
+    { data: { id: datasetId } },
+  );
+}
+
+/** Records the owner's word that the units of a dataset are right. @throws AppError `DATASET_UNKNOWN` */
+export async function confirmUnits(participant: LocalHome, datasetId: Hex): Promise<void> {
+  await datasetNamed(participant, datasetId);
+  const tables = await participant.tables;
+  if ((await tables.misreadUnits(datasetId)).length > 0) await tables.confirmUnits(datasetId);
+}

@@ -1,0 +1,103 @@
+/**
+ * The record that takes the place of a deleted dataset in the home. It holds no readings and no key.
+ * Finished deletions have another prefix than unfinished ones, so the background work never reads them.
+ */
+import { z } from 'zod';
+import { AppError } from '../../../../base/app-error.ts';
+import type { Hex } from '../../../../base/bytes.ts';
+import { say } from '../../../../base/sentence.ts';
+import { type DeletionView, nodeDeletionView } from '../../../../operations/deletions.ts';
+import { matches, pageOf } from '../../../../operations/page.ts';
+import type { RequestOf, ResponseOf } from '../../../../operations/table.ts';
+import type { Documents } from '../../../../sharing/documents.ts';
+import { hexOfLength } from '../../../../sharing/enrolment.ts';
+
+export const deletionSchema = z.strictObject({
+  version: z.literal(1),
+  datasetId: hexOfLength(32),
+  name: z.string(),
+  pseudonymIndex: z.int().min(0),
+  askedAtMs: z.int(),
+  state: z.enum(['deleting', 'deleted']),
+  /** What the storage nodes may hold. Null if the dataset was never encrypted. */
+  sent: z.strictObject({ headerHash: hexOfLength(32), ciphertextHash: hexOfLength(32) }).nullable(),
+  /** Whether the catalogue is known to have no entry. */
+  isUnlisted: z.boolean(),
+  /** Whether to ask the nodes that have confirmed too. A node may have been restored from its own backup since. */
+  asksAll: z.boolean(),
+  /** Set if a feed's retention deletes one of its periods. Lists leave such a deletion out, and no record stays when it is finished. */
+  ofFeed: z.literal(true).exactOptional(),
+  nodes: z.array(nodeDeletionView.extend({ signingKey: hexOfLength(32) })),
+});
+export type Deletion = z.infer<typeof deletionSchema>;
+
+export const deletionDocument = (state: Deletion['state'], datasetId: Hex): string => `${state}-${datasetId.slice(2)}`;
+
+export function newDeletion(facts: Pick<Deletion, 'datasetId' | 'name' | 'pseudonymIndex' | 'askedAtMs' | 'sent'>): Deletion {
+  return { version: 1, ...facts, state: 'deleting', isUnlisted: false, asksAll: false, nodes: [] };
+}
+
+/** Returns the record of a dataset's deletion, or undefined if the owner has not deleted the dataset. */
+export async function deletionOf(documents: Documents, datasetId: Hex): Promise<Deletion | undefined> {
+  const load = (state: Deletion['state']) => documents.load(deletionDocument(state, datasetId), deletionSchema);
+  return (await load('deleting')) ?? load('deleted');
+}
+
+/** A crash can leave both documents. The unfinished one counts then. */
+export async function saveDeletion(documents: Documents, deletion: Deletion): Promise<Deletion> {
+  const { state, datasetId } = deletion;
+  if (state === 'deleting' || !deletion.ofFeed) await documents.save(deletionDocument(state, datasetId), deletionSchema, deletion);
+  if (state === 'deleted') await documents.remove(deletionDocument('deleting', datasetId));
+  return deletion;
+}
+
+/** Returns the ids of the datasets whose deletion is not finished. */
+export async function unfinishedDeletions(documents: Documents): Promise<Hex[]> {
+  const prefix = deletionDocument('deleting', '0x');
+  return (await documents.list(prefix)).map((name): Hex => `0x${name.slice(prefix.length)}`);
+}
+
+/** The part of an open home that lists need. */
+interface Records {
+  records<Record>(prefix: string, schema: z.ZodType<Record>): Promise<Record[]>;
+}
+
+/** Returns the unfinished deletions, then the finished ones, each newest first. */
+export async function allDeletions(home: Records, unfinishedOnly = false): Promise<Deletion[]> {
+  const load = async (state: Deletion['state']) =>
+    (await home.records(deletionDocument(state, '0x'), deletionSchema)).toSorted((left, right) => right.askedAtMs - left.askedAtMs);
+  const unfinished = await load('deleting');
+  const ids = new Set(unfinished.map(({ datasetId }) => datasetId));
+  return unfinishedOnly ? unfinished : [...unfinished, ...(await load('deleted')).filter(({ datasetId }) => !ids.has(datasetId))];
+}
+
+export async function listDeletions(
+  home: Records,
+  asked: RequestOf<'deletion.list'>,
+  blockingErrorOf: (datasetId: Hex) => DeletionView['obstacle'] = () => null,
+): Promise<ResponseOf<'deletion.list'>> {
+  const found = (await allDeletions(home, asked.unfinished)).filter(
+    ({ datasetId, name, ofFeed }) => !ofFeed && datasetId === (asked.datasetId ?? datasetId) && matches(asked.search, name),
+  );
+  const { items, total } = pageOf(found, asked);
+  return { items: items.map((deletion) => viewOfDeletion(deletion, blockingErrorOf(deletion.datasetId))), total };
+}
+
+/** @throws AppError `DATASET_DELETED` */
+export async function requireUndeleted(documents: Documents, datasetId: Hex): Promise<void> {
+  const deletion = await deletionOf(documents, datasetId);
+  if (deletion === undefined) return;
+  throw new AppError(
+    'DATASET_DELETED',
+    {
+      what: say`You have deleted the dataset "${deletion.name}".`,
+      consequence: 'Nothing was changed.',
+      remedy: 'To use the data again, import its file as a new dataset.',
+    },
+    { data: { datasetId } },
+  );
+}
+
+export function viewOfDeletion({ datasetId, name, askedAtMs, state, nodes }: Deletion, obstacle: DeletionView['obstacle']): DeletionView {
+  return { datasetId, name, askedAtMs, state, nodes: nodes.map(({ signingKey: _, ...node }) => node), obstacle };
+}

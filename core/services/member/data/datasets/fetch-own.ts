@@ -1,0 +1,179 @@
+/** Fetches the member's own datasets back from the storage nodes. A document is saved only after its data is checked against the chain. */
+import { type ChainHistory, createChainHistory, type RecordedDataset } from '../../../../adapters/chain/chain-history.ts';
+import { holdsTable } from '../../../../adapters/datasets/table-folder.ts';
+import { AppError } from '../../../../base/app-error.ts';
+import { type Hex, toHex } from '../../../../base/bytes.ts';
+import { DecodeError } from '../../../../base/codec.ts';
+import { listed, type Sentence, say, verbatim } from '../../../../base/sentence.ts';
+import { createKeyedQueue } from '../../../../base/task-queue.ts';
+import { decodeSourceContext } from '../../../../crypto/context.ts';
+import { fileLabelOf } from '../../../../crypto/file-stream.ts';
+import { decapsulate } from '../../../../crypto/identity-encryption.ts';
+import type { PseudonymKeys } from '../../../../crypto/key-derivation.ts';
+import { decodeHeader, encodeIdentityKey } from '../../../../crypto/scheme-encodings.ts';
+import { headerHash } from '../../../../crypto/scheme-hashes.ts';
+import { datasetIdOf } from '../../../../proofs/identifiers.ts';
+import type { ChainDataRecord } from '../../../../sharing/chain-reader.ts';
+import { datasetDocument, datasetWorkSchema, type ReadyDataset } from '../../../../sharing/dataset-record.ts';
+import { datasetIdentity } from '../../../../sharing/dataset-workflow.ts';
+import { everyProxy } from '../../../../sharing/network-proxies.ts';
+import { type Keyed, notRestorable, type Restored } from '../../../../sharing/restored.ts';
+import { isTransient } from '../../../scheduler/retry-policy.ts';
+import type { Participant } from '../../home/participant.ts';
+import { deletionOf, newDeletion, saveDeletion } from './deletion-records.ts';
+import { deletionFinder } from './node-deletion.ts';
+
+interface OwnFolder {
+  readonly version: 1 | 2;
+  readonly seed: Hex | null;
+  readonly fileName: string;
+  readonly keywords: string[];
+}
+
+interface FetchOptions {
+  readonly signal?: AbortSignal | undefined;
+  /** Runs before the dataset appears in the home. */
+  readonly prepare?: (work: ReadyDataset) => Promise<void>;
+}
+
+/** The background work, a call and a feed can want the same dataset. */
+const mutexOf = createKeyedQueue<string>();
+
+export class DatasetFetcher {
+  readonly #participant: Participant;
+  readonly #history: ChainHistory;
+  readonly #options: FetchOptions;
+  readonly #isDeleted: ReturnType<typeof deletionFinder>;
+
+  constructor(participant: Participant, options: FetchOptions) {
+    this.#participant = participant;
+    this.#history = createChainHistory(participant.index);
+    this.#options = options;
+    this.#isDeleted = deletionFinder(participant);
+  }
+
+  /** @throws AppError if the PKG or the storage nodes cannot provide the dataset */
+  fetch(keyed: Keyed<RecordedDataset>): Restored {
+    return mutexOf(`${this.#participant.home} ${keyed.item.datasetId}`, () => this.#restore(keyed));
+  }
+
+  async #restore({ keys, item }: Keyed<RecordedDataset>): Restored {
+    const { documents, network, engine, parameters, chain, pkg } = this.#participant;
+    const { datasetId, recordedAt, blockNumber, transactionHash } = item;
+    const owner = keys.account.address;
+    if ((await deletionOf(documents, datasetId)) !== undefined) return { state: 'deleted', known: true };
+    const known = await documents.load(datasetDocument(datasetId), datasetWorkSchema);
+    const folder = await this.#ownFolder(datasetId);
+    if (known !== undefined && folder !== undefined) return { state: known.state, known: true };
+    const record = await chain.dataRecord(datasetId);
+    // Some nodes may still have the data, for a buyer or because they were away. The agenda goes on asking them.
+    if (record !== null && (await this.#isDeleted(keys, datasetId))) {
+      const facts = { datasetId, name: known?.name ?? datasetId.slice(0, 10), pseudonymIndex: keys.index };
+      const sent = { headerHash: record.headerHash, ciphertextHash: record.ciphertextHash };
+      await saveDeletion(documents, newDeletion({ ...facts, sent, askedAtMs: this.#participant.clock.nowMs() }));
+      return { state: 'deleted', known: false };
+    }
+    const salt = await this.#history.saltIn(transactionHash, (words) => datasetIdOf(owner, words) === datasetId);
+    if (record === null || salt === null) throw notRestorable(say`The salt of the dataset was not found on the chain.`);
+    const { header, context } = await this.#header(keys, record);
+    const sourceContext = decodeSourceContext(context);
+    const identityKey = await pkg.identityKey(keys, datasetIdentity(network, record));
+    const key = decapsulate(engine, parameters, identityKey, decodeHeader(engine, header), sourceContext);
+    const belongs = sourceContext.datasetId === datasetId && BigInt(sourceContext.datasetRoot) === record.datasetRoot;
+    if (key === null || !belongs) throw notRestorable(say`The recorded header cannot be decrypted with the dataset's key.`);
+    if (folder === undefined) await this.#fetchDataset(keys, record, key, context);
+    const found = folder ?? (await this.#ownFolder(datasetId));
+    if (found?.seed == null)
+      throw notRestorable(say`The import of this dataset was interrupted, so its folder lacks a secret that proofs need.`);
+    const work: ReadyDataset = {
+      version: found.version,
+      state: 'ready',
+      datasetId,
+      salt,
+      name: (known?.name ?? found.fileName).slice(0, 200),
+      pseudonymIndex: keys.index,
+      owner,
+      seed: found.seed,
+      keywords: found.keywords,
+      createdAtMs: known?.createdAtMs ?? recordedAt * 1000,
+      datasetRoot: record.datasetRoot.toString(),
+      payloadBytes: Number(sourceContext.plaintextLength),
+      context: toHex(context),
+      header: toHex(header),
+      headerHash: record.headerHash,
+      ciphertextHash: record.ciphertextHash,
+      ciphertextBytes: Number(record.ciphertextSize),
+      recordedAt,
+      recordedInBlock: blockNumber,
+      identityKey: toHex(encodeIdentityKey(engine, identityKey)),
+    };
+    await this.#options.prepare?.(work);
+    await documents.save(datasetDocument(datasetId), datasetWorkSchema, work);
+    return { state: work.state, known: false };
+  }
+
+  /** Reads the description of a dataset (version 1 or 2) from the dataset's folder. Returns undefined if there is no description. */
+  async #ownFolder(datasetId: Hex): Promise<OwnFolder | undefined> {
+    const tables = await this.#participant.tables;
+    if (holdsTable(tables.ownFolder(datasetId))) {
+      const { seed, original } = await tables.document(datasetId);
+      return { version: 2, seed, fileName: original?.name ?? datasetId.slice(0, 10), keywords: [] };
+    }
+    const document = await (await (await this.#participant.version1)?.restore.files())?.description({ kind: 'own', datasetId });
+    if (document === undefined) return undefined;
+    const { received, file } = document;
+    return { version: 1, seed: received?.seed ?? null, fileName: file.name, keywords: [...(received?.keywords ?? [])] };
+  }
+
+  /** Fetches the header whose hash is recorded on the chain. Asks one proxy after another, until a proxy returns that header. */
+  async #header(keys: PseudonymKeys, { headerHash: recorded }: ChainDataRecord): Promise<{ header: Uint8Array; context: Uint8Array }> {
+    const { engine } = this.#participant;
+    return this.#fromProxies(keys, async (proxy, number) => {
+      const stored = await proxy.getHeader(recorded);
+      try {
+        if (toHex(headerHash(engine, decodeSourceContext(stored.context), decodeHeader(engine, stored.header))) === recorded) return stored;
+      } catch (error) {
+        if (!(error instanceof DecodeError)) throw error;
+      }
+      throw notRestorable(say`The header from storage node ${number} is not the recorded one.`);
+    });
+  }
+
+  /** Downloads, unpacks and checks one of the user's own datasets, in the same way as bought data. */
+  async #fetchDataset(keys: PseudonymKeys, record: ChainDataRecord, key: Uint8Array, context: Uint8Array): Promise<void> {
+    const { datasetId, owner, datasetRoot, ciphertextHash, ciphertextSize } = record;
+    const tables = await this.#participant.tables;
+    const { signal } = this.#options;
+    const transfer = signal ? { signal } : {};
+    const file = { ...transfer, sha256: ciphertextHash, bytes: Number(ciphertextSize), destination: tables.ciphertextPath(datasetId) };
+    await this.#fromProxies(keys, (proxy) => proxy.downloadCiphertext(file));
+    const label = fileLabelOf(decodeSourceContext(context));
+    const verdict = await tables.bringBack(datasetId, key, label, datasetRoot, transfer);
+    if (verdict.ok) return;
+    const first = await (await this.#participant.version1)?.restore.files();
+    if (first === undefined) throw notRestorable(say`The data at the storage nodes is not what was recorded: ${verbatim(verdict.reason)}.`);
+    // The data is not a version 2 table, so unpack it as version 1.
+    await first.unpack({ kind: 'own', datasetId }, key, label, { datasetRoot, owner, datasetId }, transfer);
+  }
+
+  /** Returns the result of the first proxy that succeeds. If all fail, the error lists their reasons, and its cause is any outage. */
+  async #fromProxies<Result>(
+    keys: PseudonymKeys,
+    ask: (proxy: ReturnType<Participant['proxies']>[number], number: number) => Promise<Result>,
+  ): Promise<Result> {
+    const reasons: Sentence[] = [];
+    let outage: AppError | undefined;
+    for (const [position, proxy] of this.#participant.proxies(keys, everyProxy(this.#participant.network)).entries())
+      try {
+        return await ask(proxy, position + 1);
+      } catch (error) {
+        this.#options.signal?.throwIfAborted();
+        if (!(error instanceof AppError)) throw error;
+        // A retired node may be switched off for good.
+        if (isTransient(error) && position < this.#participant.network.proxies.length) outage = error;
+        reasons.push(say`storage node ${position + 1}: ${error.sentences.what}`);
+      }
+    const { code, sentences } = notRestorable(say`No storage node could deliver it: ${listed(reasons, ' ')}`);
+    throw new AppError(code, sentences, { cause: outage });
+  }
+}

@@ -1,0 +1,58 @@
+/** Imports the files that an owner has chosen, in the app or with a command, and keeps the settings as a preset if asked. */
+
+import type { Hex } from '../../../../base/bytes.ts';
+import { beyondSentences, withoutOriginal } from '../../../../dataset/import/beyond-table.ts';
+import { acceptedBy, topicsOf } from '../../../../dataset/import/doubts.ts';
+import { sureSpelling } from '../../../../dataset/units/spelling.ts';
+import type { ImportRequest } from '../../../../operations/datasets.ts';
+import type { ResponseOf } from '../../../../operations/table.ts';
+import type { DatasetWork } from '../../../../sharing/dataset-record.ts';
+import type { Watch } from '../../../../sharing/watch.ts';
+import type { ReadingHome } from '../../home/ports.ts';
+import { requestNamed } from '../../market/requests/published-requests.ts';
+import { importPresets, savePreset } from './import-presets.ts';
+import { importWithReport } from './tables.ts';
+
+/** Works offline, unless it must read the units of a request that this home has not seen. @throws AppError `DATASET_*` */
+export async function importDataset(
+  participant: ReadingHome,
+  request: ImportRequest,
+  watch: Watch,
+): Promise<{ readonly work: DatasetWork; readonly report: ResponseOf<'dataset.import'>['report'] }> {
+  const { path, morePaths = [], name, columns, answers = {}, original = true, pseudonymIndex } = request;
+  const files = [path, ...morePaths];
+  const units = await expectedUnits(participant, request);
+  const choice = { ...(name === undefined ? {} : { name }), pseudonymIndex, answers, units, original, ...chosenColumns(columns) };
+  const { work, report } = await importWithReport(participant, files, choice, watch);
+  const tables = await participant.tables;
+  if (request.savePreset !== undefined) {
+    const { name, accepted } = request.savePreset;
+    const earlier = (await importPresets(participant.documents)).find((preset) => preset.name === name);
+    await savePreset(participant.documents, {
+      name,
+      header: await tables.header(files, answers),
+      answers: report.answers,
+      units: Object.fromEntries([...units, ...Object.entries(answers.units ?? {}).map(([column, { unit }]) => [column, unit])]),
+      columns: report.chosen,
+      accepted: accepted ?? [...new Set([...acceptedBy(earlier ?? {}), ...topicsOf(report)])],
+    });
+  }
+  const questions = report.questions.map(({ topic: _, ...question }) => question);
+  const losses = report.losses.map(({ topic: _, ...loss }) => loss);
+  const decisions = original ? report.decisions : report.decisions.map(withoutOriginal);
+  const made = (await tables.document(work.datasetId)).columns.map(({ zone: _, ...column }) => column);
+  const beyond = original ? beyondSentences(report.source.beyond) : [];
+  return { work, report: { decisions, questions, losses, beyond, columns: made } };
+}
+
+async function expectedUnits(participant: ReadingHome, { units = {}, requestId }: ImportRequest): Promise<ReadonlyMap<string, string>> {
+  const expected = new Map(Object.entries(units));
+  const slots = requestId === undefined ? [] : (await requestNamed(participant, requestId as Hex)).requirement.slots;
+  for (const slot of slots) if (slot.kind === 'number') expected.set(slot.asks, sureSpelling(slot.unit));
+  return expected;
+}
+
+function chosenColumns(columns: ImportRequest['columns']): { picked?: readonly number[]; columns?: readonly string[] } {
+  if (columns === null) return {};
+  return columns.every((column) => typeof column === 'string') ? { columns } : { picked: columns as readonly number[] };
+}

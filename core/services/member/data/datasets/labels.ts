@@ -1,0 +1,44 @@
+/** Renames and archives datasets. Both concern only this home: the catalogue entry and the buyers' copies stay as they are. */
+import { AppError } from '../../../../base/app-error.ts';
+import type { Hex } from '../../../../base/bytes.ts';
+import { say } from '../../../../base/sentence.ts';
+import { visibleLine } from '../../../../base/visible-text.ts';
+import { DATASET_NAME_LENGTH_MAX, type DatasetWork, datasetDocument, datasetWorkSchema } from '../../../../sharing/dataset-record.ts';
+import type { Member } from '../../work/member.ts';
+import { datasetNamed } from './datasets.ts';
+import { partsOf } from './lineage.ts';
+
+/** @throws AppError `DATASET_NAME_INVALID`, `DATASET_BUSY`, `DATASET_UNKNOWN` */
+export async function renameDataset(member: Member, datasetId: Hex, typed: string): Promise<void> {
+  const name = typed.trim();
+  if (name === '' || name.length > DATASET_NAME_LENGTH_MAX || visibleLine(name) !== name)
+    throw new AppError('DATASET_NAME_INVALID', {
+      what: say`A name needs 1 to ${DATASET_NAME_LENGTH_MAX} visible characters on one line.`,
+      consequence: 'Nothing was changed.',
+      remedy: 'Correct it and try again.',
+    });
+  await change(member, [datasetId], (work) => ({ ...work, name }));
+}
+
+/** The parts go with their source, because lists show them under it. @throws AppError `DATASET_BUSY`, `DATASET_UNKNOWN` */
+export async function archiveDataset(member: Member, datasetId: Hex, isArchived: boolean): Promise<void> {
+  await change(member, [datasetId, ...(await partsOf(member.participant, datasetId))], ({ archived: _, ...work }) =>
+    isArchived ? { ...work, archived: true } : work,
+  );
+}
+
+async function change({ participant, agenda }: Member, ids: readonly Hex[], edit: (work: DatasetWork) => DatasetWork): Promise<void> {
+  const editable = async (datasetId: Hex) => {
+    const work = await datasetNamed(participant, datasetId);
+    // A running step would save its own copy of the record over the change. A ready dataset has no such step left.
+    if (work.state === 'ready' || agenda.view({ kind: 'dataset', id: datasetId })?.state !== 'running') return work;
+    throw new AppError('DATASET_BUSY', {
+      what: say`The dataset "${work.name}" is being recorded right now.`,
+      consequence: 'Nothing was changed.',
+      remedy: 'Wait until it is recorded, or pause it. Then try again.',
+    });
+  };
+  for (const id of ids) await editable(id);
+  // Each record is read again right before it is saved, because a deletion may have begun meanwhile.
+  for (const id of ids) await participant.documents.save(datasetDocument(id), datasetWorkSchema, edit(await editable(id)));
+}

@@ -1,0 +1,97 @@
+/** Reads and writes the lineage of a home's datasets (core/sharing/lineage.ts). */
+
+import type { TableDocument } from '../../../../adapters/datasets/table-folder.ts';
+import type { Hex } from '../../../../base/bytes.ts';
+import { mapConcurrently } from '../../../../base/task-queue.ts';
+import { datasetDocument, datasetWorkSchema } from '../../../../sharing/dataset-record.ts';
+import { type Lineage, lineageDocument, lineageSchema, underSources } from '../../../../sharing/lineage.ts';
+import { remembered } from '../../home/memo.ts';
+import type { LocalHome } from '../../home/ports.ts';
+import { datasetOverview, datasets, READS_AT_ONCE } from './datasets.ts';
+
+/** Save a lineage before the document of its dataset. A crash then leaves no dataset without one. */
+export function saveLineage({ documents }: LocalHome, lineage: Lineage): Promise<void> {
+  return documents.save(lineageDocument(lineage.datasetId), lineageSchema, lineage);
+}
+
+/** Returns what a table tells about its own lineage. Restored datasets, and those of earlier versions, have no other. */
+export function lineageOfTable(datasetId: Hex, { columns, original }: Pick<TableDocument, 'columns' | 'original'>): Lineage {
+  return {
+    version: 1,
+    datasetId,
+    root: datasetId,
+    files: original === null ? [] : [original.sha256],
+    reading: null,
+    hasOriginal: original !== null,
+    columns: columns.map(({ kind, title }) => (kind === 'time' ? null : title)),
+    period: null,
+    file: original && { name: original.name, size: original.size, sha256: original.sha256 },
+    beyond: null,
+    thinned: [],
+    part: null,
+  };
+}
+
+/** A table never changes, so each open home reads it only once. The periods of feeds are too many to keep. */
+const derived = new WeakMap<LocalHome, Map<Hex, Lineage>>();
+
+/** @throws AppError if the dataset has neither a stored lineage nor a readable table */
+export async function lineageOf(participant: LocalHome, datasetId: Hex): Promise<Lineage> {
+  const known = derived.get(participant) ?? new Map<Hex, Lineage>();
+  derived.set(participant, known);
+  const stored = (await participant.documents.load(lineageDocument(datasetId), lineageSchema)) ?? known.get(datasetId);
+  if (stored !== undefined) return stored;
+  const lineage = lineageOfTable(datasetId, await (await participant.tables).document(datasetId));
+  const work = await participant.documents.load(datasetDocument(datasetId), datasetWorkSchema);
+  if (!work?.ofFeed) known.set(datasetId, lineage);
+  return lineage;
+}
+
+/** Stores the lineage of a dataset that has none yet. Call this function before the dataset's table is deleted. */
+export async function keepLineage(participant: LocalHome, datasetId: Hex): Promise<void> {
+  const lineage = (await lineages(participant)).get(datasetId);
+  if (lineage !== undefined) await saveLineage(participant, lineage);
+}
+
+const all = remembered<ReadonlyMap<Hex, Lineage>>();
+
+/** Returns the lineage of all datasets, also of deleted ones. Returns the same map until a dataset changes. */
+export async function lineages(participant: LocalHome): Promise<ReadonlyMap<Hex, Lineage>> {
+  const works = await datasets(participant);
+  const stored = await storedLineages(participant);
+  return all(participant, [works, stored], async () => {
+    const found = new Map(stored.map((lineage) => [lineage.datasetId, lineage]));
+    const lacking = works.filter(({ version, datasetId }) => version === 2 && !found.has(datasetId));
+    await mapConcurrently(lacking, READS_AT_ONCE, async ({ datasetId }) => {
+      // A damaged dataset is left out, so its overlap counts as unknown. The matcher reports the dataset as unreadable.
+      const [read] = await Promise.allSettled([lineageOf(participant, datasetId)]);
+      if (read.status === 'fulfilled') found.set(datasetId, read.value);
+    });
+    return found;
+  });
+}
+
+function storedLineages(participant: LocalHome): Promise<Lineage[]> {
+  return participant.records(lineageDocument('0x'), lineageSchema);
+}
+
+type Parts = ReadonlyMap<Hex, NonNullable<Lineage['part']>>;
+const parts = new WeakMap<readonly Lineage[], Parts>();
+
+/** Maps the id of each part, also of a deleted one, to how it was made. Reads no table. */
+export async function knownParts(participant: LocalHome): Promise<Parts> {
+  const stored = await storedLineages(participant);
+  const found = parts.get(stored) ?? new Map(stored.flatMap(({ datasetId, part }) => (part === null ? [] : [[datasetId, part] as const])));
+  parts.set(stored, found);
+  return found;
+}
+
+/** Lists the parts of a dataset, and their parts. A part in between may have been deleted. */
+export async function partsOf(participant: LocalHome, datasetId: Hex): Promise<Hex[]> {
+  const made = await knownParts(participant);
+  const existing = new Set((await datasetOverview(participant)).newestFirst.map((work) => work.datasetId));
+  const ids = [...made.keys()].map((id) => ({ datasetId: id }));
+  return underSources(ids, (id) => made.get(id)?.sourceId, datasetId).flatMap(({ item }) =>
+    existing.has(item.datasetId) ? item.datasetId : [],
+  );
+}

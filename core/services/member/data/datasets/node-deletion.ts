@@ -1,0 +1,79 @@
+/** Asks the storage nodes to delete a dataset, and whether the owner has done so before. */
+import { isAppError } from '../../../../base/app-error.ts';
+import type { Hex } from '../../../../base/bytes.ts';
+import type { PseudonymKeys } from '../../../../crypto/key-derivation.ts';
+import type { NodeDeletionView } from '../../../../operations/deletions.ts';
+import { everyProxy } from '../../../../sharing/network-proxies.ts';
+import { resultsOf } from '../../../../sharing/service-ports.ts';
+import { type DeletionOrder, deletionMark } from '../../../../sharing/trade/deletion.ts';
+import { viewOfError } from '../../../hosting/link.ts';
+import type { proxyClients } from '../../../network/proxy-clients.ts';
+import type { Participant } from '../../home/participant.ts';
+import type { Deletion } from './deletion-records.ts';
+
+type Client = ReturnType<typeof proxyClients>[number];
+type NodeResponse = Pick<NodeDeletionView, 'state' | 'until' | 'error'>;
+
+/** Asks the nodes that have not confirmed, also the retired ones. Returns what is known of every node. */
+export function askNodes(
+  participant: Participant,
+  { datasetId, pseudonymIndex, nodes, asksAll }: Deletion,
+  sent: NonNullable<Deletion['sent']>,
+  signal: AbortSignal,
+): Promise<Deletion['nodes']> {
+  const { network, world } = participant;
+  const keys = participant.keysOf(pseudonymIndex);
+  const order = { ...sent, mark: deletionMark(keys, network.chain.chainId, datasetId) };
+  return Promise.all(
+    everyProxy(network).map(async (proxy, place) => {
+      const { index: number, url, signingKey } = proxy;
+      const node = { number, url, signingKey, retired: place >= network.proxies.length };
+      const confirmed = nodes.find((known) => known.signingKey === signingKey && known.state === 'deleted');
+      if (confirmed !== undefined && !asksAll) return confirmed;
+      const response = await ask(world.storageNodes(network, [proxy], keys)[0] as Client, datasetId, order, signal);
+      return confirmed !== undefined && response.state === 'away' ? confirmed : { ...node, ...response };
+    }),
+  );
+}
+
+async function ask(client: Client, datasetId: Hex, order: DeletionOrder, signal: AbortSignal): Promise<NodeResponse> {
+  try {
+    const until = await client.deleteDataset(datasetId, order, signal);
+    return { state: until === null ? 'deleted' : 'kept', until, error: null };
+  } catch (error) {
+    if (!isAppError(error)) throw error;
+    if (error.code === 'NOT_FOUND') return { state: await deleteFileOnly(client, order, signal), until: null, error: null };
+    return { state: error.code === 'SERVICE_UNREACHABLE' ? 'away' : 'refused', until: null, error: viewOfError(error) };
+  }
+}
+
+/** A node of an earlier release can delete the encrypted file, once no receipt binds it. */
+async function deleteFileOnly(client: Client, { ciphertextHash }: DeletionOrder, signal: AbortSignal): Promise<NodeResponse['state']> {
+  try {
+    await client.deleteCiphertext(ciphertextHash, signal);
+    return 'file-deleted';
+  } catch (error) {
+    if (!isAppError(error)) throw error;
+    return error.code === 'PROXY_UPLOAD_UNKNOWN' ? 'file-deleted' : 'outdated';
+  }
+}
+
+/**
+ * Returns a function that tells whether a node holds the owner's order to delete a dataset.
+ * A node that does not answer is not asked again, so it delays a restore only once.
+ */
+export function deletionFinder({ network, world }: Participant): (keys: PseudonymKeys, datasetId: Hex) => Promise<boolean> {
+  const asked = new Set(everyProxy(network));
+  return async (keys, datasetId) => {
+    const proxies = [...asked];
+    const mark = deletionMark(keys, network.chain.chainId, datasetId);
+    for await (const response of resultsOf(world.storageNodes(network, proxies, keys), (node, _, signal) =>
+      node.deletionMark(datasetId, signal),
+    )) {
+      if ('value' in response && response.value === mark) return true;
+      if ('failure' in response && response.failure.code === 'SERVICE_UNREACHABLE')
+        asked.delete(proxies[response.position] as (typeof proxies)[0]);
+    }
+    return false;
+  };
+}

@@ -1,0 +1,29 @@
+/** Finds the datasets of a home that overlap some readings (core/sharing/trade/overlap.ts). Deleted datasets count too. */
+
+import type { Hex } from '../../../../base/bytes.ts';
+import { type Footprint, type Overlap, overlapOf } from '../../../../sharing/trade/overlap.ts';
+import type { LocalHome } from '../../home/ports.ts';
+import { lineages } from './lineage.ts';
+import { linkedFilesFinder } from './shared-rows.ts';
+
+/** The datasets that overlap, and those for which this is unknown. */
+export type Overlapping = Readonly<Record<Exclude<Overlap, 'no'>, readonly Hex[]>>;
+
+/** Returns a function that searches among the given datasets. The default is all datasets that have a lineage. */
+export async function overlapFinder(participant: LocalHome, among?: Iterable<Hex>): Promise<(footprint: Footprint) => Overlapping> {
+  const known = await lineages(participant);
+  const linkedTo = await linkedFilesFinder(participant);
+  const ids = [...new Set(among ?? known.keys())];
+  const untraced = ids.filter((datasetId) => !known.get(datasetId)?.files.length);
+  const marks = ids.flatMap((datasetId) => (known.get(datasetId)?.files ?? []).map((file) => ({ file, datasetId })));
+  const ofFile = Map.groupBy(marks, ({ file }) => file);
+  return (footprint) => {
+    const related = footprint.files.flatMap((file) => [file, ...linkedTo(file)]).flatMap((file) => ofFile.get(file) ?? []);
+    const suspects = footprint.files.length === 0 ? ids : new Set([...related.map(({ datasetId }) => datasetId), ...untraced]);
+    const { yes = [], unknown = [] } = Object.groupBy(suspects, (datasetId): Overlap => {
+      const other = known.get(datasetId);
+      return other === undefined ? 'unknown' : overlapOf(footprint, other, (one, another) => linkedTo(one).includes(another));
+    });
+    return { yes, unknown };
+  };
+}

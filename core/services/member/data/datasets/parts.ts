@@ -1,0 +1,134 @@
+/**
+ * Makes parts. A part is a new dataset with its own id and seed, which is cut from the stored table of another one.
+ * It takes neither the name nor the keywords of its source, because a catalogue entry would publish them.
+ */
+
+import { existsSync } from 'node:fs';
+import { sha256 } from '@noble/hashes/sha2.js';
+import { type Hex, toHex, utf8 } from '../../../../base/bytes.ts';
+import { createKeyedQueue } from '../../../../base/task-queue.ts';
+import type { CutChoice } from '../../../../dataset/table/cut-choice.ts';
+import { type CutPlan, keepsAll } from '../../../../dataset/table/cut-plan.ts';
+import { zoneOf } from '../../../../dataset/table/exported.ts';
+import { intervalEnd, intervalText } from '../../../../dataset/table/intervals.ts';
+import { type ColumnOutliers, outliersInPart, outliersInRows } from '../../../../dataset/table/outliers.ts';
+import { DATASET_NAME_LENGTH_MAX, type DatasetWork } from '../../../../sharing/dataset-record.ts';
+import type { Lineage } from '../../../../sharing/lineage.ts';
+import type { Footprint } from '../../../../sharing/trade/overlap.ts';
+import { transferOf, type Watch } from '../../../../sharing/watch.ts';
+import type { LocalHome } from '../../home/ports.ts';
+import { datasetOverview } from './datasets.ts';
+import { knownParts, lineageOf } from './lineage.ts';
+import { addDataset, newDataset } from './tables.ts';
+
+/** A part that may not have been made yet. */
+export interface PlannedPart {
+  readonly source: DatasetWork;
+  readonly cut: CutChoice;
+  readonly plan: CutPlan;
+  /** Whether the part would hold exactly what its source holds. */
+  readonly isWhole: boolean;
+  readonly footprint: Footprint;
+  readonly thinned: Lineage['thinned'];
+  readonly outliers: ColumnOutliers[];
+  /** Identifies the cut. */
+  readonly hash: Hex;
+}
+
+/** `withOriginal` has no effect if the source has no original file. @throws AppError `PART_INVALID`, `PART_EMPTY` */
+export async function planPart(participant: LocalHome, source: DatasetWork, cut: CutChoice, withOriginal = false): Promise<PlannedPart> {
+  const tables = await participant.tables;
+  const table = await tables.document(source.datasetId);
+  const plan = await tables.cutPlan(source.datasetId, cut);
+  const { root, files, reading, ...from } = await lineageOf(participant, source.datasetId);
+  const hasOriginal = withOriginal && table.original !== null;
+  // A row of a thinned table stands for the readings of its whole interval.
+  const zone = zoneOf(table.columns);
+  const period = plan.period && {
+    firstMs: Math.max(plan.period.firstMs, from.period?.firstMs ?? -Infinity),
+    lastMs: Math.min(
+      from.thinned.reduceRight((lastMs, everyMs) => intervalEnd(lastMs, everyMs, zone), plan.period.lastMs),
+      from.period?.lastMs ?? Infinity,
+    ),
+  };
+  const columns = plan.columns.map(({ source: position }) => from.columns[position] ?? null);
+  const described = plan.columns.map(({ source: position, column }) => [position, column.title, column.decimals]);
+  return {
+    source,
+    cut,
+    plan,
+    isWhole: keepsAll(plan, table) && hasOriginal === (table.original !== null),
+    footprint: { root, files, reading, hasOriginal, columns, period: hasOriginal ? from.period : period },
+    thinned: plan.every === null ? from.thinned : [...from.thinned, plan.every.ms],
+    outliers: outliersInPart(from.outliers ?? [], plan),
+    hash: toHex(sha256(utf8(JSON.stringify([described, plan.firstRow, plan.endRow, plan.every?.ms, plan.every?.take, hasOriginal])))),
+  };
+}
+
+/** Returns the part that the same cut of the same dataset has made, if it still exists. */
+export async function existingPart(participant: LocalHome, { source, hash }: PlannedPart): Promise<DatasetWork | undefined> {
+  const parts = await knownParts(participant);
+  const tables = await participant.tables;
+  return (await datasetOverview(participant)).newestFirst.find(({ datasetId }) => {
+    const part = parts.get(datasetId);
+    return part?.sourceId === source.datasetId && part.cut === hash && existsSync(tables.ownFolder(datasetId));
+  });
+}
+
+const mutexOf = createKeyedQueue<LocalHome>();
+
+/** Makes the part, unless it exists. Works offline. @throws AppError `PART_INVALID`, `DATASET_NAME_TOO_LONG` */
+export function makePart(
+  participant: LocalHome,
+  planned: PlannedPart,
+  { name, forOffer = false }: { readonly name?: string | undefined; readonly forOffer?: boolean },
+  watch: Watch = {},
+): Promise<{ readonly work: DatasetWork; readonly isNew: boolean }> {
+  return mutexOf(participant, async () => {
+    const { source, cut, footprint, thinned, hash } = planned;
+    const work = newDataset(participant, source.pseudonymIndex, name ?? nameOf(planned.plan));
+    const existing = await existingPart(participant, planned);
+    if (existing !== undefined) return { work: existing, isNew: false };
+    const { datasetId } = work;
+    const outliers = await countedOutliers(participant, planned);
+    await (await participant.tables).cut(source.datasetId, datasetId, cut, footprint.hasOriginal, transferOf(participant, watch));
+    const part = { sourceId: source.datasetId, cut: hash, forOffer };
+    const lineage: Lineage = { version: 1, datasetId, ...footprint, file: null, beyond: null, thinned, part };
+    await addDataset(participant, work, outliers.length === 0 ? lineage : { ...lineage, outliers });
+    return { work, isNew: true };
+  });
+}
+
+/** A plan only estimates its outliers, because counting them reads the table. */
+async function countedOutliers(participant: LocalHome, { source, cut, plan, outliers }: PlannedPart): Promise<ColumnOutliers[]> {
+  const { datasetId } = source;
+  const lineage = await lineageOf(participant, datasetId);
+  if (lineage.thinned.length > 0 || outliers.every(({ isExact }) => isExact)) return outliers;
+  const tables = await participant.tables;
+  // The plan of a thinned part leaves out blank rows at its ends, and those may be outliers.
+  const { every: _, ...unthinned } = cut;
+  const rows = plan.every === null ? plan : await tables.cutPlan(datasetId, { ...unthinned, round: [] });
+  const inColumns = (lineage.outliers ?? []).filter(({ position }) => plan.columns.some((column) => column.source === position));
+  const counted = await outliersInRows(inColumns, rows, (position, { firstRow, endRow }) =>
+    tables.emptyCells(datasetId, position, firstRow, endRow),
+  );
+  return outliersInPart(counted, plan);
+}
+
+const TITLES_IN_NAME = 3;
+
+/** Names a part by its columns and days. The name has no words, so it suits every language. */
+function nameOf({ columns, period, every }: CutPlan): string {
+  const all = columns.map(({ column }) => column);
+  const titles = all.filter(({ kind }) => kind !== 'time' || all.length === 1).map(({ title }) => title);
+  const more = titles.length > TITLES_IN_NAME ? ` +${titles.length - TITLES_IN_NAME}` : '';
+  const zone = zoneOf(all);
+  const dayOf = (ms: number) => new Date(ms + 1000 * (zone?.offsetAt(Math.floor(ms / 1000)) ?? 0)).toJSON().slice(0, 10);
+  const days = period === null ? [] : [[...new Set([dayOf(period.firstMs), dayOf(period.lastMs)])].join(' – ')];
+  const details = [...days, ...(every === null ? [] : [`${intervalText(every.ms)} ${every.take}`])];
+  const end = `${more}${details.length === 0 ? '' : ` (${details.join(', ')})`}`;
+  return `${titles
+    .slice(0, TITLES_IN_NAME)
+    .join(', ')
+    .slice(0, DATASET_NAME_LENGTH_MAX - end.length)}${end}`.toWellFormed();
+}

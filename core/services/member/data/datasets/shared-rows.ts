@@ -1,0 +1,39 @@
+/** Lists the datasets that were imported from files, and keeps the links between different files that have rows in common. */
+
+import { z } from 'zod';
+import type { Hex } from '../../../../base/bytes.ts';
+import type { DatasetWork } from '../../../../sharing/dataset-record.ts';
+import { hexOfLength } from '../../../../sharing/enrolment.ts';
+import type { Lineage } from '../../../../sharing/lineage.ts';
+import type { LocalHome } from '../../home/ports.ts';
+import { datasetOverview } from './datasets.ts';
+import { lineages } from './lineage.ts';
+
+const linksDocument = (file: Hex) => `shared-rows-${file.slice(2)}`;
+/** Files are identified by their SHA-256. */
+const linksShape = z.strictObject({ version: z.literal(1), file: hexOfLength(32), earlier: z.array(hexOfLength(32)) });
+
+/** A dataset with the titles of its columns, except for the time, and the file that it was imported from. */
+export type FileDataset = DatasetWork & { readonly titles: readonly string[]; readonly file: NonNullable<Lineage['file']> };
+
+/** Lists the datasets whose file is known, newest first. Parts are left out. */
+export async function fileDatasets(participant: LocalHome): Promise<FileDataset[]> {
+  const known = await lineages(participant);
+  return (await datasetOverview(participant)).newestFirst.flatMap((work) => {
+    const { file, columns = [] } = known.get(work.datasetId) ?? {};
+    return file ? [{ ...work, titles: columns.filter((title) => title !== null), file }] : [];
+  });
+}
+
+export function noteSharedRows({ documents }: LocalHome, { file }: FileDataset, earlier: readonly FileDataset[]): Promise<void> {
+  const links = { version: 1 as const, file: file.sha256, earlier: earlier.map((dataset) => dataset.file.sha256) };
+  return documents.save(linksDocument(file.sha256), linksShape, links);
+}
+
+/** Returns a function that lists the files that have rows in common with a file. */
+export async function linkedFilesFinder(participant: LocalHome): Promise<(file: Hex) => Hex[]> {
+  const links = await participant.records(linksDocument('0x'), linksShape);
+  const pairs = links.flatMap(({ file, earlier }) => earlier.flatMap((other) => [[file, other] as const, [other, file] as const]));
+  const linked = Map.groupBy(pairs, ([file]) => file);
+  return (file) => (linked.get(file) ?? []).map(([, other]) => other);
+}

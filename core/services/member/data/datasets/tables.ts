@@ -1,0 +1,248 @@
+/** Imports a table, records it on the chain, and proves its readings. Every action is safe to repeat. */
+
+import { basename } from 'node:path';
+import { z } from 'zod';
+import { storedFile } from '../../../../adapters/datasets/keyed-folder.ts';
+import { proveSegments, type Segments } from '../../../../adapters/datasets/readings-ahead.ts';
+import type { ImportChoices, ImportReport } from '../../../../adapters/datasets/table-datasets.ts';
+import type { InputFile, Inputs } from '../../../../adapters/import/input-file.ts';
+import { loadPoseidon } from '../../../../adapters/proving/poseidon.ts';
+import { AppError, isAppError } from '../../../../base/app-error.ts';
+import { type Hex, toHex } from '../../../../base/bytes.ts';
+import { say } from '../../../../base/sentence.ts';
+import { createSharedTasks } from '../../../../base/shared-tasks.ts';
+import type { ColumnCommitment } from '../../../../dataset/table/commitment.ts';
+import { type ReadingsProofs, readingsProofs } from '../../../../proofs/conditions/statements.ts';
+import { datasetIdOf } from '../../../../proofs/identifiers.ts';
+import type { ProvedStatement } from '../../../../proofs/proof.ts';
+import {
+  DATASET_NAME_LENGTH_MAX,
+  type DatasetWork,
+  datasetDocument,
+  datasetWorkSchema,
+  type ReadyDataset,
+} from '../../../../sharing/dataset-record.ts';
+import { datasetMachine } from '../../../../sharing/dataset-workflow.ts';
+import { hexOfLength } from '../../../../sharing/enrolment.ts';
+import type { Lineage } from '../../../../sharing/lineage.ts';
+import type { TradeTools } from '../../../../sharing/trade/tools.ts';
+import { supervision, transferOf, type Watch } from '../../../../sharing/watch.ts';
+import { advance } from '../../../../sharing/workflow.ts';
+import type { Participant } from '../../home/participant.ts';
+import type { LocalHome, TradingHome } from '../../home/ports.ts';
+import { provingKeyOf, tradeTools } from '../../home/trade-tools.ts';
+import { datasetNamed } from './datasets.ts';
+import { lineageOfTable, saveLineage } from './lineage.ts';
+
+export interface TableChoice extends ImportChoices {
+  readonly name?: string;
+  readonly pseudonymIndex: number;
+}
+
+/** A proof of the `readings` circuit costs 260,000 gas, and an account below 0.01 coin may use 2,000,000 in one transaction. */
+const PROOFS_PER_TRANSACTION = 6;
+
+/** Imports one or more files into a single new dataset. Works offline. @throws AppError `DATASET_*` */
+export async function importTable(participant: LocalHome, files: Inputs, choice: TableChoice, watch: Watch = {}): Promise<DatasetWork> {
+  return (await importWithReport(participant, files, choice, watch)).work;
+}
+
+/** Works like {@link importTable}, and also says how the files were read. */
+export async function importWithReport(
+  participant: LocalHome,
+  files: Inputs,
+  choice: TableChoice,
+  watch: Watch,
+): Promise<{ readonly work: DatasetWork; readonly report: ImportReport }> {
+  const [first] = [files].flat() as [string | InputFile];
+  const {
+    name = (typeof first === 'string' ? basename(first) : first.name).slice(0, DATASET_NAME_LENGTH_MAX).toWellFormed(),
+    pseudonymIndex,
+    ...choices
+  } = choice;
+  const work = newDataset(participant, pseudonymIndex, name);
+  const { datasetId } = work;
+  const { report, ...table } = await (await participant.tables).importTable(files, datasetId, choices, transferOf(participant, watch));
+  await addDataset(participant, work, { ...lineageOfTable(datasetId, table), ...report.source });
+  return { work, report };
+}
+
+/** Draws the id and the seed of a new dataset. Stores nothing. @throws AppError `DATASET_NAME_TOO_LONG` */
+export function newDataset(
+  { keysOf, random, clock }: LocalHome,
+  pseudonymIndex: number,
+  name: string,
+  salt = toHex(random.bytes(32)),
+): DatasetWork {
+  if (name.length > DATASET_NAME_LENGTH_MAX)
+    throw new AppError('DATASET_NAME_TOO_LONG', {
+      what: say`The name of the dataset has ${name.length} characters.`,
+      consequence: 'Nothing was imported.',
+      remedy: say`Choose a name of at most ${DATASET_NAME_LENGTH_MAX} characters.`,
+    });
+  const owner = keysOf(pseudonymIndex).account.address;
+  return {
+    version: 2,
+    state: 'imported',
+    datasetId: datasetIdOf(owner, salt),
+    salt,
+    name,
+    pseudonymIndex,
+    owner,
+    seed: toHex(random.bytes(32)),
+    keywords: [],
+    createdAtMs: clock.nowMs(),
+  };
+}
+
+/** Adds a dataset whose table is in its temporary folder. After a crash, the dataset exists exactly if its document was saved. */
+export async function addDataset(participant: LocalHome, work: DatasetWork, lineage: Lineage): Promise<void> {
+  await saveLineage(participant, lineage);
+  await participant.documents.save(datasetDocument(work.datasetId), datasetWorkSchema, work);
+  await (await participant.tables).finishImport(work.datasetId);
+}
+
+/** Returns the name of the document that links a version 1 dataset to its version 2 copy. */
+export const renewedDocument = (datasetId: Hex): string => `renewed-${datasetId.slice(2)}`;
+const renewedSchema = z.strictObject({ version: z.literal(1), datasetId: hexOfLength(32) });
+
+/**
+ * Returns a dataset in version 2 format.
+ * For a version 1 dataset, the first call makes a version 2 copy by importing the stored original file again.
+ * Earlier trades keep using the version 1 dataset.
+ */
+export async function tableOfDataset(participant: Participant, datasetId: Hex, watch: Watch = {}): Promise<DatasetWork> {
+  const work = await datasetNamed(participant, datasetId);
+  if (work.version === 2) return work;
+  const { documents } = participant;
+  const document = renewedDocument(datasetId);
+  const renewed = await documents.load(document, renewedSchema);
+  if (renewed !== undefined) return datasetNamed(participant, renewed.datasetId);
+  const file = (await (await participant.version1)?.views.dataset(datasetId))?.file;
+  if (file === undefined) return work;
+  const units = new Map(file.columns.map((column) => [column.name, column.type === 'number' ? column.unit : ''] as const));
+  const { name, pseudonymIndex } = work;
+  const source = { ...(await storedFile((await participant.tables).ownFiles(datasetId), 'original')), name: 'original' };
+  const made = await importTable(participant, source, { name, pseudonymIndex, units, fileName: file.fileName }, watch);
+  await documents.save(document, renewedSchema, { version: 1, datasetId: made.datasetId });
+  return made;
+}
+
+/** Advances a dataset through its steps: commit, encrypt, upload, record, and fetch the identity key. */
+export async function advanceTable(participant: Participant, datasetId: Hex, watch: Watch = {}): Promise<DatasetWork> {
+  const { clock, random, tools } = participant;
+  const files = await participant.tables;
+  const machine = datasetMachine({ ...tools, clock, random, files, transfer: transferOf(participant, watch) });
+  return advance(machine, await datasetNamed(participant, datasetId), supervision(watch));
+}
+
+/** Returns the dataset if it is ready to be offered. @throws AppError `DATASET_NOT_READY` */
+export async function readyTable(participant: LocalHome, datasetId: Hex): Promise<ReadyDataset> {
+  const work = await datasetNamed(participant, datasetId);
+  if (work.state === 'ready' && work.version === 2) return work;
+  throw new AppError('DATASET_NOT_READY', {
+    what: say`The dataset "${work.name}" is not fully recorded yet.`,
+    consequence: 'It cannot be offered yet.',
+    remedy: 'Publish the dataset first. Publishing resumes where it stopped.',
+  });
+}
+
+/**
+ * Makes the missing proofs for the readings in the columns at `positions` (default: all columns), and submits the proofs to the market.
+ * If the chain is unreachable, this function still makes and stores all proofs, and then throws. The next call submits the stored proofs.
+ * Concurrent calls share each proof and each transaction that they have in common.
+ * @throws AppError `CHAIN_UNREACHABLE`
+ */
+export async function proveReadings(
+  participant: TradingHome,
+  datasetId: Hex,
+  watch: Watch = {},
+  positions?: readonly number[],
+  market?: Hex,
+): Promise<void> {
+  const { prover } = participant;
+  const tools = tradeTools(participant, watch, market);
+  const key = provingKeyOf(tools, 'readings');
+  const dataset = await readyTable(participant, datasetId);
+  const tables = await participant.tables;
+  const commitment = await tables.commitment(dataset, transferOf(participant, watch));
+  const hash = await loadPoseidon();
+  let offline: AppError | undefined;
+  const unlessOffline = async <T>(work: () => Promise<T>, otherwise: T): Promise<T> => {
+    if (offline !== undefined) return otherwise;
+    return work().catch((error: unknown) => {
+      if (!isAppError(error, 'CHAIN_UNREACHABLE')) throw error;
+      offline = error;
+      return otherwise;
+    });
+  };
+  // The proofs hold the cells of a column. They are built when needed, so that only one column is in memory at a time.
+  const proofsOf = async (column: ColumnCommitment, position: number) =>
+    readingsProofs(column, await tables.cells(datasetId, position), hash);
+  const columns: { readonly column: ColumnCommitment; readonly position: number; readonly first: number }[] = [];
+  for (const [position, column] of commitment.columns.entries()) {
+    if (column.summary === null || positions?.includes(position) === false) continue;
+    const first = await unlessOffline(() => acceptedSegments(tools, dataset, column, () => proofsOf(column, position)), 0);
+    if (first < column.segments.length) columns.push({ column, position, first });
+  }
+  const total = columns.reduce((sum, { column, first }) => sum + column.segments.length - first, 0);
+  let done = 0;
+  watch.onProgress?.({ step: 'prove', done, total });
+  // The next proofs are made while a transaction becomes final.
+  let sending: Promise<void> | undefined;
+  try {
+    for (const { column, position, first } of columns) {
+      const proofs = await proofsOf(column, position);
+      for (let from = first; from < column.segments.length; from += PROOFS_PER_TRANSACTION) {
+        const until = Math.min(from + PROOFS_PER_TRANSACTION, column.segments.length);
+        const range = { datasetId, position, proofs, from, until };
+        const proved = await proveSegments({ tables, prover, key }, range, watch.signal, () =>
+          watch.onProgress?.({ step: 'prove', done: ++done, total }),
+        );
+        await sending;
+        sending = unlessOffline(() => sendReadings(tools, dataset, column, range, proved), undefined);
+        sending.catch(() => undefined); // the error is thrown where `sending` is awaited
+      }
+    }
+  } finally {
+    await sending;
+  }
+  if (offline !== undefined) throw offline;
+}
+
+/** Returns how many of a column's segments the market has accepted. `proofs` is called only if the column is partly proved. */
+async function acceptedSegments(
+  { trade, keysOf }: TradeTools,
+  dataset: ReadyDataset,
+  column: ColumnCommitment,
+  proofs: () => Promise<ReadingsProofs>,
+): Promise<number> {
+  // The last proof resets the state to 0. In the other order, a column that is finished between the two reads would look new.
+  const state = await trade.readingsOf(keysOf(dataset.pseudonymIndex).account.address, column.content);
+  if (await trade.isProved(column.content)) return column.segments.length;
+  return state === 0n ? 0 : (await proofs()).states.indexOf(state);
+}
+
+/** Its scope is a home's `documents`, which hold the outbox. */
+const sendOnce = createSharedTasks<void>();
+
+/** Submits the proofs of a range, unless the market has them. Another offer may have sent them long ago, and the outbox forgets. */
+function sendReadings(
+  tools: TradeTools,
+  dataset: ReadyDataset,
+  column: ColumnCommitment,
+  { position, proofs, from, until }: Segments,
+  proved: readonly ProvedStatement[],
+): Promise<void> {
+  const { documents, outbox, keysOf, transfer, place } = tools;
+  const step = `readings-${place.market.address.slice(-16)}-${dataset.datasetId.slice(-40)}-${position}-${from}`;
+  return sendOnce(documents, step, transfer.signal, async (shared) => {
+    if ((await acceptedSegments(tools, dataset, column, async () => proofs)) >= until) return;
+    const shown = proved.map(({ publicSignals, proof }) => {
+      const [summary, before, next] = publicSignals as [string, string, string];
+      return { summary, before, next, proof };
+    });
+    const call = { contract: 'tradeMarket', method: 'proveReadings', arguments: [shown] } as const;
+    await outbox.perform(step, keysOf(dataset.pseudonymIndex).account, call, shared);
+  });
+}

@@ -1,0 +1,218 @@
+/**
+ * The open connections with which a user tests a machine and looks around in it. They are in memory only.
+ * Invariant: a login goes only to the address for which it was given.
+ */
+
+import { randomBytes } from 'node:crypto';
+import { ExplorerChild } from '../../../../adapters/sources/explorer-child.ts';
+import { kindAt, loadKind, type SourceKindName } from '../../../../adapters/sources/kinds.ts';
+import { failedStep } from '../../../../adapters/sources/machine-errors.ts';
+import type { Pin } from '../../../../adapters/sources/pins.ts';
+import { addressInvalid, choiceInvalid, type KeyPair, type SourceAddress } from '../../../../adapters/sources/source-kind.ts';
+import { AppError } from '../../../../base/app-error.ts';
+import { say } from '../../../../base/sentence.ts';
+import { type ConnectionView, certificateView, type machineOperations, type RuleView } from '../../../../operations/machines.ts';
+import type { RequestOf } from '../../../../operations/table.ts';
+import type { Documents } from '../../../../sharing/documents.ts';
+import { viewOfError } from '../../../hosting/link.ts';
+import type { Handlers } from '../../work/member.ts';
+import { accessAt } from './machine-access.ts';
+import { ownCertificate, ownViewOf, saveCertificate } from './own-certificate.ts';
+import { type StoredAccess, type StoredSource, sourceNamed } from './stored-sources.ts';
+
+const IDLE_MS = 10 * 60_000;
+/** Each connection is a process. A further one ends the connection that has been unused for longest. */
+const CONNECTIONS_MAX = 4;
+
+export interface Machine {
+  readonly kind: SourceKindName;
+  readonly address: string;
+  readonly access: StoredAccess;
+  readonly timeField?: string | undefined;
+  readonly rules?: RuleView[] | undefined;
+}
+
+interface Connection extends Machine {
+  readonly child: ExplorerChild;
+  readonly idle: NodeJS.Timeout;
+  failure?: unknown;
+}
+
+export class Connections {
+  readonly ownCertificate: ReturnType<typeof ownCertificate>;
+  readonly #documents: Documents;
+  readonly #freeClientId: () => Promise<unknown>;
+  /** In the order of their last use. */
+  readonly #open = new Map<string, Connection>();
+  /** Grows when all connections end, so that one which is just being prepared does not open afterwards. */
+  #round = 0;
+
+  /** `freeClientId` pauses the sources that have {@link rivalsOf rivals}. */
+  constructor(documents: Documents, freeClientId: () => Promise<unknown>) {
+    this.#freeClientId = freeClientId;
+    this.#documents = documents;
+    this.ownCertificate = ownCertificate(documents);
+  }
+
+  readonly handlers: Handlers<keyof typeof machineOperations> = {
+    'source.connect': (request, { signal }) => this.#connect(request, signal),
+    'source.browse': async ({ connectionId, parent, ...asked }) => this.#working(connectionId).child.ask('browse', parent, asked),
+    'source.watch': async ({ connectionId, ids }) => this.#working(connectionId).child.ask('watch', ids),
+    'source.preview': async ({ connectionId, id, rules }) => this.#working(connectionId).child.ask('preview', id, rules),
+    'source.disconnect': async ({ connectionId }) => {
+      await (connectionId === undefined ? this.endAll() : this.#end(connectionId));
+      return {};
+    },
+    'source.certificate': async ({ path = null }) => {
+      const own = await this.ownCertificate();
+      if (path !== null) await saveCertificate(own, path);
+      return { ...ownViewOf(own), path };
+    },
+  };
+
+  /** Returns what a source at `address` takes over. @throws AppError `CONNECTION_ENDED`, or the error with which the connection failed */
+  tested(connectionId: string, address: string): Machine {
+    const connection = this.#working(connectionId);
+    if (connection.address === address) return connection;
+    throw addressInvalid(say`The tested connection has another address.`, say`Test this address first.`);
+  }
+
+  /** Returns one pin for each id, or none if the kind has no pins. */
+  async pin(connectionId: string, ids: readonly string[]): Promise<Pin[]> {
+    return ids.length === 0 ? [] : this.#working(connectionId).child.ask('pin', ids);
+  }
+
+  async certificateFor(kind: SourceKindName, child?: ExplorerChild): Promise<KeyPair | undefined> {
+    return (await loadKind(kind)).makeOwnCertificate && this.ownCertificate(child);
+  }
+
+  /** Returns the connections with the source's client id. A broker allows only one client for each id. */
+  rivalsOf(source: StoredSource): string[] {
+    return [...this.#open]
+      .filter(([, connection]) => connection.failure === undefined && isSameClient(source, connection))
+      .map(([id]) => id);
+  }
+
+  async endRivalsOf(source: StoredSource): Promise<void> {
+    await Promise.all(this.rivalsOf(source).map((id) => this.#end(id)));
+  }
+
+  async endAll(): Promise<void> {
+    this.#round++;
+    await Promise.all([...this.#open.keys()].map((id) => this.#end(id)));
+  }
+
+  async #connect({ to, access: given, timeField, rules }: RequestOf<'source.connect'>, signal?: AbortSignal): Promise<ConnectionView> {
+    const round = this.#round;
+    const before = await this.#machineAt(to);
+    const { kind } = before;
+    const address = 'source' in to && to.url !== undefined ? await newAddress(kind, { address: to.url }) : before.address;
+    const access = await accessAt(address, before, given);
+    if ('connectionId' in to) await this.#end(to.connectionId);
+    while (this.#open.size >= CONNECTIONS_MAX) await this.#end(this.#open.keys().next().value as string);
+    if (round !== this.#round) throw ended();
+    signal?.throwIfAborted();
+    const connectionId = randomBytes(12).toString('hex');
+    const end = () => void this.#end(connectionId);
+    const connection: Connection = {
+      kind,
+      address,
+      access,
+      child: new ExplorerChild(),
+      idle: setTimeout(end, IDLE_MS).unref(),
+      timeField: timeField === null ? undefined : (timeField ?? before.timeField),
+      rules: rules ?? before.rules,
+    };
+    this.#open.set(connectionId, connection);
+    signal?.addEventListener('abort', end);
+    try {
+      if (access.clientId !== undefined) await this.#freeClientId();
+      return { connectionId, kind, address, ...(await this.#test(connection)) };
+    } catch (error) {
+      const wasEnded = !this.#open.has(connectionId);
+      await this.#end(connectionId);
+      signal?.throwIfAborted();
+      throw wasEnded ? ended() : error;
+    } finally {
+      signal?.removeEventListener('abort', end);
+    }
+  }
+
+  async #test(connection: Connection): Promise<Omit<ConnectionView, 'connectionId' | 'kind' | 'address'>> {
+    const { kind, address, access, timeField, rules, child } = connection;
+    const pair = await this.certificateFor(kind, child);
+    const own = pair === undefined ? null : ownViewOf(pair);
+    try {
+      const { isEncrypted } = await child.ask('open', kind, { address, ...access, timeField, rules, own: pair });
+      return { failure: null, toConfirm: null, isEncrypted, own };
+    } catch (failure) {
+      const step = failedStep(failure);
+      if (step === undefined) throw failure;
+      connection.failure = failure;
+      await child.close();
+      const error = viewOfError(failure);
+      return { failure: { step, error }, toConfirm: certificateView.safeParse(error.data).data ?? null, isEncrypted: false, own };
+    }
+  }
+
+  async #machineAt(to: RequestOf<'source.connect'>['to']): Promise<Machine> {
+    if ('connectionId' in to) return this.#used(to.connectionId);
+    if ('source' in to) return machineOf(await sourceNamed(this.#documents, to.source));
+    const kind = await kindAt(to.url);
+    if (kind?.explore === undefined)
+      throw addressInvalid(
+        say`This kind of address is not known.`,
+        say`Give an address that begins with opc.tcp://, mqtts://, mqtt:// or wss://.`,
+      );
+    return { kind: kind.name, address: await kind.check({ address: to.url }), access: {} };
+  }
+
+  #used(id: string): Connection {
+    const connection = this.#open.get(id);
+    if (connection === undefined) throw ended();
+    this.#open.delete(id);
+    this.#open.set(id, connection);
+    connection.idle.refresh();
+    return connection;
+  }
+
+  #working(id: string): Connection {
+    const connection = this.#used(id);
+    if (connection.failure !== undefined) throw connection.failure;
+    return connection;
+  }
+
+  async #end(id: string): Promise<void> {
+    const connection = this.#open.get(id);
+    this.#open.delete(id);
+    clearTimeout(connection?.idle);
+    await connection?.child.close();
+  }
+}
+
+/** @throws AppError `SOURCE_CHOICE_INVALID` */
+export function machineOf({ name, kind, address, machine }: StoredSource): Machine {
+  if (machine !== undefined) return { kind, address, ...machine };
+  const what = say`The source "${name}" does not connect to a broker or an OPC UA server.`;
+  throw choiceInvalid(what, 'Look at the list of sources, and check the name.');
+}
+
+export function isSameClient({ address, machine }: StoredSource, other: Machine): boolean {
+  const { clientId } = other.access;
+  return clientId !== undefined && clientId === machine?.access.clientId && new URL(address).hostname === new URL(other.address).hostname;
+}
+
+/** Checks another address for a stored source. @throws AppError `SOURCE_ADDRESS_INVALID`, `SOURCE_CHOICE_INVALID` */
+export async function newAddress(kind: SourceKindName, given: SourceAddress): Promise<string> {
+  const found = await kindAt(given.address);
+  if (found?.name === kind) return found.check(given);
+  throw choiceInvalid(say`The new address is of another kind than the source.`, say`Check the address, or add a new source for it.`);
+}
+
+function ended(): AppError {
+  return new AppError('CONNECTION_ENDED', {
+    what: 'The connection to the machine has ended.',
+    consequence: 'Nothing was changed.',
+    remedy: 'Test the connection again.',
+  });
+}

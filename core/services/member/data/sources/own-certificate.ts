@@ -1,0 +1,39 @@
+/** The certificate with which this home's sources appear at OPC UA servers. It is made at first need, and its key stays sealed. */
+
+import { X509Certificate } from 'node:crypto';
+import { ExplorerChild } from '../../../../adapters/sources/explorer-child.ts';
+import { certificateViewOf } from '../../../../adapters/sources/machine-errors.ts';
+import type { KeyPair } from '../../../../adapters/sources/source-kind.ts';
+import { writeFileAtomically } from '../../../../adapters/system/atomic-file.ts';
+import { createQueue } from '../../../../base/task-queue.ts';
+import type { Documents } from '../../../../sharing/documents.ts';
+import { keyPair } from './stored-sources.ts';
+
+const documentName = 'source-certificate';
+
+/** Returns a function that gives the home's one certificate. With `child`, no further process starts for making it. */
+export function ownCertificate(documents: Documents): (child?: ExplorerChild) => Promise<KeyPair> {
+  const mutex = createQueue();
+  return (child) =>
+    mutex(async () => {
+      const stored = await documents.load(documentName, keyPair);
+      if (stored) return stored;
+      const maker = child ?? new ExplorerChild();
+      try {
+        const made = await maker.ask('makeOwnCertificate', 'opcua');
+        await documents.save(documentName, keyPair, made);
+        return made;
+      } finally {
+        if (child === undefined) await maker.close();
+      }
+    });
+}
+
+export function ownViewOf({ certificate }: KeyPair) {
+  return { ...certificateViewOf(certificate), pem: certificate };
+}
+
+/** Writes the certificate without its key. Most servers want DER, so only a name that ends in `.pem` gives PEM. */
+export async function saveCertificate({ certificate }: KeyPair, path: string): Promise<void> {
+  await writeFileAtomically(path, /\.pem$/i.test(path) ? Buffer.from(certificate) : new X509Certificate(certificate).raw);
+}

@@ -1,0 +1,119 @@
+/** Decides which problems of a journal are open questions, and which step mends each (docs/spec/sources.md). */
+
+import type { JournalContents } from '../../../../adapters/journal/journal-reader.ts';
+import type { Problem } from '../../../../adapters/journal/problems.ts';
+import { reasons } from '../../../../adapters/journal/set-aside.ts';
+import { AppError } from '../../../../base/app-error.ts';
+import { listed, say, sentenceOf } from '../../../../base/sentence.ts';
+import { listsAbove } from '../../../../dataset/readings/messages/lists.ts';
+import { holdsFileBack } from '../../../../dataset/readings/readings.ts';
+import type { ProblemView } from '../../../../operations/sources.ts';
+import { type StoredSource, soldOf } from './stored-sources.ts';
+
+/** A question ends if its problem has not come again for a day, or while its series had readings for ten minutes. */
+const QUESTION_MS = 24 * 3_600_000;
+const HEALED_MS = 10 * 60_000;
+const UNREAD_MS = 45_000;
+const FEEDS_NAMED = 10;
+
+/** Returns the open questions first. Their order is steady, so a list does not jump while readings arrive. */
+export function problemsOf(source: StoredSource, contents: JournalContents, nowMs: number): ProblemView[] {
+  const newestMs = new Map(contents.series.map(({ name, lastMs }) => [name, lastMs]));
+  const sold = new Set(soldOf(source).map(({ series }) => series));
+  const views = contents.problems
+    .filter(({ count }) => count > 0)
+    // A file that has been read after all has lost nothing.
+    .filter(({ code, isResolved, isStored }) => !holdsFileBack(code) || isStored || !isResolved)
+    .map((problem) => {
+      const { isResolved, affects: _, ...shown } = problem;
+      const { why } = reasons[problem.code];
+      const name = problem.series ?? '';
+      // A new unit casts doubt on the earlier readings, which later ones do not remove.
+      const isHealed =
+        problem.code !== 'new-unit' && !holdsFileBack(problem.code) && (newestMs.get(name) ?? 0) - problem.lastMs >= HEALED_MS;
+      // Files may come days apart, so the doubts about them last until the answer.
+      const isLasting = source.kind === 'folder' && problem.isStored;
+      const hasGone = isResolved || (!isLasting && (isHealed || nowMs - problem.lastMs >= QUESTION_MS));
+      const isOpen = isQuestion(problem, contents) && !hasGone && !isAnswered(source, problem);
+      const { step, action } = stepOf(
+        source,
+        problem,
+        (problem.affects ?? [name]).some((each) => sold.has(each)),
+      );
+      const feeds = feedsWith(source, problem);
+      if (!isOpen || feeds.length === 0) return { ...shown, why, isOpen, feeds, step, action };
+      const named = feeds.slice(0, FEEDS_NAMED).join(', ') + (feeds.length > FEEDS_NAMED ? ', …' : '');
+      return { ...shown, why, isOpen, feeds, step: listed([sentenceOf(step), say`Affected feeds: ${named}.`], ' '), action };
+    });
+  const keyOf = ({ isOpen, series, code }: ProblemView) => `${isOpen ? 0 : 1} ${series} ${code}`;
+  return views.sort((left, right) => (keyOf(left) < keyOf(right) ? -1 : 1));
+}
+
+function feedsWith({ uses }: StoredSource, { code, series: subject, affects }: Problem): string[] {
+  const isInTopic = (series: string) => code === 'long-list' && listsAbove(series).some((list) => `${list}.`.startsWith(`${subject}.`));
+  const isAffected = (series: string) => series === subject || affects?.includes(series) || isInTopic(series);
+  return uses.filter(({ sold }) => sold?.some(({ series }) => isAffected(series))).map(({ feed, name = feed }) => name);
+}
+
+/** A broker often carries pictures and other foreign messages. They are a question only while nothing else arrives. */
+function isQuestion({ code, isStored, lastMs }: Problem, { lastArrivalMs }: JournalContents): boolean {
+  if (isStored || !reasons[code].isQuiet) return true;
+  return (code === 'bad-message' || code === 'unreadable') && lastMs - (lastArrivalMs ?? 0) >= UNREAD_MS;
+}
+
+function isAnswered({ answers = [], repairs = [] }: StoredSource, { code, series, lastMs, isStored }: Problem): boolean {
+  const answerFor = (name: string | null) => answers.find((each) => each.code === code && each.series === name);
+  if ((answerFor(series) ?? answerFor(null))?.answer === 'keep') return true;
+  if (code === 'same-stretch' && isStored && answerFor(series) !== undefined) return true;
+  return repairs.some((repair) => (repair.series === null || repair.series === series) && repair.atMs >= lastMs);
+}
+
+function stepOf(
+  { kind, address, machine }: StoredSource,
+  { code, isStored }: Problem,
+  isSold: boolean,
+): Pick<ProblemView, 'step' | 'action'> {
+  const { step, isQuiet, action = null } = reasons[code];
+  if (isStored && code === 'unclear-sensor') {
+    const split = isSold
+      ? say`Keep the series if it is one sensor. Otherwise split it, and continue it from the right sensor for its feed.`
+      : say`Keep the series if it is one sensor. Otherwise split it.`;
+    return { step: split, action: 'answer' };
+  }
+  if (isStored && isSold && holdsFileBack(code))
+    return { step: listed([step, say`A split ends the mixed series. Continue each sold one from the right sensor.`], ' '), action };
+  if (isStored && isQuiet) return { step: say`Keep the series as it is, or split it to read it as a new source would.`, action: 'answer' };
+  if (code === 'unclear-quality' && kind === 'folder')
+    return { step: say`Import one of the files by hand, say which codes are good, and save a preset.`, action: null };
+  if (action === 'reset' && isSold) {
+    const check = isStored
+      ? say`Keep the series if its feed has the right unit. Otherwise end the feed.`
+      : say`A feed sells this series as it was. Undo the change at the machine, or end the feed and reset the series.`;
+    return { step: check, action: null };
+  }
+  if (action === 'rebirth' && machine?.rebirth)
+    return {
+      step: say`Ask the plant's administrator for a rebirth of the node, and whether this account may publish its NCMD topic.`,
+      action: null,
+    };
+  const takesRules = machine === undefined ? code === 'unclear-quality' : !address.includes('/spBv1.0/');
+  return { step, action: action === 'rule' && !takesRules ? null : action };
+}
+
+export function questionError({ code, series, why, example, isStored, step }: ProblemView): AppError {
+  const unstored = holdsFileBack(code)
+    ? say`The file waits. All others are read.`
+    : say`These readings are set aside. All others are stored.`;
+  const sentences = {
+    what: series === null ? why : say`Check "${series}". ${sentenceOf(why)}`,
+    consequence: isStored ? say`The readings are stored, but may be wrong or incomplete.` : unstored,
+    remedy: step,
+  };
+  return new AppError('SOURCE_QUESTION', sentences, { data: { problem: code, series, example } });
+}
+
+/** Ends the questions so far about these series. Null stands for all. A problem that comes again is a new question. */
+export function withRepairs(source: StoredSource, names: readonly (string | null)[], atMs: number): StoredSource {
+  const others = (source.repairs ?? []).filter((repair) => !names.includes(repair.series) && atMs - repair.atMs < QUESTION_MS);
+  return { ...source, repairs: [...others, ...names.map((series) => ({ series, atMs }))] };
+}

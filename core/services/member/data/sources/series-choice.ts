@@ -1,0 +1,138 @@
+/** Checks what an owner or a feed decides about single series, and returns the source to store (docs/spec/sources.md). */
+
+import { isDeepStrictEqual } from 'node:util';
+import type { JournalContents } from '../../../../adapters/journal/journal-reader.ts';
+import { PROBLEMS_PER_REASON_MAX } from '../../../../adapters/journal/problems.ts';
+import { type Answer, NUMBERS_EPOCH, type SoldSeries } from '../../../../adapters/journal/series-register.ts';
+import { loadKind } from '../../../../adapters/sources/kinds.ts';
+import { choiceInvalid } from '../../../../adapters/sources/source-kind.ts';
+import { AppError } from '../../../../base/app-error.ts';
+import { say } from '../../../../base/sentence.ts';
+import type { Cursor } from '../../../../dataset/readings/readings.ts';
+import { isOneUnit } from '../../../../dataset/readings/series-units.ts';
+import type { ProblemView } from '../../../../operations/sources.ts';
+import type { RequestOf } from '../../../../operations/table.ts';
+import { type StoredSource, soldOf } from './stored-sources.ts';
+
+export type SoldColumn = Omit<SoldSeries, 'statedUnit' | 'isLegacy' | 'origin'>;
+
+/** Returns `source` itself if nothing changes. A column keeps the first unit that the journal had for it. */
+export function withUse(
+  source: StoredSource,
+  contents: JournalContents,
+  feed: string,
+  cursor: Cursor,
+  columns: readonly SoldColumn[],
+  feedName?: string,
+): StoredSource {
+  const before = source.uses.find((use) => use.feed === feed);
+  const isLegacyFeed = before !== undefined && before.sold === undefined;
+  const earlier = new Map(before?.sold?.map((column) => [column.series, column]));
+  const units = new Map(contents.series.map(({ name, unit }) => [name, unit]));
+  const sold = columns.map(({ series, title, kind, unit }) => {
+    const statedUnit = earlier.get(series)?.statedUnit ?? units.get(series) ?? null;
+    const isLegacy = earlier.get(series)?.isLegacy ?? (units.has(series) ? contents.legacy.has(series) : isLegacyFeed);
+    const origin = contents.origins.get(series) ?? earlier.get(series)?.origin;
+    return { series, title, kind, unit, statedUnit, isLegacy, ...(origin !== undefined && { origin }) };
+  });
+  const use = { feed, ...(feedName !== undefined && { name: feedName }), cursor, sold };
+  return isDeepStrictEqual(use, before) ? source : { ...source, uses: [...source.uses.filter((each) => each !== before), use] };
+}
+
+/** A named series that was kept can still be split. @throws AppError `SOURCE_CHOICE_INVALID` */
+export function answersTo(problems: readonly ProblemView[], { series, code, answer }: RequestOf<'source.answer'>): Answer[] {
+  const meant = problems
+    .filter((problem) => (series === undefined ? problem.isOpen : problem.series === series))
+    .filter(
+      (problem) => (code === undefined || problem.code === code) && (answer === 'keep' ? problem.isOpen : problem.action === 'answer'),
+    )
+    .filter((problem) => answer !== 'replace' || problem.code === 'same-stretch');
+  const open = meant.filter(({ isOpen }) => isOpen);
+  if (meant.length === 0)
+    throw choiceInvalid(say`The source has no question that this answer fits.`, say`Look at the source's problems and their steps.`);
+  return [...Map.groupBy(open.length > 0 ? open : meant, (problem) => problem.code)].flatMap(([code, group]) =>
+    // A full list stands for more series than it shows. A split of all would rename the right ones too.
+    answer === 'keep' && group.length >= PROBLEMS_PER_REASON_MAX
+      ? [{ code, series: null, answer }]
+      : group.map(({ series }) => ({ code, series, answer })),
+  );
+}
+
+/** A split of files remembers their series, and so leaves files of another kind alone. */
+export function withAnswers(
+  source: StoredSource,
+  answers: readonly Answer[],
+  { problems }: Pick<JournalContents, 'problems'>,
+): StoredSource {
+  const earlier = source.answers ?? [];
+  const others = earlier.filter((old) => !answers.some(({ code, series }) => code === old.code && series === old.series));
+  const added = answers.map((answer) => {
+    const alike = [...earlier, ...problems].filter(({ code, series }) => code === answer.code && series === answer.series);
+    const affects = [...new Set(alike.flatMap((each) => each.affects ?? []))];
+    return answer.answer === 'split' && affects.length > 0 ? { ...answer, affects } : answer;
+  });
+  return { ...source, answers: [...others, ...added] };
+}
+
+/** @throws AppError `SERIES_IN_USE`, `SOURCE_CHOICE_INVALID` */
+export function withReset(source: StoredSource, contents: JournalContents, series: string): StoredSource {
+  requireUnsold(source, series);
+  if (!contents.series.some(({ name }) => name === series)) throw unknownSeries(series);
+  const epoch = (source.resets?.find((reset) => reset.series === series)?.epoch ?? NUMBERS_EPOCH) + 1;
+  return { ...source, resets: [...without(source.resets, series), { series, epoch }], answers: without(source.answers, series) };
+}
+
+/** @throws AppError `SERIES_IN_USE`, `SOURCE_CHOICE_INVALID` */
+export async function withContinuation(
+  source: StoredSource,
+  contents: JournalContents,
+  series: string,
+  from: string | null,
+): Promise<StoredSource> {
+  const others = without(source.continued, series);
+  const [target, sender] = [series, from].map((wanted) => contents.series.find(({ name }) => name === wanted));
+  if (target === undefined && ![...soldOf(source), ...(source.continued ?? [])].some((each) => each.series === series))
+    throw unknownSeries(series);
+  if (from === null) return { ...source, continued: others };
+  requireUnsold(source, from);
+  if (from === series || others.some((other) => other.from === from || other.from === series || other.series === from))
+    throw choiceInvalid(
+      say`A series cannot continue itself, or be part of two continuations.`,
+      say`Choose another series, or undo the other continuation.`,
+    );
+  if (target && sender && (target.kind !== sender.kind || (target.unit !== null && !isOneUnit(target.unit, sender.unit))))
+    throw choiceInvalid(say`"${from}" has another type or unit than "${series}".`, say`Choose a series with the same type and unit.`);
+  const changed = { ...source, continued: [...others, { series, from }] };
+  const { machine } = source;
+  // A broker's picks are names of series. The journal cannot know one that is not picked yet.
+  if (machine !== undefined && machine.picks.length > 0 && (await loadKind(source.kind)).discoversByListening)
+    return { ...changed, machine: { ...machine, picks: [...new Set([...machine.picks, from])] } };
+  if (sender === undefined) throw unknownSeries(from);
+  return changed;
+}
+
+function without<Entry extends { readonly series: string | null }>(entries: readonly Entry[] | undefined, series: string): Entry[] {
+  return (entries ?? []).filter((entry) => entry.series !== series);
+}
+
+function requireUnsold(source: StoredSource, series: string): void {
+  if (soldOf(source).some((column) => column.series === series))
+    throw new AppError('SERIES_IN_USE', {
+      what: say`A feed sells the series "${series}".`,
+      consequence: 'Nothing was changed.',
+      remedy: 'End that feed first.',
+    });
+  if (source.uses.some(({ sold }) => sold === undefined))
+    throw new AppError('SERIES_IN_USE', {
+      what: 'A feed of this source has not run since the update, and may sell this series.',
+      consequence: 'Nothing was changed.',
+      remedy: 'Start the app or "vouchsafe run", and try again.',
+    });
+}
+
+function unknownSeries(series: string): AppError {
+  return choiceInvalid(
+    say`The source has no series "${series}".`,
+    say`Check the name in the source's list of series. A new value appears there with its first reading.`,
+  );
+}

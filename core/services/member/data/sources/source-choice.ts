@@ -1,0 +1,131 @@
+/** Checks the user's choice of a new or changed source, and makes keys and tokens. */
+
+import { hash, randomBytes } from 'node:crypto';
+import { kindAt, loadKind } from '../../../../adapters/sources/kinds.ts';
+import { addressInvalid, choiceInvalid } from '../../../../adapters/sources/source-kind.ts';
+import { randomKey } from '../../../../adapters/system/keyed-file.ts';
+import { AppError } from '../../../../base/app-error.ts';
+import { sourceDefaults } from '../../../../base/defaults.ts';
+import { say } from '../../../../base/sentence.ts';
+import type { RequestOf } from '../../../../operations/table.ts';
+import type { Documents } from '../../../../sharing/documents.ts';
+import { importPresets, presetNamed } from '../datasets/import-presets.ts';
+import { type Connections, isSameClient, type Machine, machineOf, newAddress } from './connections.ts';
+import { accessAt } from './machine-access.ts';
+import { type StoredMachine, type StoredSource, storedSources } from './stored-sources.ts';
+
+/** A token is written in hex, so that no configuration file or command line gives it another meaning. */
+export async function newToken(kind: StoredSource['kind']): Promise<{ token: string | null; tokenHash: string | null }> {
+  const token = (await loadKind(kind)).hasToken ? randomBytes(24).toString('hex') : null;
+  return { token, tokenHash: token && hash('sha256', token) };
+}
+
+/** @throws AppError `SOURCE_EXISTS`, `SOURCE_ADDRESS_INVALID`, `SOURCE_CHOICE_INVALID`, `PRESET_UNKNOWN` */
+export async function newSource(documents: Documents, request: RequestOf<'source.add'>, connections: Connections) {
+  const { name, url, tls, preset, keepDays = sourceDefaults.keepDays, keepBytes = sourceDefaults.keepBytes, ...choice } = request;
+  const others = await storedSources(documents);
+  if (others.some((other) => other.name === name))
+    throw new AppError('SOURCE_EXISTS', {
+      what: say`There is already a source "${name}".`,
+      consequence: 'Nothing was done.',
+      remedy: 'Choose another name. If the token is lost, make a new one for that source.',
+    });
+  const found = await kindAt(url);
+  if (found === undefined)
+    throw addressInvalid(
+      say`This kind of address is not known.`,
+      say`Give a folder, or an address that begins with opc.tcp://, mqtts://, mqtt://, wss:// or influx://.`,
+    );
+  const kind = found.name;
+  if (found.explore && (tls !== undefined || preset !== undefined))
+    throw choiceInvalid(say`A preset or a listener's certificate does not apply to this address.`, say`Leave it out.`);
+  if (!found.explore && Object.values(choice).some((value) => value !== undefined))
+    throw choiceInvalid(say`A login or a choice of values applies only to a broker or an OPC UA server.`, say`Leave it out.`);
+  if (preset !== undefined) presetNamed(await importPresets(documents), preset);
+  const address = await found.check({ address: url, tls });
+  const machine = found.explore ? await machineWith({ kind, address, access: {} }, address, choice, connections) : undefined;
+  const { token, tokenHash } = await newToken(kind);
+  const id = randomBytes(8).toString('hex');
+  const chosen = { ...(tls && { tls }), ...(machine && { machine }), ...(preset !== undefined && { preset }) };
+  const source: StoredSource = {
+    name,
+    id,
+    key: randomKey(),
+    kind,
+    address,
+    tokenHash,
+    keepDays,
+    keepBytes,
+    uses: [],
+    revision: 1,
+    ...chosen,
+  };
+  requireNoTwin(source, others);
+  return { source, token };
+}
+
+/** Several sources may take different values from one machine, but not under one client id. */
+function requireNoTwin(source: StoredSource, all: readonly StoredSource[]): void {
+  for (const other of all.filter(({ id }) => id !== source.id)) {
+    if (source.machine === undefined && other.address === source.address && other.preset === source.preset)
+      throw addressInvalid(say`The source "${other.name}" already has this address.`, 'Use that source, or choose another address.');
+    if (source.machine !== undefined && isSameClient(other, machineOf(source)))
+      throw choiceInvalid(say`The source "${other.name}" already has this client id.`, say`Choose another client id.`);
+  }
+}
+
+export type SourceChange = Omit<RequestOf<'source.change'>, 'name'>;
+type MachineChange = Omit<SourceChange, 'url' | 'tls'>;
+
+/** A listener must be stopped first, because the check needs its port. @throws AppError `SOURCE_*`, `MACHINE_*` */
+export async function changedSource(
+  documents: Documents,
+  before: StoredSource,
+  change: SourceChange,
+  connections: Connections,
+): Promise<StoredSource> {
+  const { url, tls = before.tls, ...choice } = change;
+  if (change.tls !== undefined && before.tokenHash === null)
+    throw choiceInvalid(say`A preset or a listener's certificate does not apply to this address.`, say`Leave it out.`);
+  const address = await newAddress(before.kind, { address: url ?? before.address, tls });
+  const after: StoredSource = { ...before, address, tls };
+  const { access = {}, ...settings } = choice;
+  const { checkChoice } = await loadKind(before.kind);
+  if (before.machine === undefined && checkChoice !== undefined && settings.rules !== undefined) {
+    checkChoice({ picks: [], rules: settings.rules });
+    after.rules = settings.rules;
+    settings.rules = undefined;
+  }
+  const isForMachine = [...Object.values(access), ...Object.values(settings)].some((value) => value !== undefined);
+  if (before.machine !== undefined || isForMachine) after.machine = await machineWith(machineOf(before), address, choice, connections);
+  requireNoTwin(after, await storedSources(documents));
+  return after;
+}
+
+/** Returns the settings to store. What `change` leaves out stays as it was. @throws AppError `SOURCE_CHOICE_INVALID` */
+async function machineWith(
+  before: Machine & Partial<StoredMachine>,
+  address: string,
+  change: MachineChange,
+  connections: Connections,
+): Promise<StoredMachine> {
+  const { connectionId, access: given, historyFromMs = before.historyFromMs, rebirth = before.rebirth } = change;
+  if (connectionId !== undefined && given !== undefined)
+    throw choiceInvalid(say`A tested connection brings its own login.`, say`Give only one of them.`);
+  const from = connectionId === undefined ? before : connections.tested(connectionId, address);
+  const timeField = change.timeField === null ? undefined : (change.timeField ?? from.timeField);
+  const picks = [...new Set(change.picks ?? before.picks)];
+  const rules = change.rules ?? from.rules ?? before.rules;
+  const access = await accessAt(address, from, given);
+  const choice = { picks, timeField, historyFromMs, rules, rebirth };
+  (await loadKind(before.kind)).checkChoice?.({ ...choice, clientId: access.clientId, alpn: access.alpn });
+  if ((change.historyFromMs ?? 0) > Date.now())
+    throw choiceInvalid(say`The start of the history lies in the future.`, say`Choose an earlier time.`);
+  // An earlier pick keeps its pin, because its id may name another variable by now.
+  const earlier = new Set(before.picks);
+  const added = picks.filter((pick) => !earlier.has(pick));
+  const pins = connectionId === undefined ? [] : await connections.pin(connectionId, added);
+  const ids = new Map(pins.map(({ id }, index) => [added[index], id]));
+  choice.picks = [...new Set(picks.map((pick) => ids.get(pick) ?? pick))];
+  return { access, ...choice, pins: pins.length === 0 ? before.pins : [...(before.pins ?? []), ...pins] };
+}

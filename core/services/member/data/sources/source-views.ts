@@ -1,0 +1,122 @@
+/** Builds the views of a source from its journal and its process. */
+
+import type { JournalContents } from '../../../../adapters/journal/journal-reader.ts';
+import { reasons, setAsideList } from '../../../../adapters/journal/set-aside.ts';
+import { sourceKinds } from '../../../../adapters/sources/kinds.ts';
+import { failedStep } from '../../../../adapters/sources/machine-errors.ts';
+import type { SourceChild } from '../../../../adapters/sources/source-child.ts';
+import { say } from '../../../../base/sentence.ts';
+import type { HealthView } from '../../../../operations/health.ts';
+import type { SourceView } from '../../../../operations/sources.ts';
+import { viewOfError } from '../../../hosting/link.ts';
+import type { SourceFacts } from '../../work/health/rules.ts';
+import { type SeriesFlow, seriesFlow } from '../../work/health/silence.ts';
+import { problemsOf, questionError } from './questions.ts';
+import type { StoredMachine, StoredSource } from './stored-sources.ts';
+
+const PROBLEMS_SHOWN = 200;
+const gapReasons = {
+  offline: say`The source was not connected. Readings that the machine did not keep are missing.`,
+  'lost-session': say`The source was not connected, and the broker kept no messages for it.`,
+  overflow: reasons.overflow.why,
+};
+
+export function sourceViewOf(
+  source: StoredSource,
+  contents: JournalContents,
+  child: SourceChild | undefined,
+  health: HealthView,
+  nowMs: number,
+): SourceView {
+  const { name, kind, address, keepDays, keepBytes } = source;
+  const { series, bytes, lastArrivalMs, setAside, gaps } = contents;
+  const problems = problemsOf(source, contents, nowMs).slice(0, PROBLEMS_SHOWN);
+  // A machine that is switched off outside its working hours is no failure.
+  const failure = health.cause === 'off-hours' ? null : child?.blockingError;
+  const blockingError = failure ?? (problems[0]?.isOpen ? questionError(problems[0]) : null);
+  const isEmpty = series.length === 0;
+  return {
+    name,
+    kind,
+    address,
+    hasTls: source.tls !== undefined,
+    state: stateOf(child, lastArrivalMs, health),
+    health,
+    series: series.length,
+    readings: series.reduce((sum, { readings }) => sum + readings, 0),
+    firstMs: isEmpty ? null : Math.min(...series.map(({ firstMs }) => firstMs)),
+    lastMs: isEmpty ? null : Math.max(...series.map(({ lastMs }) => lastMs)),
+    lastArrivalMs,
+    bytes,
+    keepDays,
+    keepBytes,
+    setAside: setAsideList(setAside),
+    problems,
+    gaps: gaps
+      .map((gap) => ({ ...gap, series: gap.series ?? null, why: gapReasons[gap.reason] }))
+      .sort((left, right) => right.toMs - left.toMs),
+    facts: [...(child?.facts ?? [])],
+    rules: source.machine?.rules ?? source.rules ?? [],
+    continued: source.continued ?? [],
+    obstacle: blockingError && viewOfError(blockingError),
+    machine: source.machine === undefined ? null : machineViewOf(source.machine, failure),
+  };
+}
+
+function machineViewOf(
+  { access, picks, timeField, historyFromMs, rules = [], rebirth = false }: StoredMachine,
+  failure: unknown,
+): SourceView['machine'] {
+  return {
+    user: access.user ?? null,
+    hasPassword: access.password !== undefined,
+    hasIdentity: access.identity !== undefined,
+    hasAuthority: access.authority !== undefined,
+    fingerprint: access.fingerprint ?? null,
+    unencrypted: access.unencrypted ?? false,
+    picks,
+    timeField: timeField ?? null,
+    historyFromMs: historyFromMs ?? null,
+    rules,
+    rebirth,
+    clientId: access.clientId ?? null,
+    alpn: access.alpn ?? null,
+    failedStep: failedStep(failure) ?? null,
+  };
+}
+
+function stateOf(child: SourceChild | undefined, lastArrivalMs: number | null, { cause }: HealthView): SourceView['state'] {
+  if (child === undefined) return 'stopped';
+  if (cause === 'off-hours') return 'silent';
+  const flow = cause === 'silent' ? 'silent' : 'receiving';
+  return failureOf(child) ?? (lastArrivalMs === null ? 'waiting' : flow);
+}
+
+function failureOf({ blockingError, isRunning }: SourceChild): 'full' | 'failed' | null {
+  const code = blockingError?.code;
+  if (code === 'JOURNAL_FULL' || code === 'DISK_FULL') return 'full';
+  if (code !== undefined && (!isRunning || code === 'DISK_NOT_WRITABLE' || code === 'SOURCE_ADDRESS_INVALID')) return 'failed';
+  return failedStep(blockingError) === undefined ? null : 'failed';
+}
+
+export function healthFactsOf(
+  source: StoredSource,
+  contents: JournalContents,
+  child: SourceChild | undefined,
+  nowMs: number,
+): Omit<SourceFacts, 'isPaused' | 'startedMs'> {
+  const firstWithinMs = sourceKinds[source.kind].silentMinutes * 60_000;
+  const series = new Map<string, SeriesFlow>();
+  for (const { name, lastMs } of contents.series) {
+    const pace = contents.paces.get(name);
+    if (pace !== undefined) series.set(name, seriesFlow(pace, lastMs, firstWithinMs, source.kind === 'folder'));
+  }
+  const [problem] = problemsOf(source, contents, nowMs);
+  return {
+    series,
+    firstWithinMs,
+    error: child?.blockingError ? viewOfError(child.blockingError) : null,
+    hasFailed: child !== undefined && failureOf(child) !== null,
+    question: problem?.isOpen ? viewOfError(questionError(problem)) : null,
+  };
+}

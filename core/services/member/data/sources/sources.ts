@@ -1,0 +1,402 @@
+/** Keeps a member's sources going, and gives feeds their journals (docs/spec/sources.md). */
+
+import { rm } from 'node:fs/promises';
+import { Journal, type JournalContents } from '../../../../adapters/journal/journal-reader.ts';
+import { loadKind } from '../../../../adapters/sources/kinds.ts';
+import { pinnedChoice } from '../../../../adapters/sources/pins.ts';
+import { SourceChild, type SourceWatch } from '../../../../adapters/sources/source-child.ts';
+import type { MachineSettings } from '../../../../adapters/sources/source-kind.ts';
+import type { SourceOrder } from '../../../../adapters/sources/source-process.ts';
+import { forgetSummaries } from '../../../../adapters/viewer/summaries.ts';
+import { AppError } from '../../../../base/app-error.ts';
+import { type LocalizedText, say } from '../../../../base/sentence.ts';
+import { createQueue } from '../../../../base/task-queue.ts';
+import type { Cursor, JournalReader } from '../../../../dataset/readings/readings.ts';
+import type { machineOperations } from '../../../../operations/machines.ts';
+import { matches, pageOf } from '../../../../operations/page.ts';
+import type { SourceView, sourceOperations } from '../../../../operations/sources.ts';
+import type { NextRun, Task } from '../../../scheduler/task.ts';
+import type { Participant } from '../../home/participant.ts';
+import type { Part } from '../../work/feature.ts';
+import type { Subject } from '../../work/health/monitor.ts';
+import { type SourceReport, sourceHealth } from '../../work/health/rules.ts';
+import type { Handlers, Member } from '../../work/member.ts';
+import { importPresets } from '../datasets/import-presets.ts';
+import { Connections } from './connections.ts';
+import { problemsOf, questionError, withRepairs } from './questions.ts';
+import { answersTo, type SoldColumn, withAnswers, withContinuation, withReset, withUse } from './series-choice.ts';
+import { changedSource, newSource, newToken, type SourceChange } from './source-choice.ts';
+import { healthFactsOf, sourceViewOf } from './source-views.ts';
+import { placeOf, type StoredSource, saveSources, soldOf, sourceNamed, storedSources } from './stored-sources.ts';
+
+export type { JournalReader };
+
+export interface Sources extends Part<keyof typeof sourceOperations | keyof typeof machineOperations> {
+  /** @throws AppError `SOURCE_UNKNOWN` */
+  journalOf(name: string): Promise<Journal>;
+  /** Says whether the source's readings arrive. @throws AppError `SOURCE_UNKNOWN` */
+  reportOf(name: string, nowMs: number): Promise<SourceReport>;
+  /** Calls `listener` after readings have reached the disk, at most once a second for each source. Returns a function that ends this. */
+  onArrival(listener: (name: string) => void): () => void;
+  /**
+   * Stores that `feed` needs all that lies at or after `cursor`. The journal keeps it, and the source cannot be removed.
+   * The series of `columns` keep their type and unit.
+   */
+  use(name: string, feed: string, cursor: Cursor, columns?: readonly SoldColumn[], feedName?: string): Promise<void>;
+  release(name: string, feed: string): Promise<void>;
+  close(): Promise<void>;
+}
+
+const WATCH_MS = 5000;
+/** All feeds of a source share its report for this long. */
+const REPORT_MS = 1000;
+/** Each kind of question is reported once in this time. */
+const NOTICE_MS = 6 * 3_600_000;
+
+interface Running {
+  readonly child: SourceChild;
+  order: string;
+  readonly startedMs: number;
+  hasNewProblems: boolean;
+  /** What the process wants remembered, until it is saved. */
+  pinned?: unknown;
+  readonly noticedMs: Map<string, number>;
+}
+
+export interface SourcePorts extends Pick<Member, 'scheduler' | 'changed' | 'health'> {
+  readonly participant: Pick<Participant, 'home' | 'documents' | 'clock'>;
+  readonly host: Pick<Member['host'], 'log' | 'notify' | 'keptSources'>;
+}
+
+export function openSources(member: SourcePorts): Sources {
+  return new HomeSources(member);
+}
+
+class HomeSources implements Sources {
+  readonly handlers: Sources['handlers'];
+  readonly #member: SourcePorts;
+  readonly #watching: Task;
+  readonly #connections: Connections;
+  readonly #mutex = createQueue();
+  readonly #journals = new Map<string, Journal>();
+  readonly #running = new Map<string, Running>();
+  readonly #reports = new Map<string, { readonly atMs: number; readonly report: Promise<SourceReport> }>();
+  readonly #listeners = new Set<(name: string) => void>();
+  #hasBegun = false;
+
+  constructor(member: SourcePorts) {
+    this.#member = member;
+    this.#watching = member.scheduler.add({ name: 'sources', run: () => this.#mutex(() => this.#watch()) });
+    this.#connections = new Connections(member.participant.documents, () => this.#runAll());
+    this.handlers = { ...this.#handlers, ...this.#connections.handlers };
+    member.health.watch(async () => (await storedSources(this.#documents)).map((source) => this.#subject(source)));
+  }
+
+  readonly #handlers: Handlers<keyof typeof sourceOperations> = {
+    'source.add': (request) =>
+      this.#mutex(async () => {
+        const { source, token } = await newSource(this.#documents, request, this.#connections);
+        await this.#connections.certificateFor(source.kind);
+        await saveSources(this.#documents, [...(await storedSources(this.#documents)), source]);
+        await this.#connections.endRivalsOf(source);
+        await this.#run(source);
+        this.#member.changed('sources');
+        return { ...(await this.#view(source)), token };
+      }),
+    'source.change': ({ name, ...change }) => this.#mutex(async () => this.#view(await this.#changeSettings(name, change))),
+    'source.answer': (request) =>
+      this.#repair(request.name, async (source, contents) => {
+        const answers = answersTo(problemsOf(source, contents, this.#nowMs), request);
+        return {
+          source: withAnswers(source, answers, contents),
+          repaired: request.answer !== 'keep' ? answers.map(({ series }) => series) : [],
+        };
+      }),
+    'source.resetSeries': ({ name, series }) =>
+      this.#repair(name, async (source, contents) => ({ source: withReset(source, contents, series), repaired: [series] })),
+    'source.continueSeries': ({ name, series, from }) =>
+      this.#repair(name, async (source, contents) => ({
+        source: await withContinuation(source, contents, series, from),
+        repaired: [series],
+      })),
+    'source.list': async () => Promise.all((await storedSources(this.#documents)).map((source) => this.#view(source))),
+    'source.get': async ({ name }) => this.#view(await sourceNamed(this.#documents, name)),
+    'source.renewToken': async ({ name }) => {
+      const { token, tokenHash } = await newToken((await sourceNamed(this.#documents, name)).kind);
+      return { ...(await this.#view(await this.#change(name, (source) => ({ ...source, tokenHash })))), token };
+    },
+    'source.series': async ({ name, search, ...page }) => {
+      const found = (await (await this.journalOf(name)).series()).filter((series) => matches(search, series.name, series.unit));
+      const { items, total } = pageOf(found, page);
+      return { items: items.map(({ firstMs: _, ...series }) => series), total };
+    },
+    'source.remove': ({ name }) => this.#mutex(() => this.#remove(name)),
+  };
+
+  async journalOf(name: string): Promise<Journal> {
+    return this.#journal(await sourceNamed(this.#documents, name));
+  }
+
+  async reportOf(name: string, nowMs: number): Promise<SourceReport> {
+    const source = await sourceNamed(this.#documents, name);
+    const known = this.#reports.get(source.id);
+    if (known !== undefined && Math.abs(nowMs - known.atMs) < REPORT_MS) return known.report;
+    return this.#renewReport(source, this.#journal(source).contents(), nowMs);
+  }
+
+  onArrival(listener: (name: string) => void): () => void {
+    this.#listeners.add(listener);
+    return () => void this.#listeners.delete(listener);
+  }
+
+  async use(name: string, feed: string, cursor: Cursor, columns: readonly SoldColumn[] = [], feedName?: string): Promise<void> {
+    await this.#change(name, async (source) => withUse(source, await this.#journal(source).contents(), feed, cursor, columns, feedName));
+  }
+
+  async release(name: string, feed: string): Promise<void> {
+    const source = (await storedSources(this.#documents)).find((each) => each.name === name);
+    if (source?.uses.some((use) => use.feed === feed))
+      await this.#change(name, (stored) => ({ ...stored, uses: stored.uses.filter((use) => use.feed !== feed) }));
+  }
+
+  /** Resolves when each source listens, or has failed to. */
+  async begin(): Promise<void> {
+    this.#hasBegun = true;
+    await this.#runAll();
+  }
+
+  async #runAll(): Promise<void> {
+    await this.#mutex(async () => Promise.all((await storedSources(this.#documents)).map((source) => this.#run(source))));
+  }
+
+  async close(): Promise<void> {
+    this.#hasBegun = false;
+    const { keptSources } = this.#member.host;
+    const released = [...this.#running].map(([id, running]) => keptSources?.keep(id, running) ?? running.child.stop());
+    await Promise.all([this.#connections.endAll(), ...released]);
+    await this.#watching.stop();
+    await this.#mutex.idle();
+  }
+
+  get #documents() {
+    return this.#member.participant.documents;
+  }
+
+  get #nowMs(): number {
+    return this.#member.participant.clock.nowMs();
+  }
+
+  #journal(source: StoredSource): Journal {
+    const journal = this.#journals.get(source.id) ?? new Journal(placeOf(this.#member.participant.home, source));
+    this.#journals.set(source.id, journal);
+    journal.resets = new Map(source.resets?.map(({ series, epoch }) => [series, epoch]));
+    return journal;
+  }
+
+  #subject({ id, name }: StoredSource): Subject {
+    const examine = async (nowMs: number) => (await this.reportOf(name, nowMs)).finding;
+    return { key: id, about: { kind: 'source', id: name, side: 'owner' }, name, examine };
+  }
+
+  #renewReport(source: StoredSource, reading: Promise<JournalContents>, nowMs: number): Promise<SourceReport> {
+    const report = reading.then((contents) => {
+      const { child, startedMs = nowMs } = this.#running.get(source.id) ?? {};
+      const facts = {
+        ...healthFactsOf(source, contents, child, nowMs),
+        startedMs,
+        demands: this.#member.health.demandsOn(source.name),
+        isPaused: this.#connections.rivalsOf(source).length > 0,
+      };
+      return { name: source.name, facts, finding: sourceHealth(facts, nowMs) };
+    });
+    this.#reports.set(source.id, { atMs: nowMs, report });
+    return report;
+  }
+
+  async #view(source: StoredSource): Promise<SourceView> {
+    const contents = this.#journal(source).contents();
+    await this.#renewReport(source, contents, this.#nowMs);
+    const health = await this.#member.health.of(this.#subject(source));
+    const view = sourceViewOf(source, await contents, this.#running.get(source.id)?.child, health, this.#nowMs);
+    if (this.#connections.rivalsOf(source).length === 0) return view;
+    return { ...view, facts: [say`The source pauses while you test or browse the broker with its client id.`] };
+  }
+
+  #change(name: string, change: (source: StoredSource) => StoredSource | Promise<StoredSource>): Promise<StoredSource> {
+    return this.#mutex(async () => {
+      const before = await sourceNamed(this.#documents, name);
+      const after = await change(before);
+      if (after === before) return after;
+      await this.#replace(after);
+      await this.#run(after);
+      return after;
+    });
+  }
+
+  /** The source's process starts again, so it tries a new login at once. */
+  async #changeSettings(name: string, change: SourceChange): Promise<StoredSource> {
+    let source = await sourceNamed(this.#documents, name);
+    try {
+      if (source.machine === undefined) await this.#stop(source);
+      const changed = await changedSource(this.#documents, source, change, this.#connections);
+      await this.#stop(source);
+      const repaired = withRepairs(changed, [null], this.#nowMs);
+      await this.#replace(repaired);
+      source = repaired;
+      await this.#connections.endRivalsOf(source);
+    } finally {
+      await this.#run(source);
+      this.#member.changed('sources');
+    }
+    return source;
+  }
+
+  #repair(
+    name: string,
+    repair: (source: StoredSource, contents: JournalContents) => Promise<{ source: StoredSource; repaired: (string | null)[] }>,
+  ): Promise<SourceView> {
+    return this.#mutex(async () => {
+      const before = await sourceNamed(this.#documents, name);
+      const { source, repaired } = await repair(before, await this.#journal(before).contents());
+      await this.#replace(source);
+      // A decoder remembers whose series a name is. `keep` repairs nothing, and needs no new start.
+      if (source.machine !== undefined && repaired.length > 0) await this.#stop(source);
+      await this.#run(source);
+      // The process raises the old questions until it has the new order, so they end only now.
+      const after = withRepairs(source, repaired, this.#nowMs);
+      await this.#replace(after);
+      this.#member.changed('sources');
+      return this.#view(after);
+    });
+  }
+
+  async #replace(changed: StoredSource): Promise<void> {
+    const all = (await storedSources(this.#documents)).map((source) => (source.id === changed.id ? changed : source));
+    await saveSources(this.#documents, all);
+  }
+
+  async #stop({ id }: StoredSource): Promise<void> {
+    await this.#running.get(id)?.child.stop();
+    this.#running.delete(id);
+  }
+
+  async #remove(name: string): Promise<Record<string, never>> {
+    const source = await sourceNamed(this.#documents, name);
+    if (source.uses.length > 0)
+      throw new AppError('SOURCE_IN_USE', {
+        what: 'A feed uses this source.',
+        consequence: 'Nothing was removed.',
+        remedy: 'End the feeds of this source first.',
+      });
+    await this.#stop(source);
+    this.#journals.delete(source.id);
+    // The journal goes first. After a crash between the two steps, the source is still listed and can be removed again.
+    const { folder } = placeOf(this.#member.participant.home, source);
+    forgetSummaries(folder);
+    await rm(folder, { recursive: true, force: true, maxRetries: 5 });
+    const others = (await storedSources(this.#documents)).filter(({ id }) => id !== source.id);
+    await saveSources(this.#documents, others);
+    this.#reports.delete(source.id);
+    this.#member.health.refresh();
+    this.#member.changed('sources');
+    return {};
+  }
+
+  /** Starts the source's process, or tells it what has changed. Does nothing before {@link begin}. */
+  async #run(source: StoredSource): Promise<void> {
+    if (!this.#hasBegun) return;
+    if (this.#connections.rivalsOf(source).length > 0) return this.#stop(source);
+    const { kind, address, tls, tokenHash, preset, keepDays, keepBytes, uses, resets, continued, answers } = source;
+    const machine = await this.#machineSettings(source);
+    const presets = (await loadKind(kind)).usesPresets ? await importPresets(this.#documents) : [];
+    const order: SourceOrder = {
+      kind,
+      place: placeOf(this.#member.participant.home, source),
+      retention: { keepDays, keepBytes, neededFrom: uses.length === 0 ? null : Math.min(...uses.map(({ cursor }) => cursor)) },
+      series: {
+        isMachine: machine !== undefined,
+        isOlder: source.revision === undefined,
+        sold: soldOf(source),
+        resets,
+        continued,
+        answers,
+      },
+      settings: { address, tls, tokenHash, preset, machine, presets, rules: source.rules },
+    };
+    const running = this.#running.get(source.id) ?? this.#start(source, order);
+    if (running === undefined || running.order === JSON.stringify(order)) return;
+    running.order = JSON.stringify(order);
+    await running.child.update(order);
+  }
+
+  async #machineSettings({ id, kind, address, machine, continued }: StoredSource): Promise<MachineSettings | undefined> {
+    if (machine === undefined) return undefined;
+    const { access, ...choice } = machine;
+    return { id, address, ...access, ...choice, continued, own: await this.#connections.certificateFor(kind) };
+  }
+
+  #start(source: StoredSource, order: SourceOrder): Running | undefined {
+    if (!this.#hasBegun) return undefined;
+    const watch: SourceWatch = {
+      onArrival: () => {
+        this.#member.changed('sources');
+        for (const listener of this.#listeners) listener(source.name);
+      },
+      onPinned: (choice) => {
+        running.pinned = choice;
+        this.#mutex(() => this.#savePins(source)).catch(() => this.#member.host.log(`source ${source.name}: its paths are not saved yet`));
+      },
+      onProblem: () => {
+        running.hasNewProblems = true;
+        this.#member.changed('sources');
+      },
+      onChange: () => this.#member.changed('sources'),
+    };
+    const child = this.#member.host.keptSources?.adopt(source.id, watch) ?? new SourceChild(order, watch);
+    const running: Running = {
+      child,
+      order: '',
+      startedMs: this.#nowMs,
+      hasNewProblems: false,
+      noticedMs: new Map(),
+    };
+    this.#running.set(source.id, running);
+    this.#watching.start();
+    return running;
+  }
+
+  async #savePins({ id, name }: StoredSource): Promise<void> {
+    const running = this.#running.get(id);
+    const pinned = running?.pinned;
+    if (running === undefined || pinned === undefined) return;
+    const source = await sourceNamed(this.#documents, name);
+    await this.#replace({ ...source, machine: source.machine && { ...source.machine, ...pinnedChoice.parse(pinned) } });
+    if (running.pinned === pinned) running.pinned = undefined;
+    this.#member.changed('sources');
+  }
+
+  /** Passes on new presets, and reports new questions. */
+  async #watch(): Promise<NextRun> {
+    for (const source of await storedSources(this.#documents)) {
+      await this.#run(source);
+      const running = this.#running.get(source.id);
+      if (running?.hasNewProblems) await this.#noticeQuestions(source, running);
+    }
+    for (const source of await storedSources(this.#documents)) await this.#savePins(source);
+    return WATCH_MS;
+  }
+
+  async #noticeQuestions(source: StoredSource, running: Running): Promise<void> {
+    running.hasNewProblems = false;
+    for (const problem of problemsOf(source, await this.#journal(source).contents(), this.#nowMs))
+      if (problem.isOpen) this.#notice(source, running, problem.code, questionError(problem).sentences.what);
+  }
+
+  #notice({ name }: StoredSource, { noticedMs }: Running, topic: string, body: LocalizedText): void {
+    if (performance.now() - (noticedMs.get(topic) ?? -Infinity) < NOTICE_MS) return;
+    noticedMs.set(topic, performance.now());
+    this.#member.host.log(`source ${name}: ${topic}`);
+    const title = say`The source "${name}" needs attention`;
+    this.#member.host.notify('notice', { about: { kind: 'source', id: name, side: 'owner' }, title, body });
+  }
+}

@@ -1,0 +1,118 @@
+/** The sealed document that lists a home's sources, with the keys of their journals and their logins at machines. */
+
+import { join } from 'node:path';
+import { z } from 'zod';
+import type { JournalPlace } from '../../../../adapters/journal/segment.ts';
+import { sourceKindNames } from '../../../../adapters/sources/kinds.ts';
+import { pin } from '../../../../adapters/sources/pins.ts';
+import { AppError } from '../../../../base/app-error.ts';
+import type { Hex } from '../../../../base/bytes.ts';
+import { say } from '../../../../base/sentence.ts';
+import { rule } from '../../../../operations/machines.ts';
+import type { Documents } from '../../../../sharing/documents.ts';
+
+const documentName = 'sources';
+
+export const keyPair = z.strictObject({ certificate: z.string(), key: z.string() });
+
+/** `machineAccess` in operations/machines.ts describes the fields. Here the files' content replaces their paths. */
+const storedAccess = z.strictObject({
+  user: z.string().optional(),
+  password: z.string().optional(),
+  identity: keyPair.optional(),
+  authority: z.string().optional(),
+  fingerprint: z.string().optional(),
+  unencrypted: z.boolean().optional(),
+  clientId: z.string().optional(),
+  alpn: z.string().optional(),
+});
+export type StoredAccess = z.infer<typeof storedAccess>;
+
+const storedMachine = z.strictObject({
+  access: storedAccess,
+  picks: z.array(z.string()),
+  pins: z.array(pin).optional(),
+  timeField: z.string().optional(),
+  historyFromMs: z.int().optional(),
+  rules: z.array(rule).optional(),
+  rebirth: z.boolean().optional(),
+});
+export type StoredMachine = z.infer<typeof storedMachine>;
+
+/** adapters/journal/series-register.ts describes sold series, resets, continuations and answers. */
+const soldSeries = z.strictObject({
+  series: z.string(),
+  title: z.string(),
+  kind: z.enum(['number', 'text']),
+  unit: z.string(),
+  statedUnit: z.string().nullable(),
+  isLegacy: z.boolean(),
+  origin: z.string().optional(),
+});
+
+const storedSource = z.strictObject({
+  name: z.string(),
+  /** The name of the journal's folder. */
+  id: z.string().regex(/^[0-9a-f]{16}$/),
+  key: z.string().regex(/^0x[0-9a-f]{64}$/),
+  kind: z.enum(sourceKindNames),
+  address: z.string(),
+  tls: keyPair.optional(),
+  machine: storedMachine.optional(),
+  /** A listener's rules. */
+  rules: z.array(rule).optional(),
+  /** Missing if Vouchsafe 0.2.0 or earlier made the source. */
+  revision: z.literal(1).optional(),
+  tokenHash: z.string().nullable(),
+  preset: z.string().optional(),
+  keepDays: z.int(),
+  keepBytes: z.int(),
+  uses: z.array(
+    z.strictObject({ feed: z.string(), name: z.string().optional(), cursor: z.int().min(0), sold: z.array(soldSeries).optional() }),
+  ),
+  resets: z.array(z.strictObject({ series: z.string(), epoch: z.int() })).optional(),
+  continued: z.array(z.strictObject({ series: z.string(), from: z.string() })).optional(),
+  answers: z
+    .array(
+      z.strictObject({
+        code: z.string(),
+        series: z.string().nullable(),
+        answer: z.enum(['keep', 'split', 'replace']),
+        affects: z.array(z.string()).optional(),
+      }),
+    )
+    .optional(),
+  /** When the owner last repaired a series, or with null the whole source. That ends the earlier questions. */
+  repairs: z.array(z.strictObject({ series: z.string().nullable(), atMs: z.number() })).optional(),
+});
+export type StoredSource = z.infer<typeof storedSource>;
+const documentShape = z.strictObject({ version: z.literal(1), sources: z.array(storedSource) });
+
+export async function storedSources(documents: Documents): Promise<readonly StoredSource[]> {
+  return (await documents.load(documentName, documentShape))?.sources ?? [];
+}
+
+export function saveSources(documents: Documents, sources: readonly StoredSource[]): Promise<void> {
+  return documents.save(documentName, documentShape, { version: 1, sources: [...sources] });
+}
+
+/** @throws AppError `SOURCE_UNKNOWN` */
+export async function sourceNamed(documents: Documents, name: string): Promise<StoredSource> {
+  const found = (await storedSources(documents)).find((source) => source.name === name);
+  if (found !== undefined) return found;
+  throw new AppError(
+    'SOURCE_UNKNOWN',
+    {
+      what: say`There is no source "${name}".`,
+      consequence: 'Nothing was done.',
+      remedy: 'Look at the list of sources, and check the name.',
+    },
+    { data: { name } },
+  );
+}
+
+export const soldOf = ({ uses }: StoredSource) => uses.flatMap(({ sold = [] }) => sold);
+
+export function placeOf(home: string, { id, key }: StoredSource): JournalPlace {
+  return { folder: join(home, 'journals', id), key: key as Hex };
+}

@@ -1,0 +1,138 @@
+/**
+ * Handles terms of use. An owner attaches them to a dataset, and a buyer reads and accepts them.
+ * Invariant: the buyer pays only after agreeing to the offer's terms, and after the buyer's home has stored the text of those terms.
+ */
+
+import { z } from 'zod';
+import { AppError } from '../../../base/app-error.ts';
+import type { Hex } from '../../../base/bytes.ts';
+import { licences, TERMS_LENGTH_MAX } from '../../../base/licences.ts';
+import { say } from '../../../base/sentence.ts';
+import { hexOfLength } from '../../../sharing/enrolment.ts';
+import { lineageDocument, lineageSchema } from '../../../sharing/lineage.ts';
+import { resultsOf } from '../../../sharing/service-ports.ts';
+import { licenceOf, statedIn, termsHash, termsSchema } from '../../../sharing/trade/terms-of-use.ts';
+import type { LocalHome, TradingHome } from '../home/ports.ts';
+import { catalogueSources, leaveAtProxies } from '../home/storage-nodes.ts';
+import { datasetNamed } from './datasets/datasets.ts';
+
+export const termsChoiceSchema = z.strictObject({ version: z.literal(1), terms: hexOfLength(32).nullable() });
+export const attachedDocument = (datasetId: Hex) => `terms-of-${datasetId.slice(2)}`;
+const agreedDocument = (offerId: string) => `terms-agreed-${offerId}`;
+const textDocument = (hash: Hex) => `terms-text-${hash.slice(2)}`;
+
+/** Sets the terms for future offers of a dataset. Passing null removes them. Works offline. @throws AppError `TERMS_OF_USE_INVALID` */
+export async function attachTerms(participant: LocalHome, datasetId: Hex, typed: string | null): Promise<Hex | null> {
+  await requireTable(participant, datasetId);
+  const terms = await keepTerms(participant, typed);
+  await participant.documents.save(attachedDocument(datasetId), termsChoiceSchema, { version: 1, terms });
+  return terms;
+}
+
+/** Stores the text of an owner's terms, and returns its hash. @throws AppError `TERMS_OF_USE_INVALID` */
+export async function keepTerms(participant: LocalHome, typed: string | null): Promise<Hex | null> {
+  // Text copied from a word processor can contain unusual line breaks and invisible characters, so normalize it.
+  const text = typed
+    ?.replace(/\r\n?|[\v\f\u2028\u2029]/g, '\n')
+    .replace(/[\u00ad\u200b]/g, '')
+    .trim();
+  if (text !== undefined && !termsSchema.shape.text.safeParse(text).success)
+    throw new AppError('TERMS_OF_USE_INVALID', {
+      what: say`Terms of use must be plain text of 1 to ${TERMS_LENGTH_MAX} characters, without invisible characters.`,
+      consequence: 'Nothing was changed.',
+      remedy: 'Correct it and try again.',
+    });
+  return text === undefined ? null : keepTermsText(participant, text);
+}
+
+/**
+ * Refuses a version 1 dataset. An offer uses a version 2 copy of such a dataset, and the copy has another id.
+ * Terms that are attached to the original would therefore not apply to the offer.
+ * @throws AppError `DATASET_OF_VERSION_1`
+ */
+export async function requireTable(participant: LocalHome, datasetId: Hex): Promise<void> {
+  if ((await datasetNamed(participant, datasetId)).version === 2) return;
+  throw new AppError('DATASET_OF_VERSION_1', {
+    what: 'This dataset was imported with the first version of Vouchsafe.',
+    consequence: 'It can have neither terms of use nor an entry in the catalogue.',
+    remedy: 'Import its file again, and use the new dataset.',
+  });
+}
+
+/** A part has the current terms of its source, until its own are set or removed. */
+export async function termsOfDataset(participant: LocalHome, datasetId: Hex): Promise<Hex | null> {
+  const { documents } = participant;
+  const own = await documents.load(attachedDocument(datasetId), termsChoiceSchema);
+  if (own !== undefined) return own.terms;
+  const part = (await documents.load(lineageDocument(datasetId), lineageSchema))?.part;
+  return part ? termsOfDataset(participant, part.sourceId) : null;
+}
+
+/** Gives a dataset the terms of the first predecessor whose terms were set or removed. */
+export async function inheritTerms({ documents }: LocalHome, datasetId: Hex, predecessors: readonly Hex[]): Promise<void> {
+  for (const predecessor of predecessors) {
+    const choice = await documents.load(attachedDocument(predecessor), termsChoiceSchema);
+    if (choice !== undefined) return documents.save(attachedDocument(datasetId), termsChoiceSchema, choice);
+  }
+}
+
+async function keepTermsText({ documents }: LocalHome, text: string): Promise<Hex> {
+  const hash = termsHash(text);
+  await documents.save(textDocument(hash), termsSchema, { version: 2, text });
+  return hash;
+}
+
+/**
+ * Returns the text of the terms with this hash. Looks first among the built-in licences, then in the home, and then at the proxies.
+ * @throws AppError `TERMS_OF_USE_MISSING`
+ */
+export async function termsText(participant: TradingHome, hash: Hex, pseudonymIndex = 0): Promise<string> {
+  const licence = licenceOf(hash);
+  if (licence !== null) return licences[licence];
+  const kept = await participant.documents.load(textDocument(hash), termsSchema);
+  if (kept !== undefined) return kept.text;
+  const { proxies, retired = [] } = catalogueSources(participant, pseudonymIndex);
+  for await (const response of resultsOf([...proxies, ...retired], (proxy, _, signal) => proxy.terms(hash, signal)))
+    if ('value' in response && termsHash(response.value) === hash) return response.value;
+  throw new AppError('TERMS_OF_USE_MISSING', {
+    what: 'The text of these terms of use is not available from any storage node.',
+    consequence: 'You cannot buy this offer until the terms are available.',
+    remedy: 'Try again later. If the problem persists, tell the operator of the network.',
+  });
+}
+
+/**
+ * Uploads the owner's custom terms to the proxies. Call this function before an offer or a catalogue entry refers to the terms.
+ * @throws AppError if too few proxies accept the terms
+ */
+export async function leaveTerms(participant: TradingHome, pseudonymIndex: number, hash: Hex | null): Promise<void> {
+  if (hash === null || licenceOf(hash) !== null) return;
+  const text = await termsText(participant, hash, pseudonymIndex);
+  const failure = await leaveAtProxies(catalogueSources(participant, pseudonymIndex), (proxy) => proxy.putTerms(text));
+  if (failure !== undefined) throw failure;
+}
+
+/** Records that the buyer agrees to these terms for an offer, and stores their text. @throws AppError `TERMS_OF_USE_MISSING` */
+export async function agreeToTerms(participant: TradingHome, offerId: string, terms: Hex): Promise<void> {
+  await keepTermsText(participant, await termsText(participant, terms));
+  await participant.documents.save(agreedDocument(offerId), termsChoiceSchema, { version: 1, terms });
+}
+
+/**
+ * Checks that the buyer has agreed to the offer's current terms.
+ * Call this function just before paying, because the owner can change the terms by replacing the offer.
+ * @throws AppError `TERMS_OF_USE_NOT_AGREED`
+ */
+export async function requireAgreed(participant: LocalHome, offerId: string, words: string): Promise<void> {
+  const { terms } = statedIn(words);
+  if (terms === null || terms === (await participant.documents.load(agreedDocument(offerId), termsChoiceSchema))?.terms) return;
+  throw new AppError(
+    'TERMS_OF_USE_NOT_AGREED',
+    {
+      what: 'This offer has terms of use that you have not agreed to.',
+      consequence: 'Nothing was paid.',
+      remedy: 'Read its current terms. If you agree to them, buy again.',
+    },
+    { data: { terms } },
+  );
+}

@@ -1,0 +1,124 @@
+/** Handles the viewer's operations, for all kinds of subject (docs/spec/viewer.md). */
+import type { KeyedFolder } from '../../../../adapters/datasets/keyed-folder.ts';
+import { hasReceived } from '../../../../adapters/datasets/received-files.ts';
+import { journalSubject } from '../../../../adapters/viewer/journals.ts';
+import { FAN_OUT } from '../../../../adapters/viewer/tree.ts';
+import { PATIENCE_MS, rangeOf, Viewer, type ViewerMethod } from '../../../../adapters/viewer/viewer.ts';
+import { AppError } from '../../../../base/app-error.ts';
+import type { Hex } from '../../../../base/bytes.ts';
+import type { RequestOf, ResponseOf } from '../../../../operations/table.ts';
+import type { ViewerSubject } from '../../../../operations/viewer.ts';
+import { fleetNamed, machineNamed, subscriptionsOf } from '../../buying/fleets/machines.ts';
+import { machineViewer } from '../../buying/fleets/viewer.ts';
+import { requireReceivedKept } from '../../buying/received/deletion.ts';
+import { requireOutsideTables } from '../../buying/subscriptions/exporting.ts';
+import type { Subscription } from '../../buying/subscriptions/subscription.ts';
+import type { OpenSubscriptions } from '../../buying/subscriptions/subscriptions.ts';
+import { cachedViewer, subscriptionPeriod, subscriptionPeriods, subscriptionViewer } from '../../buying/subscriptions/viewer.ts';
+import { settled } from '../../buying/subscriptions/views.ts';
+import type { LocalHome } from '../../home/ports.ts';
+import type { OpenFeeds } from '../../selling/feeds/feeds.ts';
+import { feedPeriod, feedPeriods, feedViewer } from '../../selling/feeds/viewer.ts';
+import type { Part } from '../../work/feature.ts';
+import { type Member, progressOf } from '../../work/member.ts';
+import type { Caller } from '../../work/progress.ts';
+import { datasetNamed } from '../datasets/datasets.ts';
+import type { Sources } from '../sources/sources.ts';
+
+interface Parts {
+  sources(): Promise<Sources>;
+  feeds(): Promise<OpenFeeds>;
+  subscriptions(): Promise<OpenSubscriptions>;
+}
+
+const PREPARE_MS = { first: 60_000, every: 6 * 3_600_000 };
+
+export function openViewer(member: Member, parts: Parts): Part<'viewer.'> {
+  const { participant } = member;
+  const offline = <Result>(work: () => Promise<Result>) => participant.index.reading(work, { orOld: true });
+  const patienceOf = ({ isCommand }: Caller) => (isCommand ? Infinity : PATIENCE_MS);
+  /** A zoom must not wait for a chain that is silent. */
+  const lastSnapshot = async (subscription: Subscription) => subscription.lastSnapshot ?? subscription.snapshot();
+
+  async function viewerOf(subject: ViewerSubject, isFresh: boolean): Promise<Viewer> {
+    const { kind, id } = subject;
+    if (kind === 'source') return new Viewer(await journalSubject(await (await parts.sources()).journalOf(id)));
+    if (kind === 'feed') return feedViewer(...(await parts.feeds()).find(id));
+    const subscriptions = await parts.subscriptions();
+    if (subject.kind !== 'fleet') {
+      const subscription = subscriptions.find(id);
+      const viewed = { subscription, snapshot: await (isFresh ? subscription.snapshot() : lastSnapshot(subscription)) };
+      return cachedViewer(participant, subscription, [viewed], () => subscriptionViewer(participant, viewed));
+    }
+    const fleet = fleetNamed(subscriptions, id);
+    if (subject.machine === undefined) return machineViewer(participant, fleet, []);
+    const machine = machineNamed(fleet, subject.machine);
+    const withSnapshot = async (subscription: Subscription) => ({
+      subscription,
+      snapshot: isFresh ? (await settled(subscription, { waits: false })).snapshot : await lastSnapshot(subscription),
+    });
+    const viewed = await Promise.all(subscriptionsOf(subscriptions, machine).map(withSnapshot));
+    return cachedViewer(participant, machine, viewed, () => machineViewer(participant, fleet, viewed));
+  }
+
+  const handlerOf =
+    <Method extends ViewerMethod>(method: Method) =>
+    (request: RequestOf<`viewer.${ViewerMethod}`>, caller: Caller) =>
+      offline(async () => {
+        const { subject } = request;
+        const options = { signal: caller.signal, onProgress: progressOf('copy', caller.onProgress) };
+        await participant.prepareFolders();
+        if (subject.kind === 'dataset' || subject.kind === 'purchase')
+          return participant.world.viewTable(await folderOf(participant, subject), method, request, options);
+        const viewer = await viewerOf(subject, method === 'describe');
+        return viewer[method](request as never, { ...options, patienceMs: patienceOf(caller) });
+      }) as Promise<ResponseOf<`viewer.${Method}`>>;
+
+  /** A subscription grows without limit, so its summaries are made before anybody looks. */
+  async function prepare(signal: AbortSignal): Promise<number> {
+    for (const subscription of (await parts.subscriptions()).all) {
+      const snapshot = await offline(() => lastSnapshot(subscription));
+      if (snapshot.books.paidCount() >= FAN_OUT) await subscriptionViewer(participant, { subscription, snapshot }).prepare(signal);
+    }
+    return PREPARE_MS.every;
+  }
+
+  return {
+    handlers: {
+      'viewer.describe': handlerOf('describe'),
+      'viewer.read': handlerOf('read'),
+      'viewer.rows': handlerOf('rows'),
+      'viewer.export': async (request, caller) => {
+        requireOutsideTables((await parts.subscriptions()).tables(), request.path);
+        return handlerOf('export')(request, caller);
+      },
+      'viewer.periods': ({ subject: { kind, id }, ...range }, caller) =>
+        offline(async () => {
+          if (kind === 'feed') return feedPeriods(...(await parts.feeds()).find(id), rangeOf(range), patienceOf(caller));
+          if (kind !== 'subscription') return { items: [], isComplete: true };
+          const subscription = (await parts.subscriptions()).find(id);
+          return { items: subscriptionPeriods(subscription, await lastSnapshot(subscription), rangeOf(range)), isComplete: true };
+        }),
+      'viewer.period': ({ subject: { kind, id }, atMs }) =>
+        offline(async () => {
+          if (kind === 'feed') return feedPeriod(...(await parts.feeds()).find(id), atMs);
+          return kind === 'subscription' ? subscriptionPeriod(member, (await parts.subscriptions()).find(id), atMs) : null;
+        }),
+    },
+    begin() {
+      member.scheduler.add({ name: 'summaries', run: prepare }).start(PREPARE_MS.first);
+    },
+  };
+}
+
+/** @throws AppError `DATASET_UNKNOWN`, `DATASET_DELETED`, `PURCHASE_NOT_RECEIVED` */
+async function folderOf(participant: LocalHome, { kind, id }: ViewerSubject): Promise<KeyedFolder> {
+  if (kind === 'dataset') return participant.folders.ownFiles((await datasetNamed(participant, id as Hex)).datasetId);
+  if (hasReceived(participant, id)) return participant.folders.receivedFiles(id);
+  await requireReceivedKept(participant, id);
+  throw new AppError('PURCHASE_NOT_RECEIVED', {
+    what: 'This computer has received no data for this offer.',
+    consequence: 'Nothing was read.',
+    remedy: 'Look up the id in the list, and try again.',
+  });
+}

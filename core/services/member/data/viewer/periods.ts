@@ -1,0 +1,56 @@
+/** What the viewer shows alike for a feed and a subscription: the series of a listing, and the states of periods. */
+import type { Range, Series } from '../../../../adapters/viewer/subject.ts';
+import type { ViewerPeriods } from '../../../../operations/viewer.ts';
+import { type FeedPromise, type PeriodPromise, promiseOf } from '../../../../sharing/listings/coverage.ts';
+import { type Cadence, periodAt, periodRange } from '../../../../sharing/listings/periods.ts';
+
+/** More periods than this are too narrow to tell apart. */
+const SINGLE_MAX = 400;
+/** Five years of the shortest periods. */
+const PERIODS_MAX = 175_000;
+
+export function listedSeries(promise: PeriodPromise): Series[] {
+  const { columns, sampling, cadence } = promise;
+  const { between } = promiseOf(promise);
+  const values = columns.flatMap(({ kind, title, unit }) => (kind === 'time' ? [] : { kind, title, unit }));
+  return values.map((column, place) => ({
+    ...column,
+    id: String(place + 1),
+    promised: promisedRange(between, column.title),
+    promisedInterval: sampling?.intervalsMs[place],
+    rowInterval: cadence.every?.ms,
+  }));
+}
+
+export function promisedRange(between: FeedPromise['between'], title: string): Series['promised'] {
+  const range = between.find((each) => each.title === title);
+  const low = Number(range?.low);
+  const high = Number(range?.high);
+  return Number.isFinite(low) && Number.isFinite(high) ? { low, high } : null;
+}
+
+export function timeOfPeriod(cadence: Cadence, period: number): Range {
+  const { fromMs, toMs } = periodRange(cadence, period);
+  return { from: fromMs, to: toMs };
+}
+
+/** Returns the periods from `first` to `last` that reach into the range. */
+export function periodsWithin(cadence: Cadence, first: number, last: number, { from, to }: Range): number[] {
+  const newest = Math.min(last, periodAt(cadence, Math.ceil(to) - 1));
+  const oldest = Math.max(first, periodAt(cadence, from), newest - PERIODS_MAX);
+  return Array.from({ length: from < to ? newest - oldest + 1 : 0 }, (_, place) => oldest + place);
+}
+
+/** `periods` must be ascending. */
+export function joinPeriods(cadence: Cadence, periods: readonly { period: number; state: ViewerPeriods['state'] }[]): ViewerPeriods[] {
+  const runs: ViewerPeriods[] = [];
+  for (const { period, state } of periods) {
+    const { fromMs: startMs, toMs: endMs } = periodRange(cadence, period);
+    const run = runs.at(-1);
+    if (periods.length > SINGLE_MAX && run?.state === state && run.endMs === startMs) {
+      run.endMs = endMs;
+      run.count++;
+    } else runs.push({ startMs, endMs, state, count: 1 });
+  }
+  return runs;
+}

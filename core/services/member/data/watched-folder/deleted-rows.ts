@@ -1,0 +1,40 @@
+/** Keeps a watched folder from importing the rows of a deleted dataset again, when its file grows or is copied or renamed. */
+
+import { basename } from 'node:path';
+import { hashesOfFile } from '../../../../adapters/import/file-hashes.ts';
+import { AppError } from '../../../../base/app-error.ts';
+import { say } from '../../../../base/sentence.ts';
+import type { LocalHome } from '../../home/ports.ts';
+import { allDeletions } from '../datasets/deletion-records.ts';
+import { lineages } from '../datasets/lineage.ts';
+import type { FileDataset } from '../datasets/shared-rows.ts';
+
+/**
+ * A file of the same name counts even if its content differs, because the deleted rows are not there to compare with.
+ * That ends when the owner imports such a file by hand. `names` are the names of the folder's files.
+ * @throws AppError `IMPORT_WAS_DELETED`
+ */
+export async function requireNoDeletedRows(
+  participant: LocalHome,
+  { path, names }: { readonly path: string; readonly names: ReadonlySet<string> },
+  datasets: readonly FileDataset[],
+  signal: AbortSignal | undefined,
+): Promise<void> {
+  const known = await lineages(participant);
+  const deleted = (await allDeletions(participant)).flatMap((deletion) => {
+    const { file, part } = known.get(deletion.datasetId) ?? {};
+    return file && part === null && names.has(file.name) ? { ...deletion, file } : [];
+  });
+  if (deleted.length === 0) return;
+  const name = basename(path);
+  const importedAtMs = datasets.find(({ file }) => file.name === name)?.createdAtMs ?? 0;
+  const sizes = deleted.map(({ file }) => file.size);
+  const { beginnings } = await hashesOfFile(path, sizes, signal);
+  const found = deleted.find(({ file, askedAtMs }) => beginnings.has(file.sha256) || (file.name === name && askedAtMs > importedAtMs));
+  if (found === undefined) return;
+  throw new AppError('IMPORT_WAS_DELETED', {
+    what: say`This file may have rows of the dataset "${found.name}", which you have deleted.`,
+    consequence: 'The file is not imported yet.',
+    remedy: 'If you want its rows, import it by hand.',
+  });
+}

@@ -1,0 +1,369 @@
+/**
+ * Watches a folder, and hands each new or changed file to the import (watched-imports.ts) once the file has stopped changing.
+ * Invariant: the watcher imports each content of a file only once. It saves an import's result before it starts the next import.
+ * After an interruption, the watcher retries an import only if that import produced no dataset.
+ */
+
+import { lstat } from 'node:fs/promises';
+import { basename, dirname, join } from 'node:path';
+import { z } from 'zod';
+import { hashesOfFile } from '../../../../adapters/import/file-hashes.ts';
+import { dataNamesIn, filesNamed } from '../../../../adapters/import/folder-listing.ts';
+import { AppError, cancelled, isAppError } from '../../../../base/app-error.ts';
+import type { Hex } from '../../../../base/bytes.ts';
+import { say } from '../../../../base/sentence.ts';
+import { createQueue } from '../../../../base/task-queue.ts';
+import { isNamedAsData } from '../../../../dataset/import/formats/file-names.ts';
+import { hexOfLength } from '../../../../sharing/enrolment.ts';
+import type { Participant } from '../../home/participant.ts';
+import { requireNoBacklog } from '../datasets/backlog.ts';
+import { importPresets } from '../datasets/import-presets.ts';
+import { type FileDataset, fileDatasets } from '../datasets/shared-rows.ts';
+import { adoptWatched, type FolderFile, importWatched, resumeWatched, waitingCodes } from './watched-imports.ts';
+
+const documentName = 'watched-folder';
+const knownShape = z.strictObject({
+  name: z.string(),
+  /** Null for a file that was already in the folder when watching began. */
+  datasetId: hexOfLength(32).nullable(),
+  /** The name of an earlier dataset that has some of the same rows. */
+  repeats: z.string().exactOptional(),
+  /** The content that needs no import. If this field is missing, the next scan takes it from the dataset or from the file. */
+  sha256: hexOfLength(32).exactOptional(),
+  /** The file's size and times when it last had that content. */
+  stamp: z.string().exactOptional(),
+});
+const documentShape = z.strictObject({
+  version: z.literal(1),
+  folder: z.string().nullable(),
+  /** How long a file must stay unchanged before it is imported. */
+  quietSeconds: z.int().min(1),
+  /** The files that the watcher skips until their content changes, oldest first. */
+  known: z.array(knownShape),
+  /** Missing in the record of a release that ignored archives, and so did not list them in `known`. */
+  knowsArchives: z.literal(true).exactOptional(),
+  /** Missing in the record of a release that ignored links to files. */
+  knowsLinks: z.literal(true).exactOptional(),
+  /** The import that is in progress. Its result is not in `known` yet. */
+  begun: z.strictObject({ name: z.string(), atMs: z.int() }).nullable(),
+});
+type Known = z.infer<typeof knownShape>;
+type Kept = z.infer<typeof documentShape>;
+
+export const POLL_MS = 5000;
+
+export interface WatchPorts {
+  readonly participant: Participant;
+  /** Starts publishing an imported dataset. */
+  publish(datasetId: Hex): Promise<void>;
+  onChange(file: WatchedFile): void;
+  /** Called when a file that was not imported is removed, or has its known content again. */
+  onGone(name: string): void;
+  /** Receives unexpected errors. Watching continues. */
+  onFault(error: unknown): void;
+}
+
+export interface WatchedFile {
+  readonly name: string;
+  /** `changing` means that the file may still be growing. `waiting` means that the owner must decide, and `error` says what. */
+  readonly state: 'changing' | 'waiting' | 'importing' | 'imported' | 'failed';
+  /** Whether the file arrived while the home was locked or the program was closed. */
+  readonly cameUnwatched: boolean;
+  readonly datasetId: Hex | null;
+  /** The name of an earlier dataset that has some rows of this file's dataset. */
+  readonly repeats: string | null;
+  readonly error: unknown;
+  readonly progress: number | null;
+}
+
+interface Status {
+  readonly name: string;
+  readonly bytes: number;
+  readonly modifiedMs: number;
+  /** Changes whenever the file is written or replaced, even if its modification time is preserved. */
+  readonly stamp: string;
+}
+
+/** A file whose present content is not imported. */
+interface Pending extends WatchedFile {
+  readonly stamp: string;
+  /** The time of the file's last known change. */
+  readonly quietSinceMs: number;
+  /** The presets with which a waiting file was tried, as JSON. */
+  readonly triedWith?: string;
+}
+
+export class WatchedFolder {
+  readonly #ports: WatchPorts;
+  readonly #closing = new AbortController();
+  readonly #pending = new Map<string, Pending>();
+  readonly #cameUnwatched = new Set<string>();
+  #kept: Kept;
+  #error: AppError | null = null;
+  #hasPolled = false;
+  readonly #polling = createQueue();
+  readonly #saving = createQueue();
+  /** Aborted when the user stops watching the folder. */
+  #watching = new AbortController();
+  #running: { readonly name: string; readonly controller: AbortController } | undefined;
+
+  private constructor(ports: WatchPorts, kept: Kept) {
+    this.#ports = ports;
+    this.#kept = kept;
+  }
+
+  /** An unreadable record is reported, and no folder is watched. It must not keep the member from trading. */
+  static async open(ports: WatchPorts): Promise<WatchedFolder> {
+    const [kept = off] = await ports.participant.records(documentName, documentShape);
+    return new WatchedFolder(ports, kept);
+  }
+
+  /** Null while no folder is watched. */
+  get folder(): { readonly path: string; readonly quietSeconds: number; readonly error: AppError | null } | null {
+    const { folder, quietSeconds } = this.#kept;
+    return folder === null ? null : { path: folder, quietSeconds, error: this.#error };
+  }
+
+  /** The files that are not imported, then the imported files, each newest first. */
+  get files(): readonly WatchedFile[] {
+    const imported = this.#kept.known.filter(({ name, datasetId }) => datasetId !== null && !this.#pending.has(name));
+    return [...imported.map((known) => this.#imported(known)), ...this.#pending.values()].toReversed();
+  }
+
+  /** Sets the folder to watch, or null to stop. Its present files are ignored until they change. @throws AppError `FOLDER_UNREADABLE` */
+  async watch(folder: string | null): Promise<void> {
+    const known = folder === null ? [] : (await filesIn(folder)).map(({ name, stamp }) => ({ name, datasetId: null, stamp }));
+    // Choosing the same folder again must not make the watcher skip the files that have arrived meanwhile.
+    if (folder === this.#kept.folder) return;
+    this.#watching.abort(cancelled());
+    try {
+      await this.#polling.idle();
+      await this.#keep(({ quietSeconds }) => ({ ...off, folder, quietSeconds, known }));
+    } finally {
+      this.#watching = new AbortController();
+    }
+    this.#pending.clear();
+    this.#cameUnwatched.clear();
+    this.#error = null;
+    this.#hasPolled = true;
+  }
+
+  /** Sets how long a file must stay unchanged before it is imported. */
+  async setQuiet(quietSeconds: number): Promise<void> {
+    await this.#keep((kept) => ({ ...kept, quietSeconds }));
+  }
+
+  /** Records that the user has imported a file by hand, so the watcher skips that file until it changes. */
+  async note(path: string, datasetId: Hex): Promise<void> {
+    if (dirname(path) !== this.#kept.folder) return;
+    const name = basename(path);
+    const repeats = await adoptWatched(this.#ports.participant, this.#folderFile(dirname(path), name), datasetId);
+    await this.#know({ name, datasetId, ...(repeats === undefined ? {} : { repeats }) });
+  }
+
+  /** Cancels the import of a file. The import is retried only if the file changes. */
+  cancel(name: string): void {
+    if (this.#running?.name === name) this.#running.controller.abort(cancelled());
+  }
+
+  async close(): Promise<void> {
+    this.#closing.abort(cancelled());
+    await this.#polling.idle();
+    await this.#saving.idle();
+  }
+
+  /** Imports the new and changed files that have stopped changing, one at a time. */
+  poll(): Promise<void> {
+    return this.#polling(async () => {
+      const { folder } = this.#kept;
+      const signal = AbortSignal.any([this.#watching.signal, this.#closing.signal]);
+      if (folder === null || signal.aborted) return;
+      try {
+        await requireNoBacklog(this.#ports.participant.documents);
+        await this.#resume(folder);
+        if (!this.#kept.knowsLinks) await this.#skipIgnored(folder);
+        const ready = this.#filesReady(await this.#filesChanged(folder, signal));
+        this.#error = null;
+        for (const file of ready) if (!signal.aborted) await this.#take(folder, file, signal);
+      } catch (error) {
+        if (isAppError(error)) this.#error = error;
+        else if (!signal.aborted) this.#ports.onFault(error);
+      }
+    });
+  }
+
+  /** An update must not publish the archives and links that already lie in the folder. */
+  async #skipIgnored(folder: string): Promise<void> {
+    const names = new Set(this.#kept.known.map(({ name }) => name));
+    const ignored: Known[] = [];
+    for (const { name, stamp } of await filesIn(folder)) {
+      if (names.has(name)) continue;
+      const wasIgnored = (!this.#kept.knowsArchives && !isNamedAsData(name)) || (await lstat(join(folder, name))).isSymbolicLink();
+      if (wasIgnored) ignored.push({ name, datasetId: null, stamp });
+    }
+    await this.#keep((kept) => ({ ...kept, known: [...kept.known, ...ignored], knowsArchives: true, knowsLinks: true }));
+  }
+
+  async #resume(folder: string): Promise<void> {
+    const { begun } = this.#kept;
+    if (begun === null) return;
+    const { participant, publish } = this.#ports;
+    try {
+      const datasetId = await resumeWatched(participant, this.#folderFile(folder, begun.name), begun.atMs, publish);
+      if (datasetId !== undefined) await this.#know({ name: begun.name, datasetId });
+    } finally {
+      await this.#keep((kept) => ({ ...kept, begun: null }));
+    }
+  }
+
+  /** Returns the files that are new, or whose content is not the known one. */
+  async #filesChanged(folder: string, signal: AbortSignal): Promise<readonly Status[]> {
+    const entries = new Map(this.#kept.known.map((known) => [known.name, known]));
+    const updated = new Map<Known, Known>();
+    const changed: Status[] = [];
+    let datasets: readonly FileDataset[] | undefined;
+    for (const status of await filesIn(folder)) {
+      // Hashing a large folder takes long, so keep the hashes made so far.
+      if (signal.aborted) break;
+      const { name, stamp } = status;
+      const known = entries.get(name);
+      if (known?.stamp === stamp && known.sha256 !== undefined) continue;
+      // A file that keeps growing is hashed only once here. The import compares it again when it has stopped changing.
+      if (known === undefined || this.#pending.has(name)) {
+        changed.push(status);
+        continue;
+      }
+      datasets ??= await fileDatasets(this.#ports.participant);
+      const imported = datasets.find(({ datasetId, file }) => datasetId === known.datasetId && file.name === name)?.file.sha256;
+      const now = await contentOf(join(folder, name), signal);
+      const isUnchanged = (known.stamp ?? stamp) === stamp;
+      if (now === undefined && isUnchanged) continue;
+      const sha256 = known.sha256 ?? imported ?? (isUnchanged ? now : undefined);
+      if (sha256 !== undefined) updated.set(known, { ...known, sha256, ...(sha256 === now ? { stamp } : {}) });
+      if (now === undefined || sha256 !== now) changed.push(status);
+    }
+    if (updated.size > 0) await this.#keep((kept) => ({ ...kept, known: kept.known.map((known) => updated.get(known) ?? known) }));
+    signal.throwIfAborted();
+    return changed;
+  }
+
+  #filesReady(changed: readonly Status[]): readonly Pending[] {
+    const names = new Set(changed.map(({ name }) => name));
+    for (const name of this.#pending.keys()) if (!names.has(name) && this.#pending.delete(name)) this.#ports.onGone(name);
+    const nowMs = this.#ports.participant.clock.nowMs();
+    const ready: Pending[] = [];
+    for (const { name, bytes, modifiedMs, stamp } of changed) {
+      const before = this.#pending.get(name);
+      if (before?.stamp !== stamp) {
+        // A file that is still being copied may show an old modification time, and may therefore look complete.
+        // So import a file only after a second scan has found it unchanged.
+        const quietSinceMs = Math.min(nowMs, modifiedMs);
+        this.#set({ ...fresh, name, stamp, quietSinceMs, cameUnwatched: before?.cameUnwatched ?? !this.#hasPolled });
+      } else if (before.state !== 'failed' && bytes > 0 && nowMs - before.quietSinceMs >= this.#kept.quietSeconds * 1000)
+        ready.push(before);
+    }
+    this.#hasPolled = true;
+    return ready;
+  }
+
+  async #take(folder: string, file: Pending, stopped: AbortSignal): Promise<void> {
+    const { participant, publish } = this.#ports;
+    const { name } = file;
+    const triedWith = JSON.stringify(await importPresets(participant.documents));
+    if (file.triedWith === triedWith || !this.#pending.has(name)) return;
+    const controller = new AbortController();
+    const signal = AbortSignal.any([controller.signal, stopped]);
+    this.#running = { name, controller };
+    try {
+      const known = this.#kept.known.find((each) => each.name === name);
+      if (known?.sha256 !== undefined && known.sha256 === (await contentOf(join(folder, name), signal)))
+        return await this.#know({ ...known, stamp: file.stamp });
+      await this.#keep((kept) => ({ ...kept, begun: { name, atMs: participant.clock.nowMs() } }));
+      const importing: Pending = { ...file, state: 'importing', error: null };
+      this.#set(importing);
+      const onProgress = (done: number, total: number) =>
+        this.#set({ ...importing, progress: total === 0 ? null : Math.min(1, done / total) });
+      await this.#know({
+        name,
+        datasetId: await importWatched(participant, this.#folderFile(folder, name), publish, { signal, onProgress }),
+      });
+    } catch (error) {
+      // If `close` aborted the import, the import does not count as failed. It runs again at the next start.
+      if (this.#closing.signal.aborted) return;
+      await this.#keep((kept) => ({ ...kept, begun: null }));
+      this.#set({ ...file, triedWith, state: isAppError(error) && waitingCodes.includes(error.code) ? 'waiting' : 'failed', error });
+    } finally {
+      this.#running = undefined;
+    }
+  }
+
+  #folderFile(folder: string, name: string): FolderFile {
+    return { path: join(folder, name), names: new Set([name, ...this.#kept.known.map((known) => known.name)]) };
+  }
+
+  async #know(known: Known): Promise<void> {
+    const { name } = known;
+    await this.#keep((kept) => ({
+      ...kept,
+      known: [...kept.known.filter((each) => each.name !== name), known],
+      begun: kept.begun?.name === name ? null : kept.begun,
+    }));
+    if (this.#pending.get(name)?.cameUnwatched) this.#cameUnwatched.add(name);
+    else this.#cameUnwatched.delete(name);
+    this.#pending.delete(name);
+    if (known.datasetId === null) this.#ports.onGone(name);
+    else this.#ports.onChange(this.#imported(known));
+  }
+
+  #imported({ name, datasetId, repeats }: Known): WatchedFile {
+    return { ...fresh, name, state: 'imported', datasetId, repeats: repeats ?? null, cameUnwatched: this.#cameUnwatched.has(name) };
+  }
+
+  #set(file: Pending): void {
+    this.#pending.set(file.name, file);
+    this.#ports.onChange(file);
+  }
+
+  /** Saves changes one at a time. */
+  #keep(change: (kept: Kept) => Kept): Promise<void> {
+    return this.#saving(async () => {
+      const next = change(this.#kept);
+      await this.#ports.participant.documents.save(documentName, documentShape, next);
+      this.#kept = next;
+    });
+  }
+}
+
+const off: Kept = { version: 1, folder: null, quietSeconds: 60, known: [], knowsArchives: true, knowsLinks: true, begun: null };
+const fresh = { state: 'changing', datasetId: null, repeats: null, error: null, progress: null } as const;
+
+/** Returns a file's SHA-256, or undefined if `signal` aborts or the file cannot be read. A logger may have locked the file. */
+async function contentOf(path: string, signal: AbortSignal): Promise<Hex | undefined> {
+  try {
+    return (await hashesOfFile(path, [], signal)).sha256;
+  } catch (error) {
+    if (signal.aborted || isAppError(error, 'DATASET_SOURCE_UNREADABLE')) return undefined;
+    throw error;
+  }
+}
+
+/** @throws AppError `FOLDER_UNREADABLE` */
+async function filesIn(folder: string): Promise<readonly Status[]> {
+  const names = await dataNamesIn(folder).catch((cause: NodeJS.ErrnoException) => {
+    throw new AppError(
+      'FOLDER_UNREADABLE',
+      {
+        what: say`The folder ${folder} cannot be read (${cause.code ?? say`unknown reason`}).`,
+        consequence: 'New files in it are not imported.',
+        remedy: 'Check that it exists and that its disk is connected.',
+      },
+      { cause },
+    );
+  });
+  return (await filesNamed(folder, names)).map(({ name, stats: { size, mtimeMs, ctimeMs } }) => ({
+    name,
+    bytes: size,
+    modifiedMs: mtimeMs,
+    stamp: `${size} ${mtimeMs} ${ctimeMs}`,
+  }));
+}

@@ -1,0 +1,172 @@
+/**
+ * Turns the files of a watched folder into datasets. A record is permanent, so a file is recorded only if nothing needs a decision.
+ * A file waits for the owner if no preset fits, if the preset leaves a doubt, or if the file repeats rows of an earlier dataset.
+ */
+
+import { basename, parse } from 'node:path';
+import { withTable } from '../../../../adapters/datasets/table-folder.ts';
+import { hashesOfFile } from '../../../../adapters/import/file-hashes.ts';
+import { AppError } from '../../../../base/app-error.ts';
+import type { Hex } from '../../../../base/bytes.ts';
+import { say } from '../../../../base/sentence.ts';
+import { acceptedBy } from '../../../../dataset/import/doubts.ts';
+import { presetFor } from '../../../../dataset/import/preset.ts';
+import { repeatsRows } from '../../../../dataset/table/repeated-rows.ts';
+import { DATASET_NAME_LENGTH_MAX } from '../../../../sharing/dataset-record.ts';
+import type { TransferOptions } from '../../../../sharing/service-ports.ts';
+import type { LocalHome, TradingHome } from '../../home/ports.ts';
+import { removeDataset } from '../datasets/datasets.ts';
+import { importPresets } from '../datasets/import-presets.ts';
+import { lineageOf } from '../datasets/lineage.ts';
+import { overlapFinder } from '../datasets/overlaps.ts';
+import { type FileDataset, fileDatasets, noteSharedRows } from '../datasets/shared-rows.ts';
+import { importTable } from '../datasets/tables.ts';
+import { inheritTerms } from '../terms-of-use.ts';
+import { requireNoDeletedRows } from './deleted-rows.ts';
+
+/** The codes of the errors that make a file wait for the owner. */
+export const waitingCodes: readonly string[] = ['PRESET_MISSING', 'IMPORT_NEEDS_OWNER', 'IMPORT_REPEATS_ROWS', 'IMPORT_WAS_DELETED'];
+
+export interface FolderFile {
+  readonly path: string;
+  /** The names of this file and of all files that the folder is known to have had. */
+  readonly names: ReadonlySet<string>;
+}
+
+/**
+ * Imports a file with its preset, and calls `publish`. If a dataset already holds exactly this file, returns that dataset instead.
+ * @throws AppError with one of {@link waitingCodes}, or `DATASET_*`
+ */
+export async function importWatched(
+  participant: TradingHome,
+  file: FolderFile,
+  publish: (datasetId: Hex) => Promise<void>,
+  { signal, onProgress }: TransferOptions,
+): Promise<Hex> {
+  const { path } = file;
+  const { sha256, contained } = await containedIn(file, await fileDatasets(participant), signal);
+  const same = contained.find((dataset) => dataset.file.sha256 === sha256 && dataset.file.name === basename(path));
+  if (same !== undefined) return same.datasetId;
+  if (contained[0] !== undefined) throw repeats(contained[0]);
+  await requireNoDeletedRows(participant, file, await fileDatasets(participant), signal);
+  const preset = presetFor(await importPresets(participant.documents), await (await participant.tables).header(path, {}));
+  if (preset === undefined) throw noPreset(basename(path));
+  const choice = {
+    name: parse(path).name.slice(0, DATASET_NAME_LENGTH_MAX).toWellFormed(),
+    pseudonymIndex: 0,
+    answers: { ...preset.answers, defaultsToUtc: false },
+    accepted: acceptedBy(preset),
+    units: new Map(Object.entries(preset.units)),
+    ...(preset.columns === null ? {} : { columns: preset.columns }),
+  };
+  const watch = { ...(signal ? { signal } : {}), ...(onProgress ? { onTransfer: onProgress } : {}) };
+  const { datasetId } = await importTable(participant, path, choice, watch);
+  // An import reads its file several times. If the file grew meanwhile, the table may lack rows that the stored file has.
+  if ((await (await participant.tables).document(datasetId)).original?.sha256 !== sha256) {
+    await removeDataset(participant, datasetId);
+    throw changedMeanwhile();
+  }
+  await finish(participant, file, datasetId, publish);
+  return datasetId;
+}
+
+/** Finishes an import that began at `sinceMs` and was interrupted. Does nothing unless the import produced a dataset. */
+export async function resumeWatched(
+  participant: TradingHome,
+  file: FolderFile,
+  sinceMs: number,
+  publish: (datasetId: Hex) => Promise<void>,
+): Promise<Hex | undefined> {
+  const made = sameNamed(file, await fileDatasets(participant));
+  if (made === undefined || made.createdAtMs < sinceMs) return undefined;
+  if (made.state === 'imported') await finish(participant, file, made.datasetId, publish);
+  return made.datasetId;
+}
+
+/** Treats a dataset that the owner imported by hand as one of the folder. Returns the name of the dataset whose rows it repeats, if any. */
+export async function adoptWatched(participant: LocalHome, file: FolderFile, datasetId: Hex): Promise<string | undefined> {
+  const { made, others } = await among(participant, datasetId);
+  await inheritTerms(participant, datasetId, predecessorsOf(made, file, others));
+  const earlier = (await containedIn(file, others)).contained[0] ?? (await repeatedBy(participant, made, sameNamed(file, others)));
+  if (earlier === undefined) return undefined;
+  const related = (await overlapFinder(participant))(await lineageOf(participant, earlier.datasetId)).yes;
+  const shared = [earlier];
+  for (const other of others)
+    if (other !== earlier && related.includes(other.datasetId) && (await repeatedBy(participant, made, other))) shared.push(other);
+  await noteSharedRows(participant, made, shared);
+  return earlier.name;
+}
+
+async function finish(participant: TradingHome, file: FolderFile, datasetId: Hex, publish: (datasetId: Hex) => Promise<void>) {
+  const { made, others } = await among(participant, datasetId);
+  const earlier = await repeatedBy(participant, made, sameNamed(file, others));
+  if (earlier !== undefined) {
+    await removeDataset(participant, datasetId);
+    throw repeats(earlier);
+  }
+  await inheritTerms(participant, datasetId, predecessorsOf(made, file, others));
+  await publish(datasetId);
+}
+
+async function among(participant: LocalHome, datasetId: Hex): Promise<{ made: FileDataset; others: FileDataset[] }> {
+  const all = await fileDatasets(participant);
+  const made = all.find((dataset) => dataset.datasetId === datasetId) as FileDataset;
+  return { made, others: all.filter((dataset) => dataset !== made) };
+}
+
+function sameNamed({ path }: FolderFile, datasets: readonly FileDataset[]): FileDataset | undefined {
+  return datasets.find(({ file }) => file.name === basename(path));
+}
+
+/** Finds the folder's datasets whose whole file is the beginning of this file. Such a file has grown, or was renamed or copied. */
+async function containedIn({ path, names }: FolderFile, datasets: readonly FileDataset[], signal?: AbortSignal) {
+  const ofFolder = datasets.filter(({ file }) => names.has(file.name));
+  const sizes = ofFolder.map(({ file }) => file.size);
+  const { sha256, beginnings } = await hashesOfFile(path, sizes, signal);
+  return { sha256, contained: ofFolder.filter(({ file }) => beginnings.has(file.sha256)) };
+}
+
+/** Returns `earlier` if `made` repeats its rows. This also detects a workbook that has grown, and an export of the last few days. */
+async function repeatedBy(participant: LocalHome, made: FileDataset, earlier: FileDataset | undefined): Promise<FileDataset | undefined> {
+  if (earlier === undefined) return undefined;
+  const tables = await participant.tables;
+  const isRepeated = await withTable(tables.ownFiles(made.datasetId), (table) =>
+    withTable(tables.ownFiles(earlier.datasetId), (other) => repeatsRows(table, other)),
+  );
+  return isRepeated ? earlier : undefined;
+}
+
+/** Lists the datasets of the same file name, then the folder's datasets with a column in common, then all with the same columns. */
+function predecessorsOf(made: FileDataset, { path, names }: FolderFile, others: readonly FileDataset[]): Hex[] {
+  const { titles } = made;
+  const related = others.filter((other) => other.titles.some((title) => titles.includes(title)));
+  return [
+    ...related.filter(({ file }) => file.name === basename(path)),
+    ...related.filter(({ file }) => names.has(file.name)),
+    ...related.filter((other) => other.titles.join('\n') === titles.join('\n')),
+  ].map(({ datasetId }) => datasetId);
+}
+
+function noPreset(file: string): AppError {
+  return new AppError('PRESET_MISSING', {
+    what: say`There is no preset for the columns of ${file}.`,
+    consequence: 'The file is not imported yet.',
+    remedy: 'Import one such file by hand, and choose to keep the settings for files with the same columns.',
+  });
+}
+
+function repeats({ name }: FileDataset): AppError {
+  return new AppError('IMPORT_REPEATS_ROWS', {
+    what: say`This file has rows that the dataset "${name}" has too.`,
+    consequence: 'Its new rows, if any, are not imported yet.',
+    remedy: 'When the file is complete, import it by hand. In an exclusive sale, both datasets then count as one.',
+  });
+}
+
+function changedMeanwhile(): AppError {
+  return new AppError('DATASET_FILE_CHANGED', {
+    what: 'The file changed while it was being imported.',
+    consequence: 'Nothing was imported.',
+    remedy: 'The import starts again when the file has stopped changing.',
+  });
+}

@@ -1,0 +1,33 @@
+/** Formats a profile's history as CSV for a spreadsheet. */
+
+import { visibleJson, visibleText } from '../../../../base/visible-text.ts';
+import type { EventView } from '../../../../operations/history.ts';
+
+const columns = ['time', 'network', 'chain', 'block', 'contract', 'event', 'transaction', 'offer', 'requirement', 'dataset', 'fields'];
+
+/** Returns CSV (RFC 4180) with one row per entry. */
+export function activityCsv(network: { readonly name: string; readonly chainId: number }, activity: readonly EventView[]): string {
+  const rows = activity.map(({ atSeconds, blockNumber, contract, event, transactionHash, offerId, requestId, datasetId, fields }) => [
+    new Date(atSeconds * 1000).toISOString(),
+    network.name,
+    String(network.chainId),
+    String(blockNumber),
+    contract,
+    event,
+    transactionHash,
+    offerId ?? '',
+    requestId ?? '',
+    datasetId ?? '',
+    visibleJson(JSON.stringify(fields)),
+  ]);
+  return [columns, ...rows].map((row) => `${row.map(cellOf).join(',')}\r\n`).join('');
+}
+
+/**
+ * Escapes a cell, as plain text. Text that starts with `=`, `+`, `-` or `@` gets a leading apostrophe.
+ * Otherwise a spreadsheet would run the text as a formula, even if the text is in quotes.
+ */
+function cellOf(text: string): string {
+  const inert = visibleText(/^(?:[\t\r\n]|\s*[=+\-@])/.test(text) ? `'${text}` : text);
+  return /[",;\r\n]/.test(inert) ? `"${inert.replaceAll('"', '""')}"` : inert;
+}

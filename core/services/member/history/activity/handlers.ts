@@ -1,0 +1,156 @@
+/** Handles the operations on a member's history, from the index of the chain. */
+import { writeFileAtomically } from '../../../../adapters/system/atomic-file.ts';
+import { type Hex, utf8 } from '../../../../base/bytes.ts';
+import { isFree } from '../../../../base/coins.ts';
+import { once } from '../../../../base/once.ts';
+import { mapConcurrently } from '../../../../base/task-queue.ts';
+import type { ActivityKind, ActivityView, EventView } from '../../../../operations/history.ts';
+import type { OfferView } from '../../../../operations/offers.ts';
+import { matches } from '../../../../operations/page.ts';
+import { requestTexts } from '../../../../operations/requests.ts';
+import type { RequestOf, ResponseOf } from '../../../../operations/table.ts';
+import type { EventFilter, IndexedEvent } from '../../../../sharing/chain-index.ts';
+import { datasetDocument, datasetWorkSchema } from '../../../../sharing/dataset-record.ts';
+import { orderIn } from '../../../../sharing/listings/order.ts';
+import { depositOf } from '../../../../sharing/trade/market.ts';
+import { clipped } from '../../../data/column-view.ts';
+import { knownRequest } from '../../buying/requests/own-requests.ts';
+import { sourceOfCopy } from '../../data/datasets/copy-records.ts';
+import { deletionOf } from '../../data/datasets/deletion-records.ts';
+import { orStored } from '../../market/requests/published-requests.ts';
+import { ownAddresses } from '../../membership/delegates/records.ts';
+import type { Handlers, Member } from '../../work/member.ts';
+import { peopleHandlers, searchedNames } from '../people/handlers.ts';
+import { pricedOffer } from '../trades/own-trades.ts';
+import { coinMovement, movingEvents, stepName } from './coin-movements.ts';
+import { activityCsv } from './csv.ts';
+import { outboxList } from './outbox.ts';
+
+/** Every other event is of the kind `trade`. */
+const eventsOf: Readonly<Record<Exclude<ActivityKind, 'trade'>, readonly string[]>> = {
+  requirement: ['Published', 'Closed', 'RequirementPublished', 'RequirementFunded', 'RequirementClosed'],
+  offer: ['Offered', 'ReadingsProved', 'OfferMade', 'SegmentProved', 'OfferVerified', 'OfferExpired'],
+  data: ['DataRecorded'],
+  money: ['Withdrawn', 'Credited'],
+  identity: ['Enrolled', 'Revoked'],
+};
+
+type Trade = Pick<OfferView, 'side' | 'owner' | 'consumer' | 'price' | 'deposit' | 'words'>;
+
+async function filterOf({ participant }: Member, { kind, offerId, datasetId }: RequestOf<'activity.list'>): Promise<EventFilter> {
+  const subject = offerId === undefined ? (datasetId as Hex | undefined) : BigInt(offerId);
+  const about = subject === undefined ? await ownAddresses(participant) : [subject];
+  if (kind === undefined) return { about, except: [...eventsOf.money, ...eventsOf.identity] };
+  if (kind === 'trade') return { about, except: Object.values(eventsOf).flat() };
+  return { about, names: kind === 'money' ? ['Withdrawn', ...movingEvents] : eventsOf[kind] };
+}
+
+async function activityList(member: Member, asked: RequestOf<'activity.list'>): Promise<ResponseOf<'activity.list'>> {
+  const { search, kind, labels = {}, offset = 0, limit = Infinity } = asked;
+  const { participant } = member;
+  const filter = await filterOf(member, asked);
+  const older = once(async () => (await (await participant.version1)?.views.trades()) ?? []);
+  const viewOf = async (event: IndexedEvent) =>
+    activityView(member, eventView(event), event.contract === 'sharingMarket' ? await older() : []);
+  // The index cannot tell which events match a search, or which ones moved this member's coins.
+  if (!search && kind !== 'money') {
+    const { items, total } = await participant.index.events(filter, { offset, limit });
+    return { items: await mapConcurrently(items, 1, viewOf), total };
+  }
+  const names = await searchedNames(member);
+  const isAsked = ({ step, order, transactionHash, blockNumber, fields, words, datasetName, other, moved, isFree: free }: ActivityView) =>
+    (kind !== 'money' || moved !== null || step === 'Withdrawn') &&
+    matches(
+      search,
+      (free && labels[`${step}.free`]) || labels[order ? `${step}.${order}` : step],
+      ...[step, transactionHash, String(blockNumber), ...Object.values(fields), datasetName, ...requestTexts('', words)],
+      ...(other === null ? [] : [other.address, names.get(other.address as Hex) ?? labels[other.role]]),
+    );
+  const items: ActivityView[] = [];
+  let total = 0;
+  for await (const event of participant.index.eachEvent(filter)) {
+    const view = await viewOf(event);
+    if (!isAsked(view)) continue;
+    if (total >= offset && items.length < limit) items.push(view);
+    total++;
+  }
+  return { items, total };
+}
+
+function eventView({ event, contract, blockNumber, atSeconds, transactionHash, fields }: IndexedEvent): EventView {
+  const { offerId = null, requestId = null, datasetId = null } = fields;
+  const short = Object.fromEntries(Object.entries(fields).map(([name, value]) => [name, clipped(value, 400)]));
+  return { event, contract, blockNumber, atSeconds, transactionHash, fields: short, offerId, requestId, datasetId };
+}
+
+/** `older` holds the member's trades of version 1. */
+async function activityView(member: Member, event: EventView, older: readonly OfferView[]): Promise<ActivityView> {
+  const { offerId, requestId, datasetId, fields, contract } = event;
+  const kind = (Object.entries(eventsOf).find(([, names]) => names.includes(event.event))?.[0] ?? 'trade') as ActivityKind;
+  const view = { ...event, kind, step: stepName(event), words: null, datasetName: null, other: null, moved: null };
+  const isOlder = contract === 'sharingMarket';
+  if (offerId !== null) {
+    const trade = isOlder ? older.find((each) => each.offerId === offerId) : await tradeOf(member, offerId);
+    if (trade === undefined) return view;
+    const moved = coinMovement(event, trade);
+    const role = trade.side === 'owner' ? 'consumer' : 'owner';
+    return {
+      ...view,
+      ...(isFree(trade.price) && { isFree: true }),
+      words: trade.words,
+      other: { address: trade[role], role },
+      moved: moved ? { ...moved, wei: String(moved.wei) } : null,
+    };
+  }
+  if (requestId !== null) {
+    if (isOlder) return { ...view, words: older.find((each) => each.requestId === requestId)?.words ?? null };
+    const known = await knownRequest(member, requestId as Hex);
+    const order = known && orderIn(known.request.words);
+    return { ...view, words: known?.requirement ?? null, ...(order && { order: order.subscription ? 'subscription' : 'purchase' }) };
+  }
+  if (datasetId === null) return view;
+  const { documents } = member.participant;
+  const ownId = await sourceOfCopy(member.participant, datasetId as Hex);
+  const dataset = (await documents.load(datasetDocument(ownId), datasetWorkSchema)) ?? (await deletionOf(documents, ownId));
+  if (dataset !== undefined) return { ...view, datasetName: clipped(dataset.name, 200) };
+  return { ...view, other: fields.owner === undefined ? null : { address: fields.owner.toLowerCase(), role: 'owner' } };
+}
+
+async function tradeOf(member: Member, offerId: string): Promise<Trade | undefined> {
+  const offer = await pricedOffer(member.participant, BigInt(offerId));
+  const own = await ownAddresses(member.participant);
+  if (offer === null || !(own.includes(offer.owner) || own.includes(offer.buyer))) return undefined;
+  return {
+    side: own.includes(offer.owner) ? 'owner' : 'consumer',
+    owner: offer.owner,
+    consumer: offer.buyer,
+    price: String(offer.price),
+    deposit: String(depositOf(offer)),
+    words: await wordsOf(member, offer.requestId),
+  };
+}
+
+async function wordsOf(member: Member, requestId: string): Promise<ActivityView['words']> {
+  return (await knownRequest(member, requestId as Hex))?.requirement ?? null;
+}
+
+export function historyHandlers(member: Member): Handlers<'activity.' | 'person.' | 'outbox.'> {
+  const { participant } = member;
+  return {
+    ...peopleHandlers(member),
+    'activity.list': (asked) => orStored(participant, () => activityList(member, asked)),
+    'activity.offer': async ({ offerId }) => {
+      const offer = await participant.trade.offer(BigInt(offerId));
+      const events = offer && (await participant.trade.timeline(offer));
+      return events?.map(({ event, blockNumber, transactionHash }) => ({ event, blockNumber, transactionHash })) ?? null;
+    },
+    // An export never uses old data, because the file would not say so.
+    'activity.export': async ({ path }) => {
+      const { name, chain } = participant.network;
+      const { items } = await participant.index.events(await filterOf(member, {}));
+      await writeFileAtomically(path, utf8(activityCsv({ name, chainId: chain.chainId }, items.map(eventView))));
+      return { path };
+    },
+    'outbox.list': () => outboxList(member),
+  };
+}

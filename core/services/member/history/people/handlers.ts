@@ -1,0 +1,102 @@
+/** Handles the operations on the people that a member meets, and on the names that it gives them. */
+import type { Hex } from '../../../../base/bytes.ts';
+import type { PersonView } from '../../../../operations/history.ts';
+import { matches, pageOf } from '../../../../operations/page.ts';
+import type { RoleName } from '../../../../operations/shapes.ts';
+import { joinedName } from '../../home/member-authorities.ts';
+import type { LocalHome } from '../../home/ports.ts';
+import { orStored } from '../../market/requests/published-requests.ts';
+import { ownAddresses } from '../../membership/delegates/records.ts';
+import { roleNames } from '../../membership/identity/roles.ts';
+import { confirmedNames } from '../../membership/names/directory.ts';
+import { partnerNames, privateNames, rememberPartner, saveTypedName, unconfirmedNames } from '../../membership/names/private-names.ts';
+import { type Handlers, type Member, whileOnline } from '../../work/member.ts';
+import { usesCoins } from './uses-coins.ts';
+
+/** An address, the role in which it appeared, and the number of trades in that role. */
+type Meeting = readonly [address: string, role: RoleName | null, trades: number];
+
+/** Returns the text by which a search finds each person: all of its names. */
+export async function searchedNames({ participant }: Member): Promise<Map<string, string>> {
+  const names: Map<string, string> = await privateNames(participant);
+  const confirmed = (await confirmedNames(participant)).map(({ address, name }) => [address, name] as const);
+  for (const [address, name] of [...(await unconfirmedNames(participant)), ...confirmed])
+    names.set(address, `${names.get(address) ?? ''} ${name}`);
+  return names;
+}
+
+/** Returns the addresses with a private or an unconfirmed name, and a function that gives those names of any address. */
+async function knownNames(participant: LocalHome) {
+  const names = await privateNames(participant);
+  const unconfirmed = await unconfirmedNames(participant);
+  const namesOf = (address: Hex) => {
+    const unconfirmedName = unconfirmed.get(address);
+    return { address, name: names.get(address) ?? null, ...(unconfirmedName !== undefined && { unconfirmedName }) };
+  };
+  return { named: [...names.keys(), ...unconfirmed.keys()], namesOf };
+}
+
+async function everybody(member: Member, refresh: boolean): Promise<PersonView[]> {
+  const { participant } = member;
+  const { named, namesOf } = await knownNames(participant);
+  const own = await ownAddresses(participant);
+  const meetings: Meeting[] = [
+    ...participant.pseudonyms.flatMap(({ address }) => roleNames(participant.applied.roles).map((role): Meeting => [address, role, 0])),
+    ...named.map((address): Meeting => [address, null, 0]),
+    ...(await whileOnline(() => orStored(participant, () => meetingsOnChain(member)), [])),
+  ];
+  const confirmed = new Map((await confirmedNames(participant, { refresh })).map(({ address, name }) => [address, name]));
+  const people = [...Map.groupBy(meetings, ([address]) => address as Hex)].map(([address, met]) => ({
+    ...namesOf(address),
+    confirmedName: confirmed.get(address) ?? null,
+    mine: own.includes(address),
+    roles: [...new Set(met.flatMap(([, role]) => role ?? []))].sort(),
+    trades: met.reduce((sum, [, , trades]) => sum + trades, 0),
+  }));
+  return people.filter(({ address }) => BigInt(address) !== 0n);
+}
+
+async function meetingsOnChain(member: Member): Promise<Meeting[]> {
+  const { index, pseudonyms, trade } = member.participant;
+  const own = pseudonyms.map(({ address }) => address);
+  const older = (await (await member.participant.version1)?.views.trades()) ?? [];
+  const pairs = await index.read((tables) => tables.tradingPairs(own));
+  const olderPairs = older.map(({ owner, consumer }) => ({ owner, buyer: consumer, offers: 1 }));
+  return [
+    ...[...pairs, ...olderPairs].flatMap(({ owner, buyer, offers }): Meeting[] => [
+      [owner, 'owner', offers],
+      [buyer, 'consumer', offers],
+    ]),
+    ...(await index.requests({ openAt: await trade.timeSeconds() })).items.map(({ buyer }): Meeting => [buyer, 'consumer', 0]),
+  ];
+}
+
+export function peopleHandlers(member: Member): Handlers<'person.'> {
+  const { participant, changed } = member;
+  return {
+    'person.list': async ({ search, first, labels = {}, ...page }, { isCommand = false }) => {
+      const found = (await everybody(member, isCommand)).filter(({ name, unconfirmedName, confirmedName, address, roles }) =>
+        matches(search, name, unconfirmedName, confirmedName, address, ...roles.map((role) => labels[role] ?? role)),
+      );
+      const rank = ({ address, mine }: PersonView) => (address === first ? 0 : mine ? 2 : 1);
+      return pageOf(
+        found.sort((left, right) => rank(left) - rank(right) || right.trades - left.trades),
+        page,
+      );
+    },
+    'person.names': async () => {
+      const { named, namesOf } = await knownNames(participant);
+      const own = await ownAddresses(participant);
+      const addresses = new Set([...own, ...named]);
+      return [...addresses].map((address) => ({ ...namesOf(address), mine: own.includes(address) }));
+    },
+    'person.confirmed': (asked) => confirmedNames(participant, asked),
+    'person.name': async ({ address, name, ofShare }) => {
+      const save = ofShare ? rememberPartner : saveTypedName;
+      if (await save(participant, address as Hex, name)) changed('people');
+      return {};
+    },
+    'person.partners': async () => [...(await partnerNames(participant))].map(([address, name]) => ({ address, name })),
+    'person.me': async () => ({ appliedName: await joinedName(participant.documents), usesCoins: await usesCoins(participant) }),
+  };
+}

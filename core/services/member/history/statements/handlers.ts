@@ -1,0 +1,77 @@
+/** Handles the operations on the rates and on the member's own statements. A statement includes the trades of the member's delegates. */
+
+import type { OwnMonth } from '../../../../operations/statements.ts';
+import type { PaymentFilter } from '../../../../sharing/chain-index.ts';
+import type { Rates } from '../../../../sharing/rates.ts';
+import { type Entry, entriesOf, monthOf, spanOfMonth, sumsOf, type TradePayment } from '../../../../sharing/settlement.ts';
+import { networkIn } from '../../../network/renewal.ts';
+import { entryViews, statementNumberOf, tradingName } from '../../../network/statement-entries.ts';
+import { joinedName } from '../../home/member-authorities.ts';
+import type { ReadingHome } from '../../home/ports.ts';
+import { ownAddresses } from '../../membership/delegates/records.ts';
+import { confirmedNames } from '../../membership/names/directory.ts';
+import type { Handlers, Member } from '../../work/member.ts';
+import { totalWorth } from './total-worth.ts';
+
+export function statementHandlers({ participant }: Member): Handlers<'statement.'> {
+  const { index, network } = participant;
+  // A statement must not come from an old index or old rates. On an idle chain, the program looks for a new file only every ten minutes.
+  const fresh = async <Result>(work: (rates: Rates | undefined) => Promise<Result>) => {
+    const { rates } = (await participant.renewNetwork()) ? (await networkIn(participant.home)).network : network;
+    return index.reading(() => work(rates), { orOld: false });
+  };
+  return {
+    'statement.rates': () => network.rates ?? null,
+    'statement.worth': async (asked) => ({ money: await totalWorth(participant, asked) }),
+    'statement.list': () =>
+      fresh(async (rates) => {
+        const all = await ownEntries(participant, rates, (side) => index.dailyPayments(side));
+        const months = Map.groupBy(all, ({ payment }) => monthOf(payment.atSeconds * 1000));
+        return [...months].map(([month, entries]) => monthView(month, entries, rates, participant)).reverse();
+      }),
+    'statement.get': ({ month }) =>
+      fresh(async (rates) => {
+        const payments = async (side: PaymentFilter) => (await index.payments({ ...side, ...spanOfMonth(month) })).items.reverse();
+        const entries = await ownEntries(participant, rates, payments);
+        const views = await entryViews(index, entries);
+        const ownNames = await confirmedNames(participant, { addresses: entries.map(({ own }) => own) });
+        return {
+          ...monthView(month, entries, rates, participant),
+          network: network.name,
+          member: tradingName(entries, ownNames) ?? (await joinedName(participant.documents)),
+          number: statementNumberOf(month, rates?.currency ?? null, views),
+          entries: views,
+          confirmed: await confirmedNames(participant, { addresses: views.map(({ other }) => other) }),
+        };
+      }),
+  };
+}
+
+/** Returns the member's entries among `payments`, oldest first. */
+async function ownEntries<Payment extends TradePayment>(
+  participant: ReadingHome,
+  rates: Rates | undefined,
+  payments: (side: PaymentFilter) => Promise<Payment[]>,
+): Promise<Entry<Payment>[]> {
+  const own = await ownAddresses(participant);
+  const side = async (filter: 'from' | 'to', place: number) =>
+    (await payments({ [filter]: own })).flatMap((payment) => entriesOf(payment, rates)[place] ?? []);
+  const entries = [...(await side('from', 0)), ...(await side('to', 1))];
+  return entries.sort((one, other) => one.payment.atSeconds - other.payment.atSeconds);
+}
+
+function monthView(month: string, entries: readonly Entry[], rates: Rates | undefined, { clock, network }: ReadingHome): OwnMonth {
+  const { bought, sold, deposits, owed, money } = sumsOf(entries, rates);
+  return {
+    month,
+    isOver: month < monthOf(clock.nowMs()),
+    isSettled: network.chain.genesisHash !== null,
+    trades: entries.reduce((sum, { payment }) => sum + (payment.count ?? 1), 0),
+    currency: rates?.currency ?? null,
+    money,
+    bought: `${bought}`,
+    sold: `${sold}`,
+    deposits: `${deposits}`,
+    owed: `${owed}`,
+  };
+}

@@ -1,0 +1,44 @@
+/** Converts what a member has earned or spent to money. Each trade counts at the rate of its day, as in a statement. */
+import type { ChainIndex } from '../../../../adapters/chain/index/chain-index.ts';
+import type { Hex } from '../../../../base/bytes.ts';
+import type { RequestOf } from '../../../../operations/table.ts';
+import { orderIn } from '../../../../sharing/listings/order.ts';
+import { type PaidPrices, worthOfAll } from '../../../../sharing/rates.ts';
+import type { ReadingHome } from '../../home/ports.ts';
+import { ownAddresses } from '../../membership/delegates/records.ts';
+import { secondsOf } from '../trades/payments.ts';
+
+export async function totalWorth(
+  participant: ReadingHome,
+  { wei, side, period, of }: RequestOf<'statement.worth'>,
+): Promise<string | null> {
+  const { index, network } = participant;
+  if (network.rates === undefined) return null;
+  const direction = side === 'owner' ? 'to' : 'from';
+  const pricesOf = async (address: Hex) => {
+    if (of === undefined) return index.read((tables) => tables.dailyPrices(direction, address, period ? secondsOf(period) : undefined));
+    const all = await index.remembered(address, `ordered ${direction}`, () => orderedPrices(index, direction, address));
+    return all.get(of) ?? [];
+  };
+  const addresses = await ownAddresses(participant);
+  const prices = (await index.reading(() => Promise.all(addresses.map(pricesOf)))).flat();
+  const found = prices.reduce((sum, price) => sum + BigInt(price.count) * price.wei, 0n);
+  return found === BigInt(wei) ? worthOfAll(network.rates, prices) : null;
+}
+
+/** Groups the prices that an account has received by listing, or those that it has paid by subscription. */
+function orderedPrices(index: ChainIndex, direction: 'to' | 'from', address: Hex): Promise<Map<string, PaidPrices[]>> {
+  return index.read((tables) => {
+    const payments = tables.pricesByRequest(direction, address);
+    const grouped = new Map<string, PaidPrices[]>();
+    for (const [requestId, paid] of Map.groupBy(payments, (payment) => payment.requestId)) {
+      const order = orderIn(tables.request(requestId)?.words ?? '');
+      const id = direction === 'to' ? order?.listing : order?.subscription?.id;
+      if (id === undefined) continue;
+      const prices = grouped.get(id) ?? [];
+      prices.push(...paid);
+      grouped.set(id, prices);
+    }
+    return grouped;
+  });
+}

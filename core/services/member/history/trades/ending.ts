@@ -1,0 +1,87 @@
+/**
+ * Ends a trade: takes an offer back, or settles a trade that has timed out.
+ * Scripts rely on the exit status, so a step succeeds only if the trade ended in the way that the step asks for.
+ */
+
+import { AppError } from '../../../../base/app-error.ts';
+import { assert } from '../../../../base/assert.ts';
+import { type Sentence, say } from '../../../../base/sentence.ts';
+import { secondsMax } from '../../../../operations/shapes.ts';
+import type { SaleState, TradeOffer } from '../../../../sharing/trade/market.ts';
+import { stateSentences, turnOf } from '../../../../sharing/trade/turn.ts';
+import type { ReadingHome, TradingHome } from '../../home/ports.ts';
+import { saleNamed, takeBack } from '../../selling/offers/offers.ts';
+
+/** `done` lists the states in which a step succeeds. `early` is the state that the offer has until it times out. */
+const steps = {
+  revoke: { done: ['unsold'], early: null, failure: say`The offer was not taken back.` },
+  expire: { done: ['unsold'], early: 'open', failure: say`The offer did not expire.` },
+  claim: { done: ['paid'], early: 'sold', failure: say`The price was not paid to you.` },
+  refund: { done: ['at-fault', 'no-verdict'], early: 'sold', failure: say`Nothing was refunded.` },
+} satisfies Record<string, { done: SaleState[]; early: SaleState | null; failure: Sentence }>;
+export type EndingStep = keyof typeof steps;
+
+/**
+ * Does what is possible for the step, and returns the offer. A trade that has timed out is settled, even if the step wants another end.
+ * `resume` advances the workflow of the member's side.
+ */
+export async function endTrade(
+  participant: TradingHome,
+  step: EndingStep,
+  offerId: string,
+  resume: () => Promise<void>,
+): Promise<TradeOffer> {
+  const recorded = () => recordedOffer(participant, offerId);
+  if (step === 'refund') {
+    const before = await recorded();
+    // Fail now if no refund is possible. Otherwise `resume` would download the data of a running sale.
+    if (!turnOf('buyer', before, await participant.trade.timeSeconds()).actions.includes('settle')) requireDone(step, before);
+    await resume();
+    return recorded();
+  }
+  const work = await saleNamed(participant, offerId);
+  // After an offer has ended unsold, the owner may have made a new draft with the same id. `resume` would publish that draft.
+  if ((await recorded()).state !== 'unsold' || work.state === 'offered') await resume();
+  // The offer is taken back only once the home knows that it was sent. Otherwise the workflow would send it again.
+  if (step === 'revoke' && (await recorded()).state === 'open' && (await saleNamed(participant, offerId)).state === 'offered')
+    await takeBack(participant, offerId, resume);
+  return recorded();
+}
+
+/** @throws AppError `OFFER_TOO_EARLY`, `OFFER_WRONG_STATE` */
+export function requireDone(step: EndingStep, { state, dueAt }: Pick<TradeOffer, 'state' | 'dueAt'>): void {
+  const { done, early, failure } = steps[step];
+  if (done.some((each) => each === state)) return;
+  if (state === early)
+    throw new AppError('OFFER_TOO_EARLY', {
+      what: say`The trade does not time out until ${utcMinute(dueAt)}.`,
+      consequence: failure,
+      remedy: 'Repeat the step after that time.',
+    });
+  throw new AppError('OFFER_WRONG_STATE', {
+    what: stateSentences[state],
+    consequence: failure,
+    remedy: 'See the history and the next step with: vouchsafe activity OFFER.',
+  });
+}
+
+function utcMinute(seconds: bigint): string {
+  return `${new Date(Math.min(Number(seconds), secondsMax) * 1000).toISOString().slice(0, 16).replace('T', ' ')} UTC`;
+}
+
+/** Returns the number of the block in which an offer ended. */
+export async function endingBlock({ trade }: ReadingHome, offer: TradeOffer): Promise<number> {
+  const end = (await trade.timeline(offer)).findLast(({ event }) => event === 'Ended');
+  assert(end !== undefined, 'an ended offer must have an Ended event');
+  return end.blockNumber;
+}
+
+async function recordedOffer({ trade }: ReadingHome, offerId: string): Promise<TradeOffer> {
+  const offer = await trade.offer(BigInt(offerId));
+  if (offer !== null) return offer;
+  throw new AppError('OFFER_UNKNOWN', {
+    what: say`There is no offer ${offerId} on the chain.`,
+    consequence: 'Nothing was sent.',
+    remedy: 'List the offers and use the id that is shown.',
+  });
+}

@@ -1,0 +1,182 @@
+/** Builds the view of a trade. A brief view needs no lookup, so lists filter and sort those, and complete only one page. */
+
+import { hasReceived } from '../../../../adapters/datasets/received-files.ts';
+import { AppError } from '../../../../base/app-error.ts';
+import type { Hex } from '../../../../base/bytes.ts';
+import type { OfferView } from '../../../../operations/offers.ts';
+import type { RoleName } from '../../../../operations/shapes.ts';
+import { isEarlierMarket } from '../../../../sharing/authorities/split.ts';
+import { datasetDocument, datasetWorkSchema } from '../../../../sharing/dataset-record.ts';
+import { depositOf, marketOutcomes } from '../../../../sharing/trade/market.ts';
+import { saleDocument, saleWorkSchema } from '../../../../sharing/trade/offer-workflow.ts';
+import { type Turn, turnOf } from '../../../../sharing/trade/turn.ts';
+import { boughtNamed, type OfferSeen, offerSeen } from '../../buying/purchases/purchases.ts';
+import { storedOrigin } from '../../buying/received/origin.ts';
+import { knownRequest } from '../../buying/requests/own-requests.ts';
+import { sourceOfCopy } from '../../data/datasets/copy-records.ts';
+import { deletionOf } from '../../data/datasets/deletion-records.ts';
+import { delegatesIn } from '../../membership/delegates/records.ts';
+import { blockingErrorOf, type Member, secondsView, whileOnline } from '../../work/member.ts';
+import type { Caller } from '../../work/progress.ts';
+import { type OwnTrade, pricedOffer, sidesIn } from './own-trades.ts';
+
+export const nobody: Hex = `0x${'00'.repeat(20)}`;
+
+/** The view without the texts of the request, the dataset and the offer. `now` is the chain's time. */
+export function briefView({ participant, agenda }: Member, trade: OwnTrade, now: bigint, received: boolean): OfferView {
+  const { offerId, side, requestId, datasetId, offer, work } = trade;
+  const turn = offer && turnOf(side === 'owner' ? 'owner' : 'buyer', offer, now);
+  const price = offer?.price ?? 0n;
+  const outcome = work?.state === 'ended' ? work.outcome : null;
+  return {
+    offerId,
+    side,
+    requestId,
+    datasetId,
+    datasetName: null,
+    workState: work?.state ?? null,
+    chainState: offer?.state ?? 'none',
+    waitsFor: waitsFor(trade, turn),
+    ...(isInProgress(agenda, trade) && { isInProgress: true }),
+    dueAt: offer === null || turn?.silence == null ? null : secondsView(offer.dueAt),
+    owner: offer?.owner ?? nobody,
+    consumer: offer?.buyer ?? nobody,
+    price: String(price),
+    deposit: String(depositOf({ price })),
+    words: null,
+    answer: null,
+    outcome: marketOutcomes.find((state) => state === offer?.state) ?? outcome,
+    possibleSteps: turn?.actions.includes('take-back') ? ['revoke'] : [],
+    obstacle: null,
+    received,
+    ...(offer && {
+      sale: {
+        state: offer.state,
+        sides: sidesIn(participant, offer),
+        atSeconds: secondsView(offer.dueAt),
+        hasTimedOut: turn?.actions.includes('settle') === true,
+        isEarlierMarket: isEarlierMarket(participant.network, offer.market),
+      },
+    }),
+    ...(work && {
+      record: {
+        outcome,
+        reason: work.state === 'refused' ? work.reason : null,
+        received: work.state === 'received' || ('received' in work && work.received),
+      },
+    }),
+  };
+}
+
+/** A job also runs briefly to look at the chain. That does not count, because no event tells the windows of its end. */
+function isInProgress(agenda: Member['agenda'], { side, offerId, offer, work }: OwnTrade): boolean {
+  if (work?.state === 'ended') return false;
+  const job = agenda.view({ kind: side === 'owner' ? 'offer' : 'purchase', id: offerId });
+  if (job === undefined || !(job.attended || job.state === 'running')) return false;
+  if (side === 'owner') return offer === null && work?.state !== 'offered';
+  return job.attended && (offer?.state === 'open' || offer?.state === 'sold');
+}
+
+function waitsFor({ side, work }: OwnTrade, turn: Turn | null): OfferView['waitsFor'] {
+  if (turn === null) return work?.state === 'ended' ? 'nobody' : 'me';
+  if (work?.state === 'refused' && turn.waitsFor !== 'nobody') return 'pkg';
+  const party = ({ owner: 'owner', buyer: 'consumer', judge: 'pkg', nobody: 'nobody' } as const)[turn.waitsFor];
+  return party === side ? 'me' : party;
+}
+
+/** Adds the dataset's name and the request's conditions to a brief view. */
+export async function listedView(member: Member, view: OfferView): Promise<OfferView> {
+  const { offerId, side, requestId, datasetId } = view;
+  const ownId = await sourceOfCopy(member.participant, datasetId as Hex);
+  const dataset = await member.participant.documents.load(datasetDocument(ownId), datasetWorkSchema);
+  const known = await whileOnline(() => knownRequest(member, requestId as Hex), undefined);
+  const price = known?.request.price ?? BigInt(view.price);
+  // The chain lacks a draft, and a purchase that a restore has lost.
+  const owned = view.owner === nobody ? (dataset ?? (await storedOrigin(member.participant, offerId))) : view;
+  const { sale } = view;
+  // The market records no reason. But up to the request's deadline, only the owner can end an open offer.
+  const isTakenBack = sale?.state === 'unsold' && known !== undefined && BigInt(sale.atSeconds) <= known.request.deadline;
+  return {
+    ...view,
+    ...(isTakenBack && { sale: { ...sale, isTakenBack } }),
+    datasetName: (dataset ?? (await deletionOf(member.participant.documents, ownId)))?.name ?? null,
+    owner: owned?.owner ?? nobody,
+    consumer: known?.request.buyer ?? view.consumer,
+    price: String(price),
+    deposit: String(depositOf({ price })),
+    words: known?.requirement ?? null,
+    ...(known && { checkOnDelivery: !known.request.everyReading }),
+    obstacle: blockingErrorOf(member, { kind: side === 'owner' ? 'offer' : 'purchase', id: offerId }),
+  };
+}
+
+export function isReceived({ participant }: Member, offerId: string): boolean {
+  return hasReceived(participant, offerId);
+}
+
+export interface Sought {
+  /** The side to show. By default it is the owner's side, if the member has both. */
+  readonly side?: RoleName | undefined;
+  /** Also finds a trade between other members. */
+  readonly everybody?: boolean | undefined;
+}
+
+/** Returns the whole view of one trade, and the offer's description. If the chain is unreachable, a window gets what the home knows. */
+export async function findTrade(
+  member: Member,
+  offerId: string,
+  { side: asked, everybody = false }: Sought,
+  { isCommand = false }: Pick<Caller, 'isCommand'>,
+): Promise<{ readonly view: OfferView; readonly seen: OfferSeen | null } | undefined> {
+  const { participant } = member;
+  const read = async () => {
+    const offer = await pricedOffer(participant, BigInt(offerId));
+    if (offer === null) return null;
+    const known = await knownRequest(member, offer.requestId);
+    const seen = known === undefined ? null : await offerSeen(participant, offer, known.requirement);
+    return { offer, seen, now: await participant.trade.timeSeconds() };
+  };
+  const { offer = null, seen = null, now = 0n } = (await (isCommand ? read() : whileOnline(read, null))) ?? {};
+  const works = {
+    owner: await participant.documents.load(saleDocument(offerId), saleWorkSchema),
+    consumer: await boughtNamed(participant, offerId),
+  };
+  const sides = [...(['owner', 'consumer'] as const).filter((side) => works[side]), ...(offer ? sidesIn(participant, offer) : [])];
+  const delegates = sides.length > 0 ? [] : (await delegatesIn(participant.documents)).map(({ address }) => address);
+  const delegated = (['owner', 'consumer'] as const).filter(
+    (side) => offer && delegates.includes(side === 'owner' ? offer.owner : offer.buyer),
+  );
+  sides.push(...delegated);
+  const side = sides.find((each) => each === asked) ?? sides[0] ?? (everybody ? 'consumer' : undefined);
+  const subject = side && (works[side] ?? offer);
+  if (!side || !subject) return undefined;
+  const trade = { offerId, side, requestId: subject.requestId, datasetId: subject.datasetId, offer, work: works[side] };
+  const view = await listedView(member, briefView(member, trade, now, isReceived(member, offerId)));
+  // Only a delegate acts in its trades. Its member looks on.
+  const watching = delegated.length > 0 && { possibleSteps: [], waitsFor: view.waitsFor === 'me' ? side : view.waitsFor };
+  return { view: { ...view, ...watching, answer: columnsView(seen) }, seen };
+}
+
+export function columnsView(seen: OfferSeen | null): OfferView['answer'] {
+  return seen?.answer?.columns.map(({ position: _, ...column }) => column) ?? null;
+}
+
+/** @throws AppError `OFFER_UNKNOWN` */
+export async function offerGet(member: Member, offerId: string, sought: Sought, caller: Pick<Caller, 'isCommand'>): Promise<OfferView> {
+  const found = await findTrade(member, offerId, sought, caller);
+  if (found === undefined) throw unknownOffer(offerId);
+  return found.view;
+}
+
+export function unknownOffer(offerId: string): AppError {
+  return new AppError(
+    'OFFER_UNKNOWN',
+    {
+      what: 'This offer is not known here.',
+      consequence: 'Nothing was changed.',
+      remedy:
+        'If you followed a link, check that this profile is in the network that the link belongs to, and that the network is reachable.',
+    },
+    { data: { offerId } },
+  );
+}

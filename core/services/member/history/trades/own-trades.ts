@@ -1,0 +1,189 @@
+/**
+ * Joins the member's offers on the chain with its records of sales and purchases.
+ * The result stays in memory. Only offers that a new block names are read again, so finished trades cost no lookup.
+ * Archived deliveries are read only on demand.
+ */
+
+import { setImmediate as breathe } from 'node:timers/promises';
+import type { IndexTables } from '../../../../adapters/chain/index/index-tables.ts';
+import { type Archive, archiveOf } from '../../../../adapters/home/archive.ts';
+import type { Hex } from '../../../../base/bytes.ts';
+import { createQueue } from '../../../../base/task-queue.ts';
+import type { RoleName } from '../../../../operations/shapes.ts';
+import type { IndexedOffer } from '../../../../sharing/chain-index.ts';
+import { saleStates, type TradeOffer } from '../../../../sharing/trade/market.ts';
+import type { SaleWork } from '../../../../sharing/trade/offer-workflow.ts';
+import { type BoughtWork, boughtDocument, boughtWorkSchema } from '../../../../sharing/trade/purchase-workflow.ts';
+import { splitOffers } from '../../buying/purchases/archived-offers.ts';
+import { unarchivedPurchases } from '../../buying/purchases/purchases.ts';
+import type { LocalHome, ReadingHome } from '../../home/ports.ts';
+import { sales } from '../../selling/offers/offers.ts';
+import { largeSellers } from './large-sellers.ts';
+
+export interface PricedOffer extends TradeOffer {
+  readonly price: bigint;
+}
+
+/** One side of a trade. A member who buys its own offer has two of them. */
+export interface OwnTrade {
+  readonly offerId: string;
+  readonly side: RoleName;
+  readonly requestId: Hex;
+  readonly datasetId: Hex;
+  /** Null if the offer is not on the chain, or if the chain was not read. */
+  readonly offer: PricedOffer | null;
+  readonly work: SaleWork | BoughtWork | undefined;
+}
+
+export async function pricedOffer({ trade }: ReadingHome, offerId: bigint): Promise<PricedOffer | null> {
+  const offer = await trade.offer(offerId);
+  const request = offer && (await trade.request(offer.requestId));
+  return offer && request && { ...offer, price: request.price };
+}
+
+/** Returns the member's roles in an offer. */
+export function sidesIn({ pseudonyms }: LocalHome, { owner, buyer }: TradeOffer): RoleName[] {
+  const has = (party: Hex) => pseudonyms.some(({ address }) => address === party);
+  return [...(has(owner) ? ['owner' as const] : []), ...(has(buyer) ? ['consumer' as const] : [])];
+}
+
+/** After this many changes the book starts again, so a program that runs for months does not collect its finished trades. */
+const CHANGES_MAX = 10_000;
+
+class TradeBook {
+  readonly #participant: ReadingHome;
+  readonly #mutex = createQueue();
+  /** The offers of the first `#pseudonyms` pseudonyms. A change replaces the map. */
+  #offers: ReadonlyMap<string, PricedOffer> = new Map();
+  #pseudonyms = 0;
+  #archiveRevision = 0;
+  #changes = 0;
+  readonly #changed = new Set<bigint>();
+  #joined: { readonly from: readonly unknown[]; readonly trades: readonly OwnTrade[] } | undefined;
+
+  constructor(participant: ReadingHome) {
+    this.#participant = participant;
+    participant.index.onChange(({ everything, accounts, offers }) => {
+      if (everything) this.#pseudonyms = 0;
+      if (!participant.pseudonyms.some(({ address }) => accounts.has(address))) return;
+      for (const offerId of offers) this.#changed.add(offerId);
+      this.#changes += offers.size;
+      if (this.#changes < CHANGES_MAX) return;
+      this.#changes = 0;
+      this.#pseudonyms = 0;
+      this.#changed.clear();
+    });
+  }
+
+  async trades(readsChain: boolean): Promise<readonly OwnTrade[]> {
+    // This read makes the index catch up, which reports the changed offers.
+    if (readsChain) await this.#participant.trade.blockSeconds();
+    const offers = readsChain ? await this.#mutex(() => this.#readOffers()) : undefined;
+    const sold = await sales(this.#participant);
+    const bought = await unarchivedPurchases(this.#participant);
+    const archive = archiveOf(this.#participant.home);
+    const from = [offers, sold, bought, archive.revision];
+    if (this.#joined === undefined || this.#joined.from.some((part, place) => part !== from[place])) {
+      // The record of a reopened delivery may be only in the archive.
+      const reopened = await this.#participant.records(archive.reopenedOffers().map(boughtDocument), boughtWorkSchema);
+      const purchases = this.#join('consumer', [...bought, ...reopened], offers).filter(({ offerId }) => !archive.has(offerId));
+      const trades = [...this.#join('owner', sold, offers), ...purchases];
+      this.#joined = { from, trades };
+    }
+    return this.#joined.trades;
+  }
+
+  async #readOffers(): Promise<ReadonlyMap<string, PricedOffer>> {
+    const { pseudonyms, index } = this.#participant;
+    const archive = archiveOf(this.#participant.home);
+    if (this.#archiveRevision !== archive.revision) this.#followArchive(archive);
+    const isWhole = this.#pseudonyms === pseudonyms.length;
+    const changed = [...this.#changed];
+    if (isWhole && changed.length === 0) return this.#offers;
+    // Reset first, because a block can arrive during the reads below.
+    this.#changed.clear();
+    this.#pseudonyms = pseudonyms.length;
+    try {
+      const offers = new Map(isWhole ? this.#offers : []);
+      if (isWhole)
+        for (const offerId of changed) {
+          const offer = await pricedOffer(this.#participant, offerId);
+          if (offer !== null && sidesIn(this.#participant, offer).length > 0) offers.set(String(offerId), offer);
+        }
+      else {
+        const sold = await sales(this.#participant);
+        for (const { words: _, ...offer } of await index.read((tables) => offersOf(this.#participant, tables, sold)))
+          offers.set(String(offer.offerId), offer);
+      }
+      this.#offers = offers;
+      return offers;
+    } catch (error) {
+      this.#pseudonyms = 0;
+      throw error;
+    }
+  }
+
+  #followArchive(archive: Archive): void {
+    const isOwnSale = (offer: PricedOffer) => sidesIn(this.#participant, offer).includes('owner');
+    this.#offers = new Map([...this.#offers].filter(([offerId, offer]) => isOwnSale(offer) || !archive.has(offerId)));
+    for (const offerId of archive.reopenedOffers()) this.#changed.add(BigInt(offerId));
+    this.#archiveRevision = archive.revision;
+  }
+
+  #join(side: RoleName, works: readonly (SaleWork | BoughtWork)[], offers: ReadonlyMap<string, PricedOffer> = new Map()): OwnTrade[] {
+    const trades = new Map<string, OwnTrade>();
+    for (const work of works) {
+      const { offerId, requestId, datasetId } = work;
+      trades.set(offerId, { offerId, side, requestId, datasetId, offer: offers.get(offerId) ?? null, work });
+    }
+    for (const [offerId, offer] of offers)
+      if (!trades.has(offerId) && sidesIn(this.#participant, offer).includes(side))
+        trades.set(offerId, { offerId, side, requestId: offer.requestId, datasetId: offer.datasetId, offer, work: undefined });
+    return [...trades.values()];
+  }
+}
+
+/** Includes a paid sale of a large seller only if the home has its record. */
+function offersOf(participant: LocalHome, tables: IndexTables, sold: readonly SaleWork[]): IndexedOffer[] {
+  const archive = archiveOf(participant.home);
+  const parties = participant.pseudonyms.map(({ address }) => address);
+  const large = largeSellers(participant, tables);
+  if (!archive.exists && large.length === 0) return tables.offers({ parties }).items;
+  return [
+    ...tables.offers({ owners: parties.filter((address) => !large.includes(address)) }).items,
+    ...tables.offers({ owners: large, states: saleStates.filter((state) => state !== 'paid') }).items,
+    ...sold.flatMap(({ offerId }) => tables.offer(BigInt(offerId)) ?? []),
+    ...tables.requests({ buyers: parties }).items.flatMap(({ requestId }) => splitOffers(tables, archive, requestId).offers),
+  ];
+}
+
+/** An unreadable record is reported, and does not fail a list. @throws AppError `CHAIN_UNREACHABLE` if `readsChain` is set */
+export async function archivedTrades(
+  participant: ReadingHome,
+  deliveries: readonly { readonly offerId: string }[],
+  readsChain: boolean,
+): Promise<OwnTrade[]> {
+  const trades: OwnTrade[] = [];
+  for (const [place, { offerId }] of deliveries.entries()) {
+    if (place % 1000 === 999) await breathe();
+    const [work] = await participant.records([boughtDocument(offerId)], boughtWorkSchema);
+    const offer = readsChain ? await pricedOffer(participant, BigInt(offerId)) : null;
+    const subject = work ?? offer;
+    if (subject !== null)
+      trades.push({ offerId, side: 'consumer', requestId: subject.requestId, datasetId: subject.datasetId, offer, work });
+  }
+  return trades;
+}
+
+const books = new WeakMap<LocalHome, TradeBook>();
+
+/**
+ * Lists the member's trades, apart from {@link archivedTrades}: first those with a record in the home, in the order of their ids.
+ * It may lack paid sales of {@link largeSellers}.
+ * Returns the same array until a trade changes. @throws AppError `CHAIN_UNREACHABLE` if `readsChain` is set
+ */
+export function ownTrades(participant: ReadingHome, readsChain = true): Promise<readonly OwnTrade[]> {
+  const book = books.get(participant) ?? new TradeBook(participant);
+  books.set(participant, book);
+  return book.trades(readsChain && participant.network.markets.length > 0);
+}

@@ -1,0 +1,181 @@
+/** Lists and sums the member's paid trades. The parameter `older` takes the payments from an earlier market. */
+
+import type { PriceTotal } from '../../../../adapters/chain/index/index-tables.ts';
+import { archiveOf } from '../../../../adapters/home/archive.ts';
+import type { Hex } from '../../../../base/bytes.ts';
+import { monthOf } from '../../../../operations/offer-states.ts';
+import type { PaymentView } from '../../../../operations/offers.ts';
+import { pageOf } from '../../../../operations/page.ts';
+import type { RoleName } from '../../../../operations/shapes.ts';
+import type { RequestOf, ResponseOf } from '../../../../operations/table.ts';
+import { delegatesIn } from '../../membership/delegates/records.ts';
+import type { Member } from '../../work/member.ts';
+import { largeSellers } from './large-sellers.ts';
+import {
+  completeViews,
+  type Listed,
+  leadingArchived,
+  listedOffer,
+  olderListed,
+  searched,
+  sortedTrades,
+  stillUnarchived,
+  sumOf,
+} from './offer-list.ts';
+import { ownTrades } from './own-trades.ts';
+
+interface Payment extends Listed {
+  readonly atSeconds: number;
+  readonly month: string;
+}
+
+const paidAt = (entry: Listed, atSeconds: number): Payment => ({ ...entry, atSeconds, month: monthOf(atSeconds) });
+const paidAmong = new WeakMap<readonly Listed[], readonly Payment[]>();
+
+const paymentsIn = (entries: readonly Listed[]) =>
+  entries.flatMap((entry) => (entry.view.sale?.state === 'paid' ? paidAt(entry, entry.view.sale.atSeconds) : []));
+
+/** An account with many trades on one side. The index sums and pages them. */
+interface IndexedSide {
+  readonly address: Hex;
+  readonly side: RoleName;
+}
+
+/**
+ * Lists the unarchived payments of all but the `indexed` accounts, which are the delegates and the large sellers.
+ * The home's records alone could omit a payment. @throws AppError `CHAIN_UNREACHABLE`
+ */
+async function payments(
+  member: Member,
+  side: RoleName | undefined,
+  older: readonly PaymentView[],
+): Promise<{ paid: Payment[]; indexed: IndexedSide[] }> {
+  const { participant } = member;
+  const { ended } = sortedTrades(member, await ownTrades(participant));
+  const own = paidAmong.get(ended) ?? paymentsIn(ended);
+  paidAmong.set(ended, own);
+  const large = await participant.index.read((tables) => largeSellers(participant, tables));
+  const delegates = (await delegatesIn(participant.documents)).map(({ address }) => address);
+  const accounts = { owner: [...large, ...delegates], consumer: delegates };
+  const sides = side === undefined ? (['owner', 'consumer'] as const) : [side];
+  const kept = own.filter(({ view }) => view.side !== 'owner' || !large.includes(view.owner as Hex));
+  return {
+    paid: [...kept, ...older.map(({ offer, atSeconds }) => paidAt(olderListed(offer), atSeconds))],
+    indexed: sides.flatMap((each) => accounts[each].map((address) => ({ address, side: each }))),
+  };
+}
+
+const directions = { owner: 'to', consumer: 'from' } as const;
+
+/** Returns these accounts' payments that can be on the asked page or before it. `older` sums their other ones. */
+async function indexedPayments(
+  member: Member,
+  accounts: readonly IndexedSide[],
+  asked: RequestOf<'offer.payments'>,
+): Promise<{ newest: Payment[]; older: PriceTotal }> {
+  const { offset = 0, limit = Infinity, period } = asked;
+  const within = period ? secondsOf(period) : undefined;
+  const newest: Payment[] = [];
+  const all = { count: 0, wei: 0n };
+  for (const { address, side } of accounts) {
+    const { offers, total } = await member.participant.index.read((tables) => ({
+      offers: tables.newestPaid(directions[side], address, offset + limit, within),
+      total: tables.prices(directions[side], address, within),
+    }));
+    all.count += total.count;
+    all.wei += total.wei;
+    for (const offer of offers) newest.push(paidAt(listedOffer(member, side, offer), Number(offer.dueAt)));
+  }
+  return { newest, older: { count: all.count - newest.length, wei: all.wei - BigInt(sumOf(newest)) } };
+}
+
+async function indexedMonths(member: Member, accounts: readonly IndexedSide[]): Promise<{ month: string; price: bigint; count: number }[]> {
+  if (accounts.length === 0) return [];
+  return member.participant.index.read((tables) => {
+    const months = [];
+    for (const { address, side } of accounts) {
+      let [newest] = tables.newestPaid(directions[side], address, 1);
+      while (newest !== undefined) {
+        const month = monthOf(Number(newest.dueAt));
+        const within = secondsOf(month);
+        const { count, wei } = tables.prices(directions[side], address, within);
+        months.push({ month, price: wei, count });
+        [newest] = tables.newestPaid(directions[side], address, 1, [0, within[0]]);
+      }
+    }
+    return months;
+  });
+}
+
+export async function listPayments(
+  member: Member,
+  asked: RequestOf<'offer.payments'>,
+  older: readonly PaymentView[] = [],
+): Promise<ResponseOf<'offer.payments'>> {
+  const { side, period = '', limit } = asked;
+  const read = async () => {
+    const own = await payments(member, side, older);
+    return { paid: own.paid, indexed: await indexedPayments(member, own.indexed, asked) };
+  };
+  // A statement must not come from an old index.
+  const { paid, indexed } = await (limit === undefined ? member.participant.index.reading(read, { orOld: false }) : read());
+  const filter = side === 'owner' ? null : { within: period ? secondsOf(period) : undefined };
+  const unarchived = stillUnarchived(member, paid);
+  const { entries, rest } = await leadingArchived(member, filter, asked, { isCommand: true });
+  const all = [...unarchived, ...indexed.newest, ...paymentsIn(entries)]
+    .filter(({ view, month }) => view.side === (side ?? view.side) && month.startsWith(period))
+    .sort((left, right) => right.atSeconds - left.atSeconds);
+  const total = all.length + rest.count + indexed.older.count;
+  const wei = BigInt(sumOf(all)) + rest.wei + indexed.older.wei;
+  const { items } = pageOf(all, asked);
+  const offers = await completeViews(member, items);
+  return { items: offers.map((offer, place) => ({ offer, atSeconds: (items[place] as Payment).atSeconds })), total, wei: String(wei) };
+}
+
+/** Returns the start and the end of a year or month in the local time zone. */
+export function secondsOf(period: string): [number, number] {
+  const [year = 0, month] = period.split('-').map(Number);
+  return [new Date(year, (month ?? 1) - 1).getTime() / 1000, new Date(year, month ?? 12).getTime() / 1000];
+}
+
+function* archivedMonths({ participant }: Member): Generator<{ month: string; price: bigint; count: number }> {
+  const archive = archiveOf(participant.home);
+  let [newest] = archive.newest({}, 1);
+  while (newest !== undefined) {
+    const month = monthOf(newest.seconds);
+    const within = secondsOf(month);
+    const { count, wei } = archive.total({ within });
+    yield { month, price: wei, count };
+    [newest] = archive.newest({ within: [0, within[0]] }, 1);
+  }
+}
+
+export async function listEarnings(
+  member: Member,
+  { side, search }: RequestOf<'offer.earnings'>,
+  older: readonly PaymentView[] = [],
+): Promise<ResponseOf<'offer.earnings'>> {
+  const { paid: own, indexed } = await payments(member, side, older);
+  // Only a search needs each payment.
+  const all = own.concat(search ? (await indexedPayments(member, indexed, {})).newest : []).filter(({ view }) => view.side === side);
+  const { entries } = await leadingArchived(member, search && side === 'consumer' ? {} : null, {}, { isCommand: true });
+  const found = search ? new Set((await searched(member, [...all, ...paymentsIn(entries)], search)).map(({ month }) => month)) : undefined;
+  const sums = stillUnarchived(member, all).map(({ month, price }) => ({ month, price, count: 1 }));
+  if (side === 'consumer') sums.push(...archivedMonths(member));
+  if (!search) sums.push(...(await indexedMonths(member, indexed)));
+  const months = [...Map.groupBy(sums, ({ month }) => month)]
+    .map(([period, paid]) => ({
+      period,
+      count: paid.reduce((sum, { count }) => sum + count, 0),
+      price: BigInt(sumOf(paid)),
+      isFound: found?.has(period) ?? true,
+    }))
+    .sort((left, right) => right.period.localeCompare(left.period));
+  return [...Map.groupBy(months, ({ period }) => period.slice(0, 4))]
+    .flatMap(([period, parts]) => {
+      const count = parts.reduce((sum, month) => sum + month.count, 0);
+      const year = { period, count, price: BigInt(sumOf(parts)), isFound: parts.some(({ isFound }) => isFound) };
+      return parts.length > 1 ? [...parts, year] : parts;
+    })
+    .map(({ price, ...sums }) => ({ ...sums, wei: String(price) }));
+}

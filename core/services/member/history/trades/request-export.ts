@@ -1,0 +1,135 @@
+/** Saves all purchases of a request as one table, and says which purchases it leaves out. */
+
+import { AppError } from '../../../../base/app-error.ts';
+import type { Hex } from '../../../../base/bytes.ts';
+import { type LocalizedText, listed, type Sentence, say } from '../../../../base/sentence.ts';
+import { visibleLine } from '../../../../base/visible-text.ts';
+import type { OfferView } from '../../../../operations/offers.ts';
+import type { leftOutReasons } from '../../../../operations/purchases.ts';
+import type { RequestOf, ResponseOf } from '../../../../operations/table.ts';
+import { transferOf } from '../../../../sharing/watch.ts';
+import { type JoinedPurchase, writeJoinedNote } from '../../buying/received/joined-note.ts';
+import { originOf, provedPositions } from '../../buying/received/origin.ts';
+import { requestNamed } from '../../market/requests/published-requests.ts';
+import { privateNames } from '../../membership/names/private-names.ts';
+import type { Member } from '../../work/member.ts';
+import { type Caller, watchFor } from '../../work/progress.ts';
+import { listedTrades } from './offer-list.ts';
+
+type Reason = (typeof leftOutReasons)[number];
+
+const leftOutText: Record<Reason, (offerId: string) => Sentence> = {
+  refunded: (offerId) => say`Offer ${offerId} is left out, because its price was refunded.`,
+  disputed: (offerId) => say`Offer ${offerId} is left out, because its data failed the check on this computer.`,
+  'not-received': (offerId) => say`Offer ${offerId} is left out, because its data has not been received yet.`,
+  deleted: (offerId) => say`Offer ${offerId} is left out, because its data is no longer on this computer.`,
+  'columns-unknown': (offerId) =>
+    say`Offer ${offerId} is left out, because it does not say which columns answer your request. Save it alone.`,
+};
+/** The most purchases that an error names. */
+const NAMED_MAX = 3;
+
+/** Works offline. @throws AppError `PURCHASE_NOT_RECEIVED`, `EXPORT_NOT_POSSIBLE`, `FILE_*` */
+export async function exportPurchases(
+  member: Member,
+  { requestId, path, format, note, keepsExisting = false }: RequestOf<'requirement.export'>,
+  caller: Caller,
+): Promise<ResponseOf<'requirement.export'>> {
+  const { participant, host } = member;
+  if (await (await participant.version1)?.owns({ requestId }))
+    throw new AppError('EXPORT_NOT_POSSIBLE', {
+      what: 'This request is of version 1, whose offers do not say which columns answer it.',
+      consequence: 'No file was written. The received data is kept.',
+      remedy: 'Save each purchase alone.',
+    });
+  const { purchases, leftOut } = await sortPurchases(member, requestId as Hex, caller.signal);
+  const missing = leftOut.map(({ text }) => text);
+  if (purchases[0] === undefined) throw nothingToSave(missing);
+  const tables = await participant.tables;
+  const { bytes, description, notes } = await tables.exportJoined(
+    purchases[0].origin.requirement,
+    purchases.map(({ offerId, seller, positions }) => ({ offerId, seller, positions })),
+    { path, format, replaces: !keepsExisting },
+    transferOf(participant, watchFor(caller, 'copy')),
+  );
+  if (note !== undefined) {
+    const words = { spoken: (message: LocalizedText) => host.translate(message, note.language), conditions: note.conditions };
+    await writeJoinedNote(participant, purchases, { path, notes: [...missing, ...notes] }, words);
+  }
+  const views = purchases.map(({ offerId, seller, origin: { owner, confirmed, extent, stated } }) => ({
+    offerId,
+    owner,
+    ownerName: confirmed?.name ?? null,
+    seller,
+    rows: extent.rows,
+    terms: stated.terms,
+  }));
+  return { path, bytes, description, notes: [...notes], purchases: views, leftOut };
+}
+
+/** Returns the purchases for the table in the order of their arrival, and the others with their reasons. */
+async function sortPurchases(member: Member, requestId: Hex, signal: AbortSignal) {
+  const found: Omit<JoinedPurchase, 'seller'>[] = [];
+  const leftOut: { offerId: string; reason: Reason; text: Sentence }[] = [];
+  for (const { view } of (await listedTrades(member, { side: 'consumer', requestId }, {})).entries) {
+    signal.throwIfAborted();
+    if (!isBought(view)) continue;
+    const { offerId } = view;
+    const purchase = reasonAgainst(view) ?? (await receivedPurchase(member, offerId, requestId));
+    if (typeof purchase === 'string') leftOut.push({ offerId, reason: purchase, text: leftOutText[purchase](offerId) });
+    else found.push(purchase);
+  }
+  found.sort((left, right) => left.origin.receivedAtMs - right.origin.receivedAtMs || left.offerId.localeCompare(right.offerId));
+  const sellers = sellerNames(
+    found.map(({ origin }) => origin.owner),
+    await privateNames(member.participant),
+  );
+  return { purchases: found.map((each) => ({ ...each, seller: sellers.get(each.origin.owner) as string })), leftOut };
+}
+
+/** Offline, only the home's record is known. */
+function isBought({ outcome, chainState, workState }: OfferView): boolean {
+  if (outcome !== null) return outcome !== 'unsold';
+  return chainState === 'sold' || (workState !== null && workState !== 'found' && workState !== 'fetched');
+}
+
+function reasonAgainst({ outcome, workState, received, record }: OfferView): Reason | null {
+  if (outcome === 'at-fault' || outcome === 'no-verdict') return 'refunded';
+  if (workState === 'refused' && (outcome === null || !received)) return 'disputed';
+  // The folder exists before the preview is checked.
+  if (received && workState !== 'opened') return null;
+  if (record?.received) return 'deleted';
+  return workState === 'ended' ? 'disputed' : 'not-received';
+}
+
+async function receivedPurchase(
+  { participant }: Member,
+  offerId: string,
+  requestId: Hex,
+): Promise<Omit<JoinedPurchase, 'seller'> | Reason> {
+  const positions = await provedPositions(participant, offerId, (await requestNamed(participant, requestId)).requirement);
+  const origin = await originOf(participant, offerId);
+  return positions === null || origin === null ? 'columns-unknown' : { offerId, positions, origin };
+}
+
+/** A seller has the name that the buyer gave, or its address. Sellers whose names look alike get both. */
+export function sellerNames(owners: readonly Hex[], names: ReadonlyMap<Hex, string>): Map<Hex, string> {
+  const nameOf = (owner: Hex) => names.get(owner)?.trim() || owner;
+  const alike = Map.groupBy(new Set(owners), (owner) => visibleLine(nameOf(owner)).normalize().toLowerCase());
+  return new Map(
+    [...alike.values()].flatMap((group) =>
+      group.map((owner) => [owner, group.length > 1 ? `${nameOf(owner)} (${owner})` : nameOf(owner)] as const),
+    ),
+  );
+}
+
+function nothingToSave(missing: readonly Sentence[]): AppError {
+  return new AppError('PURCHASE_NOT_RECEIVED', {
+    what:
+      missing.length === 0
+        ? 'You have bought nothing for this request.'
+        : say`No purchase of this request can be saved. ${listed(missing.slice(0, NAMED_MAX), ' ')}`,
+    consequence: 'No file was written.',
+    remedy: 'Buy an offer for this request and receive its data. Then try again.',
+  });
+}

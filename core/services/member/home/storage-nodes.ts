@@ -1,0 +1,30 @@
+/** Connects a member to the proxies that store the catalogue and the terms of use. */
+
+import type { AppError } from '../../../base/app-error.ts';
+import { retiredProxies } from '../../../sharing/network-proxies.ts';
+import { failureToReport, resultsOf } from '../../../sharing/service-ports.ts';
+import type { CatalogueProxy } from '../../../sharing/trade/ports.ts';
+import { requireUpgraded } from '../../network/upgraded.ts';
+import type { CatalogueSources } from '../market/catalogue/read-entries.ts';
+import type { TradingHome } from './ports.ts';
+import { tradeTools } from './trade-tools.ts';
+
+/** @throws AppError `NETWORK_NOT_UPGRADED` */
+export function catalogueSources(participant: TradingHome, pseudonymIndex: number): CatalogueSources {
+  requireUpgraded(participant);
+  const { place, documents } = tradeTools(participant);
+  const keys = participant.keysOf(pseudonymIndex);
+  const retired = participant.proxies(keys, retiredProxies(participant.network));
+  return { place, documents, proxies: participant.proxies(keys), retired, quorum: 2 * place.market.threshold - 1 };
+}
+
+/** Sends a change to all proxies. Returns an error if fewer than `quorum` proxies accept the change. */
+export async function leaveAtProxies(
+  { proxies, quorum }: CatalogueSources,
+  send: (proxy: CatalogueProxy) => Promise<void>,
+): Promise<AppError | undefined> {
+  const failures: AppError[] = [];
+  for await (const response of resultsOf(proxies, send, (accepted) => accepted >= quorum))
+    if ('failure' in response) failures.push(response.failure);
+  return proxies.length - failures.length >= quorum ? undefined : failureToReport(failures);
+}

@@ -1,0 +1,137 @@
+/**
+ * Implements a member's actions on the catalogue: read the catalogue, add a dataset to it, and withdraw an entry.
+ * Every action is safe to repeat, because the proxies store the whole catalogue and an action keeps no progress of its own.
+ */
+
+import { AppError } from '../../../../base/app-error.ts';
+import type { Hex } from '../../../../base/bytes.ts';
+import { say, sentenceOf } from '../../../../base/sentence.ts';
+import { KEYWORD_LENGTH_MAX, KEYWORDS_MAX, TITLE_LENGTH_MAX } from '../../../../proofs/conditions/words.ts';
+import type { DatasetWork } from '../../../../sharing/dataset-record.ts';
+import { type Entry, entryName, type Listing, listingIn, signEntry, wordsOfListing } from '../../../../sharing/trade/catalogue.ts';
+import { datasetNamed } from '../../data/datasets/datasets.ts';
+import { readyTable } from '../../data/datasets/tables.ts';
+import { leaveTerms, requireTable, termsOfDataset } from '../../data/terms-of-use.ts';
+import type { LocalHome, ReadingHome, TradingHome } from '../../home/ports.ts';
+import { catalogueSources, leaveAtProxies } from '../../home/storage-nodes.ts';
+import { readEntries } from './read-entries.ts';
+
+export interface ListedDataset extends Listing {
+  readonly datasetId: Hex;
+  readonly owner: Hex;
+}
+
+/**
+ * Returns the datasets in the catalogue, sorted by title. Leaves out owners whose enrolment has expired or was revoked.
+ * @throws AppError `CATALOGUE_UNREACHABLE`, `CHAIN_UNREACHABLE`
+ */
+export async function readCatalogue(participant: TradingHome): Promise<ListedDataset[]> {
+  const entries = await readEntries(catalogueSources(participant, 0));
+  const listed = [...entries.values()].flatMap(({ datasetId, owner, words }) => {
+    const listing = listingIn(words);
+    return listing === null ? [] : { ...listing, datasetId, owner };
+  });
+  return (await ofLiveOwners(participant, listed)).sort((left, right) => left.title.localeCompare(right.title));
+}
+
+export async function ofLiveOwners<Item extends { readonly owner: Hex }>(
+  participant: ReadingHome,
+  items: readonly Item[],
+): Promise<Item[]> {
+  const now = await participant.trade.timeSeconds();
+  const live = new Set<Hex>();
+  for (const owner of new Set(items.map((each) => each.owner))) {
+    const entity = await participant.chain.entity(owner);
+    if (entity !== null && !entity.revoked && entity.expiry >= now) live.add(owner);
+  }
+  return items.filter(({ owner }) => live.has(owner));
+}
+
+/** Returns the catalogue entry of one of the user's datasets, or null if the dataset is not listed. */
+export async function ownListing(participant: TradingHome, datasetId: Hex): Promise<Listing | null> {
+  return entryOf(participant, await datasetNamed(participant, datasetId));
+}
+
+/** Like {@link ownListing}, for a dataset that need not be in the home. */
+export async function entryOf(participant: TradingHome, dataset: Owned): Promise<Listing | null> {
+  return listingIn((await ownEntry(participant, dataset))?.words ?? '');
+}
+
+/** Previews the catalogue entry of one of the user's datasets. Nothing is sent. @throws AppError `DATASET_NOT_READY` */
+export async function proposedListing(participant: LocalHome, datasetId: Hex): Promise<Listing> {
+  await requireTable(participant, datasetId);
+  return describeDataset(participant, await readyTable(participant, datasetId));
+}
+
+/** Returns what an entry says about a dataset, which need not be recorded yet. */
+export async function describeDataset(participant: LocalHome, { datasetId, name }: DatasetWork): Promise<Listing> {
+  const tables = await participant.tables;
+  return {
+    title: name.slice(0, TITLE_LENGTH_MAX).toWellFormed(),
+    columns: (await tables.document(datasetId)).columns.map(({ kind, title, unit }) => ({
+      kind,
+      title,
+      unit: kind === 'number' ? unit : '',
+    })),
+    moreColumns: 0,
+    ...(await tables.extent(datasetId)),
+    keywords: [],
+    terms: await termsOfDataset(participant, datasetId),
+  };
+}
+
+/** Adds a recorded dataset to the catalogue, or replaces its entry. @throws AppError `LISTING_INVALID`, `STORAGE_NODES_TOO_FEW` */
+export async function listDataset(
+  participant: TradingHome,
+  datasetId: Hex,
+  chosen: Partial<Pick<Listing, 'title' | 'keywords'>>,
+): Promise<Listing> {
+  const words = wordsOfListing({ ...(await proposedListing(participant, datasetId)), ...chosen });
+  const listing = listingIn(words);
+  if (listing === null)
+    throw new AppError('LISTING_INVALID', {
+      what: say`An entry needs a title of 1 to ${TITLE_LENGTH_MAX} characters. It can have up to ${KEYWORDS_MAX} keywords of up to ${KEYWORD_LENGTH_MAX} characters each.`,
+      consequence: 'Nothing was changed.',
+      remedy: 'Correct it and try again.',
+    });
+  const dataset = await datasetNamed(participant, datasetId);
+  await leaveTerms(participant, dataset.pseudonymIndex, listing.terms);
+  await replaceEntry(participant, dataset, words);
+  return listing;
+}
+
+/** Withdraws a dataset from the catalogue. @throws AppError `STORAGE_NODES_TOO_FEW` */
+export async function unlistDataset(participant: TradingHome, datasetId: Hex): Promise<void> {
+  await replaceEntry(participant, await readyTable(participant, datasetId), '');
+}
+
+type Owned = Pick<DatasetWork, 'datasetId' | 'owner' | 'pseudonymIndex'>;
+
+/**
+ * Withdraws the entry of a deleted dataset. Sends no needless withdrawal, because it counts against the quota.
+ * @throws AppError `CATALOGUE_UNREACHABLE`, `STORAGE_NODES_TOO_FEW`
+ */
+export async function withdrawEntry(participant: TradingHome, dataset: Owned): Promise<void> {
+  if ((await ownEntry(participant, dataset))?.words) await replaceEntry(participant, dataset, '');
+}
+
+async function ownEntry(participant: TradingHome, dataset: Owned): Promise<Entry | undefined> {
+  return (await readEntries(catalogueSources(participant, dataset.pseudonymIndex), dataset.datasetId)).get(entryName(dataset));
+}
+
+async function replaceEntry(participant: TradingHome, dataset: Owned, words: string): Promise<void> {
+  const { datasetId, pseudonymIndex } = dataset;
+  const sources = catalogueSources(participant, pseudonymIndex);
+  // The entry with the highest serial number wins.
+  // After an interrupted change, an offline proxy may hold a higher number than the proxies that answer.
+  // Adding 1 to the highest known number is then not enough, so the new number is at least the current time.
+  const serial = Math.max(Math.floor(participant.clock.nowMs()), ((await ownEntry(participant, dataset))?.serial ?? 0) + 1);
+  const entry = signEntry(participant.keysOf(pseudonymIndex).account, sources.place, { datasetId, serial, words });
+  const failure = await leaveAtProxies(sources, (proxy) => proxy.putEntry(entry));
+  if (failure !== undefined)
+    throw new AppError('STORAGE_NODES_TOO_FEW', {
+      what: say`Too few storage nodes accepted the change. ${sentenceOf(failure.sentences.what)}`,
+      consequence: 'Some members may see the change, and others may not.',
+      remedy: failure.sentences.remedy,
+    });
+}

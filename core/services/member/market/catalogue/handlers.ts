@@ -1,0 +1,93 @@
+/** Handles the operations on the catalogue, terms of use and past trades. */
+
+import type { Hex } from '../../../../base/bytes.ts';
+import { visibleText } from '../../../../base/visible-text.ts';
+import { listingTexts, type TermsOfUseView } from '../../../../operations/catalogue.ts';
+import { matches, pageOf } from '../../../../operations/page.ts';
+import { PAGE_ENTRIES } from '../../../../sharing/trade/catalogue.ts';
+import { licenceOf } from '../../../../sharing/trade/terms-of-use.ts';
+import type { CallContext } from '../../../hosting/link.ts';
+import { requireUpgraded } from '../../../network/upgraded.ts';
+import { datasetNamed } from '../../data/datasets/datasets.ts';
+import { attachTerms, termsOfDataset, termsText } from '../../data/terms-of-use.ts';
+import { searchedNames } from '../../history/people/handlers.ts';
+import type { Handlers, Member } from '../../work/member.ts';
+import { pastTrades } from '../past-trades.ts';
+import { pastPrices, pastRequests } from '../requests/past-requests.ts';
+import { type ListedDataset, listDataset, ownListing, proposedListing, readCatalogue, unlistDataset } from './entries.ts';
+
+/**
+ * Storage nodes do not announce changes, and send a long catalogue page by page.
+ * So a window gets such a catalogue from memory for this long, which is less than the pause between its reloads.
+ */
+const KEPT_MS = 50_000;
+
+export function catalogueHandlers(
+  member: Member,
+): Handlers<'catalogue.' | 'terms.' | 'market.requests' | 'market.prices' | 'market.pastTrades'> {
+  const { participant } = member;
+  /** A window also shows these screens on a network of version 1. */
+  const refuseCommandOnVersion1 = ({ isCommand }: CallContext) => isCommand && requireUpgraded(participant);
+  let kept: { readonly entries: readonly ListedDataset[]; readonly untilMs: number } | undefined;
+  const catalogue = async ({ isCommand }: CallContext) => {
+    if (!isCommand && kept !== undefined && participant.clock.nowMs() < kept.untilMs) return kept.entries;
+    const entries = await readCatalogue(participant);
+    kept = entries.length > PAGE_ENTRIES ? { entries, untilMs: participant.clock.nowMs() + KEPT_MS } : undefined;
+    return entries;
+  };
+  const changing = <Result>(context: CallContext, work: () => Promise<Result>) => {
+    refuseCommandOnVersion1(context);
+    // Tell the windows to reload the catalogue even after a failure, because the change may have reached some storage nodes.
+    return work().finally(() => {
+      kept = undefined;
+      member.changed('catalogue');
+    });
+  };
+  return {
+    'catalogue.list': async ({ search, datasetId, owner, ...page }, context) => {
+      const names = search ? await searchedNames(member) : undefined;
+      const found = (await catalogue(context)).filter(
+        (entry) =>
+          (datasetId === undefined || entry.datasetId === datasetId) &&
+          (owner === undefined || entry.owner === owner) &&
+          (!search || matches(search, ...listingTexts(entry), names?.get(entry.owner) ?? entry.owner.slice(2, 6))),
+      );
+      const { items, total } = pageOf(found, page);
+      return { items: items.map(withTerms), total };
+    },
+    'catalogue.own': async ({ datasetId }) => {
+      const listing = await ownListing(participant, datasetId as Hex);
+      return listing && withTerms(listing);
+    },
+    'catalogue.proposal': async ({ datasetId }) => withTerms(await proposedListing(participant, datasetId as Hex)),
+    'catalogue.add': async ({ datasetId, title, keywords }, context) => {
+      // Text that was pasted into a form can contain invisible characters.
+      const clean = (text: string) => (context.isCommand ? text : visibleText(text));
+      const chosen = { keywords: keywords.map(clean), ...(title !== undefined && { title: clean(title) }) };
+      return withTerms(await changing(context, () => listDataset(participant, datasetId as Hex, chosen)));
+    },
+    'catalogue.remove': async ({ datasetId }, context) => {
+      await changing(context, () => unlistDataset(participant, datasetId as Hex));
+      return {};
+    },
+    'terms.attached': async ({ datasetId }, context) => {
+      refuseCommandOnVersion1(context);
+      await datasetNamed(participant, datasetId as Hex);
+      return termsView(await termsOfDataset(participant, datasetId as Hex));
+    },
+    'terms.attach': async ({ datasetId, text }, context) =>
+      termsView(await changing(context, () => attachTerms(participant, datasetId as Hex, text))),
+    'terms.text': async ({ hash }) => ({ text: await termsText(participant, hash as Hex) }),
+    'market.requests': (asked) => pastRequests(participant, asked),
+    'market.prices': ({ words }) => pastPrices(participant, words),
+    'market.pastTrades': ({ owner }) => pastTrades(participant, owner as Hex),
+  };
+}
+
+export function termsView(hash: Hex | null): TermsOfUseView {
+  return hash === null ? null : { hash, licence: licenceOf(hash) };
+}
+
+function withTerms<Value extends { readonly terms: Hex | null }>({ terms, ...rest }: Value) {
+  return { ...rest, terms: termsView(terms) };
+}

@@ -1,0 +1,201 @@
+/** Reads listings from the storage nodes. One node can neither forge a listing nor hide a version that the other nodes have. */
+
+import { responseTimeout } from '../../../../adapters/system/timeout.ts';
+import { AppError } from '../../../../base/app-error.ts';
+import type { Hex } from '../../../../base/bytes.ts';
+import { say } from '../../../../base/sentence.ts';
+import { previewHash } from '../../../../dataset/table/preview.ts';
+import { type Preview, readPreview } from '../../../../dataset/table/preview-shape.ts';
+import type { CadenceView, EntryView, PricedView } from '../../../../operations/listings.ts';
+import { rowInterval } from '../../../../sharing/listings/coverage.ts';
+import { linkOf, listingNameIn } from '../../../../sharing/listings/link.ts';
+import {
+  isListingSigned,
+  type Listing,
+  needsApproval,
+  openListing,
+  openWithLink,
+  PAGE_LISTINGS,
+  type SignedListing,
+} from '../../../../sharing/listings/listing.ts';
+import { periodRange } from '../../../../sharing/listings/periods.ts';
+import { resultsOf } from '../../../../sharing/service-ports.ts';
+import { ENTRIES_MAX } from '../../../../sharing/trade/catalogue.ts';
+import type { CatalogueProxy } from '../../../../sharing/trade/ports.ts';
+import { outlierNotes } from '../../../../sharing/trade/stated-outliers.ts';
+import { licenceOf } from '../../../../sharing/trade/terms-of-use.ts';
+import type { TradingHome } from '../../home/ports.ts';
+import { catalogueSources } from '../../home/storage-nodes.ts';
+import { type CatalogueSources, READING_MS, tooFewCopies } from './read-entries.ts';
+
+export interface KnownListing {
+  readonly listing: Listing;
+  readonly owner: Hex;
+  /** The secret of the link. Null unless the listing is unlisted. */
+  readonly secret: Hex | null;
+}
+
+/**
+ * Reads one version of a listing, by default the newest. An ended listing is returned too, with `ended` set in its newest version.
+ * @throws AppError `LISTING_UNKNOWN`, `LISTING_NEEDS_LINK`, `LISTING_UNREADABLE`, `CATALOGUE_UNREACHABLE`
+ */
+export async function readListing(participant: TradingHome, idOrLink: string, version?: number): Promise<KnownListing> {
+  const name = listingNameIn(idOrLink);
+  const [signed, ...others] = name === null ? [] : await newestCopies(catalogueSources(participant, 0), name.listingId, version);
+  if (name === null || signed === undefined) throw unknownListing();
+  const listing = await openListing(signed, name.secret);
+  if (listing === null && signed.sealed)
+    throw new AppError('LISTING_NEEDS_LINK', {
+      what: 'This listing opens only with its complete link.',
+      consequence: 'Nothing was changed.',
+      remedy: 'Ask its owner for the link.',
+    });
+  if (listing === null || others.some(({ words }) => words !== signed.words))
+    throw new AppError('LISTING_UNREADABLE', {
+      what: 'This listing is invalid, or its copies at the storage nodes differ.',
+      consequence: 'Nothing was changed.',
+      remedy: 'Update Vouchsafe, or ask the owner to publish the listing again.',
+    });
+  return { listing, owner: signed.owner, secret: signed.sealed ? name.secret : null };
+}
+
+/** The error does not repeat what the user gave, because a link can hold a secret. */
+export function unknownListing(): AppError {
+  return new AppError('LISTING_UNKNOWN', {
+    what: 'There is no listing with this id or link.',
+    consequence: 'Nothing was changed.',
+    remedy: 'Check that the link is complete, or look up the id in the catalogue.',
+  });
+}
+
+/** Returns each node's copy of one version, by default of the newest. @throws AppError `CATALOGUE_UNREACHABLE` */
+export async function newestCopies(sources: CatalogueSources, listingId: Hex, version?: number): Promise<SignedListing[]> {
+  // The nodes usually have the same copy, whose signature is checked once.
+  const verified = new Set<string>();
+  const copies = await fromNodes(sources, async (node, signal) => {
+    const signed = await node.listing(listingId, version, signal);
+    if (signed === null) return [];
+    if (signed.listingId !== listingId || signed.version !== (version ?? signed.version)) return null;
+    const text = JSON.stringify(signed);
+    if (!verified.has(text) && !isListingSigned(signed, sources.place)) return null;
+    verified.add(text);
+    return [signed];
+  });
+  const newest = Math.max(...copies.map((copy) => copy.version));
+  return copies.filter((copy) => copy.version === newest);
+}
+
+/** For each open home, the listings whose signatures the last reading has checked. */
+const verifiedIn = new WeakMap<object, ReadonlySet<string>>();
+
+/** Returns the newest version of all listings, or of those of the pseudonym that asks. @throws AppError `CATALOGUE_UNREACHABLE` */
+export async function newestListings(sources: CatalogueSources, whose: 'all' | 'own'): Promise<SignedListing[]> {
+  const before = verifiedIn.get(sources.documents);
+  const verified = new Set<string>();
+  const isSigned = (signed: SignedListing) => {
+    const text = JSON.stringify(signed);
+    if (!verified.has(text) && (before?.has(text) || isListingSigned(signed, sources.place))) verified.add(text);
+    return verified.has(text);
+  };
+  const copies = await fromNodes(sources, async (node, signal) => {
+    const found: SignedListing[] = [];
+    let from: Hex | null = `0x${'00'.repeat(32)}`;
+    for (let page = 0; from !== null; page++) {
+      if (page > ENTRIES_MAX / PAGE_LISTINGS) return null;
+      const { listings, next } = await node.listingPage(whose, from, signal);
+      if (!listings.every(isSigned)) return null;
+      found.push(...listings);
+      from = next;
+    }
+    return found;
+  });
+  if (whose === 'all') verifiedIn.set(sources.documents, verified);
+  return [...new Map(copies.sort((left, right) => left.version - right.version).map((copy) => [copy.listingId, copy])).values()];
+}
+
+/** Joins the answers of all nodes. `ask` returns null for a node that lies. A node that is too slow counts as silent. */
+async function fromNodes(
+  { proxies, retired = [], quorum }: CatalogueSources,
+  ask: (node: CatalogueProxy, signal: AbortSignal) => Promise<SignedListing[] | null>,
+): Promise<SignedListing[]> {
+  const timeout = responseTimeout(READING_MS);
+  const inTime = (node: CatalogueProxy) => ask(node, timeout).catch((error: unknown) => (timeout.aborted ? null : Promise.reject(error)));
+  const found: SignedListing[] = [];
+  let answered = 0;
+  let cause: AppError | undefined;
+  // A version may have reached only `quorum` nodes.
+  const hasQuorum = () => answered > proxies.length - quorum;
+  for await (const response of resultsOf([...proxies, ...retired], inTime, hasQuorum)) {
+    if ('failure' in response) cause = response.failure;
+    else found.push(...(response.value ?? []));
+    if ('value' in response && response.value !== null && response.position < proxies.length) answered++;
+  }
+  if (!hasQuorum()) throw tooFewCopies(answered, proxies.length, cause);
+  return found;
+}
+
+/** Fetches the preview that a listing names. Returns null if it names none. @throws AppError `PREVIEW_MISSING` */
+export async function readListingPreview(participant: TradingHome, { listing, secret }: KnownListing): Promise<Preview | null> {
+  const { listingId, preview: claim, ended } = listing;
+  if (claim === null || ended) return null;
+  const { proxies, retired = [] } = catalogueSources(participant, 0);
+  for await (const response of resultsOf([...proxies, ...retired], (node, _, signal) => node.listingPreview(listingId, signal))) {
+    const text = 'value' in response ? await openWithLink({ listingId, secret }, 'listing-preview', response.value) : null;
+    const preview = text !== null && previewHash(text) === claim.hash ? readPreview(text) : null;
+    if (preview?.level === claim.level) return preview;
+  }
+  throw new AppError('PREVIEW_MISSING', {
+    what: say`No storage node that answers has the preview of this listing.`,
+    consequence: 'The data cannot be seen before the purchase.',
+    remedy: 'Try again later. If the problem persists, tell the operator of the network.',
+  });
+}
+
+export function entryViewOf({ listing, owner, secret }: KnownListing): EntryView & { priced: PricedView } {
+  const { title, columns, moreColumns, rows, period, keywords, terms, datasetId, feed } = listing;
+  const { listingId, version, price, admits, everyReading, conditions, description, ended } = listing;
+  return {
+    title,
+    columns,
+    moreColumns,
+    rows,
+    period,
+    keywords,
+    owner,
+    datasetId,
+    terms: terms && { hash: terms, licence: licenceOf(terms) },
+    priced: {
+      listingId,
+      version,
+      price,
+      admits,
+      needsApproval: needsApproval(listing),
+      everyReading,
+      conditions,
+      description,
+      ended,
+      outliers: outlierNotes(listing.outliers, (position) => columns[position]?.title),
+      link: linkOf({ listingId, secret }),
+      preview: listing.preview?.level ?? null,
+      sampleMs: sampleInterval(listing),
+      recordWithinSeconds: feed?.recordWithinSeconds ?? null,
+      feed: feed && { ...feed.cadence, ...rulesAndHours(listing), firstMs: periodRange(feed.cadence, feed.firstPeriod).fromMs },
+    },
+  };
+}
+
+export function rulesAndHours({ feed, columns }: Listing): Pick<CadenceView, 'takes' | 'hours'> {
+  const every = feed?.cadence.every;
+  const takes = columns.slice(1).flatMap(({ title, kind }, place) => {
+    const take = kind === 'text' ? 'last' : feed?.takes?.[place];
+    return every && take !== undefined && take !== every.take ? { title, take } : [];
+  });
+  return { takes, hours: feed?.hours ?? null };
+}
+
+/** A feed that started without a past period states one row, because its usual number was unknown. */
+function sampleInterval({ feed, sampling, rows }: Listing): number | null {
+  if (feed === null) return null;
+  const { periodSeconds, every } = feed.cadence;
+  return rowInterval(sampling?.intervalsMs ?? []) ?? (rows > 1 ? (1000 * periodSeconds) / rows : (every?.ms ?? null));
+}

@@ -1,0 +1,28 @@
+/** Reduces a listing's preview to the small chart in the catalogue's list. */
+import type { RequestOf, ResponseOf } from '../../../../operations/table.ts';
+import { recent } from '../../home/memo.ts';
+import type { TradingHome } from '../../home/ports.ts';
+import { viewOf } from '../previews/views.ts';
+import { readListing, readListingPreview } from './read-listings.ts';
+
+type Thumbnail = NonNullable<ResponseOf<'listing.thumbnail'>>;
+
+/** A version never changes, and its preview can have 256 kB. */
+const thumbnails = recent<Thumbnail | null>(500);
+
+/** Takes the first column whose values change, because a constant says little. @throws AppError `PREVIEW_MISSING` */
+export function thumbnailOf(participant: TradingHome, { listingId, version }: RequestOf<'listing.thumbnail'>): Promise<Thumbnail | null> {
+  return thumbnails(participant, `${listingId} ${version}`, async () => {
+    const preview = await readListingPreview(participant, await readListing(participant, listingId, version));
+    if (preview === null) return null;
+    const charts = viewOf(preview).columns.map(
+      ({ title, unit, runs }): Thumbnail => ({
+        title,
+        unit,
+        ranges: (runs ?? []).map(({ least, greatest }) => (least === null || greatest === null ? null : [Number(least), Number(greatest)])),
+      }),
+    );
+    const levels = ({ ranges }: Thumbnail) => new Set(ranges.flatMap((range) => range ?? [])).size;
+    return charts.find((chart) => levels(chart) > 1) ?? charts.find((chart) => levels(chart) > 0) ?? null;
+  });
+}

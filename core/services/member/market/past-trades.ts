@@ -1,0 +1,23 @@
+/** Counts the outcomes of earlier offers, from public data on the chain. */
+import type { Hex } from '../../../base/bytes.ts';
+import type { TradingHome } from '../home/ports.ts';
+import { confirmedNames } from '../membership/names/directory.ts';
+
+export interface PastTrades {
+  readonly paid: number;
+  /** The number of distinct pseudonyms that paid. One person may have several pseudonyms. */
+  readonly buyers: number;
+  /** The number of sales in which the judge found that the data did not match the dataset's record on the chain. */
+  readonly atFault: number;
+}
+
+/** Counts the outcomes of the offers of a pseudonym, and of all others with its confirmed name, such as a company's delegates. */
+export async function pastTrades(participant: TradingHome, owner: Hex): Promise<PastTrades> {
+  const names = await confirmedNames(participant);
+  const company = names.find(({ address }) => address === owner)?.name;
+  const owners = company === undefined ? [owner] : names.filter(({ name }) => name === company).map(({ address }) => address as Hex);
+  const sales = await participant.index.read((tables) => owners.flatMap((each) => [...tables.endedSales(each)]));
+  const { paid = [], 'at-fault': atFault = [] } = Object.groupBy(sales, ({ state }) => state);
+  const count = (group: typeof sales) => group.reduce((sum, { periods }) => sum + periods.length, 0);
+  return { paid: count(paid), buyers: new Set(paid.map(({ request }) => request.buyer)).size, atFault: count(atFault) };
+}

@@ -1,0 +1,93 @@
+/** Handles the operations on previews. */
+
+import { AppError } from '../../../../base/app-error.ts';
+import type { Hex } from '../../../../base/bytes.ts';
+import type { PreviewView, previewOperations } from '../../../../operations/previews.ts';
+import type { RequestOf, ResponseOf } from '../../../../operations/table.ts';
+import type { TradeOffer } from '../../../../sharing/trade/market.ts';
+import { describedHash } from '../../../../sharing/trade/messages.ts';
+import { claimIn, type PreviewClaim } from '../../../../sharing/trade/preview-claim.ts';
+import { offerChanged } from '../../../../sharing/trade/purchase-workflow.ts';
+import { judgeRules, nodeRules, PREVIEW_RULE } from '../../../../sharing/trade/rules.ts';
+import { requireOfferAsRead } from '../../buying/purchases/offers-read.ts';
+import { unknownOffer } from '../../history/trades/offer-views.ts';
+import { recent } from '../../home/memo.ts';
+import type { TradingHome } from '../../home/ports.ts';
+import { planPreview } from '../../selling/offers/preview-plan.ts';
+import { type Handlers, isOwn, type Member } from '../../work/member.ts';
+import { judgesKnowing, nodesKnowing } from '../rule-support.ts';
+import { fetchPreview, ownPreview } from './previews.ts';
+import { viewOf, viewOfOwn } from './views.ts';
+
+/** A window shows many offers at once, so they share the judges' answers for this long. */
+const JUDGES_MS = 10_000;
+const judgesAsked = recent<Awaited<ReturnType<typeof judgesKnowing>>>(1);
+
+export function previewHandlers(member: Member): Handlers<keyof typeof previewOperations> {
+  const { participant } = member;
+  return {
+    'offer.preview': (asked) => offerPreview(member, asked),
+    'offer.planPreview': (asked) => planPreview(participant, asked),
+    'offer.updatesNeeded': async () => {
+      const market = participant.network.contracts.tradeMarket;
+      if (market === undefined) return { storageNodes: [], judges: [] };
+      const [nodes, judges] = await Promise.all([
+        nodesKnowing(participant, nodeRules.rules),
+        judgesKnowing(participant.pkg.listed(), judgeRules.rules, market),
+      ]);
+      return { storageNodes: nodes.outdated, judges: judges.outdated };
+    },
+  };
+}
+
+async function offerPreview(member: Member, asked: RequestOf<'offer.preview'>): Promise<ResponseOf<'offer.preview'>> {
+  const { participant } = member;
+  const offer = await participant.trade.offer(BigInt(asked.offerId));
+  if (offer === null) throw unknownOffer(asked.offerId);
+  const { words, answer } = await participant.trade.offerWords(offer.offerId);
+  const described = describedHash(answer, words);
+  if (asked.described === undefined) await requireOfferAsRead(participant, asked.offerId, described);
+  else if (asked.described !== described) throw offerChanged();
+  const preview = await previewFor(participant, offer, requireClaim(words));
+  const { isMajority, outdated, silent } = await judgesAsked(
+    participant,
+    `${offer.market} ${Math.floor(participant.clock.nowMs() / JUDGES_MS)}`,
+    async () => judgesKnowing(await participant.pkg.current(), [PREVIEW_RULE], offer.market),
+  );
+  return {
+    preview,
+    described: isOwn(member, offer.buyer) ? described : null,
+    isChecked: isMajority,
+    judges: { outdated, silent },
+  };
+}
+
+/** @throws AppError `PREVIEW_NONE`, `PREVIEW_UNKNOWN` */
+function requireClaim(words: string): PreviewClaim {
+  const claim = claimIn(words);
+  if (claim === null)
+    throw new AppError('PREVIEW_NONE', {
+      what: 'The owner gave this offer no preview.',
+      consequence: 'The data cannot be seen before the purchase.',
+      remedy: 'Decide by the proved conditions, or choose another offer.',
+    });
+  if (claim !== 'unknown') return claim;
+  throw new AppError('PREVIEW_UNKNOWN', {
+    what: 'This offer has a kind of preview that this version of Vouchsafe does not know.',
+    consequence: 'It is not shown, and this program does not compare the delivered data with it.',
+    remedy: 'Update Vouchsafe, or decide by the proved conditions.',
+  });
+}
+
+/** The buyer fetches the preview, and the owner computes it. */
+async function previewFor(participant: TradingHome, offer: TradeOffer, claim: PreviewClaim): Promise<PreviewView> {
+  const own = (account: Hex) => participant.pseudonyms.find(({ address }) => address === account);
+  const buyer = own(offer.buyer);
+  if (buyer !== undefined) return viewOf(await fetchPreview(participant, offer, buyer.index, claim));
+  if (own(offer.owner) !== undefined) return viewOfOwn(await ownPreview(participant, offer.datasetId, claim.level));
+  throw new AppError('OFFER_NOT_YOURS', {
+    what: "The offer was made for another buyer's request.",
+    consequence: 'Only that buyer can see its preview.',
+    remedy: 'Use the home that published the request.',
+  });
+}

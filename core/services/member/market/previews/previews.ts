@@ -1,0 +1,171 @@
+/**
+ * Makes, sends, fetches and checks the previews of offers (docs/spec/previews.md).
+ * Invariant: a buyer sees a preview only if it has the hash that the offer names.
+ */
+
+import { z } from 'zod';
+import { AppError } from '../../../../base/app-error.ts';
+import { assert } from '../../../../base/assert.ts';
+import { fromHex, type Hex, utf8 } from '../../../../base/bytes.ts';
+import { say } from '../../../../base/sentence.ts';
+import { sealBox } from '../../../../crypto/message-box.ts';
+import type { CutChoice } from '../../../../dataset/table/cut-choice.ts';
+import { previewHash } from '../../../../dataset/table/preview.ts';
+import { PREVIEW_VERSION, type Preview, type PreviewLevel, previewLevel } from '../../../../dataset/table/preview-shape.ts';
+import { failureToReport, resultsOf, transientErrors } from '../../../../sharing/service-ports.ts';
+import type { TradeOffer, TradeRequest } from '../../../../sharing/trade/market.ts';
+import type { SaleWork } from '../../../../sharing/trade/offer-workflow.ts';
+import { bindingClaimIn, openPreview, type PreviewClaim, previewLabel } from '../../../../sharing/trade/preview-claim.ts';
+import { PREVIEW_RULE } from '../../../../sharing/trade/rules.ts';
+import { datasetNamed } from '../../data/datasets/datasets.ts';
+import { recent } from '../../home/memo.ts';
+import type { LocalHome, TradingHome } from '../../home/ports.ts';
+import { tradeTools } from '../../home/trade-tools.ts';
+import { nodesKnowing } from '../rule-support.ts';
+
+export const previewSentDocument = (datasetId: Hex) => `preview-sent-${datasetId.slice(2)}`;
+const sentSchema = z.strictObject({ version: z.literal(1), levels: z.array(previewLevel) });
+
+export async function datasetsPreviewed({ documents }: LocalHome): Promise<Hex[]> {
+  const prefix = previewSentDocument('0x');
+  return (await documents.list(prefix)).map((name): Hex => `0x${name.slice(prefix.length)}`);
+}
+
+/** Returns the levels at which a preview of the dataset has left this home. */
+export async function levelsSent({ documents }: LocalHome, datasetId: Hex): Promise<PreviewLevel[]> {
+  return (await documents.load(previewSentDocument(datasetId), sentSchema))?.levels ?? [];
+}
+
+/** Remembers the preview of an offer with this description, if it has one. */
+export async function notePreviewSent(participant: LocalHome, datasetId: Hex, words: string): Promise<void> {
+  const claim = bindingClaimIn(words);
+  const levels = await levelsSent(participant, datasetId);
+  if (claim === null || levels.includes(claim.level)) return;
+  await participant.documents.save(previewSentDocument(datasetId), sentSchema, { version: 1, levels: [...levels, claim.level] });
+}
+
+/** A preview never changes, and a window asks for it again after each event. */
+const made = recent<string>(16);
+const fetched = recent<Preview>(64);
+
+/** Returns the preview of one of the owner's datasets, as canonical JSON. */
+export async function ownPreview(participant: LocalHome, datasetId: Hex, level: PreviewLevel): Promise<string> {
+  const dataset = await datasetNamed(participant, datasetId);
+  return made(participant, `${datasetId} ${level}`, async () => (await participant.tables).preview(dataset, level, {}));
+}
+
+/** Returns the preview that a part would have, but for its salt. */
+export function plannedPreview(participant: LocalHome, datasetId: Hex, cut: CutChoice, level: PreviewLevel): Promise<string> {
+  return made(participant, JSON.stringify([datasetId, cut, level]), async () =>
+    (await participant.tables).cutPreview(datasetId, cut, level),
+  );
+}
+
+/** Returns the field for the description of an offer. */
+export async function claimOf(participant: LocalHome, datasetId: Hex, level: PreviewLevel): Promise<PreviewClaim> {
+  return { version: PREVIEW_VERSION, level, hash: previewHash(await ownPreview(participant, datasetId, level)) };
+}
+
+/**
+ * Says whether the stored offer is the one that the owner asks for. An offer that was not sent is drafted again for another preview.
+ * @throws AppError `OFFER_HAS_OTHER_PREVIEW`
+ */
+export async function keepsDraft({ trade, outbox }: TradingHome, known: SaleWork, level: PreviewLevel | undefined): Promise<boolean> {
+  if (known.state === 'ended' || known.preview === level) return true;
+  if (known.state === 'drafted' || known.state === 'proved') return false;
+  const isSent = async () =>
+    (await outbox.pending()).includes(`offer-${known.offerId}`) ||
+    ((await trade.offer(BigInt(known.offerId)))?.state ?? 'unsold') !== 'unsold';
+  if (known.state === 'granted' && !(await isSent())) return false;
+  throw otherPreview(known);
+}
+
+export function otherPreview(known: SaleWork): AppError {
+  return new AppError('OFFER_HAS_OTHER_PREVIEW', {
+    what:
+      known.preview === undefined
+        ? say`You have already made this offer without a preview.`
+        : say`You have already made this offer with another preview.`,
+    consequence: 'The offer stays as it is.',
+    remedy: 'To change its preview, take the offer back and make it again.',
+  });
+}
+
+/** Refuses a preview that no storage node can keep, before the work on the offer begins. @throws AppError `PREVIEW_NEEDS_UPDATE` */
+export async function requirePreviewNodes(participant: TradingHome, market: Hex): Promise<void> {
+  const { knowing, outdated, silent } = await nodesKnowing(participant, [PREVIEW_RULE], market);
+  if (knowing.length + silent.length === 0) throw nodesOutdated(outdated);
+}
+
+function nodesOutdated(numbers: readonly number[]): AppError {
+  return new AppError('PREVIEW_NEEDS_UPDATE', {
+    what: say`These storage nodes need an update before they can keep previews: ${numbers.join(', ')}.`,
+    consequence: 'Nothing was offered and no deposit was locked.',
+    remedy: 'Make the offer without a preview, or ask the operator of the network to update the storage nodes.',
+  });
+}
+
+/** Encrypts an offer's preview for the buyer, and leaves it at the storage nodes. One node is enough, because the hash proves it. */
+export async function leavePreview(participant: TradingHome, work: SaleWork, request: TradeRequest, words: string): Promise<void> {
+  const claim = bindingClaimIn(words);
+  if (claim === null) return;
+  const offerId = BigInt(work.offerId);
+  const buyer = await participant.chain.entity(request.buyer);
+  assert(buyer !== null, 'the buyer of a request must be enrolled');
+  const text = await ownPreview(participant, work.datasetId, claim.level);
+  const box = await sealBox(participant.random, fromHex(buyer.messageKey), previewLabel(offerId), utf8(text));
+  await notePreviewSent(participant, work.datasetId, words);
+  const nodes = tradeTools(participant, {}, request.market).proxies(participant.keysOf(work.pseudonymIndex));
+  const failures: AppError[] = [];
+  for await (const response of resultsOf(
+    nodes,
+    (node) => node.putPreview(offerId, claim.hash, box),
+    (stored) => 2 * stored > nodes.length,
+  ))
+    if ('failure' in response) failures.push(response.failure);
+  if (failures.length < nodes.length) return;
+  throw failureToReport(failures.filter(({ code }) => code !== 'NOT_FOUND')) ?? nodesOutdated(nodes.map((_, position) => position + 1));
+}
+
+/**
+ * Fetches the preview of an offer for one of the user's requests.
+ * @throws AppError `PREVIEW_FALSE`, `PREVIEW_MISSING`, or a node's error
+ */
+export function fetchPreview(participant: TradingHome, offer: TradeOffer, pseudonymIndex: number, claim: PreviewClaim): Promise<Preview> {
+  return fetched(participant, JSON.stringify([String(offer.offerId), claim]), () => askNodes(participant, offer, pseudonymIndex, claim));
+}
+
+async function askNodes(participant: TradingHome, offer: TradeOffer, pseudonymIndex: number, claim: PreviewClaim): Promise<Preview> {
+  const keys = participant.keysOf(pseudonymIndex);
+  const nodes = tradeTools(participant, {}, offer.market).proxies(keys);
+  const failures: AppError[] = [];
+  for await (const response of resultsOf(nodes, (node, _, signal) => node.preview(offer.offerId, signal))) {
+    if ('failure' in response) {
+      failures.push(response.failure);
+      continue;
+    }
+    const preview = await openPreview(keys.messageKey, offer.offerId, claim, response.value);
+    if (preview !== null) return preview;
+  }
+  if (failures.length < nodes.length)
+    throw new AppError('PREVIEW_FALSE', {
+      what: 'The stored preview is not the one that the offer names.',
+      consequence: 'It is not shown, because nobody would check it after delivery.',
+      remedy: 'Do not rely on any preview of this offer. If you need one, buy another offer.',
+    });
+  // A node that does not answer may be the only one with the preview.
+  const transient = failures.find(({ code }) => transientErrors.includes(code));
+  if (transient !== undefined) throw transient;
+  throw new AppError('PREVIEW_MISSING', {
+    what: 'No storage node that answers has the preview of this offer.',
+    consequence: 'The data cannot be seen before the purchase.',
+    remedy: 'If the offer is still open, try again later, or buy another offer.',
+  });
+}
+
+/** Whether received data gives the preview that its offer names. Data without a binding preview passes. */
+export async function isAsPreviewed(participant: LocalHome, offerId: string, words: string, signal?: AbortSignal): Promise<boolean> {
+  const claim = bindingClaimIn(words);
+  if (claim === null) return true;
+  return previewHash(await (await participant.tables).receivedPreview(offerId, claim.level, signal ? { signal } : {})) === claim.hash;
+}

@@ -1,0 +1,51 @@
+/** Lists earlier requests, which buyers use as templates, and the prices that were paid for them. */
+
+import { tryParseJson } from '../../../../base/json.ts';
+import { matches, type Page, pageOf } from '../../../../operations/page.ts';
+import { requestTexts } from '../../../../operations/requests.ts';
+import type { RequestOf, ResponseOf } from '../../../../operations/table.ts';
+import { parseRequirement, type Requirement } from '../../../../proofs/conditions/words.ts';
+import type { IndexedRequest } from '../../../../sharing/chain-index.ts';
+import { similarPrices } from '../../../../sharing/trade/similar-prices.ts';
+import { remembered, revisionsOf } from '../../home/memo.ts';
+import type { ReadingHome } from '../../home/ports.ts';
+import { checkedWords } from './published-requests.ts';
+
+type PastRequests = ResponseOf<'market.requests'>;
+
+/** Prices come from this many of the latest requests. Older prices say little about today's. */
+const PRICED_REQUESTS = 200;
+const latest = remembered<PastRequests>();
+
+/** A request whose words do not match its hash counts in `total`, but its page leaves it out. */
+export async function pastRequests(participant: ReadingHome, { search, ...page }: RequestOf<'market.requests'>): Promise<PastRequests> {
+  const { index } = participant;
+  const found: Page<IndexedRequest> = search
+    ? pageOf(
+        (await index.requests({})).items.filter(({ requestId, words }) => matches(search, ...requestTexts(requestId, unchecked(words)))),
+        page,
+      )
+    : await index.requests({}, page);
+  const items: PastRequests['items'] = [];
+  for (const request of found.items) {
+    const { requestId, price } = request;
+    const words = await checkedWords(request);
+    if (words !== null) items.push({ requestId, words, price: String(price), paid: (await index.offerCounts({ requestId })).paid ?? 0 });
+  }
+  return { items, total: found.total };
+}
+
+function unchecked(words: string): Requirement | null {
+  const read = parseRequirement(tryParseJson(words));
+  return 'requirement' in read ? read.requirement : null;
+}
+
+export async function pastPrices(participant: ReadingHome, words: Requirement): Promise<ResponseOf<'market.prices'>> {
+  await participant.trade.blockSeconds();
+  const { items } = await latest(participant, [revisionsOf(participant).all], () => pastRequests(participant, { limit: PRICED_REQUESTS }));
+  const prices = similarPrices(words, items).map(String);
+  const low = prices[0];
+  const median = prices[Math.floor((prices.length - 1) / 2)];
+  const high = prices.at(-1);
+  return low && median && high ? { sales: prices.length, low, median, high } : null;
+}

@@ -1,0 +1,150 @@
+/** Reads the requests of all buyers from the index of the chain, and checks the words of each request against its hash. */
+
+import { loadPoseidon } from '../../../../adapters/proving/poseidon.ts';
+import { AppError, isAppError } from '../../../../base/app-error.ts';
+import type { Hex } from '../../../../base/bytes.ts';
+import { say } from '../../../../base/sentence.ts';
+import { encodeSlots, requirementHash as hashOfSlots, readPublishedRequirement } from '../../../../proofs/conditions/encoding.ts';
+import { tradeRequestId } from '../../../../proofs/conditions/identifiers.ts';
+import type { Requirement } from '../../../../proofs/conditions/words.ts';
+import { noContract } from '../../../../sharing/chain.ts';
+import type { IndexedRequest } from '../../../../sharing/chain-index.ts';
+import type { TradeRequest } from '../../../../sharing/trade/market.ts';
+import { type RequestWork, requestDocument, requestWorkSchema, requirementOf } from '../../../../sharing/trade/request-workflow.ts';
+import type { LocalHome, ReadingHome } from '../../home/ports.ts';
+import { copiedRequest } from './request-copies.ts';
+
+/** A request on the chain, with its decoded conditions. */
+export interface KnownRequest {
+  readonly request: TradeRequest;
+  readonly requirement: Requirement;
+}
+type PublishedRequest = TradeRequest & { readonly words: string };
+export type NamedRequest = KnownRequest & { readonly request: PublishedRequest };
+
+/** Runs `read` on the current index. If the chain is unreachable, runs it on the stored index. @throws AppError `CHAIN_UNREACHABLE` */
+export async function orStored<Value>({ index }: ReadingHome, read: () => Promise<Value>): Promise<Value> {
+  try {
+    return await read();
+  } catch (error) {
+    if (!isAppError(error, 'CHAIN_UNREACHABLE')) throw error;
+    return index.reading(read, { orOld: true });
+  }
+}
+
+/**
+ * Reads a request. It also works offline, so an owner can still check data against the request and make proofs.
+ * @throws AppError `REQUIREMENT_UNKNOWN`, `REQUIREMENT_CONTRADICTS_CHAIN`, `CHAIN_UNREACHABLE`
+ */
+export async function requestNamed(participant: ReadingHome, requestId: Hex): Promise<NamedRequest> {
+  const request = await publishedRequest(participant, requestId);
+  const requirement = await checkedWords(request);
+  if (requirement !== null) return { request, requirement };
+  throw new AppError(
+    'REQUIREMENT_CONTRADICTS_CHAIN',
+    {
+      what: 'The text of this request does not match its recorded conditions.',
+      consequence: 'Nothing was proved, offered or sent for it.',
+      remedy: 'Ignore this request, or fetch it through another node.',
+    },
+    { data: { requestId } },
+  );
+}
+
+/** Like {@link requestNamed}, for data that has arrived. A restored network may have lost its request. */
+export function requestOfPurchase(participant: ReadingHome, requestId: Hex): Promise<NamedRequest> {
+  return requestNamed(participant, requestId).catch(async (error: unknown) => {
+    const work = isAppError(error) ? await participant.documents.load(requestDocument(requestId), requestWorkSchema) : undefined;
+    if (work === undefined) throw error;
+    return { request: await asPublished(work, marketOfRequest(participant, work) ?? noContract), requirement: requirementOf(work) };
+  });
+}
+
+async function publishedRequest(participant: ReadingHome, requestId: Hex): Promise<PublishedRequest> {
+  const { trade } = participant;
+  let outage: AppError | undefined;
+  const noteOutage = (error: unknown) => {
+    if (!isAppError(error, 'CHAIN_UNREACHABLE')) throw error;
+    outage = error;
+    return null;
+  };
+  const read = async () => {
+    const request = await trade.request(requestId);
+    return request && { ...request, words: await trade.requestWords(requestId) };
+  };
+  let found = await read().catch(noteOutage);
+  if (outage !== undefined) found = await participant.index.reading(read, { orOld: true }).catch(noteOutage);
+  found ??= await copiedRequest(participant, requestId);
+  if (outage !== undefined) found ??= await ownRequest(participant, requestId);
+  if (found !== null) return found;
+  throw (
+    outage ??
+    new AppError(
+      'REQUIREMENT_UNKNOWN',
+      {
+        what: say`There is no ${say`request`} ${requestId}.`,
+        consequence: 'Nothing was changed.',
+        remedy: 'Look up the id in the list, and try again.',
+      },
+      { data: { id: requestId } },
+    )
+  );
+}
+
+/** A home that was restored from a backup has no index. Its buyer must still be able to save bought data offline. */
+async function ownRequest(participant: LocalHome, requestId: Hex): Promise<PublishedRequest | null> {
+  const work = await participant.documents.load(requestDocument(requestId), requestWorkSchema);
+  if (work?.state !== 'published') return null;
+  const market = marketOfRequest(participant, work);
+  return market === undefined ? null : asPublished(work, market);
+}
+
+async function asPublished(work: RequestWork, market: Hex): Promise<PublishedRequest> {
+  const { requestId, buyer, words, terms } = work;
+  return {
+    requestId,
+    market,
+    buyer,
+    words,
+    price: BigInt(terms.price),
+    deadline: BigInt(terms.deadline),
+    exclusiveUntil: BigInt(terms.exclusiveUntil),
+    everyReading: terms.everyReading,
+    requirementHash: hashOfSlots(encodeSlots(requirementOf(work)), await loadPoseidon()),
+  };
+}
+
+export function marketOfRequest({ network: { markets, chain } }: LocalHome, { requestId, buyer, salt }: RequestWork): Hex | undefined {
+  return markets.find(({ address }) => tradeRequestId(BigInt(chain.chainId), address, buyer, salt) === requestId)?.address;
+}
+
+/** The results of the latest checks, by hash and words. One check takes some milliseconds. */
+const checked = new Map<string, Requirement | null>();
+const CHECKED_MAX = 5000;
+
+/** Returns the conditions of a request, or null if its words do not match its hash. */
+export async function checkedWords({ requirementHash, words }: PublishedRequest): Promise<Requirement | null> {
+  const key = `${requirementHash} ${words}`;
+  const known = checked.get(key);
+  if (known !== undefined) return known;
+  const requirement = readPublishedRequirement(words, requirementHash, await loadPoseidon());
+  if (checked.size >= CHECKED_MAX) checked.delete(checked.keys().next().value as string);
+  checked.set(key, requirement);
+  return requirement;
+}
+
+/** A request with the result of {@link checkedWords}. */
+export interface CheckedRequest {
+  readonly request: TradeRequest;
+  readonly requirement: Requirement | null;
+}
+
+/** Checks the words of all open requests. The index stores the results, which saves the next start of the program that work. */
+export async function checkedOpen({ index }: ReadingHome, open: readonly IndexedRequest[]): Promise<CheckedRequest[]> {
+  if (open.length === 0) return [];
+  const hash = await loadPoseidon();
+  const passed = new Set(
+    await index.withMatchingWords(open, ({ words, requirementHash }) => readPublishedRequirement(words, requirementHash, hash) !== null),
+  );
+  return open.map((request) => ({ request, requirement: passed.has(request) ? requirementOf(request) : null }));
+}

@@ -1,0 +1,48 @@
+/**
+ * Released versions saved a copy of each request that they read, for use offline. The index of the chain does that job.
+ * A copy is still used until the index has its request, and is then removed.
+ */
+
+import { z } from 'zod';
+import { ifWritable } from '../../../../adapters/system/atomic-file.ts';
+import type { Hex } from '../../../../base/bytes.ts';
+import { hexOfLength } from '../../../../sharing/enrolment.ts';
+import type { LocalHome, ReadingHome } from '../../home/ports.ts';
+
+const prefix = 'seen-request-';
+const integer = z.string().regex(/^\d+$/).transform(BigInt);
+const copySchema = z.strictObject({
+  version: z.literal(1),
+  market: hexOfLength(20),
+  buyer: hexOfLength(20),
+  price: integer,
+  deadline: integer,
+  exclusiveUntil: integer,
+  everyReading: z.boolean(),
+  requirementHash: integer,
+  words: z.string(),
+});
+
+const copiedIds = async ({ documents }: LocalHome) => (await documents.list(prefix)).map((name): Hex => `0x${name.slice(prefix.length)}`);
+
+export async function copiedRequest(participant: LocalHome, requestId: Hex) {
+  const [copy] = await participant.records(`${prefix}${requestId.slice(2)}`, copySchema);
+  return copy === undefined ? null : { ...copy, requestId };
+}
+
+export async function copiedRequests(participant: LocalHome) {
+  const copies = [];
+  for (const requestId of await copiedIds(participant)) copies.push(await copiedRequest(participant, requestId));
+  return copies.filter((copy) => copy !== null);
+}
+
+/** Removes the copies of all requests that the index has. @throws AppError `CHAIN_UNREACHABLE` */
+export function removeCopies(participant: ReadingHome, signal: AbortSignal): Promise<void> {
+  return participant.index.reading(async () => {
+    for (const requestId of await copiedIds(participant)) {
+      if (signal.aborted) return;
+      if ((await participant.trade.request(requestId)) !== null)
+        await ifWritable(() => participant.documents.remove(`${prefix}${requestId.slice(2)}`));
+    }
+  });
+}

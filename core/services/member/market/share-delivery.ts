@@ -1,0 +1,147 @@
+/**
+ * Says how the delivery of a share stands, for its owner and for its partner (docs/spec/shares.md#the-delivery).
+ * Invariant: only a paid delivery makes it `working`, and for a feed only a recent one. The first rule that applies wins.
+ */
+import { type LocalizedText, say } from '../../../base/sentence.ts';
+import type { ErrorView } from '../../../operations/shapes.ts';
+import type { ShareDeliveryView } from '../../../operations/shares.ts';
+import type { Finding } from '../work/health/rules.ts';
+import { otherPartner } from './catalogue/accepted-invitations.ts';
+import type { Shortage } from './share-coins.ts';
+
+type Cause = ShareDeliveryView['cause'];
+
+function delivery(state: ShareDeliveryView['state'], cause: Cause, why: LocalizedText, remedy?: LocalizedText): ShareDeliveryView {
+  return { state, cause, why, remedy: remedy ?? null };
+}
+
+const lacking = (cause: Cause, { what, remedy }: Shortage) => delivery('blocked', cause, what, remedy);
+const keepRunning = say`Keep Vouchsafe running and online.`;
+
+export const allDelivered = delivery('working', 'delivered', say`The shared data has arrived.`);
+const flowing = delivery('working', 'flowing', say`Deliveries are arriving.`);
+export const unknown = delivery(
+  'waiting',
+  'offline',
+  say`The network does not answer, so nothing is delivered.`,
+  say`Check this computer's connection, or ask the operator. Deliveries catch up by themselves.`,
+);
+export const failed = (why: LocalizedText, remedy?: LocalizedText) => delivery('blocked', 'error', why, remedy);
+export const takenByOther = delivery('blocked', 'other-partner', otherPartner.why, otherPartner.remedy);
+export const refunded = failed(say`The purchase was refunded, so no data has arrived.`, say`Ask the owner to share the data again.`);
+
+/** For a partner whose subscription has ended by itself. */
+export function endOfFeed({ isOwnerRevoked, hasLastPeriod }: { isOwnerRevoked: boolean; hasLastPeriod: boolean }): ShareDeliveryView {
+  if (hasLastPeriod) return allDelivered;
+  if (isOwnerRevoked) return failed(say`The owner of this feed is not a member any more. No deliveries follow.`);
+  return failed(say`The time of this share is over, and its last period has not arrived.`, say`To ask again, accept the invitation again.`);
+}
+
+/** Balances are read only if they can explain a delay. */
+export interface Shortages {
+  owner(): Promise<Shortage | null>;
+  partner(): Promise<Shortage | null>;
+}
+
+export interface OwnerFacts {
+  readonly isFeed: boolean;
+  /** Whether the partner has paid for the dataset, or for the last period of the share. */
+  readonly isComplete: boolean;
+  readonly isOffline: boolean;
+  readonly isPartnerLive: boolean;
+  readonly isPartnerAsking: boolean;
+  /** `sold` means that the partner has not confirmed its check yet. */
+  readonly offer: 'open' | 'sold' | null;
+  readonly isFree: boolean;
+  readonly hasDelivered: boolean;
+  /** Set if a feed's next delivery is overdue. It is the time of the last one, or of the start. */
+  readonly overdueSinceMs: number | null;
+  readonly obstacle: ErrorView | null;
+}
+
+export async function ownerDelivery(facts: OwnerFacts, shortages: Shortages): Promise<ShareDeliveryView> {
+  const { offer, obstacle, overdueSinceMs } = facts;
+  if (facts.isComplete) return allDelivered;
+  if (facts.isOffline) return unknown;
+  if (!facts.isPartnerLive)
+    return delivery(
+      'blocked',
+      'partner-revoked',
+      say`Your partner's membership has expired or was revoked.`,
+      say`Ask your partner to renew it, or end the share.`,
+    );
+  if (!facts.isPartnerAsking && offer !== 'sold')
+    return delivery(
+      'blocked',
+      'partner-left',
+      say`Your partner does not ask for the data any more.`,
+      say`Ask your partner to accept the invitation again, or end the share.`,
+    );
+  const own = offer === null ? await shortages.owner() : null;
+  if (own !== null) return lacking('owner-coins', own);
+  // The price of a free share is advanced with the offer.
+  const partners = offer === 'open' || (offer === null && !facts.isFree) ? await shortages.partner() : null;
+  if (partners !== null) return lacking('partner-coins', partners);
+  if (obstacle !== null) return failed(obstacle.what, obstacle.remedy);
+  if (facts.hasDelivered && overdueSinceMs === null) return flowing;
+  const state = overdueSinceMs === null ? 'waiting' : 'blocked';
+  if (offer !== null)
+    return delivery(
+      state,
+      'partner',
+      say`The data is on offer, and waits for your partner.`,
+      say`Your partner must keep Vouchsafe running.`,
+    );
+  if (overdueSinceMs !== null)
+    return delivery(
+      'blocked',
+      'overdue',
+      say`No delivery has arrived since ${new Date(overdueSinceMs)}.`,
+      say`Check that the feed is running and gets readings.`,
+    );
+  const why = facts.isFeed ? say`The first delivery follows the end of a period.` : say`The data has not been offered yet.`;
+  return delivery('waiting', 'owner', why, keepRunning);
+}
+
+export interface PartnerFacts {
+  readonly isOffline: boolean;
+  readonly isConfirmed: boolean;
+  /** `sold` means that the data is being fetched and checked. */
+  readonly offer: 'open' | 'sold' | null;
+  /** The health of a feed's subscription. */
+  readonly health: Finding | null;
+  /** Why the order of a dataset cannot go on. */
+  readonly refusal: LocalizedText | null;
+  readonly obstacle: ErrorView | null;
+}
+
+/** With these causes, a subscription's health lacks evidence from the network. */
+const unreached: readonly string[] = ['offline', 'unknown'];
+
+export async function partnerDelivery(facts: PartnerFacts, shortages: Shortages): Promise<ShareDeliveryView> {
+  const { offer, health, refusal, obstacle } = facts;
+  // Nothing catches up for somebody whom the owner never confirms.
+  if (facts.isOffline)
+    return facts.isConfirmed ? unknown : { ...unknown, remedy: say`Check this computer's connection, or ask the operator.` };
+  if (health?.state === 'working' && obstacle === null) return flowing;
+  const owners = offer === null ? await shortages.owner() : null;
+  if (owners !== null) return lacking('owner-coins', owners);
+  const own = offer === 'open' ? await shortages.partner() : null;
+  if (own !== null) return lacking('partner-coins', own);
+  if (obstacle !== null) return failed(obstacle.what, obstacle.remedy);
+  if (refusal !== null) return failed(refusal);
+  // An owner with version 0.3.0 announces no confirmation, so its absence proves nothing.
+  if (!facts.isConfirmed) return delivery('waiting', 'confirmation', say`No confirmation from the owner has arrived.`);
+  if (health !== null && unreached.includes(health.cause)) return delivery('waiting', 'offline', health.why, health.remedy);
+  if (health !== null && health.cause !== 'waiting')
+    return delivery('blocked', health.cause === 'overdue' ? 'overdue' : 'error', health.why, health.remedy);
+  if (offer !== null) return delivery('waiting', 'partner', say`The owner has offered the data.`, keepRunning);
+  return delivery(
+    'waiting',
+    'owner',
+    health === null
+      ? say`The owner has confirmed you, and has not offered the data yet.`
+      : say`The owner has confirmed you. The first delivery follows the end of a period.`,
+    say`If this lasts, ask the owner to keep Vouchsafe running and to look at the share.`,
+  );
+}

@@ -1,0 +1,82 @@
+/**
+ * Ends a delegate from its member's home, which derives the delegate's keys. The delegate's computer is not needed.
+ * Each step reads the chain first, so the whole is safe to repeat.
+ */
+
+import { isAppError } from '../../../../base/app-error.ts';
+import type { ChainAccount } from '../../../../crypto/key-derivation.ts';
+import { bring } from '../../../../sharing/workflow.ts';
+import type { Participant } from '../../home/participant.ts';
+import type { ReadingHome, TradingHome } from '../../home/ports.ts';
+import { topUpsOf } from './maintenance.ts';
+import { feeReserve } from './payments.ts';
+import { type DelegateRecord, saveDelegate } from './records.ts';
+
+/** While trades are running, the delegate keeps the fees of this many payments. It needs them to settle and to withdraw. */
+const LATER_FEES = 50n;
+
+/** Does all that can be done now. The delegate stays `ending` while one of its trades is running. */
+export async function end(participant: Participant, known: DelegateRecord, signal: AbortSignal): Promise<void> {
+  const { documents } = participant;
+  const record = known.state === 'ending' ? known : await saveDelegate(documents, { ...known, state: 'ending' });
+  const { account } = participant.delegateKeys(record.number);
+  // No step waits for another's success. The coins must come back while the PKG is away, and a thief can block the delegate's nonces.
+  const failures: unknown[] = [];
+  const attempt = (step: () => Promise<unknown>) =>
+    step().catch((error: unknown) => {
+      if (!isAppError(error)) throw error;
+      failures.push(error);
+    });
+  await attempt(() => revoke(participant, record, signal));
+  await attempt(() => topUpsOf(participant, record.number).settle(participant.keysOf(record.pseudonymIndex).account, signal));
+  await attempt(() => endTrades(participant, account, signal));
+  // Count before the withdrawal, because a trade that ends later leaves a balance.
+  const isTrading = (await runningOffers(participant, account)).length > 0;
+  await attempt(async () => {
+    if ((await participant.credit(account.address)) > 0n) await participant.withdraw(account, record.payout);
+  });
+  await attempt(async () => {
+    const reserve = (await feeReserve(participant)) * (isTrading || failures.length > 0 ? LATER_FEES : 1n);
+    const value = (await participant.coins(account.address)) - reserve;
+    if (value > reserve)
+      await participant.outbox.performAgain(`empty-delegate-${record.number}`, account, { method: 'transfer', to: record.payout, value });
+  });
+  if (failures.length > 0) throw failures[0];
+  if (!isTrading) await saveDelegate(documents, { ...record, state: 'ended' });
+}
+
+async function revoke(participant: Participant, { number, address, pseudonymIndex }: DelegateRecord, signal: AbortSignal): Promise<void> {
+  const { chain, pkg, membership, outbox } = participant;
+  const isDone = async () => (await chain.entity(address))?.revoked !== false;
+  if (await isDone()) return;
+  const signature = await pkg.revocation(await membership.ownApplication(), participant.delegateKeys(number));
+  const call = { contract: 'entityRegistry', method: 'revoke(address,bytes)', arguments: [address, signature] } as const;
+  await bring(isDone, () => outbox.perform(`revoke-delegate-${number}`, participant.keysOf(pseudonymIndex).account, call, signal));
+}
+
+/** Lists the offers in which coins of the account are locked. */
+async function runningOffers({ index }: ReadingHome, { address }: ChainAccount) {
+  const { items } = await index.offers({ parties: [address], states: ['open', 'sold'] });
+  return items.filter(({ state, owner }) => state === 'sold' || owner === address);
+}
+
+/** Closes the requests, takes back the open offers, and settles the offers that are overdue. A sale is left to its buyer and the judges. */
+async function endTrades(participant: TradingHome, account: ChainAccount, signal: AbortSignal): Promise<void> {
+  const { index, outbox, trade } = participant;
+  if (participant.network.markets.length === 0) return;
+  const now = await trade.timeSeconds();
+  const unlessOvertaken = (error: unknown) => {
+    // The other party or the deadline came first. The next round reads the new state.
+    if (!isAppError(error, 'CHAIN_TRANSACTION_REJECTED')) throw error;
+  };
+  for (const { requestId, market } of (await index.requests({ buyers: [account.address], openAt: now + 1n })).items) {
+    const call = { contract: 'tradeMarket', address: market, method: 'close', arguments: [requestId] } as const;
+    await outbox.perform(`close-${requestId.slice(2)}`, account, call, signal).catch(unlessOvertaken);
+  }
+  for (const { offerId, market, state, dueAt } of await runningOffers(participant, account)) {
+    signal.throwIfAborted();
+    if (state === 'sold' && now <= dueAt) continue;
+    const call = { contract: 'tradeMarket', address: market, method: now > dueAt ? 'settle' : 'takeBack', arguments: [offerId] } as const;
+    await outbox.performAgain(`expire-${offerId}`, account, call).catch(unlessOvertaken);
+  }
+}

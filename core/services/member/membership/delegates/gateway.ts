@@ -1,0 +1,35 @@
+/** Creates a delegate whose home moves to another computer. The app and the command line share these steps. */
+import { HomeStore } from '../../../../adapters/home/home-store.ts';
+import { AppError } from '../../../../base/app-error.ts';
+import { say } from '../../../../base/sentence.ts';
+import type { DocumentLock } from '../../../../crypto/sealed-document.ts';
+import type { DelegateView } from '../../../../operations/delegates.ts';
+import type { RequestOf } from '../../../../operations/table.ts';
+import type { Call } from '../../work/member.ts';
+import { createDelegateHome, type DelegateGrant } from './grant.ts';
+
+/** No operation returns a delegate's keys, so the caller reads them from the member's home. */
+interface MemberAccess {
+  readonly call: Call;
+  grantOf(number: number): Promise<DelegateGrant>;
+}
+
+/** The home is made before the enrolment and the payment, so a wrong folder costs nothing. Safe to repeat. */
+export async function createGateway(
+  member: MemberAccess,
+  wanted: RequestOf<'delegate.add'>,
+  place: { readonly home: string; readonly lock: DocumentLock },
+): Promise<DelegateView> {
+  const reserved = await member.call('delegate.add', wanted);
+  const { number, name, state, workingBalance, payout } = reserved;
+  // Two homes with one delegate's keys would take each other's nonces.
+  const isElsewhere = state !== 'starting' && !(await HomeStore.exists(place.home));
+  if (isElsewhere || workingBalance !== wanted.workingBalance || payout !== (wanted.payout ?? payout))
+    throw new AppError('ARGUMENT_INVALID', {
+      what: say`The delegate ${name} exists with another folder or other settings.`,
+      consequence: 'Nothing was done.',
+      remedy: 'Choose another name, or end that delegate first.',
+    });
+  await createDelegateHome(place, await member.grantOf(number));
+  return state === 'starting' ? member.call('delegate.change', { number, workingBalance }) : reserved;
+}

@@ -1,0 +1,72 @@
+/** Hands a delegate its keys, and makes its home. This file loads none of the modules for the chain. */
+import { join } from 'node:path';
+import { z } from 'zod';
+import { homeDocuments } from '../../../../adapters/home/home-documents.ts';
+import { HomeStore, homeExists } from '../../../../adapters/home/home-store.ts';
+import { writeFileAtomically } from '../../../../adapters/system/atomic-file.ts';
+import { textFile } from '../../../../adapters/system/text-file.ts';
+import { assert } from '../../../../base/assert.ts';
+import { toHex, utf8 } from '../../../../base/bytes.ts';
+import { say } from '../../../../base/sentence.ts';
+import { delegateSeed, seedOfPhrase } from '../../../../crypto/key-derivation.ts';
+import type { DocumentLock } from '../../../../crypto/sealed-document.ts';
+import type { Documents } from '../../../../sharing/documents.ts';
+import { hexOfLength } from '../../../../sharing/enrolment.ts';
+import { readNetworkFile } from '../../../../sharing/network-file.ts';
+import { networkFileName } from '../../../network/folders.ts';
+import { delegateCannot, delegationSchema } from '../../home/delegation.ts';
+import { identityDocument, identitySchema } from '../../home/person-home.ts';
+import { delegateNumbered, delegatesIn, predecessorsDocument, predecessorsSchema } from './records.ts';
+
+/** All that a delegate learns of its member. It is secret, because it holds the delegate's seed. */
+export const delegateGrantSchema = delegationSchema.extend({
+  address: hexOfLength(20),
+  roles: z.int(),
+  networkFile: z.string(),
+  predecessors: predecessorsSchema.shape.addresses,
+});
+export type DelegateGrant = z.infer<typeof delegateGrantSchema>;
+
+/** Returns the grant of a delegate that the member's home lists. The home must be open, which has checked its network file. */
+export async function grantOf({ home, documents }: { home: string; documents: Documents }, number: number): Promise<DelegateGrant> {
+  const identity = await documents.load(identityDocument, identitySchema);
+  assert(identity !== undefined, 'an open home must have an identity');
+  if (identity.phrase === null) throw delegateCannot();
+  const { name, address, payout, workingBalance, pseudonymIndex } = await delegateNumbered(documents, number);
+  // The chain links the delegate to this pseudonym anyway. A thief must not learn the member's other pseudonyms.
+  const funder = identity.pseudonyms.filter(({ index }) => index === pseudonymIndex);
+  const earlier = (await delegatesIn(documents)).filter((record) => record.number < number);
+  const predecessors = [...funder, ...earlier].map((account) => account.address);
+  const seed = toHex(delegateSeed(await seedOfPhrase(identity.phrase), number));
+  const networkFile = await textFile(join(home, networkFileName), say`the network file in this home`);
+  return { seed, number, name, payout, workingBalance, address, roles: identity.roles, networkFile, predecessors };
+}
+
+/**
+ * Makes a delegate's home, and closes it. If the folder holds this delegate already, it only stores the predecessors.
+ * @throws AppError `HOME_EXISTS`, `HOME_FOLDER_OCCUPIED`
+ */
+export async function createDelegateHome(config: { readonly home: string; readonly lock: DocumentLock }, grant: DelegateGrant) {
+  const { address, roles, networkFile, predecessors, ...delegate } = delegateGrantSchema.parse(grant);
+  const { signer } = readNetworkFile(networkFile);
+  const store = await HomeStore.openOrCreate(config.home, config.lock);
+  try {
+    const documents = homeDocuments(store);
+    if ((await documents.load(identityDocument, identitySchema))?.delegate?.seed !== delegate.seed) {
+      if ((await store.list()).length > 0) throw homeExists(config.home);
+      await writeFileAtomically(join(config.home, networkFileName), utf8(networkFile));
+      await documents.save(identityDocument, identitySchema, {
+        version: 1,
+        phrase: null,
+        delegate,
+        networkSigner: signer,
+        applicationId: null,
+        roles,
+        pseudonyms: [{ index: 0, address }],
+      });
+    }
+    await documents.save(predecessorsDocument, predecessorsSchema, { version: 1, addresses: predecessors });
+  } finally {
+    await store.close();
+  }
+}

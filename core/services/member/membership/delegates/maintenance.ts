@@ -1,0 +1,186 @@
+/**
+ * What a member's home does for a delegate: it reserves, enrols, funds and renews it (docs/spec/delegates.md).
+ * Invariant: nothing that a delegate does can raise `topUpsMax`. Not even purchases do, because a thief can buy from an accomplice.
+ */
+
+import { least, most } from '../../../../adapters/chain/fees.ts';
+import { AppError } from '../../../../base/app-error.ts';
+import type { Hex } from '../../../../base/bytes.ts';
+import { formatCoins } from '../../../../base/coins.ts';
+import { say } from '../../../../base/sentence.ts';
+import { createQueue } from '../../../../base/task-queue.ts';
+import { bring } from '../../../../sharing/workflow.ts';
+import { delegateCannot } from '../../home/delegation.ts';
+import { clocksDiffer } from '../../home/membership-errors.ts';
+import type { Participant } from '../../home/participant.ts';
+import type { LocalHome, TradingHome } from '../../home/ports.ts';
+import { renewalSeconds } from '../../home/renewal-time.ts';
+import { Payments } from './payments.ts';
+import { DELEGATE_GAP, type DelegateRecord, delegatesIn, findDelegates, saveDelegate } from './records.ts';
+
+const mutexes = new WeakMap<LocalHome, ReturnType<typeof createQueue>>();
+
+export function turnOf(participant: LocalHome): ReturnType<typeof createQueue> {
+  const turn = mutexes.get(participant) ?? createQueue();
+  mutexes.set(participant, turn);
+  return turn;
+}
+
+/** All changes to a home's delegates run through this function, one at a time. @throws AppError `DELEGATE_CANNOT` */
+export async function withMutex<Result>(participant: Participant, work: () => Promise<Result>): Promise<Result> {
+  if (participant.delegate !== undefined) throw delegateCannot();
+  return turnOf(participant)(work);
+}
+
+export const topUpsOf = (participant: TradingHome, number: number) => new Payments(participant, `delegate-${number}`);
+
+/** Returns an account's coins together with its balance on the markets. */
+export async function holdings(participant: Participant, address: Hex): Promise<bigint> {
+  return (await participant.balances([address])).reduce((sum, { coins, credit }) => sum + coins + credit, 0n);
+}
+
+export interface NewDelegate {
+  readonly name: string;
+  readonly coins: bigint;
+  /** The pseudonym that pays. By default, it is the one with the most coins. */
+  readonly pseudonymIndex?: number | undefined;
+  /** By default, earnings go to the pseudonym that pays. */
+  readonly payout?: Hex | undefined;
+}
+
+/** Gives a new delegate its number, and sends nothing. Returns the delegate of this name if it has not been ended. */
+export async function reserve(participant: Participant, wanted: NewDelegate): Promise<DelegateRecord> {
+  const { documents } = participant;
+  const isLive = ({ name, state }: DelegateRecord) => name === wanted.name && (state === 'starting' || state === 'working');
+  const same = (await delegatesIn(documents)).find(isLive);
+  if (same !== undefined) return same;
+  // A home from an old backup may not know the newest delegate. A new one must not get that delegate's keys.
+  const enrolled = await findDelegates(participant);
+  const number = ((await delegatesIn(documents)).at(-1)?.number ?? -1) + 1;
+  if (number > (enrolled.at(-1)?.record.number ?? -1) + DELEGATE_GAP)
+    throw new AppError('DELEGATES_UNSTARTED', {
+      what: say`The last ${DELEGATE_GAP} delegates of this home were never enrolled.`,
+      consequence: 'No delegate was added, because a restore from the recovery phrase would not find it.',
+      remedy: 'Finish creating one of them first.',
+    });
+  const funder = await funderFor(participant, wanted);
+  return saveDelegate(documents, {
+    number,
+    name: wanted.name,
+    address: participant.delegateKeys(number).account.address,
+    state: 'starting',
+    pseudonymIndex: funder.index,
+    payout: wanted.payout ?? funder.address,
+    workingBalance: String(wanted.coins),
+    topUpsMax: String(2n * wanted.coins),
+  });
+}
+
+async function funderFor(participant: Participant, { coins, pseudonymIndex }: NewDelegate) {
+  const candidates = participant.pseudonyms.filter(({ index }) => index === (pseudonymIndex ?? index));
+  const balances = await participant.balances(candidates.map(({ address }) => address));
+  const held = balances.map((balance) => balance.coins + balance.credit);
+  const best = held.reduce(most, 0n);
+  const funder = candidates[held.indexOf(best)];
+  if (funder === undefined)
+    throw new AppError('IDENTITY_NOT_ENROLLED', {
+      what: 'A delegate needs an enrolled pseudonym of yours that pays for it.',
+      consequence: 'No delegate was added.',
+      remedy: 'Wait until your application is approved, and enrol a pseudonym.',
+    });
+  if (best < coins) throw tooPoor(funder.address, coins, best);
+  return funder;
+}
+
+function tooPoor(account: Hex, needed: bigint, held: bigint): AppError {
+  const wanted = { decimal: formatCoins(needed) };
+  const had = { decimal: formatCoins(held) };
+  return new AppError(
+    'CHAIN_INSUFFICIENT_FUNDS',
+    {
+      what: say`This needs ${wanted} coins, but your pseudonym ${account} has ${had}.`,
+      consequence: 'No coins were sent.',
+      remedy: 'Choose a smaller amount, or ask the operator to send coins to that address.',
+    },
+    { data: { account } },
+  );
+}
+
+/** Enrols and funds a delegate that is starting. */
+export async function start(participant: Participant, record: DelegateRecord, signal: AbortSignal): Promise<DelegateRecord> {
+  if (record.state !== 'starting') return record;
+  if ((await participant.chain.entity(record.address)) === null) await enrol(participant, record, signal);
+  await topUp(participant, record, 'always', signal);
+  return saveDelegate(participant.documents, { ...record, state: 'working' });
+}
+
+/** The user's decision: fills the balance to `coins`, and allows top-ups of the same amount again. */
+export async function change(participant: Participant, record: DelegateRecord, coins: bigint, signal: AbortSignal): Promise<void> {
+  if (record.state === 'ending' || record.state === 'ended' || (await participant.chain.entity(record.address))?.revoked)
+    throw delegateEnded(record.name);
+  const funder = participant.keysOf(record.pseudonymIndex).account;
+  const paid = await topUpsOf(participant, record.number).settle(funder, signal);
+  const missing = most(0n, coins - (await holdings(participant, record.address)));
+  const held = await holdings(participant, funder.address);
+  if (held < missing) throw tooPoor(funder.address, missing, held);
+  const changed = { ...record, workingBalance: String(coins), topUpsMax: String(paid + missing + coins) };
+  await saveDelegate(participant.documents, changed);
+  if (record.state === 'starting') await start(participant, changed, signal);
+  else await topUp(participant, changed, 'always', signal);
+}
+
+export function delegateEnded(name: string): AppError {
+  return new AppError('DELEGATE_ENDED', {
+    what: say`The delegate ${name} was ended or revoked.`,
+    consequence: 'It cannot trade, and gets no more coins.',
+    remedy: 'Create a new delegate. In the app, end this one under "Identity and coins" in Settings, and choose "Start again".',
+  });
+}
+
+/** Fills the delegate's balance, as far as the limit allows. Returns false if the limit keeps the balance low. */
+export async function topUp(participant: Participant, record: DelegateRecord, when: 'always' | 'if-low', signal: AbortSignal) {
+  const { account } = participant.keysOf(record.pseudonymIndex);
+  const payments = topUpsOf(participant, record.number);
+  const left = BigInt(record.topUpsMax) - (await payments.settle(account, signal));
+  const target = BigInt(record.workingBalance);
+  const held = await holdings(participant, record.address);
+  if (held >= target || (when === 'if-low' && 2n * held >= target)) return true;
+  const wei = least(target - held, left);
+  if (wei <= 0n) return false;
+  if ((await participant.coins(account.address)) <= wei) {
+    const available = await holdings(participant, account.address);
+    if (available < wei) throw tooPoor(account.address, wei, available);
+    if ((await participant.credit(account.address)) > 0n) await participant.withdraw(account, account.address);
+  }
+  await payments.pay(account, record.address, wei, signal);
+  return true;
+}
+
+/** A delegate is renewed this much earlier than other pseudonyms, so that it is done before the delegate begins to warn. */
+const EARLIER_SECONDS = 20 * 86_400;
+
+export async function renewIfDue(participant: Participant, record: DelegateRecord, signal: AbortSignal): Promise<void> {
+  const entity = await participant.chain.entity(record.address);
+  if (entity === null || entity.revoked) return;
+  const { privateKey } = participant.keysOf(record.pseudonymIndex).account;
+  const nowSeconds = Math.max(participant.clock.nowMs() / 1000, participant.index.status().blockSeconds ?? 0);
+  if (nowSeconds < renewalSeconds(privateKey, Number(entity.expiry)) - EARLIER_SECONDS) return;
+  if (BigInt(await enrol(participant, record, signal)) <= entity.expiry) throw clocksDiffer();
+}
+
+/** The member's pseudonym sends the enrolment, because only the delegate may use the delegate's nonces. Returns the new expiry. */
+export async function enrol(
+  participant: Participant,
+  { number, address, pseudonymIndex }: DelegateRecord,
+  signal: AbortSignal,
+): Promise<number> {
+  const { pkg, membership, chain, outbox } = participant;
+  const [signed] = await pkg.enrol(await membership.ownApplication(), [participant.delegateKeys(number)]);
+  const { enrolment, signature } = signed as NonNullable<typeof signed>;
+  const call = { contract: 'entityRegistry', method: 'enrol', arguments: [enrolment, signature] } as const;
+  await bring(
+    async () => ((await chain.entity(address))?.expiry ?? 0n) >= BigInt(enrolment.expiry),
+    () => outbox.perform(`enrol-delegate-${number}-${enrolment.expiry}`, participant.keysOf(pseudonymIndex).account, call, signal),
+  );
+  return enrolment.expiry;
+}

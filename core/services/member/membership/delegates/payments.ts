@@ -1,0 +1,89 @@
+/**
+ * A series of payments, such as the top-ups of one delegate, with their sum.
+ * Invariant: each payment is stored before it is signed, and counted exactly once, also after a crash. Callers run one at a time.
+ */
+
+import { z } from 'zod';
+import { asking } from '../../../../adapters/chain/contract-events.ts';
+import { gasPrices } from '../../../../adapters/chain/fees.ts';
+import type { Hex } from '../../../../base/bytes.ts';
+import type { ChainAccount } from '../../../../crypto/key-derivation.ts';
+import { hexOfLength } from '../../../../sharing/enrolment.ts';
+import { weiText } from '../../home/delegation.ts';
+import type { ReadingHome, TradingHome } from '../../home/ports.ts';
+
+const seriesSchema = z.strictObject({
+  version: z.literal(1),
+  /** `paying-COUNT` keeps the outbox from forgetting the step (../home/awaited-steps.ts). */
+  state: z.string(),
+  /** The number of payments that were begun. It names the step in the outbox. */
+  count: z.int(),
+  paid: weiText,
+  pending: z.strictObject({ to: hexOfLength(20), wei: weiText }).nullable(),
+});
+type Series = z.infer<typeof seriesSchema>;
+
+/** A payment to an account uses 21,000 gas. The rest is room for the sender's margins and for rising fees. */
+const RESERVE_GAS = 100_000n;
+
+/** Returns the coins that an account must keep for the fee of one payment. It is 0 on a chain without fees. */
+export const feeReserve = asking(async ({ index }: ReadingHome): Promise<bigint> => {
+  const { base, tip } = await gasPrices(index.provider);
+  return RESERVE_GAS * (base + tip);
+});
+
+export class Payments {
+  readonly #participant: TradingHome;
+  readonly #document: string;
+
+  constructor(participant: TradingHome, name: string) {
+    this.#participant = participant;
+    this.#document = `payments-${name}`;
+  }
+
+  /** Returns the sum of the payments that are known to be final. */
+  async paid(): Promise<bigint> {
+    return BigInt((await this.#load()).paid);
+  }
+
+  /** Lowers the sum, after the chain has lost payments. */
+  async limitTo(wei: bigint): Promise<void> {
+    const series = await this.#load();
+    if (BigInt(series.paid) > wei) await this.#save({ ...series, paid: String(wei) });
+  }
+
+  /** Finishes an interrupted payment, or drops it if it was never signed. Returns the sum. Call this before choosing an amount. */
+  async settle(from: ChainAccount, signal: AbortSignal): Promise<bigint> {
+    const series = await this.#load();
+    if (series.pending === null) return BigInt(series.paid);
+    if (await this.#participant.outbox.has(`${this.#document}-${series.count}`)) await this.#send(series, from, signal);
+    else await this.#save({ ...series, pending: null });
+    return this.paid();
+  }
+
+  async pay(from: ChainAccount, to: Hex, wei: bigint, signal: AbortSignal): Promise<void> {
+    await this.settle(from, signal);
+    const known = await this.#load();
+    const series = { ...known, count: known.count + 1, pending: { to, wei: String(wei) } };
+    await this.#save(series);
+    await this.#send(series, from, signal);
+  }
+
+  async #send(series: Series, from: ChainAccount, signal: AbortSignal): Promise<void> {
+    if (series.pending === null) return;
+    const to = series.pending.to;
+    const value = BigInt(series.pending.wei);
+    await this.#participant.outbox.perform(`${this.#document}-${series.count}`, from, { method: 'transfer', to, value }, signal);
+    await this.#save({ ...series, paid: String(BigInt(series.paid) + value), pending: null });
+  }
+
+  async #load(): Promise<Series> {
+    const stored = await this.#participant.documents.load(this.#document, seriesSchema);
+    return stored ?? { version: 1, state: 'settled', count: 0, paid: '0', pending: null };
+  }
+
+  #save(series: Series): Promise<void> {
+    const state = series.pending === null ? 'settled' : `paying-${series.count}`;
+    return this.#participant.documents.save(this.#document, seriesSchema, { ...series, state });
+  }
+}

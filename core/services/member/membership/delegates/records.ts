@@ -1,0 +1,104 @@
+/** A member's list of its delegates. It holds no secret, and a restore from the recovery phrase rebuilds it from the chain. */
+
+import { z } from 'zod';
+import { AppError } from '../../../../base/app-error.ts';
+import type { Hex } from '../../../../base/bytes.ts';
+import { say } from '../../../../base/sentence.ts';
+import type { Documents } from '../../../../sharing/documents.ts';
+import { hexOfLength } from '../../../../sharing/enrolment.ts';
+import { weiText } from '../../home/delegation.ts';
+import type { Participant } from '../../home/participant.ts';
+import type { LocalHome } from '../../home/ports.ts';
+
+/** The search for delegates stops after this many consecutive numbers without an enrolment. */
+export const DELEGATE_GAP = 20;
+
+const recordSchema = z.strictObject({
+  number: z.int().min(0),
+  name: z.string().max(80),
+  address: hexOfLength(20),
+  /** `starting` lasts until the delegate is enrolled and has its coins. */
+  state: z.enum(['starting', 'working', 'ending', 'ended']),
+  /** The member's pseudonym that pays for the delegate. */
+  pseudonymIndex: z.int().min(0),
+  payout: hexOfLength(20),
+  workingBalance: weiText,
+  /** The sum of all top-ups never passes this amount. Only the user raises it. */
+  topUpsMax: weiText,
+});
+export type DelegateRecord = z.infer<typeof recordSchema>;
+
+const listDocument = 'delegates';
+const listSchema = z.strictObject({ version: z.literal(1), delegates: z.array(recordSchema) });
+
+/** Returns the delegates in the order of their numbers. */
+export async function delegatesIn(documents: Documents): Promise<readonly DelegateRecord[]> {
+  return (await documents.load(listDocument, listSchema))?.delegates ?? [];
+}
+
+/** Returns the member's pseudonyms and those of its delegates. */
+export async function ownAddresses({ pseudonyms, documents }: LocalHome): Promise<Hex[]> {
+  return [...pseudonyms, ...(await delegatesIn(documents))].map(({ address }) => address);
+}
+
+/** Whether a restore has found the delegate, and the user has not funded it since. */
+export const isFoundByRestore = ({ topUpsMax }: DelegateRecord) => topUpsMax === '0';
+
+/** In a delegate's home: the pseudonym that pays for it, and its member's earlier delegates. */
+export const predecessorsDocument = 'predecessors';
+export const predecessorsSchema = z.strictObject({ version: z.literal(1), addresses: z.array(hexOfLength(20)) });
+
+export async function predecessorsIn(documents: Documents): Promise<Hex[]> {
+  return (await documents.load(predecessorsDocument, predecessorsSchema))?.addresses ?? [];
+}
+
+/** @throws AppError `DELEGATE_UNKNOWN` */
+export async function delegateNumbered(documents: Documents, number: number): Promise<DelegateRecord> {
+  const record = (await delegatesIn(documents)).find((known) => known.number === number);
+  if (record !== undefined) return record;
+  throw new AppError('DELEGATE_UNKNOWN', {
+    what: say`This home has no delegate with the number ${number}.`,
+    consequence: 'Nothing was changed.',
+    remedy: 'Choose a number from `vouchsafe delegate list`.',
+  });
+}
+
+export async function saveDelegate(documents: Documents, record: DelegateRecord): Promise<DelegateRecord> {
+  const others = (await delegatesIn(documents)).filter(({ number }) => number !== record.number);
+  const delegates = [...others, record].sort((left, right) => left.number - right.number);
+  await documents.save(listDocument, listSchema, { version: 1, delegates });
+  return record;
+}
+
+/**
+ * Adds the delegates that the chain knows and the home does not. Returns all enrolled ones.
+ * A found delegate gets no top-ups until the user asks for them, because it may be the reason for the restore.
+ */
+export async function findDelegates(participant: Participant): Promise<{ record: DelegateRecord; isKnown: boolean }[]> {
+  const { documents, chain, pseudonyms } = participant;
+  const [funder] = pseudonyms;
+  if (funder === undefined || participant.delegate !== undefined) return [];
+  const known = await delegatesIn(documents);
+  const found = [];
+  for (let number = 0, end = DELEGATE_GAP; number < end; number++) {
+    const stored = known.find((record) => record.number === number);
+    const address = stored?.address ?? participant.delegateKeys(number).account.address;
+    const entity = await chain.entity(address);
+    if (entity === null) continue;
+    end = number + 1 + DELEGATE_GAP;
+    const record =
+      stored ??
+      (await saveDelegate(documents, {
+        number,
+        name: `delegate-${number}`,
+        address,
+        state: entity.revoked ? 'ending' : 'working',
+        pseudonymIndex: funder.index,
+        payout: funder.address,
+        workingBalance: '0',
+        topUpsMax: '0',
+      }));
+    found.push({ record, isKnown: stored !== undefined });
+  }
+  return found;
+}

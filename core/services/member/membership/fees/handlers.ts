@@ -1,0 +1,29 @@
+/** Handles the operations on fees. */
+import { asking } from '../../../../adapters/chain/contract-events.ts';
+import { gasPrices, roundedUp } from '../../../../adapters/chain/fees.ts';
+import { feeLimitOf, saveFeeLimit } from '../../home/fee-limit.ts';
+import { type Handlers, type Member, whileOnline } from '../../work/member.ts';
+
+/** The gas of `publish` in contracts/snapshots, with room for a long description. */
+const PUBLISHING_GAS = 400_000n;
+
+export function feeHandlers({ participant }: Member): Handlers<'fees.'> {
+  const { documents, network } = participant;
+  const view = async () => ({ limit: String(await feeLimitOf(documents)), chargesFees: network.chain.genesisHash === null });
+  const publishingFee = asking(async () => {
+    const { base, tip } = await gasPrices(participant.index.provider);
+    return roundedUp(PUBLISHING_GAS * (base + tip));
+  });
+  return {
+    'fees.get': async ({ estimate }) => {
+      const fees = await view();
+      if (!estimate) return fees;
+      const fee = fees.chargesFees ? await whileOnline(publishingFee, null) : 0n;
+      return fee === null ? fees : { ...fees, publishing: String(fee) };
+    },
+    'fees.setLimit': async ({ limit }) => {
+      await saveFeeLimit(documents, limit);
+      return view();
+    },
+  };
+}

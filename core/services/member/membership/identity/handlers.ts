@@ -1,0 +1,145 @@
+/** Handles the operations on a member's membership, pseudonyms and coins. */
+
+import { z } from 'zod';
+import type { AdmissionView, IdentityView } from '../../../../operations/identity.ts';
+import { entityRoles } from '../../../../sharing/chain-reader.ts';
+import { viewOfError } from '../../../hosting/link.ts';
+import { isTransient } from '../../../scheduler/retry-policy.ts';
+import { admissionRefusal, holdAdmission } from '../../home/held-admission.ts';
+import { joinedName } from '../../home/member-authorities.ts';
+import { delegateWarning } from '../../home/membership-errors.ts';
+import type { Handlers, Member } from '../../work/member.ts';
+import { whileOnline } from '../../work/member.ts';
+import type { Caller } from '../../work/progress.ts';
+import { addRole, openRoleRequest, roleNames } from './roles.ts';
+
+const statusDocument = 'identity-status';
+const statusSchema = z.strictObject({
+  version: z.literal(1),
+  state: z.enum(['pending', 'approved', 'refused', 'revoked']),
+  reason: z.string().max(500),
+  undecided: z.array(z.string()).exactOptional(),
+});
+
+type Status = z.infer<typeof statusSchema>;
+
+const pending: Status = { version: 1, state: 'pending', reason: '' };
+
+/** A window gets what is known while the network is down. A command gets the chain's error, and asks the authorities by itself. */
+async function identityGet(member: Member, { isCommand }: Caller): Promise<IdentityView> {
+  const { participant } = member;
+  const { applied, membership } = participant;
+  const ask = <Result, Other>(question: () => Promise<Result>, otherwise: Other) =>
+    isCommand ? question() : whileOnline(question, otherwise);
+  const terms = await ask(() => membership.terms(), []);
+  if (participant.delegate !== undefined) await ask(() => membership.readRoles(), undefined);
+  const isEnrolled = participant.pseudonyms.length > 0;
+  const isRevoked = terms.length > 0 && terms.every((term) => term.isRevoked);
+  const stored = await participant.documents.load(statusDocument, statusSchema);
+  const status = applied.applicationId === null || isCommand ? stored : await applicationStatus(member, stored, isRevoked);
+  const unsent = await membership.unsent();
+  const applying = status?.state ?? (participant.applied.applicationId !== null ? 'pending' : unsent ? 'sending' : 'not-applied');
+  const state = isRevoked || status?.state === 'revoked' ? 'revoked' : isEnrolled ? 'enrolled' : applying;
+  // A newcomer's window must not wait for a silent chain, because it would show an old state meanwhile.
+  const mayAskChain = !isEnrolled && (isCommand || (await participant.connection.recentView()).chain.state === 'working');
+  const isOffline = !isCommand && participant.connection.view().chain.state === 'down';
+  const coins = isOffline ? [] : await ask(() => participant.balances(participant.pseudonyms.map(({ address }) => address)), []);
+  const problem = participant.delegate === undefined ? membership.problem?.error : delegateWarning(terms, participant.clock.nowMs());
+  const roleRequest = await openRoleRequest(member);
+  return {
+    state,
+    reason: status?.reason ?? '',
+    ...(state === 'sending' && unsent && { unsent: { realName: unsent.name, contact: unsent.contact } }),
+    ...(state === 'pending' && status?.undecided && { undecided: status.undecided }),
+    ...(await admissionProblemIn(member, state)),
+    roles: roleNames(participant.applied.roles),
+    ...(roleRequest && { roleRequest }),
+    pseudonyms: participant.pseudonyms.map(({ index, address }, position) => {
+      const term = terms.find((candidate) => candidate.index === index);
+      const held = coins[position];
+      const [balance, credit] = held === undefined ? [null, null] : [String(held.coins), String(held.credit)];
+      return { index, address, balance, credit, expires: term?.expires ?? null, isRevoked: term?.isRevoked ?? false };
+    }),
+    isRestorable: mayAskChain && (await ask(() => wasEnrolled(member), false)),
+    isRenewalDue: (await ask(() => membership.due(), [])).length > 0,
+    problem: problem === undefined ? null : viewOfError(problem),
+  };
+}
+
+/** A refused admission matters only until the operator has decided. */
+async function admissionProblemIn({ participant }: Member, state: IdentityView['state']): Promise<Pick<IdentityView, 'admissionProblem'>> {
+  const refusal = state === 'pending' ? await admissionRefusal(participant.documents) : undefined;
+  return refusal === undefined ? {} : { admissionProblem: viewOfError(refusal) };
+}
+
+/** An applicant does not wait for the first build of the index. */
+async function wasEnrolled({ participant: { index, chain, keysOf } }: Member): Promise<boolean> {
+  const { address } = keysOf(0).account;
+  return index.status().checkedAtMs === null ? index.isEnrolled(address) : (await chain.entity(address)) !== null;
+}
+
+/** Returns the status of the membership application. If the PKG is unreachable, returns the last known status. */
+async function applicationStatus({ participant }: Member, known: Status | undefined, isRevoked: boolean): Promise<Status> {
+  // Once a profile is enrolled, the chain shows whether the profile is revoked. So the program needs the PKG only to learn the reason for a
+  // revocation.
+  const isSettled = participant.pseudonyms.length > 0 && (!isRevoked || known?.state === 'revoked');
+  if (known !== undefined && isSettled) return known;
+  if (participant.connection.view().authorities.state === 'down') return known ?? pending;
+  try {
+    const { state, reason, companies } = await participant.membership.application();
+    const undecided = companies.filter((company) => (company.state ?? 'pending') === 'pending').map(({ name }) => name);
+    const status = { version: 1, state, reason, ...(companies.length > 1 && { undecided }) } as const;
+    if (JSON.stringify(status) !== JSON.stringify(known)) await participant.documents.save(statusDocument, statusSchema, status);
+    return status;
+  } catch (error) {
+    if (!isTransient(error)) throw error;
+    return known ?? pending;
+  }
+}
+
+export function identityHandlers(member: Member): Handlers<'identity.'> {
+  const { participant, changed } = member;
+  const { membership } = participant;
+  const viewOf = async (status: AdmissionView) => ({ ...status, ...(await admissionProblemIn(member, status.state)) });
+  return {
+    'identity.get': (_, context) => identityGet(member, context),
+    'identity.stored': async () => {
+      const { applied, pseudonyms, delegate } = participant;
+      return { ...applied, realName: await joinedName(participant.documents), pseudonyms, ...(delegate && { delegate }) };
+    },
+    'identity.application': async () => viewOf(await membership.application()),
+    'identity.startingCoins': () => participant.pkg.startingCoins(),
+    'identity.apply': async ({ realName, contact, roles, admission }) => {
+      const person = { name: realName, contact, roles: roles.reduce((bits, role) => bits | entityRoles[role], 0) };
+      const onChange = () => changed('identity');
+      return viewOf(await membership.apply(person, onChange, admission).finally(onChange));
+    },
+    'identity.addAdmission': async ({ admission }) => {
+      if (participant.pseudonyms.length === 0) await holdAdmission(participant.documents, admission);
+      return {};
+    },
+    'identity.addRole': ({ role, again }, { onProgress }) => {
+      onProgress({ step: 'apply', fraction: null });
+      return addRole(member, role, again);
+    },
+    'identity.enrol': async ({ count }, { onProgress }) => {
+      onProgress({ step: 'enrol', fraction: null });
+      await membership.enrol(count).finally(() => changed('identity', 'people'));
+      return { pseudonyms: participant.pseudonyms };
+    },
+    'identity.renew': async ({ pseudonymIndex }, { onProgress }) => {
+      onProgress({ step: 'enrol', fraction: null });
+      const indices = participant.pseudonyms.map(({ index }) => index).filter((index) => index === (pseudonymIndex ?? index));
+      const renewed = await membership.renew(indices).finally(() => changed('identity', 'catalogue'));
+      const terms = (await membership.terms()).filter(({ index }) => indices.includes(index));
+      return { pseudonyms: terms.map((term) => ({ ...term, isRenewed: renewed.includes(term.index) })) };
+    },
+    'identity.withdraw': async ({ pseudonymIndex, to }, { onProgress }) => {
+      const { account } = participant.keysOf(pseudonymIndex);
+      const wei = String(await participant.credit(account.address));
+      if (wei === '0') return { wei, blockNumber: null };
+      onProgress({ step: 'withdraw', fraction: null, note: { wei } });
+      return { wei, blockNumber: (await participant.withdraw(account, to)).blockNumber };
+    },
+  };
+}

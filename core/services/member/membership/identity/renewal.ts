@@ -1,0 +1,116 @@
+/** Keeps a membership going without the user: enrols the member after the approval, and renews the pseudonyms. */
+
+import { aborted } from 'node:util';
+import { type AppError, isAppError } from '../../../../base/app-error.ts';
+import { listed, type Sentence, say } from '../../../../base/sentence.ts';
+import { type OperationName, operations } from '../../../../operations/table.ts';
+import { SLOW_RETRY_MS } from '../../../scheduler/retry-policy.ts';
+import type { NextRun } from '../../../scheduler/task.ts';
+import type { Member } from '../../work/member.ts';
+
+const POLL_MS = 5_000;
+/** The pause after a refusal or a failed renewal, and between two polls of the dates. */
+const SLOW_MS = 60_000;
+
+const about = { kind: 'membership', id: '', side: 'owner' } as const;
+
+/** Starts the tasks of the membership. */
+export function keepMembership(member: Member): void {
+  const { participant, scheduler } = member;
+  const { membership } = participant;
+  const apply = participant.pseudonyms.length > 0 ? () => applyToNewAuthorities(member) : admissionPoll(member);
+  // A new authority needs a moment before it answers requests.
+  scheduler.add({ name: 'application', run: apply, isInterruptible: true }).start(POLL_MS);
+  const renew = async () => {
+    await renewIfDue(member, SLOW_RETRY_MS);
+    if (membership.problem !== undefined) throw membership.problem.error;
+    return SLOW_MS;
+  };
+  scheduler.add({ name: 'membership', run: renew, topics: ['identity'], isInterruptible: true }).start();
+}
+
+/** Whether an operation may need a live pseudonym. Work on datasets needs one only in its jobs. */
+export function needsLivePseudonym(name: OperationName): boolean {
+  return operations[name].kind === 'action' && /^(?:catalogue|ceremony|naming|offer|purchase|requirement|terms)\./.test(name);
+}
+
+/** Renews what is due before other work begins. `signal` ends the wait, but not the renewal. */
+export async function renewFirst(member: Member, signal: AbortSignal): Promise<void> {
+  await Promise.race([renewIfDue(member, SLOW_MS), aborted(signal, member)]);
+  signal.throwIfAborted();
+}
+
+/**
+ * Renews the pseudonyms that are due, unless an attempt failed within the last `pauseMs`.
+ * The user is told of a failure. It is not thrown, because the work that follows may need no live pseudonym.
+ */
+export async function renewIfDue(member: Member, pauseMs: number): Promise<void> {
+  const { participant, changed } = member;
+  const { membership, clock } = participant;
+  if (Math.abs(clock.nowMs() - (membership.problem?.atMs ?? 0)) < pauseMs) return;
+  try {
+    if ((await membership.due()).length === 0) {
+      // Another installation may have renewed the pseudonyms, or the operator may have revoked them.
+      if (membership.problem?.error.code !== 'IDENTITY_NOT_RENEWED') return;
+      membership.problem = undefined;
+    } else await membership.renew();
+    changed('identity', 'catalogue');
+  } catch (error) {
+    if (!isAppError(error)) throw error;
+    // Screens and commands report a chain that cannot be read.
+    if (error.code === 'IDENTITY_NOT_RENEWED') notifyProblem(member, say`Your membership was not renewed`, error);
+  }
+}
+
+/** Keeps the error for the screens. Only a new error causes a notification and a line in the log. */
+function notifyProblem({ participant: { membership, clock }, host, changed }: Member, title: Sentence, error: AppError): void {
+  // The first sentence may name the time of the attempt.
+  const keyOf = ({ data, text }: AppError) => `${data?.reason} ${text.consequence} ${text.remedy}`;
+  const isNew = membership.problem === undefined || keyOf(membership.problem.error) !== keyOf(error);
+  membership.problem = { error, atMs: clock.nowMs() };
+  changed('identity');
+  if (!isNew) return;
+  host.log(`${error.code} ${error.message}`);
+  host.notify('notice', { about, title, body: listed([error.sentences.consequence, error.sentences.remedy], ' ') });
+}
+
+/** Enrols the first pseudonyms of an approved member. Returns false if the member already has pseudonyms. */
+export function enrolFirst({ participant, changed }: Member): Promise<boolean> {
+  return participant.membership.enrolFirst().finally(() => changed('identity', 'people'));
+}
+
+/** Returns a task's step that sends a saved application, and polls its status until the member has pseudonyms. */
+function admissionPoll(member: Member): () => Promise<NextRun> {
+  const { participant, host } = member;
+  let known = 'pending';
+  return async () => {
+    if (participant.pseudonyms.length > 0) return null;
+    if ((await participant.membership.unsent()) !== undefined)
+      await participant.membership.ownApplication().finally(() => member.changed('identity'));
+    if (participant.applied.applicationId === null) return POLL_MS;
+    const { state, companies } = await participant.membership.application();
+    if (state !== known || companies.length > 1) member.changed('identity');
+    known = state;
+    if (state !== 'approved') return state === 'pending' ? POLL_MS : SLOW_MS;
+    const isNew = await enrolFirst(member).catch((error: unknown) => {
+      // One pseudonym with coins is enough to trade.
+      if (isAppError(error) && participant.pseudonyms.length > 0) return true;
+      if (!isAppError(error, 'CHAIN_INSUFFICIENT_FUNDS')) throw error;
+      notifyProblem(member, say`Your pseudonyms need coins`, error);
+      return false;
+    });
+    if (isNew)
+      host.notify('notice', {
+        about,
+        title: say`You are a member`,
+        body: say`Your application to ${participant.network.name} is approved.`,
+      });
+    return POLL_MS;
+  };
+}
+
+/** Sends the application to authorities that joined the network later. Asking for the application's status does that. */
+async function applyToNewAuthorities({ participant }: Member): Promise<NextRun> {
+  if (participant.network.serial > 1 && participant.applied.applicationId !== null) await participant.membership.application();
+  return null;
+}

@@ -1,0 +1,123 @@
+/** Adds a role to a member's pseudonyms and delegates, once the authorities have approved it (docs/spec/roles.md). */
+
+import { isDeepStrictEqual } from 'node:util';
+import { z } from 'zod';
+import type { Hex } from '../../../../base/bytes.ts';
+import { say } from '../../../../base/sentence.ts';
+import { type IdentityView, type RoleRequestView, roleRequestView } from '../../../../operations/identity.ts';
+import { type RoleName, roleName } from '../../../../operations/shapes.ts';
+import { entityRoles } from '../../../../sharing/chain-reader.ts';
+import { SLOW_RETRY_MS } from '../../../scheduler/retry-policy.ts';
+import type { NextRun, Task } from '../../../scheduler/task.ts';
+import { membershipRevoked, roleMissing, roleWords } from '../../home/membership-errors.ts';
+import type { Participant } from '../../home/participant.ts';
+import type { Member } from '../../work/member.ts';
+import { enrol, withMutex } from '../delegates/maintenance.ts';
+import { delegatesIn } from '../delegates/records.ts';
+
+const POLL_MS = 5000;
+const about = { kind: 'membership', id: '', side: 'owner' } as const;
+
+const requestDocument = 'role-request';
+const requestSchema = z.strictObject({ version: z.literal(1), request: roleRequestView });
+const storedRequest = async ({ documents }: Participant) => (await documents.load(requestDocument, requestSchema))?.request;
+
+const tasks = new WeakMap<Member, Task>();
+
+/** Converts a bit set of roles to a list of role names. Omits roles that the window does not show. */
+export function roleNames(roles: number): RoleName[] {
+  return roleName.options.filter((role) => (roles & entityRoles[role]) !== 0);
+}
+
+/** Starts the task that finishes a request. It also restores the role if a renewal had to do without it. */
+export function keepRoles(member: Member): void {
+  const { participant, scheduler, host } = member;
+  const run = async (): Promise<NextRun> => {
+    const before = await storedRequest(participant);
+    if (before === undefined) {
+      await publishRoles(member);
+      return null;
+    }
+    const { role, state } = await advance(member, before.role, false);
+    if (state === 'pending') return POLL_MS;
+    const body =
+      state === 'added' ? say`You can now trade as ${roleWords[role]}.` : say`Your request to trade as ${roleWords[role]} was refused.`;
+    if (state !== before.state) host.notify('notice', { about, title: say`Your request for a role was decided`, body });
+    return SLOW_RETRY_MS;
+  };
+  tasks.set(member, scheduler.add({ name: 'roles', run, topics: ['identity'], isInterruptible: true }).start());
+}
+
+/** Asks for a role, and enrols it if it is approved. Safe to repeat. @throws AppError `ROLES_UNSUPPORTED`, `DELEGATE_CANNOT` */
+export function addRole(member: Member, role: RoleName, again = false): Promise<RoleRequestView> {
+  return advance(member, role, again).finally(() => tasks.get(member)?.wake(POLL_MS));
+}
+
+/** Returns the request whose role is not added yet. */
+export async function openRoleRequest(member: Member): Promise<IdentityView['roleRequest']> {
+  const request = await storedRequest(member.participant);
+  if (request === undefined || request.state === 'added') return undefined;
+  return { ...request, problem: tasks.get(member)?.blockingError ?? null };
+}
+
+function advance(member: Member, role: RoleName, again: boolean): Promise<RoleRequestView> {
+  const { participant } = member;
+  const { membership, pkg } = participant;
+  return withMutex(participant, async () => {
+    const terms = await membership.terms();
+    if (terms.length > 0 && terms.every(({ isRevoked }) => isRevoked)) throw membershipRevoked();
+    if (terms.length === 0 || (await accountsWithout(participant, role)).all.length > 0) {
+      const { state, reason, undecided } = await pkg.askRole(await membership.ownApplication(), { role, again });
+      const request = await store(member, { role, state: state === 'refused' ? state : 'pending', reason, undecided });
+      if (state !== 'approved' || terms.length === 0) return request;
+      await enrolAll(member, role);
+    } else await publishRoles(member);
+    const added: RoleRequestView = { role, state: 'added', reason: '', undecided: [] };
+    // Asking for the present role must not replace the request for the other one.
+    return (await storedRequest(participant))?.role === role ? store(member, added) : added;
+  });
+}
+
+async function enrolAll(member: Member, role: RoleName): Promise<void> {
+  const { participant, closing, changed } = member;
+  const { pseudonyms, delegates } = await accountsWithout(participant, role);
+  const failures: unknown[] = [];
+  // An account without coins for its fee must not hold up the others.
+  const defer = (error: unknown) => failures.push(error);
+  await participant.membership.enrolAgain(pseudonyms.map(({ index }) => index)).catch(defer);
+  for (const delegate of delegates) await enrol(participant, delegate, closing).catch(defer);
+  await publishRoles(member);
+  changed('identity', 'people', 'delegates');
+  if (failures.length > 0) throw failures[0];
+  // An authority of the majority may have gone away after its answer.
+  const [left] = (await accountsWithout(participant, role)).all;
+  if (left !== undefined) throw roleMissing(left.address, role);
+}
+
+/** Returns the enrolled pseudonyms and delegates that lack a role, apart from revoked and ended ones. */
+async function accountsWithout(participant: Participant, role: RoleName) {
+  const lacking = async <Account extends { readonly address: Hex }>(accounts: readonly Account[]) => {
+    const entities = await Promise.all(accounts.map(({ address }) => participant.chain.entity(address)));
+    return accounts.filter((_, position) => {
+      const entity = entities[position];
+      return entity?.revoked === false && (entity.roles & entityRoles[role]) === 0;
+    });
+  };
+  const records = await delegatesIn(participant.documents);
+  const pseudonyms = await lacking(participant.pseudonyms);
+  const delegates = await lacking(records.filter(({ state }) => state === 'starting' || state === 'working'));
+  return { pseudonyms, delegates, all: [...pseudonyms, ...delegates] };
+}
+
+async function publishRoles({ participant, host }: Member): Promise<void> {
+  if (participant.pseudonyms.length === 0) return;
+  await participant.membership.readRoles();
+  host.notify('roles', roleNames(participant.applied.roles));
+}
+
+async function store({ participant, changed }: Member, request: RoleRequestView): Promise<RoleRequestView> {
+  if (isDeepStrictEqual(request, await storedRequest(participant))) return request;
+  await participant.documents.save(requestDocument, requestSchema, { version: 1, request });
+  changed('identity');
+  return request;
+}

@@ -1,0 +1,60 @@
+/** Asks the authorities for a name, collects their signatures, and publishes the entry. Every step is safe to repeat. */
+import type { Hex } from '../../../../base/bytes.ts';
+import { noMajority } from '../../../../sharing/authorities/panel.ts';
+import { signName } from '../../../../sharing/confirmed-name.ts';
+import type { NameRequest } from '../../../../sharing/name-messages.ts';
+import type { Participant } from '../../home/participant.ts';
+import { publishName } from './directory.ts';
+import { hasMajority, type NameRecord, saveRecord, signersOf } from './own-name-records.ts';
+
+const refusalCodes = ['NAME_TAKEN', 'NAME_FIXED'];
+
+/** Stores a new record only once a majority has accepted the request. */
+export async function advanceName(participant: Participant, start: NameRecord, step: 'request' | 'poll'): Promise<NameRecord> {
+  let record = await askAuthorities(participant, start, step);
+  const confirming = Object.keys(record.decisions).filter((account) => record.decisions[account] === 'confirmed');
+  // A signature binds the pseudonym for good. A minority's signature could therefore block a corrected name.
+  if (confirming.length >= participant.pkg.listed().panel.threshold && confirming.some((account) => !(account in record.signatures)))
+    record = await askAuthorities(participant, record, 'sign');
+  return hasMajority(participant, record) ? publish(participant, record, step === 'request') : record;
+}
+
+async function askAuthorities(participant: Participant, record: NameRecord, step: NameRequest['step']): Promise<NameRecord> {
+  const { pkg, membership } = participant;
+  const { panel, values, failures } = await pkg.askName(await membership.ownApplication(), keysOf(participant, record), record, step);
+  const statuses = new Map(values);
+  // The user who asks gets the error itself, with its remedy.
+  if (step !== 'request' || values.size >= panel.threshold)
+    for (const [member, { code, text }] of failures)
+      if (refusalCodes.includes(code)) statuses.set(member, { state: 'refused', reason: text.what.slice(0, 500), signature: null });
+  if (statuses.size < panel.threshold) throw noMajority(panel, { values, failures });
+  const next: NameRecord = { ...record, decisions: {}, signatures: { ...record.signatures }, reason: '' };
+  for (const [{ account }, { state, signature }] of statuses) {
+    next.decisions[account] = state;
+    if (signature !== null) next.signatures[account] = signature;
+  }
+  const refusals = [...statuses.values()].filter(({ state }) => state === 'refused');
+  if (refusals.length > panel.size - panel.threshold) {
+    next.state = 'refused';
+    next.reason = refusals.find(({ reason }) => reason !== '')?.reason ?? '';
+  } else if (record.state === 'refused' || !hasMajority(participant, record)) next.state = 'pending';
+  return saveRecord(participant, next);
+}
+
+/** The consent is signed only here, so nobody else can publish the name first. */
+async function publish(participant: Participant, record: NameRecord, isRepeated: boolean): Promise<NameRecord> {
+  const { network } = participant;
+  const signers = signersOf(participant, record);
+  const published = [network.contracts.tradeMarket, ...signers].join();
+  if (isRepeated || published !== record.published) {
+    const keys = keysOf(participant, record);
+    const claim = { pseudonym: record.holder.address, name: record.name };
+    const signatures = signers.map((account) => record.signatures[account] as Hex);
+    await publishName(participant, keys, { ...claim, consent: signName(keys.account, network, claim), signatures });
+  }
+  return saveRecord(participant, { ...record, state: 'confirmed', published });
+}
+
+function keysOf(participant: Participant, { holder }: NameRecord) {
+  return holder.kind === 'delegate' ? participant.delegateKeys(holder.number) : participant.keysOf(holder.number);
+}

@@ -1,0 +1,55 @@
+/** Enforces a buyer's demand for an owner with a confirmed name, on both sides of a trade. */
+import { AppError } from '../../../../base/app-error.ts';
+import type { Hex } from '../../../../base/bytes.ts';
+import { companyName } from '../../../../base/company-name.ts';
+import { say } from '../../../../base/sentence.ts';
+import type { NameEntry } from '../../../../sharing/confirmed-name.ts';
+import type { TradingHome } from '../../home/ports.ts';
+import { confirmedNames, readDirectory, standingEntries } from './directory.ts';
+import { namesUnreachable } from './read-names.ts';
+
+interface Demand {
+  /** Any confirmed name will do. */
+  readonly named?: boolean | undefined;
+  readonly ownerName?: string | undefined;
+}
+
+/**
+ * Returns the owner's entry, if it has one. Asks the storage nodes again before it refuses.
+ * @throws AppError `OWNER_NOT_NAMED`, `OWNER_NAME_DIFFERS`, `NAMES_UNREACHABLE`, `NAME_INVALID`, `CHAIN_UNREACHABLE`
+ */
+export async function requireOwnerName(participant: TradingHome, owner: Hex, { named, ownerName }: Demand): Promise<NameEntry | undefined> {
+  const demanded = ownerName === undefined ? undefined : companyName(ownerName);
+  const passes = (entry: NameEntry | undefined) => (demanded === undefined ? !named || entry !== undefined : entry?.name === demanded);
+  const [known] = await standingEntries(participant, await readDirectory(participant, false), [owner]);
+  if (passes(known)) return known;
+  const directory = await readDirectory(participant, true);
+  const [entry] = await standingEntries(participant, directory, [owner]);
+  if (passes(entry)) return entry;
+  if (entry === undefined && !directory.isComplete) throw namesUnreachable();
+  if (demanded === undefined)
+    throw new AppError('OWNER_NOT_NAMED', {
+      what: 'Your request is only for owners with a confirmed name, and this owner has none.',
+      consequence: 'Nothing was paid.',
+      remedy: 'Buy another offer, or wait until the owner has a confirmed name.',
+    });
+  throw new AppError('OWNER_NAME_DIFFERS', {
+    what:
+      entry === undefined
+        ? say`You asked for data from "${demanded}", but this owner has no confirmed name.`
+        : say`You asked for data from "${demanded}", but the confirmed name of this owner is "${entry.name}".`,
+    consequence: 'Nothing was paid.',
+    remedy: 'Check who the owner is. The name must match letter for letter.',
+  });
+}
+
+/** Checks the pseudonym that answers a request for named owners. Works offline. @throws AppError `OWNER_NOT_NAMED` */
+export async function requireOwnName(participant: TradingHome, owner: Hex): Promise<void> {
+  const isNamed = async (refresh: boolean) => (await confirmedNames(participant, { addresses: [owner], refresh })).length > 0;
+  if ((await isNamed(false)) || (await isNamed(true))) return;
+  throw new AppError('OWNER_NOT_NAMED', {
+    what: 'This request is only for owners with a confirmed name, and the pseudonym of this dataset has none.',
+    consequence: 'Nothing was proved, offered or sent.',
+    remedy: 'Get a confirmed name for that pseudonym, or answer another request.',
+  });
+}

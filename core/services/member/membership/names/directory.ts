@@ -1,0 +1,126 @@
+/**
+ * The confirmed names that a home knows (docs/spec/names.md).
+ * Invariant: each stored entry is valid under the stored signers (N5). No storage node can remove one.
+ */
+import { hash } from 'node:crypto';
+import { z } from 'zod';
+import { ifWritable } from '../../../../adapters/system/atomic-file.ts';
+import type { Hex } from '../../../../base/bytes.ts';
+import { createKeyedQueue } from '../../../../base/task-queue.ts';
+import type { PseudonymKeys } from '../../../../crypto/key-derivation.ts';
+import type { ConfirmedNameView } from '../../../../operations/confirmed-names.ts';
+import type { RequestOf } from '../../../../operations/table.ts';
+import { type NameEntry, type NameNetwork, nameEntrySchema, namesUnsupported, validEntry } from '../../../../sharing/confirmed-name.ts';
+import { whileOnline } from '../../../../sharing/while-online.ts';
+import type { LocalHome, ReadingHome, TradingHome } from '../../home/ports.ts';
+import { catalogueSources, leaveAtProxies } from '../../home/storage-nodes.ts';
+import { readNodes } from './read-names.ts';
+
+const FRESH_MS = 10 * 60_000;
+/** The pause after a reading that too few nodes answered. */
+const RETRY_MS = 60_000;
+/** A list waits for the names. The next reading goes on where a slow one has stopped. */
+const TIMEOUT_MS = 10_000;
+
+const directoryDocument = 'confirmed-names';
+const directorySchema = z.strictObject({
+  version: z.literal(1),
+  /** The registry and the authorities against which the entries were checked. */
+  signers: z.string(),
+  readAtMs: z.number(),
+  isComplete: z.boolean(),
+  entries: z.array(nameEntrySchema),
+  /** The hashes of the copies that the last reading met. They need no second check. */
+  checked: z.array(z.string()),
+});
+type Directory = z.infer<typeof directorySchema>;
+
+const mutex = createKeyedQueue<LocalHome>();
+
+/** Returns names to show. Offline, they come from the home and from the stored index. */
+export async function confirmedNames(
+  participant: TradingHome,
+  { addresses, refresh = false }: RequestOf<'person.confirmed'> = {},
+): Promise<ConfirmedNameView[]> {
+  if (addresses?.length === 0) return [];
+  const directory = await readDirectory(participant, refresh);
+  const read = () => participant.index.reading(() => standingEntries(participant, directory, addresses), { orOld: true });
+  return (await whileOnline(read, [])).map((entry) => nameViewOf(entry, authorityCount(participant)));
+}
+
+export function authorityCount({ network }: LocalHome): number {
+  return network.authorities?.members.length ?? 0;
+}
+
+export function nameViewOf({ pseudonym, name, signatures }: NameEntry, authorities: number): ConfirmedNameView {
+  return { address: pseudonym, name, confirmedBy: signatures.length, authorities };
+}
+
+/** N7: leaves out the pseudonyms that are revoked or have two names. @throws AppError `CHAIN_UNREACHABLE` */
+export async function standingEntries({ chain }: ReadingHome, { entries }: Directory, addresses?: readonly string[]): Promise<NameEntry[]> {
+  const byPseudonym = Map.groupBy(entries, ({ pseudonym }): string => pseudonym);
+  const standing: NameEntry[] = [];
+  for (const address of new Set(addresses ?? byPseudonym.keys())) {
+    const own = byPseudonym.get(address);
+    if (own?.length === 1 && (await chain.entity(address as Hex))?.revoked === false) standing.push(...own);
+  }
+  return standing;
+}
+
+/** Asks the storage nodes if the stored names are old, or with `refresh`. */
+export function readDirectory(participant: TradingHome, refresh: boolean): Promise<Directory> {
+  const { network, clock } = participant;
+  return mutex(participant, async () => {
+    const stored = await load(participant);
+    if (network.authorities === undefined || participant.pseudonyms.length === 0) return stored;
+    const isFresh = Math.abs(clock.nowMs() - stored.readAtMs) < (stored.isComplete ? FRESH_MS : RETRY_MS);
+    if (isFresh && !refresh) return stored;
+    const entries = [...stored.entries];
+    const checkedBefore = new Set(stored.checked);
+    const checked = new Set<string>();
+    const isComplete = await readNodes(participant, TIMEOUT_MS, (entry) => {
+      const copy = hash('sha256', JSON.stringify(entry), 'base64');
+      if (!checkedBefore.has(copy) && !checked.has(copy)) merge(network, entries, entry);
+      checked.add(copy);
+    });
+    const directory = { ...stored, readAtMs: clock.nowMs(), isComplete, entries, checked: [...checked] };
+    await save(participant, directory);
+    return directory;
+  });
+}
+
+/** Sends an entry to the storage nodes, signed with the `keys` of its pseudonym. @throws AppError `NAMES_UNSUPPORTED`, or a node's error */
+export async function publishName(participant: TradingHome, keys: PseudonymKeys, entry: NameEntry): Promise<void> {
+  const sources = { ...catalogueSources(participant, 0), proxies: participant.proxies(keys) };
+  const failure = await leaveAtProxies(sources, (node) => node.putName(entry));
+  if (failure !== undefined) throw failure.code === 'NOT_FOUND' ? namesUnsupported() : failure;
+  await mutex(participant, async () => {
+    const stored = await load(participant);
+    const entries = [...stored.entries];
+    merge(participant.network, entries, entry);
+    await save(participant, { ...stored, entries });
+  });
+}
+
+/** Adds a copy to `entries` if it is valid, or adds its signatures to the same entry. */
+function merge(network: NameNetwork, entries: NameEntry[], copy: NameEntry): void {
+  const position = entries.findIndex(({ pseudonym, name }) => pseudonym === copy.pseudonym && name === copy.name);
+  const known = entries[position]?.signatures ?? [];
+  const signatures = [...new Set([...known, ...copy.signatures])];
+  if (signatures.length === known.length) return;
+  const valid = validEntry(network, { ...copy, signatures });
+  if (valid !== null) entries[position === -1 ? entries.length : position] = valid;
+}
+
+async function load(participant: LocalHome): Promise<Directory> {
+  const { network } = participant;
+  const signers = [network.contracts.entityRegistry, ...(network.authorities?.members ?? []).map(({ account }) => account)].join();
+  const [stored] = await participant.records(directoryDocument, directorySchema);
+  if (stored?.signers === signers) return stored;
+  const entries = stored?.entries.flatMap((entry) => validEntry(network, entry) ?? []) ?? [];
+  return { version: 1, signers, readAtMs: 0, isComplete: true, entries, checked: [] };
+}
+
+function save({ documents }: LocalHome, directory: Directory): Promise<void> {
+  return ifWritable(() => documents.save(directoryDocument, directorySchema, directory));
+}

@@ -1,0 +1,98 @@
+/** The names that a home has asked for. Each of its pseudonyms and delegates has one record at most. */
+
+import { isDeepStrictEqual } from 'node:util';
+import { z } from 'zod';
+import type { Hex } from '../../../../base/bytes.ts';
+import { proxiesMax } from '../../../../base/limits.ts';
+import { signerOf } from '../../../../sharing/authorities/calls.ts';
+import { panelOf } from '../../../../sharing/authorities/panel.ts';
+import { currentSignatures, type NameEntry, nameDigest, validEntry } from '../../../../sharing/confirmed-name.ts';
+import { hexOfLength, nameStates } from '../../../../sharing/enrolment.ts';
+import type { Participant } from '../../home/participant.ts';
+import type { LocalHome } from '../../home/ports.ts';
+import { delegatesIn } from '../delegates/records.ts';
+import { publishedEntries } from './read-names.ts';
+
+const recordSchema = z.strictObject({
+  /** `number` is the index of a pseudonym, or the number of a delegate. */
+  holder: z.strictObject({ kind: z.enum(['pseudonym', 'delegate']), number: z.int().min(0), address: hexOfLength(20) }),
+  name: z.string(),
+  state: z.enum(nameStates),
+  reason: z.string(),
+  /** The keys of these two are the accounts of authorities. */
+  decisions: z.record(z.string(), z.enum(nameStates)),
+  signatures: z.record(z.string(), hexOfLength(65)),
+  /** The market and the signers of the last publication. */
+  published: z.string(),
+});
+export type NameRecord = z.infer<typeof recordSchema>;
+export type Holder = NameRecord['holder'];
+
+const document = 'own-names';
+const documentSchema = z.strictObject({ version: z.literal(1), names: z.array(recordSchema) });
+
+export function newRecord(holder: Holder, name: string): NameRecord {
+  return { holder, name, state: 'pending', reason: '', decisions: {}, signatures: {}, published: '' };
+}
+
+export const isFixed = ({ signatures, published }: NameRecord) => published !== '' || Object.keys(signatures).length > 0;
+
+/** Returns the accounts of the current authorities that have signed. */
+export function signersOf({ network }: LocalHome, { signatures }: NameRecord): Hex[] {
+  return panelOf(network, null).members.flatMap(({ account }) => (account in signatures ? account : []));
+}
+
+export function hasMajority(home: LocalHome, record: NameRecord): boolean {
+  return signersOf(home, record).length >= panelOf(home.network, null).threshold;
+}
+
+export async function holdersIn({ pseudonyms, documents }: LocalHome): Promise<Holder[]> {
+  const delegates = (await delegatesIn(documents)).filter(({ state }) => state === 'working');
+  return [
+    ...pseudonyms.map(({ index, address }): Holder => ({ kind: 'pseudonym', number: index, address })),
+    ...delegates.map(({ number, address }): Holder => ({ kind: 'delegate', number, address })),
+  ];
+}
+
+export async function nameRecords({ documents }: LocalHome): Promise<readonly NameRecord[]> {
+  return (await documents.load(document, documentSchema))?.names ?? [];
+}
+
+export async function recordOf(home: LocalHome, { address }: Holder): Promise<NameRecord | undefined> {
+  return (await nameRecords(home)).find(({ holder }) => holder.address === address);
+}
+
+export async function saveRecord(home: LocalHome, record: NameRecord): Promise<NameRecord> {
+  const all = await nameRecords(home);
+  const position = all.findIndex(({ holder }) => holder.address === record.holder.address);
+  const names = position < 0 ? [...all, record] : all.with(position, record);
+  if (!isDeepStrictEqual(names, all)) await home.documents.save(document, documentSchema, { version: 1, names });
+  return record;
+}
+
+/** Takes over the names that were published with this home's keys. Each has the pseudonym's consent, so no node can plant one. */
+export async function restoreNames(participant: Participant): Promise<void> {
+  const holders = await holdersIn(participant);
+  if (participant.network.authorities === undefined || holders.length === 0) return;
+  const entries = await publishedEntries(
+    participant,
+    holders.map(({ address }) => address),
+  );
+  for (const holder of holders)
+    for (const entry of entries.filter(({ pseudonym }) => pseudonym === holder.address).slice(0, proxiesMax))
+      await adopt(participant, holder, entry);
+}
+
+async function adopt(home: LocalHome, holder: Holder, entry: NameEntry): Promise<void> {
+  const known = await recordOf(home, holder);
+  const found: NameRecord = { ...newRecord(holder, entry.name), state: 'confirmed', published: 'elsewhere' };
+  const record = known !== undefined && isFixed(known) ? known : found;
+  if (record.name !== entry.name) return;
+  // The thief of a delegate's key can give its consent.
+  if (record === found && holder.kind === 'delegate' && validEntry(home.network, entry) === null) return;
+  const signatures = { ...record.signatures };
+  const added = entry.signatures.filter((signature) => !Object.values(signatures).includes(signature));
+  for (const signature of currentSignatures(home.network, { ...entry, signatures: added }))
+    signatures[signerOf(nameDigest(home.network, entry), signature) as Hex] = signature;
+  await saveRecord(home, { ...record, signatures });
+}

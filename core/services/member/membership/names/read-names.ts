@@ -1,0 +1,75 @@
+/** Reads confirmed names from the storage nodes. A reader asks for all names, so a node does not learn which one it wants. */
+import { setImmediate as pause } from 'node:timers/promises';
+import { responseTimeout } from '../../../../adapters/system/timeout.ts';
+import { AppError } from '../../../../base/app-error.ts';
+import type { Hex } from '../../../../base/bytes.ts';
+import { hasConsent, type NameEntry, namesUnsupported } from '../../../../sharing/confirmed-name.ts';
+import { NAMES_MAX, PAGE_NAMES } from '../../../../sharing/name-pages.ts';
+import { failureToReport, resultsOf } from '../../../../sharing/service-ports.ts';
+import type { CatalogueProxy } from '../../../../sharing/trade/ports.ts';
+import { NAME_RULE } from '../../../../sharing/trade/rules.ts';
+import type { TradingHome } from '../../home/ports.ts';
+import { catalogueSources } from '../../home/storage-nodes.ts';
+import { READING_MS } from '../../market/catalogue/read-entries.ts';
+
+/** A page repeats the entries of a pseudonym that the page before has cut off. */
+const PAGES_MAX = (2 * NAMES_MAX) / PAGE_NAMES;
+
+/** Passes the unchecked entries of all nodes to `take`. Returns whether so many nodes answered that no published name can be missing. */
+export async function readNodes(participant: TradingHome, timeoutMs: number, take: (entry: NameEntry) => void): Promise<boolean> {
+  const { proxies, retired = [], quorum } = catalogueSources(participant, 0);
+  const timeout = responseTimeout(timeoutMs);
+  const inTime = (node: CatalogueProxy) =>
+    readNode(node, timeout, take).catch((error: unknown) => (timeout.aborted ? false : Promise.reject(error)));
+  let answered = 0;
+  const hasQuorum = () => answered > proxies.length - quorum;
+  for await (const response of resultsOf([...proxies, ...retired], inTime, hasQuorum))
+    if ('value' in response && response.value && response.position < proxies.length) answered++;
+  return hasQuorum();
+}
+
+async function readNode(node: CatalogueProxy, signal: AbortSignal, take: (entry: NameEntry) => void): Promise<boolean> {
+  let from: Hex | null = `0x${'00'.repeat(20)}`;
+  for (let page = 0; from !== null && page < PAGES_MAX; page++) {
+    const { entries, next } = await node.namePage(from, signal);
+    for (const entry of entries) {
+      take(entry);
+      // Checking signatures is slow. One node's forgeries must not hold up the other nodes.
+      await pause();
+      signal.throwIfAborted();
+    }
+    from = next;
+  }
+  return from === null;
+}
+
+/** Returns the entries to which these pseudonyms have consented, also without a majority. @throws AppError `NAMES_UNREACHABLE` */
+export async function publishedEntries(participant: TradingHome, addresses: readonly Hex[]): Promise<NameEntry[]> {
+  const found: NameEntry[] = [];
+  const isComplete = await readNodes(participant, READING_MS, (entry) => {
+    if (addresses.includes(entry.pseudonym) && hasConsent(participant.network, entry)) found.push(entry);
+  });
+  if (!isComplete) throw namesUnreachable();
+  return found;
+}
+
+/** Checks that enough nodes keep names. @throws AppError `NAMES_UNSUPPORTED`, or the error of a node that does not answer */
+export async function requireNameNodes(participant: TradingHome): Promise<void> {
+  const { quorum } = catalogueSources(participant, 0);
+  const failures: AppError[] = [];
+  let updated = 0;
+  for await (const response of resultsOf(participant.proxies(participant.keysOf(0)), (node, _, signal) => node.rules(signal))) {
+    if ('failure' in response) failures.push(response.failure);
+    else if (response.value.includes(NAME_RULE)) updated++;
+    if (updated >= quorum) return;
+  }
+  throw updated + failures.length < quorum ? namesUnsupported() : failureToReport(failures);
+}
+
+export function namesUnreachable(): AppError {
+  return new AppError('NAMES_UNREACHABLE', {
+    what: 'Too few storage nodes sent their list of confirmed names.',
+    consequence: 'Nothing was changed.',
+    remedy: 'Try again later. If the problem persists, tell the operator of the network.',
+  });
+}

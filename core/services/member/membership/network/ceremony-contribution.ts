@@ -1,0 +1,151 @@
+/**
+ * Lets a member contribute to a ceremony and check its files. Also detects if the host has dropped the member's contribution.
+ * Invariant: the member stores a contribution's code (a short hash) before uploading the contribution.
+ * If the member repeats an interrupted command, the stored code shows whether the host has already accepted the contribution.
+ */
+
+import { join } from 'node:path';
+import { z } from 'zod';
+import { pseudonymSigner } from '../../../../adapters/http/request-signature.ts';
+import { poll } from '../../../../adapters/system/polling.ts';
+import { AppError } from '../../../../base/app-error.ts';
+import { say } from '../../../../base/sentence.ts';
+import {
+  type CeremonyWatch,
+  CONTRIBUTOR_DIGITS_MAX,
+  CONTRIBUTOR_NAME_MAX,
+  type Contributor,
+  contributorName,
+  contributorSchema,
+  type Hosted,
+  hostedSchema,
+  keysId,
+  usesPublicFile,
+} from '../../../../sharing/ceremony.ts';
+import { checkFiles, requireListed } from '../../../ceremony/checks.ts';
+import { addContribution } from '../../../ceremony/contribution.ts';
+import { ceremonyNotOpen } from '../../../ceremony/errors.ts';
+import { findCeremony, type OpenCeremony } from '../../../ceremony/hosts.ts';
+import { Workspace } from '../../../ceremony/workspace.ts';
+import type { Participant } from '../../home/participant.ts';
+
+const ownPrefix = 'contribution-';
+const ownSchema = z.object({
+  ...contributorSchema.shape,
+  ...hostedSchema.pick({ replaces: true, isRehearsal: true }).shape,
+  isAccepted: z.boolean(),
+});
+
+export interface CeremonyState {
+  readonly open: OpenCeremony | null;
+  /** The codes of the member's contributions. */
+  readonly mine: string[];
+  /** Whether the host accepted a contribution of this member that is now missing from the open ceremony or the network's proving keys. */
+  readonly dropped: boolean;
+}
+
+export async function ceremonyState(participant: Participant): Promise<CeremonyState> {
+  const open = (await findCeremony(participant.network))?.open ?? null;
+  const own = open && (await confirmListed(participant, open));
+  const isReplayed = (code: string) => open !== null && listsInOpenPhase(open, code) && code !== own?.code;
+  const mine = (await participant.records(ownPrefix, ownSchema)).map(({ code }) => code).filter((code) => !isReplayed(code));
+  const dropped = (open?.isRehearsal === false && (await isMissingFrom(participant, open))) || (await isDroppedFromKeys(participant));
+  return { open, mine, dropped };
+}
+
+/** Looks for this member's contribution in the host's list for the open phase. If it is listed, marks it as accepted and returns it. */
+async function confirmListed(participant: Participant, open: Hosted): Promise<Contributor | undefined> {
+  // Accept only a contribution that was made for this phase of this ceremony.
+  // A dishonest host could list the member's code from another phase or ceremony.
+  // The member would then skip this phase in the belief of having contributed, and the phase would lack the member's secret.
+  const own = (await participant.records(ownPrefix, ownSchema)).find(
+    ({ phase, replaces, isRehearsal, code }) =>
+      phase === open.phase && replaces === open.replaces && isRehearsal === open.isRehearsal && listsInOpenPhase(open, code),
+  );
+  if (own?.isAccepted === false) await storeOwn(participant, { ...own, isAccepted: true });
+  return own && contributorSchema.parse(own);
+}
+
+function listsInOpenPhase({ phase, contributors }: Hosted, code: string): boolean {
+  return contributors.some((listed) => listed.phase === phase && listed.code === code);
+}
+
+function storeOwn({ documents }: Participant, own: z.infer<typeof ownSchema>): Promise<void> {
+  return documents.save(`${ownPrefix}${own.code.toLowerCase()}`, ownSchema, own);
+}
+
+/**
+ * Whether a contribution of this member was dropped from the ceremony that made the network's newest proving keys.
+ * A contribution is dropped if the host accepted it, but the keys do not include it. This function works offline.
+ */
+export async function isDroppedFromKeys(participant: Participant): Promise<boolean> {
+  const { network } = participant;
+  const ceremony = network.markets.at(-1)?.ceremony;
+  const replaces = network.markets.map(keysId).findLast((id) => id !== keysId(network));
+  return ceremony !== undefined && replaces !== undefined && isMissingFrom(participant, { ...ceremony, replaces, phase: 2 });
+}
+
+async function isMissingFrom(participant: Participant, ceremony: Pick<Hosted, 'replaces' | 'contributors' | 'phase'>): Promise<boolean> {
+  const own = (await participant.records(ownPrefix, ownSchema)).filter(
+    ({ replaces, isRehearsal }) => replaces === ceremony.replaces && !isRehearsal,
+  );
+  const phases = ceremony.phase === 2 && usesPublicFile(ceremony) ? [2] : [1, 2];
+  return phases.some((phase) => {
+    const made = own.filter((contribution) => contribution.phase === phase);
+    return (
+      made.some(({ isAccepted }) => isAccepted) && !made.some(({ code }) => ceremony.contributors.some((listed) => listed.code === code))
+    );
+  });
+}
+
+/**
+ * Contributes to the open phase of the ceremony. `name` appears in the public list of contributors. Safe to repeat.
+ * @throws AppError `CEREMONY_*`, `DISK_FULL`, `SERVICE_*`
+ */
+export async function contribute(
+  participant: Participant,
+  name: string,
+  watch: CeremonyWatch = {},
+): Promise<Contributor & Pick<Hosted, 'isRehearsal'>> {
+  requireName(name.trim());
+  const signer = pseudonymSigner(participant.keysOf(participant.pseudonyms.at(-1)?.index ?? 0));
+  const whenIdle = async () => {
+    const ceremony = await findCeremony(participant.network, signer);
+    if (!ceremony?.isWorking) return ceremony;
+    // The host may still be checking the upload of an interrupted attempt.
+    watch.onProgress?.(say`Waiting for the host`, 0);
+    return undefined;
+  };
+  const found = await poll(whenIdle, { everyMs: 1000, signal: watch.signal });
+  if (found === null) throw ceremonyNotOpen();
+  const { open, client } = found;
+  const { replaces, isRehearsal } = open;
+  const space = workspaceOf(participant);
+  const store = (own: Contributor, isAccepted: boolean) => storeOwn(participant, { ...own, replaces, isRehearsal, isAccepted });
+  const contribution = { open, client, space, name: name.trim(), store: (made: Contributor) => store(made, false) };
+  const own = (await confirmListed(participant, open)) ?? (await addContribution(contribution, watch));
+  await store(own, true);
+  await space.clear();
+  return { ...own, isRehearsal };
+}
+
+/** Downloads the latest files of an open ceremony and runs the full check (checks.ts) on them. @throws AppError `CEREMONY_*` */
+export async function checkOpenCeremony(participant: Participant, open: Hosted, watch: CeremonyWatch = {}): Promise<void> {
+  if (open.phase === 1 && open.contributors.length === 0) return;
+  const space = workspaceOf(participant);
+  requireListed((await checkFiles(space, open, watch)).contributors, open.contributors);
+  await space.clear();
+}
+
+function workspaceOf(participant: Participant): Workspace {
+  return new Workspace(join(participant.home, 'ceremony'), participant.documents, participant);
+}
+
+function requireName(name: string): void {
+  if (contributorName.safeParse(name).success) return;
+  throw new AppError('CEREMONY_NAME_INVALID', {
+    what: say`A contributor's name must be one line of 1 to ${CONTRIBUTOR_NAME_MAX} characters, with at most ${CONTRIBUTOR_DIGITS_MAX} digits and no quotation marks.`,
+    consequence: 'Nothing was changed.',
+    remedy: 'Correct it and try again.',
+  });
+}

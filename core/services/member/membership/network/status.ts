@@ -1,0 +1,94 @@
+/** Reports which of the network's services answer, and how old the member's view of the chain is. */
+
+import type { FreshnessView } from '../../../../operations/network.ts';
+import { noContract } from '../../../../sharing/chain.ts';
+import type { IndexStatus } from '../../../../sharing/chain-index.ts';
+import { trustOf } from '../../../network/trust-view.ts';
+import { networkMakesBlocks } from '../../../network/validator-survey.ts';
+import { hasAnswered, VALID_MS } from '../../home/connection-rules.ts';
+import type { Participant } from '../../home/participant.ts';
+import { type Handlers, type Member, whileOnline } from '../../work/member.ts';
+import type { Caller } from '../../work/progress.ts';
+
+/** How long the chain's clock is carried forward before it is read again. */
+const CLOCK_MS = 10 * 60_000;
+/** A block of at most this age shows that the chain makes blocks. */
+const BLOCK_SECONDS = 3;
+
+/** A command has read the chain for its own output, however long it has worked since. */
+export function hasChainAnswered(
+  { index, clock }: Pick<Participant, 'index' | 'clock'>,
+  { isCommand }: Pick<Caller, 'isCommand'>,
+): boolean {
+  return hasAnswered(index.status(), clock.nowMs(), isCommand ? Number.POSITIVE_INFINITY : VALID_MS.chain);
+}
+
+export function freshnessOf({ isCurrent, trouble, reading, checkedAtMs }: IndexStatus, isAnswering: boolean): FreshnessView {
+  const fraction = reading === null ? null : Math.min(1, reading.done / Math.max(1, reading.total));
+  if (!isAnswering) return { state: trouble ?? 'unknown', checkedAtMs, fraction: null };
+  if (reading !== null) return { state: 'reading', checkedAtMs, fraction };
+  // Without a failure, the index is either catching up or waiting for a slow node.
+  return { state: isCurrent ? 'current' : (trouble ?? (checkedAtMs === null ? 'reading' : 'busy')), checkedAtMs, fraction };
+}
+
+/** Returns the response to `network.status`. A window asks often, so a new block makes it call the chain no more than before. */
+export function networkStatusOf({ participant, warnings }: Member): Handlers<'network.status'>['network.status'] {
+  const { network, clock, index, connection } = participant;
+  let chainClock: { readonly seconds: number; readonly atMs: number; readonly aheadSeconds: number } | undefined;
+  let reportedBlock: number | null | undefined;
+
+  const clockAhead = async (): Promise<number> => {
+    const sinceMs = performance.now() - (chainClock?.atMs ?? 0);
+    // If the difference has changed, this machine slept or its clock was set.
+    const ahead = clock.nowMs() / 1000 - (chainClock?.seconds ?? 0) - sinceMs / 1000;
+    if (chainClock === undefined || sinceMs > CLOCK_MS || Math.abs(ahead - chainClock.aheadSeconds) > 5) {
+      const askedMs = performance.now();
+      const seconds = await participant.blockClock.nowSeconds();
+      // Assume that the node read its clock halfway between our request and its response.
+      const halfMs = (performance.now() - askedMs) / 2;
+      chainClock = { seconds, atMs: askedMs + halfMs, aheadSeconds: Math.round((clock.nowMs() - halfMs) / 1000) - seconds };
+    }
+    return chainClock.aheadSeconds;
+  };
+
+  /** A block that was just made answers once. Every other call asks the validators. */
+  const makesBlocks = async (block: number | null, blockSeconds: number | null): Promise<boolean | null> => {
+    const isNew = reportedBlock !== undefined && reportedBlock !== block;
+    reportedBlock = block;
+    const age = clock.nowMs() / 1000 - (chainClock?.aheadSeconds ?? 0) - (blockSeconds ?? 0);
+    return network.chain.genesisHash !== null && isNew && age < BLOCK_SECONDS ? true : networkMakesBlocks(network);
+  };
+
+  const readChain = async (isCommand: boolean) => {
+    // A window does not wait for the first reading of the chain's history.
+    if (isCommand || index.status().checkedAtMs !== null) await whileOnline(() => participant.trade.blockSeconds(), undefined);
+    const isAnswering = (isCommand ? connection.view() : await connection.recentView()).chain.state === 'working';
+    const { block, blockSeconds, trouble } = index.status();
+    const [clockAheadSeconds, blocks] = await Promise.all([
+      isAnswering ? whileOnline(clockAhead, null) : null,
+      isAnswering ? makesBlocks(block, blockSeconds) : null,
+    ]);
+    const isKnown = isAnswering || trouble === 'busy';
+    return { blockNumber: isKnown ? block : null, blockSeconds: isKnown ? blockSeconds : null, clockAheadSeconds, makesBlocks: blocks };
+  };
+
+  return async ({ readsClock }, { isCommand = false }) => {
+    if (readsClock) chainClock = undefined;
+    const [chain, responding] = await Promise.all([readChain(isCommand), participant.reachableServices()]);
+    const view = connection.view();
+    return {
+      name: network.name,
+      development: network.development,
+      chainId: network.chain.chainId,
+      online: view.chain.state === 'working',
+      connection: view,
+      ...chain,
+      pkg: responding.pkg ? 'reachable' : 'unreachable',
+      proxies: network.proxies.map(({ index, url }, position) => ({ index, url, reachable: responding.proxies[position] === true })),
+      threshold: network.threshold,
+      trust: trustOf(network),
+      warnings: [...warnings.values()],
+      contracts: Object.fromEntries(Object.entries(network.contracts).filter(([, address]) => address !== noContract)),
+    };
+  };
+}

@@ -1,0 +1,124 @@
+/** Polls the chain for a member's program, and starts the work that a new block or a returning network makes due. */
+import { isAppError } from '../../../base/app-error.ts';
+import type { Topic } from '../../../operations/shapes.ts';
+import type { ChainChanges } from '../../../sharing/chain-index.ts';
+import { type NextRun, RECHECK_MS, type Task } from '../../scheduler/task.ts';
+import type { Participant } from '../home/participant.ts';
+import { isRenewed } from '../home/participant-home.ts';
+import { type Member, ownTopics } from '../work/member.ts';
+import { Notices } from './trade-notices.ts';
+import { underWay } from './unfinished-jobs.ts';
+
+/** The pause between two polls: `busy` while the agenda has work, and `quiet` otherwise. */
+const POLL_MS = { busy: 2000, quiet: 10_000 };
+
+/** A transaction that is pending for this long may belong to a step that was cancelled or has failed. */
+const RESEND_MS = 60_000;
+
+/** Returns the task that polls. That is the only call to the chain for a block that does not concern the member. */
+export function watchChain(member: Member): Task {
+  const { participant, agenda, scheduler, host, changed, closing } = member;
+  const { index, clock } = participant;
+  const notices = new Notices((notice) => host.notify('notice', notice));
+  const changedOffers = new Set<bigint>();
+  const tasks = {
+    network: scheduler.add({ name: 'network file', run: () => followNetwork(member), isInterruptible: true }),
+    notices: scheduler.add({ name: 'notices', run: () => notices.poll(member).then(() => null), isInterruptible: true }),
+    trades: scheduler.add({ name: 'trades without a job', run: () => adoptTrades(member, changedOffers), isInterruptible: true }),
+    outbox: scheduler.add({ name: 'outbox', run: () => finishOutbox(member) }),
+  };
+  for (const task of Object.values(tasks)) task.resume();
+  const pauseMs = () => (agenda.hasWork ? POLL_MS.busy : POLL_MS.quiet);
+  let isOnline: boolean | undefined;
+  /** When the outbox last needed no help. */
+  let outboxFineMs = clock.nowMs();
+
+  function setOnline(value: boolean): void {
+    if (isOnline === value || closing.aborted) return;
+    isOnline = value;
+    changed(...(isOnline ? ownTopics : []), 'network');
+    // A newer network file may list chain nodes that answer.
+    tasks.network.wake();
+    if (!isOnline) return;
+    tasks.notices.wake();
+    tasks.outbox.wake();
+    scheduler.retryTransient();
+  }
+
+  async function poll(): Promise<NextRun> {
+    scheduler.checkClock();
+    const { seconds } = await index.catchUp().catch((error: unknown) => {
+      if (isAppError(error)) setOnline(false);
+      throw error;
+    });
+    setOnline(true);
+    agenda.wakeOverdue(Math.max(seconds, Math.floor(clock.nowMs() / 1000)));
+    if (tasks.outbox.status.state !== 'waiting' || (await participant.outbox.pending()).length === 0) outboxFineMs = clock.nowMs();
+    else if (Math.abs(clock.nowMs() - outboxFineMs) >= RESEND_MS) {
+      outboxFineMs = clock.nowMs();
+      tasks.outbox.wake();
+    }
+    return pauseMs();
+  }
+
+  index.onChange((changes) => {
+    if (closing.aborted) return;
+    const trades = changes.everything ? agenda.views().map(({ entry }) => entry.id) : [...changes.offers].map(String);
+    for (const id of trades) for (const kind of ['offer', 'purchase'] as const) agenda.wake({ kind, id });
+    const topics = topicsOfChanges(changes, participant.pseudonyms);
+    if (topics.length > 0) changed(...topics);
+    if (topics === ownTopics) {
+      for (const offerId of changes.offers) changedOffers.add(offerId);
+      tasks.trades.wake();
+    }
+    if (isOnline && changes.events.length > 0) tasks.notices.wake();
+    // Several authorities approve a network file on the chain. A single one can just sign it, and asking that one needs no chain call.
+    if (changes.authorities) tasks.network.wake();
+    else if ((participant.network.authorities?.members.length ?? 1) === 1) tasks.network.wake(RECHECK_MS);
+  });
+  // The poll does not back off, because it tells all other tasks that the chain is back.
+  return scheduler.add({ name: 'chain', run: poll, retryMs: pauseMs, topics: ['network'], isInterruptible: true }).start();
+}
+
+/** A payment can reach the chain after its command has ended. Its trade has no job then. */
+async function adoptTrades({ participant, agenda }: Member, offers: Set<bigint>): Promise<NextRun> {
+  for (const offerId of offers) {
+    const id = String(offerId);
+    offers.delete(offerId);
+    try {
+      for (const kind of ['offer', 'purchase'] as const)
+        if (agenda.view({ kind, id }) === undefined) agenda.resume(await underWay(participant, { kind, id }));
+    } catch (error) {
+      offers.add(offerId);
+      throw error;
+    }
+  }
+  return null;
+}
+
+/** Finishes the transactions that no job resumes, such as payments. Then gives a job to each trade that has none. */
+async function finishOutbox({ participant, agenda, changed, closing }: Member): Promise<NextRun> {
+  try {
+    await participant.outbox.finish(closing);
+    return null;
+  } finally {
+    if (!closing.aborted) {
+      agenda.resume(await underWay(participant));
+      changed('outbox');
+    }
+  }
+}
+
+function topicsOfChanges({ everything, accounts, events }: ChainChanges, pseudonyms: Participant['pseudonyms']): readonly Topic[] {
+  const has = (...names: string[]) => events.some(({ event }) => names.includes(event));
+  if (everything || has('Revoked') || pseudonyms.some(({ address }) => accounts.has(address))) return ownTopics;
+  return has('Published', 'Closed') ? ['requirements'] : [];
+}
+
+/** Looks for a newer network file. One poll is not enough, because the authorities may need some seconds before they serve the file. */
+async function followNetwork({ participant, host }: Member): Promise<NextRun> {
+  if (await isRenewed(participant, ({ code, text }) => host.log(`the new file of the network is not used: ${code} ${text.what}`)))
+    host.notify('renewed', {});
+  else await participant.membership.reportPseudonyms();
+  return 'recheck';
+}

@@ -1,0 +1,175 @@
+/**
+ * A member's program: it opens a home, handles the table of operations (core/operations), and keeps the agenda going.
+ * The app, the command line and the tests all use this program.
+ */
+
+import { isAppError } from '../../../base/app-error.ts';
+import { type Hex, isHex } from '../../../base/bytes.ts';
+import { once } from '../../../base/once.ts';
+import type { JournalReader } from '../../../dataset/readings/readings.ts';
+import type { Topic } from '../../../operations/shapes.ts';
+import { type OperationName, operations } from '../../../operations/table.ts';
+import type { ViewerSubject } from '../../../operations/viewer.ts';
+import { faultText } from '../../hosting/link.ts';
+import { Scheduler } from '../../scheduler/scheduler.ts';
+import type { Task } from '../../scheduler/task.ts';
+import { backlogWarning, hasBacklog } from '../data/datasets/backlog.ts';
+import type { WatchedFiles } from '../data/watched-folder/handlers.ts';
+import { removeObsoleteDocuments } from '../home/obsolete-documents.ts';
+import type { Participant } from '../home/participant.ts';
+import { needsLivePseudonym, renewFirst } from '../membership/identity/renewal.ts';
+import { Agenda } from '../work/agenda/agenda.ts';
+import { jobReporter, workId } from '../work/agenda/job-reports.ts';
+import { HealthMonitor } from '../work/health/monitor.ts';
+import { type Call, type Handlers, type Member, type MemberHost, ownTopics } from '../work/member.ts';
+import type { Caller } from '../work/progress.ts';
+import { createThrottle } from '../work/throttle.ts';
+import { openStanding } from './features.ts';
+import { lazyHandlers } from './router.ts';
+import type { Newer } from './version-1-overlay.ts';
+
+/** A window's query does not ask the chain if the index is at most this old. */
+const FRESH_MS = 2000;
+
+const background = once(() => import('./background.ts'));
+
+export interface MemberProgram {
+  readonly member: Member;
+  readonly call: Call;
+  /** Opens the journal of a source for reading. */
+  journalOf(source: string): Promise<JournalReader>;
+  /** Starts the background work. Without it, the program does only what its calls ask for. */
+  begin(): Promise<void>;
+  /** Pauses the background work that has this task id. */
+  cancelTask(id: string): Promise<void>;
+  /** Stops all work and closes the home. */
+  close(): Promise<void>;
+}
+
+/** Builds the program on an open home. Closing the program closes the home. */
+export async function openProgram(
+  participant: Participant,
+  host: MemberHost,
+  warnings: Member['warnings'] = new Map(),
+): Promise<MemberProgram> {
+  const { log } = host;
+  const changed = (...topics: Topic[]) => host.notify('changed', { topics });
+  const fault = (error: unknown) => log(isAppError(error) ? `${error.code} ${error.text.what}` : faultText(error));
+  // This comes first, because every part keeps its documents in memory. After a failure, the home stays offline.
+  if (participant.memory.loss?.isPrepared)
+    await (await import('../recovery/reconciliation/step-back.ts')).stepBack(participant).catch(fault);
+  await removeObsoleteDocuments(participant.documents).catch(fault);
+  const closing = new AbortController();
+  const { clock, timers } = participant.world;
+  const scheduler = new Scheduler({
+    clock,
+    timers,
+    closing: closing.signal,
+    changed,
+    notify: (notice) => host.notify('notice', notice),
+    onFault: fault,
+  });
+  const agenda: Agenda = await Agenda.open({
+    documents: participant.documents,
+    clock,
+    scheduler,
+    run: async (job, caller) => (await background()).resume(member, job, caller),
+    isUnderWay: async (name) => (await (await background()).underWay(participant, name)).length > 0,
+    onChange: jobReporter(participant, host, changed),
+    onUnreadable: fault,
+    onFault: fault,
+  });
+  const health = new HealthMonitor({ documents: participant.documents, clock, scheduler, host, changed, onFault: fault });
+  const throttles = { purchases: createThrottle(timers), listings: createThrottle(timers) };
+  const member: Member = { participant, agenda, scheduler, throttles, health, host, changed, warnings, closing: closing.signal };
+  let watched: WatchedFiles | undefined;
+  let chainPoll: Task | undefined;
+  const openWatched = once(async () => {
+    watched = await (await import('../data/watched-folder/handlers.ts')).openWatched(member, fault);
+    return watched;
+  });
+  const { handlers, loadAll } = lazyHandlers(member, openWatched);
+  const standing = openStanding(member, fault);
+  return {
+    member,
+    call: callOf(member, await ofAllVersions(member, { ...handlers, ...standing.handlers }), () => chainPoll?.wake()),
+    journalOf: standing.journalOf,
+    async begin() {
+      // A program that keeps running loads all handlers now, because an update may replace its files later.
+      const [work] = await Promise.all([background(), loadAll()]);
+      if (closing.signal.aborted) return;
+      chainPoll = await work.beginWork(member);
+      watched?.begin();
+      await standing.begin();
+    },
+    async cancelTask(id) {
+      const entry = agenda.views().find((view) => workId(participant, view.entry) === id)?.entry;
+      if (entry !== undefined) await agenda.pause(entry);
+      else watched?.cancelTask(id);
+    },
+    async close() {
+      closing.abort();
+      await watched?.close();
+      await Promise.all([agenda.close(), standing.close(), scheduler.close()]);
+      await participant.close();
+    },
+  };
+}
+
+/** Does what a command does before its first call. The background work does the same for a window. */
+export async function prepareForCommand({ participant, host }: Member): Promise<void> {
+  const hasCeremony = participant.network.markets.at(-1)?.ceremony !== undefined;
+  if (hasCeremony && (await (await import('../membership/network/ceremony-contribution.ts')).isDroppedFromKeys(participant)))
+    host.log("Your contribution is missing from the network's proving keys. Run `vouchsafe ceremony check` and tell the operators.");
+  if (await hasBacklog(participant.documents)) host.log(backlogWarning);
+  await participant.membership.reportPseudonyms();
+}
+
+/** After one of these operations, the windows reload their data, even if the operation failed. */
+const sending: readonly OperationName[] = ['requirement.close', 'requirement.reclaim', 'offer.step', 'identity.withdraw', 'identity.enrol'];
+
+/** The handlers of a network that never had version 1. No command calls the other operations of version 1 there. */
+const withoutVersion1: Partial<Handlers> = {
+  'version1.owns': () => false,
+  'version1.listed': () => ({ version1: false, version2: true }),
+  'requirement.reclaim': async ({ requestId }) => {
+    throw (await import('../buying/requests/handlers.ts')).unknownRequirement(requestId as Hex);
+  },
+};
+
+async function ofAllVersions(member: Member, newer: Newer): Promise<Handlers> {
+  const handlers = { ...newer, ...withoutVersion1 } as Handlers;
+  const first = await member.participant.version1;
+  return first === undefined ? handlers : (await import('./version-1-overlay.ts')).withVersion1(member, first, handlers);
+}
+
+/** These operations take a dataset's id only as a filter. */
+const filtering: readonly OperationName[] = ['offer.list', 'activity.list', 'deletion.list', 'listing.mine'];
+
+/** A call for a dataset that a restore has left for later fetches it first. */
+async function fetchIfPostponed(member: Member, name: OperationName, request: unknown, signal: AbortSignal): Promise<void> {
+  const asked = request as { readonly datasetId?: unknown; readonly subject?: ViewerSubject };
+  const datasetId = asked.subject?.kind === 'dataset' ? asked.subject.id : asked.datasetId;
+  if (!isHex(datasetId) || filtering.includes(name) || !(await hasBacklog(member.participant.documents))) return;
+  await (await import('../recovery/restore/remaining.ts')).fetchNeeded(member, datasetId, signal);
+}
+
+function callOf(member: Member, handlers: Handlers, onSent: () => void): Call {
+  return async (name, value, { signal = new AbortController().signal, onProgress = () => undefined, isCommand = false } = {}) => {
+    const request = operations[name].request.parse(value);
+    if (needsLivePseudonym(name)) await renewFirst(member, signal);
+    await fetchIfPostponed(member, name, request, signal);
+    const handle = () => (handlers[name] as (request: unknown, caller: Caller) => never)(request, { signal, onProgress, isCommand });
+    // A window shows old data if the chain is away, and a command fails.
+    if (operations[name].kind === 'query')
+      return member.participant.index.reading(handle, isCommand ? {} : { orOld: true, freshMs: FRESH_MS, skipsBuild: true });
+    try {
+      return await handle();
+    } finally {
+      if (sending.includes(name)) {
+        member.changed(...ownTopics);
+        onSent();
+      }
+    }
+  };
+}

@@ -1,0 +1,112 @@
+/** Keeps a member's program going on an open home. For a newer network file it reopens the program, and its sources stay connected. */
+import { setTimeout as delay } from 'node:timers/promises';
+import { KeptSources } from '../../../adapters/sources/kept-sources.ts';
+import type { AppError } from '../../../base/app-error.ts';
+import { createQueue } from '../../../base/task-queue.ts';
+import type { ParticipantConfig } from '../home/participant.ts';
+import { type HomeConfig, isRenewed, openParticipant } from '../home/participant-home.ts';
+import { type RestoreOptions, type RestoreReport, restoreHome } from '../recovery/restore/restore.ts';
+import type { Member, MemberHost } from '../work/member.ts';
+import { type MemberProgram, openProgram } from './program.ts';
+import { runEnded } from './run/messages.ts';
+
+/** How long a stop waits for calls that do not react to being cancelled. Every step is safe to repeat after it is cut off. */
+const STOP_MS = 5000;
+
+export interface Restored {
+  readonly report: RestoreReport;
+  readonly hasPseudonyms: boolean;
+}
+
+/** Fetches a home's pseudonyms, datasets and trades from the network. */
+export async function restored(config: ParticipantConfig, options: RestoreOptions = {}): Promise<Restored> {
+  const { participant, report } = await restoreHome(config, options);
+  await participant.close();
+  return { report, hasPseudonyms: participant.pseudonyms.length > 0 };
+}
+
+export class KeptProgram {
+  readonly #config: HomeConfig;
+  readonly #host: MemberHost;
+  readonly #warnings: Member['warnings'];
+  readonly #onFailure: (error: unknown) => void;
+  /** A call passes this gate to get the program. A reopening holds the gate shut. */
+  readonly #gate = createQueue();
+  readonly #calls = createQueue(Number.POSITIVE_INFINITY);
+  readonly #sources = new KeptSources();
+  #program: MemberProgram | undefined;
+  #isStopping = false;
+
+  /** `onFailure` gets the error if the program cannot be opened. */
+  constructor(config: HomeConfig, host: MemberHost, warnings: Member['warnings'], onFailure: (error: unknown) => void) {
+    this.#config = config;
+    this.#host = { ...host, keptSources: this.#sources };
+    this.#warnings = warnings;
+    this.#onFailure = onFailure;
+  }
+
+  async use<Result>(work: (program: MemberProgram) => Promise<Result>): Promise<Result> {
+    const { result } = await this.#gate(async () => {
+      const program = this.#program;
+      if (program === undefined || this.#isStopping) throw runEnded();
+      return { result: this.#calls(() => work(program)) };
+    });
+    return result;
+  }
+
+  /** Opens the program, in the place of `old`. Does nothing if `old` is replaced already. */
+  open(old?: MemberProgram): Promise<void> {
+    return this.#gate(async () => (this.#program === old ? this.#reopenAfter(async () => undefined) : undefined));
+  }
+
+  /** Looks for a newer network file now, and reopens the program if there is one. */
+  async renew(onUnusable: (error: AppError) => void): Promise<void> {
+    const old = await this.use(async (program) => ((await isRenewed(program.member.participant, onUnusable)) ? program : undefined));
+    if (old !== undefined) await this.open(old);
+  }
+
+  restore(options: RestoreOptions): Promise<Restored> {
+    return this.#gate(() => this.#reopenAfter(() => restored(this.#config, options)));
+  }
+
+  /** Stops the jobs first, so that they stay on the agenda. `cancelCalls` must then cancel all calls. */
+  async stop(cancelCalls: () => Promise<void>): Promise<void> {
+    this.#isStopping = true;
+    const jobs = this.#program?.member.agenda.close();
+    await Promise.all([cancelCalls(), this.#sources.close()]);
+    const ended = Promise.all([jobs, this.#calls.idle(), this.#gate.idle()]);
+    await Promise.race([ended, delay(STOP_MS, undefined, { ref: false })]);
+    // Some steps cannot be cancelled while they wait for a transaction. Without the chain they fail, and the outbox keeps the transaction.
+    this.#program?.member.participant.index.provider.destroy();
+    await this.#close();
+  }
+
+  async #reopenAfter<Result>(work: () => Promise<Result>): Promise<Result> {
+    await this.#calls.idle();
+    // A job may wait for a transaction at nodes that the new file has replaced.
+    const index = this.#program?.member.participant.index;
+    const cutOff = setTimeout(() => index?.provider.destroy(), STOP_MS);
+    await this.#close().finally(() => clearTimeout(cutOff));
+    try {
+      return await work();
+    } finally {
+      if (!this.#isStopping) await this.#open().catch(this.#onFailure);
+    }
+  }
+
+  async #open(): Promise<void> {
+    const notify: MemberHost['notify'] = (event, value) => {
+      if (event === 'renewed') this.open(program).catch(this.#onFailure);
+      this.#host.notify(event, value);
+    };
+    const program = await openProgram(await openParticipant(this.#config), { ...this.#host, notify }, this.#warnings);
+    this.#program = program;
+    await program.begin();
+  }
+
+  async #close(): Promise<void> {
+    const program = this.#program;
+    this.#program = undefined;
+    await program?.close();
+  }
+}

@@ -1,0 +1,30 @@
+/** Turns the events of a member's program into the log of `vouchsafe run` (docs/manual/scripts.md). */
+import { english } from '../../../../base/sentence.ts';
+import { healthEntryJson } from '../../work/health/json.ts';
+import type { MemberEvents, MemberHost } from '../../work/member.ts';
+
+export type Log = (event: string, data: object) => void;
+
+export function loggingHost(log: Log, warn: (line: string) => void): MemberHost {
+  /** The last entry of each unfinished task. Progress within a step and repeated failures are not logged. */
+  const logged = new Map<string, string>();
+  const listeners: { readonly [Name in keyof MemberEvents]?: (value: MemberEvents[Name]) => void } = {
+    notice: ({ about, title, body }) => log('notice', { kind: about.kind, id: about.id, text: english(title), body: english(body) }),
+    delivery: (delivery) => log('delivery', delivery),
+    renewed: () => log('network-renewed', {}),
+    work: ({ id, kind, subject, state, progress, error }) => {
+      const failure = error && { error: error.code, text: english(error.what), remedy: english(error.remedy) };
+      const data = { kind, subject, state, step: progress?.step, ...failure };
+      const text = JSON.stringify(data);
+      if (logged.get(id) !== text) log('job', data);
+      if (state === 'running' || state === 'waiting-for-network') logged.set(id, text);
+      else logged.delete(id);
+    },
+  };
+  return {
+    notify: (event, value) => listeners[event]?.(value),
+    log: warn,
+    logHealth: (entry) => log('health', healthEntryJson(entry)),
+    translate: english,
+  };
+}

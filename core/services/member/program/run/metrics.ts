@@ -1,0 +1,149 @@
+/** The metrics of `vouchsafe run` (docs/operate/monitor.md). They are read through the operations, and only when somebody asks. */
+import { statfs } from 'node:fs/promises';
+import { basename } from 'node:path';
+import { Gauge, Registry } from '@prometheus-io/client';
+import { setResponseTimeout } from '../../../../adapters/system/timeout.ts';
+import { isAppError } from '../../../../base/app-error.ts';
+import { connectionParts, connectionPartView } from '../../../../operations/connection.ts';
+import { healthView } from '../../../../operations/health.ts';
+import { verificationGauges } from '../../../network/verification-view.ts';
+import type { Call } from '../../work/member.ts';
+
+/** Prometheus gives up after 10 seconds, and a silent chain holds a call for much longer. */
+const OFFLINE_PATIENCE_MS = 4000;
+
+const helps = {
+  member_unreadable: 'Whether the metrics of this part could not be read.',
+  member_connection: 'Whether the chain, the authorities or the storage nodes are in this state.',
+  member_connection_last_answer_timestamp_seconds: 'When one of their hosts last answered this program.',
+  member_balance_coins: 'Coins of all pseudonyms, with their balance on the markets.',
+  member_expiry_timestamp_seconds: 'The end of the first enrolment that ends, or 0 if all are revoked.',
+  member_health: 'Whether the source, feed or subscription is in this state.',
+  member_health_since_timestamp_seconds: 'Since when it is in its state.',
+  member_health_needs_attention: 'Whether it needs a person. A feed whose source is the cause has 0.',
+  member_source_readings: 'Readings in the journal.',
+  member_source_last_reading_timestamp_seconds: 'The time of the newest reading.',
+  member_source_last_arrival_timestamp_seconds: 'When the last reading arrived.',
+  member_source_set_aside: 'Readings that were not taken.',
+  member_source_blocked: 'Whether the source has failed or its journal is full.',
+  member_feed_periods: 'The latest 48 periods, by state.',
+  member_feed_deliveries: 'Paid deliveries of the feed.',
+  member_feed_earned_coins: 'Earnings of the feed.',
+  member_feed_blocked: 'Whether an error holds up the feed.',
+  member_subscription_periods: 'The latest 48 periods, by state.',
+  member_subscription_deliveries: 'Paid deliveries of the subscription.',
+  member_subscription_budget_left_coins: 'The part of the budget that is not spent.',
+  member_subscription_blocked: 'Whether the subscription is paused, has used its budget, or is held up by an error.',
+  member_delegate_balance_coins: 'Coins of the delegate, with its balance on the markets.',
+  member_delegate_blocked: 'Whether the delegate needs a decision, or an error holds up its top-ups, renewal or end.',
+  disk_free_bytes: 'Free space on the disk that holds the home folder.',
+};
+
+type Put = (name: keyof typeof helps | `chain_${string}`, value: number | boolean, labels?: Readonly<Record<string, string>>) => void;
+
+const coins = (wei: string | bigint) => Number(wei) / 1e18;
+
+const parts: Readonly<Record<string, (call: Call, put: Put) => Promise<void>>> = {
+  async identity(call, put) {
+    const { pseudonyms } = await call('identity.get', {});
+    // Without the chain, these values are unknown. A zero would raise a false alarm.
+    if (pseudonyms.some(({ balance, expires }) => balance === null || expires === null))
+      return put('member_unreadable', true, { part: 'identity' });
+    put(
+      'member_balance_coins',
+      coins(pseudonyms.reduce((sum, { balance, credit }) => sum + BigInt(balance ?? 0) + BigInt(credit ?? 0), 0n)),
+    );
+    const ends = pseudonyms.flatMap(({ expires, isRevoked }) => (isRevoked ? [] : (expires ?? [])));
+    put('member_expiry_timestamp_seconds', ends.length === 0 ? 0 : Math.min(...ends));
+  },
+  async chain(call, put) {
+    const view = await call('network.verification', {});
+    for (const [name, , read] of verificationGauges) put(name, read(view));
+  },
+  async health(call, put) {
+    for (const { about, health } of await call('health.list', {})) {
+      const labels = { kind: about.kind, name: about.kind === 'subscription' ? about.id.slice(0, 10) : about.id };
+      for (const state of healthView.shape.state.options) put('member_health', state === health.state, { ...labels, state });
+      if (health.sinceMs !== null) put('member_health_since_timestamp_seconds', health.sinceMs / 1000, labels);
+      put('member_health_needs_attention', health.needsAttention && health.cause !== 'source', labels);
+    }
+  },
+  async sources(call, put) {
+    for (const { name: source, state, readings, lastMs, lastArrivalMs, setAside } of await call('source.list', {})) {
+      put('member_source_readings', readings, { source });
+      if (lastMs !== null) put('member_source_last_reading_timestamp_seconds', lastMs / 1000, { source });
+      if (lastArrivalMs !== null) put('member_source_last_arrival_timestamp_seconds', lastArrivalMs / 1000, { source });
+      put(
+        'member_source_set_aside',
+        setAside.reduce((sum, { count }) => sum + count, 0),
+        { source },
+      );
+      put('member_source_blocked', state === 'full' || state === 'failed', { source });
+    }
+  },
+  async feeds(call, put) {
+    for (const { name: feed, state, recent, subscribers, earned, obstacle } of await call('feed.list', {})) {
+      if (state === 'ended') continue;
+      for (const state of ['open', 'no-data', 'outside', 'waiting', 'sold', 'overdue', 'off-hours'])
+        put('member_feed_periods', recent.filter((period) => period.state === state).length, { feed, state });
+      put(
+        'member_feed_deliveries',
+        subscribers.reduce((sum, { paid }) => sum + paid, 0),
+        { feed },
+      );
+      put('member_feed_earned_coins', coins(earned), { feed });
+      put('member_feed_blocked', obstacle !== null, { feed });
+    }
+  },
+  async subscriptions(call, put) {
+    for (const { subscriptionId, state, recent, paid, budget, spent, obstacle } of await call('subscription.list', { brief: true })) {
+      if (state === 'stopped' || state === 'ended') continue;
+      const subscription = subscriptionId.slice(0, 10);
+      for (const state of ['paid', 'waiting', 'missing', 'refused', 'off-hours'])
+        put('member_subscription_periods', recent.filter((period) => period.state === state).length, { subscription, state });
+      put('member_subscription_deliveries', paid, { subscription });
+      put('member_subscription_budget_left_coins', coins(BigInt(budget) - BigInt(spent)), { subscription });
+      put('member_subscription_blocked', state !== 'running' || obstacle !== null, { subscription });
+    }
+  },
+  async delegates(call, put) {
+    for (const { number, state, balance, obstacle } of await call('delegate.list', {})) {
+      if (state === 'ended') continue;
+      put('member_delegate_balance_coins', coins(balance), { delegate: String(number) });
+      put('member_delegate_blocked', obstacle !== null, { delegate: String(number) });
+    }
+  },
+};
+
+/** Returns the page. A part that cannot be read is marked, and does not hide the others. */
+export async function memberMetrics(home: string, call: Call): Promise<string> {
+  const registry = new Registry();
+  const labelNames = ['home', 'part', 'source', 'feed', 'subscription', 'delegate', 'kind', 'name', 'state'];
+  const gauges = new Map(
+    [...Object.entries(helps), ...verificationGauges].map(([name, help]) => [
+      name,
+      new Gauge({ name: `vouchsafe_${name}`, help, labelNames, registers: [registry] }),
+    ]),
+  );
+  const put: Put = (name, value, labels) => gauges.get(name)?.set({ home: basename(home), ...labels }, Number(value));
+  const connection = await call('network.connection', {});
+  for (const part of connectionParts) {
+    const { state: present, answeredAtMs } = connection[part];
+    for (const state of connectionPartView.shape.state.options) put('member_connection', state === present, { part, state });
+    if (answeredAtMs !== null) put('member_connection_last_answer_timestamp_seconds', answeredAtMs / 1000, { part });
+  }
+  const late = Promise.withResolvers<false>();
+  const timer = connection.chain.state === 'working' ? undefined : setResponseTimeout(() => late.resolve(false), OFFLINE_PATIENCE_MS);
+  const readings = Object.entries(parts).map(async ([part, read]) => {
+    put('member_unreadable', false, { part });
+    const reading = read(call, put).then(
+      () => true,
+      (error: unknown) => (isAppError(error) ? false : Promise.reject(error)),
+    );
+    if (!(await Promise.race([reading, late.promise]))) put('member_unreadable', true, { part });
+  });
+  await Promise.all(readings).finally(() => clearTimeout(timer));
+  const { bavail, bsize } = await statfs(home);
+  put('disk_free_bytes', bavail * bsize);
+  return registry.metrics();
+}

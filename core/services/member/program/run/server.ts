@@ -1,0 +1,113 @@
+/** `vouchsafe run`: holds a member's home, keeps the member's program going, and answers the commands of that home. */
+
+import { AsyncLocalStorage } from 'node:async_hooks';
+import type { Socket } from 'node:net';
+import { listenInHome } from '../../../../adapters/home/home-socket.ts';
+import { HomeStore } from '../../../../adapters/home/home-store.ts';
+import { openChannel } from '../../../../adapters/home/sealed-channel.ts';
+import { onSlowService } from '../../../../adapters/http/connection/slow-services.ts';
+import { AppError, isAppError, isCancelled } from '../../../../base/app-error.ts';
+import { english, type Sentence } from '../../../../base/sentence.ts';
+import type { DocumentLock } from '../../../../crypto/sealed-document.ts';
+import { type OperationName, operations } from '../../../../operations/table.ts';
+import { type CallContext, faultText } from '../../../hosting/link.ts';
+import { warnOfAuthority } from '../../membership/network/handlers.ts';
+import { sealingTask } from '../../work/conversion-task.ts';
+import type { Call, Member } from '../../work/member.ts';
+import { prepareForCommand } from '../program.ts';
+import { KeptProgram } from '../reopening-program.ts';
+import { type Log, loggingHost } from './log.ts';
+import { linkOver, type Reply, sentError, type Warning } from './messages.ts';
+
+type Warn = (warning: Warning) => void;
+
+/**
+ * Starts the program and its socket. `onFailure` is called if the program cannot go on. The caller must then call `stop`.
+ * @throws AppError `RUN_SOCKET_FAILED`, and the errors of {@link HomeStore.open}
+ */
+export async function runMember(
+  { home, lock }: { readonly home: string; readonly lock: DocumentLock },
+  log: Log,
+  onFailure: (error: unknown) => void,
+): Promise<{ readonly address: string; readonly call: Call; stop(): Promise<void> }> {
+  /** The command for which the current code works. Background work may outlive the call that started it. */
+  const callers = new AsyncLocalStorage<{ warn: Warn | undefined }>();
+  const logWarning: Warn = (warning) =>
+    log('warning', { text: typeof warning === 'string' ? warning : `${warning.code} ${warning.text.what}` });
+  const warn: Warn = (warning) => (callers.getStore()?.warn ?? logWarning)(warning);
+  const host = loggingHost(log, warn);
+  const warnings: Member['warnings'] = new Map();
+  const onFaultyAuthority = (company: string, warning: Sentence) => {
+    warnOfAuthority(warnings, host)(company, warning);
+    warn(english(warning));
+  };
+  onSlowService((notice) => warn(english(notice)));
+
+  // The store stays open while the program is reopened, so no other process can take the home in between.
+  const store = await HomeStore.open(home, lock);
+  const kept = new KeptProgram(
+    { home, lock, store, onUnreadable: warn, onFaultyAuthority, ...sealingTask(home, host) },
+    host,
+    warnings,
+    onFailure,
+  );
+  const onFault = (error: unknown) => logWarning(faultText(error));
+  const serve = async (socket: Socket) => {
+    const channel = await openChannel(socket, 'server', store.accessForChild().key);
+    if (channel === 'stranger') log('connection-refused', {});
+    if (typeof channel === 'string') return;
+    const replying = (step: Step) => async (value: never, context: CallContext) => {
+      const caller: { warn: Warn | undefined } = {
+        warn: (warning) => link.notify('warning', typeof warning === 'string' ? warning : sentError(warning)),
+      };
+      const reply = await callers.run(caller, () => replyOf(() => step(value, context), onFault));
+      caller.warn = undefined;
+      return reply;
+    };
+    const steps = Object.entries(stepsOf(kept, store, warn, log));
+    const link = linkOver(channel, Object.fromEntries(steps.map(([name, step]) => [name, replying(step)])), onFault);
+  };
+  const socket = await listenInHome(home, (connected) => void serve(connected).catch(onFault)).catch(async (error: unknown) => {
+    await store.close();
+    throw error;
+  });
+  await kept.open();
+  const call: Call = (...asked) => kept.use((program) => program.call(...asked));
+  return { address: socket.address, call, stop: () => kept.stop(socket.close).finally(() => store.close()) };
+}
+
+type Step = (value: never, context: CallContext) => Promise<unknown>;
+
+function stepsOf(kept: KeptProgram, store: HomeStore, warn: Warn, log: Log): Record<string, Step> {
+  return {
+    async prepare() {
+      await kept.renew(warn);
+      await kept.use(({ member }) => prepareForCommand(member));
+    },
+    async call({ name, request }: { name: OperationName; request: never }, context) {
+      if (!Object.hasOwn(operations, name)) throw otherVersion();
+      if (operations[name].kind === 'action') log('command', { operation: name });
+      return kept.use(({ call }) => call(name, request, { ...context, isCommand: true }));
+    },
+    write: ({ name, value }: { name: string; value: unknown }) => store.write(name, value),
+    remove: (name: string) => store.remove(name),
+    restore: (inBackground: unknown, { signal, onProgress }) => kept.restore({ inBackground: inBackground === true, signal, onProgress }),
+  };
+}
+
+async function replyOf(step: () => Promise<unknown>, onFault: (error: unknown) => void): Promise<Reply> {
+  try {
+    return { value: await step() };
+  } catch (error) {
+    if (!isAppError(error) && !isCancelled(error)) onFault(error);
+    return { error: sentError(error) };
+  }
+}
+
+function otherVersion(): AppError {
+  return new AppError('RUN_OTHER_VERSION', {
+    what: 'The `vouchsafe run` that holds this home is of another version, and does not know this step.',
+    consequence: 'The step was not done.',
+    remedy: 'Restart `vouchsafe run`, then repeat the command.',
+  });
+}

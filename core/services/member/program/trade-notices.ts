@@ -1,0 +1,138 @@
+/** Notifies the user of new offers, sales and payments, and of new requests that match the user's data. Each event is reported once. */
+
+import type { Hex } from '../../../base/bytes.ts';
+import { isFree } from '../../../base/coins.ts';
+import { listed, type Sentence, say } from '../../../base/sentence.ts';
+import type { RoleName } from '../../../operations/shapes.ts';
+import { isEarlierMarket } from '../../../sharing/authorities/split.ts';
+import type { ChainChanges } from '../../../sharing/chain-index.ts';
+import type { Order } from '../../../sharing/listings/order.ts';
+import { isPast } from '../../../sharing/terms.ts';
+import type { TradeOffer } from '../../../sharing/trade/market.ts';
+import { knownRequest, timeNow } from '../buying/requests/own-requests.ts';
+import { pricedOffer } from '../history/trades/own-trades.ts';
+import { removeCopies } from '../market/requests/request-copies.ts';
+import { roleNames } from '../membership/identity/roles.ts';
+import { privateLabel } from '../membership/names/private-names.ts';
+import { bestMatch } from '../selling/offers/open-requests.ts';
+import { isOwn, type Member, type Notice } from '../work/member.ts';
+
+/** The texts of the notifications. Each key is the user's role in the trade (owner or consumer), followed by the trade's state. */
+const words: Readonly<Record<string, readonly [title: Sentence, body: Sentence]>> = {
+  'consumer open': [say`An offer arrived`, say`The data meets your request: the proof was checked. You can buy it.`],
+  'consumer verified': [say`An offer arrived`, say`The data meets your request: the proof was checked. You can buy it.`],
+  'consumer granted': [say`Data can be received`, say`The owner has given you access.`],
+  'consumer delivered': [say`Data can be received`, say`The owner has delivered the data.`],
+  'consumer at-fault': [
+    say`You got your money back`,
+    say`The data did not match what the owner recorded. You also got the owner's deposit.`,
+  ],
+  'consumer no-verdict': [say`You got your money back`, say`Nobody confirmed or checked the data in time.`],
+  'consumer refunded': [say`You got your money back`, say`The owner did not deliver in time.`],
+  'consumer revoked': [say`An offer was taken back`, say`The owner has taken the offer back. Your locked price is back in your balance.`],
+  'owner sold': [say`Your data was bought`, say`You are paid once the data is checked. You need not be online.`],
+  'owner accepted': [say`Your data was bought`, say`Vouchsafe gives the buyer access automatically while it is running and unlocked.`],
+  'owner paid': [say`You were paid`, say`The price and your deposit are in your balance.`],
+  'owner at-fault': [
+    say`A sale ended without payment`,
+    say`The data did not match what you recorded. The buyer got the price back, and also received your deposit.`,
+  ],
+  'owner no-verdict': [say`A sale ended without payment`, say`Nobody confirmed or checked the data in time. You have your deposit back.`],
+  'owner refunded': [say`A sale ended without payment`, say`The buyer got the price back, because the data was not delivered in time.`],
+};
+
+/** These replace the texts that speak of money. */
+const freeWords: typeof words = {
+  ...words,
+  'owner sold': [say`Your data was accepted`, say`It is free. You need not be online.`],
+  'owner paid': [say`Your data was delivered`, say`It was free.`],
+  'owner at-fault': [say`A delivery failed`, say`The data did not match its record.`],
+  'owner no-verdict': [say`A delivery failed`, say`Nobody confirmed or checked the data in time.`],
+  'consumer at-fault': [say`A delivery failed`, say`The data did not match its record.`],
+  'consumer no-verdict': [say`A delivery failed`, say`Nobody confirmed or checked the data in time.`],
+};
+
+async function orderOf({ participant }: Member, requestId: Hex): Promise<Order | null> {
+  const words = await participant.trade.requestWords(requestId);
+  return words.includes('"for"') ? (await import('../../../sharing/listings/order.ts')).orderIn(words) : null;
+}
+
+/** The owner hears of a listed dataset's payment, and of a sale that went wrong. Orders and subscriptions tell their buyer themselves. */
+async function isQuiet(member: Member, { requestId, owner, state }: TradeOffer): Promise<boolean> {
+  const order = await orderOf(member, requestId);
+  if (order === null) return false;
+  const isNews = state === 'at-fault' || state === 'no-verdict' || (state === 'paid' && order.subscription === undefined);
+  return !isOwn(member, owner) || !isNews;
+}
+
+/** Finds the notices in the events of new blocks. */
+export class Notices {
+  readonly #notify: (notice: Notice) => void;
+  /** The changes that no poll has seen yet. Undefined before the first poll. */
+  #changes: ChainChanges[] | undefined;
+  /** The last known states of trades. An event does not always change the state. */
+  readonly #states = new Map<string, string>();
+
+  constructor(notify: (notice: Notice) => void) {
+    this.#notify = notify;
+  }
+
+  /** Looks at what has changed since the last poll. The first poll sends no notices, because its events may be months old. */
+  poll(member: Member): Promise<void> {
+    const { index } = member.participant;
+    const changes = this.#changes?.splice(0);
+    if (changes === undefined) {
+      this.#changes = [];
+      index.onChange((more) => this.#changes?.push(more));
+    }
+    // The index has just caught up, so these reads need no call to the chain.
+    const read = () => (changes === undefined ? this.#begin(member) : this.#inspect(member, changes));
+    return index.reading(read, { orOld: true, freshMs: Number.POSITIVE_INFINITY });
+  }
+
+  async #begin(member: Member): Promise<void> {
+    for (const { side, offerId, chainState } of (await (await member.participant.version1)?.views.trades()) ?? [])
+      this.#states.set(`${side} ${offerId}`, chainState);
+    await removeCopies(member.participant, member.closing);
+  }
+
+  async #inspect(member: Member, changes: readonly ChainChanges[]): Promise<void> {
+    const { pseudonyms, applied } = member.participant;
+    const own = changes.filter(({ accounts }) => pseudonyms.some(({ address }) => accounts.has(address))).flatMap(({ events }) => events);
+    if (own.some(({ contract }) => contract === 'sharingMarket'))
+      for (const { side, offerId, chainState } of (await (await member.participant.version1)?.views.trades()) ?? [])
+        this.#noteState(side, offerId, chainState);
+    for (const offerId of new Set(own.flatMap(({ contract, fields }) => (contract === 'tradeMarket' && fields.offerId) || []))) {
+      const offer = await pricedOffer(member.participant, BigInt(offerId));
+      if (offer === null || (await isQuiet(member, offer))) continue;
+      const texts = isFree(offer.price) ? freeWords : words;
+      const labelOf = (address: Hex) => privateLabel(member.participant, address);
+      if (isOwn(member, offer.owner)) this.#noteState('owner', offerId, offer.state, texts, await labelOf(offer.buyer));
+      else if (isOwn(member, offer.buyer)) this.#noteState('consumer', offerId, offer.state, texts, await labelOf(offer.owner));
+    }
+    if (!roleNames(applied.roles).includes('owner')) return;
+    for (const { contract, event, fields } of changes.flatMap(({ events }) => events))
+      if (contract === 'tradeMarket' && event === 'Published') await this.#noteRequest(member, fields.requestId as Hex);
+  }
+
+  #noteState(side: RoleName, offerId: string, state: string, texts = words, other: Sentence | null = null): void {
+    const message = this.#states.get(`${side} ${offerId}`) === state ? undefined : texts[`${side} ${state}`];
+    this.#states.set(`${side} ${offerId}`, state);
+    if (message === undefined) return;
+    const [title, body] = message;
+    this.#notify({ about: { kind: 'offer', id: offerId, side }, title: other === null ? title : listed([title, other], ': '), body });
+  }
+
+  async #noteRequest(member: Member, requestId: Hex): Promise<void> {
+    if (await orderOf(member, requestId)) return;
+    const known = await knownRequest(member, requestId);
+    if (known === undefined || isEarlierMarket(member.participant.network, known.request.market)) return;
+    const match = isPast(known.request.deadline, await timeNow(member)) ? null : await bestMatch(member, known);
+    if (match === null) return;
+    this.#notify({
+      about: { kind: 'requirement', id: requestId, side: 'owner' },
+      title: say`A new request matches your data`,
+      body: say`A buyer asks for data like "${match.datasetName}".`,
+    });
+  }
+}

@@ -1,0 +1,119 @@
+/** The steps before a home is stepped back: it uses up its nonces (L4), and gets the file of the restored network (L9). */
+
+import { providerOf } from '../../../../adapters/chain/connect.ts';
+import { asking } from '../../../../adapters/chain/contract-events.ts';
+import { createAuthoritiesReader } from '../../../../adapters/chain/ethers-authorities.ts';
+import type { ChainProvider } from '../../../../adapters/chain/ethers-provider.ts';
+import { ChainIndex } from '../../../../adapters/chain/index/chain-index.ts';
+import { fillNonces } from '../../../../adapters/chain/nonce-filling.ts';
+import type { Follower } from '../../../../adapters/chain/verified/follower.ts';
+import { AppError } from '../../../../base/app-error.ts';
+import type { Hex } from '../../../../base/bytes.ts';
+import { type Sentence, say } from '../../../../base/sentence.ts';
+import { type Network, networkFileHash } from '../../../../sharing/network-file.ts';
+import { keepsContracts } from '../../../../sharing/network-succession.ts';
+import { trustIn } from '../../../network/home-trust.ts';
+import { fileInForce, type HeldNetwork, networkIn, requireKnownContracts } from '../../../network/renewal.ts';
+import type { Participant } from '../../home/participant.ts';
+import { delegatesIn } from '../../membership/delegates/records.ts';
+
+/** Returns the file that needs the user's consent. Without one, the program must be reopened. @throws AppError `CHAIN_*`, `NETWORK_*` */
+export async function prepare(participant: Participant, signal: AbortSignal): Promise<HeldNetwork | undefined> {
+  const { index, memory, outbox, network, home } = participant;
+  const { provider } = index;
+  await fillAllNonces(participant, provider, signal);
+  await index.tablesDespiteLoss();
+  const { loss } = memory;
+  // The reading above may have found a second loss.
+  await fillAllNonces(participant, provider, signal);
+  const held = await networkIn(home);
+  const trust = trustIn(home);
+  const current = await fileInForce({ ...held, signer: participant.membership.identity.networkSigner }, { trust, signal });
+  if (networkFileHash(current.text) !== networkFileHash(held.text) && !(await dropsPurchases(participant, provider, current.network))) {
+    requireSameNetwork(held, current);
+    await requireOnChain(current.network, trust);
+    if (current.network.serial <= network.serial || !keepsContracts(held, current.network)) return current;
+    await participant.replaceNetworkFile(current.text);
+    return undefined;
+  }
+  await requireOnChain(held.network, trust);
+  await outbox.keepFinished(async ({ hash }) => (await (provider.follower as Follower).locate(hash)) !== null);
+  if (loss !== null) await memory.notePrepared(loss);
+  return undefined;
+}
+
+/** Goes back to a file that the user has chosen. The program must be reopened afterwards. @throws AppError `CHAIN_*`, `NETWORK_*` */
+export async function useFile(participant: Participant, file: HeldNetwork, signal: AbortSignal): Promise<void> {
+  const { index, memory, membership, clock } = participant;
+  const held = await networkIn(participant.home);
+  requireSameNetwork(held, file);
+  // The file is not verified yet, so its own checkpoint must not vouch for it.
+  const network = { ...file.network, checkpoint: { height: 0, hash: held.network.chain.genesisHash as Hex } };
+  const provider = providerOf(network, { clock });
+  try {
+    const follower = provider.follower as Follower;
+    const isOnChain = async (block: Network['checkpoint']) => block === undefined || (await follower.hashAt(block.height)) === block.hash;
+    await follower.freshFromNow();
+    const named = network.authorities && (await createAuthoritiesReader(provider, network.authorities.contract, 0).state()).networkFile;
+    const isInForce = named ? named === networkFileHash(file.text) : file.signer === membership.identity.networkSigner;
+    if (!isInForce || !(await isOnChain(file.network.checkpoint))) throw olderFileRefused(say`The network does not use this file.`);
+    await requireOnChain(network, undefined);
+    await fillAllNonces(participant, provider, signal);
+    if (await dropsPurchases(participant, provider, network))
+      throw olderFileRefused(say`The file lacks a market on which you have bought data.`);
+    const own = index.provider.follower as Follower;
+    await own.status();
+    const dropCheckpoint = !(await isOnChain(held.network.checkpoint));
+    const hasLostAnchor = dropCheckpoint || !(await isOnChain(own.anchor));
+    await memory.noteLoss(index.status().blockSeconds ?? 0);
+    if (hasLostAnchor) await own.reset({ dropCheckpoint });
+    await participant.replaceNetworkFile(file.text);
+  } finally {
+    provider.destroy();
+  }
+}
+
+/** The outbox later finds that its pending transactions were replaced, and their steps decide again. */
+async function fillAllNonces(participant: Participant, provider: ChainProvider, signal: AbortSignal): Promise<void> {
+  const { memory, outbox, pseudonyms, documents, keysOf, delegateKeys } = participant;
+  const pending = await outbox.pendingTransactions();
+  // A member signs for a delegate when it ends it.
+  const delegates = (await delegatesIn(documents)).map(({ number }) => delegateKeys(number));
+  for (const { account } of [...pseudonyms.map(({ index }) => keysOf(index)), ...delegates]) {
+    const own = pending.filter(({ from }) => from === account.address);
+    const until = Math.max(memory.nonces[account.address] ?? 0, ...own.map(({ nonce }) => nonce + 1));
+    if (until > 0) await fillNonces(provider, account, until, signal);
+  }
+}
+
+/** L5: the address of a lost market can hold other code now, so no market counts as known. */
+function requireOnChain(network: Network, trust: ReturnType<typeof trustIn>): Promise<void> {
+  return requireKnownContracts(network, { ...network, markets: [] }, { trust });
+}
+
+function requireSameNetwork(held: HeldNetwork, { network }: HeldNetwork): void {
+  if (!keepsContracts({ ...held, network: { ...held.network, markets: held.network.markets.slice(0, 1) } }, network))
+    throw olderFileRefused(say`The file belongs to another network.`);
+}
+
+export function lostMarkets(held: Network, older: Network): Hex[] {
+  return held.markets.map(({ address }) => address).filter((address) => !older.markets.some((market) => market.address === address));
+}
+
+/** The rules would not see a purchase on a dropped market, and would pay for it again. */
+const dropsPurchases = asking(async ({ network, pseudonyms }: Participant, provider: ChainProvider, older: Network): Promise<boolean> => {
+  const markets = lostMarkets(network, older);
+  const codes = await Promise.all(markets.map((address) => provider.getCode(address)));
+  if (codes.every((code) => code === '0x')) return false;
+  const index = new ChainIndex(provider, { network }, null);
+  const bought = index.offers({ markets, buyers: pseudonyms.map(({ address }) => address), states: ['sold', 'paid'] }, { limit: 0 });
+  return (await bought.finally(() => index.close())).total > 0;
+});
+
+export function olderFileRefused(what: Sentence): AppError {
+  return new AppError('NETWORK_FILE_NOT_APPROVED', {
+    what,
+    consequence: 'Your network file was kept.',
+    remedy: 'Ask the operator for the file of the restored network, through a channel that you trust.',
+  });
+}

@@ -1,0 +1,101 @@
+/** Compares a buyer's purchases with the restored chain. No data is removed. */
+
+import { hasReceived } from '../../../../adapters/datasets/received-files.ts';
+import { archiveOf } from '../../../../adapters/home/archive.ts';
+import { orderIn } from '../../../../sharing/listings/order.ts';
+import { marketOutcomes } from '../../../../sharing/trade/market.ts';
+import { type BoughtWork, boughtDocument, boughtWorkSchema } from '../../../../sharing/trade/purchase-workflow.ts';
+import { requestDocument, requestWorkSchema, requirementOf } from '../../../../sharing/trade/request-workflow.ts';
+import { hasPassed } from '../../buying/orders/automatic-purchase.ts';
+import { orderDocument, orderRecordSchema } from '../../buying/orders/record.ts';
+import { type LostPayment, saveLostPayment } from '../../buying/purchases/lost-payments.ts';
+import { boughtOffers } from '../../buying/purchases/purchases.ts';
+import { storedOrigin } from '../../buying/received/origin.ts';
+import { recordDocument, recordSchema } from '../../buying/subscriptions/record.ts';
+import type { LocalHome } from '../../home/ports.ts';
+import { jobDocument, loadJobs, saveJob, splitJobList } from '../../work/agenda/stored-jobs.ts';
+import type { Comparison } from './comparison.ts';
+
+export async function comparePurchases(comparison: Comparison): Promise<void> {
+  const { home, chain, writes } = comparison;
+  const { documents } = home;
+  writes.push(() => splitJobList(documents));
+  // L5: a stored decision could buy another offer with the same id. The agenda reports unreadable jobs when it opens.
+  for (const job of await loadJobs(documents, () => undefined))
+    if (job.kind === 'purchase' && !['sold', 'paid'].includes(chain.offer(BigInt(job.id))?.state ?? 'none'))
+      writes.push(() => documents.remove(jobDocument(job)));
+  // A payment that is made again has another time, even if the record of its purchase stays as it is.
+  const archive = archiveOf(home.home);
+  const outdated = archive.newest({}).filter(({ offerId, seconds }) => {
+    const offer = chain.offer(BigInt(offerId));
+    return offer?.state !== 'paid' || Number(offer.dueAt) !== seconds;
+  });
+  writes.push(async () => void archive.reopen(outdated.map(({ offerId }) => offerId)));
+  for (const work of await boughtOffers(home)) await comparePurchase(comparison, work);
+}
+
+async function comparePurchase({ home, chain, loss, report, writes }: Comparison, work: BoughtWork): Promise<void> {
+  const { documents } = home;
+  const { version, offerId, requestId, datasetId, pseudonymIndex } = work;
+  const facts = { version, offerId, requestId, datasetId, pseudonymIndex };
+  const save = (next: BoughtWork) => writes.push(() => documents.save(boughtDocument(offerId), boughtWorkSchema, next));
+  const state = chain.offer(BigInt(offerId))?.state ?? 'none';
+  const known = work.state === 'ended' ? work.outcome : undefined;
+  const isBought = state === 'sold' || state === 'paid';
+  if (state === known || (isBought && (work.state === 'received' || work.state === 'refused'))) return;
+  const hasData = hasReceived(home, offerId);
+  const isOwed = known === 'paid' ? hasPassed(work) : hasData && !isBought && (work.state === 'opened' || work.state === 'received');
+  if (isOwed) {
+    const payment = await lostPaymentOf(home, work, hasData);
+    report.purchases.push(offerId);
+    writes.push(() => saveLostPayment(home, payment));
+  }
+  // Only the confirmation is missing, and the reconciliation repeats that.
+  if (state === 'sold' && isOwed) return;
+  if (state === 'sold' || (state === 'paid' && !hasPassed(work))) {
+    // The stored header may belong to another record with the same id, so the purchase starts again.
+    const job = {
+      kind: 'purchase',
+      id: offerId,
+      paused: false,
+      decided: { accept: false, confirm: false },
+      sinceMs: Math.floor(loss.foundAtMs),
+    } as const;
+    if ((await documents.list(jobDocument(job))).length === 0) writes.push(() => saveJob(documents, job));
+    save({ ...facts, state: 'found' });
+    return;
+  }
+  // An offer that has ended unsold can be bought again.
+  const outcome = marketOutcomes.find((each) => each === state) ?? 'unsold';
+  const received = hasPassed(work) || isOwed;
+  if (received || hasData || outcome !== 'unsold') save({ ...facts, state: 'ended', outcome, received });
+  else writes.push(() => documents.remove(boughtDocument(offerId)));
+}
+
+async function lostPaymentOf(
+  home: LocalHome,
+  { offerId, requestId, datasetId, pseudonymIndex }: BoughtWork,
+  hasData: boolean,
+): Promise<LostPayment> {
+  const origin = await storedOrigin(home, offerId);
+  const [request] = await home.records([requestDocument(requestId)], requestWorkSchema);
+  const listingId = origin?.delivery?.listing ?? orderIn(request?.words ?? '')?.listing ?? null;
+  const accepted = [
+    ...(await home.records(recordDocument('0x'), recordSchema)),
+    ...(await home.records(orderDocument('0x'), orderRecordSchema)),
+  ];
+  const asked = request && requirementOf(request);
+  const listed = accepted.find(({ listing }) => listing.listingId === listingId);
+  return {
+    version: 1,
+    offerId,
+    datasetId,
+    pseudonymIndex,
+    listingId,
+    title: listed?.listing.title ?? asked?.title ?? asked?.slots.map(({ asks }) => asks).join(', ') ?? '',
+    owner: origin?.owner ?? null,
+    price: request?.terms.price ?? null,
+    delivery: origin?.delivery ?? null,
+    isDeleted: !hasData,
+  };
+}

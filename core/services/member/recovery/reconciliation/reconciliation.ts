@@ -1,0 +1,188 @@
+/** The part of a member's program that takes a home through the stages of a reconciliation (docs/spec/reconciliation.md). */
+
+import { requireValidators } from '../../../../adapters/chain/epoch-reader.ts';
+import { textFile } from '../../../../adapters/system/text-file.ts';
+import { isAppError } from '../../../../base/app-error.ts';
+import { english, type Sentence, say } from '../../../../base/sentence.ts';
+import { createQueue } from '../../../../base/task-queue.ts';
+import type { ReconciliationView } from '../../../../operations/reconciliation.ts';
+import { type Network, networkFileHash, readNetworkFile } from '../../../../sharing/network-file.ts';
+import { isSameCode, signerCode } from '../../../../sharing/signer-code.ts';
+import { type HeldNetwork, networkIn } from '../../../network/renewal.ts';
+import { trustOf } from '../../../network/trust-view.ts';
+import type { NextRun, Task } from '../../../scheduler/task.ts';
+import type { Part } from '../../work/feature.ts';
+import { type Handlers, type Member, ownTopics } from '../../work/member.ts';
+import type { Caller } from '../../work/progress.ts';
+import { lostMarkets, olderFileRefused, prepare, useFile } from './preparation.ts';
+import { repeat } from './repeating.ts';
+import { type Report, saveReport, storedReport } from './report.ts';
+import { clearRepaid, unpaidViews } from './unpaid.ts';
+
+const POLL_MS = 60_000;
+const about = { kind: 'membership', id: '', side: 'owner' } as const;
+
+export class Reconciliation implements Part<'reconciliation.'> {
+  readonly #member: Member;
+  readonly #task: Task;
+  readonly #saving = createQueue();
+  #olderFile: HeldNetwork | undefined;
+  /** Set once the host must reopen the program. Its network file may be outdated from then on. */
+  #isReplaced = false;
+
+  constructor(member: Member) {
+    this.#member = member;
+    this.#task = member.scheduler.add({
+      name: 'reconciliation',
+      run: (signal) => this.#advance({ signal, onProgress: () => undefined }),
+      topics: ['network'],
+      notice: { about, title: say`The restored network needs you` },
+    });
+  }
+
+  readonly handlers: Handlers<'reconciliation.'> = {
+    'reconciliation.get': () => this.#view(),
+    'reconciliation.run': async (_, caller) => {
+      await this.#task.runNow(() => this.#advance(caller));
+      return {};
+    },
+    'reconciliation.accept': async ({ code }, { signal }) => {
+      await this.#task.mutex(() => this.#accept(code, signal));
+      return {};
+    },
+    'reconciliation.useFile': async ({ path }, { signal }) => {
+      const { participant } = this.#member;
+      requireValidators(participant.network);
+      const text = await textFile(path, say`the file of the restored network`);
+      await this.#task.mutex(async () => {
+        await useFile(participant, { ...readNetworkFile(text), text }, signal);
+        this.#reopen();
+      });
+      return {};
+    },
+    'reconciliation.dismiss': async () => {
+      await this.#change((report) => ({ ...report, notice: 'dismissed' }));
+      return {};
+    },
+  };
+
+  begin(): void {
+    const { participant, changed } = this.#member;
+    participant.memory.onLoss(() => {
+      changed('network');
+      this.#task.wake();
+    });
+    // A loss that is still prepared could not be stepped back. Without a pause, the program would reopen all the time.
+    this.#task.start(participant.memory.loss?.isPrepared ? POLL_MS : 0);
+  }
+
+  async #advance(caller: Caller): Promise<NextRun> {
+    const { participant } = this.#member;
+    if (this.#isReplaced) return null;
+    if (participant.memory.loss !== null) {
+      await this.#prepare(caller.signal);
+      return POLL_MS;
+    }
+    const report = await storedReport(participant);
+    if (report === undefined) return null;
+    if (report.notice === 'due') {
+      this.#notify(say`Vouchsafe repeats what the network has lost. The app and "vouchsafe network reconcile" show what is left for you.`);
+      await this.#change((stored) => ({ ...stored, notice: 'sent' }));
+    }
+    await this.#repeat(report, caller);
+    return (await clearRepaid(participant)) > 0 ? POLL_MS : null;
+  }
+
+  async #prepare(signal: AbortSignal): Promise<void> {
+    const before = this.#olderFile;
+    this.#olderFile = await prepare(this.#member.participant, signal);
+    if (this.#olderFile === undefined) this.#reopen();
+    else if (before?.text !== this.#olderFile.text)
+      this.#notify(say`Trading waits until you accept its older network file, in the app or with "vouchsafe network reconcile".`);
+  }
+
+  /** Repeating the consent changes nothing. */
+  async #accept(code: string, signal: AbortSignal): Promise<void> {
+    const { participant } = this.#member;
+    if (participant.memory.loss !== null && !this.#isReplaced) await this.#prepare(signal);
+    const { text } = this.#olderFile ?? (await networkIn(participant.home));
+    if (!isSameCode(code, networkFileCode(text))) throw olderFileRefused(say`The network's file has another code.`);
+    if (this.#olderFile === undefined) return;
+    await participant.replaceNetworkFile(text);
+    this.#reopen();
+  }
+
+  /** A step that fails holds up no other, apart from the enrolments, which all later steps need. */
+  async #repeat(report: Report, caller: Caller): Promise<void> {
+    const failures: unknown[] = [];
+    for (const step of report.stepsLeft) {
+      try {
+        await repeat[step](this.#member, report, caller);
+        await this.#change((stored) => ({ ...stored, stepsLeft: stored.stepsLeft.filter((left) => left !== step) }));
+      } catch (error) {
+        if (!isAppError(error) || error.code === 'CHAIN_UNREACHABLE' || step === 'enrolments') throw error;
+        failures.push(error);
+      }
+    }
+    if (failures.length > 0) throw failures[0];
+  }
+
+  #reopen(): void {
+    this.#olderFile = undefined;
+    this.#isReplaced = true;
+    this.#member.host.notify('renewed', {});
+  }
+
+  #change(next: (report: Report) => Report): Promise<void> {
+    const { participant, changed } = this.#member;
+    return this.#saving(async () => {
+      const report = await storedReport(participant);
+      if (report !== undefined) await saveReport(participant, next(report));
+      changed('network', ...ownTopics);
+    });
+  }
+
+  #notify(body: Sentence): void {
+    const { host, changed } = this.#member;
+    const title = say`The network was restored from a backup`;
+    host.log(`${english(title)}. ${english(body)}`);
+    host.notify('notice', { about, title, body });
+    changed('network');
+  }
+
+  async #view(): Promise<ReconciliationView> {
+    const { participant } = this.#member;
+    const { loss } = participant.memory;
+    const report = loss === null ? await storedReport(participant) : undefined;
+    const { datasets = [], requests = [], offers = [], purchases = [] } = report ?? {};
+    return {
+      state: loss === null ? stateOf(report) : this.#olderFile === undefined ? 'checking' : 'needs-consent',
+      foundAtMs: (loss ?? report)?.foundAtMs ?? null,
+      isDismissed: report?.notice === 'dismissed',
+      olderFile: this.#olderFile === undefined ? null : olderFileView(participant.network, this.#olderFile),
+      lost: { dataset: datasets.length, request: requests.length, offer: offers.length, purchase: purchases.length },
+      lostOffers: offers,
+      unpaid: loss === null ? await unpaidViews(participant) : [],
+      obstacle: this.#task.blockingError,
+    };
+  }
+}
+
+const networkFileCode = (text: string) => signerCode(networkFileHash(text));
+
+function stateOf(report: Report | undefined): ReconciliationView['state'] {
+  if (report === undefined) return 'none';
+  return report.stepsLeft.length > 0 ? 'repeating' : 'done';
+}
+
+function olderFileView(own: Network, { network, text }: HeldNetwork): ReconciliationView['olderFile'] {
+  const { authorities, contributors } = trustOf(network);
+  return {
+    code: networkFileCode(text),
+    serial: network.serial,
+    ownSerial: own.serial,
+    lostMarkets: lostMarkets(own, network).length,
+    authorities,
+    hasDevelopmentKeys: contributors.length === 0,
+  };
+}

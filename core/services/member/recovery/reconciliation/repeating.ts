@@ -1,0 +1,144 @@
+/** Repeats what the restored network has lost. Each step reads the chain first, and none buys or offers (L6). */
+
+import { createChainHistory } from '../../../../adapters/chain/chain-history.ts';
+import { type AppError, isAppError } from '../../../../base/app-error.ts';
+import type { Hex } from '../../../../base/bytes.ts';
+import { datasetIdOf } from '../../../../proofs/identifiers.ts';
+import type { IndexedOffer } from '../../../../sharing/chain-index.ts';
+import { datasetDocument, datasetWorkSchema } from '../../../../sharing/dataset-record.ts';
+import { failureToReport, resultsOf } from '../../../../sharing/service-ports.ts';
+import { uploadFiles } from '../../../../sharing/trade/offer-workflow.ts';
+import type { SaleProxy } from '../../../../sharing/trade/ports.ts';
+import { endOf } from '../../../../sharing/trade/tools.ts';
+import { bring } from '../../../../sharing/workflow.ts';
+import { isTransient } from '../../../scheduler/retry-policy.ts';
+import { boughtNamed, requests } from '../../buying/purchases/purchases.ts';
+import { closeRequest } from '../../buying/requests/closing.ts';
+import { deletionOf, newDeletion, saveDeletion, unfinishedDeletions } from '../../data/datasets/deletion-records.ts';
+import { deletionFinder } from '../../data/datasets/node-deletion.ts';
+import type { Participant } from '../../home/participant.ts';
+import { tradeTools } from '../../home/trade-tools.ts';
+import { enrol, withMutex } from '../../membership/delegates/maintenance.ts';
+import { delegatesIn } from '../../membership/delegates/records.ts';
+import { feedDocument, feedSchema } from '../../selling/feeds/records.ts';
+import { periodOfSalt } from '../../selling/feeds/salts.ts';
+import { withdrawOffer } from '../../selling/offers/withdrawal.ts';
+import type { JobName } from '../../work/agenda/stored-jobs.ts';
+import type { Member } from '../../work/member.ts';
+import type { Caller } from '../../work/progress.ts';
+import type { RepeatStep, Report } from './report.ts';
+
+type Step = (member: Member, report: Report, caller: Caller) => Promise<void>;
+
+export const repeat: Readonly<Record<RepeatStep, Step>> = {
+  async stops({ participant }, report) {
+    for (const { offer, pseudonymIndex } of await earlierOffers(participant, report))
+      if (report.unwanted.includes(String(offer.offerId))) await withdrawOffer(participant, offer, pseudonymIndex);
+    for (const work of await requests(participant))
+      if (work.state === 'published' && work.isClosed && (await participant.trade.request(work.requestId)) !== null)
+        await closeRequest(participant, work);
+  },
+
+  async confirmations({ participant }, { purchases }, { signal }) {
+    for (const offerId of purchases) {
+      const work = await boughtNamed(participant, offerId);
+      if (work?.state !== 'ended' || work.outcome !== 'paid') continue;
+      const offer = await participant.trade.offer(BigInt(offerId));
+      if (offer?.state !== 'sold') continue;
+      const tools = tradeTools(participant, { signal }, offer.market);
+      const { account } = participant.keysOf(work.pseudonymIndex);
+      const hasEnded = async () => (await endOf(tools, offer.offerId, account)) !== undefined;
+      const call = { contract: 'tradeMarket', method: 'confirm', arguments: [offerId] } as const;
+      await bring(hasEnded, () => tools.outbox.perform(`confirm-${offerId}`, account, call, signal));
+    }
+  },
+
+  async grants({ participant }, report, { signal }) {
+    for (const { offer, pseudonymIndex } of await earlierOffers(participant, report))
+      await secureOffer(participant, offer, pseudonymIndex, signal);
+  },
+
+  async deletions(member, _, caller) {
+    for (const id of await unfinishedDeletions(member.participant.documents)) await runJob(member, { kind: 'deletion', id }, caller);
+  },
+
+  async enrolments({ participant }, _, { signal }) {
+    const { membership, chain, documents } = participant;
+    await membership.enrolLost();
+    if (participant.delegate !== undefined) return;
+    await withMutex(participant, async () => {
+      for (const record of await delegatesIn(documents))
+        if (record.state === 'working' && (await chain.entity(record.address)) === null) await enrol(participant, record, signal);
+    });
+  },
+
+  async publications(member, report, caller) {
+    for (const id of report.requests) await runJob(member, { kind: 'requirement', id }, caller);
+    for (const id of report.datasets) if (await hasDataset(member.participant, id)) await runJob(member, { kind: 'dataset', id }, caller);
+  },
+
+  /** The home keeps no record of a period that the retention has deleted, so the chain has to name it. */
+  async retention(member, _, caller) {
+    const { participant } = member;
+    const { documents, chain, clock } = participant;
+    const history = createChainHistory(participant.index);
+    const isDeleted = deletionFinder(participant);
+    const feeds = await participant.records(feedDocument('0x'), feedSchema);
+    for (const [pseudonymIndex, own] of Map.groupBy(feeds, (feed) => feed.pseudonymIndex)) {
+      const keys = participant.keysOf(pseudonymIndex);
+      for (const { datasetId, transactionHash } of await history.records(keys.account.address)) {
+        caller.signal.throwIfAborted();
+        if ((await hasDataset(participant, datasetId)) || (await deletionOf(documents, datasetId)) || (await isDeleted(keys, datasetId)))
+          continue;
+        const salt = await history.saltIn(transactionHash, (words) => datasetIdOf(keys.account.address, words) === datasetId);
+        const feed = salt && own.find(({ listingId, goneBefore }) => (periodOfSalt(listingId, salt) ?? Infinity) < goneBefore);
+        const record = await chain.dataRecord(datasetId);
+        if (!feed || record === null) continue;
+        const sent = { headerHash: record.headerHash, ciphertextHash: record.ciphertextHash };
+        const deletion = newDeletion({ datasetId, name: feed.name, pseudonymIndex, askedAtMs: clock.nowMs(), sent });
+        await saveDeletion(documents, { ...deletion, isUnlisted: true, ofFeed: true });
+        await runJob(member, { kind: 'deletion', id: datasetId }, caller);
+      }
+    }
+  },
+};
+
+async function hasDataset({ documents }: Participant, datasetId: Hex): Promise<boolean> {
+  return (await documents.list(datasetDocument(datasetId))).length > 0;
+}
+
+/** A single command has no background work, so it waits for the job. A job that is refused shows its own error, and holds up no other. */
+async function runJob({ agenda, host }: Member, job: JobName, caller: Caller): Promise<void> {
+  if (!caller.isCommand) return agenda.add(job);
+  await agenda.attend(job, caller).catch((error: unknown) => {
+    if (!isAppError(error) || isTransient(error)) throw error;
+    host.log(error.message);
+    return agenda.add(job);
+  });
+}
+
+/** Returns the home's running offers, without those that it has made since the comparison. */
+async function earlierOffers({ index, pseudonyms }: Participant, { block }: Report) {
+  const found = [];
+  for (const { index: pseudonymIndex, address } of pseudonyms)
+    for (const offer of (await index.offers({ owners: [address], states: ['open', 'sold'] })).items)
+      if (offer.blockNumber <= block) found.push({ offer, pseudonymIndex });
+  return found;
+}
+
+/** A buyer gets the dataset's key even without a grant. If the judges then lack the file, it gets its money back too. */
+async function secureOffer(participant: Participant, offer: IndexedOffer, pseudonymIndex: number, signal: AbortSignal): Promise<void> {
+  const tools = tradeTools(participant, { signal }, offer.market);
+  const nodes = tools.proxies(participant.keysOf(pseudonymIndex));
+  const failures = new Map<SaleProxy, AppError>();
+  for await (const response of resultsOf(nodes, (node, _, ended) => node.saleGrant(offer.offerId, ended)))
+    if ('failure' in response) failures.set(nodes[response.position] as SaleProxy, response.failure);
+  if (nodes.length - failures.size >= tools.place.market.threshold) return;
+  const lacking = nodes.filter((node) => failures.get(node)?.code === 'PROXY_GRANT_UNKNOWN');
+  if (lacking.length === 0) throw failureToReport([...failures.values()]);
+  if ((await withdrawOffer(participant, offer, pseudonymIndex)) !== undefined) return;
+  const dataset = await participant.documents.load(datasetDocument(offer.datasetId), datasetWorkSchema);
+  if (dataset?.state !== 'ready') return;
+  const ciphertextPath = (await participant.tables).ciphertextPath(offer.datasetId);
+  for (const node of lacking) await uploadFiles(tools, { dataset, ciphertextPath }, node, signal);
+}

@@ -1,0 +1,58 @@
+/** Steps a home's documents back to what the restored chain has. Nothing else may use the home meanwhile. */
+
+import type { BlockMark } from '../../../../adapters/chain/index/final-events.ts';
+import type { Loss } from '../../home/chain-memory.ts';
+import type { Participant } from '../../home/participant.ts';
+import type { LocalHome } from '../../home/ports.ts';
+import { Payments } from '../../membership/delegates/payments.ts';
+import { nameRecords, saveRecord } from '../../membership/names/own-name-records.ts';
+import type { Comparison } from './comparison.ts';
+import { compareOwned } from './owned.ts';
+import { comparePurchases } from './purchases.ts';
+import { type Report, repeatSteps, saveReport, storedReport } from './report.ts';
+import { compareRequests } from './requests.ts';
+
+/** Does nothing unless the loss is prepared. @throws AppError `CHAIN_UNREACHABLE`, `DISK_*` */
+export async function stepBack(participant: Participant): Promise<void> {
+  const { index, memory, membership } = participant;
+  const { tables, head } = await index.tablesDespiteLoss();
+  const { loss } = memory;
+  if (!loss?.isPrepared) return;
+  await stepBackTrades(participant, tables, head, loss);
+  await membership.forgetProgress();
+  for (const record of await nameRecords(participant))
+    if (record.published !== '') await saveRecord(participant, { ...record, published: 'before a restore' });
+  // Payouts that the chain has lost would otherwise hold back as much of the next earnings.
+  if (participant.delegate !== undefined)
+    await new Payments(participant, 'earnings').limitTo(tables.prices('to', participant.keysOf(0).account.address).wei);
+  await memory.clearLoss();
+}
+
+export async function stepBackTrades(home: LocalHome, chain: Comparison['chain'], head: BlockMark, loss: Loss): Promise<void> {
+  const report = startReport(await storedReport(home), loss, head.number);
+  const nowSeconds = Math.max(head.seconds, home.clock.nowMs() / 1000);
+  const comparison: Comparison = { home, chain, loss, nowSeconds, report, writes: [] };
+  await compareOwned(comparison);
+  await compareRequests(comparison);
+  await comparePurchases(comparison);
+  await saveReport(home, {
+    ...report,
+    datasets: distinct(report.datasets),
+    requests: distinct(report.requests),
+    offers: distinct(report.offers),
+    purchases: distinct(report.purchases),
+    unwanted: distinct(report.unwanted),
+  });
+  for (const write of comparison.writes) await write();
+}
+
+/** An unfinished report goes on, because the documents that it has changed show no loss any more. */
+function startReport(earlier: Report | undefined, { foundAtMs }: Loss, block: number): Report {
+  const empty = { datasets: [], requests: [], offers: [], purchases: [], unwanted: [] };
+  const found = earlier?.stepsLeft.length ? structuredClone(earlier) : empty;
+  return { ...found, version: 1, foundAtMs, block, stepsLeft: [...repeatSteps], notice: 'due' };
+}
+
+function distinct<Item>(items: readonly Item[]): Item[] {
+  return [...new Map(items.map((item) => [JSON.stringify(item), item])).values()];
+}

@@ -1,0 +1,80 @@
+/** Follows the lost payments: the chain says which of them have been made again. */
+
+import type { Hex } from '../../../../base/bytes.ts';
+import type { UnpaidView } from '../../../../operations/reconciliation.ts';
+import type { IndexedOffer } from '../../../../sharing/chain-index.ts';
+import { deliveryIn } from '../../../../sharing/listings/delivery.ts';
+import { orderIn } from '../../../../sharing/listings/order.ts';
+import { whileOnline } from '../../../../sharing/while-online.ts';
+import { type LostPayment, lostPaymentDocument, lostPayments } from '../../buying/purchases/lost-payments.ts';
+import { boughtNamed } from '../../buying/purchases/purchases.ts';
+import { deleteReceived } from '../../buying/received/deletion.ts';
+import { remembered, revisionsOf } from '../../home/memo.ts';
+import type { ReadingHome } from '../../home/ports.ts';
+
+const lastRepayments = remembered<(IndexedOffer | undefined)[]>();
+
+/** Windows ask often, and the search reads all requests. */
+async function repayments(participant: ReadingHome, lost: readonly LostPayment[]): Promise<(IndexedOffer | undefined)[]> {
+  if (lost.length === 0) return [];
+  await participant.trade.blockSeconds();
+  return lastRepayments(participant, [lost, revisionsOf(participant).own], () => findRepayments(participant, lost));
+}
+
+/** Returns the paid offer that makes up for each lost payment. An owner that was restored too sells the period as another dataset. */
+function findRepayments({ index, pseudonyms }: ReadingHome, lost: readonly LostPayment[]): Promise<(IndexedOffer | undefined)[]> {
+  const paid = new Map<string, IndexedOffer>();
+  const keyOf = (owner: string | null, delivery: LostPayment['delivery']) => `${owner} ${delivery?.listing} ${delivery?.period}`;
+  const buyers = pseudonyms.map(({ address }) => address);
+  const byListing = Map.groupBy(lost, ({ delivery }) => delivery?.listing);
+  return index.read((tables) => {
+    // A subscriber has many paid offers, so only the requests that have paid for a lost period are read.
+    for (const { requestId, words } of tables.requests({ buyers }).items.reverse()) {
+      const listingId = orderIn(words)?.listing;
+      const ofFeed = (listingId && byListing.get(listingId)) ?? [];
+      const owners = new Set(ofFeed.flatMap(({ owner }) => owner ?? []));
+      const periods = new Set([...owners].flatMap((owner) => tables.paidPeriods(owner, requestId)));
+      if (!ofFeed.some(({ delivery }) => delivery !== null && periods.has(delivery.period))) continue;
+      for (const offer of tables.offers({ requestId, states: ['paid'] }).items.reverse())
+        paid.set(keyOf(offer.owner, deliveryIn(offer.words)), offer);
+    }
+    const sameDataset = (datasetId: Hex) =>
+      tables.offers({ datasetId, states: ['paid'] }).items.find(({ buyer }) => buyers.includes(buyer));
+    return lost.map(({ datasetId, owner, delivery }) => (delivery && paid.get(keyOf(owner, delivery))) ?? sameDataset(datasetId));
+  });
+}
+
+/** Oldest period first. Offline, this is what the home last knew. */
+export async function unpaidViews(participant: ReadingHome): Promise<UnpaidView[]> {
+  const lost = await lostPayments(participant);
+  const repaid = await whileOnline(() => participant.index.reading(() => repayments(participant, lost), { orOld: true }), []);
+  const views = new Map<string, UnpaidView>();
+  // After two restores, one dataset can have two lost payments.
+  for (const { offerId, datasetId, listingId, title, owner, price, delivery } of lost.filter((_, place) => repaid[place] === undefined))
+    views.set(datasetId, {
+      offerId,
+      datasetId,
+      listingId,
+      title,
+      owner,
+      price,
+      startMs: delivery?.from ?? null,
+      endMs: delivery?.to ?? null,
+    });
+  return [...views.values()].sort((left, right) => (left.startMs ?? 0) - (right.startMs ?? 0));
+}
+
+/** Forgets the payments that were made again. A deleted period has arrived with its payment, and is deleted again. Returns how many are left. */
+export async function clearRepaid(participant: ReadingHome): Promise<number> {
+  const lost = await lostPayments(participant);
+  const repaid = await repayments(participant, lost);
+  for (const [place, payment] of lost.entries()) {
+    const offer = repaid[place];
+    const work = offer && (await boughtNamed(participant, String(offer.offerId)));
+    if (work?.state !== 'ended') continue;
+    if (payment.isDeleted && payment.delivery !== null)
+      await deleteReceived(participant, { offerId: work.offerId, datasetId: work.datasetId, side: 'consumer', workState: work.state });
+    await participant.documents.remove(lostPaymentDocument(payment.offerId));
+  }
+  return (await lostPayments(participant)).length;
+}

@@ -1,0 +1,90 @@
+/** Fetches the datasets that a restore has left for later. The command and the background work share this code. */
+import { createChainHistory, type RecordedDataset } from '../../../../adapters/chain/chain-history.ts';
+import { type AppError, isAppError } from '../../../../base/app-error.ts';
+import type { Hex } from '../../../../base/bytes.ts';
+import { createQueue } from '../../../../base/task-queue.ts';
+import type { Keyed, Restored } from '../../../../sharing/restored.ts';
+import { isTransient } from '../../../scheduler/retry-policy.ts';
+import { loadBacklog, saveBacklog } from '../../data/datasets/backlog.ts';
+import { DatasetFetcher } from '../../data/datasets/fetch-own.ts';
+import type { Participant } from '../../home/participant.ts';
+import { lackingAmong } from './selection.ts';
+import { restoreTermsOf } from './terms.ts';
+
+const FETCHES_AT_ONCE = 4;
+/** A fetcher stops asking a silent node whether a dataset was deleted. So each batch gets a new fetcher. */
+const BATCH_SIZE = 64;
+
+interface BacklogOptions {
+  readonly signal: AbortSignal | undefined;
+  readonly except?: ReadonlySet<string>;
+  /** Called once for each percent. */
+  onProgress(done: number, total: number): void;
+  onRestored(datasetId: Hex, result: Awaited<Restored>): void;
+  /** May throw, to end the pass. */
+  onFailed(datasetId: Hex, error: AppError): Promise<void> | void;
+}
+
+export function isOutage(error: unknown): boolean {
+  return isTransient(error) || (isAppError(error) && isTransient(error.cause));
+}
+
+/** The home is in use, so a dataset could be offered as soon as it appears. Its terms of use must be there first. */
+export function lateFetcher(participant: Participant, signal: AbortSignal | undefined): DatasetFetcher['fetch'] {
+  const fetcher = new DatasetFetcher(participant, { signal, prepare: (work) => restoreTermsOf(participant, work) });
+  return (keyed) => participant.index.reading(() => fetcher.fetch(keyed), { freshMs: Infinity });
+}
+
+/** Tries each remaining dataset once, newest first. @throws AppError `CHAIN_UNREACHABLE` */
+export async function fetchBacklog(participant: Participant, options: BacklogOptions): Promise<void> {
+  const backlog = await loadBacklog(participant.documents);
+  if (backlog === undefined) return;
+  const { remaining, total } = await remainingUpTo(participant, backlog.lastBlock);
+  let done = total - remaining.length;
+  let shown = -1;
+  for (let start = 0; start < remaining.length; start += BATCH_SIZE) {
+    const percent = Math.floor((100 * done) / total);
+    if (percent !== shown) {
+      await saveBacklog(participant.documents, backlog.lastBlock, percent);
+      options.onProgress(done, total);
+      shown = percent;
+    }
+    done += await fetchBatch(participant, remaining.slice(start, start + BATCH_SIZE), options);
+  }
+}
+
+/** Returns how many have arrived. Throws only after all fetches have ended, because the caller may then close the home. */
+async function fetchBatch(participant: Participant, batch: readonly Keyed<RecordedDataset>[], options: BacklogOptions): Promise<number> {
+  const { signal, except } = options;
+  const fetchOne = lateFetcher(participant, signal);
+  const queue = createQueue(FETCHES_AT_ONCE);
+  const failures: unknown[] = [];
+  let arrived = 0;
+  const attempt = async (keyed: Keyed<RecordedDataset>) => {
+    const { datasetId } = keyed.item;
+    if (failures.length > 0 || signal?.aborted || except?.has(datasetId)) return;
+    try {
+      options.onRestored(datasetId, await fetchOne(keyed));
+      arrived++;
+    } catch (error) {
+      if (signal?.aborted || !isAppError(error) || error.code === 'CHAIN_UNREACHABLE') throw error;
+      await options.onFailed(datasetId, error);
+    }
+  };
+  await Promise.all(batch.map((keyed) => queue(() => attempt(keyed).catch((error: unknown) => failures.push(error)))));
+  signal?.throwIfAborted();
+  if (failures.length > 0) throw failures[0];
+  return arrived;
+}
+
+/** `total` also counts the datasets that have arrived. */
+async function remainingUpTo(participant: Participant, lastBlock: number): Promise<{ remaining: Keyed<RecordedDataset>[]; total: number }> {
+  const remaining: Keyed<RecordedDataset>[] = [];
+  let total = 0;
+  for (const { index, address } of participant.pseudonyms) {
+    const records = (await createChainHistory(participant.index).records(address)).filter(({ blockNumber }) => blockNumber <= lastBlock);
+    total += records.length;
+    for (const item of await lackingAmong(participant, records)) remaining.push({ keys: participant.keysOf(index), item });
+  }
+  return { remaining: remaining.sort((left, right) => right.item.blockNumber - left.item.blockNumber), total };
+}

@@ -1,0 +1,86 @@
+/** Fetches the datasets that a restore has left for later: in the background, and at once if a call names one (docs/spec/restore.md). */
+import { hash } from 'node:crypto';
+import { createChainHistory } from '../../../../adapters/chain/chain-history.ts';
+import type { AppError } from '../../../../base/app-error.ts';
+import type { Hex } from '../../../../base/bytes.ts';
+import { say } from '../../../../base/sentence.ts';
+import { datasetDocument } from '../../../../sharing/dataset-record.ts';
+import { notRestorable, type Restored } from '../../../../sharing/restored.ts';
+import { viewOfError } from '../../../hosting/link.ts';
+import { type NextRun, RECHECK_MS } from '../../../scheduler/task.ts';
+import { backlogDocument } from '../../data/datasets/backlog.ts';
+import type { Member, MemberEvents } from '../../work/member.ts';
+import { fetchBacklog, isOutage, lateFetcher } from './backlog-fetch.ts';
+
+type Work = MemberEvents['work'];
+
+/** Does nothing if the home has the dataset, or if it is another member's. */
+export async function fetchNeeded(member: Member, datasetId: Hex, signal: AbortSignal): Promise<void> {
+  const { index, documents, pseudonyms, keysOf } = member.participant;
+  if ((await documents.list(datasetDocument(datasetId))).length > 0) return;
+  const find = async () => {
+    const owner = (await member.participant.chain.dataRecord(datasetId))?.owner;
+    const pseudonym = pseudonyms.find(({ address }) => address === owner);
+    const item = pseudonym && (await createChainHistory(index).record(datasetId));
+    return pseudonym && item && { keys: keysOf(pseudonym.index), item };
+  };
+  const keyed = await index.reading(find, { orOld: true, freshMs: Infinity });
+  if (keyed === undefined) return;
+  const result = await lateFetcher(member.participant, signal)(keyed);
+  resumeDeletion(member, datasetId, result);
+  if (!result.known) member.changed('datasets');
+}
+
+/** A run of the background task. It fails while a service that may have a dataset is away, so the scheduler repeats it. */
+export async function fetchRemaining(member: Member, signal: AbortSignal): Promise<NextRun> {
+  const { participant, host, changed } = member;
+  if (!participant.index.status().isCurrent) return RECHECK_MS;
+  const id = hash('sha256', `${participant.home} restore`).slice(0, 24);
+  const report = (change: Pick<Work, 'state'> & Partial<Work>) => {
+    if (signal.aborted) return;
+    host.notify('work', { id, kind: 'home.restore', subject: '', about: null, progress: null, error: null, cancellable: false, ...change });
+    changed('datasets');
+  };
+  try {
+    const lost = await fetchAll(member, signal, (fraction) =>
+      report({ state: 'running', progress: { step: 'rebuild-datasets', fraction } }),
+    );
+    await participant.documents.remove(backlogDocument);
+    if (lost === 0) report({ state: 'done' });
+    else
+      report({ state: 'failed', error: viewOfError(notRestorable(say`Datasets that could not be fetched: ${lost}. The log names them.`)) });
+    return null;
+  } catch (error) {
+    report({ state: isOutage(error) ? 'waiting-for-network' : 'failed', error: viewOfError(error) });
+    throw error;
+  }
+}
+
+/** Returns the number of datasets that cannot be restored. */
+async function fetchAll(member: Member, signal: AbortSignal, onProgress: (fraction: number) => void): Promise<number> {
+  const { participant, host } = member;
+  let lost = 0;
+  let failure: AppError | undefined;
+  await fetchBacklog(participant, {
+    signal,
+    onProgress: (done, total) => onProgress(done / total),
+    onRestored: (datasetId, result) => resumeDeletion(member, datasetId, result),
+    async onFailed(datasetId, error) {
+      if (error.code === 'RESTORE_NOT_POSSIBLE' && !isOutage(error)) {
+        lost++;
+        host.log(`not restored: dataset ${datasetId}. ${error.text.what}`);
+        return;
+      }
+      failure = error;
+      // One node that is away must not hold up the datasets that the others have.
+      const { pkg, proxies } = await participant.reachableServices();
+      if (!pkg || !proxies.includes(true) || error.code.startsWith('DISK_')) throw error;
+    },
+  });
+  if (failure !== undefined) throw failure;
+  return lost;
+}
+
+function resumeDeletion({ agenda }: Member, datasetId: Hex, { state, known }: Awaited<Restored>): void {
+  if (state === 'deleted' && !known) agenda.resume([{ kind: 'deletion', id: datasetId }]);
+}

@@ -1,0 +1,62 @@
+/** Chooses what a restore fetches before the home is usable (docs/spec/restore.md). All lists are oldest first. */
+import { createChainHistory, type RecordedDataset } from '../../../../adapters/chain/chain-history.ts';
+import { subjectOf } from '../../../../adapters/chain/index/row-codec.ts';
+import type { Hex } from '../../../../base/bytes.ts';
+import { datasetDocument } from '../../../../sharing/dataset-record.ts';
+import { marketOutcomes } from '../../../../sharing/trade/market.ts';
+import { deletionDocument, deletionSchema } from '../../data/datasets/deletion-records.ts';
+import { keptListings } from '../../home/listing-records.ts';
+import type { TradingHome } from '../../home/ports.ts';
+import { newestOf } from '../../selling/listings/own-listings.ts';
+
+/** A pseudonym with at most this many datasets is restored whole. */
+export const shortHistory = 100;
+/** The newest datasets may have this size on average. */
+const DATASET_BYTES = 1_000_000;
+
+export async function firstDatasets(home: TradingHome, owner: Hex, newest: number): Promise<Record<'now' | 'later', RecordedDataset[]>> {
+  const all = await createChainHistory(home.index).records(owner);
+  const needed = await datasetsInUse(home, owner);
+  let bytes = 0;
+  for (const { datasetId } of all.toReversed().slice(0, newest)) {
+    bytes += Number((await home.chain.dataRecord(datasetId))?.ciphertextSize ?? 0);
+    if (bytes <= newest * DATASET_BYTES) needed.add(datasetId);
+  }
+  const later = new Set((await lackingAmong(home, all)).filter(({ datasetId }) => !needed.has(datasetId)));
+  return { now: all.filter((record) => !later.has(record)), later: [...later] };
+}
+
+/** Returns the datasets that the home neither has nor has deleted. Reads no document. */
+export async function lackingAmong({ documents }: TradingHome, records: readonly RecordedDataset[]): Promise<RecordedDataset[]> {
+  const prefixes = [datasetDocument('0x'), ...deletionSchema.shape.state.options.map((state) => deletionDocument(state, '0x'))];
+  const known = new Set<string>();
+  for (const prefix of prefixes) for (const name of await documents.list(prefix)) known.add(`0x${name.slice(prefix.length)}`);
+  return records.filter(({ datasetId }) => !known.has(datasetId));
+}
+
+/**
+ * Background work can need these datasets at any moment, and each new offer is compared with the exclusive sales.
+ * The index does not know which offers of version 1 have ended.
+ */
+async function datasetsInUse(home: TradingHome, owner: Hex): Promise<Set<unknown>> {
+  const { index } = home;
+  const listings = (await keptListings(home)).map(newestOf).filter(({ ended }) => !ended);
+  const { items } = await index.offers({ owners: [owner], states: ['open', 'sold'] });
+  const exclusive = await index.offers({ owners: [owner], isExclusive: true, states: ['paid'] });
+  const olderIds = await createChainHistory(index).offersMade(owner);
+  const older = await index.read((tables) => olderIds.flatMap((offerId) => tables.item('firstOffer', subjectOf(offerId)) ?? []));
+  return new Set([...listings, ...items, ...exclusive.items, ...older].map(({ datasetId }) => datasetId));
+}
+
+/** Includes all ended sales of datasets, because they decide what may be offered again. */
+export function firstSales({ index }: TradingHome, owner: Hex): Promise<bigint[]> {
+  return index.read((tables) => [
+    ...tables.offerIds({ owners: [owner], isDelivery: false }),
+    ...tables.offerIds({ owners: [owner], isDelivery: true, states: ['open', 'sold'] }),
+  ]);
+}
+
+/** A running program keeps no documents of these sales, so only the command restores them. */
+export function endedDeliveries({ index }: TradingHome, owner: Hex): Promise<bigint[]> {
+  return index.read((tables) => tables.offerIds({ owners: [owner], isDelivery: true, states: marketOutcomes }));
+}

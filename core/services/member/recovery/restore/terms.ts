@@ -1,0 +1,47 @@
+/** Recovers the terms of use of restored datasets. Without this step, new offers of those datasets would have no terms. */
+
+import { isAppError } from '../../../../base/app-error.ts';
+import type { Hex } from '../../../../base/bytes.ts';
+import type { DatasetWork } from '../../../../sharing/dataset-record.ts';
+import type { Miss } from '../../../../sharing/restored.ts';
+import { statedIn } from '../../../../sharing/trade/terms-of-use.ts';
+import { datasets } from '../../data/datasets/datasets.ts';
+import { attachedDocument, termsChoiceSchema } from '../../data/terms-of-use.ts';
+import { keptListings } from '../../home/listing-records.ts';
+import type { ReadingHome, TradingHome } from '../../home/ports.ts';
+import { entryOf } from '../../market/catalogue/entries.ts';
+import { newestOf } from '../../selling/listings/own-listings.ts';
+
+/**
+ * Attaches terms of use to each restored dataset. The terms come from the dataset's listing, or from its newest offer.
+ * If the dataset has no offer, or the newest offer has no terms, they come from the dataset's catalogue entry.
+ */
+export async function restoreTerms(participant: TradingHome, miss: Miss): Promise<void> {
+  const attached = new Set(await participant.documents.list(attachedDocument('0x')));
+  for (const dataset of await datasets(participant)) {
+    const { datasetId, state } = dataset;
+    if (state !== 'ready' || attached.has(attachedDocument(datasetId))) continue;
+    try {
+      await restoreTermsOf(participant, dataset);
+    } catch (error) {
+      if (!isAppError(error, 'CATALOGUE_UNREACHABLE')) throw error;
+      miss('dataset', datasetId, `The terms of use of dataset ${datasetId}`, error.text.what);
+    }
+  }
+}
+
+/** @throws AppError `CATALOGUE_UNREACHABLE` */
+export async function restoreTermsOf(participant: TradingHome, dataset: DatasetWork): Promise<void> {
+  const { datasetId, version } = dataset;
+  if (version !== 2) return;
+  const priced = (await keptListings(participant))
+    .map(newestOf)
+    .find((listing) => listing.datasetId === datasetId && !listing.ended)?.terms;
+  const terms = priced ?? (await termsOfNewestOffer(participant, dataset)) ?? (await entryOf(participant, dataset))?.terms ?? null;
+  await participant.documents.save(attachedDocument(datasetId), termsChoiceSchema, { version: 1, terms });
+}
+
+async function termsOfNewestOffer({ index }: ReadingHome, { datasetId }: DatasetWork): Promise<Hex | null> {
+  const [newest] = (await index.offers({ datasetId }, { limit: 1 })).items;
+  return newest === undefined ? null : statedIn(newest.words).terms;
+}

@@ -1,0 +1,96 @@
+/**
+ * Restores version 2 requests, offers and purchases from the chain. Never publishes, buys or pays.
+ * Documents that already exist in the home are kept.
+ */
+
+import type { ChainHistory, PublishedRequest } from '../../../../adapters/chain/chain-history.ts';
+import { loadPoseidon } from '../../../../adapters/proving/poseidon.ts';
+import { say } from '../../../../base/sentence.ts';
+import { readPublishedMapping } from '../../../../proofs/conditions/column-mapping.ts';
+import { tradeRequestId } from '../../../../proofs/conditions/identifiers.ts';
+import { datasetDocument, datasetWorkSchema } from '../../../../sharing/dataset-record.ts';
+import { deliveryIn } from '../../../../sharing/listings/delivery.ts';
+import { orderIn } from '../../../../sharing/listings/order.ts';
+import { type Keyed, type Miss, notRestorable, type Restored } from '../../../../sharing/restored.ts';
+import { marketOutcomes } from '../../../../sharing/trade/market.ts';
+import { saleDocument, saleWorkSchema } from '../../../../sharing/trade/offer-workflow.ts';
+import { bindingClaimIn } from '../../../../sharing/trade/preview-claim.ts';
+import { boughtDocument, boughtWorkSchema } from '../../../../sharing/trade/purchase-workflow.ts';
+import { requestDocument, requestWorkSchema } from '../../../../sharing/trade/request-workflow.ts';
+import { statedIn } from '../../../../sharing/trade/terms-of-use.ts';
+import { advanceBuying } from '../../buying/purchases/purchases.ts';
+import { deletionOf } from '../../data/datasets/deletion-records.ts';
+import type { ReadingHome, TradingHome } from '../../home/ports.ts';
+import { tradeTools } from '../../home/trade-tools.ts';
+import { notePreviewSent } from '../../market/previews/previews.ts';
+import { requestNamed } from '../../market/requests/published-requests.ts';
+
+export async function restoreRequest(participant: TradingHome, history: ChainHistory, { keys, item }: Keyed<PublishedRequest>): Restored {
+  const { documents, trade } = participant;
+  const { requestId, blockNumber, transactionHash } = item;
+  const name = requestDocument(requestId);
+  const known = await documents.load(name, requestWorkSchema);
+  if (known !== undefined) return { state: known.state, known: true };
+  const { request } = await requestNamed(participant, requestId);
+  const { chainId, market } = tradeTools(participant, {}, request.market).place;
+  const buyer = keys.account.address;
+  const salt = await history.saltIn(transactionHash, (words) => tradeRequestId(chainId, market.address, buyer, words) === requestId);
+  if (salt === null) throw notRestorable(say`The salt of the request was not found on the chain.`);
+  const { price, deadline, exclusiveUntil, everyReading } = request;
+  await documents.save(name, requestWorkSchema, {
+    version: 2,
+    state: 'published',
+    requestId,
+    salt,
+    pseudonymIndex: keys.index,
+    buyer,
+    words: await trade.requestWords(requestId),
+    terms: { price: String(price), deadline: Number(deadline), exclusiveUntil: Number(exclusiveUntil), everyReading },
+    publishedInBlock: blockNumber,
+  });
+  return { state: 'published', known: false };
+}
+
+export async function restoreSale(participant: ReadingHome, { keys, item }: Keyed<bigint>, miss: Miss): Restored {
+  const { documents, trade } = participant;
+  const offerId = String(item);
+  const known = await documents.load(saleDocument(offerId), saleWorkSchema);
+  if (known !== undefined) return { state: known.state, known: true };
+  const offer = await trade.offer(item);
+  if (offer === null) throw notRestorable(say`The chain node lists this offer but returns no details for it. Use another chain node.`);
+  const { requestId, datasetId, state } = offer;
+  const { words, answer } = await trade.offerWords(item);
+  const { requirement } = await requestNamed(participant, requestId);
+  const read = readPublishedMapping(words, requirement, answer, await loadPoseidon());
+  const preview = bindingClaimIn(words)?.level;
+  await notePreviewSent(participant, datasetId, words);
+  const listingId = orderIn(await trade.requestWords(requestId))?.listing;
+  const delivery = deliveryIn(words);
+  const listed = listingId && { listingId, terms: statedIn(words).terms, ...(delivery && { delivery }) };
+  const more = { ...(preview && { preview }), ...(listed && { listed }) };
+  const facts = { version: 2 as const, offerId, requestId, datasetId, pseudonymIndex: keys.index, ...more };
+  const positions = read?.columns.map(({ position }) => position) ?? [];
+  const outcome = marketOutcomes.find((ended) => ended === state);
+  const work = { ...facts, positions, ...(outcome === undefined ? { state: 'offered' as const } : { state: 'ended' as const, outcome }) };
+  await documents.save(saleDocument(offerId), saleWorkSchema, work);
+  const dataset = (await documents.load(datasetDocument(datasetId), datasetWorkSchema)) ?? (await deletionOf(documents, datasetId));
+  if (outcome === undefined && dataset === undefined)
+    miss('offer', offerId, `The next steps of offer ${offerId}`, 'Its dataset could not be restored.');
+  return { state: work.state, known: false };
+}
+
+export async function restoreBought(participant: TradingHome, { keys, item }: Keyed<bigint>, signal: AbortSignal | undefined): Restored {
+  const { documents, trade } = participant;
+  const offerId = String(item);
+  const known = (await documents.load(boughtDocument(offerId), boughtWorkSchema)) !== undefined;
+  if (!known) {
+    const offer = await trade.offer(item);
+    if (offer === null) throw notRestorable(say`The chain node lists this offer but returns no details for it. Use another chain node.`);
+    const { requestId, datasetId } = offer;
+    const facts = { version: 2 as const, offerId, requestId, datasetId, pseudonymIndex: keys.index };
+    await documents.save(boughtDocument(offerId), boughtWorkSchema, { ...facts, state: 'found' });
+  }
+  // This fetches and decrypts data that is already bought. It pays nothing.
+  const { state } = await advanceBuying(participant, item, { buy: false, confirm: false }, signal ? { signal } : {});
+  return { state, known };
+}

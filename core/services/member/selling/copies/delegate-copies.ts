@@ -1,0 +1,106 @@
+/** The delegate's side of the copies that it sells. A copy is an ordinary dataset, with its own id, seed and record on the chain. */
+import { z } from 'zod';
+import { copyTable } from '../../../../adapters/datasets/table-copy.ts';
+import { readTableDocument } from '../../../../adapters/datasets/table-folder.ts';
+import { misreadUnitsIn } from '../../../../adapters/datasets/unit-check.ts';
+import type { Hex } from '../../../../base/bytes.ts';
+import { createKeyedQueue } from '../../../../base/task-queue.ts';
+import { hexOfLength } from '../../../../sharing/enrolment.ts';
+import { confirmUnits, datasets } from '../../data/datasets/datasets.ts';
+import { deletionOf } from '../../data/datasets/deletion-records.ts';
+import { knownParts, lineageOf, partsOf } from '../../data/datasets/lineage.ts';
+import { addDataset, newDataset } from '../../data/datasets/tables.ts';
+import { attachTerms } from '../../data/terms-of-use.ts';
+import { keptListings } from '../../home/listing-records.ts';
+import type { LocalHome } from '../../home/ports.ts';
+import type { Member } from '../../work/member.ts';
+import { beginDeletion } from '../deletion/delete-dataset.ts';
+import { newestOf } from '../listings/own-listings.ts';
+import { sales } from '../offers/offers.ts';
+import type { CopyGrant, CopyReport } from './messages.ts';
+
+const copySchema = z.strictObject({ version: z.literal(1), copyId: hexOfLength(32), sourceId: hexOfLength(32) });
+const copyDocument = (copyId: Hex) => `held-copy-${copyId.slice(2)}`;
+const mutexOf = createKeyedQueue<LocalHome>();
+
+/** A copy of the member's dataset `sourceId`, or a part of that copy. */
+export interface Held {
+  readonly datasetId: Hex;
+  readonly sourceId: Hex;
+  readonly isPart: boolean;
+  readonly isDeleted: boolean;
+}
+
+export async function heldCopies(participant: LocalHome): Promise<Held[]> {
+  const copies = await participant.records(copyDocument('0x'), copySchema);
+  if (copies.length === 0) return [];
+  const existing = new Set((await datasets(participant)).map(({ datasetId }) => datasetId));
+  const parts = Map.groupBy(await knownParts(participant), ([, part]) => part.sourceId);
+  const held: Held[] = [];
+  for (const { copyId, sourceId } of copies)
+    for (const datasetId of [copyId, ...(parts.get(copyId) ?? []).map(([partId]) => partId)]) {
+      const isDeleted = (await deletionOf(participant.documents, datasetId)) !== undefined;
+      // A crash can leave the record of a dataset that was never added.
+      if (isDeleted || existing.has(datasetId)) held.push({ datasetId, sourceId, isPart: datasetId !== copyId, isDeleted });
+    }
+  return held;
+}
+
+export async function copyOf(participant: LocalHome, datasetId: string): Promise<Hex | undefined> {
+  return (await heldCopies(participant)).find(({ sourceId, isPart, isDeleted }) => sourceId === datasetId && !isPart && !isDeleted)
+    ?.datasetId;
+}
+
+/** Makes the copy unless it exists, and gives it the current terms and the owner's word on its units. */
+export function takeCopy(participant: LocalHome, grant: CopyGrant): Promise<Hex> {
+  return mutexOf(participant, async () => {
+    const copyId = (await copyOf(participant, grant.lineage.datasetId)) ?? (await makeCopy(participant, grant));
+    await attachTerms(participant, copyId, grant.terms);
+    if ((await misreadUnitsIn(grant.folder)).length === 0)
+      for (const id of [copyId, ...(await partsOf(participant, copyId))]) await confirmUnits(participant, id);
+    return copyId;
+  });
+}
+
+async function makeCopy(participant: LocalHome, { name, folder, lineage }: CopyGrant): Promise<Hex> {
+  const work = newDataset(participant, 0, name);
+  const copyId = work.datasetId;
+  // Opening the tables clears unfinished imports, so it must come first.
+  const tables = await participant.tables;
+  await copyTable(folder, tables.importedFiles(copyId), (await readTableDocument(folder)).columns);
+  await participant.documents.save(copyDocument(copyId), copySchema, { version: 1, copyId, sourceId: lineage.datasetId });
+  await addDataset(participant, work, { ...lineage, datasetId: copyId, part: null });
+  return copyId;
+}
+
+export async function reportCopies(participant: LocalHome): Promise<CopyReport[]> {
+  const reports: CopyReport[] = [];
+  for (const [sourceId, held] of Map.groupBy(await heldCopies(participant), (copy) => copy.sourceId)) {
+    const isHeld = (datasetId: Hex | null) => held.some((copy) => copy.datasetId === datasetId);
+    const listings = (await keptListings(participant)).filter((kept) => isHeld(newestOf(kept).datasetId));
+    const hasOffer = (await sales(participant)).some(({ datasetId, state }) => isHeld(datasetId) && state !== 'ended');
+    reports.push({
+      sourceId,
+      lineages: await Promise.all(held.map(({ datasetId }) => lineageOf(participant, datasetId))),
+      previews: listings.flatMap(({ versions }) => versions.flatMap(({ listing }) => listing.preview ?? [])),
+      isOnSale: hasOffer || listings.some((kept) => !newestOf(kept).ended),
+      isDeleted: held.every(({ isDeleted }) => isDeleted),
+    });
+  }
+  return reports;
+}
+
+/** The prices of the running listings and shares of datasets. */
+export async function salePrices(participant: LocalHome): Promise<string[]> {
+  return (await keptListings(participant)).map(newestOf).flatMap(({ ended, datasetId, price }) => (ended || !datasetId ? [] : price));
+}
+
+/** Saves the decision to delete the copies of these datasets, and their parts. Returns their ids. */
+export function deleteCopies({ participant, agenda }: Member, sourceIds: readonly Hex[]): Promise<Hex[]> {
+  return mutexOf(participant, async () => {
+    const ids = (await heldCopies(participant)).filter(({ sourceId }) => sourceIds.includes(sourceId)).map(({ datasetId }) => datasetId);
+    for (const id of ids) await beginDeletion(participant, id);
+    agenda.resume(ids.map((id) => ({ kind: 'deletion', id })));
+    return ids;
+  });
+}

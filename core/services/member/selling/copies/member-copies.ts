@@ -1,0 +1,52 @@
+/**
+ * The member's side of the copies that its delegate sells.
+ * Invariant: a dataset is marked as on sale before the delegate can read it. The mark goes only after the copies' lineages are stored.
+ */
+import { isDeepStrictEqual } from 'node:util';
+import type { Hex } from '../../../../base/bytes.ts';
+import { copiedDatasets, copiedOf, saveCopied } from '../../data/datasets/copy-records.ts';
+import { datasetNamed } from '../../data/datasets/datasets.ts';
+import { deletionOf } from '../../data/datasets/deletion-records.ts';
+import { lineageOf, lineages, saveLineage } from '../../data/datasets/lineage.ts';
+import { requireTable, termsOfDataset, termsText } from '../../data/terms-of-use.ts';
+import type { LocalHome, TradingHome } from '../../home/ports.ts';
+import { notePreviewSent } from '../../market/previews/previews.ts';
+import { reserveForCopy } from '../offers/exclusive-offers.ts';
+import type { CopyGrant, CopyReport } from './messages.ts';
+
+/** @throws AppError `DATASET_UNKNOWN`, `DATASET_DELETED`, `DATASET_OF_VERSION_1`, `LISTING_EXCLUSIVE` */
+export async function grantCopy(participant: TradingHome, datasetId: Hex): Promise<CopyGrant> {
+  await requireTable(participant, datasetId);
+  await reserveForCopy(participant, datasetId);
+  // This stores its result in the folder, so the delegate need not parse the original file.
+  await (await participant.tables).misreadUnits(datasetId);
+  const terms = await termsOfDataset(participant, datasetId);
+  return {
+    name: (await datasetNamed(participant, datasetId)).name,
+    folder: participant.folders.ownFiles(datasetId),
+    lineage: await lineageOf(participant, datasetId),
+    terms: terms && (await termsText(participant, terms)),
+  };
+}
+
+/**
+ * Brings the member's records up to date with the delegate's `reports`. The datasets in `starting` are about to go on sale.
+ * Returns the deleted datasets of which the delegate still has a copy.
+ */
+export async function noteCopies(participant: LocalHome, reports: readonly CopyReport[], starting: readonly Hex[]): Promise<Hex[]> {
+  const bySource = new Map(reports.map((report) => [report.sourceId, report]));
+  const noted = (await copiedDatasets(participant)).map(({ datasetId }) => datasetId);
+  const known = await lineages(participant);
+  const orphans: Hex[] = [];
+  for (const datasetId of new Set([...noted, ...bySource.keys()])) {
+    const { lineages: made = [], previews = [], isOnSale = false, isDeleted = true } = bySource.get(datasetId) ?? {};
+    for (const lineage of made) if (!known.has(lineage.datasetId)) await saveLineage(participant, { ...lineage, file: null, part: null });
+    for (const preview of previews) await notePreviewSent(participant, datasetId, JSON.stringify({ preview }));
+    const before = await copiedOf(participant, datasetId);
+    const copyIds = [...new Set([...before.copyIds, ...made.map((lineage) => lineage.datasetId)])];
+    const copied = { ...before, copyIds, isOnSale: isOnSale || (before.isOnSale && starting.includes(datasetId)) };
+    if (!isDeepStrictEqual(copied, before)) await saveCopied(participant, copied);
+    if (!isDeleted && (await deletionOf(participant.documents, datasetId)) !== undefined) orphans.push(datasetId);
+  }
+  return orphans;
+}

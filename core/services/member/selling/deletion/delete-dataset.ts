@@ -1,0 +1,163 @@
+/**
+ * Deletes an owner's dataset: first on this computer, then its offers and its catalogue entry, then at the storage nodes.
+ * Invariants: the deletion's record is saved first, and from then on nothing can use the dataset. Every step is safe to repeat.
+ * The nodes are asked only when no offer can open any more, because the owner would lose by an offer that nobody can deliver.
+ */
+
+import { setTimeout as delay } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
+import { ClockWatch } from '../../../../adapters/system/clock-watch.ts';
+import { deleteSummaries } from '../../../../adapters/viewer/summaries.ts';
+import { AppError, isAppError } from '../../../../base/app-error.ts';
+import type { Hex } from '../../../../base/bytes.ts';
+import { say } from '../../../../base/sentence.ts';
+import { isOver } from '../../../../operations/offer-states.ts';
+import { type DatasetWork, datasetDocument, datasetWorkSchema } from '../../../../sharing/dataset-record.ts';
+import { saleDocument } from '../../../../sharing/trade/offer-workflow.ts';
+import { tradesByVersion2 } from '../../../network/upgraded.ts';
+import { datasetNamed } from '../../data/datasets/datasets.ts';
+import { type Deletion, deletionOf, newDeletion, saveDeletion } from '../../data/datasets/deletion-records.ts';
+import { keepLineage } from '../../data/datasets/lineage.ts';
+import { askNodes } from '../../data/datasets/node-deletion.ts';
+import type { Participant } from '../../home/participant.ts';
+import type { LocalHome, TradingHome } from '../../home/ports.ts';
+import { withdrawEntry } from '../../market/catalogue/entries.ts';
+import type { Outcome } from '../../work/agenda/schedule.ts';
+import { type Member, whileOnline } from '../../work/member.ts';
+import type { Caller } from '../../work/progress.ts';
+import { finishSending, isDraft, unendedSales, withdrawOffers } from '../offers/withdrawal.ts';
+import { awaitedNodes } from './retired-nodes.ts';
+
+/** The pause before the nodes are asked again equals the age of the deletion, within these bounds. */
+const PAUSE_SECONDS = { least: 30, most: 6 * 3600 };
+/** A storage node may see a block this much later. Until then it names the deadline of an offer that was just taken back. */
+const LAG_MS = 1500;
+
+/**
+ * Saves the owner's decision. The agenda's job `deletion` does the rest.
+ * @throws AppError `DATASET_UNKNOWN`, `DATASET_IN_TRADE`
+ */
+export async function beginDeletion(participant: Participant, datasetId: Hex): Promise<void> {
+  const { documents, clock } = participant;
+  const known = await deletionOf(documents, datasetId);
+  if (known?.state === 'deleting') return;
+  if (known !== undefined) return void (await saveDeletion(documents, { ...known, state: 'deleting', asksAll: true }));
+  const work = await datasetNamed(participant, datasetId);
+  if (work.version === 1) await requireNoFirstTrade(participant, work);
+  const { name, pseudonymIndex } = work;
+  // A period's dataset does not name its feed, and a user rarely deletes one.
+  if (work.ofFeed) for (const folder of participant.folders.ownPeriodSummaries()) deleteSummaries(folder, 0, Infinity);
+  // A buyer's exclusive right outlasts the dataset, and a watched folder must recognise its file.
+  await keepLineage(participant, datasetId);
+  await saveDeletion(documents, newDeletion({ datasetId, name, pseudonymIndex, askedAtMs: clock.nowMs(), sent: null }));
+}
+
+/** Begins to delete the dataset of a feed's period, if it exists. It has no entry in the catalogue, and no exclusive sale. */
+export async function deletePeriodDataset({ participant, agenda }: Member, datasetId: Hex): Promise<void> {
+  const { documents, clock } = participant;
+  const work = await documents.load(datasetDocument(datasetId), datasetWorkSchema);
+  if (work === undefined || (await deletionOf(documents, datasetId)) !== undefined) return;
+  const { name, pseudonymIndex } = work;
+  const deletion = newDeletion({ datasetId, name, pseudonymIndex, askedAtMs: clock.nowMs(), sent: null });
+  await saveDeletion(documents, { ...deletion, isUnlisted: true, ofFeed: true });
+  agenda.resume([{ kind: 'deletion', id: datasetId }]);
+}
+
+/** Advances a deletion as far as possible. */
+export async function advanceDeletion(member: Member, datasetId: Hex, { signal }: Caller): Promise<Outcome> {
+  const { participant } = member;
+  const { documents, chain, clock, trade } = participant;
+  const begun = await deletionOf(documents, datasetId);
+  if (begun?.state !== 'deleting') return { kind: 'done' };
+  let deletion = await deleteHere(member, begun);
+  // A home from an old backup may not know that the dataset was recorded.
+  const record = deletion.sent === null ? await whileOnline(() => chain.dataRecord(datasetId), null) : null;
+  const sent = deletion.sent ?? (record && { headerHash: record.headerHash, ciphertextHash: record.ciphertextHash });
+  if (sent !== null) {
+    await finishSending(participant, `record-${datasetId.slice(2)}`, signal);
+    const hadOpenOffer = (await participant.index.offers({ datasetId, states: ['open'] })).total > 0;
+    await withdrawOffers(participant, datasetId, deletion.pseudonymIndex, signal);
+    const isUnlisted = deletion.isUnlisted || (await unlist(participant, deletion));
+    deletion = { ...deletion, sent, isUnlisted, asksAll: false, nodes: await askNodes(participant, deletion, sent, signal) };
+    if (hadOpenOffer && deletion.nodes.some(({ state }) => state === 'kept')) {
+      await delay(LAG_MS, undefined, { signal });
+      deletion = { ...deletion, nodes: await askNodes(participant, deletion, sent, signal) };
+    }
+  } else if (!deletion.isUnlisted && (await hasListing(participant, datasetId))) await unlist(participant, deletion);
+  const left = await awaitedNodes(participant, begun, deletion.nodes, new ClockWatch(participant.home, clock).trustedMs());
+  const next: Deletion = { ...deletion, state: left.length === 0 ? 'deleted' : 'deleting' };
+  if (!isDeepStrictEqual(next, begun)) {
+    await saveDeletion(documents, next);
+    member.changed('datasets', 'catalogue');
+  }
+  if (left.length === 0) return { kind: 'done' };
+  const now = Number(await trade.timeSeconds());
+  const ageMs = clock.nowMs() - deletion.askedAtMs;
+  const pause = Math.min(Math.max(Math.floor(ageMs / 1000), PAUSE_SECONDS.least), PAUSE_SECONDS.most);
+  const ends = left.flatMap(({ until }) => (until !== null && until > now ? until : []));
+  // A feed has hundreds of such deletions, and nobody waits for them. So it does not ask whether a node lets go early.
+  if (deletion.ofFeed && ends.length === left.length) return { kind: 'sleeps', dueAt: Math.min(...ends) };
+  return { kind: 'waits', dueAt: Math.min(now + pause, ...ends) };
+}
+
+/** Stops the work on the dataset, and removes its files and documents. Works offline. */
+async function deleteHere({ participant, agenda, changed }: Member, deletion: Deletion): Promise<Deletion> {
+  const { documents } = participant;
+  const { datasetId } = deletion;
+  const load = () => documents.load(datasetDocument(datasetId), datasetWorkSchema);
+  if ((await load()) === undefined) return deletion;
+  // A share sells a part, which outlasts this dataset. Its end must not wait for the network.
+  if (!deletion.ofFeed) await (await import('../listings/own-listings.ts')).storeEndsOf(participant, datasetId);
+  // Offers stop first, because the job of an offer can start the job of its dataset.
+  for (const { offerId } of (await unendedSales(participant, datasetId)).filter(isDraft))
+    await agenda.remove({ kind: 'offer', id: offerId });
+  await agenda.remove({ kind: 'dataset', id: datasetId });
+  // Only the chain knows whether a draft with a grant has become an offer.
+  for (const { offerId, state } of await unendedSales(participant, datasetId))
+    if (state === 'drafted' || state === 'proved') await documents.remove(saleDocument(offerId));
+  // Only now is it certain how far the dataset has come.
+  const work = await load();
+  const sent = work && 'headerHash' in work ? { headerHash: work.headerHash, ciphertextHash: work.ciphertextHash } : deletion.sent;
+  const saved = await saveDeletion(documents, { ...deletion, sent });
+  await (await participant.tables).remove(datasetId);
+  // This document goes last, so a crash makes the next run repeat the steps above.
+  await documents.remove(datasetDocument(datasetId));
+  changed('datasets', 'offers', 'requirements');
+  return saved;
+}
+
+/** A dataset that was never recorded has a listing if its copy without the original file is for sale. */
+async function hasListing(participant: LocalHome, datasetId: Hex): Promise<boolean> {
+  return (await (await import('../listings/own-listings.ts')).listingsOf(participant, datasetId)).length > 0;
+}
+
+/** Returns whether the catalogue has no entry any more. */
+async function unlist(participant: TradingHome, { datasetId, pseudonymIndex }: Deletion): Promise<boolean> {
+  const owner = participant.keysOf(pseudonymIndex).account.address;
+  try {
+    if (!tradesByVersion2(participant)) return true;
+    await (await import('../listings/own-listings.ts')).endListingOf(participant, datasetId);
+    await withdrawEntry(participant, { datasetId, pseudonymIndex, owner });
+    return true;
+  } catch (error) {
+    // The other nodes need not wait. A node drops the entry with the dataset, and one that has not confirmed causes another attempt.
+    if (isAppError(error, 'CATALOGUE_UNREACHABLE') || isAppError(error, 'STORAGE_NODES_TOO_FEW')) return false;
+    throw error;
+  }
+}
+
+/** In version 1, the owner's program takes part in the delivery. */
+async function requireNoFirstTrade(participant: Participant, { datasetId, name }: DatasetWork): Promise<void> {
+  const first = await participant.version1;
+  const locked = ((await first?.underWay()) ?? []).filter(({ kind }) => kind === 'offer').map(({ id }) => id);
+  const trades = ((await first?.views.trades()) ?? []).filter((trade) => trade.datasetId === datasetId && locked.includes(trade.offerId));
+  // The record of a trade that has ended on the chain can catch up only while the dataset exists.
+  for (const { offerId: id } of trades.filter(isOver)) await first?.advance({ kind: 'offer', id }, { accept: false, confirm: false }, {});
+  const running = trades.find((trade) => !isOver(trade));
+  if (running === undefined) return;
+  throw new AppError('DATASET_IN_TRADE', {
+    what: say`The offer ${running.offerId} of version 1 still needs the dataset "${name}".`,
+    consequence: 'Nothing was deleted.',
+    remedy: 'Finish that trade or take the offer back. Then delete the dataset.',
+  });
+}

@@ -1,0 +1,85 @@
+/** Handles the operations that rename, archive and delete data. */
+import { isAppError } from '../../../../base/app-error.ts';
+import type { Hex } from '../../../../base/bytes.ts';
+import { mapConcurrently } from '../../../../base/task-queue.ts';
+import type { DeletionView, deletionOperations } from '../../../../operations/deletions.ts';
+import type { RequestOf, ResponseOf } from '../../../../operations/table.ts';
+import { isServed, KEPT_SECONDS } from '../../../../sharing/trade/market.ts';
+import { viewOfError } from '../../../hosting/link.ts';
+import { deleteReceived } from '../../buying/received/deletion.ts';
+import { copiedOf } from '../../data/datasets/copy-records.ts';
+import { datasets } from '../../data/datasets/datasets.ts';
+import { type Deletion, deletionOf, listDeletions, viewOfDeletion } from '../../data/datasets/deletion-records.ts';
+import { archiveDataset, renameDataset } from '../../data/datasets/labels.ts';
+import { partsOf } from '../../data/datasets/lineage.ts';
+import { offerGet } from '../../history/trades/offer-views.ts';
+import { blockingErrorOf, type Handlers, type Member, secondsView, whileOnline } from '../../work/member.ts';
+import type { Caller } from '../../work/progress.ts';
+import { beginDeletion } from './delete-dataset.ts';
+
+export function deletionHandlers(member: Member): Handlers<keyof typeof deletionOperations> {
+  const { participant, changed } = member;
+  return {
+    'dataset.rename': async ({ datasetId, name }) => {
+      await renameDataset(member, datasetId as Hex, name);
+      changed('datasets', 'offers', 'requirements', 'activity');
+      return {};
+    },
+    'dataset.archive': async ({ datasetId, archived }) => {
+      await archiveDataset(member, datasetId as Hex, archived);
+      changed('datasets', 'requirements');
+      return {};
+    },
+    'deletion.plan': ({ datasetId, withParts = false }) => planDeletion(member, datasetId as Hex, withParts),
+    'dataset.delete': (asked, caller) => deleteDataset(member, asked, caller),
+    'deletion.list': (asked) => listDeletions(participant, asked, (id) => blockingErrorOf(member, { kind: 'deletion', id })),
+    'received.delete': async ({ offerId }) => {
+      const first = await participant.version1;
+      const older = (await first?.owns({ offerId })) ? await first?.views.trade(offerId) : undefined;
+      // This needs no network, so the chain's state is not required even for a command.
+      await deleteReceived(participant, older ?? (await offerGet(member, offerId, { side: 'consumer' }, {})));
+      changed('received', 'offers');
+      return {};
+    },
+  };
+}
+
+async function planDeletion({ participant }: Member, datasetId: Hex, withParts: boolean): Promise<ResponseOf<'deletion.plan'>> {
+  const ids = new Set(await partsOf(participant, datasetId));
+  const parts = (await datasets(participant)).flatMap((work) =>
+    ids.has(work.datasetId) ? { datasetId: work.datasetId, name: work.name } : [],
+  );
+  const readOffers = async () => {
+    const offers = [];
+    for (const ownId of [datasetId, ...(withParts ? ids : [])])
+      for (const id of [ownId, ...(await copiedOf(participant, ownId)).copyIds])
+        offers.push(...(await participant.index.offers({ datasetId: id, states: ['open', 'sold', 'paid'] })).items);
+    const now = await participant.trade.timeSeconds();
+    const times = offers.filter((offer) => isServed(offer, now)).map(({ dueAt }) => secondsView(dueAt + KEPT_SECONDS));
+    return { open: offers.filter(({ state }) => state === 'open').length, keptUntil: times.length === 0 ? null : Math.max(...times) };
+  };
+  return { parts, offers: await whileOnline(readOffers, null) };
+}
+
+async function deleteDataset(
+  member: Member,
+  { withParts = false, ...asked }: RequestOf<'dataset.delete'>,
+  caller: Caller,
+): Promise<ResponseOf<'dataset.delete'>> {
+  const { participant, agenda } = member;
+  const datasetId = asked.datasetId as Hex;
+  const parts = withParts ? await partsOf(participant, datasetId) : [];
+  // All decisions are saved before any slow step, so an interruption loses none of them.
+  for (const id of [datasetId, ...parts]) await beginDeletion(participant, id);
+  const carryOut = async (id: Hex): Promise<DeletionView> => {
+    const job = { kind: 'deletion', id } as const;
+    // The deletion has begun and goes on, so a blocking error is part of the answer.
+    const blockingError = await agenda.attend(job, caller).then(
+      () => blockingErrorOf(member, job),
+      (error: unknown) => (isAppError(error) ? viewOfError(error) : Promise.reject(error)),
+    );
+    return viewOfDeletion((await deletionOf(participant.documents, id)) as Deletion, blockingError);
+  };
+  const view = await carryOut(datasetId);
+  return { ...view, parts: await mapConcurrently(parts, 1, carryOut) };
+}

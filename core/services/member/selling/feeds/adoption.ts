@@ -1,0 +1,113 @@
+/**
+ * Finds the datasets of a feed that its documents do not name (rule O8). A crash can leave one in the home.
+ * After a restored backup, the chain has the records that the lost home made later. Their periods must not close again.
+ */
+import { createChainHistory, type RecordedDataset } from '../../../../adapters/chain/chain-history.ts';
+import { isAppError } from '../../../../base/app-error.ts';
+import type { Hex } from '../../../../base/bytes.ts';
+import { say } from '../../../../base/sentence.ts';
+import { datasetIdOf } from '../../../../proofs/identifiers.ts';
+import { datasetDocument, datasetWorkSchema } from '../../../../sharing/dataset-record.ts';
+import { datasetNamed } from '../../data/datasets/datasets.ts';
+import { deletionOf } from '../../data/datasets/deletion-records.ts';
+import { otherDatasetIds } from '../../home/period-names.ts';
+import type { Member } from '../../work/member.ts';
+import { deletePeriodDataset } from '../deletion/delete-dataset.ts';
+import { type ClosedPeriods, periodName } from './closed-periods.ts';
+import type { ClosedPeriod, StoredFeed } from './records.ts';
+import { periodOfSalt } from './salts.ts';
+
+interface Adopting {
+  readonly member: Member;
+  readonly feed: StoredFeed;
+  readonly closed: ClosedPeriods;
+  /** Called before a record is fetched that a lost home has made. */
+  readonly onRestored: () => Promise<void>;
+}
+
+/** Returns false if the data of a record could not be fetched. Its period is closed then, and not for sale. @throws AppError `CHAIN_*` */
+export async function adoptPeriods(adopting: Adopting): Promise<boolean> {
+  const { member, feed, closed } = adopting;
+  const { documents, index, keysOf } = member.participant;
+  const owner = keysOf(feed.pseudonymIndex).account.address;
+  const history = createChainHistory(index);
+  const load = (datasetId: Hex) => documents.load(datasetDocument(datasetId), datasetWorkSchema);
+  let isComplete = true;
+  for (const record of await history.records(owner, feed.checkedBlock)) {
+    const { datasetId, transactionHash } = record;
+    if ((await deletionOf(documents, datasetId)) !== undefined) continue;
+    member.closing.throwIfAborted();
+    const work = await load(datasetId);
+    if (work?.state === 'ready' || work?.state === 'recorded') continue;
+    const salt = work?.salt ?? (await history.saltIn(transactionHash, (words) => datasetIdOf(owner, words) === datasetId));
+    const period = salt === null ? null : periodOfSalt(feed.listingId, salt);
+    if (period === null || (!closed.has(period) && period < feed.goneBefore)) continue;
+    if (work && 'headerHash' in work && work.headerHash === (await member.participant.chain.dataRecord(datasetId))?.headerHash) continue;
+    await adopting.onRestored();
+    if (!(await fetchRecorded(adopting, period, record))) isComplete = false;
+  }
+  for (const datasetId of await otherDatasetIds(documents)) {
+    const work = (await deletionOf(documents, datasetId)) !== undefined ? undefined : await load(datasetId);
+    const period = work === undefined ? null : periodOfSalt(feed.listingId, work.salt);
+    if (period === null) continue;
+    const known = await closed.get(period);
+    if (known?.replaced !== undefined) await deletePeriodDataset(member, known.replaced);
+    if (known?.datasetId === datasetId) continue;
+    // A crash has interrupted the closing. The journal still has the readings, and the dataset has never left the home.
+    if (work?.state === 'imported') await deletePeriodDataset(member, datasetId);
+    else await adopt(adopting, period, datasetId);
+  }
+  return isComplete;
+}
+
+async function fetchRecorded(adopting: Adopting, period: number, record: RecordedDataset): Promise<boolean> {
+  const { member, feed, closed } = adopting;
+  const { participant, agenda, closing } = member;
+  const { datasetId } = record;
+  const reason = say`This period was recorded before the home was restored, and its data could not be fetched.`;
+  const earlier = await closed.get(period);
+  // The period is off sale until its data is here. An older copy in the home must not be encrypted a second time.
+  if ((earlier?.datasetId ?? datasetId) === datasetId) await closed.save({ ...blank(member, period), ...earlier, datasetId, reason });
+  // The lost home has taken late readings after its backup, and buyers may have that table.
+  else await closed.replace({ ...blank(member, period), datasetId, reason });
+  await agenda.remove({ kind: 'dataset', id: datasetId });
+  await (await participant.tables).remove(datasetId);
+  await participant.documents.remove(datasetDocument(datasetId));
+  const { DatasetFetcher } = await import('../../data/datasets/fetch-own.ts');
+  const fetcher = new DatasetFetcher(participant, { signal: closing });
+  try {
+    const { state } = await fetcher.fetch({ keys: participant.keysOf(feed.pseudonymIndex), item: record });
+    if (state !== 'deleted') await adopt(adopting, period, datasetId);
+    return true;
+  } catch (error) {
+    if (!isAppError(error) || error.code === 'CHAIN_UNREACHABLE') throw error;
+    member.host.log(`${error.code} ${error.text.what}`);
+    return false;
+  }
+}
+
+/** Makes a dataset of the home the one of its period. If the period has another one, the dataset is deleted. */
+async function adopt({ member, feed, closed }: Adopting, period: number, datasetId: Hex): Promise<void> {
+  const { participant } = member;
+  const earlier = await closed.get(period);
+  if ((earlier?.datasetId ?? datasetId) !== datasetId) return deletePeriodDataset(member, datasetId);
+  const work = { ...(await datasetNamed(participant, datasetId)), name: periodName(feed, period), ofFeed: true } as const;
+  await participant.documents.save(datasetDocument(datasetId), datasetWorkSchema, work);
+  const tables = await participant.tables;
+  const { columns, rows } = await tables.document(datasetId);
+  await closed.save({ ...blank(member, period), ...earlier, datasetId, rows, series: columns.length - 1, reason: null });
+}
+
+function blank({ participant }: Member, period: number): ClosedPeriod {
+  return {
+    version: 1,
+    period,
+    closedAtMs: participant.clock.nowMs(),
+    datasetId: null,
+    rows: 0,
+    series: 0,
+    reason: null,
+    late: 0,
+    cursor: 0,
+  };
+}

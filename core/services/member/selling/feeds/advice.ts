@@ -1,0 +1,124 @@
+/** What a feed's plan suggests and warns of: the completeness to promise, and the interval that makes tidy rows. */
+import { type LocalizedText, say } from '../../../../base/sentence.ts';
+import { READINGS_MAX } from '../../../../dataset/readings/readings.ts';
+import { CELLS_MAX } from '../../../../dataset/readings/table-of-readings.ts';
+import { placeOfFact } from '../../../../dataset/table/facts.ts';
+import type { FeedPlanView } from '../../../../operations/feeds.ts';
+import type { KnownColumn } from '../../../../proofs/conditions/trial.ts';
+import { expectedValues, type FeedPromise, rowInterval } from '../../../../sharing/listings/coverage.ts';
+import { isRowLength, shortestPeriodMs } from '../../../../sharing/listings/periods.ts';
+import { countedColumns, type Layout, onlyChanges, unknownRate } from './conditions.ts';
+import { cellInterval, type Rate } from './rates.ts';
+
+const COVERAGES = [95, 90, 80, 70, 50];
+const GAP_MINUTES = [1, 2, 5, 10, 15, 30, 60, 120, 240];
+/** A suggested gap lets two readings in a row get lost. */
+const GAP_INTERVALS = 3;
+const ROW_LENGTHS_MS = [1, 2, 5, 10, 20, 25, 50, 100, 200, 250, 500, ...Array.from({ length: 3600 }, (_, place) => 1000 * (place + 1))];
+/** With this many rows for each reading of the fastest series, the rows count as split. */
+const SPLIT = 1.1;
+/** Allows for the error of a measured rate. */
+const TOLERANCE = 0.98;
+const NAMES_SHOWN = 5;
+
+const factOf = (column: KnownColumn | undefined, fact: string) => Number(column?.facts[placeOfFact('time', fact) as number] ?? 0);
+
+/** Returns round bounds that most past periods meet. The others are the outages that the promise is for. */
+export function suggestedPromise(
+  promise: FeedPromise,
+  layout: Layout,
+  periods: readonly (readonly KnownColumn[])[],
+): FeedPlanView['suggestedPromise'] {
+  const { columns, cadence, rates } = layout;
+  const intervalsMs = rates.map((rate) => cellInterval(rate, cadence));
+  const rowMs = rowInterval(intervalsMs);
+  if (rowMs === null) return { coverage: null, maxGapSeconds: null };
+  const lengthMs = shortestPeriodMs(layout);
+  const positions = [0, ...countedColumns(promise, columns).map((column) => columns.indexOf(column) + 1)];
+  const mostMeet = (test: (known: readonly KnownColumn[]) => boolean) =>
+    periods.length === 0 || periods.filter(test).length > periods.length / 2;
+  const covers = (known: readonly KnownColumn[], percent: number) =>
+    positions.every((at) => 100 * factOf(known[at], 'values') >= percent * expectedValues(lengthMs, intervalsMs[at - 1] ?? rowMs));
+  const longestGapMs = ([time]: readonly KnownColumn[]) => {
+    const stepMs = 1000 / 10 ** (time?.decimals ?? 0);
+    return Math.max(stepMs * factOf(time, 'longestGap'), lengthMs - stepMs * factOf(time, 'span'));
+  };
+  const coverages = unknownRate(promise, layout) === null ? COVERAGES : [];
+  const gapsMs = GAP_MINUTES.map((minutes) => 60_000 * minutes).filter((ms) => ms >= GAP_INTERVALS * rowMs && ms <= lengthMs / 2);
+  const gapMs = gapsMs.find((ms) => mostMeet((known) => longestGapMs(known) <= ms));
+  return {
+    coverage: coverages.find((percent) => mostMeet((known) => covers(known, percent))) ?? null,
+    maxGapSeconds: gapMs === undefined ? null : gapMs / 1000,
+  };
+}
+
+export function suggestedEvery(layout: Layout): FeedPlanView['suggestedEvery'] {
+  const { periodSeconds, zone } = layout.cadence;
+  const fastest = layout.rates.reduce((best, rate) => (readingsPerMs(rate) > readingsPerMs(best) ? rate : best));
+  const why = untidyRows(layout, fastest);
+  if (why === null) return null;
+  const cycleMs = fastest.intervalMs ?? 1000;
+  const longestMs = 1000 * periodSeconds + (zone === null ? 0 : 3_600_000);
+  const leastMs = Math.max(TOLERANCE * cycleMs, (longestMs * (layout.columns.length + 1)) / CELLS_MAX);
+  const lengths = ROW_LENGTHS_MS.filter((ms) => ms >= leastMs && isRowLength(ms, periodSeconds, zone)).slice(0, 4);
+  const ms = lengths.find((length) => fillsRows(fastest, length)) ?? lengths[0];
+  if (ms === undefined) return null;
+  // With one reading in each interval, `last` changes no value.
+  return { ms, take: TOLERANCE * ms <= cycleMs ? 'last' : 'mean', why };
+}
+
+function untidyRows({ columns, cadence: { periodSeconds, every }, rates }: Layout, fastest: Rate): LocalizedText | null {
+  const periodMs = 1000 * periodSeconds;
+  const cycles = Math.round(periodMs * readingsPerMs(fastest));
+  const rawRows = Math.round(cycles * rowsPerReading(rates, fastest));
+  const changing = columns.find((_, place) => rates[place]?.reportsChanges);
+  const rows = every === null ? rawRows : Math.min(changing === undefined ? rawRows : Infinity, periodMs / every.ms);
+  const cells = rows * (columns.length + 1);
+  if (cells > CELLS_MAX) return say`A period would have about ${cells} cells, and can be sold with at most ${CELLS_MAX}.`;
+  if (every !== null) return null;
+  if (changing !== undefined) return onlyChanges(changing);
+  if (fastest.intervalMs === null || rows <= SPLIT * cycles) return null;
+  return say`The series have different times, so a period would have about ${rows} rows for ${cycles} cycles, with many empty cells.`;
+}
+
+/** A few irregular readings close together say little, so they count for at least a minute. */
+function readingsPerMs({ timesMs, intervalMs }: Rate): number {
+  return intervalMs === null ? timesMs.length / Math.max(60_000, (timesMs.at(-1) ?? 0) - (timesMs[0] ?? 0)) : 1 / intervalMs;
+}
+
+function rowsPerReading(rates: readonly Rate[], fastest: Rate): number {
+  const fromMs = fastest.timesMs[0] ?? 0;
+  const toMs = fastest.timesMs.at(-1) ?? 0;
+  const series = rates.map(({ timesMs }) => timesMs.filter((time) => time >= fromMs && time <= toMs));
+  const rows = new Set<number>();
+  for (const times of series) for (const time of times) rows.add(time);
+  return rows.size / Math.max(1, ...series.map(({ length }) => length));
+}
+
+/** Readings that jitter around the borders of the intervals put two into one row, and leave the next one out. */
+function fillsRows({ timesMs, intervalMs, reportsChanges }: Rate, rowMs: number): boolean {
+  if (intervalMs === null || reportsChanges) return true;
+  const rows = new Set(timesMs.map((time) => Math.floor(time / rowMs)));
+  return rows.size >= TOLERANCE * timesMs.length * Math.min(1, intervalMs / rowMs);
+}
+
+export function planWarnings(promise: FeedPromise, layout: Layout, price: string): LocalizedText[] {
+  const { columns, cadence, rates } = layout;
+  const periodMs = 1000 * cadence.periodSeconds;
+  const warnings: LocalizedText[] = [];
+  const isPromised = promise.coverage !== null || promise.maxGapSeconds !== null;
+  if (!isPromised && promise.minRows === 1 && price !== '0')
+    warnings.push(say`The feed promises no completeness, so a period with a single row is sold at the full price.`);
+  if (isPromised && shortestPeriodMs(layout) < periodMs)
+    warnings.push(say`The promise fits the short day on which the clocks go forward. Other days may lack their further hours too.`);
+  const counted = promise.coverage === null ? columns : countedColumns(promise, columns);
+  const others = columns.filter((column) => !counted.includes(column)).map(({ title }) => `"${title}"`);
+  const names = [...others.slice(0, NAMES_SHOWN), ...(others.length > NAMES_SHOWN ? ['…'] : [])].join(', ');
+  if (others.length > 0) warnings.push(say`Coverage can be promised for seven columns of numbers. It is only shown for ${names}.`);
+  const readings = Math.round(rates.reduce((sum, rate) => sum + periodMs * readingsPerMs(rate), 0));
+  if (readings > READINGS_MAX)
+    warnings.push(
+      say`A period would have about ${readings} readings, and the limit is ${READINGS_MAX}. Choose a shorter period or fewer series.`,
+    );
+  return warnings;
+}

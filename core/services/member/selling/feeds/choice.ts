@@ -1,0 +1,111 @@
+/** Checks what an owner chooses for a feed, and turns it into columns and a cadence. */
+import { AppError } from '../../../../base/app-error.ts';
+import { utf8 } from '../../../../base/bytes.ts';
+import { type LocalizedText, say } from '../../../../base/sentence.ts';
+import { visibleLine } from '../../../../base/visible-text.ts';
+import type { SeriesSummary } from '../../../../dataset/readings/readings.ts';
+import { TIME_TITLE } from '../../../../dataset/readings/table-of-readings.ts';
+import { COLUMNS_MAX } from '../../../../dataset/table/constants.ts';
+import { recordedUnit } from '../../../../dataset/table/conversion.ts';
+import { intervalText } from '../../../../dataset/table/intervals.ts';
+import { readZone } from '../../../../dataset/typed/zones.ts';
+import { readUnit } from '../../../../dataset/units/spelling.ts';
+import { type FeedChoice, type FeedSettings, feedSettings } from '../../../../operations/feeds.ts';
+import { plain } from '../../../../proofs/conditions/columns-asked.ts';
+import { deadlineMs, RECORD_WITHIN_SECONDS_MAX, RECORDING_SECONDS } from '../../../../sharing/listings/deadline.ts';
+import { type Cadence, DAY_SECONDS, isPeriodLength, isRowLength, periodAt, periodRange } from '../../../../sharing/listings/periods.ts';
+import type { FeedColumn } from './records.ts';
+
+/** The limits of the table format, for a text in JSON. */
+const TITLE_BYTES_MAX = 300;
+const UNIT_BYTES_MAX = 100;
+
+export function invalidChoice(what: LocalizedText, remedy: LocalizedText = say`Correct it and try again.`): AppError {
+  return new AppError('FEED_INVALID', { what, consequence: 'Nothing was changed.', remedy });
+}
+
+const isStorable = (text: string, bytesMax: number) =>
+  text.isWellFormed() && visibleLine(text) === text && utf8(JSON.stringify(text)).length <= bytesMax;
+
+/**
+ * Returns `earlier`, followed by the chosen columns. An unknown series is most likely a typing error.
+ * It is accepted only if the source has no readings yet, or if the choice gives its unit.
+ */
+export function columnsOf(
+  chosen: FeedChoice['columns'],
+  known: readonly SeriesSummary[],
+  earlier: readonly FeedColumn[] = [],
+): FeedColumn[] {
+  if (earlier.length + chosen.length >= COLUMNS_MAX)
+    throw invalidChoice(say`A table can have at most ${COLUMNS_MAX - 1} series.`, say`Choose fewer series.`);
+  const byName = new Map(known.map((series) => [series.name, series]));
+  const columns = [...earlier];
+  for (const { series, ...given } of chosen) {
+    const found = byName.get(series);
+    if (found === undefined && known.length > 0 && given.unit === undefined)
+      throw invalidChoice(
+        say`The source has no series "${series}".`,
+        say`Look up the name in the source's list of series. To add a series that has no readings yet, give its unit.`,
+      );
+    const title = (given.title ?? series).normalize('NFC').trim();
+    const kind = found?.kind ?? 'number';
+    if (kind === 'text' && given.unit) throw invalidChoice(say`The series "${series}" holds texts, so it has no unit.`);
+    const spelling = kind === 'text' ? '' : (given.unit ?? found?.unit ?? '').trim();
+    const unit = spelling === '' ? '' : recordedUnit({ unit: readUnit(spelling, title).recorded, decimals: 0 }, 0n, 0n);
+    if (title === '' || !isStorable(title, TITLE_BYTES_MAX) || !isStorable(unit, UNIT_BYTES_MAX))
+      throw invalidChoice(say`The title or the unit of the series "${series}" is empty, too long, or has invisible characters.`);
+    if ([TIME_TITLE, ...columns.map((column) => plain(column.title))].includes(plain(title)))
+      throw invalidChoice(say`The table would have two columns with the title "${title}".`, say`Give the series another title.`);
+    if (columns.some((column) => column.series === series)) throw invalidChoice(say`The series "${series}" is chosen twice.`);
+    const { take } = given;
+    if (kind === 'text' && take !== undefined && take !== 'last')
+      throw invalidChoice(say`The series "${series}" holds texts, so an interval keeps its last one.`);
+    columns.push({ series, title, unit, kind, ...(take && { take }) });
+  }
+  return columns;
+}
+
+export function cadenceOf({ periodSeconds, zone: typed, every }: Pick<FeedChoice, 'periodSeconds' | 'zone' | 'every'>): Cadence {
+  // A journal reports arrivals by the minute.
+  if (!isPeriodLength(periodSeconds) || periodSeconds % 60 !== 0)
+    throw invalidChoice('A period must last from 15 minutes to 1 day, in whole minutes that divide a day.');
+  const read = typed === undefined ? undefined : readZone(typed);
+  if (read?.ok === false)
+    throw invalidChoice(say`The time zone "${typed ?? ''}" is unknown, or has several meanings.`, say`Use a name such as Europe/Berlin.`);
+  const zone = read === undefined || read.value.name === 'UTC' ? null : read.value.name;
+  if (zone !== null && periodSeconds !== DAY_SECONDS)
+    throw invalidChoice('Only periods of a day can follow a time zone. Shorter periods count from midnight UTC.');
+  if (every !== undefined && !isRowLength(every.ms, periodSeconds, zone))
+    throw invalidChoice('The interval of the rows must divide the period. With a time zone, it must divide an hour.');
+  return { periodSeconds, zone, every: every ?? null };
+}
+
+/** The default is the first whole period in the journal. If the series have no readings, it is the current period. */
+export function firstPeriodOf(cadence: Cadence, fromMs: number | undefined, chosen: readonly SeriesSummary[], nowMs: number): number {
+  if (fromMs !== undefined && (fromMs < 0 || fromMs > nowMs + 366_000 * DAY_SECONDS))
+    throw invalidChoice('The first period must lie between 1970 and a year from now.');
+  if (fromMs !== undefined || chosen.length === 0) return periodAt(cadence, fromMs ?? nowMs);
+  const firstMs = Math.max(0, Math.min(...chosen.map((series) => series.firstMs)));
+  const period = periodAt(cadence, firstMs);
+  // Few machines send a reading at the very start of a period, so the first minute counts as its start.
+  return firstMs - periodRange(cadence, period).fromMs < 60_000 ? period : period + 1;
+}
+
+/** Refuses a deadline that the feed could not keep even without an outage. */
+export function checkDeadline(choice: FeedChoice, cadence: Cadence, firstPeriod: number, nowMs: number): void {
+  const { recordWithinSeconds } = choice;
+  if (recordWithinSeconds === undefined) return;
+  if (recordWithinSeconds > RECORD_WITHIN_SECONDS_MAX) throw invalidChoice('The deadline can be at most 7 days after the end of a period.');
+  requireTimeToRecord(recordWithinSeconds, feedSettings.parse(choice), say`Choose a later deadline, or a shorter grace or wait.`);
+  if (deadlineMs({ cadence, recordWithinSeconds }, firstPeriod) < nowMs)
+    throw invalidChoice('The deadline of the first period has passed.', say`Begin with a later period.`);
+}
+
+export function requireTimeToRecord(recordWithinSeconds: number | undefined, settings: FeedSettings, remedy: LocalizedText): void {
+  const leastSeconds = settings.graceSeconds + settings.waitSeconds + RECORDING_SECONDS;
+  if (recordWithinSeconds === undefined || recordWithinSeconds >= leastSeconds) return;
+  throw invalidChoice(
+    say`The deadline must be at least ${intervalText(1000 * leastSeconds)} after the end of a period: the grace, the wait and ten minutes.`,
+    remedy,
+  );
+}

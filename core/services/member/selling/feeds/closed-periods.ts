@@ -1,0 +1,208 @@
+/** The closed periods of one feed, and their datasets. Invariant: a period's document is saved after its dataset, and removed after it. */
+
+import { createHash } from 'node:crypto';
+import { deleteSummaries } from '../../../../adapters/viewer/summaries.ts';
+import { isAppError } from '../../../../base/app-error.ts';
+import type { Hex } from '../../../../base/bytes.ts';
+import { sentenceOf } from '../../../../base/sentence.ts';
+import { createQueue } from '../../../../base/task-queue.ts';
+import type { MadeTable } from '../../../../dataset/readings/table-of-readings.ts';
+import { datasetDocument, datasetWorkSchema } from '../../../../sharing/dataset-record.ts';
+import { type PeriodPromise, summaryOf } from '../../../../sharing/listings/coverage.ts';
+import { type DeadlinePromise, deadlineMs, isInTime } from '../../../../sharing/listings/deadline.ts';
+import { columnsHash, deliveryOf } from '../../../../sharing/listings/delivery.ts';
+import type { PeriodCheck } from '../../../../sharing/listings/period-check.ts';
+import { periodRange } from '../../../../sharing/listings/periods.ts';
+import { whileOnline } from '../../../../sharing/while-online.ts';
+import { deletionOf } from '../../data/datasets/deletion-records.ts';
+import { newDataset } from '../../data/datasets/tables.ts';
+import type { LocalHome } from '../../home/ports.ts';
+import type { Member } from '../../work/member.ts';
+import { deletePeriodDataset } from '../deletion/delete-dataset.ts';
+import type { StockItem, Wanted } from '../listings/stock.ts';
+import { unendedSales } from '../offers/withdrawal.ts';
+import { PeriodDocuments } from './period-documents.ts';
+import type { ClosedPeriod, StoredFeed, Verdict } from './records.ts';
+import { periodSalt } from './salts.ts';
+
+export function periodName({ name, cadence }: StoredFeed, period: number): string {
+  return `${name} ${new Date(periodRange(cadence, period).fromMs).toISOString().slice(0, 16)}Z`;
+}
+
+/** Stores a dataset that lists leave out. It has no lineage, because it is never sold exclusively. */
+export async function addFeedDataset(participant: LocalHome, feed: StoredFeed, name: string, salt: Hex, table: MadeTable): Promise<Hex> {
+  const work = newDataset(participant, feed.pseudonymIndex, name, salt);
+  const tables = await participant.tables;
+  await tables.writeTable(work.datasetId, table, {});
+  await participant.documents.save(datasetDocument(work.datasetId), datasetWorkSchema, { ...work, ofFeed: true });
+  await tables.finishImport(work.datasetId);
+  return work.datasetId;
+}
+
+/** Versions with the same conditions share their verdicts. */
+export function verdictKey({ conditions, sampling }: PeriodPromise): string {
+  return createHash('sha256')
+    .update(JSON.stringify([conditions.slots, sampling]))
+    .digest('hex')
+    .slice(0, 16);
+}
+
+export function verdictOf({ miss, columns }: Pick<PeriodCheck, 'miss' | 'columns'>): Verdict {
+  return { reason: miss, ...summaryOf(columns) };
+}
+
+/** A period is `pending` while it has no record, and no block is later than its deadline. */
+export type Timing = 'in-time' | 'pending' | 'overdue';
+
+export class ClosedPeriods extends PeriodDocuments {
+  readonly #member: Member;
+  readonly #listingId: Hex;
+  /** For each version, the periods that it cannot sell. They stay due, so every round would read them again. */
+  readonly #unfit = new Map<string, Set<number>>();
+  /** For each subscriber, what it had not bought when the periods last changed. A round then need not walk the whole retention. */
+  readonly #unbought = new WeakMap<Wanted['bought'], { readonly of: readonly number[]; readonly periods: readonly number[] }>();
+  /** Views and offers store verdicts while the feed counts late readings and removes periods. */
+  readonly #writing = createQueue();
+
+  constructor(member: Member, listingId: Hex) {
+    super(member.participant, listingId);
+    this.#member = member;
+    this.#listingId = listingId;
+  }
+
+  /** Reads a period's table. Without a readable one, the result has no columns, and `miss` says why if that is known. */
+  async check(period: number, promised: PeriodPromise): Promise<Omit<PeriodCheck, 'known'>> {
+    const datasetId = (await this.get(period))?.datasetId;
+    if (!datasetId) return { miss: null, columns: [] };
+    try {
+      return await (await this.#member.participant.tables).checkPeriod(datasetId, promised, period);
+    } catch (error) {
+      if (!isAppError(error)) throw error;
+      return { miss: sentenceOf(error.sentences.what), columns: [] };
+    }
+  }
+
+  /** Tells whether a period meets one version's conditions. Its table is read once for each set of conditions. */
+  async verdict(period: number, promised: PeriodPromise): Promise<Verdict> {
+    const key = verdictKey(promised);
+    const { reason = null, verdicts, datasetId } = (await this.get(period)) ?? {};
+    const known = verdicts?.[key];
+    if (reason !== null) return { ...summaryOf([]), ...known, reason };
+    if (known !== undefined) return known;
+    const check = await this.check(period, promised);
+    const verdict = verdictOf(check);
+    if (check.columns.length > 0)
+      await this.#writing(async () => {
+        const closed = await this.get(period);
+        if (closed !== undefined && closed.datasetId === datasetId)
+          await super.save({ ...closed, verdicts: { ...closed.verdicts, [key]: verdict } });
+      });
+    return verdict;
+  }
+
+  /** Compares the periods' records with their deadlines, as far as the index knows the chain. Is empty for a feed without a deadline. */
+  async timings(feed: DeadlinePromise, periods: readonly number[]): Promise<Map<number, Timing>> {
+    const timings = new Map<number, Timing>();
+    if (feed.recordWithinSeconds === undefined) return timings;
+    const { index } = this.#member.participant;
+    const readAll = async () => {
+      for (const period of periods) {
+        const datasetId = (await this.get(period))?.datasetId;
+        if (!datasetId) continue;
+        const read = () =>
+          index.read((tables, newest): Timing => {
+            if (isInTime(feed, period, tables.recordedSeconds(datasetId))) return 'in-time';
+            return isInTime(feed, period, newest.seconds) ? 'pending' : 'overdue';
+          });
+        timings.set(period, await whileOnline(read, 'pending' as const));
+      }
+    };
+    await index.reading(readAll, { orOld: true, freshMs: Infinity });
+    return timings;
+  }
+
+  override save(closed: ClosedPeriod): Promise<void> {
+    return this.#writing(async () => {
+      const earlier = await this.get(closed.period);
+      await super.save(closed);
+      if (earlier?.reason || (earlier && earlier.datasetId !== closed.datasetId)) this.#unfit.clear();
+    });
+  }
+
+  /** Whether the period's dataset has never left the home, and no job or offer is about to send it. */
+  async isUnsent(period: number): Promise<boolean> {
+    const { participant, agenda } = this.#member;
+    const datasetId = (await this.get(period))?.datasetId;
+    if (!datasetId || agenda.view({ kind: 'dataset', id: datasetId }) !== undefined) return false;
+    if ((await deletionOf(participant.documents, datasetId)) !== undefined) return false;
+    if ((await unendedSales(participant, datasetId)).length > 0) return false;
+    return (await participant.documents.load(datasetDocument(datasetId), datasetWorkSchema))?.state === 'imported';
+  }
+
+  async takesLateReadings(feed: DeadlinePromise, period: number): Promise<boolean> {
+    return this.#member.participant.clock.nowMs() < deadlineMs(feed, period) && (await this.isUnsent(period));
+  }
+
+  /** Gives a period another dataset, unless its upload has begun. Returns whether it did. No offer may be drafted meanwhile. */
+  async replace(closed: ClosedPeriod): Promise<boolean> {
+    const replaced = (await this.get(closed.period))?.datasetId;
+    if (!replaced || !(await this.isUnsent(closed.period))) return false;
+    await this.save({ ...closed, replaced, replacedAtMs: this.#member.participant.clock.nowMs() });
+    await deletePeriodDataset(this.#member, replaced);
+    return true;
+  }
+
+  /** Stores the table of a period as a dataset. It is not recorded yet. */
+  addDataset(feed: StoredFeed, period: number, table: MadeTable): Promise<Hex> {
+    const { participant } = this.#member;
+    return addFeedDataset(participant, feed, periodName(feed, period), periodSalt(feed.listingId, period, participant.random), table);
+  }
+
+  /** Returns the periods to offer to one subscriber, oldest first. They meet the conditions of its own version (O9), and the deadline (O11). */
+  async onSale(feed: StoredFeed, { listing, first, last, bought, isDue, count }: Wanted): Promise<StockItem[]> {
+    const { cadence, columns } = feed;
+    const series = listing.columns.filter(({ kind }) => kind !== 'time').length;
+    // After a restored backup, the listing may name a column that this home does not know.
+    if (columnsHash(columns.slice(0, series)) !== columnsHash(listing.columns)) return [];
+    const items: StockItem[] = [];
+    const key = verdictKey({ ...listing, cadence });
+    const unfit = this.#unfit.get(`${series} ${key}`) ?? new Set();
+    this.#unfit.set(`${series} ${key}`, unfit);
+    for (const period of this.#without(bought)) {
+      if (period > last || items.length >= count) break;
+      const closed = period >= first && !unfit.has(period) && isDue(period) ? await this.get(period) : undefined;
+      if (closed === undefined) continue;
+      // A period that closed before a column was added lacks that column, and its offer would lose the deposit.
+      if (closed.reason !== null || closed.series < series || closed.verdicts?.[key]?.reason) {
+        unfit.add(period);
+        continue;
+      }
+      const { datasetId } = closed;
+      if (datasetId === null || (await deletionOf(this.#member.participant.documents, datasetId)) !== undefined) continue;
+      if ((await this.verdict(period, { ...listing, cadence })).reason !== null) continue;
+      const timing = (await this.timings(feed, [period])).get(period) ?? 'in-time';
+      if (timing === 'overdue') unfit.add(period);
+      // A subscriber gets its periods in order, also if a later record is quicker.
+      if (timing === 'pending' && this.#member.agenda.view({ kind: 'dataset', id: datasetId })?.error === null) break;
+      if (timing !== 'in-time') continue;
+      items.push({ datasetId, delivery: deliveryOf(this.#listingId, period, periodRange(cadence, period), listing.columns) });
+    }
+    return items;
+  }
+
+  #without(bought: Wanted['bought']): readonly number[] {
+    const known = this.#unbought.get(bought);
+    if (known?.of === this.numbers) return known.periods;
+    const periods = this.numbers.filter((period) => !bought.has(period));
+    this.#unbought.set(bought, { of: this.numbers, periods });
+    return periods;
+  }
+
+  override async remove(period: number): Promise<void> {
+    const datasetId = (await this.get(period))?.datasetId;
+    if (datasetId) await deletePeriodDataset(this.#member, datasetId);
+    deleteSummaries(this.#member.participant.folders.periodSummaries('own', this.#listingId), period, period);
+    await this.#writing(() => super.remove(period));
+    for (const unfit of this.#unfit.values()) unfit.delete(period);
+  }
+}

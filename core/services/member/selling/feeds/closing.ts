@@ -1,0 +1,66 @@
+/**
+ * Stores the table of a period: when it first closes, and again after late readings (docs/spec/feeds.md#late-readings).
+ * Invariant: a period whose upload has begun never changes. One write of its document switches it from the old dataset to the new one.
+ */
+import { isDeepStrictEqual } from 'node:util';
+import type { Cursor, JournalReader } from '../../../../dataset/readings/readings.ts';
+import type { PeriodPromise } from '../../../../sharing/listings/coverage.ts';
+import type { Member } from '../../work/member.ts';
+import { deletePeriodDataset } from '../deletion/delete-dataset.ts';
+import type { Selling } from '../listings/listings.ts';
+import { type ClosedPeriods, verdictKey, verdictOf } from './closed-periods.ts';
+import { type PeriodTable, periodTable } from './period-table.ts';
+import type { ClosedPeriod, StoredFeed } from './records.ts';
+
+interface Closing {
+  readonly member: Member;
+  readonly selling: Selling;
+  readonly closed: ClosedPeriods;
+  readonly journal: JournalReader;
+  readonly feed: StoredFeed;
+  readonly promised: PeriodPromise;
+  /** The table gets the readings before this position. */
+  readonly cursor: Cursor;
+}
+
+/** Returns the period's new table, or null if the period stays as it is. After an error, a dataset may be left over. */
+export async function closePeriod(closing: Closing, period: number): Promise<PeriodTable | null> {
+  const { closed, journal, feed, promised, cursor } = closing;
+  if (closed.has(period)) return closeAgain(closing, period);
+  const made = await periodTable(journal, feed, promised, period, cursor);
+  if (made !== null) await closed.save(await withDataset(closing, period, made));
+  return made;
+}
+
+async function closeAgain(closing: Closing, period: number): Promise<PeriodTable | null> {
+  const { member, selling, closed, journal, feed, promised, cursor } = closing;
+  const earlier = await closed.get(period);
+  if (earlier === undefined || !(await closed.takesLateReadings(feed, period))) return null;
+  const before = await periodTable(journal, feed, promised, period, earlier.tableCursor ?? earlier.cursor);
+  const { columns } = await closed.check(period, promised);
+  // The journal lacks the earlier readings after its retention, a reset of a series, or a restored backup.
+  if (!before?.table || columns.some(({ values }, position) => values > (before.check.columns[position]?.values ?? 0))) return null;
+  const made = await periodTable(journal, feed, promised, period, cursor);
+  if (!made?.table || (earlier.late === 0 && isDeepStrictEqual(made.table, before.table))) return null;
+  // The retention counts from the first closing.
+  const next = { ...(await withDataset(closing, period, made)), closedAtMs: earlier.closedAtMs };
+  if (await selling.betweenRounds(() => closed.replace(next))) return made;
+  if (next.datasetId !== null) await deletePeriodDataset(member, next.datasetId);
+  return null;
+}
+
+async function withDataset({ member, closed, feed, promised, cursor }: Closing, period: number, made: PeriodTable): Promise<ClosedPeriod> {
+  const { table, check, reason } = made;
+  return {
+    version: 1,
+    period,
+    datasetId: table && (await closed.addDataset(feed, period, table)),
+    closedAtMs: member.participant.clock.nowMs(),
+    rows: table?.rows ?? 0,
+    series: feed.columns.length,
+    reason,
+    verdicts: check === null ? {} : { [verdictKey(promised)]: verdictOf(check) },
+    late: 0,
+    cursor,
+  };
+}

@@ -1,0 +1,98 @@
+/** Chooses which value of an interval each column takes, and warns of a mean that has no meaning (docs/spec/feeds.md#a-rule-for-each-column). */
+import { type LocalizedText, listed, say } from '../../../../base/sentence.ts';
+import { type ColumnRole, roleByName, roleByValues, roleOf } from '../../../../dataset/column-role.ts';
+import { type JournalReader, type SeriesReadings, textOfReading } from '../../../../dataset/readings/readings.ts';
+import type { Cadence } from '../../../../sharing/listings/periods.ts';
+import { invalidChoice } from './choice.ts';
+import { readIfPossible } from './rates.ts';
+import type { FeedColumn } from './records.ts';
+
+/** A series is read further back while its role is open, because a meter rests at night and an error is rare. */
+const WINDOW_MINUTES = [3, 30, 300, 3000];
+/** The next window is ten times as long, so it is read only after fewer readings than this. */
+const READINGS_MAX = 50_000;
+/** Only a very slow series needs more than two days. */
+const SLOW = { minutes: 30_000, readings: 20 };
+
+/** Returns one entry for each column. */
+export async function observeRoles(journal: JournalReader, columns: readonly FeedColumn[]): Promise<ColumnRole[]> {
+  const numbers = new Map(columns.filter(({ kind }) => kind === 'number').map((column) => [column.series, column]));
+  const roles = new Map([...numbers].map(([name, column]) => [name, roleOf(column)]));
+  let wanted = (await journal.series()).filter(({ name }) => numbers.has(name));
+  const toMs = 1 + Math.max(0, ...wanted.map(({ lastMs }) => lastMs));
+  const counts = new Map<string, number>();
+  for (const minutes of [...WINDOW_MINUTES, SLOW.minutes]) {
+    const countMax = minutes === SLOW.minutes ? SLOW.readings : READINGS_MAX / wanted.length;
+    const names = wanted.map(({ name }) => name).filter((name) => (counts.get(name) ?? 0) < countMax);
+    const fromMs = toMs - 60_000 * minutes;
+    const read = names.length === 0 ? null : await readIfPossible(journal, names, fromMs, toMs);
+    if (read === null) break;
+    const open = new Set<string>();
+    for (const readings of read) {
+      const { name, held } = readings;
+      const values = numbersOf(readings);
+      roles.set(name, roleOf(numbers.get(name) as FeedColumn, values, held !== undefined));
+      counts.set(name, values.length);
+      if (roleByValues(values) !== 'measurement') open.add(name);
+    }
+    wanted = wanted.filter(({ name, firstMs }) => open.has(name) && firstMs < fromMs);
+  }
+  return columns.map(({ series }) => roles.get(series) ?? 'measurement');
+}
+
+function numbersOf({ values, held = [] }: SeriesReadings): number[] {
+  const all = values.length > 0 ? values : held.map(({ value }) => value);
+  return all.map((value) => (typeof value === 'number' ? value : Number(textOfReading(value))));
+}
+
+export const rolesByName = (columns: readonly FeedColumn[]): ColumnRole[] =>
+  columns.map((column) => (column.kind === 'number' ? roleOf(column) : 'measurement'));
+
+/**
+ * A column without its own rule takes `last` instead of the mean, if its name or unit agrees with its role.
+ * The values alone give only a suggestion, because a temperature can rise for hours too.
+ * @throws AppError `FEED_INVALID`
+ */
+export function withRules(chosen: readonly FeedColumn[], every: Cadence['every'], roles: readonly ColumnRole[]) {
+  const warnings: LocalizedText[] = [];
+  const suggestedTakes: { title: string; take: 'last' }[] = [];
+  const columns = chosen.map((column, place): FeedColumn => {
+    const { title, take } = column;
+    const role = roles[place] ?? 'measurement';
+    if (take !== undefined && every === null)
+      throw invalidChoice(say`The column "${title}" has a rule for intervals, but the rows are the readings themselves.`);
+    if (every === null || column.kind === 'text') return column;
+    const ruled = { ...column, take: take ?? every.take };
+    if (role === 'measurement' || ruled.take !== 'mean') return ruled;
+    if (take !== undefined || roleByName(column) !== role) {
+      suggestedTakes.push({ title, take: 'last' });
+      warnings.push(meanWarning(title, role));
+      return ruled;
+    }
+    warnings.push(listed([looksLike(title, role), say`It gets the last value of each interval instead of the mean.`], ' '));
+    return { ...column, take: 'last' };
+  });
+  return { columns, warnings, suggestedTakes };
+}
+
+/** Warns of the columns to which an earlier release gave the mean. */
+export function meanWarnings(columns: readonly FeedColumn[], every: Cadence['every']): LocalizedText[] {
+  if (every?.take !== 'mean') return [];
+  return rolesByName(columns).flatMap((role, place) => {
+    const { title, take } = columns[place] as FeedColumn;
+    if (role === 'measurement' || take !== undefined) return [];
+    return listed([meanWarning(title, role), say`A column keeps its rule, so another rule needs a new feed.`], ' ');
+  });
+}
+
+function meanWarning(title: string, role: Exclude<ColumnRole, 'measurement'>) {
+  return listed([looksLike(title, role), say`Its mean can be a value that the machine never sent.`], ' ');
+}
+
+function looksLike(title: string, role: Exclude<ColumnRole, 'measurement'>) {
+  return {
+    counter: say`"${title}" looks like a counter.`,
+    code: say`"${title}" looks like a code.`,
+    state: say`"${title}" looks like a state.`,
+  }[role];
+}

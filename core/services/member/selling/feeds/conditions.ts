@@ -1,0 +1,126 @@
+/** Turns what an owner promises into conditions (docs/spec/feeds.md). They use only facts that the circuits prove. */
+import { type LocalizedText, say } from '../../../../base/sentence.ts';
+import { compareDecimals, parseDecimal } from '../../../../dataset/decimal.ts';
+import { TIME_TITLE } from '../../../../dataset/readings/table-of-readings.ts';
+import { plain } from '../../../../proofs/conditions/columns-asked.ts';
+import { encodeSlots, UnusableClaim } from '../../../../proofs/conditions/encoding.ts';
+import { type Claim, type RequirementSlot, SLOTS_MAX } from '../../../../proofs/conditions/words.ts';
+import { type FeedPromise, neededValues, rowInterval } from '../../../../sharing/listings/coverage.ts';
+import type { Listing } from '../../../../sharing/listings/listing.ts';
+import { shortestPeriodMs } from '../../../../sharing/listings/periods.ts';
+import { invalidChoice } from './choice.ts';
+import { cellInterval, type Rate } from './rates.ts';
+import type { FeedColumn, StoredFeed } from './records.ts';
+
+/** A feed's table, with the rate of each series. */
+export interface Layout extends Pick<StoredFeed, 'columns' | 'cadence' | 'firstPeriod'> {
+  readonly rates: readonly Rate[];
+}
+
+/** The time takes one slot. */
+const SERIES_MAX = SLOTS_MAX - 1;
+
+/** @throws AppError `FEED_INVALID` */
+export function conditionsOf(promise: FeedPromise, layout: Layout): Pick<Listing, 'conditions' | 'sampling'> {
+  const { between, minRows, coverage, maxGapSeconds } = promise;
+  const { columns, cadence, rates } = layout;
+  const rowsMax = cadence.every === null ? Infinity : (1000 * cadence.periodSeconds) / cadence.every.ms;
+  if (minRows > rowsMax) throw invalidChoice(say`A period has at most ${rowsMax} rows, so none could be sold.`);
+  const ranges = rangesOf(between, columns);
+  const gap = maxGapSeconds === null ? [] : gapClaims(maxGapSeconds, layout);
+  const requirement = (rows: number, slots: RequirementSlot[]): Listing['conditions'] => ({
+    version: 2,
+    slots: [{ asks: TIME_TITLE, kind: 'time', claims: [countClaim(rows), ...gap] }, ...slots],
+    keywords: [],
+  });
+  if (coverage === null) {
+    const slots = [...ranges].map(([column, claims]) => slotOf(column, claims));
+    return { conditions: requirement(minRows, slots) };
+  }
+  const unknown = unknownRate(promise, layout);
+  if (unknown !== null) throw needsInterval(unknown);
+  const intervalsMs = rates.map((rate) => cellInterval(rate, cadence));
+  const lengthMs = shortestPeriodMs(layout);
+  const needed = (intervalMs: number) => neededValues(coverage, lengthMs, intervalMs);
+  const slots = countedColumns(promise, columns).map((column) => {
+    const count = countClaim(needed(intervalsMs[columns.indexOf(column)] as number));
+    return slotOf(column, [...(ranges.get(column) ?? []), count]);
+  });
+  const rows = Math.max(minRows, needed(rowInterval(intervalsMs) as number));
+  return { conditions: requirement(rows, slots), sampling: { coverage, intervalsMs, minRows } };
+}
+
+/** Returns the columns whose coverage the conditions have room for. Those with a range come first. Proofs count no texts. */
+export function countedColumns({ between }: Pick<FeedPromise, 'between'>, columns: readonly FeedColumn[]): FeedColumn[] {
+  const numbers = columns.filter(({ kind }) => kind === 'number');
+  const ranged = between.flatMap(({ title }) => numbers.filter((column) => plain(column.title) === plain(title)));
+  return [...new Set([...ranged, ...numbers])].slice(0, SERIES_MAX);
+}
+
+/** Says why no coverage can be promised, or returns null. */
+export function unknownRate(promise: Pick<FeedPromise, 'between'>, { columns, cadence, rates }: Layout): LocalizedText | null {
+  const rateOf = (column: FeedColumn) => rates[columns.indexOf(column)] as Rate;
+  const isUnknown = (column: FeedColumn) => cellInterval(rateOf(column), cadence) === null;
+  const column = countedColumns(promise, columns).find(isUnknown) ?? (columns.every(isUnknown) ? columns[0] : undefined);
+  if (column === undefined) return null;
+  return rateOf(column).reportsChanges
+    ? onlyChanges(column)
+    : say`The readings of "${column.title}" are too few or too irregular to show a sampling rate.`;
+}
+
+export function onlyChanges({ title }: FeedColumn): LocalizedText {
+  return say`"${title}" reports only changes, so its completeness can be promised only with one row for each interval.`;
+}
+
+function needsInterval(what: LocalizedText) {
+  return invalidChoice(what, say`Leave this promise out, or start a feed with one row for each interval (--every).`);
+}
+
+/** `longestGap` covers only the time between rows. `span` limits what is missing at the start and the end together. */
+function gapClaims(seconds: number, layout: Layout): Claim[] {
+  const { columns, cadence, rates } = layout;
+  const rowMs = rowInterval(rates.map((rate) => cellInterval(rate, cadence)));
+  const changing = columns.find((_, place) => rates[place]?.reportsChanges);
+  if (rowMs === null && changing !== undefined) throw needsInterval(onlyChanges(changing));
+  if (rowMs !== null && 1000 * seconds < rowMs)
+    throw invalidChoice(say`The rows are ${rowMs / 1000} s apart, so no period could be sold.`, say`Allow a longer gap.`);
+  const span = shortestPeriodMs(layout) / 1000 - seconds;
+  if (span <= 0) throw invalidChoice('The longest gap must be shorter than a period.');
+  return [
+    { fact: 'longestGap', atMost: String(seconds) },
+    { fact: 'span', atLeast: String(span) },
+  ];
+}
+
+function rangesOf(between: FeedPromise['between'], columns: readonly FeedColumn[]): Map<FeedColumn, Claim[]> {
+  if (between.length > SERIES_MAX) throw invalidChoice(say`A feed can promise a range for at most ${SERIES_MAX} columns.`);
+  const ranges = new Map<FeedColumn, Claim[]>();
+  for (const { title, low, high } of between) {
+    const column = columns.find((each) => each.kind === 'number' && plain(each.title) === plain(title));
+    if (column === undefined) throw invalidChoice(say`The feed has no column of numbers with the title "${title}".`);
+    if (ranges.has(column)) throw invalidChoice(say`The column "${title}" has two ranges.`);
+    const claims = [
+      { fact: 'least', atLeast: low },
+      { fact: 'greatest', atMost: high },
+    ];
+    const least = parseDecimal(low, '.');
+    const greatest = parseDecimal(high, '.');
+    if (least === null || greatest === null || compareDecimals(least, greatest) > 0 || !isProvable(slotOf(column, claims)))
+      throw invalidChoice(say`The range of "${title}" needs two ordinary numbers, the lower one first.`);
+    ranges.set(column, claims);
+  }
+  return ranges;
+}
+
+const countClaim = (count: number): Claim => ({ fact: 'values', atLeast: String(count) });
+const slotOf = ({ title, unit }: FeedColumn, claims: Claim[]): RequirementSlot => ({ asks: title, kind: 'number', unit, claims });
+
+function isProvable(slot: RequirementSlot): boolean {
+  try {
+    encodeSlots({ version: 2, slots: [slot], keywords: [] });
+    return true;
+  } catch (error) {
+    if (error instanceof UnusableClaim) return false;
+    throw error;
+  }
+}

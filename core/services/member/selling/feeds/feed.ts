@@ -1,0 +1,277 @@
+/**
+ * Keeps one feed going: closes its periods when they are due, supplies its listing, and deletes old periods.
+ * Invariants: a period closes only after the feed has adopted what the chain has. All changes run one at a time.
+ */
+
+import { isDeepStrictEqual } from 'node:util';
+import { ClockWatch } from '../../../../adapters/system/clock-watch.ts';
+import { say } from '../../../../base/sentence.ts';
+import { type Calendar, calendarOf } from '../../../../sharing/listings/calendar.ts';
+import type { PeriodPromise } from '../../../../sharing/listings/coverage.ts';
+import { periodRange } from '../../../../sharing/listings/periods.ts';
+import type { Task } from '../../../scheduler/task.ts';
+import type { Sources } from '../../data/sources/sources.ts';
+import type { KeptListing } from '../../home/listing-records.ts';
+import type { Member } from '../../work/member.ts';
+import type { Selling } from '../listings/listings.ts';
+import { keptListing, newestOf } from '../listings/own-listings.ts';
+import type { StockItem, Wanted } from '../listings/stock.ts';
+import { adoptPeriods } from './adoption.ts';
+import { ClosedPeriods } from './closed-periods.ts';
+import { closePeriod } from './closing.ts';
+import { addChart, givesChart } from './later-chart.ts';
+import { OpenPeriods } from './open-periods.ts';
+import { Recorder } from './recorder.ts';
+import { feedDocument, feedSchema, type StoredFeed } from './records.ts';
+
+export interface FeedPorts {
+  readonly member: Member;
+  readonly sources: Sources;
+  readonly selling: Selling;
+}
+
+/** The pause before the feed tries again to fetch the data of a record. It is also how often a quiet feed frees its journal. */
+const SLOW_MS = 10 * 60_000;
+/** The longest pause between two steps. */
+const POLL_MS = 10_000;
+/** The pause while a period is being recorded, because its offers wait for that. */
+const RECORDING_POLL_MS = 1000;
+const KEEP_ALL_MS = 7 * 86_400_000;
+
+export class Feed {
+  readonly task: Task;
+  readonly closed: ClosedPeriods;
+  readonly open: OpenPeriods;
+  /** Only a feed with a deadline has one. */
+  readonly recorder: Recorder | undefined;
+  readonly #clockWatch: ClockWatch;
+  readonly #ports: FeedPorts;
+  #stored: StoredFeed;
+  #kept: KeptListing;
+  #calendar: Calendar;
+  #begunAtMs: number | undefined;
+  #adoption: { readonly atMs: number; readonly isComplete: boolean } | undefined;
+  #placeSavedAtMs: number | undefined;
+
+  private constructor(ports: FeedPorts, stored: StoredFeed, kept: KeptListing, closed: ClosedPeriods) {
+    this.#ports = ports;
+    this.#clockWatch = new ClockWatch(ports.member.participant.home, ports.member.participant.clock);
+    this.#stored = stored;
+    this.#kept = kept;
+    this.#calendar = this.#calendarOf(kept);
+    this.closed = closed;
+    this.open = new OpenPeriods(closed);
+    this.recorder = stored.recordWithinSeconds === undefined ? undefined : new Recorder(ports.member, ports.selling, closed);
+    const taskName = () => `feed ${this.#stored.name}`;
+    this.task = ports.member.scheduler.add({
+      get name() {
+        return taskName();
+      },
+      run: async () => Math.min(await this.#step(), this.#longestPauseMs()),
+      topics: ['feeds'],
+    });
+  }
+
+  static async load(ports: FeedPorts, stored: StoredFeed, kept: KeptListing): Promise<Feed> {
+    const feed = new Feed(ports, stored, kept, await new ClosedPeriods(ports.member, stored.listingId).open());
+    ports.selling.supply(stored.listingId, { next: (wanted) => feed.#onSale(wanted) });
+    return feed;
+  }
+
+  get stored(): StoredFeed {
+    return this.#stored;
+  }
+
+  /** What the newest version promises. */
+  get promised(): PeriodPromise {
+    return { ...newestOf(this.#kept), cadence: this.#stored.cadence };
+  }
+
+  get calendar(): Calendar {
+    return this.#calendar;
+  }
+
+  begin(): void {
+    this.#begunAtMs = this.#ports.member.participant.clock.nowMs();
+    this.task.start();
+  }
+
+  /** Learns which periods are open. The background work does that by itself. */
+  async refresh(): Promise<void> {
+    if (this.#begunAtMs === undefined && this.#stored.state !== 'ended') await this.task.mutex(() => this.#poll());
+  }
+
+  /** Stores a change. No period closes while `edit` runs. */
+  async change(edit: (stored: StoredFeed) => StoredFeed | Promise<StoredFeed>): Promise<void> {
+    try {
+      await this.task.mutex(async () => {
+        await this.#save(await edit(this.#stored));
+        await this.#followListing();
+        await this.#savePlace();
+      });
+    } finally {
+      this.#ports.member.changed('feeds');
+      this.#ports.selling.wake(this.#stored.listingId);
+      this.task.wake();
+    }
+  }
+
+  /** A period that takes late readings is not offered until it has closed again. */
+  async #onSale(wanted: Wanted): Promise<StockItem[]> {
+    if (this.#stored.state !== 'running' || this.#adoption === undefined) return [];
+    return this.closed.onSale(this.#stored, { ...wanted, isDue: (period) => !this.open.has(period) && wanted.isDue(period) });
+  }
+
+  /** An ended feed without periods has nothing to do, unless it adopts some. */
+  #longestPauseMs(): number {
+    if (this.#stored.state === 'ended' && this.closed.numbers.length === 0) return SLOW_MS;
+    return this.recorder?.isBusy ? RECORDING_POLL_MS : POLL_MS;
+  }
+
+  /** Returns the pause before the next step. */
+  async #step(): Promise<number> {
+    const { clock } = this.#ports.member.participant;
+    if (this.#adoption !== undefined) await this.#retain();
+    if (await this.#followListing()) await this.#savePlace();
+    if (this.#stored.state !== 'ended') await this.#poll();
+    if (this.#placeSavedAtMs === undefined || Math.abs(clock.nowMs() - this.#placeSavedAtMs) > SLOW_MS) await this.#savePlace();
+    await this.#adopt();
+    await this.#recordInTime();
+    const next = this.#stored.state === 'running' ? this.open.next(this.#stored, clock.nowMs()) : undefined;
+    if (next === undefined || next.atMs > clock.nowMs()) return (next?.atMs ?? Infinity) - clock.nowMs();
+    await this.#closePeriod(next.period);
+    return 0;
+  }
+
+  /** After a crash or a restored backup, the listing can be newer than the feed's document. Returns whether the document changed. */
+  async #followListing(): Promise<boolean> {
+    const { member } = this.#ports;
+    const stored = this.#stored;
+    const kept = stored.state === 'ended' ? undefined : await keptListing(member.participant, stored.listingId);
+    if (kept === undefined) return false;
+    if (kept !== this.#kept) this.#calendar = this.#calendarOf(kept);
+    this.#kept = kept;
+    const { title: name, conditions, ended } = newestOf(kept);
+    if (!ended && name === stored.name && isDeepStrictEqual(conditions, stored.conditions)) return false;
+    await this.#save({ ...stored, name, conditions, state: ended ? 'ended' : stored.state });
+    member.changed('feeds');
+    return true;
+  }
+
+  #calendarOf({ versions }: KeptListing): Calendar {
+    const listings = versions.map(({ listing }) => listing);
+    return calendarOf(listings, this.#ports.member.participant.clock.nowMs());
+  }
+
+  async #poll(): Promise<void> {
+    const { member, sources } = this.#ports;
+    const nowMs = member.participant.clock.nowMs();
+    if (await this.open.poll(await sources.journalOf(this.#stored.source), this.#stored, nowMs)) member.changed('feeds');
+    if (this.#begunAtMs === undefined) return;
+    this.#begunAtMs = Math.min(this.#begunAtMs, nowMs);
+    this.open.listenFrom(this.#begunAtMs);
+  }
+
+  async #adopt(): Promise<void> {
+    const { member, selling } = this.#ports;
+    const atMs = member.participant.clock.nowMs();
+    if (this.#adoption !== undefined && (this.#adoption.isComplete || Math.abs(atMs - this.#adoption.atMs) < SLOW_MS)) return;
+    const adopting = { member, feed: this.#stored, closed: this.closed, onRestored: () => this.#keepAll() };
+    this.#adoption = { atMs, isComplete: await adoptPeriods(adopting) };
+    await this.#retain();
+    selling.wake(this.#stored.listingId);
+    member.changed('feeds');
+  }
+
+  async #closePeriod(period: number): Promise<void> {
+    const { member, sources, selling } = this.#ports;
+    const feed = this.#stored;
+    const journal = await sources.journalOf(feed.source);
+    const closing = { member, selling, journal, feed, closed: this.closed, promised: this.promised, cursor: this.open.seen };
+    const made = await closePeriod(closing, period).catch((error: unknown) => {
+      // This attempt may have left a dataset, which the next one removes.
+      this.#adoption = { atMs: 0, isComplete: false };
+      throw error;
+    });
+    if (made !== null) this.recorder?.add(period);
+    this.open.delete(period);
+    selling.wake(feed.listingId);
+    member.changed('feeds');
+    await this.#savePlace();
+    if (this.recorder === undefined && made !== null) await this.#recordForAbsent(period);
+    if (!feed.chartLater || !made?.table || made.reason !== null || !givesChart(made.check)) return;
+    const { chartLater: _, ...charted } = this.#stored;
+    if (await addChart(member, selling, feed, made.table)) await this.#save(charted);
+  }
+
+  async #recordInTime(): Promise<void> {
+    const stored = this.#stored;
+    if (this.recorder === undefined || stored.state === 'ended') return;
+    const kept = await keptListing(this.#ports.member.participant, stored.listingId);
+    const recording = await this.recorder.reconcile(stored, kept?.versions.map(({ listing }) => listing) ?? []);
+    if (!isDeepStrictEqual(recording, stored.recording)) await this.#save({ ...stored, recording });
+  }
+
+  /**
+   * The job of an offer records its period. A subscriber that has not bought its open offers may get no new one for a long time.
+   * A current period is then recorded without an offer, because the record shows how early the data existed.
+   */
+  async #recordForAbsent(period: number): Promise<void> {
+    const { member, selling } = this.#ports;
+    const { listingId, cadence, graceMs, waitMs } = this.#stored;
+    const datasetId = (await this.closed.get(period))?.datasetId;
+    const { reason } = await this.closed.verdict(period, this.promised);
+    if (!datasetId || reason !== null || periodRange(cadence, period + 1).toMs + graceMs + waitMs < member.participant.clock.nowMs())
+      return;
+    const subscribers = (await selling.buyersOf(listingId)).filter(({ isActive, state }) => isActive && state === 'admitted');
+    if (subscribers.length > 0 && subscribers.every(({ openOffers }) => openOffers > 0))
+      await member.agenda.add({ kind: 'dataset', id: datasetId });
+  }
+
+  /** The lost home may have raised the retention after its backup, so the owner gets time to do that again. */
+  async #keepAll(): Promise<void> {
+    const { participant, host } = this.#ports.member;
+    const { name, keepDays, keepAllUntilMs = 0 } = this.#stored;
+    const nowMs = participant.clock.nowMs();
+    if (this.#adoption !== undefined || nowMs < keepAllUntilMs) return;
+    const untilMs = nowMs + KEEP_ALL_MS;
+    await this.#save({ ...this.#stored, keepAllUntilMs: untilMs });
+    host.notify('notice', {
+      about: { kind: 'feed', id: name, side: 'owner' },
+      title: say`Check how long the restored feed "${name}" keeps its periods`,
+      body: say`The backup says ${keepDays} days. Older periods are deleted from ${new Date(untilMs)}, unless you change the feed.`,
+    });
+  }
+
+  async #retain(): Promise<void> {
+    const { member } = this.#ports;
+    const trustedMs = this.#clockWatch.trustedMs();
+    if (trustedMs < (this.#stored.keepAllUntilMs ?? 0)) return;
+    // The watch cannot see every jump, so the chain's time has to agree too.
+    const chainMs = 1000 * (member.participant.index.status().blockSeconds ?? 0);
+    const expired = await this.closed.expired(this.#stored, Math.min(trustedMs, chainMs));
+    const newest = expired.at(-1);
+    if (newest === undefined) return;
+    await this.#save({ ...this.#stored, goneBefore: Math.max(this.#stored.goneBefore, newest + 1) });
+    for (const period of expired) await this.closed.remove(period);
+    member.changed('feeds');
+  }
+
+  /** Stores how far the feed has come in the journal and on the chain, and lets the source drop what lies before. */
+  async #savePlace(): Promise<void> {
+    const { member, sources } = this.#ports;
+    const { clock, index } = member.participant;
+    const { source, listingId, state, columns, cursor: before, checkedBlock: checked } = this.#stored;
+    const cursor = this.open.needed ?? before;
+    const checkedBlock = this.#adoption?.isComplete ? (index.status().block ?? checked) : checked;
+    if (cursor !== before || checkedBlock !== checked) await this.#save({ ...this.#stored, cursor, checkedBlock });
+    if (state !== 'ended') await sources.use(source, listingId, cursor, columns, this.#stored.name);
+    else await sources.release(source, listingId);
+    this.#placeSavedAtMs = clock.nowMs();
+  }
+
+  async #save(stored: StoredFeed): Promise<void> {
+    await this.#ports.member.participant.documents.save(feedDocument(stored.listingId), feedSchema, stored);
+    this.#stored = stored;
+  }
+}

@@ -1,0 +1,278 @@
+/** A member's feeds: series of one source, sold period by period (docs/spec/feeds.md). */
+import { AppError } from '../../../../base/app-error.ts';
+import { type Hex, toHex } from '../../../../base/bytes.ts';
+import { mapFeedSettings } from '../../../../base/feed-settings.ts';
+import { type LocalizedText, say } from '../../../../base/sentence.ts';
+import { createQueue, mapConcurrently } from '../../../../base/task-queue.ts';
+import { type FeedChoice, type FeedView, type feedOperations, feedSettings } from '../../../../operations/feeds.ts';
+import type { RequestOf } from '../../../../operations/table.ts';
+import { listingIdOf } from '../../../../sharing/listings/listing.ts';
+import { requireUpgraded } from '../../../network/upgraded.ts';
+import type { Sources } from '../../data/sources/sources.ts';
+import { keepTerms } from '../../data/terms-of-use.ts';
+import type { Part } from '../../work/feature.ts';
+import type { Handlers, Member } from '../../work/member.ts';
+import type { Selling } from '../listings/listings.ts';
+import { currentListing, keptListing, newestOf } from '../listings/own-listings.ts';
+import { invalidChoice, requireTimeToRecord } from './choice.ts';
+import { Feed, type FeedPorts } from './feed.ts';
+import { demandOf, feedSubject } from './health.ts';
+import { addStretch, tableOfStretch } from './importing.ts';
+import { lostColumn, type Promised, publishFeed, removeExample } from './listing.ts';
+import { type Plan, planFeed, requireRoom } from './plan.ts';
+import { feedDocument, feedSchema, type StoredFeed, settingsOf, storedSettings } from './records.ts';
+import { revisedColumns, revisedConditions, revisedHours } from './revision.ts';
+import { askForLimits, checkRoom, type FeedSize, type Sized, sizeOf } from './storage-limits.ts';
+import { feedViewOf, periodViews } from './views.ts';
+
+type Operation = keyof typeof feedOperations;
+
+export interface OpenFeeds extends Part<Operation> {
+  /** @throws AppError `FEED_UNKNOWN` */
+  find(name: string): [FeedPorts, Feed];
+  /** The feeds that have not ended. */
+  running(): StoredFeed[];
+  plan(choice: FeedChoice): Promise<Plan>;
+  /** Adds a feed that only shares give access to. Returns the id of its listing. */
+  addForPartners(choice: FeedChoice, terms: Hex | null): Promise<Hex>;
+}
+
+/** Each feed reads every arrival of its source. So an arrival wakes a feed this much later for each other feed of that source. */
+const SHARED_SOURCE_MS = 200;
+
+export async function openFeeds(member: Member, sources: Sources, selling: Selling): Promise<OpenFeeds> {
+  const feeds = new Feeds({ member, sources, selling });
+  for (const stored of await member.participant.records(feedDocument('0x'), feedSchema)) await feeds.resume(stored);
+  return feeds;
+}
+
+class Feeds implements OpenFeeds {
+  readonly #ports: FeedPorts;
+  /** Oldest first. */
+  readonly #all: Feed[] = [];
+  /** Feeds share their names and the room at the storage nodes, so they are added and changed one at a time. */
+  readonly #adding = createQueue();
+  #stopListening: (() => void) | undefined;
+
+  constructor(ports: FeedPorts) {
+    this.#ports = ports;
+    ports.member.health.watch(() => this.#all.map((feed) => feedSubject(ports, feed)));
+    ports.member.health.demandsOn = (source) =>
+      this.#all.filter(({ stored }) => stored.source === source && stored.state !== 'ended').map(demandOf);
+  }
+
+  readonly handlers: Handlers<Operation> = {
+    'feed.plan': async ({ isChange, ...choice }) => (await (isChange ? this.#try(choice) : this.plan(choice))).view,
+    'feed.add': async (choice) => feedViewOf(this.#ports, await this.#adding(() => this.#add(choice))),
+    'feed.change': (asked) => this.#adding(() => this.#change(asked.name, (stored) => this.#revised(stored, asked))),
+    'feed.list': () => mapConcurrently(this.#all, 1, (feed) => feedViewOf(this.#ports, feed)),
+    'feed.get': ({ name }) => feedViewOf(this.#ports, this.#named(name)),
+    'feed.periods': ({ name, ...page }) => periodViews(this.#ports, this.#named(name), page),
+    'feed.pause': ({ name }) => this.#change(name, (stored) => ({ ...unended(stored), state: 'paused' })),
+    'feed.resume': ({ name }) => this.#change(name, (stored) => ({ ...unended(stored), state: 'running' })),
+    'feed.end': ({ name }) =>
+      this.#change(name, async (stored) => {
+        await this.#ports.selling.end(stored.listingId);
+        return { ...stored, state: 'ended' };
+      }),
+    'feed.approve': async ({ name, buyer, approved }) => {
+      const feed = this.#named(name);
+      await this.#ports.selling.approve(unended(feed.stored).listingId, buyer as Hex, approved);
+      return feedViewOf(this.#ports, feed);
+    },
+    'source.import': async (asked, { signal }) => {
+      const { member, sources } = this.#ports;
+      return addStretch(member, asked, await tableOfStretch(await sources.journalOf(asked.name), asked), signal);
+    },
+  };
+
+  find(name: string): [FeedPorts, Feed] {
+    return [this.#ports, this.#named(name)];
+  }
+
+  running(): StoredFeed[] {
+    return this.#all.map(({ stored }) => stored).filter(({ state }) => state !== 'ended');
+  }
+
+  async addForPartners(choice: FeedChoice, terms: Hex | null): Promise<Hex> {
+    return (await this.#adding(() => this.#add(choice, { partnersOnly: true, terms }))).stored.listingId;
+  }
+
+  begin(): void {
+    this.#stopListening = this.#ports.sources.onArrival((source) => {
+      const readers = this.#all.filter(({ stored }) => stored.source === source && stored.state !== 'ended');
+      // A feed that is held up tries again by its own timer.
+      for (const { task } of readers) if (task.blockingError === null) task.wake(SHARED_SOURCE_MS * (readers.length - 1));
+    });
+    for (const feed of this.#all) feed.begin();
+  }
+
+  async close(): Promise<void> {
+    this.#stopListening?.();
+    await this.#adding.idle();
+  }
+
+  /** A feed exists once its listing is stored. What a refused or interrupted `feed.add` has left is removed. */
+  async resume(stored: StoredFeed): Promise<void> {
+    const { member, sources } = this.#ports;
+    await removeExample(member.participant, stored);
+    const kept = await keptListing(member.participant, stored.listingId);
+    if (kept === undefined) {
+      await sources.release(stored.source, stored.listingId);
+      return member.participant.documents.remove(feedDocument(stored.listingId));
+    }
+    const feed = await Feed.load(this.#ports, stored, kept);
+    this.#all.push(feed);
+    this.#all.sort((left, right) => left.stored.createdAtMs - right.stored.createdAtMs);
+    if (this.#stopListening !== undefined) feed.begin();
+  }
+
+  /** The name of an ended feed can be used again. The id of its listing still names it. */
+  #named(name: string): Feed {
+    const found = this.#all.filter(({ stored }) => stored.name === name || stored.listingId === name);
+    const feed = found.find(({ stored }) => stored.state !== 'ended') ?? found.at(-1);
+    if (feed !== undefined) return feed;
+    throw new AppError('FEED_UNKNOWN', {
+      what: say`There is no feed "${name}".`,
+      consequence: 'Nothing was changed.',
+      remedy: 'Look up the name in the list of feeds, and try again.',
+    });
+  }
+
+  async #try(choice: FeedChoice): Promise<Plan> {
+    const { member, sources } = this.#ports;
+    return planFeed(await sources.journalOf(choice.source), choice, member.participant.clock.nowMs());
+  }
+
+  async plan(choice: FeedChoice): Promise<Plan> {
+    this.#requireFreeName(choice.name);
+    const plan = await this.#try(choice);
+    const warnings = await this.#checkRoom(
+      { ...plan, pseudonymIndex: choice.pseudonymIndex, ...feedSettings.parse(choice) },
+      plan.typicalRows,
+    );
+    return { ...plan, view: { ...plan.view, warnings: [...plan.view.warnings, ...warnings] } };
+  }
+
+  #requireFreeName(name: string): void {
+    if (this.#all.some(({ stored }) => stored.name === name && stored.state !== 'ended'))
+      throw new AppError('FEED_EXISTS', {
+        what: say`A feed with the name "${name}" exists already.`,
+        consequence: 'Nothing was changed.',
+        remedy: 'Choose another name, or change that feed.',
+      });
+  }
+
+  async #checkRoom(feed: Sized & Pick<StoredFeed, 'pseudonymIndex'>, rows: number, replaced?: Hex): Promise<LocalizedText[]> {
+    const { participant } = this.#ports.member;
+    const others: FeedSize[] = [];
+    for (const { stored, closed } of this.#all) {
+      const kept = await keptListing(participant, stored.listingId);
+      if (kept === undefined || stored.pseudonymIndex !== feed.pseudonymIndex || stored.listingId === replaced) continue;
+      others.push({ ...sizeOf(stored, newestOf(kept).rows), closed: closed.numbers.length, hasEnded: stored.state === 'ended' });
+    }
+    return checkRoom(await askForLimits(participant, feed.pseudonymIndex), sizeOf(feed, rows), others);
+  }
+
+  async #add(choice: FeedChoice, shared?: Pick<Promised, 'partnersOnly' | 'terms'>): Promise<Feed> {
+    const { member, sources, selling } = this.#ports;
+    const { participant } = member;
+    const { name, source, pseudonymIndex, price, admits, needsApproval, description = '', keywords = [], recordWithinSeconds } = choice;
+    requireUpgraded(participant);
+    const owner = participant.pseudonyms.find(({ index }) => index === pseudonymIndex)?.address;
+    if (owner === undefined)
+      throw invalidChoice(
+        say`The pseudonym ${pseudonymIndex} is not enrolled.`,
+        say`Finish joining the network, or choose another pseudonym.`,
+      );
+    const { columns, cadence, promised, firstPeriod, typicalRows: rows, example, chartLater } = await this.plan(choice);
+    const terms = await keepTerms(participant, choice.terms ?? null);
+    const salt = toHex(participant.random.bytes(32));
+    const stored: StoredFeed = {
+      version: 1,
+      listingId: listingIdOf(owner, salt),
+      salt,
+      pseudonymIndex,
+      name,
+      createdAtMs: participant.clock.nowMs(),
+      state: 'running',
+      source,
+      columns,
+      cadence,
+      firstPeriod,
+      conditions: promised.conditions,
+      ...storedSettings(feedSettings.parse(choice)),
+      ...(recordWithinSeconds && { recordWithinSeconds }),
+      ...(chartLater && { chartLater }),
+      ...(choice.template && { template: choice.template }),
+      cursor: 0,
+      goneBefore: 0,
+      checkedBlock: participant.index.status().block ?? 0,
+    };
+    await participant.documents.save(feedDocument(stored.listingId), feedSchema, stored);
+    try {
+      await sources.use(source, stored.listingId, 0, columns, name);
+      const listed = { ...promised, price, admits, needsApproval, description, keywords, terms, rows, hours: choice.hours ?? undefined };
+      await publishFeed(participant, selling, stored, { ...listed, ...shared }, choice.chart === false ? null : example);
+    } finally {
+      await this.resume(stored);
+      member.changed('feeds', 'sources');
+    }
+    return this.#named(stored.listingId);
+  }
+
+  async #change(name: string, edit: Parameters<Feed['change']>[0]): Promise<FeedView> {
+    const feed = this.#named(name);
+    await feed.change(edit);
+    return feedViewOf(this.#ports, feed);
+  }
+
+  /** Publishes the next version. The feed's document follows, so a change that was interrupted can be repeated. */
+  async #revised(stored: StoredFeed, asked: RequestOf<'feed.change'>): Promise<StoredFeed> {
+    const { member, sources, selling } = this.#ports;
+    const before = await currentListing(member.participant, unended(stored).listingId);
+    const { price = before.price, description = before.description, keywords = before.keywords, addColumns = [] } = asked;
+    const { newName: name = before.title } = asked;
+    const settings = mapFeedSettings((_, setting) => asked[setting] ?? settingsOf(stored)[setting]);
+    const { keepDays } = settings;
+    requireTimeToRecord(stored.recordWithinSeconds, settings, say`Choose a shorter grace or wait.`);
+    if (asked.newName !== undefined && name !== stored.name) this.#requireFreeName(name);
+    if (keepDays > stored.keepDays) await this.#checkRoom({ ...stored, keepDays }, before.rows, stored.listingId);
+    const journal = await sources.journalOf(stored.source);
+    const revised = {
+      ...stored,
+      ...storedSettings(settings),
+      name,
+      columns: requireRoom(await revisedColumns(journal, stored, before, addColumns)),
+    };
+    const lost = lostColumn(revised, before);
+    if (lost !== null) throw lost;
+    const promised = await revisedConditions(journal, revised, before, asked);
+    const terms = asked.terms === undefined ? before.terms : await keepTerms(member.participant, asked.terms);
+    // Offline, the version would get this computer's time, and a clock that is behind would excuse past periods.
+    if (asked.hours !== undefined) await member.participant.trade.timeSeconds();
+    const { admits, everyReading, rows } = before;
+    await publishFeed(member.participant, selling, revised, {
+      ...promised,
+      price,
+      description,
+      keywords,
+      terms,
+      admits,
+      everyReading,
+      rows,
+      hours: revisedHours(before, asked.hours),
+    });
+    return revised;
+  }
+}
+
+/** @throws AppError `FEED_ENDED` */
+export function unended(stored: StoredFeed): StoredFeed {
+  if (stored.state !== 'ended') return stored;
+  throw new AppError('FEED_ENDED', {
+    what: say`The feed "${stored.name}" has ended.`,
+    consequence: 'Nothing was changed.',
+    remedy: 'To sell these series again, add a new feed.',
+  });
+}

@@ -1,0 +1,89 @@
+/** Gathers the facts from which a feed's health follows. It reads only the latest periods. */
+
+import type { LocalizedText } from '../../../../base/sentence.ts';
+import type { ErrorView } from '../../../../operations/shapes.ts';
+import { isExpected } from '../../../../sharing/listings/calendar.ts';
+import { promiseOf } from '../../../../sharing/listings/coverage.ts';
+import { periodAt, periodRange } from '../../../../sharing/listings/periods.ts';
+import { saleDocument, saleWorkSchema } from '../../../../sharing/trade/offer-workflow.ts';
+import { viewOfError } from '../../../hosting/link.ts';
+import { forkErrorOf } from '../../../network/verification-view.ts';
+import { isTransient } from '../../../scheduler/retry-policy.ts';
+import { neededParts } from '../../work/health/connection.ts';
+import type { Subject } from '../../work/health/monitor.ts';
+import { type Demand, type FeedFacts, feedHealth, idleFeed, UNSOLD_MAX } from '../../work/health/rules.ts';
+import type { SeriesFlow } from '../../work/health/silence.ts';
+import type { Feed, FeedPorts } from './feed.ts';
+import { lostColumn } from './listing.ts';
+
+/** A machine on standby can fill the periods of a whole weekend. */
+const PERIODS_SEARCHED = 300;
+
+export function feedSubject(ports: FeedPorts, feed: Feed): Subject {
+  const { listingId, name, state } = feed.stored;
+  return {
+    key: listingId,
+    about: { kind: 'feed', id: name, side: 'owner' },
+    name,
+    examine: async (nowMs) => (state === 'running' ? feedHealth(await factsOf(ports, feed, nowMs), nowMs) : idleFeed[state]),
+  };
+}
+
+export function demandOf({ stored, calendar }: Feed): Demand {
+  return { series: stored.columns.map(({ series }) => series), createdMs: stored.createdAtMs, calendar };
+}
+
+async function factsOf(ports: FeedPorts, feed: Feed, nowMs: number): Promise<FeedFacts> {
+  const source = await ports.sources.reportOf(feed.stored.source, nowMs);
+  const demand = demandOf(feed);
+  const flows = demand.series.flatMap((name) => source.facts.series.get(name) ?? []);
+  const [newest] = flows.sort((left, right) => right.newestMs - left.newestMs);
+  return {
+    source,
+    ...demand,
+    connection: await neededParts(ports.member, 'feed'),
+    isRestored: ports.member.participant.memory.loss !== null,
+    error: feed.task.blockingError ?? (await forkErrorOf(ports.member.participant.index.provider)),
+    offerError: await offerErrorOf(ports, feed),
+    hasOldReadings: newest !== undefined && (await cameTooLate(feed, newest)),
+    unsold: await unsoldReasons(feed),
+    isOverdue: feed.stored.recording?.isOverdue ?? false,
+  };
+}
+
+async function offerErrorOf({ member, selling }: FeedPorts, { stored, recorder }: Feed): Promise<ErrorView | null> {
+  if (recorder?.error) return viewOfError(recorder.error);
+  const own = await selling.own(stored.listingId);
+  if (own?.obstacle) return own.obstacle;
+  const lost = own && lostColumn(stored, own.listing);
+  if (lost) return viewOfError(lost);
+  // The listing knows only the offers that have failed, and not those that wait for a service.
+  for (const { entry, error } of member.agenda.views()) {
+    if (entry.kind !== 'offer' || !isTransient(error)) continue;
+    const sale = await member.participant.documents.load(saleDocument(entry.id), saleWorkSchema);
+    if (sale?.listed?.listingId === stored.listingId) return viewOfError(error);
+  }
+  return null;
+}
+
+async function cameTooLate({ stored, closed, open }: Feed, { newestMs, arrivedMs }: SeriesFlow): Promise<boolean> {
+  const { cadence, firstPeriod, waitMs } = stored;
+  const period = periodAt(cadence, newestMs);
+  if (period < firstPeriod) return arrivedMs > periodRange(cadence, firstPeriod).toMs + waitMs;
+  const { late = 0, closedAtMs = Infinity } = (await closed.get(period)) ?? {};
+  return late > 0 && arrivedMs > closedAtMs && !open.has(period);
+}
+
+async function unsoldReasons(feed: Feed): Promise<LocalizedText[]> {
+  const reasons: LocalizedText[] = [];
+  const timetable = { calendar: feed.calendar, cadence: feed.stored.cadence, promise: promiseOf(feed.promised) };
+  for (const period of feed.closed.numbers.slice(-PERIODS_SEARCHED).reverse()) {
+    if (reasons.length === UNSOLD_MAX) break;
+    if (!isExpected(timetable, period)) continue;
+    const { reason } = await feed.closed.verdict(period, feed.promised);
+    // A machine is usually connected in the middle of the period in which its feed is added.
+    if (reason === null || period === periodAt(feed.stored.cadence, feed.stored.createdAtMs)) break;
+    reasons.push(reason);
+  }
+  return reasons;
+}

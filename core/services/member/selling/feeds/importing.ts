@@ -1,0 +1,77 @@
+/**
+ * Makes an ordinary dataset from a stretch of a source's journal.
+ * There are two steps, because in the app the delegate has the journal and the profile's vault gets the dataset.
+ */
+import { AppError } from '../../../../base/app-error.ts';
+import { say } from '../../../../base/sentence.ts';
+import type { JournalReader } from '../../../../dataset/readings/readings.ts';
+import { type MadeTable, readableTable, tableOfReadings } from '../../../../dataset/readings/table-of-readings.ts';
+import { extentOf } from '../../../../dataset/table/extent.ts';
+import type { RequestOf, ResponseOf } from '../../../../operations/table.ts';
+import { datasetGet } from '../../data/datasets/handlers.ts';
+import { lineageOfTable } from '../../data/datasets/lineage.ts';
+import { addDataset, newDataset } from '../../data/datasets/tables.ts';
+import type { Member } from '../../work/member.ts';
+import { columnsOf } from './choice.ts';
+import { rolesByName, withRules } from './column-rules.ts';
+import type { FeedColumn } from './records.ts';
+
+/** A table passes between the app's processes as one message. */
+const MESSAGE_MIB_MAX = 64;
+
+/** @throws AppError `SOURCE_NO_READINGS`, `FEED_INVALID`, `READINGS_*`, `JOURNAL_*` */
+export async function tableOfStretch(
+  journal: JournalReader,
+  { name, fromMs, toMs, columns: chosen, every }: RequestOf<'source.import'>,
+): Promise<MadeTable> {
+  const known = await journal.series();
+  const within = known.filter(({ firstMs, lastMs }) => firstMs < toMs && lastMs >= fromMs);
+  const unruled = columnsOf(chosen ?? within.map((series) => ({ series: series.name })), known);
+  const { columns } = withRules(unruled, every ?? null, rolesByName(unruled));
+  const names = columns.map(({ series }) => series);
+  const readings = fromMs < toMs && within.length > 0 ? await journal.read(names, fromMs, toMs) : [];
+  const table = tableOfReadings(columns, readings, { fromMs, every: every ?? null, zone: null });
+  if (table !== null) return table;
+  throw new AppError('SOURCE_NO_READINGS', {
+    what: say`The source "${name}" has no readings of these series in this time.`,
+    consequence: 'Nothing was imported.',
+    remedy: 'Look up the times of its first and last reading, and try again.',
+  });
+}
+
+/** Returns `table` if another process can take it. A cell counts as 8 bytes, and a character as 2. @throws AppError `READINGS_TOO_MANY` */
+export function fitForMessage(table: MadeTable): MadeTable {
+  let bytes = 8 * table.rows * table.cells.length;
+  for (const cells of table.cells) if (!(cells instanceof BigInt64Array)) for (const text of cells) bytes += 2 * text.length;
+  if (bytes <= MESSAGE_MIB_MAX * 2 ** 20) return table;
+  throw new AppError('READINGS_TOO_MANY', {
+    what: say`These readings need more than ${MESSAGE_MIB_MAX} MiB, which is the limit for a dataset from a source.`,
+    consequence: 'No dataset was made. The source keeps the readings.',
+    remedy: 'Choose a shorter time, fewer series, or one row for each interval.',
+  });
+}
+
+export async function addStretch(
+  member: Member,
+  { name, datasetName, pseudonymIndex, columns: chosen, every }: RequestOf<'source.import'>,
+  table: MadeTable,
+  signal: AbortSignal,
+): Promise<ResponseOf<'source.import'>> {
+  const { participant } = member;
+  const days = new Set((await extentOf(readableTable(table))).period);
+  const work = newDataset(participant, pseudonymIndex, datasetName ?? `${name} (${[...days].join(' – ')})`);
+  const { datasetId } = work;
+  await (await participant.tables).writeTable(datasetId, table, { signal });
+  await addDataset(participant, work, lineageOfTable(datasetId, { columns: [...table.columns], original: null }));
+  member.changed('datasets');
+  const columns = table.columns.slice(1).map(({ title, unit, kind }, place): FeedColumn => {
+    const { series = title, take } = chosen?.[place] ?? {};
+    return { series, title, unit, take, kind: kind === 'number' ? kind : 'text' };
+  });
+  const { warnings } = withRules(columns, every ?? null, rolesByName(columns));
+  return {
+    ...(await datasetGet(member, datasetId)),
+    warnings,
+    rounded: table.columns.flatMap(({ rounded, title }) => (rounded ? title : [])),
+  };
+}

@@ -1,0 +1,42 @@
+/** Gives a feed that started without data its chart, once (docs/spec/feeds.md#the-chart). */
+import { isAppError } from '../../../../base/app-error.ts';
+import { say, sentenceOf } from '../../../../base/sentence.ts';
+import type { MadeTable } from '../../../../dataset/readings/table-of-readings.ts';
+import { RUN_VALUES_MIN } from '../../../../dataset/table/preview.ts';
+import type { PeriodCheck } from '../../../../sharing/listings/period-check.ts';
+import type { Member } from '../../work/member.ts';
+import type { Selling } from '../listings/listings.ts';
+import { currentListing } from '../listings/own-listings.ts';
+import { lostColumn, publishFeed } from './listing.ts';
+import type { StoredFeed } from './records.ts';
+
+/** A feed often starts in the middle of a period, whose few rows would stay in the listing. */
+const COVERAGE_MIN = 50;
+
+export function givesChart({ miss, columns: [rows] }: PeriodCheck): boolean {
+  return miss === null && rows !== undefined && rows.values >= RUN_VALUES_MIN && (rows.coverage ?? 100) >= COVERAGE_MIN;
+}
+
+/** Publishes the chart of `table`, unless the listing has one. Returns false if a later period should try again. */
+export async function addChart({ participant, host }: Member, selling: Selling, feed: StoredFeed, table: MadeTable): Promise<boolean> {
+  const listing = await currentListing(participant, feed.listingId);
+  if (listing.preview !== null || listing.ended) return true;
+  if (lostColumn(feed, listing) !== null) return false;
+  try {
+    await publishFeed(
+      participant,
+      selling,
+      { ...feed, name: listing.title },
+      { ...listing, rows: table.rows, hours: listing.feed?.hours },
+      table,
+    );
+  } catch (error) {
+    if (!isAppError(error, 'LISTING_INVALID')) throw error;
+    host.notify('notice', {
+      about: { kind: 'feed', id: feed.name, side: 'owner' },
+      title: say`The feed "${feed.name}" goes on without a chart`,
+      body: sentenceOf(error.sentences.what),
+    });
+  }
+  return true;
+}

@@ -1,0 +1,96 @@
+/** Publishes the listing of a feed. The listing alone holds the price, the description and the terms. */
+
+import { AppError } from '../../../../base/app-error.ts';
+import { say } from '../../../../base/sentence.ts';
+import { type MadeTable, TIME_TITLE } from '../../../../dataset/readings/table-of-readings.ts';
+import { datasetIdOf } from '../../../../proofs/identifiers.ts';
+import { datasetDocument } from '../../../../sharing/dataset-record.ts';
+import { columnsHash } from '../../../../sharing/listings/delivery.ts';
+import type { ListedFeed, Listing } from '../../../../sharing/listings/listing.ts';
+import type { LocalHome } from '../../home/ports.ts';
+import { previewSentDocument } from '../../market/previews/previews.ts';
+import type { Selling } from '../listings/listings.ts';
+import { addFeedDataset } from './closed-periods.ts';
+import type { StoredFeed } from './records.ts';
+
+export type Promised = Pick<
+  Listing,
+  'price' | 'description' | 'keywords' | 'terms' | 'admits' | 'everyReading' | 'rows' | 'conditions' | 'sampling' | 'partnersOnly'
+> & { readonly hours: ListedFeed['hours']; readonly needsApproval?: boolean | undefined };
+
+export function listedColumns({ columns }: Pick<StoredFeed, 'columns'>): Listing['columns'] {
+  return [{ kind: 'time', title: TIME_TITLE, unit: 's' }, ...columns.map(({ title, unit, kind }) => ({ title, unit, kind }))];
+}
+
+export function listedTakes({ columns, cadence: { every } }: Pick<StoredFeed, 'columns' | 'cadence'>): Pick<ListedFeed, 'takes'> {
+  if (every === null) return {};
+  const takes = columns.map(({ take = every.take }) => take);
+  return takes.every((take) => take === every.take) ? {} : { takes };
+}
+
+/** The listing shows a chart of `example`. Without one, it keeps the chart that it has. @throws AppError `LISTING_INVALID` */
+export async function publishFeed(
+  participant: LocalHome,
+  selling: Selling,
+  feed: StoredFeed,
+  promised: Promised,
+  example: MadeTable | null = null,
+): Promise<void> {
+  const { salt, pseudonymIndex, name: title, cadence, firstPeriod, recordWithinSeconds } = feed;
+  const { price, description, keywords, terms, admits, everyReading, rows, conditions, sampling, hours } = promised;
+  const columns = listedColumns(feed);
+  try {
+    const datasetId = example && (await addFeedDataset(participant, feed, title, salt, example));
+    await selling.publish({
+      salt,
+      pseudonymIndex,
+      title,
+      columns,
+      conditions,
+      ...(sampling && { sampling }),
+      price,
+      description,
+      keywords,
+      terms,
+      admits,
+      needsApproval: promised.needsApproval,
+      ...(promised.partnersOnly && { partnersOnly: true }),
+      everyReading,
+      rows,
+      period: null,
+      datasetId: null,
+      feed: {
+        cadence,
+        firstPeriod,
+        columns: columnsHash(columns),
+        ...(recordWithinSeconds && { recordWithinSeconds }),
+        ...listedTakes(feed),
+        ...(hours !== undefined && { hours }),
+      },
+      preview: datasetId === null ? undefined : { datasetId, level: 'chart' },
+    });
+  } finally {
+    await removeExample(participant, feed);
+  }
+}
+
+/** Returns an error if the listing has a column that the feed lacks. A backup from before that column was added causes this. */
+export function lostColumn({ columns }: StoredFeed, listing: Listing): AppError | null {
+  const lost = listing.columns.slice(1).find(({ title, unit }, place) => columns[place]?.title !== title || columns[place].unit !== unit);
+  if (lost === undefined) return null;
+  return new AppError('FEED_COLUMN_LOST', {
+    what: say`The listing has the column "${lost.title}", but this home does not know its series.`,
+    consequence: 'Subscribers who were promised this column get no deliveries.',
+    remedy: 'Add the column to the feed again, with the same title and unit.',
+  });
+}
+
+/** The example is a dataset only while its chart is made. It is never recorded. */
+export async function removeExample(participant: LocalHome, { salt, pseudonymIndex }: StoredFeed): Promise<void> {
+  const { documents, keysOf } = participant;
+  const datasetId = datasetIdOf(keysOf(pseudonymIndex).account.address, salt);
+  if ((await documents.list(datasetDocument(datasetId))).length === 0) return;
+  await (await participant.tables).remove(datasetId);
+  await documents.remove(previewSentDocument(datasetId));
+  await documents.remove(datasetDocument(datasetId));
+}

@@ -1,0 +1,138 @@
+/** Follows the arrivals in a journal for one feed: which periods have readings and are open, and which readings are late. */
+import { PROOF_GAP_MS_MAX } from '../../../../dataset/readings/holding.ts';
+import type { Cursor, JournalReader, MinuteArrivals } from '../../../../dataset/readings/readings.ts';
+import { closingTime, periodAt, periodRange } from '../../../../sharing/listings/periods.ts';
+import type { ClosedPeriods } from './closed-periods.ts';
+import type { StoredFeed } from './records.ts';
+
+/** By this time after a period's end, a source has confirmed the values that held until then, or has lost them. */
+const CONFIRMED_MS = PROOF_GAP_MS_MAX + 30_000;
+
+export class OpenPeriods {
+  readonly #closed: ClosedPeriods;
+  readonly #open = new Map<number, { quietSinceMs: number; readonly firstCursor: Cursor; readonly hasHeld: boolean }>();
+  /** The open periods that have closed before, and now take late readings. */
+  readonly #reopened = new Set<number>();
+  /** Repeated times open a period again only once, or a stuck series would keep it off sale. */
+  readonly #corrected = new Set<number>();
+  #newest = -1;
+  #seen: Cursor | undefined;
+
+  constructor(closed: ClosedPeriods) {
+    this.#closed = closed;
+  }
+
+  /** All arrivals before this position are known. */
+  get seen(): Cursor {
+    return this.#seen ?? 0;
+  }
+
+  /** All readings of open periods lie at or after this position. It is undefined before the first poll. */
+  get needed(): Cursor | undefined {
+    if (this.#seen === undefined) return undefined;
+    return [...this.#open.values()].reduce((least, { firstCursor }) => Math.min(least, firstCursor), this.seen);
+  }
+
+  numbers(): Iterable<number> {
+    return this.#open.keys();
+  }
+
+  has(period: number): boolean {
+    return this.#open.has(period);
+  }
+
+  delete(period: number): void {
+    this.#open.delete(period);
+    this.#reopened.delete(period);
+  }
+
+  /** Reads what has arrived since the last call, and stores the counts of late readings. Returns whether a view has changed. */
+  async poll(journal: JournalReader, feed: StoredFeed, nowMs: number): Promise<boolean> {
+    const series = feed.columns.map((column) => column.series);
+    const arrivals = (since: Cursor) => journal.arrivals(series, since, periodRange(feed.cadence, feed.firstPeriod).fromMs);
+    const size = this.#open.size;
+    let since = this.#seen;
+    if (since === undefined) {
+      since = Math.max(this.#closed.cursor, feed.cursor);
+      if (feed.cursor < since) await this.#resume(feed, (await arrivals(feed.cursor)).minutes, nowMs);
+    }
+    let found = await arrivals(since);
+    // A backup does not hold the journal, so a restored home has a new one.
+    if (found.cursor < since) found = await arrivals(0);
+    const late = this.#note(feed, found.minutes, nowMs);
+    for (const [period, minutes] of late) {
+      const closed = await this.#closed.get(period);
+      if (closed === undefined || closed.cursor >= found.cursor) continue;
+      await this.#reopen(feed, period, minutes, nowMs);
+      const count = minutes.reduce((sum, minute) => sum + minute.count, 0);
+      const tableCursor = closed.tableCursor ?? closed.cursor;
+      if (count > 0) await this.#closed.save({ ...closed, late: closed.late + count, cursor: found.cursor, tableCursor });
+    }
+    this.#seen = found.cursor;
+    return late.size > 0 || this.#open.size !== size;
+  }
+
+  /** Returns the oldest period that is due. If none is, returns the one that closes next. */
+  next(feed: StoredFeed, nowMs: number): { readonly period: number; readonly atMs: number } | undefined {
+    const newest = [...this.#open.keys()].reduce((most, period) => Math.max(most, period), this.#closed.numbers.at(-1) ?? -1);
+    let next: { period: number; atMs: number } | undefined;
+    for (const [period, open] of this.#open) {
+      if (period < feed.goneBefore || (this.#closed.has(period) && !this.#reopened.has(period))) {
+        this.delete(period);
+        continue;
+      }
+      // A source that is back after an outage fills the gap from history, so the grace begins again with the first later reading.
+      if (open.hasHeld && period >= this.#newest && period < newest) open.quietSinceMs = nowMs;
+      // The clock may have been set back.
+      open.quietSinceMs = Math.min(open.quietSinceMs, nowMs);
+      const { toMs } = periodRange(feed.cadence, period);
+      const earliestMs = open.hasHeld ? Math.max(nowMs, toMs + CONFIRMED_MS) : nowMs;
+      const hasLater = period < newest || this.#reopened.has(period);
+      const atMs = Math.max(earliestMs, closingTime({ toMs, quietSinceMs: open.quietSinceMs, hasLater }, feed));
+      if (next === undefined || atMs < next.atMs || (atMs === next.atMs && period < next.period)) next = { period, atMs };
+    }
+    this.#newest = newest;
+    return next;
+  }
+
+  /** A machine sends its backlog when the program is back, so the grace begins again at that time. */
+  listenFrom(ms: number): void {
+    for (const open of this.#open.values()) open.quietSinceMs = Math.max(open.quietSinceMs, ms);
+  }
+
+  /** Finds the periods that were open when the program stopped. The late readings among these arrivals are counted already. */
+  async #resume(feed: StoredFeed, arrivals: readonly MinuteArrivals[], nowMs: number): Promise<void> {
+    for (const [period, minutes] of this.#note(feed, arrivals, nowMs)) {
+      const { late = 0, closedAtMs = Infinity, replacedAtMs = closedAtMs } = (await this.#closed.get(period)) ?? {};
+      if (late > 0 || minutes.some(({ lastArrivalMs }) => lastArrivalMs > replacedAtMs)) await this.#reopen(feed, period, minutes, nowMs);
+    }
+  }
+
+  async #reopen(feed: StoredFeed, period: number, minutes: readonly MinuteArrivals[], nowMs: number): Promise<void> {
+    const isRepeated = minutes.every(({ lastArrivalMs }) => lastArrivalMs === 0);
+    if (period < feed.goneBefore || (isRepeated && this.#corrected.has(period))) return;
+    if (!(await this.#closed.takesLateReadings(feed, period))) return;
+    if (isRepeated) this.#corrected.add(period);
+    this.#reopened.add(period);
+    for (const minute of minutes) this.#add(period, minute, nowMs);
+  }
+
+  /** Returns the arrivals for periods that have closed. */
+  #note({ cadence, goneBefore }: StoredFeed, arrivals: readonly MinuteArrivals[], nowMs: number): Map<number, MinuteArrivals[]> {
+    const late = new Map<number, MinuteArrivals[]>();
+    for (const [period, minutes] of Map.groupBy(arrivals, ({ minuteMs }) => periodAt(cadence, minuteMs)))
+      if (this.#closed.has(period)) late.set(period, minutes);
+      else if (period >= goneBefore) for (const minute of minutes) this.#add(period, minute, nowMs);
+    return late;
+  }
+
+  #add(period: number, { hasHeld = false, lastArrivalMs, firstCursor }: MinuteArrivals, nowMs: number): void {
+    const known = this.#open.get(period);
+    this.#open.set(period, {
+      // Repeated times extend no grace, or one stuck series would hold its period open. They only begin it.
+      quietSinceMs: Math.max(known?.quietSinceMs ?? 0, Math.min(lastArrivalMs, nowMs)) || nowMs,
+      firstCursor: Math.min(known?.firstCursor ?? firstCursor, firstCursor),
+      hasHeld: hasHeld || (known?.hasHeld ?? false),
+    });
+  }
+}

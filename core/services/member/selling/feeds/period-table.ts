@@ -1,0 +1,67 @@
+/** Makes the table of a period, and checks it against the conditions that its feed promises. */
+import { isAppError } from '../../../../base/app-error.ts';
+import { type LocalizedText, listed, say } from '../../../../base/sentence.ts';
+import { type Cursor, type JournalReader, NS_PER_MS, type SeriesReadings, textOfReading } from '../../../../dataset/readings/readings.ts';
+import { type MadeTable, readableTable, tableOfReadings } from '../../../../dataset/readings/table-of-readings.ts';
+import { decimalText } from '../../../../dataset/table/facts.ts';
+import type { PeriodPromise } from '../../../../sharing/listings/coverage.ts';
+import { checkPeriod, type PeriodCheck } from '../../../../sharing/listings/period-check.ts';
+import { periodRange } from '../../../../sharing/listings/periods.ts';
+import type { StoredFeed } from './records.ts';
+
+/** `reason` says why the period is not for sale under any conditions. */
+export type PeriodTable =
+  | { readonly table: MadeTable; readonly check: PeriodCheck; readonly reason: LocalizedText | null }
+  | { readonly table: null; readonly check: null; readonly reason: LocalizedText };
+
+/** These errors would repeat at every attempt, so the period closes without a table. */
+export const unreadable = [
+  'READINGS_TOO_MANY',
+  'READINGS_TOO_LARGE',
+  'READINGS_NOT_NUMBERS',
+  'JOURNAL_STRETCH_TOO_LARGE',
+  'JOURNAL_DAMAGED',
+];
+
+/** Returns null if the period has no readings. */
+export async function periodTable(
+  journal: JournalReader,
+  { columns, cadence }: Pick<StoredFeed, 'columns' | 'cadence'>,
+  promised: PeriodPromise,
+  period: number,
+  untilCursor?: Cursor,
+): Promise<PeriodTable | null> {
+  const { fromMs, toMs } = periodRange(cadence, period);
+  const names = columns.map(({ series }) => series);
+  try {
+    const readings = await journal.read(names, fromMs, toMs, untilCursor);
+    const table = tableOfReadings(columns, readings, { ...cadence, fromMs });
+    if (table === null) return null;
+    return { table, check: await checkPeriod(readableTable(table), promised, period), reason: grossRounding(table, readings) };
+  } catch (error) {
+    if (isAppError(error) && unreadable.includes(error.code)) return { table: null, check: null, reason: error.sentences.what };
+    throw error;
+  }
+}
+
+/** A rounded column must keep this many digits after the first one of a typical value. */
+const DIGITS_KEPT = 3;
+
+/** One extreme value, such as a device's error code, can force steps that ruin all other values of its column. */
+function grossRounding({ columns }: MadeTable, readings: readonly SeriesReadings[]): LocalizedText | null {
+  for (const [place, { title, decimals, rounded }] of columns.slice(1).entries()) {
+    if (!rounded) continue;
+    const { values: read = [], timesNs = [], held = [] } = readings[place] ?? {};
+    const values = [...read, ...held.map(({ value }) => value)].map((value) =>
+      Math.abs(typeof value === 'number' ? value : Number(textOfReading(value))),
+    );
+    // Each size counts once, because a broken sensor repeats its error code.
+    const sizes = Float64Array.from(new Set(values.filter((size) => size > 0))).sort();
+    if ((sizes[(sizes.length - 1) >> 1] ?? Infinity) >= Number(`1e${DIGITS_KEPT - decimals}`)) continue;
+    const extreme = values.indexOf(sizes.at(-1) as number);
+    const at = new Date(Number((timesNs[extreme] ?? held[extreme - read.length]?.fromNs ?? 0n) / NS_PER_MS));
+    const what = say`The values of "${title}" lie so far apart that they would be rounded to the nearest ${{ decimal: decimalText(1n, decimals) }}.`;
+    return listed([what, say`The most extreme one is at ${at}.`], ' ');
+  }
+  return null;
+}

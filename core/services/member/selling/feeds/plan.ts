@@ -1,0 +1,155 @@
+/** Tells an owner what a feed would do, from the past periods in its source's journal. It changes nothing. */
+import { type LocalizedText, say } from '../../../../base/sentence.ts';
+import type { JournalReader } from '../../../../dataset/readings/readings.ts';
+import type { MadeTable } from '../../../../dataset/readings/table-of-readings.ts';
+import { SEGMENT_CELLS } from '../../../../dataset/table/constants.ts';
+import { decimalText, placeOfFact } from '../../../../dataset/table/facts.ts';
+import { greater, lesser, powerOfTen } from '../../../../dataset/table/integers.ts';
+import { RUN_VALUES_MIN } from '../../../../dataset/table/preview.ts';
+import { type FeedChoice, type FeedPeriodView, type FeedPlanView, readersOfHours } from '../../../../operations/feeds.ts';
+import { provingSeconds } from '../../../../proofs/conditions/proving-time.ts';
+import type { KnownColumn } from '../../../../proofs/conditions/trial.ts';
+import { fixedCalendar, isOff } from '../../../../sharing/listings/calendar.ts';
+import { type PeriodPromise, summaryOf } from '../../../../sharing/listings/coverage.ts';
+import { fitsInOffers } from '../../../../sharing/listings/delivery.ts';
+import { periodAt, periodRange } from '../../../../sharing/listings/periods.ts';
+import { roundRange } from '../../../../sharing/listings/suggestion.ts';
+import { planWarnings, suggestedEvery, suggestedPromise } from './advice.ts';
+import { cadenceOf, checkDeadline, columnsOf, firstPeriodOf, invalidChoice } from './choice.ts';
+import { observeRoles, withRules } from './column-rules.ts';
+import { conditionsOf } from './conditions.ts';
+import { givesChart } from './later-chart.ts';
+import { listedColumns } from './listing.ts';
+import { periodTable } from './period-table.ts';
+import { measureRates } from './rates.ts';
+import type { FeedColumn, StoredFeed } from './records.ts';
+import { shiftAdvice } from './shift-advice.ts';
+import { requireFit, templatedColumns, templatedLayout, templatedView } from './template-plan.ts';
+
+export const PERIODS_SHOWN = 48;
+/** The plan reads no further period after this many cells, so that it answers within seconds. */
+const CELLS_READ = 500_000;
+const RISING_PERIODS = 6;
+
+const deadlineWarnings = [
+  say`A period that misses its deadline is never sold. A pause, an outage, or an app that stops while it is locked can cause that.`,
+  say`For a warranty, promise no ranges, because periods outside them are never sold. Also keep the periods for enough days.`,
+];
+
+type Shape = Pick<StoredFeed, 'columns' | 'cadence' | 'firstPeriod'>;
+
+export interface Plan extends Shape {
+  readonly promised: PeriodPromise;
+  readonly view: FeedPlanView;
+  readonly typicalRows: number;
+  /** The newest past period that meets the conditions. */
+  readonly example: MadeTable | null;
+  /** Whether the chart waits for a period that closes later. */
+  readonly chartLater: boolean;
+}
+
+/** @throws AppError `FEED_INVALID` */
+export async function planFeed(journal: JournalReader, choice: FeedChoice, nowMs: number): Promise<Plan> {
+  const known = await journal.series();
+  const { template } = choice;
+  const unruled = requireRoom(template ? templatedColumns(template, choice.columns, known) : columnsOf(choice.columns, known));
+  const roles = await observeRoles(journal, unruled);
+  const { columns, ...rules } = withRules(unruled, choice.every ?? null, roles);
+  const names = new Set(columns.map(({ series }) => series));
+  const chosen = known.filter(({ name }) => names.has(name));
+  const cadence = cadenceOf(choice);
+  const hasDeadline = choice.recordWithinSeconds !== undefined;
+  const fromMs = choice.fromMs ?? (hasDeadline ? nowMs : undefined);
+  const shape = { columns, cadence, firstPeriod: firstPeriodOf(cadence, fromMs, chosen, nowMs) };
+  checkDeadline(choice, cadence, shape.firstPeriod, nowMs);
+  const measured = { ...shape, rates: await measureRates(journal, columns, known) };
+  const layout = template ? templatedLayout(template, measured) : measured;
+  const { between, minRows = 1, coverage = null, maxGapSeconds = null } = choice;
+  const promise = { between, minRows, coverage, maxGapSeconds };
+  const promised = { ...conditionsOf(promise, layout), columns: listedColumns(shape), cadence, everyReading: !choice.checkOnDelivery };
+  if (template) requireFit(template, layout, promised, choice.recordWithinSeconds);
+  const { conditions } = promised;
+  const newest = Math.min(periodAt(cadence, nowMs) - 1, periodAt(cadence, Math.max(0, ...chosen.map(({ lastMs }) => lastMs))));
+  const { periods, facts, example } = await pastPeriods(journal, shape, promised, newest, choice);
+  const chartLater = choice.chartLater === true && choice.chart !== false && example === null;
+  const counts = periods.flatMap(({ rows }) => (rows === 0 ? [] : rows)).sort((left, right) => left - right);
+  const typicalRows = counts[counts.length >> 1] ?? (cadence.every ? (1000 * cadence.periodSeconds) / cadence.every.ms : 1);
+  const proved = choice.checkOnDelivery ? 0 : conditions.slots.length;
+  const shifts = shiftAdvice(choice.hours, cadence, promise, nowMs);
+  const view = {
+    conditions,
+    periods,
+    // A counter leaves every range, and a new code or state is what buyers want to see.
+    suggested: columns.flatMap(({ title }, place) => (roles[place] === 'measurement' ? suggestedRange(title, facts, place + 1) : [])),
+    suggestedPromise: suggestedPromise(promise, layout, facts),
+    suggestedEvery: suggestedEvery(measured),
+    suggestedTakes: rules.suggestedTakes,
+    suggestedPeriodSeconds: shifts.periodSeconds,
+    warnings: [
+      ...rules.warnings,
+      ...shifts.warnings,
+      ...planWarnings(promise, layout, choice.price),
+      ...(hasDeadline ? deadlineWarnings : []),
+    ],
+    proofs: Math.ceil(typicalRows / SEGMENT_CELLS) * proved,
+    proofSeconds: provingSeconds(typicalRows, proved, 1),
+    becomesPublic: becomesPublic(choice, example !== null && choice.chart !== false, chartLater),
+  };
+  return { ...shape, promised, view: template ? templatedView(view, layout) : view, typicalRows, example, chartLater };
+}
+
+/** @throws AppError `FEED_INVALID` */
+export function requireRoom(columns: FeedColumn[]): FeedColumn[] {
+  if (fitsInOffers(columns)) return columns;
+  throw invalidChoice('An offer has no room for the units of so many columns.', say`Choose fewer series.`);
+}
+
+async function pastPeriods(journal: JournalReader, shape: Shape, promised: PeriodPromise, newest: number, choice: FeedChoice) {
+  const calendar = fixedCalendar(choice.hours);
+  const periods: FeedPeriodView[] = [];
+  const facts: (readonly KnownColumn[])[] = [];
+  let example: MadeTable | null = null;
+  for (let period = newest, cells = 0; period >= shape.firstPeriod && periods.length < PERIODS_SHOWN && cells < CELLS_READ; period--) {
+    const made = await periodTable(journal, shape, promised, period);
+    const { fromMs: startMs, toMs: endMs } = periodRange(shape.cadence, period);
+    const rows = made?.table?.rows ?? 0;
+    const reason = made?.reason ?? made?.check?.miss ?? null;
+    const emptyState = isOff(calendar, { fromMs: startMs, toMs: endMs }) ? 'off-hours' : 'no-data';
+    const state = made === null ? emptyState : reason === null ? 'waiting' : 'outside';
+    periods.unshift({ startMs, endMs, state, rows, sales: 0, late: 0, reason, ...summaryOf(made?.check?.columns ?? []) });
+    cells += made?.table === null ? CELLS_READ / 4 : rows * shape.columns.length;
+    if (made?.table) facts.push(made.check.known);
+    if (state === 'waiting' && made?.table && (!choice.chartLater || givesChart(made.check))) example ??= made.table;
+  }
+  return { periods, facts, example };
+}
+
+/** Returns round bounds around all values of a column. Returns nothing for a constant, or for values that only rise. */
+function suggestedRange(title: string, periods: readonly (readonly KnownColumn[])[], position: number): FeedPlanView['suggested'] {
+  const columns = periods.flatMap((known) => (known[position]?.kind === 'number' ? known[position] : []));
+  if (columns.length === 0) return [];
+  const decimals = Math.max(0, ...columns.map((column) => column.decimals));
+  const all = (fact: string) =>
+    columns.map((column) => (column.facts[placeOfFact('number', fact) as number] as bigint) * powerOfTen(decimals - column.decimals));
+  const least = all('least').reduce((a, b) => lesser(a, b));
+  const greatest = all('greatest').reduce((a, b) => greater(a, b));
+  // The periods are sorted, newest first. This also finds a meter that is named like a measurement.
+  const earlierHighs = all('greatest').slice(1);
+  const onlyRises = columns.length >= RISING_PERIODS && all('least').every((low, place) => low >= (earlierHighs[place] ?? low));
+  if (least === greatest || onlyRises) return [];
+  return [{ title, ...roundRange(decimalText(least, decimals), decimalText(greatest, decimals)) }];
+}
+
+function becomesPublic({ admits, recordWithinSeconds, hours }: FeedChoice, hasChart: boolean, chartLater: boolean): LocalizedText[] {
+  return [
+    admits === 'link'
+      ? say`Only those who have the link see the listing.`
+      : say`Every member sees the listing, with its name, columns, units, conditions and price.`,
+    ...(hours ? [readersOfHours(admits)] : []),
+    ...(hasChart ? [say`The listing shows a chart of the latest past period that meets the conditions.`] : []),
+    ...(chartLater ? [say`The listing gets a chart once a period meets the conditions and has at least ${RUN_VALUES_MIN} rows.`] : []),
+    say`Every member sees the offers to subscribers, with their columns, conditions and price.`,
+    say`These offers show when the machine ran, how many rows each period has, and which periods missed the conditions.`,
+    ...(recordWithinSeconds ? [say`Even without buyers, the records show when the machine ran and met the conditions.`] : []),
+  ];
+}

@@ -1,0 +1,63 @@
+/** Measures how often each series of a feed has a reading, from the newest readings in the journal. */
+import { isAppError } from '../../../../base/app-error.ts';
+import { type JournalReader, NS_PER_MS, type SeriesSummary } from '../../../../dataset/readings/readings.ts';
+import { steadyInterval } from '../../../../dataset/readings/steady-interval.ts';
+import { DAY_MS } from '../../../../dataset/table/intervals.ts';
+import type { Cadence } from '../../../../sharing/listings/periods.ts';
+import { unreadable } from './period-table.ts';
+import type { FeedColumn } from './records.ts';
+
+export interface Rate {
+  /** The newest readings, in milliseconds since a midnight UTC that all series share. */
+  readonly timesMs: Float64Array;
+  /** Null if the readings are too few, or irregular. */
+  readonly intervalMs: number | null;
+  readonly reportsChanges: boolean;
+}
+
+/** A series is read further back until it has this many readings, so a fast one costs as little as a slow one. */
+const READINGS_WANTED = 200;
+const WINDOW_MINUTES = [1, 10, 100, 1000, 10_000];
+const unknown: Rate = { timesMs: new Float64Array(), intervalMs: null, reportsChanges: false };
+
+/** Returns one entry for each column. */
+export async function measureRates(
+  journal: JournalReader,
+  columns: readonly FeedColumn[],
+  known: readonly SeriesSummary[],
+): Promise<Rate[]> {
+  const rates = new Map(columns.map(({ series }) => [series, unknown]));
+  let wanted = known.filter(({ name }) => rates.has(name));
+  const toMs = 1 + Math.max(0, ...wanted.map(({ lastMs }) => lastMs));
+  const originNs = BigInt(toMs - (toMs % DAY_MS)) * NS_PER_MS;
+  for (const minutes of WINDOW_MINUTES) {
+    if (wanted.length === 0) break;
+    const fromMs = toMs - 60_000 * minutes;
+    const names = wanted.map(({ name }) => name);
+    const read = await readIfPossible(journal, names, fromMs, toMs);
+    if (read === null) break;
+    for (const { name, timesNs, held } of read) {
+      const timesMs = Float64Array.from(timesNs, (time) => Number(time - originNs) / 1e6);
+      rates.set(name, { timesMs, intervalMs: steadyInterval(timesMs), reportsChanges: held !== undefined });
+    }
+    wanted = wanted.filter(({ name, firstMs }) => {
+      const { timesMs, reportsChanges } = rates.get(name) as Rate;
+      return firstMs < fromMs && !reportsChanges && timesMs.length < READINGS_WANTED;
+    });
+  }
+  return [...rates.values()];
+}
+
+/** Returns null for a stretch that cannot be read. The plan names its periods. */
+export function readIfPossible(journal: JournalReader, names: readonly string[], fromMs: number, toMs: number) {
+  return journal.read(names, fromMs, toMs).catch((error: unknown) => {
+    if (isAppError(error) && unreadable.includes(error.code)) return null;
+    throw error;
+  });
+}
+
+/** Returns the time between two values of a series' column, or null if no count can be expected. */
+export function cellInterval({ intervalMs, reportsChanges }: Rate, { every }: Cadence): number | null {
+  const steadyMs = reportsChanges ? null : intervalMs;
+  return every === null ? steadyMs : Math.max(every.ms, steadyMs ?? 0);
+}

@@ -1,0 +1,112 @@
+/**
+ * Records the periods of a feed that has a deadline (rule O10), and finds those that have missed it.
+ * The chain alone says which periods are in time, so neither a restored backup nor a wrong clock changes that.
+ */
+import type { Hex } from '../../../../base/bytes.ts';
+import { listed, say } from '../../../../base/sentence.ts';
+import type { Listing } from '../../../../sharing/listings/listing.ts';
+import { periodAt, periodRange } from '../../../../sharing/listings/periods.ts';
+import { deletionOf } from '../../data/datasets/deletion-records.ts';
+import { deadlineRemedy } from '../../work/health/rules.ts';
+import type { Member } from '../../work/member.ts';
+import type { Selling } from '../listings/listings.ts';
+import type { ClosedPeriods } from './closed-periods.ts';
+import type { StoredFeed } from './records.ts';
+
+/** A failed record gets several attempts, even under the shortest deadline. */
+const RETRY_MS = 2 * 60_000;
+
+const jobOf = (id: Hex) => ({ kind: 'dataset', id }) as const;
+
+export class Recorder {
+  readonly #member: Member;
+  readonly #selling: Selling;
+  readonly #closed: ClosedPeriods;
+  /** The periods to check, each with the dataset that is being recorded. */
+  readonly #pending = new Map<number, Hex | null>();
+  /** Newest first. */
+  #versions: readonly Listing[] = [];
+
+  constructor(member: Member, selling: Selling, closed: ClosedPeriods) {
+    this.#member = member;
+    this.#selling = selling;
+    this.#closed = closed;
+  }
+
+  /** Why a period cannot be recorded at present. */
+  get error(): unknown {
+    return this.#jobs.find(({ error }) => error !== null)?.error;
+  }
+
+  get isBusy(): boolean {
+    return this.#jobs.some(({ state }) => state === 'running');
+  }
+
+  get #jobs() {
+    return [...this.#pending.values()].flatMap((datasetId) => (datasetId && this.#member.agenda.view(jobOf(datasetId))) ?? []);
+  }
+
+  add(period: number): void {
+    this.#pending.set(period, null);
+  }
+
+  /** Returns the progress for the feed to store. Call it only after the adoption (O8). */
+  async reconcile(feed: StoredFeed, versions: readonly Listing[]): Promise<StoredFeed['recording']> {
+    const { participant, agenda, changed } = this.#member;
+    const { cadence, recordWithinSeconds = 0, recording } = feed;
+    const dueFrom = recording?.dueFrom ?? 0;
+    // After a start, and under new conditions, each period that may still have time is checked.
+    if (versions.length !== this.#versions.length) for (const period of this.#closed.numbers) if (period >= dueFrom) this.add(period);
+    this.#versions = versions.toReversed();
+    const blockSeconds = participant.index.status().blockSeconds ?? 0;
+    const periods = [...this.#pending.keys()].sort((left, right) => left - right);
+    const timings = await this.#closed.timings(feed, periods);
+    let isOverdue = recording?.isOverdue ?? false;
+    for (const period of periods) {
+      const datasetId = await this.#datasetForSale(feed, period);
+      const timing = timings.get(period);
+      if (datasetId !== null && timing === 'pending') {
+        await this.#record(period, datasetId);
+        continue;
+      }
+      this.#pending.delete(period);
+      if (datasetId === null) continue;
+      if (timing === 'overdue') {
+        await agenda.remove(jobOf(datasetId));
+        if (!isOverdue) this.#notify(feed, period);
+      }
+      isOverdue = timing === 'overdue';
+      this.#selling.wake(feed.listingId);
+      changed('feeds');
+    }
+    return { dueFrom: Math.max(dueFrom, periodAt(cadence, 1000 * (blockSeconds - recordWithinSeconds) - 1)), isOverdue };
+  }
+
+  /** A subscriber may keep any version, so the conditions of one are enough. */
+  async #datasetForSale({ cadence }: StoredFeed, period: number): Promise<Hex | null> {
+    const { datasetId, series = 0 } = (await this.#closed.get(period)) ?? {};
+    if (!datasetId || (await deletionOf(this.#member.participant.documents, datasetId)) !== undefined) return null;
+    for (const listing of this.#versions.filter(({ columns }) => columns.length - 1 <= series))
+      if ((await this.#closed.verdict(period, { ...listing, cadence })).reason === null) return datasetId;
+    return null;
+  }
+
+  /** The job is never stored. In a restored backup, it would run before the adoption. */
+  async #record(period: number, datasetId: Hex): Promise<void> {
+    const { agenda, participant } = this.#member;
+    const job = agenda.view(jobOf(datasetId));
+    const hasStopped = job?.state === 'failed' || job?.state === 'paused';
+    if (hasStopped && Math.abs(participant.clock.nowMs() - job.restingSinceMs) >= RETRY_MS) await agenda.remove(jobOf(datasetId));
+    agenda.resume([jobOf(datasetId)]);
+    this.#pending.set(period, datasetId);
+  }
+
+  #notify({ name, cadence }: StoredFeed, period: number): void {
+    const start = new Date(periodRange(cadence, period).fromMs);
+    this.#member.host.notify('notice', {
+      about: { kind: 'feed', id: name, side: 'owner' },
+      title: say`The feed "${name}" has missed a deadline`,
+      body: listed([say`Periods that were not recorded in time are not for sale. The first one began at ${start}.`, deadlineRemedy], ' '),
+    });
+  }
+}

@@ -1,0 +1,103 @@
+/** The documents of a feed: one for the feed, and one for each closed period within its retention. */
+import { z } from 'zod';
+import type { Hex } from '../../../../base/bytes.ts';
+import { takes } from '../../../../dataset/table/cut-choice.ts';
+import { type FeedSettings, feedSettings } from '../../../../operations/feeds.ts';
+import { localizedText } from '../../../../operations/shapes.ts';
+import { requirementWords } from '../../../../proofs/conditions/words.ts';
+import { hexOfLength } from '../../../../sharing/enrolment.ts';
+import { cadenceSchema, DAY_SECONDS } from '../../../../sharing/listings/periods.ts';
+import { templateSchema } from '../../../../sharing/listings/template.ts';
+
+export const feedSchema = z.strictObject({
+  version: z.literal(1),
+  listingId: hexOfLength(32),
+  /** The listing's id follows from it. */
+  salt: hexOfLength(32),
+  pseudonymIndex: z.int().min(0),
+  name: z.string(),
+  createdAtMs: z.int(),
+  state: z.enum(['running', 'paused', 'ended']),
+  source: z.string(),
+  columns: z.array(
+    z.strictObject({
+      series: z.string(),
+      title: z.string(),
+      unit: z.string(),
+      kind: z.enum(['number', 'text']),
+      /** The default is that of `cadence.every`. */
+      take: z.enum(takes).optional(),
+    }),
+  ),
+  cadence: cadenceSchema,
+  firstPeriod: z.int(),
+  conditions: requirementWords((lengthMax) => z.string().max(lengthMax)),
+  template: templateSchema.optional(),
+  graceMs: z.int(),
+  waitMs: z.int(),
+  recordWithinSeconds: z.int().optional(),
+  /** The deadlines of the periods before `dueFrom` have passed. `isOverdue` lasts from a missed deadline to the next record in time. */
+  recording: z.strictObject({ dueFrom: z.int(), isOverdue: z.boolean() }).optional(),
+  ...feedSettings.omit({ graceSeconds: true, waitSeconds: true }).shape,
+  /** All readings of open periods lie at or after this position of the journal. */
+  cursor: z.int(),
+  /** No period before this one closes any more. The retention has removed the documents that would prevent a second closing. */
+  goneBefore: z.int(),
+  /** The retention deletes nothing before this time. */
+  keepAllUntilMs: z.int().optional(),
+  /** The owner has agreed to a chart of a period that had not closed at the start. */
+  chartLater: z.literal(true).optional(),
+  /** The home knows every record of this feed up to this block. */
+  checkedBlock: z.int(),
+});
+export type StoredFeed = z.infer<typeof feedSchema>;
+export type FeedColumn = StoredFeed['columns'][number];
+
+/** The released format stores two settings in milliseconds. */
+export function storedSettings({ graceSeconds, waitSeconds, ...others }: FeedSettings) {
+  return { ...others, graceMs: 1000 * graceSeconds, waitMs: 1000 * waitSeconds };
+}
+
+export function settingsOf(feed: ReturnType<typeof storedSettings>): FeedSettings {
+  return feedSettings.parse({ ...feed, graceSeconds: feed.graceMs / 1000, waitSeconds: feed.waitMs / 1000 });
+}
+
+/** How a period fares under one version's conditions. `reason` says why it is not for sale. */
+const verdictSchema = z.strictObject({
+  reason: localizedText.nullable(),
+  coverage: z.number().nullable(),
+  longestGapMs: z.int().nullable(),
+});
+export type Verdict = z.infer<typeof verdictSchema>;
+
+export const periodSchema = z.strictObject({
+  version: z.literal(1),
+  period: z.int(),
+  closedAtMs: z.int(),
+  /** Null if the readings made no table. */
+  datasetId: hexOfLength(32).nullable(),
+  rows: z.int(),
+  /** The number of series that the feed had when the period closed. */
+  series: z.int(),
+  /** Why the period is not for sale under any version. */
+  reason: localizedText.nullable(),
+  /** By the hash of the conditions. This is a cache, and the table gives a missing entry. */
+  verdicts: z.record(z.string(), verdictSchema).optional(),
+  /** The readings that have arrived for the period, and are not in its table. */
+  late: z.int(),
+  /** The late readings before this position of the journal are counted, for all periods of the feed. */
+  cursor: z.int(),
+  /** The table has the readings before this position of the journal. The default is `cursor`. */
+  tableCursor: z.int().optional(),
+  /** The dataset that the period had before. A start deletes it, if a crash has prevented that. */
+  replaced: hexOfLength(32).optional(),
+  replacedAtMs: z.int().optional(),
+});
+export type ClosedPeriod = z.infer<typeof periodSchema>;
+
+export const feedDocument = (listingId: Hex): string => `feed-${listingId.slice(2)}`;
+
+/** Returns the number of closed periods that a feed keeps at most. */
+export function periodsKept({ keepDays, cadence }: Pick<StoredFeed, 'keepDays' | 'cadence'>): number {
+  return (keepDays * DAY_SECONDS) / cadence.periodSeconds;
+}

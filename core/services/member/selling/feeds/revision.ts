@@ -1,0 +1,72 @@
+/** Applies an owner's correction to the newest version of a feed. What the owner does not name stays as it is. */
+import { say } from '../../../../base/sentence.ts';
+import type { JournalReader } from '../../../../dataset/readings/readings.ts';
+import type { FeedChoice } from '../../../../operations/feeds.ts';
+import type { RequestOf } from '../../../../operations/table.ts';
+import { plain } from '../../../../proofs/conditions/columns-asked.ts';
+import { type FeedPromise, promiseOf } from '../../../../sharing/listings/coverage.ts';
+import type { Listing } from '../../../../sharing/listings/listing.ts';
+import { columnsOf, invalidChoice } from './choice.ts';
+import { observeRoles, withRules } from './column-rules.ts';
+import { conditionsOf, type Layout } from './conditions.ts';
+import { measureRates } from './rates.ts';
+import type { FeedColumn, StoredFeed } from './records.ts';
+
+type Conditions = Pick<Listing, 'conditions' | 'sampling'>;
+type Correction = Pick<RequestOf<'feed.change'>, keyof FeedPromise | 'dropRanges'>;
+
+/** @throws AppError `FEED_INVALID` */
+export async function revisedConditions(
+  journal: JournalReader,
+  feed: Omit<Layout, 'rates'>,
+  before: Conditions,
+  asked: Correction,
+): Promise<Conditions> {
+  const { conditions, sampling } = before;
+  const old = promiseOf(before);
+  const { between = [], dropRanges = [], minRows = old.minRows, coverage = old.coverage, maxGapSeconds = old.maxGapSeconds } = asked;
+  if ([between[0], dropRanges[0], asked.minRows, asked.coverage, asked.maxGapSeconds].every((value) => value === undefined))
+    return { conditions, ...(sampling && { sampling }) };
+  const measured = await measureRates(journal, feed.columns, await journal.series());
+  // A machine that is slow today must not weaken the promise unasked. A restored home has no readings to measure.
+  const rates = measured.map((rate, place) => {
+    const intervalMs = sampling?.intervalsMs[place] ?? null;
+    const keepsRate = intervalMs !== null && (asked.coverage === undefined || rate.intervalMs === null);
+    return keepsRate ? { ...rate, intervalMs, reportsChanges: false } : rate;
+  });
+  return conditionsOf({ between: revisedRanges(old.between, between, dropRanges), minRows, coverage, maxGapSeconds }, { ...feed, rates });
+}
+
+/** A range keeps its place, so naming the present one again makes no new version. */
+function revisedRanges(old: FeedPromise['between'], given: FeedPromise['between'], dropped: readonly string[]): FeedPromise['between'] {
+  const named = (ranges: FeedPromise['between'], title: string) => ranges.filter((range) => plain(range.title) === plain(title));
+  const unknown = dropped.find((title) => named(old, title).length === 0);
+  if (unknown !== undefined) throw invalidChoice(say`The feed promises no range for "${unknown}".`);
+  const kept = old.filter(({ title }) => !dropped.map(plain).includes(plain(title)));
+  const replaced = kept.flatMap((range) => (named(given, range.title).length > 0 ? named(given, range.title) : range));
+  return [...replaced, ...given.filter((range) => !replaced.includes(range))];
+}
+
+/** The owner sees no plan for added columns, so the suggested rules apply. A column that a backup has lost gets its listed rule again. */
+export async function revisedColumns(
+  journal: JournalReader,
+  feed: StoredFeed,
+  before: Listing,
+  chosen: FeedChoice['columns'],
+): Promise<FeedColumn[]> {
+  const { every } = feed.cadence;
+  const added = columnsOf(chosen, await journal.series(), feed.columns).slice(feed.columns.length);
+  const roles = await observeRoles(journal, added);
+  const ruled = withRules(added, every, roles).columns.map((column, place): FeedColumn => {
+    const position = feed.columns.length + place;
+    if (every !== null && position < before.columns.length - 1) return { ...column, take: before.feed?.takes?.[position] ?? every.take };
+    const isSuggested = column.take === 'mean' && chosen[place]?.take === undefined && roles[place] !== 'measurement';
+    return isSuggested ? { ...column, take: 'last' } : column;
+  });
+  return [...feed.columns, ...ruled];
+}
+
+/** A listing that never had hours gets no field for them, so buyers need not read its earlier versions. */
+export function revisedHours({ feed }: Listing, asked: FeedChoice['hours']): FeedChoice['hours'] {
+  return asked === undefined || (asked === null && feed?.hours === undefined) ? feed?.hours : asked;
+}

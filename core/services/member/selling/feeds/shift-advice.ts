@@ -1,0 +1,43 @@
+/** Tells an owner whether a feed's periods fit its shifts. The proved conditions are the same for all periods, also for a half one. */
+import { type LocalizedText, listed, say } from '../../../../base/sentence.ts';
+import { DAY_MS } from '../../../../dataset/table/intervals.ts';
+import type { WorkingHours } from '../../../../dataset/working-hours.ts';
+import { canComplete, fixedCalendar, type Timetable, workingTimes } from '../../../../sharing/listings/calendar.ts';
+import { type Cadence, isPeriodLength, isRowLength, periodAt } from '../../../../sharing/listings/periods.ts';
+
+const PERIODS_SECONDS = Array.from({ length: 1440 }, (_, place) => 60 * (place + 1)).filter(isPeriodLength);
+/** A week in each season, because periods follow UTC while shifts follow summer time. */
+const WEEKS_TRIED = [0, 13, 26, 39];
+const WEEK_MS = 7 * DAY_MS;
+
+interface ShiftAdvice {
+  readonly warnings: LocalizedText[];
+  readonly periodSeconds: number | null;
+}
+
+export function shiftAdvice(
+  hours: WorkingHours | null | undefined,
+  cadence: Cadence,
+  promise: Timetable['promise'],
+  nowMs: number,
+): ShiftAdvice {
+  const calendar = fixedCalendar(hours && { ...hours, daysOff: [] });
+  const weeks = WEEKS_TRIED.map((week) => ({ fromMs: nowMs + week * WEEK_MS, toMs: nowMs + (week + 1) * WEEK_MS }));
+  const edgesMs = weeks.flatMap((week) => [...workingTimes(calendar, week)]).flatMap(({ fromMs, toMs }) => [fromMs, toMs - 1]);
+  const fits = (tried: Timetable['cadence']) =>
+    edgesMs.every((ms) => canComplete({ calendar, cadence: tried, promise }, periodAt(tried, ms)));
+  if (fits(cadence)) return { warnings: [], periodSeconds: null };
+  const fitting = PERIODS_SECONDS.filter(
+    (seconds) =>
+      seconds > (promise.maxGapSeconds ?? 0) &&
+      isRowLength(cadence.every?.ms ?? 1, seconds, null) &&
+      fits({ periodSeconds: seconds, zone: null }),
+  );
+  const periodSeconds = fitting.findLast((seconds) => seconds <= cadence.periodSeconds) ?? fitting[0] ?? null;
+  const problem = say`A shift's first or last period lies partly outside the working hours. It misses the promised completeness, and is not sold.`;
+  const remedy =
+    periodSeconds === null
+      ? say`No length of period fits these hours. To sell such periods, promise less completeness.`
+      : say`A feed with periods of ${periodSeconds / 60} minutes fits these hours.`;
+  return { warnings: [listed([problem, remedy], ' ')], periodSeconds };
+}

@@ -1,0 +1,94 @@
+/** Compares what the feeds of one pseudonym will keep with the limits of the storage nodes (docs/spec/feeds.md, "Retention"). */
+import { askAll } from '../../../../adapters/http/connection/several-hosts.ts';
+import { responseTimeout } from '../../../../adapters/system/timeout.ts';
+import { AppError } from '../../../../base/app-error.ts';
+import { type LocalizedText, say } from '../../../../base/sentence.ts';
+import type { NodeLimits } from '../../../../sharing/trade/messages.ts';
+import type { Participant } from '../../home/participant.ts';
+import { periodsKept, type StoredFeed } from './records.ts';
+
+/** A node that announces no limits holds 10,000 datasets for a pseudonym. The rest is for other datasets, and for deletions under way. */
+const OUTDATED_PERIODS_MAX = 9000;
+/** An estimate for compressed, noisy readings. */
+const CELL_BYTES = 4;
+const PATIENCE_MS = 5000;
+
+export interface FeedSize extends Pick<StoredFeed, 'cadence' | 'keepDays'> {
+  /** The cells of a typical period. */
+  readonly cells: number;
+  /** The number of periods that the feed keeps now. */
+  readonly closed: number;
+  readonly hasEnded: boolean;
+}
+
+export type Sized = Pick<StoredFeed, 'cadence' | 'keepDays' | 'columns'>;
+
+/** Returns the size of a feed that has no periods yet. */
+export function sizeOf({ cadence, keepDays, columns }: Sized, rows: number): FeedSize {
+  return { cadence, keepDays, cells: rows * (columns.length + 1), closed: 0, hasEnded: false };
+}
+
+export interface Nodes {
+  readonly limits: readonly (NodeLimits | 'outdated' | 'unknown')[];
+  /** How many nodes an offer can do without. */
+  readonly spare: number;
+}
+
+/** A feed can be added offline, so a node that fails counts as unknown. It checks each upload anyway. */
+export async function askForLimits({ world, network, keysOf }: Participant, pseudonymIndex: number): Promise<Nodes> {
+  const clients = world.storageNodes(network, network.proxies, keysOf(pseudonymIndex));
+  const timeout = responseTimeout(PATIENCE_MS);
+  const results = await askAll(clients, (node, late) => node.limits(AbortSignal.any([late, timeout])));
+  return {
+    limits: results.map((result) => (result.status === 'fulfilled' ? (result.value ?? 'outdated') : 'unknown')),
+    spare: Math.max(0, clients.length - (2 * network.threshold - 1)),
+  };
+}
+
+const periodsOf = (feed: FeedSize) => (feed.hasEnded ? feed.closed : periodsKept(feed));
+const megabytes = (bytes: number) => Math.round(bytes / 1e6);
+
+/** Returns warnings, because the bytes are only an estimate. @throws AppError `FEED_TOO_MANY_PERIODS` */
+export function checkRoom(nodes: Nodes, feed: FeedSize, others: readonly FeedSize[]): LocalizedText[] {
+  requireRoomAtOutdated(nodes, feed, others);
+  return [...listingWarnings(nodes), ...byteWarnings(nodes, feed, others)];
+}
+
+function listingWarnings({ limits, spare }: Nodes): LocalizedText[] {
+  const full = limits.flatMap((each, place) => (typeof each !== 'string' && each.freeListings === 0 ? place + 1 : []));
+  if (full.length <= spare) return [];
+  return [
+    say`These storage nodes have no room for another listing of this pseudonym: ${full.join(', ')}. Buyers may not find the feed. Use another pseudonym, or tell the operator of the network.`,
+  ];
+}
+
+function byteWarnings(nodes: Nodes, feed: FeedSize, others: readonly FeedSize[]): LocalizedText[] {
+  const shortages = nodes.limits.flatMap((limits) => {
+    if (typeof limits === 'string') return [];
+    const growthOf = (each: FeedSize) =>
+      Math.max(0, periodsOf(each) - each.closed) * (CELL_BYTES * each.cells + limits.datasetOverheadBytes);
+    const needed = others.reduce((sum, other) => sum + growthOf(other), growthOf(feed));
+    return needed > limits.freeBytes ? { needed, free: limits.freeBytes } : [];
+  });
+  const decisive = shortages.sort((left, right) => left.free - right.free)[nodes.spare];
+  if (decisive === undefined) return [];
+  return [
+    say`Your feeds may need about ${megabytes(decisive.needed)} MB more at each storage node, and ${megabytes(decisive.free)} MB are free. Deliveries stop when the nodes are full. Keep the periods for fewer days, or ask the operator for more room.`,
+  ];
+}
+
+function requireRoomAtOutdated({ limits, spare }: Nodes, feed: FeedSize, others: readonly FeedSize[]): void {
+  const outdated = limits.flatMap((each, place) => (each === 'outdated' ? place + 1 : []));
+  const taken = others.reduce((sum, other) => sum + periodsOf(other), 0);
+  const total = taken + periodsOf(feed);
+  if (outdated.length <= spare || total <= OUTDATED_PERIODS_MAX) return;
+  const days = Math.floor((OUTDATED_PERIODS_MAX - taken) / periodsKept({ ...feed, keepDays: 1 }));
+  throw new AppError('FEED_TOO_MANY_PERIODS', {
+    what: say`Your feeds would keep ${total} periods together. These storage nodes run an older version, which has room for ${OUTDATED_PERIODS_MAX}: ${outdated.join(', ')}.`,
+    consequence: 'Nothing was changed.',
+    remedy:
+      days > 0
+        ? say`Ask the operator to update them. Until then, choose longer periods, or set the days to keep them to at most ${days}.`
+        : say`Ask the operator to update them. Until then, keep the periods of your other feeds for fewer days.`,
+  });
+}

@@ -1,0 +1,91 @@
+/** Shows a feed: its closed periods as they are sold, and the others from the journal. */
+import { type JournalReading, journalChunks } from '../../../../adapters/viewer/journals.ts';
+import { type Chunk, overlaps, type Range, type Series } from '../../../../adapters/viewer/subject.ts';
+import { periodBlocks } from '../../../../adapters/viewer/tables.ts';
+import { Viewer } from '../../../../adapters/viewer/viewer.ts';
+import { say } from '../../../../base/sentence.ts';
+import { intervalUnits } from '../../../../dataset/table/intervals.ts';
+import type { ResponseOf } from '../../../../operations/table.ts';
+import type { ViewerPeriod } from '../../../../operations/viewer.ts';
+import { periodAt } from '../../../../sharing/listings/periods.ts';
+import { joinPeriods, listedSeries, timeOfPeriod } from '../../data/viewer/periods.ts';
+import { verdictKey } from './closed-periods.ts';
+import type { Feed, FeedPorts } from './feed.ts';
+import { keptPeriods, periodState, periodViews } from './views.ts';
+
+export async function feedViewer({ member, sources }: FeedPorts, feed: Feed): Promise<Viewer> {
+  await feed.refresh();
+  const { folders } = member.participant;
+  const { cadence, columns, source, state, listingId } = feed.stored;
+  // The source of an ended feed may be gone.
+  const journal = state === 'ended' ? null : await sources.journalOf(source);
+  const nameOf = ({ id }: Series) => columns[Number(id) - 1]?.series ?? '';
+  const takeOf = ({ id }: Series) => columns[Number(id) - 1]?.take;
+  const reading = journal && { ...cadence, journal, layout: await journal.layout(), nameOf, takeOf };
+  const chunks: Chunk[] = [];
+  for (const number of [...new Set([...feed.closed.numbers, ...feed.open.numbers()])].sort((left, right) => left - right)) {
+    const time = timeOfPeriod(cadence, number);
+    const datasetId = (await feed.closed.get(number))?.datasetId;
+    if (datasetId)
+      chunks.push({ number, ...time, stamp: datasetId, blocks: (...asked) => periodBlocks(folders.ownFiles(datasetId), ...asked) });
+    else if (reading !== null) chunks.push(...openChunks(reading, number, time));
+  }
+  const summaries = folders.periodSummaries('own', listingId);
+  return new Viewer({ axis: 'time', zone: cadence.zone, series: listedSeries(feed.promised), chunks, summaries });
+}
+
+/** A long period has a chunk for each hour, so a new reading changes only the last one. */
+function openChunks(reading: JournalReading, period: number, { from, to }: Range): Chunk[] {
+  const rowMs = reading.every?.ms ?? 1;
+  const lengthMs = Math.ceil(intervalUnits.h / rowMs) * rowMs;
+  const chunks: Chunk[] = [];
+  for (let start = from; start < to; start += lengthMs)
+    chunks.push(...journalChunks(reading, period + (start - from) / (to - from), { from: start, to: Math.min(start + lengthMs, to) }));
+  return chunks.map((chunk) => ({ ...chunk, isTransient: true }));
+}
+
+/** After a change of the conditions, each unsold period's table is read once. Those for which the time runs out are left out. */
+export async function feedPeriods(ports: FeedPorts, feed: Feed, range: Range, patienceMs: number): Promise<ResponseOf<'viewer.periods'>> {
+  await feed.refresh();
+  const { stored, closed, promised } = feed;
+  const nowMs = ports.member.participant.clock.nowMs();
+  const sold = await ports.selling.salesOf(stored.listingId);
+  const key = verdictKey(promised);
+  const within = keptPeriods(feed, nowMs).filter((period) => overlaps(timeOfPeriod(stored.cadence, period), range));
+  const unsold = within.filter((period) => sold(period) === 0);
+  const timings = await closed.timings(stored, unsold);
+  const periods = [];
+  let deadlineMs: number | undefined;
+  for (const period of within) {
+    const known = await closed.get(period);
+    const sales = sold(period);
+    let reason = known?.reason ?? known?.verdicts?.[key]?.reason;
+    if (known !== undefined && reason === undefined && sales === 0) {
+      deadlineMs ??= performance.now() + patienceMs;
+      if (performance.now() > deadlineMs) continue;
+      reason = (await closed.verdict(period, promised)).reason;
+    }
+    const facts = { sales, isClosed: known !== undefined, isOutside: Boolean(reason), timing: timings.get(period) };
+    periods.push({ period, state: periodState(feed, period, nowMs, facts) });
+  }
+  return { items: joinPeriods(stored.cadence, periods.reverse()), isComplete: periods.length === within.length };
+}
+
+export async function feedPeriod(ports: FeedPorts, feed: Feed, atMs: number): Promise<ViewerPeriod | null> {
+  const [view] = (await periodViews(ports, feed, { atMs })).items;
+  if (view === undefined) return null;
+  const { startMs, endMs, state } = view;
+  const reasons = {
+    open: feed.stored.state === 'paused' ? say`The feed is paused, so this period stays open.` : say`This period has not closed yet.`,
+    'no-data': say`The source has sent no readings for this period.`,
+    'off-hours': say`This period lies outside the feed's working hours.`,
+    waiting: say`This period meets the conditions, but no subscriber has paid for it.`,
+    outside: view.reason,
+    overdue: view.reason,
+    sold: null,
+  };
+  const found = state === 'outside' ? (await feed.closed.check(periodAt(feed.stored.cadence, atMs), feed.promised)).cause : undefined;
+  if (found === undefined) return { startMs, endMs, state, reason: reasons[state], cause: null };
+  const { position, ...cause } = found;
+  return { startMs, endMs, state, reason: view.reason, cause: { ...cause, series: position === 0 ? null : String(position) } };
+}

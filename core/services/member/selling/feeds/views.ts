@@ -1,0 +1,146 @@
+/** Describes a feed and its periods for windows and commands. */
+
+import { say } from '../../../../base/sentence.ts';
+import { mapConcurrently } from '../../../../base/task-queue.ts';
+import type { FeedPeriodView, FeedView } from '../../../../operations/feeds.ts';
+import type { Page } from '../../../../operations/page.ts';
+import type { RequestOf } from '../../../../operations/table.ts';
+import { isOff } from '../../../../sharing/listings/calendar.ts';
+import { promiseOf } from '../../../../sharing/listings/coverage.ts';
+import { deadlineMs } from '../../../../sharing/listings/deadline.ts';
+import { needsApproval } from '../../../../sharing/listings/listing.ts';
+import { periodAt, periodRange } from '../../../../sharing/listings/periods.ts';
+import { licenceOf } from '../../../../sharing/trade/terms-of-use.ts';
+import { viewOfError } from '../../../hosting/link.ts';
+import { rulesAndHours, unknownListing } from '../../market/catalogue/read-listings.ts';
+import type { Timing } from './closed-periods.ts';
+import { meanWarnings } from './column-rules.ts';
+import type { Feed, FeedPorts } from './feed.ts';
+import { feedSubject } from './health.ts';
+import { lostColumn } from './listing.ts';
+import { PERIODS_SHOWN } from './plan.ts';
+import { periodsKept, settingsOf } from './records.ts';
+import { shiftAdvice } from './shift-advice.ts';
+import { misfitWarnings } from './template-plan.ts';
+
+export async function feedViewOf(ports: FeedPorts, feed: Feed): Promise<FeedView> {
+  const recent = (await periodViews(ports, feed, { limit: PERIODS_SHOWN })).items.toReversed();
+  const { name, source, state, listingId, cadence, firstPeriod, columns, template } = feed.stored;
+  const own = await ports.selling.own(listingId);
+  if (own === undefined) throw unknownListing();
+  const { version, price, admits, everyReading, description, terms, conditions } = own.listing;
+  const subscribers = await ports.selling.buyersOf(listingId);
+  const lost = state === 'ended' ? null : lostColumn(feed.stored, own.listing);
+  const promise = promiseOf(own.listing);
+  const shifts = shiftAdvice(own.listing.feed?.hours, cadence, promise, ports.member.participant.clock.nowMs());
+  return {
+    name,
+    source,
+    state,
+    listingId,
+    link: own.link,
+    version,
+    price,
+    admits,
+    needsApproval: needsApproval(own.listing),
+    partnersOnly: own.listing.partnersOnly === true,
+    template: template?.name ?? null,
+    everyReading,
+    description,
+    conditions,
+    promise,
+    columns,
+    ...settingsOf(feed.stored),
+    terms: terms && { hash: terms, licence: licenceOf(terms) },
+    cadence: { ...cadence, ...rulesAndHours(own.listing), firstMs: periodRange(cadence, firstPeriod).fromMs },
+    recordWithinSeconds: feed.stored.recordWithinSeconds ?? null,
+    subscribers,
+    earned: String(subscribers.reduce((sum, { earned }) => sum + BigInt(earned), 0n)),
+    late: feed.closed.late,
+    recent,
+    isKeptGoing: feed.task.isActive,
+    health: await ports.member.health.of(feedSubject(ports, feed)),
+    warnings:
+      state === 'ended' ? [] : [...misfitWarnings(template, own.listing), ...meanWarnings(columns, cadence.every), ...shifts.warnings],
+    obstacle: feed.task.blockingError ?? own.obstacle ?? (lost && viewOfError(lost)),
+  };
+}
+
+export async function periodViews(
+  { member, selling }: FeedPorts,
+  feed: Feed,
+  page: Omit<RequestOf<'feed.periods'>, 'name'>,
+): Promise<Page<FeedPeriodView>> {
+  await feed.refresh();
+  const { stored, closed, promised } = feed;
+  const { cadence } = stored;
+  const nowMs = member.participant.clock.nowMs();
+  const kept = keptPeriods(feed, nowMs);
+  const only = page.atMs === undefined ? undefined : periodAt(cadence, page.atMs);
+  const all = only === undefined ? kept : kept.filter((period) => period === only);
+  const { offset = 0, limit = all.length } = page;
+  const sold = await selling.salesOf(stored.listingId);
+  const shown = all.slice(offset, offset + limit);
+  const timings = await closed.timings(stored, shown);
+  const items = await mapConcurrently(shown, 1, async (period): Promise<FeedPeriodView> => {
+    const { fromMs: startMs, toMs: endMs } = periodRange(cadence, period);
+    const known = await closed.get(period);
+    const sales = sold(period);
+    const { rows, late } = known ?? { rows: 0, late: 0 };
+    const { reason: miss, coverage, longestGapMs } = await closed.verdict(period, promised);
+    const columns = page.withColumns ? (await closed.check(period, promised)).columns : [];
+    const state = periodState(feed, period, nowMs, {
+      sales,
+      isClosed: known !== undefined,
+      isOutside: miss !== null,
+      timing: timings.get(period),
+    });
+    const reason =
+      state === 'overdue' ? say`This period was not recorded by ${new Date(deadlineMs(stored, period))}, so it is not for sale.` : miss;
+    return {
+      startMs,
+      endMs,
+      state,
+      rows,
+      sales,
+      late,
+      reason: state === 'open' ? null : reason,
+      coverage,
+      longestGapMs,
+      ...(columns.length > 0 && { columns }),
+    };
+  });
+  return { items, total: all.length };
+}
+
+/** Lists the periods within the retention, newest first. Before the retention's span, only those with readings are listed. */
+export function keptPeriods({ stored, closed, open }: Feed, nowMs: number): number[] {
+  const { cadence, firstPeriod, goneBefore, state: feedState } = stored;
+  const current = periodAt(cadence, nowMs);
+  const newest = feedState === 'ended' ? (closed.numbers.at(-1) ?? -1) : current;
+  const oldest = Math.max(firstPeriod, goneBefore, newest - periodsKept(stored));
+  const recent = Array.from({ length: Math.max(0, newest - oldest + 1) }, (_, place) => newest - place);
+  const older = [...closed.numbers, ...open.numbers()].filter((period) => period < oldest);
+  return [...recent, ...new Set(older.sort((left, right) => right - left))];
+}
+
+interface PeriodFacts {
+  readonly sales: number;
+  readonly isClosed: boolean;
+  readonly isOutside: boolean;
+  readonly timing: Timing | undefined;
+}
+
+export function periodState(
+  { stored, open, calendar }: Feed,
+  period: number,
+  nowMs: number,
+  { sales, isClosed, isOutside, timing }: PeriodFacts,
+): FeedPeriodView['state'] {
+  if (sales > 0) return 'sold';
+  if (open.has(period) && stored.state !== 'ended') return 'open';
+  if (isOutside) return 'outside';
+  if (isClosed) return timing === 'overdue' ? 'overdue' : 'waiting';
+  if (open.has(period) || period >= periodAt(stored.cadence, nowMs)) return 'open';
+  return isOff(calendar, periodRange(stored.cadence, period)) ? 'off-hours' : 'no-data';
+}

@@ -1,0 +1,78 @@
+/** Applies the owner's rules to the requests in the book: which request of each buyer is answered, and whether the buyer is admitted. */
+
+import { loadPoseidon } from '../../../../adapters/proving/poseidon.ts';
+import type { Hex } from '../../../../base/bytes.ts';
+import { encodeSlots, requirementHash } from '../../../../proofs/conditions/encoding.ts';
+import { isEarlierMarket } from '../../../../sharing/authorities/split.ts';
+import { keepsVersion } from '../../../../sharing/listings/later-chart.ts';
+import { type Listing, needsApproval } from '../../../../sharing/listings/listing.ts';
+import { answeredRequest, brokenRule, firstAskedAt } from '../../../../sharing/listings/owner-rules.ts';
+import { brokenShareRule, type Claimed, hasShareEnded } from '../../../../sharing/listings/share-rules.ts';
+import type { KeptListing } from '../../home/listing-records.ts';
+import type { LocalHome } from '../../home/ports.ts';
+import { type Account, type BookedRequest, historyKey, type Pages } from './book.ts';
+import { knownOf } from './own-listings.ts';
+import { claimedBy, epochOf } from './partners.ts';
+
+export interface Buyer {
+  readonly buyer: Hex;
+  readonly account: Account;
+  readonly state: 'asking' | 'admitted' | 'refused';
+  /** The open request that keeps the rules, and the version of the listing that it names. */
+  readonly asks: { readonly request: BookedRequest; readonly listing: Listing } | undefined;
+  /** Set if that request, or otherwise the last one, has a valid claim to a share. */
+  readonly claimed: Claimed | undefined;
+}
+
+const hashes = new WeakMap<Listing, bigint>();
+
+export async function buyersIn(participant: LocalHome, kept: KeptListing, pages: Pages, now: bigint): Promise<Buyer[]> {
+  const { listing: newest, secret } = knownOf(participant, kept);
+  const accounts = [...(pages.listings.get(newest.listingId)?.accounts ?? [])];
+  if (accounts.length === 0) return [];
+  const epoch = newest.partnersOnly ? await epochOf(participant) : null;
+  const poseidon = await loadPoseidon();
+  const versions = kept.versions.map(({ listing }) => listing);
+  const versionOf = ({ order }: BookedRequest) => versions.find(({ version }) => version === order.version);
+  /** Many requests of one subscription cause only one search of its history. */
+  const firstAsked = new Map<object, number>();
+  const keepsRules = (request: BookedRequest, { history }: Account) => {
+    const listing = versionOf(request);
+    if (listing === undefined || isEarlierMarket(participant.network, request.market)) return false;
+    if (!hashes.has(listing)) hashes.set(listing, requirementHash(encodeSlots(listing.conditions), poseidon));
+    const promised = {
+      price: BigInt(listing.price),
+      everyReading: listing.everyReading,
+      isFeed: listing.feed !== null,
+      secret,
+      requirementHash: hashes.get(listing) as bigint,
+      replacedAtSeconds: versions.find((next) => next.version > listing.version && !keepsVersion(listing, next))?.sinceSeconds ?? null,
+    };
+    const requests = history.get(historyKey(request.order)) ?? request;
+    if (!firstAsked.has(requests))
+      firstAsked.set(requests, firstAskedAt(requests instanceof Map ? requests.values() : [request], promised, listing.sinceSeconds));
+    return brokenRule(request, { ...promised, firstAskedAtSeconds: firstAsked.get(requests) as number }) === null;
+  };
+  return accounts.map(([buyer, account]) => {
+    // Each order of a dataset stands for itself, so one that is cancelled or bought does not hide the one before.
+    const isWaiting = ({ deadline, requestId }: BookedRequest) => now <= deadline && !account.bought.has(requestId);
+    const requests = newest.feed === null ? account.requests.filter(isWaiting) : account.requests;
+    const request = newest.ended ? undefined : answeredRequest(requests, now, (one) => keepsRules(one, account));
+    const latest = request ?? account.requests.at(-1);
+    const claimed = latest && claimedBy(participant, kept, latest);
+    const state = newest.partnersOnly ? partnerState(claimed, newest, epoch) : buyerState(kept.buyers[buyer], newest);
+    return { buyer, account, state, claimed, asks: request && { request, listing: versionOf(request) as Listing } };
+  });
+}
+
+function buyerState(isApproved: boolean | undefined, newest: Listing): Buyer['state'] {
+  if (isApproved === undefined) return needsApproval(newest) ? 'asking' : 'admitted';
+  return isApproved ? 'admitted' : 'refused';
+}
+
+function partnerState(claimed: Claimed | undefined, newest: Listing, epoch: string | null): Buyer['state'] {
+  const broken = brokenShareRule(claimed, newest, epoch);
+  if (broken === null) return 'admitted';
+  if (claimed === undefined || hasShareEnded(newest, claimed.share.shareId)) return 'refused';
+  return claimed.share.confirmed === null || broken === 'S3' ? 'asking' : 'refused';
+}

@@ -1,0 +1,25 @@
+/** Tells an owner of a buyer who asks, and gets no offer. */
+import { say } from '../../../../base/sentence.ts';
+import type { AboutView } from '../../../../operations/shapes.ts';
+import type { Listing } from '../../../../sharing/listings/listing.ts';
+import { hasShareEnded } from '../../../../sharing/listings/share-rules.ts';
+import type { Notice } from '../../work/member.ts';
+import type { Buyer } from './buyers.ts';
+
+export function noticeOfUnadmitted(listing: Listing, { state, claimed }: Buyer, aboutListing: AboutView): Notice | null {
+  const { title } = listing;
+  if (claimed === undefined)
+    return state === 'asking'
+      ? { about: aboutListing, title: say`A buyer waits for your approval`, body: say`A buyer asks for "${title}".` }
+      : null;
+  const { shareId, confirmed, with: name } = claimed.share;
+  const about = { kind: 'share', id: shareId, side: 'owner' } as const;
+  const waits = name === '' ? say`A share waits for your confirmation` : say`The share with "${name}" waits for your confirmation`;
+  if (state === 'asking') return { about, title: waits, body: say`Nobody gets "${title}" until you confirm your partner.` };
+  if (hasShareEnded(listing, shareId) || confirmed?.partner === claimed.claimant) return null;
+  return {
+    about,
+    title: say`Somebody else has used an invitation`,
+    body: say`This member is not your partner, and does not get "${title}".`,
+  };
+}

@@ -1,0 +1,65 @@
+/** Works out the part of a dataset that a request asks for: the columns that answer it, the time column, and the rows of its period. */
+
+import type { Hex } from '../../../../base/bytes.ts';
+import type { CutChoice } from '../../../../dataset/table/cut-choice.ts';
+import type { Column } from '../../../../dataset/table/table.ts';
+import type { PartChoice } from '../../../../operations/parts.ts';
+import { askedPeriod } from '../../../../proofs/conditions/asked-period.ts';
+import { columnsAsked } from '../../../../proofs/conditions/columns-asked.ts';
+import { encodeSlots } from '../../../../proofs/conditions/encoding.ts';
+import { type Match, matchOf } from '../../../../proofs/conditions/matching.ts';
+import { claimTest, type KnownColumn } from '../../../../proofs/conditions/trial.ts';
+import type { Requirement } from '../../../../proofs/conditions/words.ts';
+import type { LocalHome } from '../../home/ports.ts';
+
+/** Returns the cut for an offer. `asked` has the positions of the columns that answer the request. */
+export function askedCut(requirement: Requirement, columns: readonly Column[], asked: readonly number[], part: PartChoice): CutChoice {
+  const { original: _, ...own } = part;
+  // A table without times fails a request for a period, and the dry run says so.
+  const period = columns.some(({ kind }) => kind === 'time') ? askedPeriod(requirement) : {};
+  return {
+    ...own,
+    columns: [...asked, ...(own.columns ?? [])],
+    ...(period.fromMs !== undefined && { fromMs: Math.max(period.fromMs, own.fromMs ?? -Infinity) }),
+    ...(period.latestMs !== undefined && { latestMs: Math.min(period.latestMs, own.latestMs ?? Infinity) }),
+  };
+}
+
+/**
+ * Returns all columns of a dataset. Those at `positions` are described as the part would hold them, and have facts.
+ * @throws AppError `PART_INVALID`, `PART_EMPTY`
+ */
+export async function askedFacts(
+  participant: LocalHome,
+  datasetId: Hex,
+  requirement: Requirement,
+  positions: readonly (number | null)[],
+  part: PartChoice,
+): Promise<KnownColumn[]> {
+  const tables = await participant.tables;
+  const { columns } = await tables.document(datasetId);
+  const asked = positions.filter((position): position is number => position !== null && position < columns.length);
+  const isAsked = ({ column }: { readonly column: number }) => asked.includes(column);
+  // Added columns matter only in a thinned part, where they decide which intervals have a row.
+  const narrowed = part.every ? part : { ...part, columns: [], round: part.round?.filter(isAsked), rename: part.rename?.filter(isAsked) };
+  const cut = asked.length === 0 ? [] : await tables.cutFacts(datasetId, askedCut(requirement, columns, asked, narrowed));
+  return columns.map((column, position) => cut.find(({ source }) => source === position) ?? { ...column, facts: [] });
+}
+
+/** Matches the rows within the requested time range. Reads only the columns that could answer the request. Errors: see {@link askedFacts}. */
+export async function matchOfPart(
+  participant: LocalHome,
+  datasetId: Hex,
+  columns: readonly Column[],
+  requirement: Requirement,
+): Promise<Match> {
+  const tables = await participant.tables;
+  const period = askedPeriod(requirement);
+  const named = columnsAsked(requirement, columns);
+  const unnamed = encodeSlots(requirement).filter((_, slot) => named[slot] === null);
+  const filled = (await tables.cutPlan(datasetId, period)).columns;
+  const others = filled.filter(({ column }) => unnamed.some((slot) => claimTest(slot, column) !== null)).map(({ source }) => source);
+  const part = await tables.cutFacts(datasetId, { ...period, columns: [...named.filter((position) => position !== null), ...others] });
+  const { verdict, columns: chosen } = matchOf(requirement, part);
+  return { verdict, columns: chosen.map((position) => part[position ?? -1]?.source ?? null) };
+}

@@ -1,0 +1,112 @@
+/** Tells an owner what a part would hold, and what the buyer of an offer would get. */
+
+import type { CutContents } from '../../../../adapters/datasets/table-cut.ts';
+import type { Hex } from '../../../../base/bytes.ts';
+import { type LocalizedText, say } from '../../../../base/sentence.ts';
+import { beyondSentences } from '../../../../dataset/import/beyond-table.ts';
+import { type CutPlan, titleList } from '../../../../dataset/table/cut-plan.ts';
+import { zoneOf } from '../../../../dataset/table/exported.ts';
+import { intervalStart } from '../../../../dataset/table/intervals.ts';
+import { roundingNote } from '../../../../dataset/table/rounding.ts';
+import type { Column } from '../../../../dataset/table/table.ts';
+import type { ContentsView, OfferContentsView } from '../../../../operations/parts.ts';
+import type { RequestOf } from '../../../../operations/table.ts';
+import { tradeOfferId } from '../../../../proofs/conditions/identifiers.ts';
+import { clipped, tableColumnView } from '../../../data/column-view.ts';
+import { lineageOf } from '../../data/datasets/lineage.ts';
+import type { PlannedPart } from '../../data/datasets/parts.ts';
+import { tableOfDataset } from '../../data/datasets/tables.ts';
+import { termsOfDataset } from '../../data/terms-of-use.ts';
+import type { Participant } from '../../home/participant.ts';
+import type { LocalHome } from '../../home/ports.ts';
+import { requestNamed } from '../../market/requests/published-requests.ts';
+import { whileOnline } from '../../work/member.ts';
+import { blockerAmong, overlapping } from './exclusive-offers.ts';
+import { offeredData } from './offered-data.ts';
+import { standingSale } from './offers.ts';
+import { provingSecondsFor } from './readings-needed.ts';
+
+export function contentsView({ plan, columns, rows, firstRows, blankRows }: CutContents): ContentsView {
+  const { period, every } = plan;
+  const zone = zoneOf(columns);
+  const timeOfRow = (ms: number) => (every === null ? ms : intervalStart(ms, every.ms, zone));
+  return {
+    columns: columns.map((column, position) => ({
+      ...tableColumnView(column, plan.columns[position]?.source ?? 0),
+      rounded: column.rounded,
+    })),
+    rows,
+    period: period && { firstMs: timeOfRow(period.firstMs), lastMs: timeOfRow(period.lastMs) },
+    firstRows: firstRows.map((cells) => cells.map((cell) => clipped(cell))),
+    notes: lossesOf(plan, columns, blankRows),
+  };
+}
+
+/** Says how a part differs from the chosen readings. `columns` are those of the finished part. */
+export function lossesOf({ losses, every }: CutPlan, columns: readonly Column[], blankRows: number): LocalizedText[] {
+  const texts = every === null || every.take === 'last' ? [] : columns.filter(({ kind }) => kind === 'text').map(({ title }) => title);
+  return [
+    ...losses,
+    ...(blankRows === 0 ? [] : [say`Number of rows without a value in the chosen columns: ${blankRows}. The buyer gets their times.`]),
+    ...(texts.length === 0 ? [] : [say`These columns hold texts, so each interval has its last text: ${titleList(texts)}.`]),
+    ...columns.flatMap((column) => roundingNote(column) ?? []),
+  ];
+}
+
+/** Works offline for a request that this home has seen. */
+export async function offerContents(participant: Participant, asked: RequestOf<'offer.contents'>): Promise<OfferContentsView> {
+  const requestId = asked.requestId as Hex;
+  const source = await tableOfDataset(participant, asked.datasetId as Hex);
+  const data = await offeredData(participant, requestId, source, { columns: asked.columns ?? undefined, part: asked.part });
+  const { planned, existing, positions } = data;
+  const contents = await (await participant.tables).cutContents(source.datasetId, planned.cut);
+  const { request } = await requestNamed(participant, requestId);
+  const isMade = existing && (await standingSale(participant, tradeOfferId(requestId, existing.datasetId).toString()));
+  const { yes, unknown } = await overlapping(participant, planned.footprint, request);
+  const among = { yes: existing === undefined ? yes : [existing.datasetId, ...yes], unknown };
+  const blocker = isMade ? null : await whileOnline(() => blockerAmong(participant, request, among), null);
+  const titles = positions.map((position) => contents.columns[position]?.title ?? '');
+  const hasTerms = (await termsOfDataset(participant, (existing ?? source).datasetId)) !== null;
+  return {
+    ...contentsView(contents),
+    cut: planned.cut,
+    asked: [...data.asked],
+    offeredId: existing?.datasetId ?? null,
+    provingSeconds: await provingSecondsFor(participant, request, { ...contents, datasetId: existing?.datasetId ?? null, positions }),
+    isRecorded: existing?.state === 'ready',
+    original: await originalOf(participant, planned),
+    becomesPublic: [
+      say`Your pseudonym, and that this data meets the conditions of the request.`,
+      say`The names, units and decimal places of these columns: ${titleList(titles)}.`,
+      contents.plan.period === null
+        ? say`The number of rows, and the size of the encrypted file.`
+        : say`The number of rows, the first and last day, and the size of the encrypted file.`,
+      ...(contents.columns.some(({ rounded }) => rounded) ? [say`Which columns are rounded, and to which steps.`] : []),
+      ...(planned.outliers.length > 0 ? [say`How many outliers or error codes count as missing, and in which columns.`] : []),
+      ...(hasTerms ? [say`Your terms of use.`] : []),
+    ],
+    conflict: blocker && (blocker.isSure ? blocker.conflict : 'unknown'),
+  };
+}
+
+/** Describes the source's original file, and what it holds beyond the part. */
+export async function originalOf(participant: LocalHome, { source, plan, footprint }: PlannedPart): Promise<OfferContentsView['original']> {
+  const { original, columns, rows } = await (await participant.tables).document(source.datasetId);
+  if (original === null) return null;
+  const { beyond } = await lineageOf(participant, source.datasetId);
+  const left = columns.filter((_, position) => plan.columns.every((kept) => kept.source !== position)).map(({ title }) => title);
+  const known = beyond ?? { sheets: [], columns: [], lines: 0, isExcerpt: false };
+  const otherRows = rows - (plan.endRow - plan.firstRow);
+  const isCoarser = plan.every !== null || plan.columns.some(({ source: at, column }) => column.decimals !== columns[at]?.decimals);
+  return {
+    name: original.name,
+    bytes: original.size,
+    isIncluded: footprint.hasOriginal,
+    beyond: [
+      ...beyondSentences({ ...known, columns: [...left, ...known.columns] }),
+      ...(otherRows > 0 ? [say`Rows outside the time range: ${otherRows}.`] : []),
+      ...(isCoarser ? [say`The readings before they were rounded or thinned out.`] : []),
+      ...(beyond === null ? [say`Any sheets, columns, rows and digits of the file that this dataset lacks.`] : []),
+    ],
+  };
+}

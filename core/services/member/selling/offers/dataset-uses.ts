@@ -1,0 +1,102 @@
+/**
+ * Finds out what the user's earlier offers mean for a new one. Two offers of one dataset conflict if either offer is exclusive.
+ * Datasets that overlap count as one dataset, and the offer of a part counts as an offer of its source.
+ */
+
+import type { Hex } from '../../../../base/bytes.ts';
+import { type MatchView, matchingVerdicts } from '../../../../operations/requests.ts';
+import { type AskedPeriod, askedPeriod } from '../../../../proofs/conditions/asked-period.ts';
+import type { Lineage } from '../../../../sharing/lineage.ts';
+import { exclusiveConflict } from '../../../../sharing/trade/exclusivity.ts';
+import type { DatasetUse } from '../../../../sharing/trade/market.ts';
+import { jointUse } from '../../../../sharing/trade/markets.ts';
+import type { SaleWork } from '../../../../sharing/trade/offer-workflow.ts';
+import type { Footprint } from '../../../../sharing/trade/overlap.ts';
+import { copiedDatasets } from '../../data/datasets/copy-records.ts';
+import { datasets } from '../../data/datasets/datasets.ts';
+import { lineages } from '../../data/datasets/lineage.ts';
+import { overlapFinder } from '../../data/datasets/overlaps.ts';
+import { remembered, revisionsOf } from '../../home/memo.ts';
+import type { ReadingHome } from '../../home/ports.ts';
+import type { KnownRequest } from '../../market/requests/published-requests.ts';
+import { whileOnline } from '../../work/member.ts';
+import type { DatasetMatch } from './matcher.ts';
+import { sales } from './offers.ts';
+
+export interface Uses {
+  /** Returns whether the user has an offer for the request, of any dataset or of this one. An offer that ended unsold does not count. */
+  hasOffer(requestId: Hex, datasetId?: Hex): boolean;
+  /**
+   * Returns the matcher's verdict, unless an earlier offer stands in the way at the time `now`.
+   * The verdict is `answered` if the dataset is offered or sold for the request, or if it lacks a unit and its copy is.
+   */
+  verdictOf(known: KnownRequest, datasetId: Hex, match: DatasetMatch, now: bigint): Pick<MatchView, 'verdict' | 'onlyAsPart'>;
+}
+
+const uses = remembered<Uses>();
+
+/** Returns the same object until the user's offers or datasets change. Works offline. */
+export async function usesOf(participant: ReadingHome): Promise<Uses> {
+  const all = await sales(participant);
+  const inputs = [all, await datasets(participant), await copiedDatasets(participant), revisionsOf(participant).own];
+  return uses(participant, inputs, () => readUses(participant, all));
+}
+
+async function readUses(participant: ReadingHome, all: readonly SaleWork[]): Promise<Uses> {
+  const made = Map.groupBy(
+    all.filter((sale) => sale.state !== 'ended' || sale.outcome !== 'unsold'),
+    ({ requestId }) => requestId,
+  );
+  const copyIds = (await copiedDatasets(participant)).flatMap((copied) => copied.copyIds);
+  const offeredIds = new Set([...all.map(({ datasetId }) => datasetId), ...copyIds]);
+  const origins = offeredIds.size === 0 ? new Map<Hex, Lineage>() : await lineages(participant);
+  const jointUseOf = await jointUseFinder(participant, offeredIds);
+  const sourcesOf = ({ datasetId }: SaleWork) => [datasetId, origins.get(datasetId)?.part?.sourceId ?? datasetId];
+  const wholeUses = new Map<Hex, DatasetUse>();
+  return {
+    hasOffer: (requestId, datasetId) =>
+      made.get(requestId)?.some((sale) => datasetId === undefined || sourcesOf(sale).includes(datasetId)) ?? false,
+    verdictOf: ({ request, requirement }, datasetId, { columns, ...match }, now) => {
+      const offers = made.get(request.requestId) ?? [];
+      const own = origins.get(datasetId);
+      const file = match.verdict === 'no-unit' ? own?.file?.sha256 : undefined;
+      const isSame = (offered: Hex) => offered === datasetId || (file !== undefined && origins.get(offered)?.file?.sha256 === file);
+      if (offers.some((sale) => (sale.state === 'offered' || sale.state === 'ended') && sourcesOf(sale).some(isSame)))
+        return { verdict: 'answered' };
+      // An offer that is being prepared does not conflict with itself.
+      if (own === undefined || !matchingVerdicts.includes(match.verdict) || offers.some((sale) => sourcesOf(sale).includes(datasetId)))
+        return match;
+      const whole = wholeUses.get(datasetId) ?? jointUseOf(own);
+      wholeUses.set(datasetId, whole);
+      if (exclusiveConflict(whole, request, now) === null) return match;
+      const conflict = exclusiveConflict(jointUseOf(askedFootprint(own, columns, askedPeriod(requirement))), request, now);
+      return conflict === null ? { ...match, onlyAsPart: true } : { verdict: conflict };
+    },
+  };
+}
+
+/** Narrows the readings of a dataset to those that a request asks for, without reading the table. */
+function askedFootprint(
+  whole: Footprint,
+  positions: DatasetMatch['columns'],
+  { fromMs = -Infinity, latestMs = Infinity }: AskedPeriod,
+): Footprint {
+  const { firstMs = -Infinity, lastMs = Infinity } = whole.period ?? {};
+  return {
+    ...whole,
+    hasOriginal: false,
+    columns: whole.columns.filter((_, position) => positions.includes(position)),
+    period: { firstMs: Math.max(firstMs, fromMs), lastMs: Math.min(lastMs, latestMs) },
+  };
+}
+
+/** Returns a function that sums up the offers of all datasets that are known to overlap some readings. */
+async function jointUseFinder(participant: ReadingHome, offered: ReadonlySet<Hex>): Promise<(footprint: Footprint) => DatasetUse> {
+  const single = new Map<Hex, DatasetUse>();
+  await whileOnline(async () => {
+    for (const datasetId of offered) single.set(datasetId, await participant.trade.usageOf(datasetId));
+  }, undefined);
+  if (single.size === 0) return () => jointUse([]);
+  const overlapping = await overlapFinder(participant, single.keys());
+  return (footprint) => jointUse(overlapping(footprint).yes.flatMap((datasetId) => single.get(datasetId) ?? []));
+}

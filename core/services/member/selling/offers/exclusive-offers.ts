@@ -1,0 +1,221 @@
+/**
+ * Applies the rule for exclusive sales to all of the owner's datasets that overlap (core/sharing/trade/overlap.ts).
+ * The check before a draft saves needless work. The check before sending is the one that counts, because drafts are not on the chain.
+ */
+
+import { AppError } from '../../../../base/app-error.ts';
+import type { Hex } from '../../../../base/bytes.ts';
+import { listed, type Sentence, say } from '../../../../base/sentence.ts';
+import { createKeyedQueue } from '../../../../base/task-queue.ts';
+import { datasetDocument, datasetWorkSchema } from '../../../../sharing/dataset-record.ts';
+import { type ExclusiveConflict, exclusiveConflict } from '../../../../sharing/trade/exclusivity.ts';
+import type { RequestTerms } from '../../../../sharing/trade/market.ts';
+import { type SaleWork, saleDocument, saleWorkSchema } from '../../../../sharing/trade/offer-workflow.ts';
+import type { Footprint } from '../../../../sharing/trade/overlap.ts';
+import { endOf, type TradeTools } from '../../../../sharing/trade/tools.ts';
+import { whileOnline } from '../../../../sharing/while-online.ts';
+import { requireNoBacklog } from '../../data/datasets/backlog.ts';
+import { copiedDatasets, copiedOf, saveCopied, sourceOfCopy } from '../../data/datasets/copy-records.ts';
+import { lineageOf, lineages } from '../../data/datasets/lineage.ts';
+import { type Overlapping, overlapFinder } from '../../data/datasets/overlaps.ts';
+import type { LocalHome, ReadingHome, TradingHome } from '../../home/ports.ts';
+import { tradeTools } from '../../home/trade-tools.ts';
+import { delegatesIn } from '../../membership/delegates/records.ts';
+
+type Terms = Pick<RequestTerms, 'exclusiveUntil'>;
+
+/** The trade that stands in the way of an offer. `isSure` is false if it is unknown whether its dataset overlaps the offered one. */
+export interface Blocker {
+  /** `listed`: the delegate has a copy on sale. */
+  readonly conflict: ExclusiveConflict | 'listed';
+  readonly datasetId: Hex;
+  readonly exclusiveUntil: bigint;
+  readonly isSure: boolean;
+}
+
+/**
+ * Finds all datasets that overlap the readings, including the dataset that holds them.
+ * Only exclusive trades can block an ordinary `request`, so the search then skips the chain's other offers.
+ */
+export async function overlapping(participant: ReadingHome, footprint: Footprint, request?: Terms): Promise<Overlapping> {
+  const owners = participant.pseudonyms.map(({ address }) => address);
+  const among = request?.exclusiveUntil === 0n ? ({ isExclusive: true, states: ['open', 'sold', 'paid'] } as const) : {};
+  // The chain also knows the offers that this home does not: those from another computer, and those since a restored backup.
+  const recorded = await whileOnline(async () => (await participant.index.offers({ owners, ...among })).items, []);
+  const delegated = request?.exclusiveUntil ? await whileOnline(() => offersOfDelegates(participant), []) : [];
+  const stored = await participant.records(saleDocument(''), saleWorkSchema);
+  const offered = [...stored, ...recorded, ...delegated].map(({ datasetId }) => datasetId);
+  return (await overlapFinder(participant, [...(await lineages(participant)).keys(), ...offered]))(footprint);
+}
+
+/** A restored home may not know which copies its delegates have sold. The periods of feeds are no copies. */
+async function offersOfDelegates({ documents, index }: ReadingHome) {
+  const owners = (await delegatesIn(documents)).map(({ address }) => address);
+  return (await index.offers({ owners, isDelivery: false })).items;
+}
+
+/** Returns the gravest blocker, or null. Changes nothing, so an expired offer counts as open. @throws AppError `CHAIN_UNREACHABLE` */
+export async function blockerAmong(participant: ReadingHome, request: Terms, { yes, unknown }: Overlapping): Promise<Blocker | null> {
+  const { trade } = participant;
+  const now = await trade.timeSeconds();
+  for (const datasetIds of [yes, unknown]) {
+    const found: Blocker[] = [];
+    for (const datasetId of datasetIds) {
+      const use = await trade.usageOf(datasetId);
+      const conflict = exclusiveConflict(use, request, now);
+      if (conflict !== null) found.push({ conflict, datasetId, exclusiveUntil: use.exclusiveUntil, isSure: datasetIds === yes });
+    }
+    const [gravest] = ['reserved', 'sold', 'offered'].flatMap((kind) => found.filter(({ conflict }) => conflict === kind));
+    const ofCopy = await copyOnSale(participant, request, datasetIds, datasetIds === yes);
+    // The owner takes a copy's open offers back by ending its sale.
+    const blocker = gravest?.conflict === 'offered' ? (ofCopy ?? gravest) : (gravest ?? ofCopy);
+    if (blocker !== null) return blocker;
+  }
+  return null;
+}
+
+async function copyOnSale(participant: LocalHome, request: Terms, among: readonly Hex[], isSure: boolean): Promise<Blocker | null> {
+  if (request.exclusiveUntil === 0n) return null;
+  const copied = (await copiedDatasets(participant)).find(({ datasetId, isOnSale }) => isOnSale && among.includes(datasetId));
+  return copied ? { conflict: 'listed', datasetId: copied.datasetId, exclusiveUntil: 0n, isSure } : null;
+}
+
+/**
+ * Checks that an offer does not conflict with an exclusive offer or sale. `datasetId` is null for a part that has not been made yet.
+ * @throws AppError `OFFER_EXCLUSIVE`, `OFFER_OVERLAP_UNKNOWN`, `CHAIN_UNREACHABLE`
+ */
+export async function requireFree(
+  participant: TradingHome,
+  request: Terms,
+  { datasetId, footprint }: { readonly datasetId: Hex | null; readonly footprint: Footprint },
+  acceptOverlap: boolean,
+): Promise<void> {
+  const { yes, unknown } = await overlapping(participant, footprint, request);
+  if (request.exclusiveUntil !== 0n && unknown.length > 0) await requireNoBacklog(participant.documents);
+  const sure = datasetId === null ? yes : [...new Set([datasetId, ...yes])];
+  await requireNoBlocker(participant, request, datasetId, { yes: sure, unknown: acceptOverlap ? [] : unknown });
+}
+
+const mutexOf = createKeyedQueue<TradingHome>();
+
+/** Returns an outbox that sends the offer only if no other dataset stands in the way. The market checks the offered dataset itself. */
+export function guardedOutbox(
+  participant: TradingHome,
+  outbox: TradeTools['outbox'],
+  request: Terms,
+  work: SaleWork,
+): TradeTools['outbox'] {
+  const { datasetId, acceptsOverlap } = work;
+  return {
+    ...outbox,
+    performAgain: async (name, account, call, ...rest) => {
+      const send = () => outbox.performAgain(name, account, call, ...rest);
+      if (call.method !== 'offer') return send();
+      const found = await overlapping(participant, await lineageOf(participant, datasetId), request);
+      const yes = found.yes.filter((other) => other !== datasetId);
+      if (yes.length + found.unknown.length === 0 && request.exclusiveUntil === 0n) return send();
+      // Offers of overlapping datasets go one at a time, so each check sees the offers before it.
+      return mutexOf(participant, async () => {
+        await finishOffers(participant, name);
+        await requireNoBlocker(participant, request, datasetId, { yes, unknown: acceptsOverlap ? [] : found.unknown });
+        return send();
+      });
+    },
+  };
+}
+
+/** An interrupted offer is signed, but not on the chain yet. It would be sent after a check that has not seen it. */
+async function finishOffers({ outbox }: TradingHome, except?: string): Promise<void> {
+  if ((await outbox.pending()).some((step) => step !== except && step.startsWith('offer-'))) await outbox.finish();
+}
+
+/**
+ * Marks a dataset as on sale by the delegate, which cannot ask this home before each offer.
+ * It checks a marked dataset too, because a mark from a backup can be older than an exclusive sale.
+ * @throws AppError `LISTING_EXCLUSIVE`, `CHAIN_UNREACHABLE`
+ */
+export function reserveForCopy(participant: TradingHome, datasetId: Hex): Promise<void> {
+  return mutexOf(participant, async () => {
+    const copied = await copiedOf(participant, datasetId);
+    await finishOffers(participant);
+    const request = { exclusiveUntil: 0n };
+    const { yes, unknown } = await overlapping(participant, await lineageOf(participant, datasetId), request);
+    const blocker = await settledBlocker(participant, request, { yes: [datasetId, ...yes], unknown });
+    if (blocker === null) return saveCopied(participant, { ...copied, isOnSale: true });
+    const name = await nameOf(participant, blocker.datasetId);
+    throw new AppError('LISTING_EXCLUSIVE', {
+      what: blocker.isSure ? say`You have offered or sold readings of this data exclusively, in the dataset "${name}".` : doubtAbout(name),
+      consequence: 'Nothing was published.',
+      remedy: 'Take the exclusive offer back, or wait until the exclusive period has ended.',
+    });
+  });
+}
+
+async function settledBlocker(participant: TradingHome, request: Terms, among: Overlapping): Promise<Blocker | null> {
+  if ((await blockerAmong(participant, request, among)) === null) return null;
+  // The market treats an expired offer as open until it is settled.
+  for (const other of [...among.yes, ...among.unknown])
+    for (const offer of (await participant.index.offers({ datasetId: other, states: ['open', 'sold'] })).items) {
+      const own = participant.pseudonyms.find(({ address }) => address === offer.owner);
+      if (own !== undefined) await endOf(tradeTools(participant, {}, offer.market), offer.offerId, participant.keysOf(own.index).account);
+    }
+  return blockerAmong(participant, request, among);
+}
+
+async function nameOf(participant: LocalHome, datasetId: Hex): Promise<string> {
+  const ownId = await sourceOfCopy(participant, datasetId);
+  return (await participant.documents.load(datasetDocument(ownId), datasetWorkSchema))?.name ?? ownId;
+}
+
+function doubtAbout(name: string): Sentence {
+  return say`Vouchsafe cannot tell whether this data has readings in common with the dataset "${name}". One of the two trades is exclusive.`;
+}
+
+async function requireNoBlocker(participant: TradingHome, request: Terms, datasetId: Hex | null, among: Overlapping): Promise<void> {
+  // The market checks the offered dataset itself, but not its copy.
+  const ofOwnCopy = datasetId === null ? null : await copyOnSale(participant, request, [datasetId], true);
+  const found = await settledBlocker(participant, request, among);
+  const blocker = found?.isSure ? found : (ofOwnCopy ?? found);
+  if (blocker === null) return;
+  const other = blocker.datasetId;
+  const name = await nameOf(participant, other);
+  const consequence = 'Nothing was offered and no deposit was locked.';
+  const data = { datasetId, overlaps: other };
+  if (!blocker.isSure)
+    throw new AppError(
+      'OFFER_OVERLAP_UNKNOWN',
+      {
+        what: doubtAbout(name),
+        consequence,
+        remedy: 'If they have no readings in common, confirm that and offer again. On the command line, add --accept-overlap.',
+      },
+      { data },
+    );
+  const { what, remedy } = wordsOf(blocker);
+  const cause =
+    (await sourceOfCopy(participant, other)) === datasetId
+      ? []
+      : [say`This comes from the dataset "${name}", which has some of the same readings.`];
+  throw new AppError('OFFER_EXCLUSIVE', { what: listed([what, ...cause], ' '), consequence, remedy }, { data });
+}
+
+function wordsOf({ conflict, exclusiveUntil }: Blocker): { readonly what: Sentence; readonly remedy: Sentence } {
+  const remedy = say`Offer another dataset, or answer another request.`;
+  if (conflict === 'sold') return { what: say`This request is exclusive, but the dataset has already been sold.`, remedy };
+  if (conflict === 'listed')
+    return {
+      what: say`This request is exclusive, but the dataset is on sale or shared.`,
+      remedy: say`End its sale and its shares first, or offer another dataset.`,
+    };
+  if (conflict === 'offered')
+    return {
+      what: say`This request is exclusive, but the dataset has other open offers.`,
+      remedy: say`Take those offers back first, or offer another dataset.`,
+    };
+  if (exclusiveUntil < BigInt(Number.MAX_SAFE_INTEGER))
+    return { what: say`You have sold this dataset exclusively to one buyer, until ${new Date(Number(exclusiveUntil) * 1000)}.`, remedy };
+  return {
+    what: say`You have offered this dataset exclusively to one buyer.`,
+    remedy: say`Take that offer back, or wait until it has ended.`,
+  };
+}

@@ -1,0 +1,150 @@
+/**
+ * Finds out which of the user's datasets meet a request. No data leaves this machine.
+ * A dataset with rows outside the requested period is matched by the part within that period.
+ * Requests and datasets never change, so each pair is matched only once.
+ */
+
+import { setImmediate as pause } from 'node:timers/promises';
+import { holdsTable } from '../../../../adapters/datasets/table-folder.ts';
+import { isAppError } from '../../../../base/app-error.ts';
+import type { Hex } from '../../../../base/bytes.ts';
+import { createQueue, mapConcurrently, type TaskQueue } from '../../../../base/task-queue.ts';
+import { askedPeriod, crossesPeriod } from '../../../../proofs/conditions/asked-period.ts';
+import { type Match, matcherOf } from '../../../../proofs/conditions/matching.ts';
+import type { KnownColumn } from '../../../../proofs/conditions/trial.ts';
+import type { DatasetWork } from '../../../../sharing/dataset-record.ts';
+import { datasets, READS_AT_ONCE } from '../../data/datasets/datasets.ts';
+import { knownParts } from '../../data/datasets/lineage.ts';
+import { renewedDocument } from '../../data/datasets/tables.ts';
+import { remembered } from '../../home/memo.ts';
+import type { LocalHome } from '../../home/ports.ts';
+import type { KnownRequest } from '../../market/requests/published-requests.ts';
+import { matchOfPart } from './asked-part.ts';
+
+/** The result of matching one dataset against a request. A version 1 dataset is `unchecked` until it is recorded again as version 2. */
+export interface DatasetMatch {
+  readonly verdict: Match['verdict'] | 'unchecked' | 'unreadable';
+  readonly columns: Match['columns'];
+  /** Set if the whole dataset fails, and the verdict is about its part. */
+  readonly onlyAsPart?: true;
+}
+
+/** One of the user's datasets. `table` is its place among the matcher's tables, or the reason why it has none. */
+export interface Candidate {
+  readonly datasetId: Hex;
+  readonly datasetName: string;
+  readonly ready: boolean;
+  readonly table: number | 'unchecked' | 'unreadable';
+}
+
+const byName = new Intl.Collator().compare;
+
+const matchers = new WeakMap<LocalHome, Matcher>();
+
+export class Matcher {
+  readonly #participant: LocalHome;
+  readonly #columns = new Map<Hex, Promise<KnownColumn[]>>();
+  /** The tables that were read. The list only grows. Tables with equal `headings` differ only in their values. */
+  readonly #tables: { readonly datasetId: Hex; readonly headings: string; readonly columns: readonly KnownColumn[] }[] = [];
+  readonly #places = new Map<Hex, number>();
+  /** For each request, the matches of the first so many tables, and the queue in which their parts are tried. */
+  readonly #matches = new Map<Hex, { readonly matches: DatasetMatch[]; readonly mutex: TaskQueue }>();
+  readonly #candidates = remembered<readonly Candidate[]>();
+
+  /** Returns the one matcher of an open home. */
+  static of(participant: LocalHome): Matcher {
+    const matcher = matchers.get(participant) ?? new Matcher(participant);
+    matchers.set(participant, matcher);
+    return matcher;
+  }
+
+  constructor(participant: LocalHome) {
+    this.#participant = participant;
+  }
+
+  /**
+   * Lists the datasets, the recorded ones first and then by name. Returns the same array until one of them changes.
+   * Skips datasets whose files are missing, and version 1 datasets that were recorded again as version 2.
+   * Also skips the parts that were made for offers, because their sources stand for them.
+   */
+  async candidates(): Promise<readonly Candidate[]> {
+    const works = await datasets(this.#participant);
+    const parts = await knownParts(this.#participant);
+    const ids = new Set(parts.size === 0 ? [] : works.map(({ datasetId }) => datasetId));
+    const isSkipped = (datasetId: Hex, part = parts.get(datasetId)) => part?.forOffer === true && ids.has(part.sourceId);
+    const unread = works.filter(({ datasetId, archived }) => !archived && !this.#places.has(datasetId) && !isSkipped(datasetId));
+    const reasons = await mapConcurrently(unread, READS_AT_ONCE, (work) => this.#read(work));
+    const left = unread.flatMap(({ datasetId }, at) => (reasons[at] ? [[datasetId, reasons[at]] as const] : []));
+    return this.#candidates(this.#participant, [works, left, this.#places.size], async () => {
+      const reasonOf = new Map(left);
+      return works
+        .filter(({ archived }) => !archived)
+        .flatMap(({ datasetId, name, state }) => {
+          const table = this.#places.get(datasetId) ?? reasonOf.get(datasetId);
+          return table === undefined ? [] : [{ datasetId, datasetName: name, ready: state === 'ready' && table !== 'unchecked', table }];
+        })
+        .sort((one, other) => Number(other.ready) - Number(one.ready) || byName(one.datasetName, other.datasetName));
+    });
+  }
+
+  /** Returns a function that gives the match of each dataset that {@link candidates} has listed. */
+  async matches({ request, requirement }: KnownRequest): Promise<(candidate: Candidate) => DatasetMatch> {
+    const { matches, mutex } = this.#matches.get(request.requestId) ?? { matches: [], mutex: createQueue() };
+    this.#matches.set(request.requestId, { matches, mutex });
+    // The first pass matches all pairs, which takes seconds in a large home. Other calls must get their turn meanwhile.
+    if (matches.length < this.#tables.length) await pause();
+    const matchers = new Map<string, ReturnType<typeof matcherOf>>();
+    const period = matches.length < this.#tables.length ? askedPeriod(requirement) : {};
+    const tries: Promise<void>[] = [];
+    for (const { datasetId, headings, columns } of this.#tables.slice(matches.length)) {
+      const match = matchers.get(headings) ?? matcherOf(requirement, columns);
+      matchers.set(headings, match);
+      const place = matches.push(match(columns)) - 1;
+      if (matches[place]?.verdict !== 'fails' || !crossesPeriod(columns, period)) continue;
+      const tryPart = async () => {
+        const part = await matchOfPart(this.#participant, datasetId, columns, requirement).catch((error: unknown) => {
+          // If the part is empty or unreadable, the dataset keeps its verdict. A dry run shows the error.
+          if (!isAppError(error)) throw error;
+        });
+        if (part && part.verdict !== 'fails' && part.verdict !== 'no-column') matches[place] = { ...part, onlyAsPart: true };
+      };
+      tries.push(mutex(tryPart));
+    }
+    await Promise.all([...tries, mutex.idle()]);
+    return ({ table }) => (typeof table === 'number' ? (matches[table] as DatasetMatch) : { verdict: table, columns: [] });
+  }
+
+  /** Forgets the matches of all other requests. */
+  keepOnly(requestIds: ReadonlySet<Hex>): void {
+    for (const requestId of this.#matches.keys()) if (!requestIds.has(requestId)) this.#matches.delete(requestId);
+  }
+
+  /** Returns the columns of a dataset, each with the statistics (facts) that can be proved about it. Failures are not cached. */
+  columnsOf(work: DatasetWork): Promise<KnownColumn[]> {
+    const read = async () => {
+      const tables = await this.#participant.tables;
+      const { columns } = await tables.document(work.datasetId);
+      const facts = await tables.facts(work);
+      return columns.map((column, position) => ({ ...column, facts: facts[position] ?? [] }));
+    };
+    const known = this.#columns.get(work.datasetId) ?? read();
+    this.#columns.set(work.datasetId, known);
+    known.catch(() => this.#columns.delete(work.datasetId));
+    return known;
+  }
+
+  /** Adds a dataset's table. Returns a reason if there is no table, and the dataset is listed all the same. */
+  async #read(work: DatasetWork): Promise<'unchecked' | 'unreadable' | undefined> {
+    const { datasetId, version } = work;
+    const { tables, documents } = this.#participant;
+    if (!holdsTable((await tables).ownFolder(datasetId)))
+      return version !== 2 && (await documents.list(renewedDocument(datasetId))).length === 0 ? 'unchecked' : undefined;
+    // Do not throw, because one damaged dataset would then hide all requests from the user.
+    // The user still sees the error when checking that one dataset against a request (a dry run).
+    const [read] = await Promise.allSettled([this.columnsOf(work)]);
+    if (read.status === 'rejected') return 'unreadable';
+    const headings = JSON.stringify(read.value.map(({ kind, title, unit, decimals }) => [kind, title, unit, decimals]));
+    if (!this.#places.has(datasetId)) this.#places.set(datasetId, this.#tables.push({ datasetId, headings, columns: read.value }) - 1);
+    return undefined;
+  }
+}

@@ -1,0 +1,71 @@
+/** Finds the dataset that an offer holds. If that is a part which does not exist yet, the offer makes it. */
+
+import type { Hex } from '../../../../base/bytes.ts';
+import type { PartChoice } from '../../../../operations/parts.ts';
+import { columnsAsked } from '../../../../proofs/conditions/columns-asked.ts';
+import type { DatasetWork } from '../../../../sharing/dataset-record.ts';
+import type { Watch } from '../../../../sharing/watch.ts';
+import { existingPart, makePart, type PlannedPart, planPart } from '../../data/datasets/parts.ts';
+import type { Participant } from '../../home/participant.ts';
+import type { ReadingHome } from '../../home/ports.ts';
+import { requestNamed } from '../../market/requests/published-requests.ts';
+import { askedCut } from './asked-part.ts';
+import { notMet, type OfferChoices, requireOfferable } from './offers.ts';
+
+/** Without `part`, the whole dataset is offered. `columns` has positions of that dataset. */
+export interface OfferedChoice {
+  readonly columns?: readonly number[] | undefined;
+  readonly part?: PartChoice | undefined;
+}
+
+export interface OfferedData {
+  readonly planned: PlannedPart;
+  /** The dataset that holds the data, if it exists. */
+  readonly existing: DatasetWork | undefined;
+  /** For each requested column, its position in the source. */
+  readonly asked: readonly number[];
+  /** For each requested column, its position in the offered dataset. */
+  readonly positions: readonly number[];
+}
+
+/** Changes nothing. @throws AppError `OFFER_NOT_MET` if a requested column is missing, `PART_INVALID`, `PART_EMPTY` */
+export async function offeredData(
+  participant: ReadingHome,
+  requestId: Hex,
+  source: DatasetWork,
+  { columns: chosen, part }: OfferedChoice,
+): Promise<OfferedData> {
+  const { requirement } = await requestNamed(participant, requestId);
+  const { columns } = await (await participant.tables).document(source.datasetId);
+  const found = chosen ?? columnsAsked(requirement, columns);
+  const asked = requirement.slots.map((_, slot) => found[slot] ?? columns.length);
+  if (asked.some((position) => position >= columns.length)) throw notMet();
+  const cut = part === undefined ? {} : askedCut(requirement, columns, asked, part);
+  const planned = await planPart(participant, source, cut, part === undefined || part.original);
+  return {
+    planned,
+    existing: planned.isWhole ? source : await existingPart(participant, planned),
+    asked,
+    positions: asked.map((position) => planned.plan.columns.findIndex((column) => column.source === position)),
+  };
+}
+
+/**
+ * Returns the part for an offer, and makes it if needed. A record is permanent, so this first checks that the offer is possible.
+ * @throws the errors of {@link offeredData} and {@link requireOfferable}
+ */
+export async function partForOffer(
+  participant: Participant,
+  requestId: Hex,
+  source: DatasetWork,
+  choices: OfferedChoice & OfferChoices,
+  watch: Watch,
+): Promise<{ readonly work: DatasetWork; readonly positions: readonly number[] }> {
+  const { planned, existing, positions } = await offeredData(participant, requestId, source, choices);
+  if (existing?.state !== 'ready')
+    await requireOfferable(participant, requestId, source, choices, {
+      datasetId: existing?.datasetId ?? null,
+      footprint: planned.footprint,
+    });
+  return { work: existing ?? (await makePart(participant, planned, { forOffer: true }, watch)).work, positions };
+}

@@ -1,0 +1,297 @@
+/**
+ * Implements an owner's actions in a version 2 network: offer a dataset, and take the offer back.
+ * Every action is safe to repeat.
+ */
+
+import { loadPoseidon } from '../../../../adapters/proving/poseidon.ts';
+import { proveStatement } from '../../../../adapters/proving/prove-statement.ts';
+import { AppError } from '../../../../base/app-error.ts';
+import type { Hex } from '../../../../base/bytes.ts';
+import { type Sentence, say } from '../../../../base/sentence.ts';
+import type { Commitment } from '../../../../dataset/table/commitment.ts';
+import type { PreviewLevel } from '../../../../dataset/table/preview-shape.ts';
+import type { Column } from '../../../../dataset/table/table.ts';
+import type { PartChoice } from '../../../../operations/parts.ts';
+import { columnMappingOf } from '../../../../proofs/conditions/column-mapping.ts';
+import { columnsAsked } from '../../../../proofs/conditions/columns-asked.ts';
+import { encodeSlots } from '../../../../proofs/conditions/encoding.ts';
+import { tradeBinding, tradeOfferId } from '../../../../proofs/conditions/identifiers.ts';
+import { requirementStatement } from '../../../../proofs/conditions/statements.ts';
+import { isMet, type TriedSlot, tryColumns } from '../../../../proofs/conditions/trial.ts';
+import type { ProvedStatement } from '../../../../proofs/proof.ts';
+import { requireCurrentJudges } from '../../../../sharing/authorities/split.ts';
+import type { DatasetWork } from '../../../../sharing/dataset-record.ts';
+import { type SaleWork, saleDocument, saleMachine, saleWorkSchema } from '../../../../sharing/trade/offer-workflow.ts';
+import { statedOutliers } from '../../../../sharing/trade/stated-outliers.ts';
+import { statedPrice } from '../../../../sharing/trade/stated-price.ts';
+import { roundingOf } from '../../../../sharing/trade/stated-rounding.ts';
+import { describedOffer, statedIn } from '../../../../sharing/trade/terms-of-use.ts';
+import type { Watch } from '../../../../sharing/watch.ts';
+import { whileOnline } from '../../../../sharing/while-online.ts';
+import { advance } from '../../../../sharing/workflow.ts';
+import { datasetNamed } from '../../data/datasets/datasets.ts';
+import { lineageOf } from '../../data/datasets/lineage.ts';
+import { proveReadings, readyTable } from '../../data/datasets/tables.ts';
+import { leaveTerms, termsOfDataset } from '../../data/terms-of-use.ts';
+import type { Participant } from '../../home/participant.ts';
+import type { LocalHome, ReadingHome, TradingHome } from '../../home/ports.ts';
+import { provingKeyOf, tradeTools } from '../../home/trade-tools.ts';
+import { claimOf, keepsDraft, leavePreview, requirePreviewNodes } from '../../market/previews/previews.ts';
+import { requestNamed } from '../../market/requests/published-requests.ts';
+import { requireOwnName } from '../../membership/names/demands.ts';
+import { askedFacts } from './asked-part.ts';
+import { guardedOutbox, requireFree } from './exclusive-offers.ts';
+
+/** The result of checking a dataset against a requirement. */
+export interface Trial {
+  readonly holds: boolean;
+  readonly slots: readonly TriedSlot[];
+  /** All columns of the dataset. */
+  readonly columns: readonly Column[];
+}
+
+/**
+ * Checks on this machine whether the owner's dataset meets a request.
+ * `chosen` has one entry for each column that the request asks for. The entry is the position of the dataset's column to use.
+ * Without `chosen`, the function matches the columns by their titles. With `part`, it checks the part that the request asks for.
+ */
+export async function tryRequest(
+  participant: ReadingHome,
+  requestId: Hex,
+  datasetId: Hex,
+  chosen?: readonly (number | null)[],
+  part?: PartChoice,
+): Promise<Trial> {
+  const { requirement } = await requestNamed(participant, requestId);
+  const dataset = await datasetNamed(participant, datasetId);
+  const tables = await participant.tables;
+  const { columns } = await tables.document(datasetId);
+  const positions = chosen ?? columnsAsked(requirement, columns);
+  const whole = async () => (await tables.facts(dataset)).map((facts, position) => ({ ...(columns[position] as Column), facts }));
+  const known = await (part === undefined ? whole() : askedFacts(participant, datasetId, requirement, positions, part));
+  const slots = tryColumns(requirement, known, positions);
+  return { holds: isMet(slots), slots, columns };
+}
+
+export interface OfferChoices {
+  /** For each requested column, the position of the column to offer. The default is the column with the requested title. */
+  readonly columns?: readonly number[] | undefined;
+  /** Offers a column although its unit is in doubt. */
+  readonly acceptUnits?: boolean | undefined;
+  /** Offers the data although the home cannot tell whether an exclusive trade has the same readings. */
+  readonly acceptOverlap?: boolean | undefined;
+  readonly preview?: PreviewLevel | undefined;
+  /** Accepts a dataset that is not recorded yet. The offer's job then records it. */
+  readonly records?: boolean;
+  /** Skips the check for exclusive trades, to show that the market refuses the offer too. */
+  readonly breaksExclusive?: boolean;
+  readonly listed?: SaleWork['listed'];
+}
+
+/**
+ * Checks that a dataset, or its part, can be offered, and returns the positions of the columns that answer the request.
+ * @throws AppError `OFFER_NOT_MET`, `OFFER_EXCLUSIVE`, `OFFER_OVERLAP_UNKNOWN`, `OWNER_NOT_NAMED`
+ */
+export async function requireOfferable(
+  participant: Participant,
+  requestId: Hex,
+  { datasetId, owner, pseudonymIndex }: DatasetWork,
+  choices: OfferChoices & { readonly part?: PartChoice | undefined },
+  offered: Parameters<typeof requireFree>[2],
+): Promise<number[]> {
+  const { columns, part, acceptUnits = false, acceptOverlap = false, breaksExclusive } = choices;
+  const { request, requirement } = await requestNamed(participant, requestId);
+  requireCurrentJudges(participant.network, request.market);
+  // An order has chosen its owner, and must not put an error on that owner's listing.
+  if (requirement.named && choices.listed === undefined) await requireOwnName(participant, owner);
+  // If the chain is unreachable, skip two checks: whether the owner's enrolment is valid, and whether an exclusive offer conflicts.
+  // Both are checked again when the offer is sent.
+  await whileOnline(() => participant.membership.requireLive(pseudonymIndex, 'owner'), undefined);
+  const { slots } = await tryRequest(participant, requestId, datasetId, columns, part);
+  if (!isMet(slots, acceptUnits)) throw notMet(slots.find(({ doubt }) => doubt !== null && !acceptUnits)?.doubt);
+  if (!breaksExclusive && !choices.listed?.skipsOverlaps)
+    await whileOnline(() => requireFree(participant, request, offered, acceptOverlap), undefined);
+  if (choices.preview !== undefined) await requirePreviewNodes(participant, request.market);
+  return slots.map(({ position }) => position as number);
+}
+
+export function notMet(doubt?: Sentence | null): AppError {
+  return new AppError('OFFER_NOT_MET', {
+    what: doubt ?? say`The data does not meet the request.`,
+    consequence: 'Nothing was proved, offered or sent.',
+    remedy: 'Check which condition fails. Choose other columns, other data or another request.',
+  });
+}
+
+/** Loads the record of an offer. Returns undefined if there is none, or if the offer ended unsold and can be made again. */
+export async function standingSale({ documents }: LocalHome, offerId: string): Promise<SaleWork | undefined> {
+  const known = await documents.load(saleDocument(offerId), saleWorkSchema);
+  return known?.state === 'ended' && known.outcome === 'unsold' ? undefined : known;
+}
+
+/** Drafts the offer of a dataset for a request. @throws AppError `DATASET_NOT_READY`, and the errors of {@link requireOfferable} */
+export async function draftSale(participant: Participant, requestId: Hex, datasetId: Hex, choices: OfferChoices = {}): Promise<SaleWork> {
+  const { documents } = participant;
+  const dataset = await (choices.records ? datasetNamed : readyTable)(participant, datasetId);
+  const offerId = tradeOfferId(requestId, datasetId).toString();
+  const { preview, listed, acceptOverlap } = choices;
+  const known = await standingSale(participant, offerId);
+  if (known !== undefined && (await keepsDraft(participant, known, preview))) {
+    if (!acceptOverlap || known.state === 'offered' || known.state === 'ended') return known;
+    const confirmed: SaleWork = { ...known, acceptsOverlap: true };
+    await documents.save(saleDocument(offerId), saleWorkSchema, confirmed);
+    return confirmed;
+  }
+  const { requirement } = await requestNamed(participant, requestId);
+  const footprint = await lineageOf(participant, datasetId);
+  const positions = await requireOfferable(participant, requestId, dataset, choices, { datasetId, footprint });
+  // A proof compares texts by their short hashes, and two different texts can have the same hash.
+  // Suppose that a text in the data differs from a requested text, but has the same hash.
+  // The proof would then be valid, but the judge would find the owner at fault.
+  if (await (await participant.tables).hasTextOfSameNumber(datasetId, requirement, positions))
+    throw new AppError('OFFER_NOT_MET', {
+      what: 'Your data contains a text with the same hash as a requested text. A proof cannot distinguish the two texts.',
+      consequence: 'Nothing was offered. You would have lost your deposit.',
+      remedy: 'Do not answer this request. Report it to the operator of the network.',
+    });
+  const work: SaleWork = {
+    version: 2,
+    state: 'drafted',
+    offerId,
+    requestId,
+    datasetId,
+    pseudonymIndex: dataset.pseudonymIndex,
+    positions,
+    ...(preview && { preview }),
+    ...(listed && { listed }),
+    ...(acceptOverlap && { acceptsOverlap: true }),
+  };
+  await documents.save(saleDocument(offerId), saleWorkSchema, work);
+  return work;
+}
+
+/** Lists the user's offers. */
+export function sales(participant: LocalHome): Promise<SaleWork[]> {
+  return participant.records(saleDocument(''), saleWorkSchema);
+}
+
+/** Loads one of the user's offers. @throws AppError `OFFER_UNKNOWN` */
+export async function saleNamed({ documents }: LocalHome, offerId: string): Promise<SaleWork> {
+  return (await documents.load(saleDocument(offerId), saleWorkSchema)) ?? unknownHere(offerId);
+}
+
+/**
+ * Advances an offer through its steps: prove, make the grant, collect the proxies' receipts, and submit.
+ * If the offer has expired, the function settles it, which ends the offer on the chain.
+ */
+export async function advanceSale(participant: TradingHome, offerId: string, watch: Watch = {}): Promise<SaleWork> {
+  const work = await saleNamed(participant, offerId);
+  const dataset = await readyTable(participant, work.datasetId);
+  const tables = await participant.tables;
+  const { request } = await requestNamed(participant, work.requestId);
+  const tools = tradeTools(participant, watch, request.market);
+  const guarded = work.listed?.skipsOverlaps ? tools : { ...tools, outbox: guardedOutbox(participant, tools.outbox, request, work) };
+  const machine = saleMachine(guarded, {
+    dataset,
+    request,
+    ciphertextPath: tables.ciphertextPath(work.datasetId),
+    prove: async () => proveMapping(participant, work, await tables.commitment(dataset), watch),
+    leaveTerms: (words) => leaveTerms(participant, work.pseudonymIndex, statedIn(words).terms),
+    leavePreview: (words) => leavePreview(participant, work, request, words),
+    proveReadings: async ({ positions }) => {
+      if (request.everyReading) await proveReadings(participant, work.datasetId, watch, positions, request.market);
+    },
+  });
+  return advance(machine, work, { ...(watch.signal ? { signal: watch.signal } : {}), onState: ({ state }) => watch.onState?.(state) });
+}
+
+/** Submits an offer without checking the given proof. The demo uses this to show that the contract refuses an invalid proof. */
+export async function sendSale(
+  participant: TradingHome,
+  requestId: Hex,
+  datasetId: Hex,
+  positions: readonly number[],
+  statement: ProvedStatement,
+): Promise<SaleWork> {
+  const dataset = await readyTable(participant, datasetId);
+  const { request } = await requestNamed(participant, requestId);
+  const tables = await participant.tables;
+  const { columns } = await tables.document(datasetId);
+  const words = JSON.stringify(columnMappingOf(columns, positions));
+  const { pseudonymIndex } = dataset;
+  const offerId = tradeOfferId(requestId, datasetId).toString();
+  const work: SaleWork = { version: 2, state: 'drafted', offerId, requestId, datasetId, pseudonymIndex, positions: [...positions] };
+  const ports = {
+    dataset,
+    request,
+    ciphertextPath: tables.ciphertextPath(datasetId),
+    prove: async () => ({ statement, words }),
+    proveReadings: async () => undefined,
+    leaveTerms: async () => undefined,
+    leavePreview: async () => undefined,
+  };
+  return advance(saleMachine(tradeTools(participant, {}, request.market), ports), work);
+}
+
+async function proveMapping(
+  participant: TradingHome,
+  { requestId, datasetId, offerId, positions, preview, listed }: SaleWork,
+  commitment: Commitment,
+  { signal, onProgress }: Watch,
+): Promise<{ readonly statement: ProvedStatement; readonly words: string }> {
+  onProgress?.({ step: 'prove', done: 0, total: 1 });
+  const { request, requirement } = await requestNamed(participant, requestId);
+  const key = provingKeyOf(tradeTools(participant, {}, request.market), 'requirement');
+  const { columns } = await (await participant.tables).document(datasetId);
+  const hash = await loadPoseidon();
+  const statement = requirementStatement(commitment, encodeSlots(requirement), positions, tradeBinding(BigInt(offerId)), hash);
+  const stated = {
+    ...statedPrice(request),
+    terms: listed ? listed.terms : await termsOfDataset(participant, datasetId),
+    extent: await (await participant.tables).extent(datasetId),
+    rounding: roundingOf(columns),
+    outliers: statedOutliers((await lineageOf(participant, datasetId)).outliers, positions),
+    ...(preview && { preview: await claimOf(participant, datasetId, preview) }),
+    ...(listed?.delivery && { delivery: listed.delivery }),
+  };
+  const words = describedOffer(columnMappingOf(columns, positions), stated);
+  if (words === null)
+    throw new AppError('OFFER_WORDS_TOO_LONG', {
+      what: 'The titles of the chosen columns are too long for the market.',
+      consequence: 'Nothing was offered.',
+      remedy: 'Import the file again with shorter titles.',
+    });
+  return { statement: await proveStatement(participant.prover, 'requirement', statement, { signal, key }), words };
+}
+
+/** Takes back an offer that nobody bought. `resume` advances the offer's workflow. */
+export async function takeBack(
+  participant: TradingHome,
+  offerId: string,
+  resume: () => Promise<unknown> = () => advanceSale(participant, offerId),
+): Promise<void> {
+  const work = await saleNamed(participant, offerId);
+  const { account } = participant.keysOf(work.pseudonymIndex);
+  const { request } = await requestNamed(participant, work.requestId);
+  // After a crash, the offer may be on the chain although the home has not recorded that. Update the offer's stored state first.
+  // Otherwise the final `resume` below would publish the offer again.
+  if (work.state === 'granted' && (await participant.trade.offer(BigInt(offerId)))?.state === 'open') await resume();
+  await tradeTools(participant, {}, request.market).outbox.performAgain(`take-back-${offerId}`, account, {
+    contract: 'tradeMarket',
+    method: 'takeBack',
+    arguments: [offerId],
+  });
+  await resume();
+}
+
+function unknownHere(id: string): never {
+  throw new AppError(
+    'OFFER_UNKNOWN',
+    {
+      what: say`There is no ${say`offer`} ${id}.`,
+      consequence: 'Nothing was changed.',
+      remedy: 'Look up the id in the list, and try again.',
+    },
+    { data: { id } },
+  );
+}

@@ -1,0 +1,64 @@
+/** Shows an owner a preview before it is sent, and what it reveals together with earlier previews of the same readings. */
+
+import type { Hex } from '../../../../base/bytes.ts';
+import type { PreviewLevel } from '../../../../dataset/table/preview-shape.ts';
+import type { PreviewView } from '../../../../operations/previews.ts';
+import type { RequestOf, ResponseOf } from '../../../../operations/table.ts';
+import type { Footprint } from '../../../../sharing/trade/overlap.ts';
+import { hasBacklog } from '../../data/datasets/backlog.ts';
+import { datasetOverview } from '../../data/datasets/datasets.ts';
+import { lineages } from '../../data/datasets/lineage.ts';
+import { overlapFinder } from '../../data/datasets/overlaps.ts';
+import { planPart } from '../../data/datasets/parts.ts';
+import { tableOfDataset } from '../../data/datasets/tables.ts';
+import type { Participant } from '../../home/participant.ts';
+import type { LocalHome } from '../../home/ports.ts';
+import { datasetsPreviewed, levelsSent, ownPreview, plannedPreview } from '../../market/previews/previews.ts';
+import { joinPreviews, type PlacedPreview, viewOfOwn } from '../../market/previews/views.ts';
+
+type Plan = ResponseOf<'offer.planPreview'>;
+
+/** Each earlier preview costs a reading of its table. */
+const EARLIER_MAX = 10;
+
+export async function planPreview(participant: Participant, { datasetId, cut, level }: RequestOf<'offer.planPreview'>): Promise<Plan> {
+  const source = await tableOfDataset(participant, datasetId as Hex);
+  const { footprint } = await planPart(participant, source, cut);
+  const preview = viewOfOwn(await plannedPreview(participant, source.datasetId, cut, level));
+  const sent = await sentOver(participant, footprint);
+  const names = new Map((await datasetOverview(participant)).newestFirst.map((work) => [work.datasetId, work.name]));
+  const existing = [...names.keys()].flatMap((id) => sent.filter((each) => each.datasetId === id)).slice(0, EARLIER_MAX);
+  const others: (PlacedPreview & { readonly name: string })[] = [];
+  for (const each of existing) {
+    const other = viewOfOwn(await ownPreview(participant, each.datasetId, each.level));
+    if (!isSame(other, preview)) others.push({ preview: other, sources: each.sources, name: names.get(each.datasetId) ?? '' });
+  }
+  const leftOut = sent.length - existing.length;
+  if (others.length + leftOut === 0) return { preview, together: null };
+  const earlier = others.map((other) => ({ name: other.name, level: other.preview.level }));
+  return { preview, together: { earlier, leftOut, preview: joinPreviews({ preview, sources: footprint.columns }, others) } };
+}
+
+function isSame(left: PreviewView, right: PreviewView): boolean {
+  return JSON.stringify(left) === JSON.stringify(right);
+}
+
+interface Sent extends Pick<PlacedPreview, 'sources'> {
+  readonly datasetId: Hex;
+  readonly level: PreviewLevel;
+}
+
+/** Lists the sent previews that share a column with these readings, and may share a moment. Those of deleted datasets count too. */
+async function sentOver(participant: LocalHome, footprint: Footprint): Promise<Sent[]> {
+  const { yes, unknown } = (await overlapFinder(participant, await datasetsPreviewed(participant)))(footprint);
+  const known = await lineages(participant);
+  const isRestoring = await hasBacklog(participant.documents);
+  const sent: Sent[] = [];
+  for (const datasetId of [...yes, ...unknown]) {
+    const sources = known.get(datasetId)?.columns ?? [];
+    const isPending = isRestoring && !known.has(datasetId);
+    if (isPending || sources.some((title) => title !== null && footprint.columns.includes(title)))
+      for (const level of await levelsSent(participant, datasetId)) sent.push({ datasetId, level, sources });
+  }
+  return sent;
+}

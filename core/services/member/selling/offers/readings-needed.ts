@@ -1,0 +1,60 @@
+/** Finds the readings that still need proofs: for an offer that the owner considers, and for the work on the agenda. */
+
+import { availableParallelism } from 'node:os';
+import type { Hex } from '../../../../base/bytes.ts';
+import type { Column } from '../../../../dataset/table/table.ts';
+import { provingSeconds } from '../../../../proofs/conditions/proving-time.ts';
+import type { ReadyDataset } from '../../../../sharing/dataset-record.ts';
+import type { TradeRequest } from '../../../../sharing/trade/market.ts';
+import { datasetNamed, datasets } from '../../data/datasets/datasets.ts';
+import type { ReadingHome, TradingHome } from '../../home/ports.ts';
+import { tradeTools } from '../../home/trade-tools.ts';
+import { requestNamed } from '../../market/requests/published-requests.ts';
+import type { Agenda } from '../../work/agenda/agenda.ts';
+import { whileOnline } from '../../work/member.ts';
+import { sales } from './offers.ts';
+
+/** The table of an offer. `datasetId` is null for a part that is not made yet. `positions` are the columns that answer the request. */
+interface Offered {
+  readonly datasetId: Hex | null;
+  readonly rows: number;
+  readonly columns: readonly Pick<Column, 'kind'>[];
+  readonly positions: readonly number[];
+}
+
+/** Estimates how long this computer proves readings for an offer. While the chain is unreachable, no column counts as proved. */
+export async function provingSecondsFor(participant: TradingHome, request: TradeRequest, offered: Offered): Promise<number> {
+  if (!request.everyReading) return 0;
+  const { datasetId, rows, columns, positions } = offered;
+  const dataset = datasetId === null ? undefined : await datasetNamed(participant, datasetId);
+  const commitment = dataset?.state === 'ready' ? await (await participant.tables).commitment(dataset) : undefined;
+  const { trade } = tradeTools(participant, {}, request.market);
+  let unproved = 0;
+  for (const position of new Set(positions)) {
+    const content = commitment?.columns[position]?.content;
+    const isProved = content !== undefined && (await whileOnline(() => trade.isProved(content), false));
+    if (columns[position]?.kind !== 'text' && !isProved) unproved++;
+  }
+  return provingSeconds(rows, unproved, availableParallelism());
+}
+
+/** Lists the datasets whose readings a job is proving or will prove. Without `positions`, that holds for all columns. */
+export async function readingsUnderWay(
+  participant: ReadingHome,
+  agenda: Agenda,
+): Promise<{ readonly dataset: ReadyDataset; readonly positions?: readonly number[] }[]> {
+  const jobs = agenda.views().flatMap(({ entry, state }) => (entry.paused || state === 'failed' ? [] : entry));
+  const wanted: { datasetId: string; positions?: readonly number[] }[] = jobs.flatMap(({ kind, id, decided }) =>
+    kind === 'dataset' && decided.prove ? { datasetId: id } : [],
+  );
+  const offerIds = new Set(jobs.flatMap(({ kind, id }) => (kind === 'offer' ? id : [])));
+  for (const { offerId, state, requestId, datasetId, positions } of await sales(participant)) {
+    if (!offerIds.has(offerId) || state === 'offered' || state === 'ended') continue;
+    if ((await requestNamed(participant, requestId)).request.everyReading) wanted.push({ datasetId, positions });
+  }
+  const all = await datasets(participant);
+  return wanted.flatMap(({ datasetId, ...columns }) => {
+    const dataset = all.find((work) => work.datasetId === datasetId);
+    return dataset?.state === 'ready' && dataset.version === 2 ? { dataset, ...columns } : [];
+  });
+}

@@ -1,0 +1,63 @@
+/** Ends the offers of a deleted dataset. An offer that is sold runs to its end, because the storage nodes deliver it without the owner. */
+
+import type { Hex } from '../../../../base/bytes.ts';
+import type { MarketOutcome, TradeOffer } from '../../../../sharing/trade/market.ts';
+import { type SaleWork, saleDocument, saleFacts, saleWorkSchema } from '../../../../sharing/trade/offer-workflow.ts';
+import { endOf } from '../../../../sharing/trade/tools.ts';
+import { bring } from '../../../../sharing/workflow.ts';
+import type { LocalHome, TradingHome } from '../../home/ports.ts';
+import { tradeTools } from '../../home/trade-tools.ts';
+import { sales } from './offers.ts';
+
+export const isDraft = ({ state }: SaleWork): boolean => state !== 'offered' && state !== 'ended';
+
+export async function unendedSales(participant: LocalHome, datasetId: Hex): Promise<SaleWork[]> {
+  return (await sales(participant)).filter((sale) => sale.datasetId === datasetId && sale.state !== 'ended');
+}
+
+/** Discards the drafts and takes the open offers back. When it returns, no offer can open any more. @throws AppError `CHAIN_*` */
+export async function withdrawOffers(participant: TradingHome, datasetId: Hex, pseudonymIndex: number, signal: AbortSignal): Promise<void> {
+  for (const sale of await unendedSales(participant, datasetId)) await withdrawSale(participant, sale, signal);
+  // Another computer with the same recovery phrase may have made offers too.
+  for (const offer of (await participant.index.offers({ datasetId, states: ['open', 'sold'] })).items)
+    await withdrawOffer(participant, offer, pseudonymIndex);
+}
+
+/** Brings the record of one offer up to date. Returns whether the offer has ended. */
+export async function withdrawSale(participant: TradingHome, sale: SaleWork, signal: AbortSignal): Promise<boolean> {
+  const { documents, trade } = participant;
+  const { offerId, pseudonymIndex } = sale;
+  await finishSending(participant, `offer-${offerId}`, signal);
+  const offer = await trade.offer(BigInt(offerId));
+  if (offer === null) {
+    if (isDraft(sale)) await documents.remove(saleDocument(offerId));
+    return isDraft(sale);
+  }
+  const outcome = await withdrawOffer(participant, offer, pseudonymIndex);
+  const facts = saleFacts(sale);
+  const next: SaleWork = outcome === undefined ? { ...facts, state: 'offered' } : { ...facts, state: 'ended', outcome };
+  if (next.state !== sale.state) await documents.save(saleDocument(offerId), saleWorkSchema, next);
+  return outcome !== undefined;
+}
+
+/** A signed transaction cannot be recalled. If it were still on its way, it could take effect after the deletion. */
+export async function finishSending({ outbox }: TradingHome, step: string, signal: AbortSignal): Promise<void> {
+  if ((await outbox.pending()).includes(step)) await outbox.finish(signal);
+}
+
+/** Takes an offer back. Returns undefined if it is sold. */
+export async function withdrawOffer(
+  participant: TradingHome,
+  { offerId, market }: TradeOffer,
+  pseudonymIndex: number,
+): Promise<MarketOutcome | undefined> {
+  const tools = tradeTools(participant, {}, market);
+  const { account } = participant.keysOf(pseudonymIndex);
+  const isClosed = async () => (await tools.trade.offer(offerId))?.state !== 'open';
+  const outcome = await endOf(tools, offerId, account);
+  if (outcome !== undefined || (await isClosed())) return outcome;
+  const call = { contract: 'tradeMarket', method: 'takeBack', arguments: [offerId] } as const;
+  // The buyer may be faster.
+  await bring(isClosed, () => tools.outbox.performAgain(`take-back-${offerId}`, account, call));
+  return endOf(tools, offerId, account);
+}

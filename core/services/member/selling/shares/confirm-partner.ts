@@ -1,0 +1,51 @@
+/** S2: finds the claimant whom the owner means. */
+
+import type { Hex } from '../../../../base/bytes.ts';
+import { companyName } from '../../../../base/company-name.ts';
+import { say } from '../../../../base/sentence.ts';
+import type { RequestOf } from '../../../../operations/table.ts';
+import { partnerCode } from '../../../../sharing/listings/share-rules.ts';
+import { isSameCode } from '../../../../sharing/signer-code.ts';
+import type { TradingHome } from '../../home/ports.ts';
+import { confirmedNames } from '../../membership/names/directory.ts';
+import type { Pages } from '../listings/book.ts';
+import { keyOfShare } from '../listings/partners.ts';
+import { type OwnShare, shareError } from './choice.ts';
+import { askersOf } from './views.ts';
+
+/** @throws AppError `SHARE_INVALID`, `SHARE_PARTNER_UNKNOWN` */
+export async function identifyPartner(
+  participant: TradingHome,
+  own: OwnShare,
+  pages: Pages | undefined,
+  { code, name, again }: RequestOf<'share.confirm'>,
+): Promise<Hex> {
+  const { kept, share } = own;
+  if ([code, name, again].filter(Boolean).length !== 1 || (again && share.confirmed === null))
+    throw shareError('SHARE_INVALID', say`Confirming needs either the partner's code or its confirmed name.`);
+  if (again && share.confirmed !== null) return share.confirmed.partner;
+  const addresses = askersOf(participant, own, pages).flatMap(({ address, canBeConfirmed }) => (canBeConfirmed ? address : []));
+  if (addresses.length === 0)
+    throw shareError(
+      'SHARE_PARTNER_UNKNOWN',
+      say`Nobody has accepted this invitation yet.`,
+      say`Wait until your partner has accepted it, and sees its code.`,
+    );
+  if (name) return namedPartner(participant, addresses, companyName(name));
+  const key = keyOfShare(participant, kept, share.shareId);
+  const partner = addresses.find((address) => isSameCode(code ?? '', partnerCode(key, address)));
+  if (partner !== undefined) return partner;
+  throw shareError('SHARE_PARTNER_UNKNOWN', say`Nobody who has accepted this invitation has this code.`, askForCode);
+}
+
+const askForCode = say`Call your partner, and ask for the code of this share. It has 24 characters.`;
+
+async function namedPartner(participant: TradingHome, addresses: Hex[], name: string): Promise<Hex> {
+  const [found, other] = (await confirmedNames(participant, { addresses, refresh: true })).filter((each) => each.name === name);
+  if (found !== undefined && other === undefined) return found.address as Hex;
+  const what =
+    found === undefined
+      ? say`Nobody who has accepted this invitation has exactly the confirmed name "${name}".`
+      : say`Several members with the confirmed name "${name}" have accepted this invitation.`;
+  throw shareError('SHARE_PARTNER_UNKNOWN', what, askForCode);
+}

@@ -1,0 +1,191 @@
+/** Plans and makes the share of a feed or a source. All its partners subscribe to one feed that nobody else can buy. */
+import { isDeepStrictEqual } from 'node:util';
+import { type Hex, toHex } from '../../../../base/bytes.ts';
+import { formatCoins } from '../../../../base/coins.ts';
+import { feedSuggestions } from '../../../../base/defaults.ts';
+import { say } from '../../../../base/sentence.ts';
+import { roleByName } from '../../../../dataset/column-role.ts';
+import { type FeedChoice, templateChoice } from '../../../../operations/feeds.ts';
+import type { ShareChoice } from '../../../../operations/shares.ts';
+import { type Listing, SHARES_MAX } from '../../../../sharing/listings/listing.ts';
+import { type Cadence, periodAt, periodRange } from '../../../../sharing/listings/periods.ts';
+import { type Bounds, hasShareEnded, sharedPeriods } from '../../../../sharing/listings/share-rules.ts';
+import { misfitOf } from '../../../../sharing/listings/template.ts';
+import type { Sources } from '../../data/sources/sources.ts';
+import type { KeptListing } from '../../home/listing-records.ts';
+import type { LocalHome } from '../../home/ports.ts';
+import { unknownListing } from '../../market/catalogue/read-listings.ts';
+import type { Member } from '../../work/member.ts';
+import { cadenceOf } from '../feeds/choice.ts';
+import { type OpenFeeds, unended } from '../feeds/feeds.ts';
+import { type FeedColumn, type StoredFeed, settingsOf } from '../feeds/records.ts';
+import { misfitWarnings } from '../feeds/template-plan.ts';
+import { keptListing, newestOf, storeShare } from '../listings/own-listings.ts';
+import { sharesOf } from '../listings/partners.ts';
+import { publicTrade, type SharePlan, seenWithInvitation, shareError } from './choice.ts';
+
+/** The feed that a share needs. */
+interface Wanted extends Omit<FeedChoice, 'price' | 'between' | 'checkOnDelivery' | 'admits' | 'terms'> {
+  readonly fromMs: number;
+}
+
+export async function planFeedShare({ participant }: Member, feeds: OpenFeeds, sources: Sources, choice: ShareChoice): Promise<SharePlan> {
+  const feed = choice.feed === undefined ? undefined : unended(feeds.find(choice.feed)[1].stored);
+  const listed = feed && newestOf(await keptOf(participant, feed.listingId));
+  const wanted = feed && listed ? twinOf(feed, listed) : await feedOfSource(sources, choice);
+  const terms = listed?.terms ?? null;
+  const existing = listed?.partnersOnly ? listed : await partnerFeed(participant, feeds, wanted, terms);
+  const price = priceOf(choice, existing);
+  const { template } = wanted;
+  const hasDeadline = Boolean(template?.recordWithinSeconds);
+  // A new feed cannot record past periods in time.
+  const fromMs = hasDeadline && existing === undefined ? Math.max(wanted.fromMs, participant.clock.nowMs()) : wanted.fromMs;
+  const bounds = boundsOf({ ...wanted, fromMs }, existing, choice);
+  const name = existing?.title ?? freeName(feeds, wanted.name);
+  const promised = template ? templateChoice(template) : { between: [], checkOnDelivery: true };
+  const fresh: FeedChoice = { ...wanted, ...promised, fromMs, name, price, chart: false, admits: 'link' };
+  const { warnings, conditions } =
+    existing === undefined ? await planOf(feeds, fresh) : { warnings: misfitWarnings(template, existing), conditions: existing.conditions };
+  if (listed !== undefined && !listed.partnersOnly)
+    warnings.push(
+      template
+        ? say`Your partner gets the feed "${name}", which fits the same template. If nobody needs the link of "${listed.title}", you can end that feed.`
+        : say`Others can buy "${listed.title}", so it cannot be ended for one partner. Your partner gets the feed "${name}", which has the same series, but not its conditions or deadline.`,
+    );
+  if (feeds.running().some(({ listingId, state }) => listingId === existing?.listingId && state === 'paused'))
+    warnings.push(say`The feed "${name}" is paused. Your partner gets nothing until you resume it.`);
+  return {
+    view: {
+      kind: 'feed',
+      title: name,
+      price,
+      periodSeconds: wanted.periodSeconds,
+      ...bounds,
+      columns: existing?.columns.slice(1).map(({ title }) => title) ?? wanted.columns.map(({ series, title }) => title ?? series),
+      isPriceFixed: existing !== undefined,
+      becomesPublic: [
+        publicTrade,
+        say`They can see the units, any rounding, and the rows and size of each delivered period. That shows when the machine ran.`,
+        ...(conditions.slots.length > 1 ? [say`They can see the feed's conditions, with the names of their columns.`] : []),
+        ...(hasDeadline ? [say`Even without buyers, the records show when the machine ran and met the conditions.`] : []),
+        seenWithInvitation,
+        ...((existing ? existing.feed?.hours : wanted.hours) ? [say`The invitation also shows the working hours.`] : []),
+      ],
+      warnings,
+    },
+    async add(partner) {
+      const listingId = existing?.listingId ?? (await feeds.addForPartners(fresh, terms));
+      return addShare(participant, await keptOf(participant, listingId), partner, bounds);
+    },
+  };
+}
+
+async function planOf(feeds: OpenFeeds, choice: FeedChoice) {
+  const { warnings, suggestedEvery, conditions } = (await feeds.plan(choice)).view;
+  return { conditions, warnings: suggestedEvery === null ? [...warnings] : [...warnings, suggestedEvery.why] };
+}
+
+async function keptOf(participant: LocalHome, listingId: Hex): Promise<KeptListing> {
+  const kept = await keptListing(participant, listingId);
+  if (kept === undefined) throw unknownListing();
+  return kept;
+}
+
+function twinOf(feed: StoredFeed, listing: Listing): Wanted {
+  const { name, source, cadence, pseudonymIndex, template } = feed;
+  return {
+    name,
+    source,
+    pseudonymIndex,
+    template,
+    columns: feed.columns.map(({ kind: _, ...column }) => column),
+    periodSeconds: cadence.periodSeconds,
+    zone: cadence.zone ?? undefined,
+    every: cadence.every ?? undefined,
+    fromMs: periodRange(cadence, feed.firstPeriod).fromMs,
+    hours: listing.feed?.hours,
+    ...settingsOf(feed),
+  };
+}
+
+async function feedOfSource(sources: Sources, choice: ShareChoice): Promise<Wanted> {
+  const { source = '', periodSeconds = feedSuggestions.periodSeconds, every } = choice;
+  const known = await (await sources.journalOf(source)).series();
+  if (known.length === 0)
+    throw shareError(
+      'SHARE_INVALID',
+      say`The source "${source}" has no readings yet.`,
+      say`Share it when its first readings have arrived.`,
+    );
+  const columns = choice.series ?? known.map(({ name }) => ({ series: name }));
+  const firstMs = known.reduce((least, series) => Math.min(least, series.firstMs), Infinity);
+  return { name: source, source, columns, periodSeconds, every, fromMs: Math.max(0, firstMs), pseudonymIndex: 0 };
+}
+
+/** Returns the listing of a feed for partners that delivers exactly what is wanted. */
+async function partnerFeed(participant: LocalHome, feeds: OpenFeeds, wanted: Wanted, terms: Hex | null): Promise<Listing | undefined> {
+  for (const { source, cadence, columns, listingId, pseudonymIndex, template } of feeds.running()) {
+    if (!isDeepStrictEqual(template, wanted.template)) continue;
+    const hasColumn = ({ series, title = series, unit, take }: Wanted['columns'][number]) =>
+      columns.some((own) => own.series === series && own.title === title && own.unit === (unit ?? own.unit) && hasTake(own, take, cadence));
+    if (source !== wanted.source || pseudonymIndex !== wanted.pseudonymIndex || !isDeepStrictEqual(cadence, cadenceOf(wanted))) continue;
+    if (columns.length !== wanted.columns.length || !wanted.columns.every(hasColumn)) continue;
+    const listing = newestOf(await keptOf(participant, listingId));
+    if (template && misfitOf(template, listing) !== null) continue;
+    if (listing.partnersOnly && !listing.ended && listing.terms === terms) return listing;
+  }
+  return undefined;
+}
+
+/** Without a chosen rule, only the default fits: that of the rows, or the last value of a named counter, code or state. */
+function hasTake(column: FeedColumn, chosen: FeedColumn['take'], { every }: Cadence): boolean {
+  if (every === null || column.kind === 'text') return true;
+  const { take = every.take } = column;
+  const isMeasurement = (roleByName(column) ?? 'measurement') === 'measurement';
+  return take === (chosen ?? every.take) || (chosen === undefined && every.take === 'mean' && take === 'last' && !isMeasurement);
+}
+
+/** The name adds no words, so it suits every language. */
+function freeName(feeds: OpenFeeds, wanted: string): string {
+  const taken = new Set(feeds.running().map(({ name }) => name));
+  let name = wanted;
+  for (let number = 2; taken.has(name); number++) name = `${wanted.slice(0, 70).toWellFormed()} (${number})`;
+  return name;
+}
+
+function priceOf({ price }: ShareChoice, existing: Listing | undefined): string {
+  if (existing === undefined) return price ?? '0';
+  if (price === undefined || price === existing.price) return existing.price;
+  throw shareError(
+    'SHARE_INVALID',
+    say`All partners of the feed "${existing.title}" pay one price: ${{ decimal: formatCoins(BigInt(existing.price)) }} coins.`,
+    say`Leave the price out, or change the price of that feed first.`,
+  );
+}
+
+/** Narrows the chosen times to the feed's whole periods. */
+function boundsOf(wanted: Wanted, existing: Listing | undefined, choice: ShareChoice): Bounds {
+  const { fromMs = null, untilMs = null } = choice;
+  const cadence = cadenceOf(wanted);
+  const earliest = Math.max(periodAt(cadence, wanted.fromMs), existing?.feed?.firstPeriod ?? 0);
+  const { first, last } = sharedPeriods(cadence, { fromMs, untilMs }, { first: earliest, last: Infinity });
+  if (first > last) throw shareError('SHARE_INVALID', say`No whole period of the feed lies between these times.`);
+  return { fromMs: periodRange(cadence, first).fromMs, untilMs: untilMs === null ? null : periodRange(cadence, last).toMs };
+}
+
+async function addShare(participant: LocalHome, kept: KeptListing, partner: string, bounds: Bounds): Promise<Hex> {
+  const listing = newestOf(kept);
+  const running = sharesOf(kept).filter(({ shareId }) => !hasShareEnded(listing, shareId));
+  const same = running.find((share) => share.with === partner && share.fromMs === bounds.fromMs && share.untilMs === bounds.untilMs);
+  if (same !== undefined) return same.shareId;
+  if (running.length + (listing.endedShares?.length ?? 0) >= SHARES_MAX)
+    throw shareError(
+      'SHARE_INVALID',
+      say`A feed can have at most ${SHARES_MAX} shares, including ended ones.`,
+      say`Share its source with other series, or with another length of period.`,
+    );
+  const shareId = toHex(participant.random.bytes(8));
+  const share = { shareId, with: partner, createdAtMs: participant.clock.nowMs(), firstVersion: listing.version, confirmed: null };
+  await storeShare(participant, listing.listingId, { ...share, ...bounds });
+  return shareId;
+}

@@ -1,0 +1,58 @@
+/** Writes the invitation of a share, and the mail that goes with it. */
+import { join } from 'node:path';
+import { writeFileAtomically } from '../../../../adapters/system/atomic-file.ts';
+import { textFile } from '../../../../adapters/system/text-file.ts';
+import { assert } from '../../../../base/assert.ts';
+import { utf8 } from '../../../../base/bytes.ts';
+import { say } from '../../../../base/sentence.ts';
+import type { InvitationExtras } from '../../../../sharing/admission.ts';
+import { panelOf } from '../../../../sharing/authorities/panel.ts';
+import { invitationText } from '../../../../sharing/listings/invitation.ts';
+import { readNetworkFile } from '../../../../sharing/network-file.ts';
+import { signerCode } from '../../../../sharing/signer-code.ts';
+import { networkFileName } from '../../../network/folders.ts';
+import type { LocalHome } from '../../home/ports.ts';
+import { knownOf } from '../listings/own-listings.ts';
+import { keyOfShare } from '../listings/partners.ts';
+import { type OwnShare, shareError } from './choice.ts';
+
+export function networkTextOf({ home }: LocalHome): Promise<string> {
+  return textFile(join(home, networkFileName), say`the network file in this home`);
+}
+
+/** The file to write, and what it carries beside the share. */
+export type InvitationFile = InvitationExtras & { readonly path: string };
+
+export function requireAdmissionFits({ network }: LocalHome, { admission }: InvitationExtras): void {
+  if (admission === undefined || panelOf(network, null).members.some(({ account }) => account === admission.authority)) return;
+  throw shareError(
+    'ADMISSION_OTHER_NETWORK',
+    say`The admission comes from no company of the network "${network.name}".`,
+    say`Ask an operator of that network for an invitation.`,
+  );
+}
+
+export async function writeInvitation(participant: LocalHome, { kept, share }: OwnShare, { path, ...extras }: InvitationFile) {
+  const { listing, owner, secret } = knownOf(participant, kept);
+  assert(secret !== null, 'the listing of a share is unlisted');
+  const { listingId, title, price, terms } = listing;
+  const { shareId, fromMs, untilMs } = share;
+  const key = keyOfShare(participant, kept, shareId);
+  const kind = listing.feed === null ? 'dataset' : 'feed';
+  const periodSeconds = listing.feed?.cadence.periodSeconds ?? null;
+  const network = await networkTextOf(participant);
+  const text = invitationText(
+    { shareId, key, listingId, secret, owner, kind, title, price, periodSeconds, terms, fromMs, untilMs },
+    network,
+    extras,
+  );
+  await writeFileAtomically(path, utf8(text));
+  // The mail leaves out the network's code, because somebody who can replace the file can also edit the mail.
+  const body = [
+    say`We would like to share "${title}" with you. Please open the attached file with the app Vouchsafe.`,
+    say`You get the app's installer from the operator of the network "${participant.network.name}". Reply to this mail, and we will pass it on.`,
+    say`If you are new to this network, call us to compare its code before you join.`,
+    say`Vouchsafe then shows a code for this share. Tell it to us by phone. We send data only to the partner whom we confirm.`,
+  ];
+  return { path, networkCode: signerCode(readNetworkFile(network).signer), mail: { subject: say`Data for you: ${title}`, body } };
+}

@@ -1,0 +1,48 @@
+/** Decides what becomes of a job after a run, and when the job runs again. */
+
+import { isAppError, isCancelled } from '../../../../base/app-error.ts';
+import { isTransient, retryDelayMs } from '../../../scheduler/retry-policy.ts';
+
+/** A job that waits without a known deadline runs again after this time. */
+const POLL_MS = 30_000;
+/** A job that waits for an event or a deadline runs again after this time, in case a lagging node has hidden a change. */
+const POLL_LATE_MS = 6 * 3_600_000;
+/** A job whose helper process crashed is retried at most this many times. */
+const REPETITIONS_MAX = 3;
+/** These errors mean that a helper process crashed. The process restarts automatically, so a retry can succeed. */
+const processErrors = ['SERVICE_ENDED', 'PROOF_PROVER_CRASHED'];
+/** These blocking errors can end without the user, such as high fees. The job shows the error, and keeps trying. */
+const changingErrors = ['CHAIN_FEE_TOO_HIGH', 'CHAIN_ACCOUNT_IN_USE', 'CHAIN_OUTCOME_UNKNOWN'];
+
+/** A failed job runs again when the user retries it or the program restarts. If money is locked, the agenda retries it too. */
+export type JobState = 'running' | 'waiting-for-network' | 'waiting-for-other' | 'failed' | 'paused';
+
+/**
+ * `done`: no automatic step is left. `waits`: another party must act before `dueAt`, a time of the chain. It is null if unknown or past.
+ * `sleeps`: nothing can be done before `dueAt`.
+ */
+export type Outcome =
+  | { readonly kind: 'done' }
+  | { readonly kind: 'waits'; readonly dueAt: number | null }
+  | { readonly kind: 'sleeps'; readonly dueAt: number };
+export type RunEnd = Outcome | { readonly kind: 'error'; readonly error: unknown };
+
+/** `gone` means that the job is finished. `againMs` is the time until the next run, or null if no timer starts one. */
+interface Verdict {
+  readonly state: JobState | 'gone';
+  readonly againMs: number | null;
+}
+
+/** `tries` is the number of runs that failed in a row just before this run. */
+export function verdictOf(end: RunEnd, tries: number): Verdict {
+  if (end.kind === 'done') return { state: 'gone', againMs: null };
+  if (end.kind === 'waits') return { state: 'waiting-for-other', againMs: end.dueAt === null ? POLL_MS : POLL_LATE_MS };
+  if (end.kind === 'sleeps') return { state: 'waiting-for-other', againMs: null };
+  if (isCancelled(end.error)) return { state: 'paused', againMs: null };
+  const againMs = retryDelayMs(tries + 1);
+  // Without a retry, an offer could miss its deadline, and the owner would lose the deposit.
+  if (isTransient(end.error)) return { state: 'waiting-for-network', againMs };
+  const code = isAppError(end.error) ? end.error.code : '';
+  const isRepeated = changingErrors.includes(code) || (processErrors.includes(code) && tries < REPETITIONS_MAX);
+  return { state: 'failed', againMs: isRepeated ? againMs : null };
+}

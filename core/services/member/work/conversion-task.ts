@@ -1,0 +1,27 @@
+/** Shows the conversion of an earlier release's data as a task, in the app and in the log of `vouchsafe run`. */
+import { createHash } from 'node:crypto';
+import type { SealingWatch } from '../../../adapters/datasets/folder-sealing.ts';
+import type { AppError } from '../../../base/app-error.ts';
+import { viewOfError } from '../../hosting/link.ts';
+import type { MemberHost } from './member.ts';
+
+export function conversionTask(home: string, host: MemberHost, job: 'encrypt' | 'archive') {
+  const id = createHash('sha256').update(`${job} ${home}`).digest('hex').slice(0, 24);
+  const task = { id, kind: `home.${job}`, subject: '', about: null, progress: null, error: null, cancellable: false };
+  const step = job === 'encrypt' ? job : 'copy';
+  let shown = -1;
+  return {
+    onProgress(done: number, total: number): void {
+      const percent = Math.floor((100 * done) / total);
+      if (percent === shown) return;
+      shown = percent;
+      host.notify('work', { ...task, state: done < total ? 'running' : 'done', progress: { step, fraction: done / total } });
+    },
+    onFailure: (error: AppError) => host.notify('work', { ...task, state: 'failed', error: viewOfError(error) }),
+  };
+}
+
+export function sealingTask(home: string, host: MemberHost): SealingWatch {
+  const { onProgress, onFailure } = conversionTask(home, host, 'encrypt');
+  return { onSealing: onProgress, onNotSealed: onFailure };
+}

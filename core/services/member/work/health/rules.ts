@@ -1,0 +1,305 @@
+/** Pure rules that turn the facts about a source, a feed or a subscription into its health. The first rule that applies wins. */
+
+import { type LocalizedText, listed, say, sentenceOf } from '../../../../base/sentence.ts';
+import type { ConnectionPartView } from '../../../../operations/connection.ts';
+import type { FeedView } from '../../../../operations/feeds.ts';
+import type { HealthView } from '../../../../operations/health.ts';
+import type { ErrorView } from '../../../../operations/shapes.ts';
+import type { SubscriptionView } from '../../../../operations/subscriptions.ts';
+import { type Calendar, isOffAt, type Timetable } from '../../../../sharing/listings/calendar.ts';
+import type { Confirmation } from '../../../../sharing/listings/share-rules.ts';
+import { transientErrors } from '../../../../sharing/service-ports.ts';
+import { otherPartner } from '../../market/catalogue/accepted-invitations.ts';
+import { expectedPeriods, hasLasted, isSilent, MARGIN_MS, type SeriesFlow, silenceOf } from './silence.ts';
+
+/** Without `sinceMs`, the state counts from when it was first seen. */
+export interface Finding extends Pick<HealthView, 'state' | 'cause' | 'why'> {
+  readonly remedy?: LocalizedText | undefined;
+  readonly sinceMs?: number | undefined;
+}
+
+/** A feed has stopped when this many periods in a row are not for sale. */
+export const UNSOLD_MAX = 3;
+/** The periods since the last delivery after which a subscription is late, and has stopped. */
+const OVERDUE_PERIODS = { late: 2, stopped: 6 };
+
+export const notRunning: Finding = {
+  state: 'stopped',
+  cause: 'not-running',
+  why: say`No program is running for this home.`,
+  remedy: say`Start "vouchsafe run", and leave it running.`,
+};
+
+const offline: Finding = {
+  state: 'late',
+  cause: 'offline',
+  why: say`The network does not answer, so nothing is delivered.`,
+  remedy: say`Check this computer's connection, or ask the operator. Deliveries catch up by themselves.`,
+};
+
+/** Work waits as it does offline, but may need the user's consent to go on. */
+const restored: Finding = {
+  ...offline,
+  why: say`The network was restored from a backup.`,
+  remedy: say`Follow the notice in the app, or run "vouchsafe network reconcile".`,
+};
+
+/** `parts` are the parts of the network that the work needs. */
+function outageOf(parts: readonly ConnectionPartView[]): Finding | null {
+  const failed = parts.find(({ state }) => state === 'down' || state === 'limited');
+  if (failed === undefined) return null;
+  return { ...offline, why: failed.why ?? offline.why, remedy: failed.remedy ?? offline.remedy };
+}
+
+/** Returns `working` only if all parts have answered recently. */
+function ifConfirmed(working: Finding, parts: readonly ConnectionPartView[]): Finding {
+  const why = parts.find(({ state }) => state === 'unknown')?.why;
+  return why ? { state: 'late', cause: 'unknown', why } : working;
+}
+
+const checkMachine = say`Check that the machine is running and sends its readings, and that its clock is right.`;
+
+export function errorFinding({ code, what, remedy }: ErrorView, state: Finding['state'] = 'stopped'): Finding {
+  if (code === 'CHAIN_UNREACHABLE') return offline;
+  if (transientErrors.includes(code)) return { state: 'late', cause: 'offline', why: what, remedy };
+  return { state, cause: 'error', why: what, remedy };
+}
+
+const offHours: Finding = { state: 'working', cause: 'off-hours', why: say`No data is due outside the working hours.` };
+
+/** A machine that is switched off causes these errors. */
+const switchedOff = ['MACHINE_UNREACHABLE', 'MACHINE_NAME_UNKNOWN'];
+
+/** What a feed expects of its source. */
+export interface Demand {
+  readonly series: readonly string[];
+  readonly createdMs: number;
+  readonly calendar: Calendar;
+}
+
+export interface SourceFacts {
+  readonly series: ReadonlyMap<string, SeriesFlow>;
+  /** Whether a test of the broker uses the source's client id. */
+  readonly isPaused: boolean;
+  readonly error: ErrorView | null;
+  /** Whether the error keeps out all readings. */
+  readonly hasFailed: boolean;
+  readonly question: ErrorView | null;
+  readonly startedMs: number;
+  /** How long a first reading may take. */
+  readonly firstWithinMs: number;
+  readonly demands?: readonly Demand[];
+}
+
+export function sourceHealth(facts: SourceFacts, nowMs: number): Finding {
+  const { error, question, demands = [] } = facts;
+  if (facts.isPaused)
+    return { state: 'stopped', cause: 'paused', why: say`The source pauses while you test or browse the broker with its client id.` };
+  if (isSwitchedOff(facts) && demands.length > 0 && demands.every((demand) => mayRest(facts, demand, nowMs))) return offHours;
+  if (error !== null && facts.hasFailed) return errorFinding(error);
+  const flow = sourceFlow(facts, nowMs);
+  const obstacle = error ?? question;
+  if (obstacle === null) return flow ?? { state: 'working', cause: 'flowing', why: say`Readings are arriving.` };
+  const { what, remedy } = obstacle;
+  if (flow?.cause === 'silent') return { ...flow, why: listed([sentenceOf(flow.why), sentenceOf(what)], ' '), remedy };
+  return error === null ? { state: flow?.state ?? 'working', cause: 'question', why: what, remedy } : errorFinding(error, 'late');
+}
+
+const isSwitchedOff = ({ error }: SourceFacts) => error !== null && switchedOff.includes(error.code);
+const worstOf = (findings: readonly Finding[]) => findings.find(({ state }) => state === 'stopped') ?? findings[0];
+
+/** Whether the working hours excuse a source that brings nothing. They do at the start of a shift too, until a reading is overdue. */
+function mayRest(facts: SourceFacts, demand: Demand, nowMs: number): boolean {
+  const cause = flowFinding(facts, demand, nowMs)?.cause;
+  return cause === 'off-hours' || (cause !== 'silent' && isOffAt(demand.calendar, nowMs));
+}
+
+/** Once one of its feeds has working hours, a source is silent only if a feed misses its readings. */
+function sourceFlow(facts: SourceFacts, nowMs: number): Finding | null {
+  const { series, demands = [] } = facts;
+  const flow = flowFinding(facts, { series: [...series.keys()], createdMs: 0, calendar: [] }, nowMs);
+  if (flow?.cause !== 'silent' || demands.every(({ calendar }) => calendar.length === 0)) return flow;
+  const findings = demands.flatMap((demand) => flowFinding(facts, demand, nowMs) ?? []);
+  return worstOf(findings.filter(({ cause }) => cause === 'silent')) ?? findings[0] ?? null;
+}
+
+function isFirstOverdue({ startedMs, firstWithinMs }: SourceFacts, { createdMs, calendar }: Demand, nowMs: number): boolean {
+  return hasLasted(firstWithinMs, Math.max(startedMs, createdMs), nowMs, calendar);
+}
+
+/** Returns null while readings arrive. */
+function flowFinding(facts: SourceFacts, demand: Demand, nowMs: number): Finding | null {
+  const flows = demand.series.flatMap((name) => facts.series.get(name) ?? []);
+  if (flows.length === 0) {
+    const cause = isFirstOverdue(facts, demand, nowMs) ? 'silent' : 'waiting';
+    return { state: 'late', cause, why: say`No reading has arrived yet.`, remedy: checkMachine };
+  }
+  if (silenceOf(flows, nowMs, []) === null) return null;
+  const silence = silenceOf(flows, nowMs, demand.calendar);
+  if (silence === null) return offHours;
+  return { ...silence, cause: 'silent', why: say`No new reading has arrived since ${new Date(silence.sinceMs)}.`, remedy: checkMachine };
+}
+
+export interface SourceReport {
+  readonly name: string;
+  readonly facts: SourceFacts;
+  readonly finding: Finding;
+}
+
+export interface FeedFacts extends Demand {
+  readonly source: SourceReport;
+  readonly connection: readonly ConnectionPartView[];
+  /** Whether trading waits after a restore of the network. */
+  readonly isRestored: boolean;
+  /** Why no period closes. */
+  readonly error: ErrorView | null;
+  /** Why the listing is not published, why a period is not recorded, or why a subscriber gets no offer. */
+  readonly offerError: ErrorView | null;
+  /** Whether the newest reading arrived too late for its period. */
+  readonly hasOldReadings: boolean;
+  /** Why the latest periods in a row are not for sale, newest first. */
+  readonly unsold: readonly LocalizedText[];
+  /** Whether a period has missed its deadline, and none was recorded in time since. */
+  readonly isOverdue: boolean;
+}
+
+export const idleFeed: Readonly<Record<Exclude<FeedView['state'], 'running'>, Finding>> = {
+  paused: { state: 'stopped', cause: 'paused', why: say`You have paused the feed.`, remedy: say`Resume the feed to sell its periods.` },
+  ended: { state: 'stopped', cause: 'ended', why: say`The feed has ended.` },
+};
+
+/** The worst finding counts, so a lasting small trouble hides no greater one. */
+export function feedHealth(facts: FeedFacts, nowMs: number): Finding {
+  const { source, error, offerError } = facts;
+  const flow = sourceTrouble(facts, nowMs) ?? flowFinding(source.facts, facts, nowMs);
+  // The last period of a shift closes after it, and can wait until the next one.
+  const mayWait = facts.unsold.length < UNSOLD_MAX && isOffAt(facts.calendar, nowMs);
+  const findings = [
+    flow === offHours ? null : flow,
+    facts.isRestored ? restored : null,
+    outageOf(facts.connection),
+    error && errorFinding(error),
+    offerError && errorFinding(offerError, 'late'),
+    facts.hasOldReadings ? oldReadings : null,
+    silentSeries(facts, nowMs),
+    mayWait ? null : unsoldPeriods(facts.unsold),
+    facts.isOverdue ? missedDeadline : null,
+  ].filter((finding) => finding !== null);
+  const why = say`Readings are arriving, and each period goes on sale when it closes.`;
+  return worstOf(findings) ?? flow ?? ifConfirmed({ state: 'working', cause: 'flowing', why }, facts.connection);
+}
+
+function sourceTrouble(feed: FeedFacts, nowMs: number): Finding | null {
+  const { name, facts, finding } = feed.source;
+  if (!facts.hasFailed && finding.cause !== 'silent') return null;
+  if ((!facts.hasFailed || isSwitchedOff(facts)) && mayRest(facts, feed, nowMs)) return offHours;
+  return { ...finding, cause: 'source', why: say`The source "${name}" brings no readings. ${sentenceOf(finding.why)}` };
+}
+
+const oldReadings: Finding = {
+  state: 'late',
+  cause: 'old-readings',
+  why: say`The newest readings are too old for any open period, so they are not sold.`,
+  remedy: say`Check the machine's clock and time zone. If it sends with a delay, give the feed a longer grace or wait.`,
+};
+
+export const deadlineRemedy = say`Keep the feed running and connected, and check that the machine sends its readings without delay.`;
+
+const missedDeadline: Finding = {
+  state: 'late',
+  cause: 'overdue',
+  why: say`A period has missed its deadline, and none was recorded in time since.`,
+  remedy: deadlineRemedy,
+};
+
+function silentSeries(facts: FeedFacts, nowMs: number): Finding | null {
+  const { source, series, calendar } = facts;
+  const [first, ...others] = series.filter((name) => {
+    const flow = source.facts.series.get(name);
+    return flow === undefined ? isFirstOverdue(source.facts, facts, nowMs) : isSilent(flow, nowMs, calendar);
+  });
+  if (first === undefined) return null;
+  return {
+    state: 'late',
+    cause: 'series-silent',
+    sinceMs: source.facts.series.get(first)?.arrivedMs,
+    why:
+      others.length === 0
+        ? say`The series "${first}" gets no new readings.`
+        : say`The series "${first}" and ${others.length} more get no new readings.`,
+    remedy: say`Check the sensor, and the questions of the source. If the series has a new name, continue it from that one.`,
+  };
+}
+
+function unsoldPeriods(reasons: readonly LocalizedText[]): Finding | null {
+  if (reasons[0] === undefined) return null;
+  const reason = sentenceOf(reasons[0]);
+  const remedy = say`Check the machine's readings. Missing ones can still arrive. If they are complete and right, change the feed's conditions.`;
+  return reasons.length < UNSOLD_MAX
+    ? { state: 'late', cause: 'unsold', why: say`The latest period is not for sale. ${reason}`, remedy }
+    : { state: 'stopped', cause: 'unsold', why: say`Several periods in a row are not for sale. ${reason}`, remedy };
+}
+
+export interface SubscriptionFacts {
+  readonly state: SubscriptionView['state'];
+  readonly isFeedEnded: boolean;
+  readonly hasNewVersion: boolean;
+  /** Whether a round, which includes writing the table, has succeeded since the program started. */
+  readonly hasWorked: boolean;
+  readonly connection: readonly ConnectionPartView[];
+  /** Whether trading waits after a restore of the network. */
+  readonly isRestored: boolean;
+  /** Why nothing is bought, or why the table is not written. */
+  readonly error: ErrorView | null;
+  readonly timetable: Timetable;
+  /** The start of the first period, or the time of subscribing if that is later. */
+  readonly startMs: number;
+  /** When the latest paid period was offered. */
+  readonly deliveredMs: number | null;
+  /** Only for a share that has delivered nothing. */
+  readonly confirmation?: Confirmation | undefined;
+}
+
+export const endedSubscription: Finding = { state: 'stopped', cause: 'ended', why: say`The subscription has ended.` };
+
+export function subscriptionHealth(facts: SubscriptionFacts, nowMs: number): Finding {
+  const { state, timetable, startMs, deliveredMs } = facts;
+  const troubles = [facts.isRestored ? restored : null, outageOf(facts.connection), facts.error && errorFinding(facts.error)];
+  const trouble = worstOf(troubles.filter((finding) => finding !== null)) ?? null;
+  // The last periods of an ended subscription must still reach the table.
+  if (trouble?.state === 'stopped') return trouble;
+  if (state === 'stopped' || state === 'ended') return endedSubscription;
+  if (facts.confirmation === 'other') return { state: 'stopped', cause: 'error', ...otherPartner };
+  if (state === 'paused') {
+    const remedy = say`Look at the refused period, and then resume the subscription.`;
+    return { state: 'stopped', cause: 'failed-check', why: say`A delivery failed its check. Nothing is bought until you resume.`, remedy };
+  }
+  if (facts.isFeedEnded)
+    return { state: 'stopped', cause: 'feed-ended', why: say`The owner has ended this feed.`, remedy: say`Stop the subscription.` };
+  if (state === 'used-up')
+    return { state: 'stopped', cause: 'used-up', why: say`The budget is used up.`, remedy: say`Raise it, or stop the subscription.` };
+  const sinceMs = Math.max(startMs, deliveredMs ?? 0);
+  const periods = expectedPeriods(timetable, sinceMs, nowMs + MARGIN_MS, OVERDUE_PERIODS.stopped);
+  if (periods >= OVERDUE_PERIODS.late) {
+    const why = say`No delivery has arrived since ${new Date(sinceMs)}.`;
+    const remedy = facts.hasNewVersion
+      ? say`The feed has a new version. Periods that meet only its conditions arrive once you accept it.`
+      : say`Look at the missing periods, and ask the owner. They cost nothing, and are bought if they are offered later.`;
+    return {
+      state: periods < OVERDUE_PERIODS.stopped ? 'late' : 'stopped',
+      cause: 'overdue',
+      sinceMs,
+      why: trouble === null ? why : listed([why, sentenceOf(trouble.why)], ' '),
+      remedy: trouble?.remedy ?? remedy,
+    };
+  }
+  if (trouble !== null) return trouble;
+  if (facts.confirmation === 'none')
+    return { state: 'late', cause: 'waiting', why: say`Only the partner whom the owner confirms gets deliveries.` };
+  // An earlier subscription of the feed may have bought the latest period.
+  if (deliveredMs === null || expectedPeriods(timetable, deliveredMs, nowMs, OVERDUE_PERIODS.late) >= OVERDUE_PERIODS.late)
+    return { state: 'late', cause: 'waiting', why: say`The first delivery follows the end of a period.` };
+  if (isOffAt(timetable.calendar, nowMs)) return offHours;
+  if (!facts.hasWorked) return { state: 'late', cause: 'unknown', why: say`Vouchsafe is still checking the subscription after its start.` };
+  return ifConfirmed({ state: 'working', cause: 'flowing', why: say`Deliveries are arriving.` }, facts.connection);
+}

@@ -1,0 +1,95 @@
+/** Pure rules that say when readings or deliveries are overdue (docs/spec/health.md). */
+import { type Pace, usualPauseMs } from '../../../../dataset/readings/pace.ts';
+import { DAY_MS } from '../../../../dataset/table/intervals.ts';
+import {
+  type Calendar,
+  isExpected,
+  isOff,
+  LOOK_BACK_MS,
+  lengthOf,
+  type Timetable,
+  workingTimes,
+} from '../../../../sharing/listings/calendar.ts';
+import { periodAt, periodRange } from '../../../../sharing/listings/periods.ts';
+
+const MINUTE_MS = 60_000;
+const HOUR_MS = 60 * MINUTE_MS;
+/** Leaves the monitor time to notice a missed deadline before the promised time is over. */
+export const MARGIN_MS = 20_000;
+
+export interface SeriesFlow {
+  /** The time of the newest reading. */
+  readonly newestMs: number;
+  readonly arrivedMs: number;
+  /** The silence after which the series is late. */
+  readonly limitMs: number;
+}
+
+export interface Silence {
+  readonly state: 'late' | 'stopped';
+  readonly sinceMs: number;
+}
+
+/** `defaultMs` is the limit while the pace is unknown. */
+export function seriesFlow(pace: Pace, newestMs: number, defaultMs: number, readsFiles: boolean): SeriesFlow {
+  const arrivedMs = pace.lastMs;
+  const usualMs = usualPauseMs(pace);
+  if (usualMs === null) return { newestMs, arrivedMs, limitMs: defaultMs };
+  const limitMs = Math.max(2 * MINUTE_MS, Math.min(3 * usualMs, usualMs + 2 * HOUR_MS)) - MARGIN_MS;
+  // Old files are read in quick succession, which says nothing about when the next one comes.
+  const isSteady = pace.pausesMs.length >= 3 && pace.pausesMs.slice(-3).every((ms) => ms < limitMs);
+  const isBacklog = readsFiles && (!isSteady || arrivedMs - newestMs > limitMs);
+  return { newestMs, arrivedMs, limitMs: isBacklog ? Math.max(limitMs, defaultMs) : limitMs };
+}
+
+/** A clock that was set back must not hide a silence. */
+export function isSilent({ arrivedMs, limitMs }: SeriesFlow, nowMs: number, calendar: Calendar): boolean {
+  return arrivedMs - nowMs >= limitMs || hasLasted(limitMs, arrivedMs, nowMs, calendar);
+}
+
+/** Whether a silence since `sinceMs` has lasted for `limitMs` of working time. */
+export function hasLasted(limitMs: number, sinceMs: number, nowMs: number, calendar: Calendar): boolean {
+  if (nowMs - sinceMs < limitMs) return false;
+  let countedMs = 0;
+  let endMs = sinceMs;
+  for (const time of workingTimes(calendar, { fromMs: Math.max(sinceMs, nowMs - LOOK_BACK_MS), toMs: nowMs })) {
+    // A daily file is due once for each working day, however short its shift is.
+    if (limitMs >= DAY_MS) countedMs += (time.fromMs - endMs) % DAY_MS;
+    // A machine that stops a little early must not keep the alarm on all night.
+    const isEarlyStop = time.fromMs === sinceMs && time.toMs < nowMs && lengthOf(time) < HOUR_MS;
+    if (!isEarlyStop) countedMs += lengthOf(time);
+    if (countedMs >= limitMs) return true;
+    endMs = time.toMs;
+  }
+  return false;
+}
+
+/** Counts the periods since `sinceMs` that should bring a delivery, with the fractions at both ends. It stops at `most`. */
+export function expectedPeriods(timetable: Timetable, sinceMs: number, nowMs: number, most: number): number {
+  const { calendar, cadence } = timetable;
+  const periodMs = 1000 * cadence.periodSeconds;
+  if (calendar.length === 0) return (nowMs - sinceMs) / periodMs;
+  let next = periodAt(cadence, Math.max(sinceMs, nowMs - LOOK_BACK_MS));
+  let count = 0;
+  for (const time of workingTimes(calendar, { fromMs: periodRange(cadence, next).fromMs, toMs: nowMs }))
+    for (next = Math.max(next, periodAt(cadence, time.fromMs)); next <= periodAt(cadence, time.toMs - 1); next++) {
+      const { fromMs, toMs } = periodRange(cadence, next);
+      // The count rests with the machine. A missing day shows only at night, because the next delivery arrives before the morning.
+      const untilMs = periodMs < DAY_MS && isOff(calendar, { fromMs: time.toMs, toMs: nowMs }) ? time.toMs : nowMs;
+      if (isExpected(timetable, next)) count += Math.max(0, Math.min(toMs, untilMs) - Math.max(fromMs, sinceMs)) / periodMs;
+      if (count >= most) return count;
+    }
+  return count;
+}
+
+/**
+ * Several series are silent together when one is overdue that was still on time at their last arrival.
+ * So a slow series cannot hide a dead machine, and a series that ended long ago does not count.
+ */
+export function silenceOf(flows: readonly SeriesFlow[], nowMs: number, calendar: Calendar): Silence | null {
+  const sinceMs = flows.reduce((last, { arrivedMs }) => Math.max(last, arrivedMs), 0);
+  const overdue = flows.filter((flow) => sinceMs - flow.arrivedMs <= flow.limitMs / 2 && isSilent(flow, nowMs, calendar));
+  if (overdue.length === 0) return null;
+  const isStopped = overdue.some(({ limitMs }) => hasLasted(Math.max(HOUR_MS, 3 * limitMs), sinceMs, nowMs, calendar));
+  return { state: isStopped ? 'stopped' : 'late', sinceMs };
+}

@@ -1,0 +1,108 @@
+/**
+ * Answers the window's calls about sources, feeds and subscriptions, which go to the active profile's delegate.
+ * This module adds the paths from dialogs and a bucket's secret key, and gives the delegate the coins that a call commits it to.
+ * It also carries the table of `source.import` from the delegate to the profile's vault, in memory.
+ */
+
+import { AppError } from '../../../core/base/app-error.ts';
+import { windowBucket } from '../../../core/operations/destination.ts';
+import type { ConnectionView } from '../../../core/operations/machines.ts';
+import type { SourceView } from '../../../core/operations/sources.ts';
+import { type ChannelName, contract, type RequestOf } from '../../ipc-contract.ts';
+import type { Delegates } from '../profiles/delegates.ts';
+import { completeBucket } from './bucket-calls.ts';
+import type { CallContext, RoutingPorts } from './call-routing.ts';
+import { connectMachine, type MachineCallPorts } from './machine-calls.ts';
+
+export interface DelegateCallPorts extends MachineCallPorts, Pick<RoutingPorts, 'ask' | 'askWhereToSave' | 'askForFolder'> {
+  readonly delegates: Pick<Delegates, 'has' | 'of' | 'funded'>;
+  /** Returns the id of a profile's vault. */
+  vaultOf(profile: string): Promise<string>;
+}
+
+type Request = Record<string, unknown>;
+
+// The amounts that the user has entered, if any.
+const priceIn = ({ name, price }: Request) => (typeof price === 'string' ? { feed: String(name), price: BigInt(price) } : null);
+const budgetIn = ({ subscriptionId, budget }: Request) =>
+  typeof budget === 'string' ? { subscription: typeof subscriptionId === 'string' ? subscriptionId : null, budget: BigInt(budget) } : null;
+
+export async function askDelegate(
+  ports: DelegateCallPorts,
+  profile: string,
+  { name, request }: { readonly name: ChannelName; readonly request: Request },
+  context: CallContext,
+): Promise<unknown> {
+  const { delegates } = ports;
+  const { withoutDelegate, funds } = contract[name];
+  if (!delegates.has(profile) && withoutDelegate !== 'create') {
+    if (withoutDelegate === 'empty') return [];
+    throw noneYet();
+  }
+  if (name === 'source.connect') {
+    const ask = async (method: ChannelName, value: unknown) => ports.ask(await delegates.of(profile), method, value, context);
+    return connectMachine(ports, request as RequestOf<'source.connect'>, {
+      addressOf: async (source) => ((await ask('source.get', { name: source })) as SourceView).address,
+      connect: async (value) => (await ask(name, value)) as ConnectionView,
+    });
+  }
+  const complete = await withPaths(ports, name, request);
+  if (complete === null) return null;
+  const delegate = await delegates.of(profile);
+  if (name === 'source.import') {
+    const table = await ports.ask(delegate, 'tableOfStretch', request, context);
+    return ports.ask(await ports.vaultOf(profile), 'addStretch', { request, table }, context);
+  }
+  // A folder's files are read with the presets that the user has saved in the profile.
+  if (name === 'source.add' && request.url === null)
+    await ports.ask(delegate, 'savePresets', await ports.ask(await ports.vaultOf(profile), 'presets', {}, context), context);
+  // Only the vault knows the profile's earlier delegates, whose periods must not be paid again.
+  if (name === 'subscription.add')
+    complete.otherBuyers = await ports.ask(await ports.vaultOf(profile), 'subscription.buyers', { listing: request.listing }, context);
+  const work = () => ports.ask(delegate, name, complete, context);
+  if (funds === undefined) return work();
+  return delegates.funded(profile, funds === 'feed' ? priceIn(request) : budgetIn(request), work);
+}
+
+/** Returns the operation's request, or null if the user cancels a dialog. */
+async function withPaths(ports: DelegateCallPorts, name: ChannelName, request: Request): Promise<Request | null> {
+  if (name === 'source.add' || name === 'source.change') {
+    const { url: given, tls, ...rest } = request as RequestOf<'source.add' | 'source.change'>;
+    const url = given === null ? await ports.askForFolder() : given;
+    const files = tls && { tls: { certificate: ports.fileOf(tls.certificate).path, key: ports.fileOf(tls.key).path } };
+    return url === null ? null : { ...rest, url, ...files };
+  }
+  if (name === 'reconciliation.useFile' || name === 'network.useFile') return { path: ports.fileOf(request.file as string).path };
+  const { saveAs } = contract[name];
+  if (saveAs !== undefined) {
+    const ending = typeof request.format === 'string' ? `.${request.format.replace(/-.*/, '')}` : '';
+    const path = await ports.askWhereToSave(saveAs + ending);
+    return path === null ? null : { ...request, path };
+  }
+  const { into, bucket, ...rest } = request;
+  if ((into === 'bucket') !== (bucket !== undefined)) throw noBucket();
+  if (into === 'bucket') {
+    const destination = await completeBucket(ports.askSecret, windowBucket.parse(bucket));
+    return destination && { ...rest, ...destination };
+  }
+  if (into === undefined) return rest;
+  const path = into === 'csv' ? await ports.askWhereToSave('deliveries.csv') : await ports.askForFolder();
+  // The name's ending selects the format, and some save dialogs do not add it.
+  return path === null ? null : { ...rest, path: into === 'csv' && !path.endsWith('.csv') ? `${path}.csv` : path };
+}
+
+function noBucket(): AppError {
+  return new AppError('REQUEST_INVALID', {
+    what: 'The choice of a bucket is incomplete.',
+    consequence: 'Nothing was done.',
+    remedy: 'Correct it and try again.',
+  });
+}
+
+function noneYet(): AppError {
+  return new AppError('NO_FEEDS_YET', {
+    what: 'This profile has no sources, feeds or subscriptions.',
+    consequence: 'Nothing was done.',
+    remedy: 'Choose another profile, or add a source or a subscription first.',
+  });
+}

@@ -1,0 +1,47 @@
+/** Completes the window's `source.connect`: it adds the paths of the chosen files, and the password from the secret window. */
+
+import type { ConnectionView } from '../../../core/operations/machines.ts';
+import type { RequestOf as OperationRequest } from '../../../core/operations/table.ts';
+import type { RequestOf } from '../../ipc-contract.ts';
+import type { SecretWindow } from '../windows/secret-window.ts';
+import type { RoutingPorts } from './call-routing.ts';
+
+export interface MachineCallPorts extends Pick<RoutingPorts, 'fileOf'> {
+  readonly askSecret: SecretWindow['ask'];
+}
+
+const ADDRESSES_MAX = 16;
+/** The addresses of the latest connections. The secret window says where a password goes, and does not take the page's word for it. */
+const addresses = new Map<string, string>();
+
+/** Returns null if the user cancels. */
+export async function connectMachine(
+  ports: MachineCallPorts,
+  { askPassword, access: { identity, authority, ...access }, ...request }: RequestOf<'source.connect'>,
+  delegate: {
+    addressOf(source: string): Promise<string>;
+    connect(request: OperationRequest<'source.connect'>): Promise<ConnectionView>;
+  },
+): Promise<ConnectionView | null> {
+  const pathOf = (token: string) => ports.fileOf(token).path;
+  const complete: OperationRequest<'source.connect'>['access'] = {
+    ...access,
+    ...(identity && { identity: { certificate: pathOf(identity.certificate), key: pathOf(identity.key) } }),
+    ...(authority && { authority: pathOf(authority) }),
+  };
+  const { to } = request;
+  if (askPassword && access.user !== undefined) {
+    const address =
+      'source' in to ? (to.url ?? (await delegate.addressOf(to.source))) : 'url' in to ? to.url : addresses.get(to.connectionId);
+    const take = (password: string) => {
+      complete.password = password;
+      return null;
+    };
+    // Without an address, the connection has ended, and the delegate says so.
+    if (address !== undefined && !(await ports.askSecret({ kind: 'machine-password', user: access.user, address }, take))) return null;
+  }
+  const connection = await delegate.connect({ ...request, access: complete });
+  addresses.set(connection.connectionId, connection.address);
+  for (const id of [...addresses.keys()].slice(0, -ADDRESSES_MAX)) addresses.delete(id);
+  return connection;
+}

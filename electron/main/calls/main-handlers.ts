@@ -1,0 +1,390 @@
+/** Handlers for the channels that the main process handles itself, grouped by area. */
+
+import { join } from 'node:path';
+import { app, clipboard, nativeTheme } from 'electron';
+import { writeFileAtomically } from '../../../core/adapters/system/atomic-file.ts';
+import { AppError } from '../../../core/base/app-error.ts';
+import { utf8 } from '../../../core/base/bytes.ts';
+import { say } from '../../../core/base/sentence.ts';
+import { archiveEndings, dataEndings } from '../../../core/dataset/import/formats/file-names.ts';
+import type { WatchedFolderView } from '../../../core/operations/datasets.ts';
+import type { FleetSummaryView } from '../../../core/operations/fleets.ts';
+import { statementCsv } from '../../../core/operations/statement-file.ts';
+import { statementPage } from '../../../core/operations/statement-page.ts';
+import type { SubscriptionView } from '../../../core/operations/subscriptions.ts';
+import { endSchedule, scheduleView } from '../../../core/services/company/backup-schedule.ts';
+import { NETWORK_INVITATION_EXTENSION } from '../../../core/sharing/joining-file.ts';
+import { INVITATION_EXTENSION } from '../../../core/sharing/listings/invitation.ts';
+import { readTemplate } from '../../../core/sharing/listings/template.ts';
+import type { RequestOf } from '../../ipc-contract.ts';
+import { chosenLanguage } from '../../language.ts';
+import type { AppView, SettingsView } from '../../views.ts';
+import type { Backups } from '../installation/backups.ts';
+import { diagnosticsText, logsText } from '../installation/diagnostics.ts';
+import { earlierInstallations, goBackTo } from '../installation/earlier-installations.ts';
+import type { Installation } from '../installation/installation.ts';
+import { setStartAtLogin } from '../lifecycle/start-at-login.ts';
+import { checkForUpdate, updatesItself } from '../lifecycle/updates.ts';
+import { readLink } from '../links/deep-links.ts';
+import type { Invitations } from '../links/invitations.ts';
+import type { PendingLinks } from '../links/pending-links.ts';
+import { networkCodesOf } from '../links/saved-invitations.ts';
+import { keychainBackend, systemKeychain } from '../lock/keychain.ts';
+import type { Lock } from '../lock/lock.ts';
+import type { Recovery } from '../lock/recovery.ts';
+import type { JoinedValidators } from '../networks/joined-validators.ts';
+import { readNetworkText, viewOfNetworkFile, viewOfValidatorFile } from '../networks/network-files.ts';
+import type { Networks } from '../networks/networks.ts';
+import { lastDayOf } from '../networks/unattended.ts';
+import { sampleFile, type UserPlaces } from '../places.ts';
+import type { Delegates } from '../profiles/delegates.ts';
+import { addGateway, type GatewayPorts } from '../profiles/gateways.ts';
+import { type Profiles, proverId } from '../profiles/profiles.ts';
+import { trySample } from '../profiles/sample.ts';
+import type { Collecting } from '../services/running-work.ts';
+import type { ServiceLogs } from '../services/service-logs.ts';
+import { askOnce } from '../services/short-lived-service.ts';
+import type { Services } from '../services/supervisor.ts';
+import type { Tasks } from '../services/tasks.ts';
+import type { Dialogs } from '../windows/dialogs.ts';
+import { pdfOf } from '../windows/pdf.ts';
+import type { MainWindow } from '../windows/windows.ts';
+import type { MainHandlers } from './call-routing.ts';
+import { clockHandlers } from './clock-handlers.ts';
+import type { ChosenFiles } from './file-tokens.ts';
+
+interface HandlerParts extends GatewayPorts {
+  readonly window: MainWindow;
+  readonly installation: Installation;
+  readonly places: UserPlaces;
+  readonly services: Services;
+  readonly logs: ServiceLogs;
+  readonly tasks: Tasks;
+  readonly files: ChosenFiles;
+  readonly links: PendingLinks;
+  readonly invitations: Invitations;
+  readonly lock: Lock;
+  readonly recovery: Recovery;
+  readonly networks: Networks;
+  readonly validators: JoinedValidators;
+  readonly profiles: Profiles;
+  readonly delegates: Delegates;
+  readonly collecting: Collecting;
+  readonly backups: Backups;
+  readonly dialogs: Dialogs;
+  /** Reads a network file or validator file that the user chose. The window refers to a chosen file by a token instead of its path. */
+  readonly networkText: (token: string) => Promise<string>;
+  readonly languageChanged: () => void;
+  /**
+   * If the installation file is unreadable at startup, the app renames it.
+   * This field holds the file's new name, or null if the file was not renamed.
+   */
+  readonly setAside: string | null;
+}
+
+const filtersOf: Record<RequestOf<'file.choose'>['kind'], Electron.FileFilter[]> = {
+  data: [
+    { name: 'CSV, Excel, Parquet, JSON, ZIP, gzip', extensions: [...dataEndings, ...archiveEndings] },
+    { name: '*', extensions: ['*'] },
+  ],
+  network: [{ name: 'Vouchsafe', extensions: ['json', INVITATION_EXTENSION, NETWORK_INVITATION_EXTENSION] }],
+  invitation: [
+    { name: 'Vouchsafe', extensions: [INVITATION_EXTENSION, NETWORK_INVITATION_EXTENSION] },
+    { name: '*', extensions: ['*'] },
+  ],
+  validator: [{ name: 'JSON', extensions: ['json'] }],
+  template: [{ name: 'JSON', extensions: ['json'] }],
+  pem: [
+    { name: 'PEM', extensions: ['pem', 'crt', 'cer', 'der', 'key'] },
+    { name: '*', extensions: ['*'] },
+  ],
+  powers: [{ name: 'Powers of Tau', extensions: ['ptau'] }],
+  backup: [{ name: 'Vouchsafe', extensions: ['vouchsafe-backup'] }],
+};
+
+export function mainHandlers(parts: HandlerParts): MainHandlers {
+  return {
+    ...appHandlers(parts),
+    ...clockHandlers(parts),
+    ...linkHandlers(parts),
+    ...lockHandlers(parts),
+    ...profileHandlers(parts),
+    ...fileHandlers(parts),
+    ...networkHandlers(parts),
+    ...unattendedHandlers(parts),
+    ...validatorHandlers(parts),
+  };
+}
+
+function appHandlers(parts: HandlerParts): MainHandlers {
+  const { window, installation, services, logs, lock, tasks, dialogs, languageChanged } = parts;
+  return {
+    'app.get': () => {
+      window.pageIsThere();
+      return viewOf(parts);
+    },
+    'app.settings': async (change) => {
+      if (change.startAtLogin !== undefined) await setStartAtLogin(change.startAtLogin);
+      const settings = { ...installation.state.settings, ...definedOf(change) };
+      installation.update({ settings });
+      nativeTheme.themeSource = settings.theme;
+      if (change.language !== undefined) languageChanged();
+      if (change.keepRunning === false && lock.state === 'locked') await parts.delegates.stopAll();
+      return viewOf(parts);
+    },
+    'app.services': () => services.views(),
+    'app.prover': () => services.call(proverId, 'engine', {}),
+    'app.restartService': ({ id }) => services.restart(id),
+    'app.logs': ({ service }) => logs.lines(service),
+    // Tasks contain the names of the user's files, so they are hidden while the app is locked.
+    'app.tasks': () => (lock.state === 'locked' ? [] : tasks.views()),
+    'app.cancelTask': ({ id }) => tasks.cancel(id),
+    'app.copy': ({ text }) => clipboard.writeText(text),
+    'app.diagnostics': async () => {
+      const path = await dialogs.askWhereToSave('vouchsafe-diagnostics.json');
+      if (path !== null) await writeFileAtomically(path, utf8(diagnosticsText(diagnosticsInput(parts))));
+      return { path };
+    },
+    'app.checkForUpdate': () => checkForUpdate(),
+  };
+}
+
+function linkHandlers({ links, invitations, installation, profiles, files, lock }: HandlerParts): MainHandlers {
+  return {
+    'app.links': async () => {
+      const waiting = Object.groupBy(lock.state === 'locked' ? [] : await links.all(), ({ kind }) => kind);
+      const { link = [], invitation = [], 'network-invitation': toNetworks = [] } = waiting;
+      const { activeProfile } = installation.state;
+      const roles = activeProfile === null ? [] : installation.profile(activeProfile).roles;
+      return {
+        links: link.flatMap(({ id, text }) => {
+          const target = readLink(text, roles);
+          return 'invitation' in target ? [] : { id, target };
+        }),
+        invitations: await Promise.all(invitation.map((each) => invitations.shareViewOf(each))),
+        networkInvitations: await Promise.all(toNetworks.map((each) => invitations.viewOf(each))),
+      };
+    },
+    'app.discardLink': async ({ id }) => {
+      if (lock.state !== 'locked') await links.remove(id);
+    },
+    'link.openFile': ({ file }) => invitations.open(files.get(file).path),
+    'link.networkFile': async ({ id }) => files.addText('network.json', await invitations.networkFile(id)),
+    'link.accept': ({ id, profileId }) => invitations.accept(id, profileId),
+    'link.admit': ({ id }) => invitations.admit(id, profiles.activeId()),
+    'link.checkMachine': async ({ file, ...machine }) =>
+      invitations.checkMachine(profiles.activeId(), await files.text(file, readNetworkText), machine),
+    'link.addMachine': async ({ file, ...machine }) =>
+      invitations.addMachine(profiles.activeId(), await files.text(file, readNetworkText), machine),
+    'link.handOver': () => invitations.handOver(profiles.activeId()),
+  };
+}
+
+function lockHandlers(parts: HandlerParts): MainHandlers {
+  const { lock, recovery, dialogs } = parts;
+  return {
+    'lock.begin': async ({ withPassphrase }) => {
+      await lock.begin(withPassphrase);
+      return viewOf(parts);
+    },
+    'lock.lock': () => lock.lock(),
+    'lock.unlock': async () => {
+      await lock.unlock();
+      return viewOf(parts);
+    },
+    'lock.ways': async () => ({ ...recovery.ways(), startOver: await lock.mayStartOver() }),
+    'lock.recover': async ({ from }) => {
+      if (from === 'phrase') await lock.recover(() => recovery.byPhrase());
+      else {
+        const [file] = await dialogs.chooseFiles(filtersOf.backup, false);
+        if (file !== undefined) await lock.recover(() => recovery.byBackup(file));
+      }
+      return viewOf(parts);
+    },
+    'lock.startOver': async () => ({ keptAs: await lock.startOver() }),
+    'lock.earlier': () => earlierInstallations(app.getPath('userData')),
+    'lock.goBack': ({ atMs }) => goBackTo(app.getPath('userData'), atMs, lock),
+    'lock.changePassphrase': async () => ({ changed: await lock.changePassphrase() }),
+    'lock.removePassphrase': async () => ({ changed: await lock.removePassphrase() }),
+  };
+}
+
+function profileHandlers(parts: HandlerParts): MainHandlers {
+  const { installation, services, networks, profiles, places, backups, files } = parts;
+  return {
+    'profile.create': ({ network, ...newcomer }, context) =>
+      'invitation' in network ? parts.invitations.join(network.invitation, newcomer, context) : profiles.create(newcomer, network, context),
+    'profile.restore': ({ file }, context) => profiles.restore(file, context),
+    'profile.replaceDelegate': () => parts.delegates.replace(profiles.activeId()),
+    'profile.addRole': ({ role }, context) => profiles.addRole(role, context),
+    'profile.addGateway': (request) => addGateway(parts, request),
+    'profile.switch': async ({ profileId }) => {
+      await profiles.switch(profileId);
+      return viewOf(parts);
+    },
+    'profile.rename': ({ profileId, name }) => {
+      installation.profile(profileId);
+      installation.updateProfile(profileId, { name });
+      return viewOf(parts);
+    },
+    'network.file': async () => viewOfNetworkFile(await readNetworkText(join(places.profile(profiles.activeId()), 'network.json'))),
+    'share.networkCodes': ({ shareId }) => networkCodesOf(installation, shareId),
+    'profile.showPhrase': () => profiles.showPhrase(),
+    'profile.rehearsePhrase': async () => ({ correct: await profiles.rehearsePhrase() }),
+    'profile.trySample': (_, context) => trySample({ services, installation, networks, profiles, places }, context),
+    'backup.save': (_, context) => backups.save(context),
+    'backup.restore': ({ file }, context) => backups.restore(files.get(file).path, context),
+  };
+}
+
+function fileHandlers(parts: HandlerParts): MainHandlers {
+  const { files, dialogs, networkText, services, profiles, delegates } = parts;
+  const deliveredInto = async (profile: string) => {
+    if (!delegates.has(profile)) return [];
+    const delegate = await delegates.of(profile);
+    const subscriptions = await services.call<SubscriptionView[]>(delegate, 'subscription.list', { withoutFleets: true });
+    const fleets = await services.call<FleetSummaryView[]>(delegate, 'fleet.list', {});
+    return [...subscriptions, ...fleets].map(({ into }) => into);
+  };
+  return {
+    'file.choose': async ({ kind }) => {
+      const paths = await dialogs.chooseFiles(filtersOf[kind], kind === 'data');
+      return Promise.all(paths.map((path) => files.add(path)));
+    },
+    'file.dropped': ({ path }) => files.add(path),
+    'file.saveStatement': async ({ format, statement }) => {
+      const path = await dialogs.askWhereToSave(`${statement.title.replaceAll(/[^\p{L}\p{N} _-]/gu, '')}.${format}`);
+      if (path === null) return { path };
+      const text = format === 'csv' ? statementCsv(statement) : statementPage(statement);
+      await writeFileAtomically(path, format === 'pdf' ? await pdfOf(text) : utf8(text));
+      return { path };
+    },
+    'file.show': async ({ path }) => {
+      await dialogs.showInFolder(path, async () =>
+        parts.installation.state.activeProfile === null ? [] : deliveredInto(profiles.activeId()),
+      );
+    },
+    'file.savePicture': async ({ name, png }) => {
+      const path = await dialogs.askWhereToSave(`${name.replaceAll(/[^\p{L}\p{N} _-]/gu, '_')}.png`);
+      if (path !== null) await writeFileAtomically(path, Buffer.from(png, 'base64'));
+      return { path };
+    },
+    'file.sample': () => files.add(sampleFile),
+    'file.watched': async ({ name }) => {
+      const watched = await services.call<WatchedFolderView>(await profiles.vault(), 'watch.get', {});
+      if (watched.folder !== null && watched.files.some((file) => file.name === name)) return files.add(join(watched.folder.path, name));
+      throw new AppError('FILE_MISSING', {
+        what: say`The watched folder has no file ${name}.`,
+        consequence: 'Nothing was imported.',
+        remedy: 'Choose it again.',
+      });
+    },
+    'file.readNetwork': async ({ file }) => viewOfNetworkFile(await networkText(file)),
+    'file.testNetwork': async ({ file }) => askOnce('connection-test', 'test', await networkText(file)),
+    'file.readTemplate': async ({ file }) => readTemplate(await networkText(file)),
+    'file.readValidator': async ({ file }) => viewOfValidatorFile(await networkText(file)),
+  };
+}
+
+function networkHandlers(parts: HandlerParts): MainHandlers {
+  const { networks, profiles, logs, backups, dialogs, files } = parts;
+  const pathsOf = (tls: RequestOf<'ownNetwork.host'>['tls']) =>
+    tls && { tls: { certificate: files.get(tls.certificate).path, privateKey: files.get(tls.privateKey).path } };
+  return {
+    'ownNetwork.host': async ({ tls, ...node }, context) => ({ networkId: await networks.host({ ...node, ...pathsOf(tls) }, context) }),
+    'ownNetwork.create': async ({ tls, ...plan }, context) => ({ networkId: await networks.create({ ...plan, ...pathsOf(tls) }, context) }),
+    'ownNetwork.createNode': async (node) => ({ networkId: await networks.createNode(node) }),
+    'ownNetwork.becomeNode': ({ networkId, ...node }) => networks.becomeNode(networkId, node),
+    'ownNetwork.createAuthority': async (plan) => ({ networkId: await networks.createAuthority(plan) }),
+    'ownNetwork.setNode': ({ networkId, url }) => networks.setNode(networkId, url),
+    'ownNetwork.file': async ({ networkId }) => viewOfNetworkFile(await networks.networkFile(networkId)),
+    'ownNetwork.start': ({ networkId }, context) => networks.start(networkId, context),
+    'ownNetwork.stop': ({ networkId }) => networks.stop(networkId),
+    'ownNetwork.remove': ({ networkId }) => profiles.removeWithNetwork(networkId),
+    'ownNetwork.startGroup': ({ networkId, group }) => networks.startGroup(networkId, group),
+    'ownNetwork.stopGroup': ({ networkId, group }) => networks.stopGroup(networkId, group),
+    'ownNetwork.saveLogs': async ({ networkId }) => {
+      const own = new Set(networks.servicesOf(networkId));
+      const path = await dialogs.askWhereToSave('vouchsafe-network.log');
+      if (path !== null) await writeFileAtomically(path, utf8(logsText(logs.lines().filter(({ service }) => own.has(service)))));
+      return { path };
+    },
+    'ownNetwork.saveBackup': ({ networkId }, context) => backups.saveNetwork(networkId, context),
+    'ownNetwork.saveFile': async ({ networkId }) => {
+      const path = await dialogs.askWhereToSave(`${networks.nameOf(networkId).replaceAll(/[^\p{L}\p{N} _-]/gu, '')}.json`);
+      if (path !== null) await networks.saveFile(networkId, path);
+      return { path };
+    },
+  };
+}
+
+function unattendedHandlers({ networks, backups, dialogs }: HandlerParts): MainHandlers {
+  return {
+    'ownNetwork.schedule': ({ networkId }) => scheduleView(networks.homeOf(networkId), Date.now()),
+    'ownNetwork.setSchedule': (request) => backups.schedule(request, () => dialogs.askForFolder()),
+    'ownNetwork.endSchedule': async ({ networkId }) => {
+      await endSchedule(networks.homeOf(networkId));
+      await networks.followSchedule(networkId);
+    },
+    'ownNetwork.lastDay': async ({ networkId }) => ({ spans: await lastDayOf(networks.homeOf(networkId)), nowMs: Date.now() }),
+  };
+}
+
+function validatorHandlers(parts: HandlerParts): MainHandlers {
+  const { validators, dialogs } = parts;
+  return {
+    'validator.list': () => validators.views(),
+    'validator.join': (request, context) => validators.join(request, context),
+    'validator.follow': (request, context) => validators.follow(request, context),
+    'validator.start': ({ validatorId }) => validators.start(validatorId),
+    'validator.stop': ({ validatorId }) => validators.stop(validatorId),
+    'validator.remove': ({ validatorId }) => validators.remove(validatorId),
+    'validator.saveFile': async ({ validatorId }) => {
+      const text = await validators.file(validatorId);
+      const path = await dialogs.askWhereToSave('validator.json');
+      if (path !== null) await writeFileAtomically(path, utf8(text), 0o644);
+      return { path };
+    },
+  };
+}
+
+/** Builds the response to `app.get`. */
+async function viewOf({ installation, lock, networks, collecting, setAside }: HandlerParts): Promise<AppView> {
+  const { backend, available } = await systemKeychain();
+  const { keychain, profiles: known, activeProfile, settings } = installation.state;
+  return {
+    version: app.getVersion(),
+    platform: process.platform,
+    updatesItself: updatesItself(),
+    systemLanguage: chosenLanguage('system', app.getPreferredSystemLanguages()),
+    hasSandbox: !app.commandLine.hasSwitch('no-sandbox'),
+    lock: lock.state,
+    keychain: { mode: keychain.mode, backend, available },
+    profiles: known.map(({ lastBackupAtMs: _, sampleMachine: __, ...profile }) => profile),
+    activeProfile,
+    networks: networks.views(),
+    settings,
+    collecting: collecting.view,
+    lastBackupAtMs: known.find(({ id }) => id === activeProfile)?.lastBackupAtMs ?? null,
+    setAside,
+  };
+}
+
+function diagnosticsInput({ installation, services, logs }: HandlerParts) {
+  const { keychain, profiles: known, networks: own, settings } = installation.state;
+  return {
+    versions: { vouchsafe: app.getVersion(), ...(process.versions as Record<string, string>) },
+    packaged: app.isPackaged,
+    keychain: { mode: keychain.mode, backend: keychainBackend() },
+    settings,
+    services: services.views(),
+    profiles: known.length,
+    networks: own.length,
+    logs: logs.lines(),
+  };
+}
+
+/** Drops the undefined fields. */
+function definedOf(change: RequestOf<'app.settings'>): Partial<SettingsView> {
+  return Object.fromEntries(Object.entries(change).filter(([, value]) => value !== undefined));
+}

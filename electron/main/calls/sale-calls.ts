@@ -1,0 +1,193 @@
+/** Answers the window's calls about listings, shares and deletions, which concern both homes. The window never sees a copy. */
+import type { DeletionView } from '../../../core/operations/deletions.ts';
+import { pageOf } from '../../../core/operations/page.ts';
+import type { ShareView } from '../../../core/operations/shares.ts';
+import type { OperationName, RequestOf, ResponseOf } from '../../../core/operations/table.ts';
+import { viewOfError } from '../../../core/services/hosting/link.ts';
+import { type ChannelName, contract, type RequestOf as WindowRequest } from '../../ipc-contract.ts';
+import type { SavedInvitations } from '../links/saved-invitations.ts';
+import type { Copies } from '../profiles/copies.ts';
+import type { Delegates } from '../profiles/delegates.ts';
+import { exchangeNames } from '../profiles/partner-names.ts';
+import type { CallContext } from './call-routing.ts';
+import type { DelegateCallPorts } from './delegate-calls.ts';
+
+interface Ports extends Pick<DelegateCallPorts, 'ask' | 'askWhereToSave' | 'vaultOf'> {
+  readonly delegates: Delegates;
+  readonly copies: Copies;
+  readonly saved: SavedInvitations;
+  log(line: string): void;
+}
+type Ask = <Name extends OperationName>(name: Name, request: RequestOf<Name>) => Promise<ResponseOf<Name>>;
+
+/** One call, and the two homes of its profile. */
+interface Homes extends Ports {
+  readonly profile: string;
+  readonly context: CallContext;
+  readonly vault: Ask;
+  readonly delegate: Ask;
+}
+
+const handlers: { readonly [Name in ChannelName]?: (homes: Homes, request: WindowRequest<Name>) => Promise<unknown> } = {
+  'listing.add': addListing,
+  'listing.suggest': async (homes, request) =>
+    ((await isCopyListed(homes, request.datasetId)) ? homes.delegate : homes.vault)('listing.suggest', request),
+  'listing.mine': async (homes, request) => {
+    const { offset, limit, ...filter } = request;
+    if (!(await hasCopy(homes, filter.datasetId))) return homes.vault('listing.mine', request);
+    const pages = await Promise.all([homes.vault, homes.delegate].map((ask) => ask('listing.mine', filter)));
+    const all = pages.flatMap(({ items }) => items).sort((left, right) => left.title.localeCompare(right.title));
+    return pageOf(all, { offset, limit });
+  },
+  'listing.approve': async (homes, request) =>
+    ((await isOfDelegate(homes, request.listingId)) ? homes.delegate : homes.vault)('listing.approve', request),
+  'listing.end': async (homes, request) => {
+    if (!(await isOfDelegate(homes, request.listingId))) return homes.vault('listing.end', request);
+    return endInDelegate(homes, 'listing.end', request);
+  },
+  'person.names': ({ delegates, profile, vault, delegate, log }) => {
+    // The names must not wait for a delegate that is starting, or has failed.
+    if (delegates.has(profile)) exchangeNames(vault, delegate).catch((error) => log(`no names exchanged: ${viewOfError(error).code}`));
+    return vault('person.names', {});
+  },
+  'share.add': addShare,
+  'share.save': saveShare,
+  'share.confirm': async (homes, request) =>
+    closeInvitation(homes, await (request.inDelegate ? homes.delegate : homes.vault)('share.confirm', request)),
+  'share.end': async (homes, request) =>
+    closeInvitation(homes, await (request.inDelegate ? endInDelegate(homes, 'share.end', request) : homes.vault('share.end', request))),
+  'invitation.remove': (homes, request) =>
+    request.inDelegate ? endInDelegate(homes, 'invitation.remove', request) : homes.vault('invitation.remove', request),
+  'invitation.consent': ({ delegates, profile, vault, delegate }, request) => {
+    if (!request.inDelegate) return vault('invitation.consent', request);
+    const entered = request.budget === undefined ? null : { subscription: null, budget: BigInt(request.budget) };
+    return delegates.funded(profile, entered, () => delegate('invitation.consent', request));
+  },
+  'listing.deposits': async (homes) => {
+    const own = await homes.vault('listing.deposits', {});
+    if (!(await hasCopy(homes))) return own;
+    // Each home keeps the limit by itself, so the one that is nearer to it counts.
+    const other = await homes.delegate('listing.deposits', {});
+    return BigInt(other.locked) > BigInt(own.locked) ? other : own;
+  },
+  'listing.limitDeposits': async (homes, request) => {
+    if (await hasCopy(homes)) await homes.delegate('listing.limitDeposits', request);
+    return homes.vault('listing.limitDeposits', request);
+  },
+  'dataset.delete': deleteDataset,
+  'deletion.list': async (homes, request) => {
+    if (!(await hasCopy(homes, request.datasetId))) return homes.vault('deletion.list', request);
+    const { offset, limit, unfinished, ...filter } = request;
+    const all = await withCopies(homes, (await homes.vault('deletion.list', filter)).items);
+    const { deleting = [], deleted = [] } = Object.groupBy(all, ({ state }) => state);
+    return pageOf(unfinished ? deleting : [...deleting, ...deleted], { offset, limit });
+  },
+  'offer.contents': (homes, request) => afterReconciling(homes, 'offer.contents', request),
+  'offer.make': (homes, request) => afterReconciling(homes, 'offer.make', request),
+  'offer.continue': (homes, request) => afterReconciling(homes, 'offer.continue', request),
+};
+
+export function concernsBothHomes(name: ChannelName): boolean {
+  return name in handlers;
+}
+
+export function askBothHomes(ports: Ports, profile: string, name: ChannelName, request: object, context: CallContext): Promise<unknown> {
+  const vault = (async (method, value) => ports.ask(await ports.vaultOf(profile), method, value, context)) as Ask;
+  const delegate = (async (method, value) => ports.ask(await ports.delegates.of(profile), method, value, context)) as Ask;
+  const handler = handlers[name] as (homes: Homes, request: object) => Promise<unknown>;
+  return handler({ ...ports, profile, context, vault, delegate }, request);
+}
+
+/** Without `datasetId`, any copy counts. Calls about other datasets do not depend on the delegate's process. */
+async function hasCopy({ copies, delegates, profile }: Homes, datasetId?: string): Promise<boolean> {
+  return delegates.has(profile) && (await copies.list(profile)).some((copied) => copied.datasetId === (datasetId ?? copied.datasetId));
+}
+
+async function isCopyListed(homes: Homes, datasetId: string): Promise<boolean> {
+  return (await hasCopy(homes, datasetId)) && (await homes.delegate('listing.mine', { datasetId, limit: 0 })).total > 0;
+}
+
+async function isOfDelegate(homes: Homes, listingId: string): Promise<boolean> {
+  return (await hasCopy(homes)) && (await homes.delegate('listing.mine', {})).items.some(({ priced }) => priced.listingId === listingId);
+}
+
+/** A running listing stays in its home, because its link names the seller. */
+async function addListing(homes: Homes, { keepsSelling, ...request }: WindowRequest<'listing.add'>): Promise<unknown> {
+  const { copies, profile, context, vault, delegate } = homes;
+  const { datasetId } = request;
+  const sell = () => copies.sell(profile, { datasetId, price: BigInt(request.price) }, context, () => delegate('listing.add', request));
+  if (await isCopyListed(homes, datasetId)) return sell();
+  if (!keepsSelling || (await vault('listing.mine', { datasetId, limit: 0 })).total > 0) return vault('listing.add', request);
+  copies.keepRunning();
+  return sell();
+}
+
+async function addShare(homes: Homes, { keepsSelling, admits, ...choice }: WindowRequest<'share.add'>): Promise<unknown> {
+  const { copies, delegates, saved, profile, context, vault, delegate } = homes;
+  const path = await homes.askWhereToSave(contract['share.add'].saveAs as string);
+  if (path === null) return null;
+  const { datasetId } = choice;
+  const price = BigInt(choice.price ?? 0);
+  const addIn = (home: Ask) =>
+    saved.save(profile, admits ? choice.with : null, (extras) => home('share.add', { ...choice, ...extras, path }));
+  // A feed for partners has no name yet.
+  if (datasetId === undefined) return delegates.funded(profile, { feed: '', price }, () => addIn(delegate));
+  if (!(keepsSelling ?? choice.inDelegate)) return addIn(vault);
+  copies.keepRunning();
+  return copies.sell(profile, { datasetId, price }, context, () => addIn(delegate));
+}
+
+/** No secret is kept, so the file gets a new admission. The earlier one stays valid, because its file may be in the mail. */
+async function saveShare(homes: Homes, request: WindowRequest<'share.save'>): Promise<unknown> {
+  const { saved, profile } = homes;
+  const path = await homes.askWhereToSave(contract['share.save'].saveAs as string);
+  if (path === null) return null;
+  const home = request.inDelegate ? homes.delegate : homes.vault;
+  const share = (await home('share.list', {})).find(({ shareId }) => shareId === request.shareId);
+  const invitee = share !== undefined && saved.admits(share.shareId) ? share.with : null;
+  return saved.save(profile, invitee, (extras) => home('share.save', { ...request, ...extras, path }));
+}
+
+async function closeInvitation({ saved, profile }: Homes, share: ShareView): Promise<ShareView> {
+  await saved.close(profile, share.shareId);
+  return share;
+}
+
+function endInDelegate<Name extends OperationName>({ delegates, delegate, profile }: Homes, name: Name, request: RequestOf<Name>) {
+  return delegate(name, request).finally(() => delegates.release(profile));
+}
+
+/** A copy whose sale has ended must not block an exclusive offer. */
+async function afterReconciling<Name extends OperationName>({ copies, profile, vault }: Homes, name: Name, request: RequestOf<Name>) {
+  if ((await copies.list(profile)).some(({ isOnSale }) => isOnSale)) await copies.reconcile(profile);
+  return vault(name, request);
+}
+
+async function deleteDataset(homes: Homes, request: RequestOf<'dataset.delete'>): Promise<ResponseOf<'dataset.delete'>> {
+  const { copies, delegates, profile, vault } = homes;
+  const deleteOwn = () => vault('dataset.delete', request);
+  if (!(await hasCopy(homes, request.withParts ? undefined : request.datasetId))) return deleteOwn();
+  const doomed = [request, ...(request.withParts ? (await vault('deletion.plan', request)).parts : [])].map(({ datasetId }) => datasetId);
+  const { parts, ...own } = await copies.delete(profile, doomed, deleteOwn);
+  await delegates.release(profile);
+  const [whole = own, ...ofParts] = await withCopies(homes, [own, ...parts]);
+  return { ...whole, parts: ofParts };
+}
+
+async function withCopies({ ask, delegates, profile, context }: Homes, own: readonly DeletionView[]): Promise<DeletionView[]> {
+  const all = (await ask(await delegates.of(profile), 'copyDeletions', {}, context)) as DeletionView[];
+  const ofCopies = Map.groupBy(all, ({ datasetId }) => datasetId);
+  return own.map((view) => (ofCopies.get(view.datasetId) ?? []).reduce(joinedDeletion, view));
+}
+
+/** A node has deleted a dataset only when it has deleted the copy too. */
+function joinedDeletion(own: DeletionView, copy: DeletionView): DeletionView {
+  const nodes = new Map(own.nodes.map((node) => [`${node.number} ${node.url}`, node]));
+  for (const node of copy.nodes) {
+    const key = `${node.number} ${node.url}`;
+    const known = nodes.get(key);
+    if (known === undefined || known.state === 'deleted' || (node.until ?? 0) > (known.until ?? Infinity)) nodes.set(key, node);
+  }
+  const state = own.state === 'deleted' ? copy.state : own.state;
+  return { ...own, state, nodes: [...nodes.values()], obstacle: own.obstacle ?? copy.obstacle };
+}

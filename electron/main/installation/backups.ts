@@ -1,0 +1,178 @@
+/**
+ * Saves and restores backups. A backup is one file that holds a profile or a local network, and has its own passphrase.
+ * Services keep running during a backup.
+ */
+
+import { rm } from 'node:fs/promises';
+import { basename, dirname, extname, join } from 'node:path';
+import { clearInterruptedRestores } from '../../../core/adapters/home/interrupted-restores.ts';
+import { cancelled } from '../../../core/base/app-error.ts';
+import { createQueue } from '../../../core/base/task-queue.ts';
+import { readSchedule } from '../../../core/services/company/backup-schedule.ts';
+import type { Handlers } from '../../../core/services/hosting/link.ts';
+import type { RequestOf, ResponseOf, SecretPurpose } from '../../ipc-contract.ts';
+import type { CallContext } from '../calls/call-routing.ts';
+import { passphraseProblem } from '../lock/phrase-checks.ts';
+import { networkOf, readNetworkText } from '../networks/network-files.ts';
+import type { Networks } from '../networks/networks.ts';
+import type { UserPlaces } from '../places.ts';
+import type { Copies } from '../profiles/copies.ts';
+import { delegateHome, delegateKey } from '../profiles/delegate-key.ts';
+import type { Delegates } from '../profiles/delegates.ts';
+import { type Profiles, summaryResponse, vaultId } from '../profiles/profiles.ts';
+import { askOnce } from '../services/short-lived-service.ts';
+import type { Services } from '../services/supervisor.ts';
+import { newLocalId } from '../services/tasks.ts';
+import type { Acceptance } from '../windows/secret-window.ts';
+import { requireBackupFolder } from './disk.ts';
+import type { Installation } from './installation.ts';
+
+export interface BackupPorts {
+  readonly services: Services;
+  readonly installation: Installation;
+  readonly networks: Networks;
+  readonly profiles: Profiles;
+  readonly delegates: Delegates;
+  readonly copies: Copies;
+  readonly places: UserPlaces;
+  key(): Uint8Array;
+  ask(purpose: SecretPurpose, accept: Acceptance): Promise<boolean>;
+  askWhereToSave(suggestion: string): Promise<string | null>;
+  readonly log: (line: string) => void;
+}
+
+export class Backups {
+  readonly #ports: BackupPorts;
+  /** Two backups of a profile would share the file for its delegate. */
+  readonly #mutex = createQueue();
+
+  constructor(ports: BackupPorts) {
+    this.#ports = ports;
+  }
+
+  /** Saves the active profile, with its delegate. */
+  async save(context: CallContext): Promise<ResponseOf<'backup.save'>> {
+    const { installation, profiles, delegates, places } = this.#ports;
+    const id = profiles.activeId();
+    const homes = () => ({ ...this.#home(places.profile(id)), ...(delegates.has(id) && this.#delegate(id)) });
+    const saved = await this.#mutex(() => this.#save(installation.profile(id).name, homes, context));
+    if (saved.saved) installation.updateProfile(id, { lastBackupAtMs: Date.now() });
+    return saved;
+  }
+
+  async saveNetwork(id: string, context: CallContext): Promise<ResponseOf<'ownNetwork.saveBackup'>> {
+    const { installation, networks, places } = this.#ports;
+    const copyLedger = ({ folder }: { readonly folder: string }) => networks.copyLedger(id, folder);
+    const saved = await this.#save(networks.nameOf(id), () => this.#home(places.network(id)), context, { copyLedger });
+    if (saved.saved) installation.updateNetwork(id, { lastBackupAtMs: Date.now() });
+    return saved;
+  }
+
+  /** Sets or changes a network's backup schedule. A new schedule asks for its folder and passphrase. */
+  async schedule({ networkId, newFolder, ...rhythm }: RequestOf<'ownNetwork.setSchedule'>, askForFolder: () => Promise<string | null>) {
+    const { networks, log } = this.#ports;
+    const home = networks.homeOf(networkId);
+    const before = await readSchedule(home);
+    const folder = before === null || newFolder ? await askForFolder() : before.folder;
+    if (folder !== null) await requireBackupFolder(folder);
+    const passphrase = folder !== null && before === null ? await this.#passphrase(true) : null;
+    if (folder === null || (before === null && passphrase === null)) return { saved: false };
+    await askOnce('backup', 'schedule', { ...this.#home(home), ...rhythm, folder, passphrase }, { log });
+    await networks.followSchedule(networkId);
+    return { saved: true };
+  }
+
+  async #save(name: string, homes: () => object, context: CallContext, handlers: Handlers = {}): Promise<ResponseOf<'backup.save'>> {
+    const file = await this.#ports.askWhereToSave(`${name.replaceAll(/[^\p{L}\p{N} _-]/gu, '')}.vouchsafe-backup`);
+    if (file !== null) await requireBackupFolder(dirname(file));
+    const passphrase = file === null ? null : await this.#passphrase(true);
+    if (file === null || passphrase === null) return { saved: false, bytes: 0 };
+    const request = { ...homes(), file, passphrase };
+    const { bytes } = await askOnce<{ bytes: number }>('backup', 'save', request, { ...context, log: this.#ports.log, handlers });
+    return { saved: true, bytes };
+  }
+
+  /** Restores a backup file. The file's content decides whether the result is a new profile or a local network. */
+  async restore(file: string, context: CallContext): Promise<ResponseOf<'backup.restore'>> {
+    const { networks, places, log } = this.#ports;
+    this.#ports.key();
+    const passphrase = await this.#passphrase(false);
+    if (passphrase === null) throw cancelled();
+    const id = newLocalId();
+    const request = { ...this.#home(places.profile(id)), ...this.#delegate(id), network: places.network(id), file, passphrase };
+    type Restored = { groups: number[] | null; createdAtMs: number };
+    const { groups, createdAtMs } = await askOnce<Restored>('backup', 'restore', request, { ...context, log });
+    if (groups === null) return this.#takeIn(id, file, createdAtMs);
+    try {
+      await networks.takeIn(id, groups, createdAtMs);
+      this.#ports.installation.updateNetwork(id, { restoredFromMs: createdAtMs });
+    } catch (error) {
+      await rm(places.network(id), { recursive: true, force: true });
+      throw error;
+    }
+    await networks.start(id, context);
+    return { networkId: id };
+  }
+
+  /** Adds a restored profile folder to the installation, and makes that profile active. */
+  async #takeIn(profileId: string, file: string, lastBackupAtMs: number): Promise<{ readonly profileId: string }> {
+    const { services, installation, networks, profiles, places } = this.#ports;
+    try {
+      const vault = await profiles.startVault(profileId);
+      const networkFile = await readNetworkText(join(places.profile(profileId), 'network.json'));
+      const { roles } = summaryResponse.parse(await services.call(vault, 'summary', {}));
+      installation.update({
+        profiles: [
+          ...installation.state.profiles,
+          {
+            id: profileId,
+            name: basename(file, extname(file)).slice(0, 80),
+            networkName: (await networkOf(networkFile)).network.name,
+            networkId: await networks.idOfFile(networkFile),
+            roles,
+            createdAtMs: Date.now(),
+            phraseUnseen: false,
+            watchesFolder: false,
+            delegate: null,
+            sampleMachine: null,
+            lastBackupAtMs,
+          },
+        ],
+        activeProfile: profileId,
+      });
+    } catch (error) {
+      await services.stop(vaultId(profileId));
+      await rm(places.profile(profileId), { recursive: true, force: true });
+      throw error;
+    }
+    if (this.#ports.delegates.has(profileId)) await this.#ports.delegates.of(profileId);
+    // The backup has read the two homes one after the other.
+    await this.#ports.copies.reconcile(profileId);
+    return { profileId };
+  }
+
+  /** Removes the leftovers of an interrupted restore. Call it once at startup. */
+  async clearInterrupted(): Promise<void> {
+    const { profiles, networks } = this.#ports.places;
+    for (const folder of [profiles, networks]) await clearInterruptedRestores(folder);
+  }
+
+  #home(home: string) {
+    return { home, key: this.#ports.key(), artifactFolder: this.#ports.places.artifacts };
+  }
+
+  #delegate(profile: string) {
+    const { home, key } = this.#home(this.#ports.places.profile(profile));
+    return { delegate: { home: delegateHome(home), key: delegateKey(key, profile) } };
+  }
+
+  async #passphrase(fresh: boolean): Promise<string | null> {
+    let passphrase: string | null = null;
+    const given = await this.#ports.ask({ kind: 'backup-passphrase', fresh }, async (text) => {
+      const problem = await passphraseProblem(text);
+      if (problem === null) passphrase = text;
+      return problem;
+    });
+    return given ? passphrase : null;
+  }
+}

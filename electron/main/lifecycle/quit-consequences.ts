@@ -1,0 +1,27 @@
+/** Says what quitting would stop. */
+import { type Sentence, say } from '../../../core/base/sentence.ts';
+import type { AppView } from '../../views.ts';
+
+export interface Running extends Pick<AppView, 'collecting' | 'lock'> {
+  /** `isShared` means that other companies run parts of the network. */
+  readonly networks: readonly { readonly name: string; readonly isShared: boolean }[];
+  readonly validators: number;
+}
+
+export function consequencesOfQuitting({ collecting, lock, networks, validators }: Running): Sentence[] {
+  const { sources = 0, feeds = 0, subscriptions = 0, listings = 0, shares = 0 } = collecting.running ?? {};
+  const sales = listings + shares + (lock === 'unlocked' ? collecting.waiting.listings + collecting.waiting.shares : 0);
+  const lines = [
+    ...networks.map(({ name, isShared }) =>
+      isShared
+        ? say`Your part of the network ${name} stops. If too few other companies are online, the network stops for all members.`
+        : say`The network ${name} stops for all members. Nobody can trade or get data.`,
+    ),
+    validators > 0 && say`Validators that stop: ${validators}. Their network tolerates fewer failures, or stops for all members.`,
+    sources > 0 && say`Sources that stop: ${sources}. Readings of this time can be lost.`,
+    feeds > 0 && say`Feeds that stop: ${feeds}. Your subscribers get no deliveries.`,
+    subscriptions > 0 && say`Subscriptions that stop: ${subscriptions}. Your tables get no new rows.`,
+    sales > 0 && say`Listings and shares that stop: ${sales}. Buyers and partners must wait.`,
+  ].filter((line) => line !== false);
+  return lines.length === 0 ? [] : [...lines, say`Start and unlock Vouchsafe to continue.`];
+}

@@ -1,0 +1,64 @@
+/**
+ * Updates the packaged app with electron-updater. It installs only newer versions that the publisher has signed (signed-update.ts).
+ * If automatic updates are off, the app checks for updates only when the user asks.
+ */
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { app } from 'electron';
+import { AppError } from '../../../core/base/app-error.ts';
+import { english } from '../../../core/base/sentence.ts';
+import { createQueue } from '../../../core/base/task-queue.ts';
+import { viewOfError } from '../../../core/services/hosting/link.ts';
+import { fetchSignedUpdate, ownPlatform } from './signed-update.ts';
+
+/** The delay of the first check, and the interval between checks. */
+const firstPollMs = 30_000;
+const pollEveryMs = 24 * 3600_000;
+const mutex = createQueue();
+
+/** Checks for updates periodically while `isWanted` returns true. */
+export function watchForUpdates(isWanted: () => boolean, log: (line: string) => void): void {
+  if (!updatesItself()) return;
+  const check = () => {
+    if (!isWanted()) return;
+    checkForUpdate().then(
+      ({ version }) => {
+        if (version !== null) log(`version ${version} will be installed when the app quits`);
+      },
+      (error: unknown) => log(`the update check failed: ${english(viewOfError(error).what)}`),
+    );
+  };
+  setTimeout(check, firstPollMs).unref();
+  setInterval(check, pollEveryMs).unref();
+}
+
+export function updatesItself(): boolean {
+  return updateKey() !== undefined;
+}
+
+/**
+ * Returns the publisher's public key, if the app is a signed package with the address of an update server. Packaging writes the key into
+ * app.asar, whose integrity Electron checks. Linux has no such check, and leaves updates to the package manager.
+ */
+function updateKey(): string | undefined {
+  const source = join(process.resourcesPath, 'app-update.yml');
+  if (!app.isPackaged || process.platform === 'linux' || !existsSync(source)) return undefined;
+  if (process.platform !== 'darwin' && !/^publisherName:/m.test(readFileSync(source, 'utf8'))) return undefined;
+  return (JSON.parse(readFileSync(join(app.getAppPath(), 'package.json'), 'utf8')) as { updateKey?: string }).updateKey;
+}
+
+/**
+ * Downloads a newer version if there is one. That version is installed when the app quits.
+ * @throws AppError `UPDATE_NOT_HERE` if this build does not update itself, `UPDATE_UNREACHABLE`, `UPDATE_NOT_SIGNED`
+ */
+export async function checkForUpdate(): Promise<{ version: string | null }> {
+  const key = updateKey();
+  if (key === undefined)
+    throw new AppError('UPDATE_NOT_HERE', {
+      what: 'This build of Vouchsafe does not update itself and cannot check for a newer version.',
+      consequence: 'This version keeps working. Nothing was changed.',
+      remedy: 'Get the newer version from the same source as this version.',
+    });
+  const { autoUpdater } = (await import('electron-updater')).default;
+  return { version: await mutex(() => fetchSignedUpdate(autoUpdater, { key, platform: ownPlatform })) };
+}

@@ -1,0 +1,183 @@
+/**
+ * Carries an invitation from its file to a profile's vault, and that of a feed on to the profile's delegate.
+ * Invariant: its secrets, such as the admission, reach neither a window nor a log.
+ */
+
+import { join } from 'node:path';
+import { AppError, isAppError } from '../../../core/base/app-error.ts';
+import { createQueue } from '../../../core/base/task-queue.ts';
+import type { OperationName, RequestOf, ResponseOf } from '../../../core/operations/table.ts';
+import { viewOfError } from '../../../core/services/hosting/link.ts';
+import { readJoiningFile } from '../../../core/sharing/joining-file.ts';
+import { invitationText, readInvitation } from '../../../core/sharing/listings/invitation.ts';
+import { linkOf } from '../../../core/sharing/listings/link.ts';
+import { events, type NetworkInvitationView, type PendingInvitationView } from '../../ipc-contract.ts';
+import type { CallContext } from '../calls/call-routing.ts';
+import type { Installation } from '../installation/installation.ts';
+import { networkIdentity, networkOf, readNetworkText } from '../networks/network-files.ts';
+import type { UserPlaces } from '../places.ts';
+import type { Delegates } from '../profiles/delegates.ts';
+import { type Newcomer, type Profiles, vaultId } from '../profiles/profiles.ts';
+import type { Services } from '../services/supervisor.ts';
+import type { PendingLink, PendingLinks } from './pending-links.ts';
+
+type NamedMachine = Omit<RequestOf<'fleet.add'>, 'listing'>;
+
+interface InvitationPorts {
+  readonly links: PendingLinks;
+  readonly installation: Installation;
+  readonly places: UserPlaces;
+  readonly services: Pick<Services, 'call'>;
+  readonly profiles: Pick<Profiles, 'startVault' | 'create'>;
+  readonly delegates: Pick<Delegates, 'of' | 'funded'>;
+  log(line: string): void;
+}
+
+export class Invitations {
+  readonly #ports: InvitationPorts;
+  readonly #handingOver = createQueue();
+
+  constructor(ports: InvitationPorts) {
+    this.#ports = ports;
+  }
+
+  /** Checks a file, and keeps it until the user decides. It contacts nobody. @throws AppError `INVITATION_UNREADABLE`, `NETWORK_FILE_*` */
+  async open(path: string): Promise<void> {
+    const text = await readNetworkText(path);
+    const file = readJoiningFile(text);
+    if (file.kind === 'network') throw noInvitation();
+    await networkOf(file.network);
+    await this.#ports.links.add(file.kind === 'share' ? 'invitation' : 'network-invitation', text);
+  }
+
+  async viewOf({ id, text }: PendingLink): Promise<NetworkInvitationView> {
+    const { network, admission, from = null, invitee = null } = readJoiningFile(text);
+    const networkName = (await networkOf(network)).network.name;
+    return { id, networkName, profiles: await this.#profilesIn(network), from, invitee, hasAdmission: admission !== undefined };
+  }
+
+  async shareViewOf(link: PendingLink): Promise<PendingInvitationView> {
+    const { kind, title, price, fromMs, untilMs } = readInvitation(link.text).share;
+    return { ...(await this.viewOf(link)), kind, title, price, fromMs, untilMs };
+  }
+
+  async networkFile(id: string): Promise<string> {
+    return readJoiningFile(await this.#textOf(id)).network;
+  }
+
+  /** Creates a profile in the invitation's network. The invitation to a share then still waits for {@link accept}. */
+  async join(id: string, newcomer: Newcomer, context: CallContext): Promise<{ profileId: string }> {
+    const { network, admission } = readJoiningFile(await this.#textOf(id));
+    const created = await this.#ports.profiles.create(newcomer, { text: network, admission }, context);
+    await this.#forgetAdmission(id);
+    return created;
+  }
+
+  /** Adds the invitation's admission to a profile's waiting application. A member leaves it unused. */
+  async admit(id: string, profile: string): Promise<void> {
+    const { profiles, services, installation } = this.#ports;
+    const { admission } = readJoiningFile(await this.#textOf(id));
+    if (admission === undefined) return;
+    await services.call(await profiles.startVault(installation.profile(profile).id), 'addAdmission', admission);
+    await this.#forgetAdmission(id);
+  }
+
+  /** An admission works once, and the operator sees each further attempt. */
+  async #forgetAdmission(id: string): Promise<void> {
+    const { links } = this.#ports;
+    const link = (await links.all()).find((each) => each.id === id);
+    if (link?.kind !== 'invitation') return links.remove(id);
+    const { share, network, from, invitee } = readInvitation(link.text);
+    await links.replace(id, invitationText(share, network, { from, invitee }));
+  }
+
+  /** Agrees to no price or terms. Anybody can edit the file, so the window asks for consent once it has the signed listing. */
+  async accept(id: string, profile: string): Promise<{ shareId: string }> {
+    const { profiles, links, installation } = this.#ports;
+    await this.admit(id, profile);
+    const invitation = await this.#textOf(id);
+    const viaDelegate = readInvitation(invitation).share.kind === 'feed';
+    const vault = await profiles.startVault(installation.profile(profile).id);
+    const { shareId } = await this.#ask(vault, 'invitation.accept', { invitation, viaDelegate });
+    installation.update({ activeProfile: profile });
+    await links.remove(id);
+    return { shareId };
+  }
+
+  async checkMachine(profile: string, invitation: string, machine: NamedMachine): Promise<ResponseOf<'fleet.check'>> {
+    const listing = linkOf(readInvitation(invitation).share);
+    return this.#ask(await this.#ports.delegates.of(profile), 'fleet.check', { ...machine, listing });
+  }
+
+  /** Like {@link accept}, it agrees to no price or terms. */
+  async addMachine(profile: string, invitation: string, machine: NamedMachine): Promise<{ shareId: string | null }> {
+    const { profiles, delegates } = this.#ports;
+    const { share } = readInvitation(invitation);
+    const isNew = (await this.checkMachine(profile, invitation, machine)).subscriptionId === null;
+    if (isNew) await this.#ask(await profiles.startVault(profile), 'invitation.accept', { invitation, viaDelegate: true });
+    await this.#ask(await delegates.of(profile), 'fleet.add', { ...machine, listing: linkOf(share) });
+    return { shareId: isNew ? share.shareId : null };
+  }
+
+  /** Moves the invitations to feeds that are ready into the delegate. Every step is safe to repeat. */
+  handOver(profile: string): Promise<void> {
+    const { profiles, delegates, installation } = this.#ports;
+    return this.#handingOver(async () => {
+      const vault = await profiles.startVault(profile);
+      for (const { shareId, state } of await this.#ask(vault, 'invitation.list', {})) {
+        if (state !== 'needs-delegate') continue;
+        const service = await delegates.of(profile);
+        const delegate = installation.profile(profile).delegate as string;
+        const request = await this.#ask(vault, 'invitation.handOver', { shareId, delegate });
+        const entered = request.budget === undefined ? null : { subscription: null, budget: BigInt(request.budget) };
+        await delegates.funded(profile, entered, () => this.#ask(service, 'invitation.accept', request));
+        await this.#ask(vault, 'invitation.remove', { shareId });
+      }
+    });
+  }
+
+  /** Hands over when a vault reports a change of its shares. After a failure, the window tries again and shows the error. */
+  hear(service: string, value: unknown): void {
+    if (!events['data.changed'].safeParse(value).data?.topics.includes('shares')) return;
+    const profile = this.#ports.installation.state.profiles.find(({ id }) => vaultId(id) === service);
+    if (profile === undefined) return;
+    this.handOver(profile.id).catch((error: unknown) => this.#ports.log(`no invitation handed over: ${viewOfError(error).code}`));
+  }
+
+  async #profilesIn(networkFile: string): Promise<string[]> {
+    const { installation, places, log } = this.#ports;
+    const wanted = await networkIdentity(networkFile);
+    const found: string[] = [];
+    for (const { id } of installation.state.profiles) {
+      try {
+        if ((await networkIdentity(await readNetworkText(join(places.profile(id), 'network.json')))) === wanted) found.push(id);
+      } catch (error) {
+        if (!isAppError(error)) throw error;
+        log(`a damaged profile cannot take the invitation: ${error.code}`);
+      }
+    }
+    return found;
+  }
+
+  async #textOf(id: string): Promise<string> {
+    const link = (await this.#ports.links.all()).find((each) => each.id === id);
+    if (link !== undefined) return link.text;
+    throw new AppError('INVITATION_GONE', {
+      what: 'This invitation has been accepted or discarded.',
+      consequence: 'Nothing was changed.',
+      remedy: 'Look under Shares, or open its file again.',
+    });
+  }
+
+  #ask<Name extends OperationName>(service: string, name: Name, request: RequestOf<Name>): Promise<ResponseOf<Name>> {
+    return this.#ports.services.call(service, name, request);
+  }
+}
+
+function noInvitation(): AppError {
+  return new AppError('INVITATION_UNREADABLE', {
+    what: 'This file is no invitation.',
+    consequence: 'Nothing was changed.',
+    remedy: 'Choose another file, or ask the sender to send the invitation again.',
+  });
+}

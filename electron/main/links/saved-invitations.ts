@@ -1,0 +1,99 @@
+/**
+ * Puts an admission into a share's invitation, and remembers what each saved file carries.
+ * Invariant: the admission's secret goes only from the operator's process to the home that writes the file.
+ */
+import type { OperatorOperation, OperatorRequest, OperatorResponse } from '../../../core/operations/operator.ts';
+import { viewOfError } from '../../../core/services/hosting/link.ts';
+import type { Admission } from '../../../core/sharing/admission.ts';
+import { type Installation, SAVED_INVITATIONS_MAX } from '../installation/installation.ts';
+import type { Networks } from '../networks/networks.ts';
+import type { Services } from '../services/supervisor.ts';
+
+interface Ports {
+  readonly installation: Pick<Installation, 'state' | 'update' | 'profile'>;
+  readonly services: Pick<Services, 'call'>;
+  readonly networks: Pick<Networks, 'operatorOf'>;
+  log(line: string): void;
+}
+
+interface SavedFile {
+  readonly shareId: string;
+  readonly networkCode: string;
+}
+
+/** Returns the network's codes in a share's files, newest first. The code changes with the signer of the network file. */
+export function networkCodesOf({ state }: Ports['installation'], shareId: string): string[] {
+  const files = state.savedInvitations.filter((file) => file.shareId === shareId);
+  return [...new Set(files.map(({ networkCode }) => networkCode).reverse())];
+}
+
+export class SavedInvitations {
+  readonly #ports: Ports;
+
+  constructor(ports: Ports) {
+    this.#ports = ports;
+  }
+
+  /** Whether an earlier file of the share admits a newcomer. */
+  admits(shareId: string): boolean {
+    return this.#admissionsOf(shareId).length > 0;
+  }
+
+  /** Runs `write` with a new admission, if `invitee` is given and this installation runs the profile's network. */
+  async save<Saved extends SavedFile>(
+    profile: string,
+    invitee: string | null,
+    write: (extras: { readonly admission?: Admission }) => Promise<Saved>,
+  ): Promise<Saved> {
+    const { networkId } = this.#ports.installation.profile(profile);
+    if (invitee === null || networkId === null) return this.#remember(await write({}), null);
+    const { admission, issued } = await this.#ask(networkId, 'ownNetwork.admit', { invitee });
+    try {
+      return this.#remember(await write({ admission }), issued.admissionId);
+    } catch (error) {
+      await this.#withdraw(networkId, [issued.admissionId]);
+      throw error;
+    }
+  }
+
+  /** Withdraws the unused admissions of a share that has its partner or has ended. A forwarded file then admits nobody. */
+  async close(profile: string, shareId: string): Promise<void> {
+    const { installation } = this.#ports;
+    const { networkId } = installation.profile(profile);
+    const admissions = this.#admissionsOf(shareId);
+    if (networkId !== null && admissions.length > 0) await this.#withdraw(networkId, admissions);
+    installation.update({ savedInvitations: installation.state.savedInvitations.filter((file) => file.shareId !== shareId) });
+  }
+
+  #admissionsOf(shareId: string): string[] {
+    return this.#ports.installation.state.savedInvitations.flatMap((file) => (file.shareId === shareId ? (file.admissionId ?? []) : []));
+  }
+
+  #remember<Saved extends SavedFile>(saved: Saved, admissionId: string | null): Saved {
+    const { installation } = this.#ports;
+    const { shareId, networkCode } = saved;
+    const files = [...installation.state.savedInvitations, { shareId, networkCode, admissionId }];
+    installation.update({ savedInvitations: files.slice(-SAVED_INVITATIONS_MAX) });
+    return saved;
+  }
+
+  /** A failure must not hide the result of the owner's step. The admission then stays under Members until it expires. */
+  async #withdraw(networkId: string, admissionIds: readonly string[]): Promise<void> {
+    try {
+      for (const { admissionId, state } of await this.#ask(networkId, 'ownNetwork.admissions', {}))
+        if (state === 'open' && admissionIds.includes(admissionId))
+          await this.#ask(networkId, 'ownNetwork.withdrawAdmission', { admissionId });
+    } catch (error) {
+      this.#ports.log(`the admission of a share was not withdrawn: ${viewOfError(error).code}`);
+    }
+  }
+
+  async #ask<Name extends OperatorOperation>(
+    networkId: string,
+    name: Name,
+    request: OperatorRequest<Name>,
+  ): Promise<OperatorResponse<Name>> {
+    const { services, networks } = this.#ports;
+    return services.call(await networks.operatorOf(networkId), name, request);
+  }
+}

@@ -1,0 +1,336 @@
+/**
+ * Locks and unlocks the installation (docs/spec/app.md, "Locking"). The sealing key encrypts the installation's secrets.
+ * The main process holds that key only while the app is unlocked or starts unattended. It passes the key to each service that it starts.
+ */
+
+import { AppError, isAppError } from '../../../core/base/app-error.ts';
+import { say } from '../../../core/base/sentence.ts';
+import { createQueue } from '../../../core/base/task-queue.ts';
+import type { SecretPurpose } from '../../ipc-contract.ts';
+import type { Installation, InstallationState } from '../installation/installation.ts';
+import type { Acceptance } from '../windows/secret-window.ts';
+import { passphraseProblem } from './phrase-checks.ts';
+import {
+  createSealingKey,
+  modeFor,
+  openKey,
+  type PassphraseSealing,
+  requireSystemOpens,
+  type SystemKeychain,
+  sealKey,
+} from './sealing-key.ts';
+
+export interface LockPorts {
+  readonly system: () => Promise<SystemKeychain>;
+  readonly sealing: PassphraseSealing;
+  ask(purpose: SecretPurpose, accept: Acceptance): Promise<boolean>;
+  /** Called once the key is available. */
+  unlocked(): void;
+  /** Closes the secret window without an answer. */
+  dismiss(): void;
+  /** Stops all processes that hold the user's keys. The sealing key is already erased, so none of these processes can restart. */
+  locking(): Promise<void>;
+  /** Stops the services that keep running while the app is locked. Called before {@link Lock.startOver} empties the installation. */
+  leaving(): Promise<void>;
+  changed(): void;
+  wait(ms: number): Promise<void>;
+}
+
+/** The number of wrong passphrases in a row before a delay starts. Each further failure doubles the delay. */
+const quickTries = 3;
+const slowTryMs = { first: 1000, max: 30_000 } as const;
+
+export class Lock {
+  readonly #installation: Installation;
+  readonly #ports: LockPorts;
+  #key: Uint8Array | undefined;
+  /** The same key, during {@link startUnattended}. */
+  #startKey: Uint8Array | undefined;
+  /** The number of wrong passphrases since the last correct one, counted across all windows. */
+  #wrong = 0;
+  readonly #mutex = createQueue();
+
+  constructor(installation: Installation, ports: LockPorts) {
+    this.#installation = installation;
+    this.#ports = ports;
+  }
+
+  get state(): 'unlocked' | 'locked' | 'first-start' {
+    if (this.#installation.state.keychain.mode === 'none') return 'first-start';
+    return this.#key === undefined ? 'locked' : 'unlocked';
+  }
+
+  /** Returns a copy of the key, for a service's configuration. @throws AppError `LOCKED` */
+  key(): Uint8Array {
+    if (this.#key === undefined)
+      throw new AppError('LOCKED', {
+        what: 'Vouchsafe is locked.',
+        consequence: 'Nothing was done and nothing was changed.',
+        remedy: 'Unlock it and try again.',
+      });
+    return new Uint8Array(this.#key);
+  }
+
+  /** Works like {@link key}, and also during {@link startUnattended}. Only for services that outlive the lock. */
+  serviceKey(): Uint8Array {
+    return this.#startKey === undefined ? this.key() : new Uint8Array(this.#startKey);
+  }
+
+  /**
+   * Runs `start` if the user wants the app to continue unattended, and the keychain alone opens the key. The app stays locked.
+   * @throws the AppError of `openKey`
+   */
+  async startUnattended(start: () => Promise<unknown>): Promise<void> {
+    const { keychain, settings } = this.#installation.state;
+    if (!settings.continueUnattended || keychain.mode !== 'keychain') return;
+    const key = await openKey(await this.#ports.system(), this.#ports.sealing, keychain, null);
+    this.#startKey = key;
+    try {
+      await start();
+    } finally {
+      key.fill(0);
+      this.#startKey = undefined;
+    }
+  }
+
+  /** Creates the sealing key and stores it encrypted. Does nothing if a key exists. */
+  begin(withPassphrase: boolean): Promise<void> {
+    return this.#mutex(async () => {
+      if (this.state !== 'first-start') return;
+      const system = await this.#ports.system();
+      const mode = modeFor(system, withPassphrase);
+      const key = createSealingKey();
+      const passphrase = mode === 'keychain' ? null : await this.#newPassphrase(mode === 'passphrase' ? 'no-keychain' : 'wanted');
+      this.#installation.update({ keychain: await sealKey(system, this.#ports.sealing, mode, key, passphrase) });
+      this.#unlockWith(key);
+    });
+  }
+
+  /** Asks for the passphrase if one is set. @throws the AppError of `openKey`, or an AbortError if the user cancels */
+  unlock(): Promise<void> {
+    return this.#mutex(async () => {
+      if (this.state !== 'locked') return;
+      this.#unlockWith((await this.#openWithPassphrase(true)).key);
+    });
+  }
+
+  /**
+   * Unlocks with the key that `find` returns, and protects that key with a new passphrase. The key and all data stay the same.
+   * The only change is one atomic write, so after a crash either the old or the new passphrase works.
+   * @throws the error of `find`, or an AbortError if the user cancels
+   */
+  recover(find: () => Promise<Uint8Array>): Promise<void> {
+    return this.#mutex(async () => {
+      if (this.state !== 'locked') return;
+      const key = await find();
+      try {
+        const system = await this.#ports.system();
+        const mode = modeFor(system, this.#installation.state.keychain.mode !== 'keychain');
+        const passphrase = mode === 'keychain' ? null : await this.#newPassphrase(mode === 'passphrase' ? 'no-keychain' : 'wanted');
+        this.#installation.update({ keychain: await sealKey(system, this.#ports.sealing, mode, key, passphrase) });
+      } catch (error) {
+        key.fill(0);
+        throw error;
+      }
+      this.#unlockWith(key);
+    });
+  }
+
+  /** Starting over needs no secret. It is refused only if unlocking needs none either. */
+  async mayStartOver(): Promise<boolean> {
+    if (this.state !== 'locked') return false;
+    return this.#installation.state.keychain.mode !== 'keychain' || !(await this.#systemOpens());
+  }
+
+  /**
+   * Closes any open passphrase prompt, and then erases the key from memory.
+   * If the prompt stayed open, this call would wait for it, and would lock the app right after the user unlocked it.
+   */
+  async lock(): Promise<void> {
+    if (this.state === 'first-start') return;
+    this.#ports.dismiss();
+    await this.#mutex(() => this.#eraseKey());
+  }
+
+  async #eraseKey(): Promise<void> {
+    if (this.state !== 'unlocked') return;
+    this.#key?.fill(0);
+    this.#key = undefined;
+    this.#ports.changed();
+    await this.#ports.locking();
+  }
+
+  /**
+   * Starts an empty installation if {@link mayStartOver} allows it. Nothing is deleted: the data folders stay, and the old
+   * installation file is renamed. Returns that file's new name.
+   * @throws AppError `KEY_NOT_LOST`
+   */
+  startOver(): Promise<string> {
+    return this.#mutex(async () => {
+      if (!(await this.mayStartOver())) throw notLost();
+      await this.#ports.leaving();
+      return this.#installation.beginAnew();
+    });
+  }
+
+  /**
+   * Undoes {@link startOver}: the `earlier` installation replaces the empty one, and stays locked.
+   * @throws AppError `INSTALLATION_NOT_EMPTY`
+   */
+  goBack(earlier: InstallationState): Promise<void> {
+    return this.#mutex(async () => {
+      const { profiles, networks, validators } = this.#installation.state;
+      if (profiles.length + networks.length + validators.length > 0) throw notEmpty();
+      await this.#eraseKey();
+      this.#installation.update(earlier);
+    });
+  }
+
+  /** Whether `text` is the passphrase that unlocks the app. */
+  async isPassphrase(text: string): Promise<boolean> {
+    const record = this.#installation.state.keychain;
+    if (record.mode === 'none' || record.mode === 'keychain') return false;
+    try {
+      (await openKey(await this.#ports.system(), this.#ports.sealing, record, text)).fill(0);
+      return true;
+    } catch (error) {
+      if (isAppError(error, 'SEALED_WRONG_PASSPHRASE')) return false;
+      throw error;
+    }
+  }
+
+  /** Asks for the old passphrase, if any, and for a new one. Returns false if the user cancels. */
+  changePassphrase(): Promise<boolean> {
+    return this.#mutex(async () => {
+      const system = await this.#ports.system();
+      return this.#unlessClosed(async () => {
+        const { key } = await this.#openWithPassphrase();
+        const mode = modeFor(system, true);
+        const passphrase = await this.#newPassphrase(mode === 'passphrase' ? 'no-keychain' : 'wanted');
+        this.#installation.update({ keychain: await sealKey(system, this.#ports.sealing, mode, key, passphrase) });
+      });
+    });
+  }
+
+  /** Removes the passphrase, so only the system's keychain protects the key. @throws AppError `KEYCHAIN_UNAVAILABLE` */
+  removePassphrase(): Promise<boolean> {
+    return this.#mutex(async () => {
+      const system = await this.#ports.system();
+      if (!system.available)
+        throw new AppError('KEYCHAIN_UNAVAILABLE', {
+          what: 'This system has no keychain, so Vouchsafe needs a passphrase to protect your key.',
+          consequence: 'The passphrase stays as it is.',
+          remedy: 'Set up a keyring (GNOME Keyring or KWallet) and start Vouchsafe again.',
+        });
+      return this.#unlessClosed(async () => {
+        const { key } = await this.#openWithPassphrase();
+        this.#installation.update({ keychain: await sealKey(system, this.#ports.sealing, 'keychain', key, null) });
+      });
+    });
+  }
+
+  /** Decrypts the stored key. If a passphrase is set, the user must enter it. @throws AppError `PASSPHRASE_FORGOTTEN` */
+  async #openWithPassphrase(offersRecovery = false): Promise<{ readonly key: Uint8Array }> {
+    const record = this.#installation.state.keychain;
+    if (record.mode === 'none') throw new TypeError('there is no key yet');
+    const system = await this.#ports.system();
+    if (record.mode === 'keychain') return { key: await openKey(system, this.#ports.sealing, record, null) };
+    await requireSystemOpens(system, record);
+    let key: Uint8Array | undefined;
+    let failure: unknown;
+    const given = await this.#ports.ask({ kind: 'unlock', offersRecovery }, async (text) => {
+      try {
+        // No passphrase is empty. The prompt's button for a forgotten passphrase sends that text.
+        if (offersRecovery && text === '') throw forgotten();
+        await this.#ports.wait(tryDelayMs(this.#wrong));
+        key = await openKey(system, this.#ports.sealing, record, text);
+        this.#wrong = 0;
+      } catch (error) {
+        if (isAppError(error, 'SEALED_WRONG_PASSPHRASE')) {
+          this.#wrong++;
+          const problem = say`This is not the passphrase. Check capital letters and the keyboard layout, and try again.`;
+          return this.#wrong > quickTries ? say`${problem} Each further wrong attempt increases the waiting time.` : problem;
+        }
+        failure = error;
+      }
+      return null;
+    });
+    if (failure !== undefined) throw failure;
+    if (!given || key === undefined) throw closed();
+    return { key };
+  }
+
+  /** Whether the system's keychain can still decrypt what it encrypted. The passphrase is not checked. */
+  async #systemOpens(): Promise<boolean> {
+    const record = this.#installation.state.keychain;
+    const system = await this.#ports.system();
+    try {
+      if (record.mode === 'keychain') (await openKey(system, this.#ports.sealing, record, null)).fill(0);
+      else await requireSystemOpens(system, record);
+      return true;
+    } catch (error) {
+      if (isAppError(error, 'KEYCHAIN_RESET') || isAppError(error, 'KEYCHAIN_UNAVAILABLE')) return false;
+      throw error;
+    }
+  }
+
+  async #newPassphrase(reason: 'no-keychain' | 'wanted'): Promise<string> {
+    let passphrase: string | undefined;
+    const given = await this.#ports.ask({ kind: 'new-passphrase', reason }, async (text) => {
+      const problem = await passphraseProblem(text);
+      if (problem === null) passphrase = text;
+      return problem;
+    });
+    if (!given || passphrase === undefined) throw closed();
+    return passphrase;
+  }
+
+  async #unlessClosed(work: () => Promise<void>): Promise<boolean> {
+    try {
+      await work();
+      return true;
+    } catch (error) {
+      if (error instanceof DOMException && error.name === 'AbortError') return false;
+      throw error;
+    }
+  }
+
+  #unlockWith(key: Uint8Array): void {
+    this.#key = key;
+    this.#ports.unlocked();
+    this.#ports.changed();
+  }
+}
+
+function forgotten(): AppError {
+  return new AppError('PASSPHRASE_FORGOTTEN', {
+    what: 'Vouchsafe is locked.',
+    consequence: 'Nothing was changed.',
+    remedy: 'Unlock it with your 24 words or a backup.',
+  });
+}
+
+function notLost(): AppError {
+  return new AppError('KEY_NOT_LOST', {
+    what: 'A new key is not needed, because the key to your data still exists.',
+    consequence: 'Nothing was changed.',
+    remedy: 'Unlock Vouchsafe.',
+  });
+}
+
+function notEmpty(): AppError {
+  return new AppError('INSTALLATION_NOT_EMPTY', {
+    what: 'You have set up Vouchsafe again since you started over.',
+    consequence: 'Nothing was changed.',
+    remedy: 'To go back anyway, follow "Back up and restore" in Help.',
+  });
+}
+
+/** Returns the delay before the next passphrase is checked, after `wrong` failures. */
+export function tryDelayMs(wrong: number): number {
+  return wrong < quickTries ? 0 : Math.min(slowTryMs.max, slowTryMs.first * 2 ** (wrong - quickTries));
+}
+
+function closed(): DOMException {
+  return new DOMException('cancelled', 'AbortError');
+}

@@ -1,0 +1,51 @@
+/**
+ * Checks the recovery phrases and passphrases that the user types. Each check returns an error message, or null if the input is valid.
+ * No message quotes the input. The cryptographic modules are loaded on first use.
+ */
+import { isAppError } from '../../../core/base/app-error.ts';
+import { type LocalizedText, listed, say } from '../../../core/base/sentence.ts';
+import { wordsOf } from '../../../core/base/typed-text.ts';
+
+/** Checks a new passphrase. */
+export async function passphraseProblem(text: string): Promise<LocalizedText | null> {
+  const { requireAcceptablePassphrase } = await import('../../../core/crypto/sealed-document.ts');
+  return problemOf(() => requireAcceptablePassphrase(text));
+}
+
+/** Checks a recovery phrase of 24 words. */
+export async function phraseProblem(text: string): Promise<LocalizedText | null> {
+  const { parsePhrase } = await import('../../../core/crypto/key-derivation.ts');
+  return problemOf(() => parsePhrase(text));
+}
+
+/**
+ * The user confirms a new recovery phrase by typing some of its words.
+ * This function checks that `text` consists of the phrase's words at `positions`, in that order.
+ */
+export function confirmationProblem(phrase: string, positions: readonly number[], text: string): LocalizedText | null {
+  const words = phrase.split(' ');
+  const given = wordsOf(text);
+  const wrong = positions.findIndex((position, index) => given[index] !== words[position]);
+  if (given.length === positions.length && wrong === -1) return null;
+  const position = positions[wrong === -1 ? 0 : wrong] as number;
+  return say`Word ${position + 1} is wrong. Look at what you wrote down, and try again.`;
+}
+
+/** Checks that `text` equals the whole recovery phrase. The user types `text` from their written copy of the phrase. */
+export function rehearsalProblem(phrase: string, text: string): LocalizedText | null {
+  const words = phrase.split(' ');
+  const given = wordsOf(text);
+  if (given.length !== words.length) return say`The recovery phrase has ${words.length} words, but you entered ${given.length}.`;
+  const wrong = words.findIndex((word, position) => given[position] !== word);
+  return wrong === -1 ? null : say`Word ${wrong + 1} is wrong. If you wrote it down wrongly, correct your copy.`;
+}
+
+function problemOf(check: () => unknown): LocalizedText | null {
+  try {
+    check();
+    return null;
+  } catch (error) {
+    if (!isAppError(error)) throw error;
+    return listed([error.sentences.what, error.sentences.remedy], ' ');
+  }
+}

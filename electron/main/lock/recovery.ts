@@ -1,0 +1,97 @@
+/**
+ * Finds the sealing key for a user who has lost the passphrase or the keychain (docs/spec/app.md, "Recovery").
+ * A short-lived process checks the recovery phrase or the backup against the spare keys. This module writes nothing.
+ */
+
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { type SpareKind, spareKeyFile } from '../../../core/adapters/home/spare-key-file.ts';
+import { AppError, cancelled, isAppError } from '../../../core/base/app-error.ts';
+import { type LocalizedText, say } from '../../../core/base/sentence.ts';
+import { networkFolders } from '../../../core/services/network/folders.ts';
+import type { SecretPurpose } from '../../ipc-contract.ts';
+import type { Installation } from '../installation/installation.ts';
+import type { UserPlaces } from '../places.ts';
+import type { Acceptance } from '../windows/secret-window.ts';
+import { phraseProblem } from './phrase-checks.ts';
+
+export type SpareRequest = { readonly homes: string[] } & ({ phrase: string } | { file: string; passphrase: string });
+
+export interface RecoveryPorts {
+  readonly installation: Installation;
+  readonly places: UserPlaces;
+  ask(purpose: SecretPurpose, accept: Acceptance): Promise<boolean>;
+  /** Returns null if the secret belongs to none of the homes. */
+  openSpare(request: SpareRequest): Promise<Uint8Array | null>;
+}
+
+export class Recovery {
+  readonly #ports: RecoveryPorts;
+
+  constructor(ports: RecoveryPorts) {
+    this.#ports = ports;
+  }
+
+  /** Says which kinds of spare keys exist. A home gets them when it is first opened. */
+  ways(): Record<SpareKind, boolean> {
+    const has = (kind: SpareKind) => this.#homes().some((home) => existsSync(join(home, spareKeyFile(kind))));
+    return { phrase: has('phrase'), backup: has('backup') };
+  }
+
+  /** Asks until the phrase is that of a profile on this computer. @throws an AbortError if the user cancels */
+  byPhrase(): Promise<Uint8Array> {
+    return this.#askFor({ kind: 'enter-phrase' }, async (phrase) => {
+      const found = (await phraseProblem(phrase)) ?? (await this.#ports.openSpare({ homes: this.#homes(), phrase }));
+      return found ?? say`These words belong to no profile on this computer. Try the words of another profile, or a backup.`;
+    });
+  }
+
+  /** Asks for the backup's passphrase. The backup's data is not used. @throws AppError `BACKUP_NOT_FROM_HERE`, or an AbortError */
+  byBackup(file: string): Promise<Uint8Array> {
+    return this.#askFor({ kind: 'backup-passphrase', fresh: false }, async (passphrase) => {
+      try {
+        const key = await this.#ports.openSpare({ homes: this.#homes(), file, passphrase });
+        if (key === null) throw notFromHere();
+        return key;
+      } catch (error) {
+        if (!isAppError(error, 'BACKUP_WRONG_PASSPHRASE')) throw error;
+        return say`This is not the passphrase. Check capital letters and the keyboard layout, and try again.`;
+      }
+    });
+  }
+
+  /** `open` returns the key, or a problem that the user can correct. An error closes the prompt. */
+  async #askFor(purpose: SecretPurpose, open: (text: string) => Promise<Uint8Array | LocalizedText>): Promise<Uint8Array> {
+    let key: Uint8Array | undefined;
+    let failure: unknown;
+    const given = await this.#ports.ask(purpose, async (text) => {
+      try {
+        const found = await open(text);
+        if (!(found instanceof Uint8Array)) return found;
+        key = found;
+      } catch (error) {
+        failure = error;
+      }
+      return null;
+    });
+    if (given && key !== undefined) return key;
+    key?.fill(0);
+    throw failure ?? cancelled();
+  }
+
+  /** Only listed homes count. A folder from before "Start over" has another sealing key. */
+  #homes(): string[] {
+    const { installation, places } = this.#ports;
+    const { profiles, networks } = installation.state;
+    const operatorOf = (id: string) => networkFolders(places.network(id), { proxies: 0, groups: [] }).operator;
+    return [...profiles.map(({ id }) => places.profile(id)), ...networks.map(({ id }) => operatorOf(id))];
+  }
+}
+
+function notFromHere(): AppError {
+  return new AppError('BACKUP_NOT_FROM_HERE', {
+    what: 'This backup belongs to no profile or network on this computer.',
+    consequence: 'Vouchsafe stays locked. Nothing was changed.',
+    remedy: 'Choose a backup that you saved on this computer, or use your 24 words.',
+  });
+}

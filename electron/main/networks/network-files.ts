@@ -1,0 +1,98 @@
+/**
+ * Reads network files and validator files for the window. A network file's signature is verified before its content is used.
+ * The module that verifies signatures is loaded on first use.
+ */
+
+import { open } from 'node:fs/promises';
+import { basename } from 'node:path';
+import { AppError } from '../../../core/base/app-error.ts';
+import { tryParseJson } from '../../../core/base/json.ts';
+import { decodeText } from '../../../core/base/typed-text.ts';
+import { type ListedValidatorView, listedValidatorView } from '../../../core/operations/operator-views.ts';
+import { readJoiningFile } from '../../../core/sharing/joining-file.ts';
+import type { Network } from '../../../core/sharing/network-file.ts';
+import type { ResponseOf } from '../../ipc-contract.ts';
+import { unreadable } from '../calls/file-tokens.ts';
+
+const reader = () => import('../../../core/sharing/network-file.ts');
+
+/** Verifies a network file and returns the network and its signer. @throws AppError `NETWORK_FILE_*` */
+export async function networkOf(text: string) {
+  return (await reader()).readNetworkFile(text);
+}
+
+/**
+ * Returns a key that identifies a network. The key combines the chain id, the genesis hash, and the hash of the PKG's public parameters.
+ * These values are the same in every version of the network file.
+ * @throws AppError `NETWORK_FILE_*`
+ */
+export async function networkIdentity(text: string): Promise<string> {
+  const { network } = await networkOf(text);
+  return JSON.stringify([network.pkg.parametersHash, network.chain.chainId, network.chain.genesisHash]);
+}
+
+/**
+ * Reads a network file. Reads at most one byte more than the size limit, so the parser can detect that a file is too large.
+ * @throws AppError `FILE_UNREADABLE`
+ */
+export async function readNetworkText(path: string): Promise<string> {
+  const { NETWORK_FILE_BYTES_MAX } = await reader();
+  const file = await open(path, 'r').catch((error: NodeJS.ErrnoException) => {
+    throw unreadable(basename(path), error);
+  });
+  try {
+    const { buffer, bytesRead } = await file.read(Buffer.alloc(NETWORK_FILE_BYTES_MAX + 1), 0, NETWORK_FILE_BYTES_MAX + 1, 0);
+    return decodeText(buffer.subarray(0, bytesRead));
+  } finally {
+    await file.close();
+  }
+}
+
+/** Reads a chosen network file or validator file. An invitation serves as its network's file. */
+export async function readChosenText(path: string): Promise<string> {
+  return readJoiningFile(await readNetworkText(path)).network;
+}
+
+/** @throws AppError `NETWORK_FILE_*` */
+export async function viewOfNetworkFile(text: string): Promise<ResponseOf<'file.readNetwork'>> {
+  const { network, signer } = await networkOf(text);
+  return {
+    name: network.name,
+    development: network.development,
+    signer,
+    chainId: network.chain.chainId,
+    ownChain: network.chain.genesisHash !== null,
+    rpcUrls: network.chain.rpcUrls,
+    pkgUrl: network.pkg.url,
+    proxies: network.proxies.length,
+    threshold: network.threshold,
+    templates: network.templates,
+    trust: (await import('../../../core/services/network/trust-view.ts')).trustOf(network),
+    hasNodes: network.nodes !== undefined,
+    reach: reachOf(network),
+  };
+}
+
+/**
+ * Returns the host and port range at which other computers reach the network's services.
+ * Returns null if the services listen only on the loopback interface.
+ */
+function reachOf({ pkg, proxies, chain }: Network): ResponseOf<'file.readNetwork'>['reach'] {
+  const { protocol, hostname } = new URL(pkg.url);
+  if (protocol !== 'https:') return null;
+  const urls = [pkg.url, ...proxies.map(({ url }) => url), ...chain.rpcUrls].map((url) => new URL(url));
+  const ports = urls.filter((url) => url.hostname === hostname).map(({ port }) => Number(port || 443));
+  return { host: hostname, firstPort: Math.min(...ports), lastPort: Math.max(...ports) };
+}
+
+/** Parses the file of a validator that wants to join. @throws AppError `VALIDATOR_FILE_INVALID` */
+export function viewOfValidatorFile(text: string): ListedValidatorView {
+  const listed = listedValidatorView.safeParse(tryParseJson(text));
+  if (listed.success) return listed.data;
+  throw new AppError('VALIDATOR_FILE_INVALID', {
+    what: 'This is not a validator file. The keys or the address of the validator are missing.',
+    consequence: 'Nothing was changed.',
+    remedy:
+      'Ask the person who runs the validator for its validator.json. That person can save the file in Vouchsafe, under Advanced > Run a validator.',
+  });
+}

@@ -1,0 +1,574 @@
+/**
+ * Manages the networks that this installation runs. Each group of validators, the PKG, each proxy and the operator's service run in
+ * separate processes. A network starts when the app is unlocked, and runs until the user stops the network or the app quits.
+ */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { z } from 'zod';
+import { writeFileAtomically } from '../../../core/adapters/system/atomic-file.ts';
+import { textFile } from '../../../core/adapters/system/text-file.ts';
+import { AppError, isAppError } from '../../../core/base/app-error.ts';
+import { utf8 } from '../../../core/base/bytes.ts';
+import { english, say } from '../../../core/base/sentence.ts';
+import type { OperatorRequest } from '../../../core/operations/operator.ts';
+import { progressView } from '../../../core/operations/shapes.ts';
+import { hasSchedule } from '../../../core/services/company/backup-schedule.ts';
+import { viewOfError } from '../../../core/services/hosting/link.ts';
+import { networkFolders } from '../../../core/services/network/folders.ts';
+import { firstProxies } from '../../../core/sharing/network-proxies.ts';
+import type { RequestOf } from '../../ipc-contract.ts';
+import { type OwnNetworkView, ownNetworkView } from '../../views.ts';
+import type { CallContext } from '../calls/call-routing.ts';
+import type { Installation, NetworkRecord } from '../installation/installation.ts';
+import { whileForgetting, whileMaking } from '../installation/unfinished-folders.ts';
+import type { UserPlaces } from '../places.ts';
+import type { ServicePlan, Services } from '../services/supervisor.ts';
+import { newLocalId } from '../services/tasks.ts';
+import { networkIdentity, networkOf, readNetworkText } from './network-files.ts';
+import { holdsLoneNode, holdsNode, nodeServices } from './node-services.ts';
+
+export interface NetworkPorts {
+  readonly services: Services;
+  readonly installation: Installation;
+  readonly places: UserPlaces;
+  key(): Uint8Array;
+  /** The same key, for the services that outlive the lock. */
+  serviceKey(): Uint8Array;
+  onEvent(service: string, event: string, value: unknown): void;
+  /** Called after a version 1 network has been upgraded and its services have started with the new network file. */
+  onUpgraded(id: string): void;
+  /**
+   * Reports a change in the result of {@link Networks.views}.
+   * This callback is needed only if neither the installation nor the supervisor reports the change.
+   */
+  changed(): void;
+  log(line: string): void;
+}
+
+/** Gets the id of the operator's service. */
+type OperatorStep = (operator: string) => Promise<unknown>;
+
+const savedBackup = z.object({ savedAtMs: z.int() });
+const upgraded = ownNetworkView.pick({ proxies: true });
+const created = ownNetworkView.pick({ name: true, development: true, groups: true, proxies: true, threshold: true });
+
+export class Networks {
+  readonly #ports: NetworkPorts;
+  /** One promise for each network that is being created, by network id. */
+  readonly #builds = new Map<string, Promise<void>>();
+  /** One promise for each network whose folder is becoming a node. */
+  readonly #conversions = new Map<string, Promise<void>>();
+
+  constructor(ports: NetworkPorts) {
+    this.#ports = ports;
+  }
+
+  views(): OwnNetworkView[] {
+    const { installation, services } = this.#ports;
+    return installation.state.networks.map(({ wanted: _, plan, ...record }) => {
+      const network = this.#isNode(record.id) ? { ...record, isNode: true, groups: [], proxies: 0 } : { ...record, isNode: false };
+      if (this.#conversions.has(network.id)) return { ...network, state: 'starting' };
+      if (plan !== undefined) return { ...network, state: this.#builds.has(network.id) ? 'starting' : 'stopped' };
+      const states = this.#servers(network).map(({ id }) => services.stateOf(id));
+      const running = states.filter((state) => state === 'running').length;
+      const isStarting = states.some((state) => state === 'starting' || state === 'restarting');
+      const partly = isStarting ? 'starting' : 'partly-running';
+      const state = running === states.length ? 'running' : states.every((each) => each === 'stopped') ? 'stopped' : partly;
+      return { ...network, state };
+    });
+  }
+
+  /** Creates and starts a node with a network of this one company. A failed creation leaves no files. */
+  async host(node: OperatorRequest<'ownNetwork.foundNode'>, context: CallContext): Promise<string> {
+    const { services, places } = this.#ports;
+    const id = newLocalId();
+    const home = places.network(id);
+    const make = async () => {
+      await this.#inNewOperator(id, (operator) => services.call(operator, 'ownNetwork.foundNode', node, scaled(context, 0, 0.85)));
+      const { name, development } = (await networkOf(await readNetworkText(networkFileIn(home)))).network;
+      this.#register({ id, name, development, groups: [], proxies: 0, threshold: 0, stage: 'ready' });
+    };
+    await whileMaking(home, make, () => services.stop(operatorId(id))).catch(withPortAdvice);
+    await this.start(id, scaled(context, 0.85, 1));
+    return id;
+  }
+
+  /**
+   * Creates and starts a network of single services, as for the sample. `plan.tls` holds file paths, not the window's file tokens.
+   * A failure leaves no files. With other founders, this creates the company's node and proposes the founding.
+   */
+  async create(plan: RequestOf<'ownNetwork.create'>, context: CallContext): Promise<string> {
+    const { services, places } = this.#ports;
+    const { name, host, tls, founding } = plan;
+    if (founding !== undefined) {
+      const invite = (operator: string) => services.call(operator, 'ownNetwork.found', { name, addresses: founding.founders }, context);
+      return this.createNode({ name: founding.company, host, tls, port: 0, validatorPort: 0 }, invite);
+    }
+    const id = newLocalId();
+    const make = () => this.#build(id, plan, scaled(context, 0, 0.85));
+    await whileMaking(places.network(id), make, () => services.stop(operatorId(id)));
+    await this.start(id, scaled(context, 0.85, 1));
+    return id;
+  }
+
+  /** Creates a network's folder, or finishes an interrupted founding. Then adds the network to the installation file. */
+  #build(id: string, plan: RequestOf<'ownNetwork.create'>, context: CallContext): Promise<void> {
+    const { services } = this.#ports;
+    const build = async () => {
+      let network: unknown;
+      try {
+        await services.start(this.#operator(id, plan.proxies));
+        network = await services.call(operatorId(id), 'ownNetwork.init', plan, context);
+      } finally {
+        // Stop the operator process, because it now has the keys of all services in memory. At its next start, it loads only its own keys.
+        await services.stop(operatorId(id));
+        this.#builds.delete(id);
+        this.#ports.changed();
+      }
+      this.#register({ id, ...created.parse(network), stage: 'ready' });
+    };
+    const building = this.#builds.get(id) ?? build();
+    this.#builds.set(id, building);
+    return building;
+  }
+
+  #register(network: Omit<NetworkRecord, 'wanted' | 'lastBackupAtMs'>): void {
+    const { installation } = this.#ports;
+    const others = installation.state.networks.filter(({ id }) => id !== network.id);
+    installation.update({ networks: [...others, { ...network, wanted: true, lastBackupAtMs: null }] });
+  }
+
+  /** Creates and starts a company's node. `finish` is the last step of the creation. */
+  createNode(node: OperatorRequest<'ownNetwork.initNode'> & { readonly name: string }, finish?: OperatorStep): Promise<string> {
+    return this.#createCompany('ownNetwork.initNode', node, finish);
+  }
+
+  createAuthority(plan: RequestOf<'ownNetwork.createAuthority'>): Promise<string> {
+    return this.#createCompany('ownNetwork.initAuthority', plan);
+  }
+
+  /** A failure leaves no files. */
+  async #createCompany(method: string, plan: { readonly name: string }, finish?: OperatorStep): Promise<string> {
+    const { services, places } = this.#ports;
+    const id = newLocalId();
+    const shape = { id, groups: [], proxies: 0 };
+    const make = async () => {
+      await this.#inNewOperator(id, (operator) => services.call(operator, method, plan));
+      await Promise.all(this.#servers(shape).map((server) => services.start(server)));
+      if (finish !== undefined) await this.#inNewOperator(id, finish);
+      this.#register({ ...shape, name: plan.name, stage: 'unjoined', development: false, threshold: 0 });
+    };
+    await whileMaking(places.network(id), make, () => Promise.all(this.#servers(shape).map((server) => services.stop(server.id))));
+    return id;
+  }
+
+  /** Turns a network's folder into a node. The services start again in any case. */
+  async becomeNode(id: string, { staysAlone, ...node }: Omit<RequestOf<'ownNetwork.becomeNode'>, 'networkId'>): Promise<void> {
+    const { services, installation } = this.#ports;
+    const conversion = staysAlone ? 'ownNetwork.foundNode' : 'ownNetwork.initNode';
+    const ended = Promise.withResolvers<void>();
+    this.#conversions.set(id, ended.promise);
+    try {
+      await this.#stopServices(id);
+      await this.#inNewOperator(id, (operator) => services.call(operator, conversion, node)).catch(withPortAdvice);
+      // Earlier backups lack the node's keys.
+      installation.updateNetwork(id, { lastBackupAtMs: null });
+    } finally {
+      await this.start(id).finally(() => {
+        this.#conversions.delete(id);
+        ended.resolve();
+        this.#ports.changed();
+      });
+    }
+  }
+
+  /** Stops the operator's process afterwards, because `step` may leave the keys of services in its memory. */
+  async #inNewOperator(id: string, step: OperatorStep): Promise<void> {
+    const { services } = this.#ports;
+    try {
+      await services.start(this.#operator(id, 0));
+      await step(operatorId(id));
+    } finally {
+      await services.stop(operatorId(id));
+    }
+  }
+
+  /** Sets the blockchain node from which the authority reads the chain, and restarts the authority. */
+  async setNode(id: string, url: string | null): Promise<void> {
+    const { services } = this.#ports;
+    await services.call(await this.operatorOf(id), 'setNode', { url });
+    await services.stop(`pkg-${id}`);
+    await services.start(this.#authority(id));
+  }
+
+  #authority(id: string): ServicePlan {
+    return this.#servers({ id, groups: [], proxies: 0 }).find(({ kind }) => kind === 'pkg') as ServicePlan;
+  }
+
+  #isNode(id: string): boolean {
+    return holdsNode(this.#ports.places.network(id));
+  }
+
+  /**
+   * Starts the validators, then the PKG and the proxies. If one service fails, the others still start.
+   * @throws the AppError of the first service that failed
+   */
+  async start(id: string, { signal, onProgress }: CallContext = silent): Promise<void> {
+    const { services, installation } = this.#ports;
+    const { plan } = this.#record(id);
+    if (plan !== undefined) await this.#build(id, plan, { signal, onProgress });
+    const servers = this.#servers(this.#record(id));
+    installation.updateNetwork(id, { wanted: true });
+    const failures: unknown[] = [];
+    const startAll = (plans: readonly ServicePlan[], onStarted: () => void) =>
+      Promise.all(
+        plans.map((plan) =>
+          services.startAnew(plan).then(onStarted, (error: unknown) => {
+            failures.push(error);
+          }),
+        ),
+      );
+    onProgress({ step: 'start-validator', fraction: 0 });
+    await startAll(servers.filter(startsFirst), () => undefined);
+    // Upgrade the network before the PKG and the proxies start, because they read the network file at startup.
+    const isNew = await this.#upgrade(id).catch((error: unknown) => {
+      failures.push(error);
+      return false;
+    });
+    const others = this.#servers(this.#record(id)).filter((server) => !startsFirst(server));
+    let started = 0;
+    const reportProgress = (kind: string) => onProgress({ step: `start-${kind}`, fraction: (1 + started) / (1 + others.length) });
+    reportProgress('pkg');
+    await startAll(others, () => {
+      started++;
+      reportProgress('proxy');
+    });
+    if (isNew) this.#ports.onUpgraded(id);
+    this.#catchUp(id);
+    void this.followSchedule(id).catch(() => undefined); // the service's state shows the error
+    if (failures.length > 0) throw failures[0];
+  }
+
+  /** Runs the process for scheduled backups if the network runs and has a schedule, and stops it otherwise. */
+  async followSchedule(id: string): Promise<void> {
+    const { services, installation, places } = this.#ports;
+    const home = places.network(id);
+    if (!hasSchedule(home) || services.stateOf(`pkg-${id}`) === 'stopped' || !this.#record(id).wanted)
+      return services.stop(schedulerId(id));
+    await services.startAnew({
+      id: schedulerId(id),
+      kind: 'scheduler',
+      belongsTo: id,
+      configuration: () => ({ home, key: this.#ports.serviceKey() }),
+      peers: [],
+      handlers: {
+        // The backup must not open a stopped validator's ledger, because the validator could then not restart.
+        copyLedger: async ({ folder }: { readonly folder: string }) => {
+          if (await this.copyLedger(id, folder)) return true;
+          throw noValidatorRuns();
+        },
+      },
+      onEvent: (event, value) => {
+        const saved = event === 'backup-saved' ? savedBackup.safeParse(value).data : undefined;
+        if (saved !== undefined) installation.updateNetwork(id, { lastBackupAtMs: saved.savedAtMs });
+        this.#ports.onEvent(schedulerId(id), event, value);
+      },
+    });
+  }
+
+  /**
+   * Marks the network as ready if this company's authority has just joined the network.
+   * Then asks the operator process to apply any changes in the network file. That process also sends new members their starting coins.
+   */
+  #catchUp(id: string): void {
+    const { services, installation, places, log } = this.#ports;
+    if (services.stateOf(`pkg-${id}`) === 'stopped' || !existsSync(networkFileIn(places.network(id)))) return;
+    const work = async () => {
+      if (this.#record(id).stage === 'unjoined') {
+        const { name, development } = (await networkOf(await this.networkFile(id))).network;
+        installation.updateNetwork(id, { name, development, stage: 'ready' });
+      }
+      const operator = await this.operatorOf(id);
+      for (const method of ['followNetwork', 'sendStartingCoins']) await services.call(operator, method, {});
+    };
+    work().catch((error: unknown) =>
+      log(`the operator's background work failed, retrying at the next unlock: ${english(viewOfError(error).what)}`),
+    );
+  }
+
+  /** Upgrades a version 1 network by adding a version 2 market. The chain must be running. Returns false if no upgrade was needed. */
+  async #upgrade(id: string): Promise<boolean> {
+    if (this.#record(id).stage === 'unjoined' || this.#conversions.has(id)) return false;
+    if ((await networkOf(await this.networkFile(id))).network.markets.length > 0) return false;
+    const { services, installation } = this.#ports;
+    const operator = await this.operatorOf(id);
+    const { proxies } = upgraded.parse(await services.call(operator, 'ownNetwork.upgrade', {}));
+    // The operator process must restart to see the new network file and the new number of proxies.
+    await services.stop(operator);
+    installation.updateNetwork(id, { proxies });
+    return true;
+  }
+
+  /** Stops a network's services. The validators stop last. */
+  async stop(id: string): Promise<void> {
+    this.#ports.installation.updateNetwork(id, { wanted: false });
+    await this.#stopServices(id);
+  }
+
+  async #stopServices(id: string): Promise<void> {
+    const { services } = this.#ports;
+    const servers = this.#servers(this.#record(id));
+    await services.stop(schedulerId(id));
+    await services.stop(operatorId(id));
+    for (const { id: server } of servers.reverse()) await services.stop(server);
+  }
+
+  /** Stops a network and deletes its folder, including its chain and keys. @throws AppError `NETWORK_UNKNOWN` */
+  async remove(id: string): Promise<void> {
+    await this.stop(id);
+    const { installation, places } = this.#ports;
+    await whileForgetting(places.network(id), () =>
+      installation.update({ networks: installation.state.networks.filter((known) => known.id !== id) }),
+    );
+  }
+
+  /** Starts one group of validators. @throws AppError `NETWORK_UNKNOWN`, `GROUP_UNKNOWN`, or the service's startup error */
+  async startGroup(id: string, group: number): Promise<void> {
+    await this.#ports.services.startAnew(this.#group(id, group));
+  }
+
+  /**
+   * Stops one group of validators. The group stays stopped until the group or the whole network is started again.
+   * @throws AppError `NETWORK_UNKNOWN`, `GROUP_UNKNOWN`
+   */
+  async stopGroup(id: string, group: number): Promise<void> {
+    await this.#ports.services.stop(this.#group(id, group).id);
+  }
+
+  #group(id: string, group: number): ServicePlan {
+    const plan = this.#servers(this.#record(id)).filter(({ kind }) => kind === 'validator')[group];
+    if (plan !== undefined) return plan;
+    throw new AppError('GROUP_UNKNOWN', {
+      what: say`This network has no group ${group + 1}.`,
+      consequence: 'Nothing was started or stopped.',
+      remedy: 'Choose one of the groups that are listed.',
+    });
+  }
+
+  /** Returns the ids of a network's services. */
+  servicesOf(id: string): string[] {
+    return [operatorId(id), schedulerId(id), ...this.#servers(this.#record(id)).map((plan) => plan.id)];
+  }
+
+  /**
+   * Starts the networks that the user has not stopped, if the setting `startNetworks` is on. Call this method after the app is unlocked.
+   */
+  async startWanted(): Promise<void> {
+    const { installation } = this.#ports;
+    if (!installation.state.settings.startNetworks) {
+      for (const { id } of installation.state.networks) this.#catchUp(id);
+      return;
+    }
+    // Each service's state shows its error.
+    await Promise.allSettled(installation.state.networks.filter(({ wanted }) => wanted).map(({ id }) => this.start(id)));
+  }
+
+  /** Returns the id of a network's operator service, and starts that service if needed. */
+  async operatorOf(id: string): Promise<string> {
+    await this.#conversions.get(id);
+    await this.#ports.services.start(this.#operator(id, this.#record(id).proxies));
+    return operatorId(id);
+  }
+
+  /**
+   * Finds the running group of validators with the most blocks, and copies its ledger to `folder`. Returns false if no group is running.
+   */
+  async copyLedger(id: string, folder: string): Promise<boolean> {
+    const { services } = this.#ports;
+    // A backup asks a node's validators directly.
+    if (this.#isNode(id)) return false;
+    const running = this.#servers(this.#record(id)).filter((plan) => plan.kind === 'validator' && services.stateOf(plan.id) === 'running');
+    const { authority } = (await networkOf(await this.networkFile(id))).network;
+    const standings = await Promise.all(
+      running.map(async (plan) => ({ plan, ...(await services.call<{ readonly height: number }>(plan.id, 'standing', { authority })) })),
+    );
+    const [highest] = standings.sort((one, other) => other.height - one.height);
+    if (highest === undefined) return false;
+    await services.call(highest.plan.id, 'copyLedger', { folder });
+    return true;
+  }
+
+  /** Registers a network after a backup has been restored into the network's folder. @throws AppError `NETWORK_HERE_ALREADY` */
+  async takeIn(id: string, groups: readonly number[], lastBackupAtMs: number): Promise<void> {
+    const { installation, places } = this.#ports;
+    const text = await readNetworkText(networkFileIn(places.network(id)));
+    const { network } = await networkOf(text);
+    const known = await this.idOfFile(text);
+    if (known !== null) throw hereAlready(this.nameOf(known));
+    const { name, development } = network;
+    const { proxies, threshold } = firstProxies(network);
+    const record: NetworkRecord = {
+      id,
+      name,
+      development,
+      threshold,
+      proxies: existsSync(join(places.network(id), 'proxy-1')) ? proxies.length : 0,
+      groups: [...groups],
+      stage: 'ready',
+      wanted: true,
+      lastBackupAtMs,
+    };
+    // Some profiles of this network may have been restored before the network. Link those profiles to the network by setting `networkId`.
+    const identity = await networkIdentity(text);
+    const onIt = new Set<string>();
+    for (const profile of installation.state.profiles) {
+      const own = await readNetworkText(join(places.profile(profile.id), 'network.json')).then(networkIdentity, () => null); // a damaged profile must not block the restore
+      if (own === identity) onIt.add(profile.id);
+    }
+    installation.update({
+      networks: [...installation.state.networks, record],
+      profiles: installation.state.profiles.map((profile) => (onIt.has(profile.id) ? { ...profile, networkId: id } : profile)),
+    });
+  }
+
+  /** Returns the text of the network file. */
+  networkFile(id: string): Promise<string> {
+    this.#record(id);
+    return textFile(networkFileIn(this.#ports.places.network(id)), say`the file of this network`);
+  }
+
+  /** Returns the id of the network that the given network file describes. Returns null if this installation does not run that network. */
+  async idOfFile(text: string): Promise<string | null> {
+    const identity = await networkIdentity(text);
+    for (const { id } of this.#ports.installation.state.networks) {
+      const own = await this.networkFile(id).then(networkIdentity, () => null); // an unreadable network must not block joining another
+      if (own === identity) return id;
+    }
+    return null;
+  }
+
+  /** Copies the network file to `path`. */
+  async saveFile(id: string, path: string): Promise<void> {
+    await writeFileAtomically(path, utf8(await this.networkFile(id)), 0o644);
+  }
+
+  /** @throws AppError `NETWORK_UNKNOWN` */
+  homeOf(id: string): string {
+    return this.#ports.places.network(this.#record(id).id);
+  }
+
+  nameOf(id: string): string {
+    return this.#record(id).name;
+  }
+
+  #record(id: string): NetworkRecord {
+    const network = this.#ports.installation.state.networks.find((known) => known.id === id);
+    if (network !== undefined) return network;
+    throw new AppError('NETWORK_UNKNOWN', {
+      what: 'This network is not among the networks that were created on this computer.',
+      consequence: 'Nothing was changed.',
+      remedy: 'Choose one of the networks that are listed.',
+    });
+  }
+
+  #operator(id: string, proxies: number): ServicePlan {
+    const home = this.#ports.places.network(id);
+    return {
+      id: operatorId(id),
+      kind: 'operator',
+      belongsTo: id,
+      configuration: () => ({ home, key: this.#ports.key() }),
+      peers: Array.from({ length: this.#isNode(id) ? 1 : proxies }, (_, position) => ({
+        id: `proxy-${id}-${position + 1}`,
+        name: `proxy-${position + 1}`,
+      })),
+      onEvent: (event, value) => this.#ports.onEvent(operatorId(id), event, value),
+    };
+  }
+
+  #servers({ id, groups, proxies }: Pick<NetworkRecord, 'id' | 'groups' | 'proxies'>): ServicePlan[] {
+    const { services, installation, places } = this.#ports;
+    const onEvent = (service: string, event: string, value: unknown) => {
+      if (['pseudonyms-enrolled', 'network-joined', 'network-file-renewed'].includes(event)) this.#catchUp(id);
+      // Earlier backups lack the authority's new share, so the app asks for a new backup.
+      if (event === 'share-received') installation.updateNetwork(id, { lastBackupAtMs: null });
+      // A lone company makes and approves every proposal itself, so none is news.
+      if (event === 'approval-needed' && holdsLoneNode(places.network(id))) return;
+      this.#ports.onEvent(service, event, value);
+    };
+    if (this.#isNode(id)) return nodeServices(id, places.network(id), { services, key: () => this.#ports.serviceKey(), onEvent });
+    const folders = networkFolders(places.network(id), { groups, proxies });
+    const server = (kind: ServicePlan['kind'], name: string, homes: readonly string[]): ServicePlan => ({
+      id: name,
+      kind,
+      belongsTo: id,
+      configuration: () => ({ homes, key: this.#ports.serviceKey() }),
+      peers: [],
+      onEvent: (event, value) => onEvent(name, event, value),
+    });
+    return [
+      // The validators of a group run in one process, so each validator can reuse the verification results of the others.
+      ...folders.validators.map((homes, group) => server('validator', `validator-${id}-${group + 1}`, homes)),
+      server('pkg', `pkg-${id}`, [folders.pkg]),
+      ...folders.proxies.map((home, position) => server('proxy', `proxy-${id}-${position + 1}`, [home])),
+    ];
+  }
+}
+
+const silent: CallContext = { signal: new AbortController().signal, onProgress: () => undefined };
+
+/** Returns a context that maps progress from the range 0 to 1 onto the range `from` to `to`. */
+export function scaled({ signal, onProgress }: CallContext, from: number, to: number): CallContext {
+  return {
+    signal,
+    onProgress: (value) => {
+      const progress = progressView.safeParse(value).data;
+      if (progress === undefined) return;
+      const fraction = progress.fraction === null ? null : from + progress.fraction * (to - from);
+      onProgress({ ...progress, fraction });
+    },
+  };
+}
+
+function startsFirst({ kind }: ServicePlan): boolean {
+  return kind !== 'pkg' && kind !== 'proxy';
+}
+
+function networkFileIn(home: string): string {
+  return networkFolders(home, { proxies: 0, groups: [] }).networkFile;
+}
+
+/** Rethrows an error. The advice about a port names flags, which the app lacks. */
+function withPortAdvice(error: unknown): never {
+  if (!isAppError(error) || !['SERVICE_PORT_TAKEN', 'SERVICE_NOT_LISTENING'].includes(error.code)) throw error;
+  const remedy =
+    error.code === 'SERVICE_PORT_TAKEN'
+      ? say`Enter another port, or stop that program.`
+      : say`Enter a port above 1023. To use port 443 on Linux, host the network with the command line.`;
+  throw new AppError(error.code, { ...error.sentences, remedy }, { data: error.data, cause: error });
+}
+
+function hereAlready(name: string): AppError {
+  return new AppError('NETWORK_HERE_ALREADY', {
+    what: say`This network is already on this computer as ${name}. A network must never run twice.`,
+    consequence: 'Nothing was restored, and the backup was not changed.',
+    remedy:
+      'Keep using the existing network. If that network is broken, stop it, and remove it together with its profiles. Then restore the backup.',
+  });
+}
+
+function noValidatorRuns(): AppError {
+  return new AppError('BACKUP_WITHOUT_VALIDATOR', {
+    what: 'No validator is running, so the chain cannot be saved.',
+    consequence: 'No backup was made, and none was removed.',
+    remedy: 'Start the validators. The backup is tried again within 15 minutes.',
+  });
+}
+
+function schedulerId(network: string): string {
+  return `scheduler-${network}`;
+}
+
+function operatorId(network: string): string {
+  return `operator-${network}`;
+}

@@ -1,0 +1,65 @@
+/**
+ * Describes the processes of a company's node: its manager, and one for each role.
+ * Only the manager gets the sealing key. It gives each role its homes' keys, so a role can restart while the app is locked.
+ */
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { z } from 'zod';
+import { tryParseJson } from '../../../core/base/json.ts';
+import type { RoleName } from '../../../core/services/company/node-folder.ts';
+import type { ServiceKind } from '../../views.ts';
+import type { UserPlaces } from '../places.ts';
+import type { ServicePlan, Services } from '../services/supervisor.ts';
+
+interface NodePorts {
+  readonly services: Services;
+  key(): Uint8Array;
+  onEvent(service: string, event: string, value: unknown): void;
+}
+
+/** The node's own module would load cryptography into the main process. */
+export function holdsNode(home: string): boolean {
+  return existsSync(join(home, 'node.json'));
+}
+
+/** Like `isAloneIn` in the node's own module. */
+export function holdsLoneNode(home: string): boolean {
+  const file = join(home, 'validators', 'founded.json');
+  return existsSync(file) && z.object({ isAlone: z.literal(true) }).safeParse(tryParseJson(readFileSync(file, 'utf8'))).success;
+}
+
+/** Returns the folders of the nodes whose members' port is open. */
+export function runningNodes(services: Pick<Services, 'views'>, places: UserPlaces): string[] {
+  const fronts = services.views().filter(({ kind, state }) => kind === 'front' && state === 'running');
+  return fronts.flatMap(({ belongsTo }) => (belongsTo === null ? [] : places.network(belongsTo)));
+}
+
+/** Returns the numbers in the names of the storage nodes' homes. */
+export function storageNumbersIn(home: string): number[] {
+  return readdirSync(home).flatMap((name) => /^proxy-(\d+)$/.exec(name)?.slice(1).map(Number) ?? []);
+}
+
+/** Returns the processes in the order of their start. */
+export function nodeServices(networkId: string, home: string, { services, key, onEvent }: NodePorts): ServicePlan[] {
+  const manager = `manager-${networkId}`;
+  const service = (kind: ServiceKind, id: string, configuration: () => unknown): ServicePlan => ({
+    id,
+    kind,
+    belongsTo: networkId,
+    configuration,
+    peers: [],
+    onEvent: (event, value) => onEvent(id, event, value),
+  });
+  const roleService = (role: RoleName, kind: ServiceKind, id: string): ServicePlan => ({
+    ...service(kind, id, () => null),
+    program: 'node-role',
+    handlers: { launch: () => services.call(manager, 'launch', role) },
+  });
+  return [
+    service('manager', manager, () => ({ home, key: key() })),
+    roleService('front', 'front', `front-${networkId}`),
+    roleService('validators', 'validator', `validator-${networkId}-1`),
+    roleService('authority', 'pkg', `pkg-${networkId}`),
+    roleService('storage', 'proxy', `proxy-${networkId}-1`),
+  ];
+}

@@ -1,0 +1,114 @@
+/**
+ * Watches the local networks, also while the app is locked. It records which parts were down during the last day.
+ * It notifies the user of a failed part, a nearly used quota, and a backup that failed or is overdue.
+ */
+
+import { existsSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { setTimeout as wait } from 'node:timers/promises';
+import { writeFileAtomically } from '../../../core/adapters/system/atomic-file.ts';
+import { utf8 } from '../../../core/base/bytes.ts';
+import { tryParseJson } from '../../../core/base/json.ts';
+import { english, type Sentence, say } from '../../../core/base/sentence.ts';
+import { type DaySpans, dayMs, daySpans, type NetworkPart, nearlyUsedQuotas, withSample } from '../../../core/operations/unattended.ts';
+import { scheduleView } from '../../../core/services/company/backup-schedule.ts';
+import { viewOfError } from '../../../core/services/hosting/link.ts';
+import type { ProxyStorage } from '../../../core/services/proxy/proxy.ts';
+import { ServiceScheduler } from '../../../core/services/scheduler/service-scheduler.ts';
+import type { Installation, NetworkRecord } from '../installation/installation.ts';
+import type { UserPlaces } from '../places.ts';
+import type { Services } from '../services/supervisor.ts';
+import { holdsNode, storageNumbersIn } from './node-services.ts';
+
+interface WatchPorts {
+  readonly services: Services;
+  readonly installation: Installation;
+  readonly places: UserPlaces;
+  notify(notice: object): void;
+  log(line: string): void;
+}
+
+const sampleMs = 30_000;
+const timeoutMs = 5000;
+
+const dayFile = (home: string) => join(home, 'last-day.json');
+
+export async function lastDayOf(home: string): Promise<DaySpans> {
+  if (!existsSync(dayFile(home))) return [];
+  const text = await readFile(dayFile(home), 'utf8');
+  return daySpans.safeParse(tryParseJson(text)).data ?? []; // the chart shows lost time as not recorded
+}
+
+/** Runs until the app exits. */
+export function watchNetworks(ports: WatchPorts): void {
+  /** When each warning was last shown. A warning that still holds is repeated after a day. */
+  const notifiedAtMs = new Map<string, number>();
+  const onFailure = (error: unknown) => ports.log(`watching the networks failed: ${english(viewOfError(error).what)}`);
+  const poll = async () => {
+    const held = new Set<string>();
+    for (const network of ports.installation.state.networks.filter(({ wanted, stage }) => wanted && stage === 'ready')) {
+      await record(ports, network).catch(onFailure);
+      for (const title of await warningsOf(ports, network)) {
+        const key = `${network.id} ${english(title)}`;
+        held.add(key);
+        if (Date.now() - (notifiedAtMs.get(key) ?? 0) < dayMs) continue;
+        notifiedAtMs.set(key, Date.now());
+        const body = say`The Overview of ${network.name} says what to do.`;
+        ports.notify({ about: { kind: 'network', id: network.id, side: 'owner' }, title, body });
+      }
+    }
+    for (const key of notifiedAtMs.keys()) if (!held.has(key)) notifiedAtMs.delete(key);
+  };
+  new ServiceScheduler(({ event }) => ports.log(event)).start().repeat('networks-not-watched', sampleMs, poll, { onFailure });
+}
+
+function partsOf({ services, places }: WatchPorts, { id, groups, proxies }: NetworkRecord) {
+  const isNode = holdsNode(places.network(id));
+  // Nobody reaches a node's authority or storage without its front.
+  const front = isNode ? services.stateOf(`front-${id}`) : 'running';
+  const numbered = (kind: NetworkPart['kind'], length: number) => Array.from({ length }, (_, index) => ({ kind, number: index + 1 }));
+  return [...numbered('validator', isNode ? 1 : groups.length), ...numbered('pkg', 1), ...numbered('proxy', isNode ? 1 : proxies)].map(
+    (part) => {
+      const service = part.kind === 'pkg' ? `pkg-${id}` : `${part.kind}-${id}-${part.number}`;
+      return { part, service, state: front === 'running' || part.kind === 'validator' ? services.stateOf(service) : front };
+    },
+  );
+}
+
+async function record(ports: WatchPorts, network: NetworkRecord): Promise<void> {
+  const parts = partsOf(ports, network);
+  // A network that is starting, or waits for the first unlock, has no failure to record.
+  if (parts.some(({ state }) => state === 'starting') || parts.every(({ state }) => state === 'stopped')) return;
+  const home = ports.places.network(network.id);
+  const down = parts.filter(({ state }) => state !== 'running').map(({ part }) => part);
+  const spans = withSample(await lastDayOf(home), down, Date.now(), 4 * sampleMs);
+  await writeFileAtomically(dayFile(home), utf8(JSON.stringify(spans)));
+}
+
+async function warningsOf(ports: WatchPorts, network: NetworkRecord): Promise<Sentence[]> {
+  const parts = partsOf(ports, network);
+  const nodes = parts.filter(({ part, state }) => part.kind === 'proxy' && state === 'running');
+  const home = ports.places.network(network.id);
+  // All storage nodes of a company's node share one process.
+  const requests = holdsNode(home) ? storageNumbersIn(home).map((index) => ({ index })) : [{}];
+  const full = await Promise.all(nodes.flatMap(({ service }) => requests.map((request) => isNearlyFull(ports.services, service, request))));
+  const schedule = await scheduleView(home, Date.now()).catch((error: unknown) => ({
+    failure: error,
+    isOverdue: false,
+  }));
+  return [
+    ...(parts.some(({ state, service }) => state === 'failing' || ports.services.isFailing(service))
+      ? [say`A part of your network is down`]
+      : []),
+    ...(full.includes(true) ? [say`A storage node has used 80 % of a quota`] : []),
+    ...(schedule?.failure ? [say`A scheduled backup failed`] : []),
+    ...(schedule?.isOverdue && !schedule.failure ? [say`A backup is overdue`] : []),
+  ];
+}
+
+async function isNearlyFull(services: Services, proxy: string, request: { index?: number }): Promise<boolean> {
+  const asked = services.call<{ readonly storage: ProxyStorage | null }>(proxy, 'status', request).catch(() => null); // its state shows it
+  const storage = (await Promise.race([asked, wait(timeoutMs, null)]))?.storage;
+  return storage != null && nearlyUsedQuotas(storage).length > 0;
+}

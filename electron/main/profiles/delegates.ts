@@ -1,0 +1,277 @@
+/**
+ * Manages the profiles' delegates (docs/spec/app.md). A profile's sources, feeds and subscriptions live in its delegate,
+ * which is made at first need. With "Keep running while locked", the delegate's process outlives the lock.
+ * Invariant: while the app is locked, the main process keeps no key except those that open the running delegates' homes.
+ */
+
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { renameDurably } from '../../../core/adapters/system/atomic-file.ts';
+import { AppError, isAppError } from '../../../core/base/app-error.ts';
+import { createQueue } from '../../../core/base/task-queue.ts';
+import type { DelegateView } from '../../../core/operations/delegates.ts';
+import type { OperationName, RequestOf, ResponseOf } from '../../../core/operations/table.ts';
+import { viewOfError } from '../../../core/services/hosting/link.ts';
+import type { Installation } from '../installation/installation.ts';
+import { sampleFile, type UserPlaces } from '../places.ts';
+import type { Services } from '../services/supervisor.ts';
+import { delegateHome, delegateId, delegateKey } from './delegate-key.ts';
+import type { Profiles } from './profiles.ts';
+import { type Entered, reserveOutOf, workingBalanceFor } from './working-balance.ts';
+
+export interface DelegatePorts {
+  readonly services: Pick<Services, 'start' | 'stop' | 'stopKinds' | 'call'>;
+  readonly installation: Installation;
+  readonly profiles: Pick<Profiles, 'startVault'>;
+  readonly places: UserPlaces;
+  /** Returns a copy of the sealing key. @throws AppError `LOCKED` */
+  key(): Uint8Array;
+  onEvent(service: string, event: string, value: unknown): void;
+  /** Called before an ended delegate's home is put aside. */
+  beforeReplacing?(profile: string): Promise<void>;
+  log(line: string): void;
+}
+
+export class Delegates {
+  readonly #ports: DelegatePorts;
+  /** The key of each started delegate. With it, the supervisor restarts a crashed delegate while the app is locked. */
+  readonly #keys = new Map<string, Uint8Array>();
+  readonly #making = createQueue();
+  readonly #funding = createQueue();
+  /** The sales that their delegates do not report yet. */
+  readonly #startingSales = new Set<{ readonly profile: string; readonly price: bigint }>();
+
+  constructor(ports: DelegatePorts) {
+    this.#ports = ports;
+  }
+
+  has(profile: string): boolean {
+    return this.#isNoted(profile) || this.#hasHome(profile);
+  }
+
+  /** Returns the id of a profile's delegate. Makes and starts the delegate if needed. @throws AppError `LOCKED` */
+  async of(profile: string): Promise<string> {
+    if (!this.#isNoted(profile)) await this.#making(() => this.#make(profile));
+    return this.#start(profile);
+  }
+
+  /** Starts the delegates that exist. Call it after each unlock. */
+  async startAll(): Promise<void> {
+    for (const { id } of this.#ports.installation.state.profiles) if (this.has(id)) await this.of(id).catch(() => undefined); // the service's state shows the error
+  }
+
+  async stop(profile: string): Promise<void> {
+    this.#forgetKey(profile);
+    await this.#ports.services.stop(delegateId(profile));
+  }
+
+  /**
+   * Puts an ended delegate's home aside, without deleting it. The next source or subscription makes a new delegate.
+   * After a crash between the two changes, the app finds the old home again, and the user repeats the step.
+   * @throws AppError `DELEGATE_NOT_ENDED`
+   */
+  replace(profile: string): Promise<void> {
+    const { installation, places } = this.#ports;
+    return this.#making(async () => {
+      const { delegate } = installation.profile(profile);
+      if (delegate === null) return;
+      const own = await this.#viewOf(profile);
+      if (own?.state !== 'ended') throw notEnded();
+      await this.#ports.beforeReplacing?.(profile);
+      installation.updateProfile(profile, { delegate: null });
+      await this.stop(profile);
+      const home = delegateHome(places.profile(profile));
+      if (existsSync(home)) await renameDurably(home, `${home}-ended-${own.number}`);
+    });
+  }
+
+  /** Ends the connections for browsing machines. They hold passwords, and no window needs them while the app is locked. */
+  async endConnections(): Promise<void> {
+    const failed = (error: unknown) => this.#ports.log(`no connection ended: ${viewOfError(error).code}`);
+    await Promise.all([...this.#keys.keys()].map((profile) => this.#ask(delegateId(profile), 'source.disconnect', {}).catch(failed)));
+  }
+
+  async stopAll(): Promise<void> {
+    for (const profile of [...this.#keys.keys()]) this.#forgetKey(profile);
+    await this.#ports.services.stopKinds(['delegate']);
+  }
+
+  /**
+   * Runs `work`, which adds, changes or ends a feed or a subscription. The delegate first gets the coins for what the user has `entered`.
+   * Afterwards it returns the coins that it does not need. Call this only for a user's action, because it allows further top-ups.
+   */
+  funded<Result>(profile: string, entered: Entered | null, work: () => Promise<Result>): Promise<Result> {
+    return this.#funding(async () => {
+      try {
+        if (entered !== null) await this.#provide(profile, entered);
+        return await work();
+      } finally {
+        await this.#returnSurplus(profile);
+      }
+    });
+  }
+
+  /** Works like {@link funded} for the sale of a dataset. Its recording can take long, so other changes do not wait for `publish`. */
+  async fundedSale<Result>(profile: string, price: bigint, publish: () => Promise<Result>): Promise<Result> {
+    const sale = { profile, price };
+    this.#startingSales.add(sale);
+    try {
+      await this.#funding(() => this.#provide(profile, { sale: price })).catch(explainDeposits);
+      return await publish();
+    } finally {
+      this.#startingSales.delete(sale);
+      await this.release(profile);
+    }
+  }
+
+  /** Gets back the coins that the delegate does not need any more. */
+  release(profile: string): Promise<void> {
+    return this.#funding(() => this.#returnSurplus(profile));
+  }
+
+  async #provide(profile: string, entered: Entered): Promise<void> {
+    await this.#balance(profile, entered);
+    await this.#shareName(profile);
+  }
+
+  /** The caller needs the outcome of its work. The delegate has at worst too many coins, and the next change corrects that. */
+  #returnSurplus(profile: string): Promise<void> {
+    return this.#balance(profile, null).catch((error: unknown) => this.#ports.log(`no coins returned: ${viewOfError(error).code}`));
+  }
+
+  async #reserve(vault: string, workingBalance = 0n): Promise<bigint> {
+    return reserveOutOf(workingBalance + BigInt(await this.#ports.services.call<string>(vault, 'coinsForDelegate', {})));
+  }
+
+  async #balance(profile: string, entered: Entered | null): Promise<void> {
+    const { services, profiles } = this.#ports;
+    const delegate = await this.of(profile);
+    const vault = await profiles.startVault(profile);
+    const own = await this.#viewOf(profile);
+    // An ended delegate gets no coins. Its own answer tells the user why it cannot trade.
+    if (own?.state !== 'working') return;
+    const starting = [...this.#startingSales].filter((sale) => sale.profile === profile).map(({ price }) => price);
+    const now = {
+      sales: [...starting, ...(await services.call<string[]>(delegate, 'salePrices', {})).map(BigInt)],
+      feeds: await this.#ask(delegate, 'feed.list', {}),
+      subscriptions: await this.#ask(delegate, 'subscription.list', { brief: true }),
+    };
+    const current = BigInt(own.workingBalance);
+    const wanted = workingBalanceFor(current, now, entered, await this.#reserve(vault, current));
+    if (entered === null && wanted === current) return;
+    await this.#ask(vault, 'delegate.change', { number: own.number, workingBalance: String(wanted) });
+    await services.call(delegate, 'keepOnly', String(wanted));
+  }
+
+  #ask<Name extends OperationName>(service: string, name: Name, request: RequestOf<Name>): Promise<ResponseOf<Name>> {
+    return this.#ports.services.call(service, name, request);
+  }
+
+  /** Every step is safe to repeat, and the installation file names the delegate only after the last one. */
+  async #make(profile: string): Promise<void> {
+    if (this.#isNoted(profile)) return;
+    const { services, installation } = this.#ports;
+    const grant = this.#hasHome(profile) ? undefined : await this.#grant(profile);
+    const service = await this.#start(profile, grant);
+    installation.updateProfile(profile, { delegate: await services.call<string>(service, 'address', {}) });
+    await this.#shareName(profile);
+  }
+
+  async #grant(profile: string): Promise<unknown> {
+    const vault = await this.#ports.profiles.startVault(profile);
+    // A profile that is restored from its phrase has a new id. It therefore never shares a delegate with the lost computer.
+    const request = { name: `App ${profile.slice(0, 8)}`, coins: String(await this.#reserve(vault)) };
+    return this.#ports.services.call(vault, 'grantDelegate', request);
+  }
+
+  /**
+   * Gives the delegate the name of the first pseudonym, which funds it. A failure must not stop sources or feeds.
+   * The settings then show that the name is missing, and the next price or budget tries again.
+   */
+  async #shareName(profile: string): Promise<void> {
+    const { installation, profiles, log } = this.#ports;
+    const { delegate } = installation.profile(profile);
+    try {
+      const vault = await profiles.startVault(profile);
+      const names = await this.#ask(vault, 'naming.list', {});
+      const name = names.find(({ pseudonymIndex, state }) => pseudonymIndex === 0 && state !== 'refused')?.name;
+      if (name === undefined || names.some((named) => named.address === delegate && named.name === name)) return;
+      const own = await this.#viewOf(profile);
+      if (own?.state === 'working') await this.#ask(vault, 'naming.request', { name, pseudonyms: [], delegates: [own.number] });
+    } catch (error) {
+      log(`the delegate got no name: ${viewOfError(error).code}`);
+    }
+  }
+
+  async #viewOf(profile: string): Promise<DelegateView | undefined> {
+    const { installation, profiles } = this.#ports;
+    const all = await this.#ask(await profiles.startVault(profile), 'delegate.list', {});
+    return all.find(({ address }) => address === installation.profile(profile).delegate);
+  }
+
+  #isNoted(profile: string): boolean {
+    return this.#ports.installation.profile(profile).delegate !== null;
+  }
+
+  /** A whole home that the installation file does not name came with a backup, or the app ended just after making it. */
+  #hasHome(profile: string): boolean {
+    return existsSync(join(delegateHome(this.#ports.places.profile(profile)), 'identity.sealed'));
+  }
+
+  async #start(profile: string, granted?: unknown): Promise<string> {
+    const { services, installation, places, onEvent } = this.#ports;
+    const id = delegateId(profile);
+    let grant = granted;
+    await services.start({
+      id,
+      kind: 'delegate',
+      belongsTo: profile,
+      configuration: () => {
+        const configuration = {
+          home: delegateHome(places.profile(profile)),
+          key: this.#keyOf(profile),
+          artifactFolder: places.artifacts,
+          sampleFile: installation.profile(profile).sampleMachine === null ? null : sampleFile,
+          grant,
+        };
+        grant = undefined;
+        return configuration;
+      },
+      peers: [],
+      onEvent: (event, value) => onEvent(id, event, value),
+    });
+    return id;
+  }
+
+  #keyOf(profile: string): Uint8Array {
+    const known = this.#keys.get(profile);
+    if (known !== undefined) return known;
+    const sealingKey = this.#ports.key();
+    const key = delegateKey(sealingKey, profile);
+    sealingKey.fill(0);
+    this.#keys.set(profile, key);
+    return key;
+  }
+
+  #forgetKey(profile: string): void {
+    this.#keys.get(profile)?.fill(0);
+    this.#keys.delete(profile);
+  }
+}
+
+function explainDeposits(error: unknown): never {
+  if (!isAppError(error, 'CHAIN_INSUFFICIENT_FUNDS')) throw error;
+  throw new AppError('CHAIN_INSUFFICIENT_FUNDS', {
+    what: error.sentences.what,
+    consequence: 'Nothing was published.',
+    remedy: 'Lower the price, turn off "Keep delivering while locked", or ask the operator for coins.',
+  });
+}
+
+function notEnded(): AppError {
+  return new AppError('DELEGATE_NOT_ENDED', {
+    what: 'The feeds and subscriptions on this computer have not ended yet.',
+    consequence: 'Nothing was changed.',
+    remedy: 'Revoke their key in Settings, and wait until their coins have returned.',
+  });
+}

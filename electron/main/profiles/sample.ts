@@ -1,0 +1,136 @@
+/**
+ * Sets up "Try with sample data": a local network, an owner with real readings, and a buyer. The owner and the buyer both get coins.
+ * The app shows their recovery phrases only when the user asks to see them (`phraseUnseen`).
+ */
+import { createReadStream } from 'node:fs';
+import { mkdir, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { createInterface } from 'node:readline';
+import { writing } from '../../../core/adapters/system/atomic-file.ts';
+import { networkDefaults } from '../../../core/base/defaults.ts';
+import type { ResponseOf } from '../../ipc-contract.ts';
+import { sampleData, sampleNetworkName } from '../../views.ts';
+import type { CallContext } from '../calls/call-routing.ts';
+import type { Installation } from '../installation/installation.ts';
+import { markUnfinished } from '../installation/unfinished-folders.ts';
+import { type Networks, scaled } from '../networks/networks.ts';
+import { sampleFile, type UserPlaces } from '../places.ts';
+import type { Services } from '../services/supervisor.ts';
+import type { Profiles } from './profiles.ts';
+
+/** The number of sample rows that the owner gets. This many rows are enough to explore the app, and they can be proved in a minute. */
+const sampleRows = 2000;
+export const sampleDatasetName = 'Machine temperature';
+const sampleCompany = 'Ada Machines Ltd';
+
+export interface SamplePorts {
+  readonly services: Services;
+  readonly installation: Installation;
+  readonly networks: Networks;
+  readonly profiles: Profiles;
+  readonly places: UserPlaces;
+}
+
+/**
+ * Sets up the sample. If the set-up is cancelled, fails or is interrupted, the app removes the partial sample.
+ * A retry therefore creates no duplicates.
+ */
+export async function trySample(ports: SamplePorts, context: CallContext): Promise<ResponseOf<'profile.trySample'>> {
+  const network = await ports.networks.create({ name: sampleNetworkName, ...networkDefaults }, scaled(context, 0, 0.5));
+  ports.installation.update({ unfinishedSample: network });
+  try {
+    const people = await makePeople(ports, network, context);
+    ports.installation.update({ unfinishedSample: null });
+    return people;
+  } catch (error) {
+    await ports.profiles.removeWithNetwork(network);
+    ports.installation.update({ unfinishedSample: null });
+    throw error;
+  }
+}
+
+/**
+ * Cleans up at startup if the sample's set-up was interrupted.
+ * Removes the sample's network and profiles from the installation file, and marks their folders for removal.
+ */
+export function forgetUnfinishedSample({ installation, places }: Pick<SamplePorts, 'installation' | 'places'>): void {
+  const { unfinishedSample, networks, profiles, activeProfile } = installation.state;
+  if (unfinishedSample === null) return;
+  const others = profiles.filter(({ networkId }) => networkId !== unfinishedSample);
+  for (const profile of profiles) if (!others.includes(profile)) markUnfinished(places.profile(profile.id));
+  markUnfinished(places.network(unfinishedSample));
+  installation.update({
+    networks: networks.filter(({ id }) => id !== unfinishedSample),
+    profiles: others,
+    activeProfile: others.some(({ id }) => id === activeProfile) ? activeProfile : (others[0]?.id ?? null),
+    unfinishedSample: null,
+  });
+}
+
+/** Creates the buyer Carl and the owner Ada, and imports Ada's readings. */
+async function makePeople(ports: SamplePorts, network: string, context: CallContext): Promise<ResponseOf<'profile.trySample'>> {
+  const { services, installation, networks, profiles, places } = ports;
+  const networkFile = await networks.networkFile(network);
+  const person = { networkFile, ownNetwork: network, phrase: 'unseen', contact: 'sample' } as const;
+  const consumer = await profiles.make({ ...person, name: 'Carl', realName: 'Carl', roles: ['consumer'] }, scaled(context, 0.5, 0.7));
+  const owner = await profiles.make({ ...person, name: 'Ada', realName: 'Ada', roles: ['owner'] }, scaled(context, 0.7, 0.9));
+  context.onProgress({ step: 'import', fraction: 0.9 });
+  await nameOwner(ports, network, owner);
+  const path = await firstRows(places.sample);
+  await services.call(
+    await profiles.startVault(owner),
+    'dataset.import',
+    {
+      path,
+      name: sampleDatasetName,
+      columns: null,
+      pseudonymIndex: 0,
+    },
+    context,
+  );
+  context.onProgress({ step: 'import', fraction: 1 });
+  installation.updateProfile(owner, { sampleMachine: 'wanted' });
+  installation.update({ activeProfile: owner });
+  return { owner, consumer };
+}
+
+/** Asks for the owner's name, confirms it as the operator, and publishes it. */
+async function nameOwner(ports: SamplePorts, networkId: string, owner: string): Promise<void> {
+  const { services, networks, profiles } = ports;
+  const vault = await profiles.startVault(owner);
+  const request = { name: sampleCompany, pseudonyms: [0], delegates: [] };
+  await services.call(vault, 'naming.request', request);
+  const { applicationId } = await services.call<{ applicationId: string }>(vault, 'summary', {});
+  const decision = { networkId, applicationId, name: sampleCompany, outcome: 'confirm', reason: '' };
+  await services.call(await networks.operatorOf(networkId), 'ownNetwork.decideName', decision);
+  await services.call(vault, 'naming.request', request);
+  await showNamesOf(ports, owner);
+}
+
+/** Makes the sample's other profiles read the names now. They would otherwise show the owner as unnamed for ten minutes. */
+export async function showNamesOf(
+  { services, installation, profiles }: Pick<SamplePorts, 'services' | 'installation' | 'profiles'>,
+  owner: string,
+): Promise<void> {
+  for (const { id, networkId } of installation.state.profiles)
+    if (id !== owner && networkId === installation.profile(owner).networkId)
+      await services.call(await profiles.startVault(id), 'person.confirmed', { refresh: true });
+}
+
+/** Writes the sample's first rows to a new file, under titles that say what they hold. @throws AppError `DISK_FULL`, `DISK_NOT_WRITABLE` */
+async function firstRows(folder: string): Promise<string> {
+  const lines: string[] = [];
+  const input = createReadStream(sampleFile);
+  for await (const line of createInterface({ input, crlfDelay: Number.POSITIVE_INFINITY })) {
+    lines.push(line);
+    if (lines.length > sampleRows) break;
+  }
+  input.destroy();
+  lines[0] = `Time,${sampleData.column}`;
+  const path = join(folder, 'machine-temperature.csv');
+  await writing(path, async () => {
+    await mkdir(folder, { recursive: true });
+    await writeFile(path, `${lines.join('\n')}\n`);
+  });
+  return path;
+}

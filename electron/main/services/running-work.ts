@@ -1,0 +1,111 @@
+/** Knows how much work runs and how much waits, also while the app is locked. Keeps the computer awake while a source runs. */
+import { isDeepStrictEqual } from 'node:util';
+import {
+  type AppView,
+  type CollectingCounts,
+  type CollectingReport,
+  collectingReport,
+  type TradeCounts,
+  tradeCounts,
+} from '../../views.ts';
+import type { Installation } from '../installation/installation.ts';
+import { delegateId } from '../profiles/delegate-key.ts';
+import type { Services } from './supervisor.ts';
+
+export interface CollectingPorts {
+  readonly installation: Pick<Installation, 'state' | 'update'>;
+  readonly services: Pick<Services, 'stateOf' | 'isFailing'>;
+  readonly power: Pick<Electron.PowerSaveBlocker, 'start' | 'stop'>;
+  /** Called once when a profile's delegate keeps crashing. */
+  onFailing(profile: string): void;
+}
+
+export class Collecting {
+  readonly #ports: CollectingPorts;
+  /** The last report of each profile's delegate. It outlives the process, so the lock screen can say what has stopped. */
+  readonly #reports = new Map<string, CollectingReport>();
+  readonly #failing = new Set<string>();
+  #blocker: number | undefined;
+
+  constructor(ports: CollectingPorts) {
+    this.#ports = ports;
+  }
+
+  get view(): AppView['collecting'] {
+    return {
+      running: sumOf(this.#reportsOf('running')),
+      stopped: sumOf(this.#reportsOf('stopped')),
+      waiting: this.#waiting,
+      isUnknown: this.#profiles.some((profile) => !this.#reports.has(profile) && this.#isDown(profile)),
+    };
+  }
+
+  note(profile: string, value: unknown): void {
+    const report = collectingReport.safeParse(value).data;
+    if (report !== undefined) this.#reports.set(profile, report);
+  }
+
+  noteVault(profile: string, value: unknown): void {
+    const { installation } = this.#ports;
+    const { waiting } = installation.state;
+    const counts = tradeCounts.safeParse(value).data;
+    if (counts === undefined || isDeepStrictEqual(counts, waiting[profile] ?? tradesIn([]))) return;
+    installation.update({ waiting: { ...waiting, [profile]: counts } });
+  }
+
+  /** Call this after each report, and after each change of a service or a profile. */
+  update(): void {
+    const { power, services, onFailing } = this.#ports;
+    if (this.#reportsOf('running').some(({ keepsAwake }) => keepsAwake)) {
+      // The screen may still turn off and lock.
+      this.#blocker ??= power.start('prevent-app-suspension');
+    } else if (this.#blocker !== undefined) {
+      power.stop(this.#blocker);
+      this.#blocker = undefined;
+    }
+    for (const profile of this.#reports.keys()) {
+      const state = services.stateOf(delegateId(profile));
+      if (state === 'running' && !services.isFailing(delegateId(profile))) this.#failing.delete(profile);
+      if (state !== 'failing' || this.#failing.has(profile)) continue;
+      this.#failing.add(profile);
+      onFailing(profile);
+    }
+  }
+
+  get #waiting(): TradeCounts {
+    const { profiles, waiting } = this.#ports.installation.state;
+    const ofVaults = tradesIn(profiles.flatMap(({ id }) => waiting[id] ?? []));
+    return { ...ofVaults, approvals: ofVaults.approvals + tradesIn(this.#reportsOf('running')).approvals };
+  }
+
+  get #profiles(): string[] {
+    return this.#ports.installation.state.profiles.filter(({ delegate }) => delegate !== null).map(({ id }) => id);
+  }
+
+  #isDown(profile: string): boolean {
+    return ['stopped', 'failing'].includes(this.#ports.services.stateOf(delegateId(profile)));
+  }
+
+  #reportsOf(wanted: 'running' | 'stopped'): CollectingReport[] {
+    return this.#profiles
+      .filter((profile) => this.#isDown(profile) === (wanted === 'stopped'))
+      .flatMap((id) => this.#reports.get(id) ?? []);
+  }
+}
+
+function tradesIn(reports: readonly TradeCounts[]): TradeCounts {
+  const total = (field: keyof TradeCounts) => reports.reduce((sum, report) => sum + report[field], 0);
+  return { listings: total('listings'), shares: total('shares'), orders: total('orders'), approvals: total('approvals') };
+}
+
+function sumOf(reports: readonly CollectingCounts[]): CollectingCounts | null {
+  const total = (field: keyof CollectingCounts) => reports.reduce((sum, report) => sum + report[field], 0);
+  const sums = {
+    ...tradesIn(reports),
+    sources: total('sources'),
+    feeds: total('feeds'),
+    subscriptions: total('subscriptions'),
+    troubled: total('troubled'),
+  };
+  return sums.sources + sums.feeds + sums.subscriptions + sums.listings + sums.shares === 0 ? null : sums;
+}

@@ -1,0 +1,126 @@
+/** Handles events from services: task progress, notifications and data changes. */
+import { z } from 'zod';
+import { RateLimiter } from '../../../core/adapters/http/server/rate-limiter.ts';
+import { systemClock } from '../../../core/adapters/system/system-clock.ts';
+import { type LocalizedText, say } from '../../../core/base/sentence.ts';
+import { type AboutView, aboutView, roleName, type Topic } from '../../../core/operations/shapes.ts';
+import { events } from '../../ipc-contract.ts';
+import type { Installation } from '../installation/installation.ts';
+import { delegateId } from '../profiles/delegate-key.ts';
+import { vaultId } from '../profiles/profiles.ts';
+import { type NoticePorts, showNotice } from '../windows/notifications.ts';
+import type { MainWindow } from '../windows/windows.ts';
+import type { Services } from './supervisor.ts';
+import type { Tasks } from './tasks.ts';
+
+const topicsEvent = events['data.changed'];
+
+interface Listeners {
+  readonly installation: Installation;
+  readonly services: Services;
+  readonly tasks: Tasks;
+  readonly window: MainWindow;
+  words(message: LocalizedText): string;
+  openNotice(profile: string | null, about: AboutView): void;
+  /** Closes a profile's vault and opens it again. */
+  reopen(profile: string): Promise<void>;
+  onCollecting(profile: string, report: unknown): void;
+  onWaiting(profile: string, report: unknown): void;
+  isLocked(): boolean;
+}
+
+/** Returns the function that dispatches the events. */
+export function eventsOfServices(listeners: Listeners) {
+  const { installation, services, tasks, window, words, openNotice, reopen } = listeners;
+  const notices = { words, isWanted: () => installation.state.settings.notifications && !window.isFocused, open: openNotice };
+  // A company that joins gets the names of all members at once.
+  const requestNotices = new RateLimiter({ burst: 1, perSecond: 1 / 60 }, systemClock);
+  const notifyOperator = (pkg: string, title: LocalizedText, limiter?: RateLimiter): void => {
+    const network = installation.state.networks.find(({ id }) => pkg === `pkg-${id}`);
+    // If the user is setting up a profile, a new membership application probably comes from that profile. So show no notification.
+    const isOwn = tasks.views().some(({ kind, state }) => kind.startsWith('profile.') && state === 'running');
+    if (network === undefined || isOwn || (limiter?.take(pkg) ?? 0) > 0) return;
+    // A notification can appear on a locked screen, so this notification omits the applicant's name.
+    // The notification appears even if the window has the focus, because the current screen may not list applications.
+    showNotice({ ...notices, isWanted: () => installation.state.settings.notifications }, null, {
+      about: { kind: 'application', id: network.id, side: 'owner' },
+      title,
+      body: say`An application to ${network.name} waits for your decision.`,
+    });
+  };
+  const announceProposal = (pkg: string): void => {
+    const network = installation.state.networks.find(({ id }) => pkg === `pkg-${id}`);
+    if (network === undefined) return;
+    showNotice(notices, null, {
+      about: { kind: 'proposal', id: network.id, side: 'owner' },
+      title: say`New proposal`,
+      body: say`A proposal for ${network.name} is listed under Authorities.`,
+    });
+  };
+  return (service: string, event: string, value: unknown): void => {
+    const profile = installation.state.profiles.find(({ id }) => vaultId(id) === service)?.id;
+    const delegateOf = installation.state.profiles.find(({ id }) => delegateId(id) === service)?.id;
+    if (event === 'ended') tasks.forgetWork(service);
+    if (delegateOf !== undefined) {
+      hearDelegate(listeners, notices, delegateOf, { event, value });
+      return;
+    }
+    if (event === 'work') tasks.noteWork(service, value, (id) => void services.call(service, 'cancelWork', { id }).catch(() => undefined)); // the vault may have stopped
+    if (event === 'renewed' && profile !== undefined) void reopen(profile).catch(() => undefined); // the service's state shows the error
+    if (event === 'watching' && profile !== undefined && installation.profile(profile).watchesFolder !== value)
+      installation.updateProfile(profile, { watchesFolder: value === true });
+    if (event === 'roles' && profile !== undefined) storeRoles(installation, profile, value);
+    if (event === 'collecting' && profile !== undefined) listeners.onWaiting(profile, value);
+    if (event === 'notice' && profile !== undefined) showNotice(notices, profile, value);
+    if (event === 'application-received') notifyOperator(service, say`Somebody wants to join`);
+    if (event === 'admission-refused') notifyOperator(service, say`Somebody tried an invitation that is not valid`, requestNotices);
+    if (event === 'name-pending') notifyOperator(service, say`A member asks for a confirmed name`, requestNotices);
+    if (event === 'role-pending') notifyOperator(service, say`A member asks for a further role`, requestNotices);
+    if (event === 'approval-needed') announceProposal(service);
+    if (event !== 'changed' && event !== 'data.changed') return;
+    const parsed = topicsEvent.safeParse(value).data;
+    if (parsed !== undefined && (profile === undefined || profile === installation.state.activeProfile))
+      window.notify('data.changed', parsed);
+  };
+}
+
+function storeRoles(installation: Installation, profile: string, value: unknown): void {
+  const roles = z.array(roleName).min(1).safeParse(value).data;
+  if (roles !== undefined && roles.join() !== installation.profile(profile).roles.join()) installation.updateProfile(profile, { roles });
+}
+
+/** The window can open only these items of a delegate. Its datasets and offers are not among those of the profile. */
+const aboutDelegate = z.looseObject({ about: aboutView.extend({ kind: z.enum(['source', 'feed', 'subscription', 'share']) }) });
+/** In a notice, the delegate names the profile's dataset instead of its copy. */
+const aboutSale = z.looseObject({ about: aboutView.extend({ kind: z.enum(['dataset', 'share']) }) });
+const delegateTopics: Topic[] = ['sources', 'feeds', 'subscriptions', 'health', 'listings', 'shares', 'datasets'];
+
+function hearDelegate(
+  { installation, services, tasks, window, onCollecting, isLocked }: Listeners,
+  notices: NoticePorts,
+  profile: string,
+  { event, value }: { readonly event: string; readonly value: unknown },
+): void {
+  const service = delegateId(profile);
+  const shown = aboutDelegate.safeParse(value).data;
+  if (event === 'renewed') tasks.forgetWork(service);
+  if (event === 'collecting') onCollecting(profile, value);
+  if (event === 'work' && !isLocked()) {
+    const cancel = (id: string) => void services.call(service, 'cancelWork', { id }).catch(() => undefined); // it may have stopped
+    tasks.noteWork(service, shown ?? { ...(value as object), about: null }, cancel);
+  }
+  if (event === 'notice') {
+    const sale = aboutSale.safeParse(value).data;
+    const about = (sale ?? shown)?.about ?? { kind: 'membership', id: profile, side: 'owner' };
+    // A locked app shows no names, prices or reasons.
+    const title = sale ? say`The state of a listing or share has changed` : say`The state of a source, feed or subscription has changed`;
+    const hidden = { title, body: say`Unlock Vouchsafe to see why.` };
+    showNotice(notices, profile, { ...(value as object), about, ...(isLocked() && hidden) });
+  }
+  if (isLocked() || profile !== installation.state.activeProfile) return;
+  // The window must not go on showing the health that a dead process reported.
+  if (event === 'ended' && services.stateOf(service) !== 'stopped') window.notify('data.changed', { topics: delegateTopics });
+  if (event !== 'changed') return;
+  const topics = topicsEvent.safeParse(value).data?.topics.filter((topic) => delegateTopics.includes(topic)) ?? [];
+  if (topics.length > 0) window.notify('data.changed', { topics });
+}

@@ -1,0 +1,127 @@
+/**
+ * Uses the command line to run a rehearsal (a practice ceremony), and then a ceremony for the real circuits. Then sells a dataset that was
+ * recorded before the ceremony.
+ */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import type { Hex } from '../../../core/base/bytes.ts';
+import type { Requirement } from '../../../core/proofs/conditions/words.ts';
+import { advanceBuying, askFor, publishRequest, saveBought } from '../../../core/services/member/buying/purchases/purchases.ts';
+import { scheduleNewKeys } from '../../../core/services/member/data/datasets/outdated-proofs.ts';
+import { advanceTable, importTable, proveReadings } from '../../../core/services/member/data/datasets/tables.ts';
+import type { Participant } from '../../../core/services/member/home/participant.ts';
+import { advanceSale, draftSale } from '../../../core/services/member/selling/offers/offers.ts';
+import { begin, vouchsafe } from '../../kit/commands/command-line.ts';
+import { cachedKnownPowers } from '../../kit/crypto/ceremony-files.ts';
+import { startTradeNetwork, type TradeNetwork, writeReadings } from '../../kit/networks/trade-network.ts';
+import { disableQuickProofs } from '../../kit/runner/quick-proofs.ts';
+
+disableQuickProofs();
+
+const warm: Requirement = {
+  version: 2,
+  slots: [{ asks: 'temperature', kind: 'number', unit: '', claims: [{ fact: 'least', atLeast: '0' }] }],
+  keywords: [],
+};
+const all = { buy: true, confirm: true };
+const paid = { state: 'ended', outcome: 'paid' };
+
+let net: TradeNetwork;
+let owner: Participant;
+let buyer: Participant;
+let datasetId: Hex;
+let earlierRequest: Hex;
+
+const at = (name: string) => join(net.folder, name);
+
+async function ceremony(home: string, ...words: string[]) {
+  const { code, output, errors } = await vouchsafe(['ceremony', ...words, '--home', at(home), '--json'], { ...net.lock, msMax: 3_000_000 });
+  expect(code, errors).toBe(0);
+  return JSON.parse(output);
+}
+
+async function killedAt(step: string, home: string, ...words: string[]): Promise<void> {
+  const command = begin(['ceremony', ...words, '--home', at(home)], net.lock);
+  await command.says(step);
+  await command.end('SIGKILL');
+}
+
+async function drafted(): Promise<Hex> {
+  const deadline = Number(await buyer.trade.timeSeconds()) + 5 * 24 * 3600;
+  return (await askFor(buyer, warm, { price: String(10n ** 18n), deadline, exclusiveUntil: 0, everyReading: true }, 0)).requestId;
+}
+
+/** Adds a false contributor to the member's network file, and expects `step` to fail. Then removes that entry and runs `step` again. */
+async function onlyWithValidKeys<Result>(member: Participant, step: () => Promise<Result>): Promise<Result> {
+  const contributors = member.network.markets.at(-1)?.ceremony?.contributors ?? [];
+  const coins = () => member.coins(member.keysOf(0).account.address);
+  const before = await coins();
+  contributors.push(...contributors.slice(-1));
+  await expect(step()).rejects.toMatchObject({ code: 'CEREMONY_INVALID' });
+  expect(await coins()).toBe(before);
+  contributors.pop();
+  return step();
+}
+
+beforeAll(async () => {
+  net = await startTradeNetwork();
+  ({ owner, buyer } = net);
+  ({ datasetId } = await importTable(owner, writeReadings(at('data.csv'), 50), { pseudonymIndex: 0, units: new Map() }));
+  await advanceTable(owner, datasetId);
+  await proveReadings(owner, datasetId, {}, [1]);
+  earlierRequest = await drafted();
+  for (const member of [owner, buyer]) await member.close();
+});
+afterAll(() => net.end());
+
+test('a rehearsal continues after its commands are killed, and replaces no proving keys', async () => {
+  expect(await ceremony('network', 'begin', '--rehearsal')).toEqual({ phase: 1, rehearsal: true, contributors: [] });
+  const contribute = ['contribute', '--name', 'Ada'];
+  await killedAt('Contributing to phase 1', 'owner', ...contribute);
+  const { contributor: first } = await ceremony('owner', ...contribute);
+  await killedAt('Preparing phase 2', 'network', 'finish');
+  await expect
+    .poll(() => net.withOperator((operator) => operator.ceremony.state()), { timeout: 600_000, interval: 1000 })
+    .toMatchObject({ phase: 2 });
+  for (const step of ['Computing the first keys', 'Contributing to key 1', 'Waiting for the host'])
+    await killedAt(step, 'owner', ...contribute);
+  const { contributor: second } = await ceremony('owner', ...contribute);
+  expect(await ceremony('owner', 'check')).toMatchObject({ open: { contributors: [first, second] } });
+  expect(await ceremony('network', 'finish')).toEqual({ outcome: 'rehearsed' });
+  expect(await ceremony('owner', 'check')).toMatchObject({ keys: { kind: 'development' }, open: null, dropped: false });
+});
+
+test('real circuits: a ceremony replaces the proving keys', async () => {
+  expect(await ceremony('network', 'begin', await cachedKnownPowers(17))).toMatchObject({ phase: 2 });
+  const { contributor: own } = await ceremony('owner', 'contribute', '--name', 'Ada');
+  expect(await ceremony('network', 'finish')).toEqual({ outcome: 'finished' });
+  const expected = { keys: { kind: 'ceremony', contributors: [{ phase: 1 }, own] }, open: null, dropped: false };
+  for (const home of ['owner', 'buyer']) await expect.poll(() => ceremony(home, 'check'), { timeout: 1_200_000 }).toMatchObject(expected);
+  owner = await net.reopen('owner');
+  buyer = await net.reopen('buyer');
+  expect(owner.network.circuits.readings?.provingKey).not.toEqual(net.network.circuits.readings?.provingKey);
+});
+
+test('real circuits: a dataset from before the ceremony is proved again and sold, but only with valid proving keys', async () => {
+  const schedule = vi.fn((id: Hex) => proveReadings(owner, id, {}, [1]));
+  await scheduleNewKeys(owner, schedule);
+  await scheduleNewKeys(owner, schedule);
+  expect(schedule.mock.calls).toEqual([[datasetId]]);
+  const requestId = await drafted();
+  await onlyWithValidKeys(buyer, () => publishRequest(buyer, requestId));
+  const { offerId } = await draftSale(owner, requestId, datasetId);
+  await onlyWithValidKeys(owner, () => advanceSale(owner, offerId));
+  expect(await onlyWithValidKeys(buyer, () => advanceBuying(buyer, BigInt(offerId), all))).toMatchObject(paid);
+  expect((await buyer.trade.offer(BigInt(offerId)))?.market).toBe(buyer.network.markets[1]?.address);
+  await saveBought(buyer, offerId, at('bought.csv'));
+  expect(readFileSync(at('bought.csv'))).toEqual(readFileSync(at('data.csv')));
+});
+
+test('real circuits: a request from before the ceremony is traded with the old proving keys', async () => {
+  await publishRequest(buyer, earlierRequest);
+  const { offerId } = await draftSale(owner, earlierRequest, datasetId);
+  await advanceSale(owner, offerId);
+  expect(await advanceBuying(buyer, BigInt(offerId), all)).toMatchObject(paid);
+  expect((await buyer.trade.offer(BigInt(offerId)))?.market).toBe(net.network.contracts.tradeMarket);
+});

@@ -1,0 +1,206 @@
+/**
+ * Two people trade a file using only the command line. They start with just the network file, and download circuits and proving keys
+ * from the proxies. During the trade, the test corrupts the stored data of two proxies and restarts all services.
+ */
+import { createHash } from 'node:crypto';
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { DatabaseSync } from 'node:sqlite';
+import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { type Service, serve, vouchsafe } from '../../kit/commands/command-line.ts';
+
+/** The number of services: twelve validators, the PKG and four proxies. */
+const SERVICES = 17;
+
+describe('two people with two homes', () => {
+  let folder: string;
+  let services: Service | undefined;
+  const at = (...names: string[]) => join(folder, ...names);
+
+  beforeEach(() => {
+    folder = mkdtempSync(join(tmpdir(), 'two-people-'));
+  });
+  afterEach(async () => {
+    await services?.stop();
+    rmSync(folder, { recursive: true, force: true });
+  });
+
+  const moreThanAsked = (before = '') => new RegExp(`^${before}The buyer gets more than was asked for:\n(?: {2}.*\n)+To offer only .*\n$`);
+
+  /** Simulates a person's computer, with its own cache and passphrase. */
+  function person(name: string, passphrase: string) {
+    const environment = { XDG_CACHE_HOME: at(`${name}-cache`) };
+    const run = (words: string, phrase?: string) =>
+      vouchsafe([...words.split(' '), '--home', at(name)], { passphrase, environment, ...(phrase === undefined ? {} : { phrase }) });
+    return {
+      run,
+      /** Runs a command that must succeed, and returns its standard output. */
+      async does(words: string, warnings = /^$/): Promise<string> {
+        const { code, output, errors } = await run(words);
+        expect(errors, words).toMatch(warnings);
+        expect(code, words).toBe(0);
+        return output;
+      },
+      /** Runs a command that must be refused with the error code `error`. */
+      async isRefused(words: string, error: string): Promise<string> {
+        const { code, errors } = await run(words);
+        expect(errors, words).toContain(`\n${error}\n`);
+        expect(code, words).toBe(1);
+        return errors;
+      },
+    };
+  }
+
+  test('trade a file on the command line despite corrupt data on two proxies and a restart', async () => {
+    const operator = { passphrase: 'the operator of the network' };
+    const network = async (words: string): Promise<string> => {
+      const { code, output, errors } = await vouchsafe(words.split(' '), operator);
+      expect(code, `${words}: ${errors}`).toBe(0);
+      return output;
+    };
+    const startServices = () => serve(['network', 'start', '--home', at('network')], SERVICES, operator);
+    await network(`network create --home ${at('network')} --host 127.0.0.1 --first-port 0`);
+    services = await startServices();
+    mkdirSync(at('elsewhere'));
+    cpSync(at('network', 'network.json'), at('elsewhere', 'network.json'));
+    const sample = readFileSync(new URL('../../../resources/sample/machine-temperature.csv', import.meta.url), 'utf8');
+    const lines = sample.split('\n').slice(0, 301);
+    const data = lines.map((line, index) => `${line},${index === 0 ? 'CO2 (ppm)' : 2100 + index}`).join('\n');
+    writeFileSync(at('data.csv'), data);
+
+    const ada = person('ada', 'a passphrase of Ada');
+    const carl = person('carl', 'a passphrase of Carl');
+    const file = `--network ${at('elsewhere', 'network.json')}`;
+    expect(await ada.does(`join ${file} --name Ada --roles owner`)).toMatch(/Write these 24 words down/);
+    await Promise.all([
+      carl.does(`join ${file} --name Carl --roles consumer`),
+      person('rita', 'a passphrase of Rita').does(`join ${file} --name Rita --roles owner`),
+    ]);
+    await carl.isRefused('identity enrol', 'PKG_NOT_APPROVED');
+    const applications = await network(`pkg list --network-home ${at('network')}`);
+    const decide = async (step: string, name: string, state: string) => {
+      const id = new RegExp(`^(0x[0-9a-f]{32})  pending .*${name}`, 'm').exec(applications)?.[1];
+      expect(await network(`pkg ${step} ${step === 'refuse' ? id?.slice(0, 10) : id} --network-home ${at('network')}`)).toBe(
+        `${id} is ${state}\n`,
+      );
+    };
+    for (const name of ['Ada', 'Carl']) await decide('approve', name, 'approved');
+    await decide('refuse', 'Rita', 'refused');
+    const addresses: string[] = [];
+    for (const someone of [ada, carl]) {
+      const address = /pseudonym 0 {2}(0x[0-9a-f]{40})/.exec(await someone.does('identity enrol --count 1'))?.[1] as string;
+      await network(`network fund ${address} 20 --home ${at('network')}`);
+      addresses.push(address);
+    }
+
+    // The README of the released version shows these arguments, up to and including --price. They must keep working.
+    const published = await carl.does(
+      'requirement publish --column value --scale 6 --between 0 110 --min-rows 300 --price 5 --mean 50 100 --pseudonym 0 ' +
+        '--time-from 2013-12-01T00:00:00Z --time-to 2014-01-01T00:00:00Z --min-days 1',
+      /^--scale has no effect: .*\n$/,
+    );
+    const requirement = /^requirement (0x[0-9a-f]{64})$/m.exec(published)?.[1] as string;
+    expect(await carl.does(`requirement continue ${requirement.slice(0, 8)}`)).toMatch(/^Open since block \d+\./m);
+    expect(await carl.does('requirement list')).toMatch(
+      new RegExp(`^${requirement}  published  value: .*the mean at least 50.*; time: .*\n$`),
+    );
+    const seen = await ada.does('requirement open');
+    expect(seen).toContain('value');
+    expect(seen).toMatch(new RegExp(`^${requirement}  5 coins, until `));
+    await ada.isRefused('requirement publish --column value --between 0 110 --price 5', 'IDENTITY_NOT_LIVE');
+    expect(await carl.does(`requirement fund ${requirement} 1`)).toContain('not needed');
+    expect(await carl.does(`requirement reclaim ${requirement}`)).toContain('not needed');
+
+    const imported = await ada.does(
+      `dataset import ${at('data.csv')} --for ${requirement} --pseudonym 0 --width value=32 --keyword heat`,
+      /^--width has no effect: .*\n--keyword has no effect: .*\n$/,
+    );
+    const dataset = /^dataset (0x[0-9a-f]{64})$/m.exec(imported)?.[1] as string;
+    await ada.isRefused(`offer make ${requirement} ${dataset}`, 'DATASET_NOT_READY');
+    expect(await ada.does(`dataset publish ${dataset}`)).toContain('Every reading is proved');
+    expect(await ada.does(`offer check ${requirement.slice(0, 8)} ${dataset.slice(2, 8)}`)).toContain('The data meets the requirement.');
+    const made = await ada.does(
+      `offer make ${requirement} ${dataset} --short-windows`,
+      moreThanAsked('--short-windows has no effect: .*\n'),
+    );
+    const offer = /^offer (\d+)$/m.exec(made)?.[1] as string;
+    expect(made).toContain('Verified by the contract.');
+    await ada.isRefused(`offer expire ${offer}`, 'OFFER_TOO_EARLY');
+    expect(await ada.does(`offer revoke ${offer}`)).toMatch(/^revoke: final in block \d+\n$/);
+    expect(await ada.does(`offer make ${requirement} ${dataset}`, moreThanAsked())).toContain(`offer ${offer}\n`);
+    // Neither person has access to the operator's cache, so these proving keys came from the proxies.
+    for (const name of ['ada', 'carl']) expect(readdirSync(at(`${name}-cache`, 'vouchsafe', 'artifacts')).length).toBeGreaterThan(0);
+
+    await services.stop();
+    changeHeader(at('network', 'proxy-1'));
+    changeCiphertext(at('network', 'proxy-2'));
+    await carl.isRefused(`purchase fetch ${offer}`, 'CHAIN_UNREACHABLE');
+    services = await startServices();
+
+    expect(await carl.does(`requirement offers ${requirement}`)).toContain(`${offer}  verified, 300 rows stated by ${addresses[0]}`);
+    expect(await carl.does(`purchase fetch ${offer}`)).toContain(`vouchsafe purchase accept ${offer} --home ${at('carl')}`);
+    expect(await carl.does('identity show')).toMatch(new RegExp(`${addresses[1]} {2}(20|19\\.9\\d*) coins`));
+    await carl.isRefused(`purchase save ${offer} ${at('received.csv')}`, 'PURCHASE_NOT_RECEIVED');
+
+    expect(await carl.does(`purchase accept ${offer}`)).toContain(`vouchsafe purchase confirm ${offer}`);
+    const [sold] = await Promise.all([ada.does(`offer continue ${offer}`), carl.isRefused(`purchase refund ${offer}`, 'OFFER_TOO_EARLY')]);
+    expect(sold).toContain('Granted.');
+    expect(await ada.does(`offer post ${offer}`)).toMatch(/not needed/i);
+    for (const step of ['acknowledge', 'not-delivered']) expect(await carl.does(`purchase ${step} ${offer}`)).toMatch(/not needed/i);
+    expect(await carl.does(`purchase receive ${offer}`)).toContain(`vouchsafe purchase confirm ${offer}`);
+    expect(await carl.does(`purchase confirm ${offer}`)).toContain('The trade is over: paid.');
+    const saved = await carl.does(`purchase save ${offer} ${at('received.csv')}`);
+    expect(saved).toContain(createHash('sha256').update(data).digest('hex'));
+    expect(readFileSync(at('received.csv'), 'utf8')).toBe(data);
+    await carl.isRefused(`purchase save ${offer} ${at('received.csv')}`, 'FILE_EXISTS');
+
+    const claimed = await ada.does(`offer claim ${offer}`);
+    expect(await ada.does('offer list')).toContain(`${offer}  paid  dataset ${dataset}\n  Paid.`);
+    expect(await carl.does('purchase list')).toContain(`${offer}  ended  dataset ${dataset}\n`);
+    expect(await ada.does(`identity withdraw --to ${addresses[0]}`)).toContain('5.5 coins paid');
+    expect(await ada.does(`identity withdraw --to ${addresses[0]}`)).toContain('The market holds nothing');
+    const activity = await carl.does(`activity ${offer}`);
+    for (const event of ['Published', 'DataRecorded', 'Offered', 'Bought', 'Ended']) expect(activity).toContain(event);
+    expect(claimed).toBe(`claim: final in block ${/(\d+) {2}Ended .*\nnow: paid/.exec(activity)?.[1]}\n`);
+
+    expect(await carl.does(`requirement offers ${requirement}`)).not.toMatch(/withdraw/i);
+
+    // To a proof, 2,400 ppm is 0.0024, which lies between 0 and 1000.
+    const plain = /^requirement (\S+)$/m.exec(await carl.does('requirement publish --column CO2 --between 0 1000 --price 1'))?.[1];
+    const doubted = await ada.run(`offer make ${plain} ${dataset}`);
+    expect(doubted.output).toContain('DOUBT  CO2: the greatest value at most 1000 (1000000000 ppm); found: 2400 ppm');
+    expect(doubted.code).toBe(1);
+    expect(await ada.does(`offer make ${plain} ${dataset} --accept-units`, moreThanAsked())).toContain('Verified by the contract.');
+
+    const settlement = `network settlement --home ${at('network')}`;
+    const [, month, debtor] = /^(\d{4}-\d\d)[\s\S]*(0x[0-9a-f]{32}) +5 +0 +0 +-5 +0 +-5 +Carl$/m.exec(await network(settlement)) ?? [];
+    expect(await network(`${settlement} --month ${month} --paid ${debtor} --note R17`)).toMatch(/-5 +-5 +0 +Carl \(R17\)/);
+
+    // The recovery phrase alone restores the pseudonym on another computer. Enrolling the pseudonym again changes nothing.
+    const words = (await ada.does('identity phrase')).trim();
+    const again = person('ada-again', 'another passphrase of Ada');
+    expect((await again.run(`join ${file} --name Ada --roles owner`, words)).output).toContain('is approved');
+    expect(await again.does('identity enrol --count 1')).toContain(addresses[0] as string);
+    await decide('revoke', 'Carl', 'revoked');
+  });
+
+  /** Flips one bit of the header that a proxy stores. */
+  function changeHeader(home: string): void {
+    const database = new DatabaseSync(join(home, 'proxy.sqlite'));
+    const [row] = database.prepare('SELECT header FROM header').all() as { header: Uint8Array }[];
+    const header = Uint8Array.from(row?.header ?? []);
+    header[header.length - 1] = (header.at(-1) ?? 0) ^ 1;
+    database.prepare('UPDATE header SET header = ?').run(header);
+    database.close();
+  }
+
+  /** Flips one bit of the ciphertext that a proxy stores. */
+  function changeCiphertext(home: string): void {
+    const [name] = readdirSync(join(home, 'ciphertexts')).filter((entry) => /^[0-9a-f]{64}$/.test(entry));
+    const path = join(home, 'ciphertexts', name as string);
+    const bytes = readFileSync(path);
+    bytes[bytes.length >> 1] = (bytes[bytes.length >> 1] ?? 0) ^ 1;
+    writeFileSync(path, bytes);
+  }
+});

@@ -1,0 +1,78 @@
+/**
+ * Tests `npm install --global` with two sources: a file made by `npm pack`, and the last git commit.
+ * The file is installed on Node 24 from conda-forge, and on an older Node.
+ * Each installation starts with an empty $HOME. The tests need access to the npm registry.
+ */
+import { execFile } from 'node:child_process';
+import { mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { homedir, tmpdir } from 'node:os';
+import { delimiter, join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { promisify } from 'node:util';
+import { expect, onTestFinished, test } from 'vitest';
+import { nodeFolder } from '../../kit/runner/runtime.ts';
+import { projectRoot } from '../../tidy/project.ts';
+
+/**
+ * Returns a function that runs shell commands in an empty folder. The commands inherit only PATH and the settings for reaching the
+ * registry.
+ */
+function newUser(nodeFolder: string) {
+  const folder = mkdtempSync(join(tmpdir(), 'global install-'));
+  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+  const cwd = join(folder, 'work');
+  const home = join(folder, 'home');
+  const prefix = join(folder, 'prefix');
+  for (const empty of [cwd, home]) mkdirSync(empty);
+  const reach = Object.entries(process.env).filter(([name]) =>
+    /_proxy$|_CERTS?(?:_FILE)?$|_MIRROR$|^npm_config_(?:registry|globalconfig)$/i.test(name),
+  );
+  const programs = (process.env.PATH ?? '').split(delimiter).filter((place) => !place.includes('node_modules'));
+  const env = {
+    ...Object.fromEntries(reach),
+    HOME: home,
+    PATH: [join(prefix, 'bin'), join(nodeFolder, 'bin'), ...programs].join(delimiter),
+    npm_config_prefix: prefix,
+    npm_config_userconfig: process.env.npm_config_userconfig ?? join(homedir(), '.npmrc'),
+  };
+  const shell = async (line: string, ...words: string[]) =>
+    (await promisify(execFile)('sh', ['-c', line, 'sh', ...words], { cwd, env })).stdout;
+  return { cwd, shell };
+}
+
+const packed = '(cd "$1" && npm pack --silent --pack-destination "$HOME/..") && npm install --global ../vouchsafe-*.tgz';
+
+test('on Node 24, the packed file takes at most 200 MB, and trades without a download', async () => {
+  const { cwd, shell } = newUser(nodeFolder(24));
+  await shell(packed, projectRoot);
+  expect(Number.parseInt(await shell('du -sB1 ../prefix'), 10)).toBeLessThan(200e6);
+  for (const options of ['--rows 100', '--feed']) {
+    const offline = `ip link set lo up && vouchsafe demo ${options} --json`;
+    expect(JSON.parse(await shell('unshare --map-root-user --net sh -c "$1"', offline))).toMatchObject({ holds: true });
+  }
+  expect(readdirSync(join(cwd, '../home/.cache/vouchsafe'))).toEqual(['artifacts', 'circuits', 'compiled', 'keys']);
+  // The demos load only some packages. These modules load the others, and so show a file that was wrongly left out.
+  const modules =
+    'blobs/bucket-blob-store sources/mqtt/source sources/opcua/source import/parquet-file import/workbook-file export/parquet';
+  await shell('for name in $1; do node "../prefix/lib/node_modules/vouchsafe/server/core/adapters/$name.js" || exit; done', modules);
+});
+
+test.each([
+  ['a packed file', 22, packed, projectRoot],
+  ['git', 24, 'npm install --global --allow-git=root "$1"', `git+${pathToFileURL(projectRoot).href}`],
+])('after an installation from %s on Node %i, the command runs the demo in an empty folder', async (_, major, install, source) => {
+  const { cwd, shell } = newUser(nodeFolder(major));
+  await shell(install, source);
+  // The first `vouchsafe` command triggers the set-up. The set-up must not read standard input or write to standard output.
+  expect(JSON.parse(await shell('printf "level\\n1\\n2\\n" | vouchsafe dataset inspect - --json'))).toMatchObject({ rows: 2 });
+  const { holds, kept } = JSON.parse(await shell('vouchsafe demo --rows 100 --keep story --json'));
+  expect(holds).toBe(true);
+  expect(readdirSync(cwd)).toEqual(['story']);
+  const listed = await shell(
+    'echo "$1" > secret; vouchsafe dataset list --home story/owner --json --passphrase-fd 5 5< secret',
+    kept.passphrase,
+  );
+  // The demo imports a file and sells a part of it.
+  expect(JSON.parse(listed)).toMatchObject([{ state: 'imported' }, { state: 'ready', partOf: expect.any(String) }]);
+  await expect(shell('vouchsafe mistyped')).rejects.toMatchObject({ code: 1 });
+});

@@ -1,0 +1,95 @@
+/**
+ * Types every line of the manual's `sh` blocks into bash, in the order of the pages. Needs jq.
+ * The test only adds the passphrases, picks free ports, and replaces words in capitals with what earlier commands printed.
+ */
+import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { afterAll, expect, test, vi } from 'vitest';
+import { shellLines } from '../../kit/commands/manual-commands.ts';
+
+const project = fileURLToPath(new URL('../../..', import.meta.url));
+const folder = mkdtempSync(join(tmpdir(), 'manual-'));
+const sample = 'resources/sample/machine-temperature.csv';
+const services: ChildProcess[] = [];
+
+/** Where each placeholder comes from. The newest match counts. */
+const placeholders: Readonly<Record<string, RegExp>> = {
+  APPLICATION: /\b(0x[0-9a-f]{32})\b/g,
+  ADDRESS: /pseudonym 0 +(0x[0-9a-f]{40})/g,
+  REQUEST: /^requirement (0x[0-9a-f]{64})$/gm,
+  DATASET: /^dataset (0x[0-9a-f]{64})$/gm,
+  OFFER: /^offer (\d+)$/gm,
+  TERMS: /--terms (0x[0-9a-f]{64})/g,
+};
+
+/** The command `vouchsafe`, with the passphrases that a reader would type at the prompts. */
+const command = `#!/bin/bash
+more=()
+case " $* " in
+  *" --passphrase-"*) ;;
+  *home\\ *) more+=(--passphrase-fd 8) ;;
+esac
+[ "$1 $2" = "network create" ] && more+=(--first-port 0)
+[ "$1" = backup ] && more+=(--backup-passphrase-fd 9)
+ELECTRON_RUN_AS_NODE=1 exec "${process.execPath}" "${join(project, 'build/cli/main.js')}" "$@" "\${more[@]}" 8< passphrase 9< passphrase
+`;
+
+function start(script: string) {
+  const child = spawn('bash', ['-e', '-o', 'pipefail', '-c', script], {
+    cwd: folder,
+    env: { ...process.env, PATH: `${join(folder, 'bin')}:${process.env.PATH}` },
+    stdio: ['ignore', 'pipe', 'pipe'],
+  });
+  let text = '';
+  for (const stream of [child.stdout, child.stderr])
+    stream.on('data', (chunk: Buffer) => {
+      text += chunk.toString();
+    });
+  return { child, transcript: () => text };
+}
+
+afterAll(async () => {
+  for (const child of services.toReversed()) if (child.kill('SIGTERM')) await once(child, 'exit');
+  rmSync(folder, { recursive: true, force: true });
+});
+
+test('every command of the manual succeeds, and the buyer gets the file', async () => {
+  for (const name of ['bin', 'tanks']) mkdirSync(join(folder, name));
+  writeFileSync(join(folder, 'bin', 'vouchsafe'), command, { mode: 0o755 });
+  writeFileSync(join(folder, 'passphrase'), 'the passphrase of every home\n');
+  writeFileSync(join(folder, 'variables'), '');
+  cpSync(join(project, sample), join(folder, sample));
+  // manual-sql.long.test.ts follows that page through to a subscriber.
+  const pages = readdirSync(join(project, 'docs/manual'))
+    .filter((page) => page !== 'sql-history.md')
+    .toSorted();
+  let printed = '';
+  for (const line of pages.flatMap((page) => shellLines(`docs/manual/${page}`))) {
+    const typed = line.replace(/\b[A-Z]{4,}\b/g, (word) => {
+      const source = placeholders[word];
+      return (source && [...printed.matchAll(source)].at(-1)?.[1]) ?? word;
+    });
+    if (line.endsWith('# leave it running')) {
+      const { child, transcript } = start(`exec ${typed}`);
+      services.push(child);
+      // A network has twelve validators, the PKG and four storage nodes.
+      const count = line.includes('network start') ? 17 : 1;
+      await vi.waitUntil(() => child.exitCode !== null || transcript().split('ready: ').length > count, {
+        timeout: 600_000,
+        interval: 200,
+      });
+      expect(child.exitCode, `${typed}\n${transcript()}`).toBeNull();
+    } else {
+      // Each line has its own shell, so a file carries the variables from line to line.
+      const { child, transcript } = start(`. ./variables\n${typed}\nset | sed -n '/^[a-z]*=/p' > variables`);
+      const [code] = await once(child, 'close');
+      expect(code, `${typed}\n${transcript()}`).toBe(0);
+      printed += transcript();
+    }
+  }
+  expect(readFileSync(join(folder, 'received.csv'))).toEqual(readFileSync(join(project, sample)));
+});

@@ -1,0 +1,97 @@
+/** Runs the nightly job of docs/manual/tables.md on the tables of a feed and of a fleet. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { commitPath, DeltaLog } from '../../../core/adapters/export/growing/delta-log.ts';
+import { folderStore } from '../../../core/adapters/export/growing/folder-store.ts';
+import { shiftDate } from '../../kit/runner/shifted-clock.ts';
+import { deliver, FIRST, firstHours, id, machineOf, maintain, numbers, targetAt, texts, times } from '../../kit/tables/delivered-tables.ts';
+import { tableOf } from '../../kit/tables/small-table.ts';
+import { readInPython } from '../../kit/tables/table-readers.ts';
+import { readProjectFile } from '../../tidy/project.ts';
+
+const [setUp = '', job = ''] = readProjectFile('docs/manual/tables.md').match(/(?<=```python\n)[^`]+/g) ?? [];
+const DAY_MS = 86_400_000;
+const LATE = FIRST + 1;
+
+/** Two equal rows, which the job must not take for one. Later hours have a further column. */
+function hourOf(period: number) {
+  const start = BigInt(period) * 3600n;
+  const columns = [times(0, start, start), numbers('oil (in), °C', 'Cel', 0, start, start), texts('Time', 'on', 'on')];
+  if (period > FIRST + 5) columns.push(numbers('power', 'kW', 0, 7n, 7n));
+  return tableOf(columns);
+}
+
+const checkedJob = `import io
+sys.stderr = printed = io.StringIO()
+try: exec(${JSON.stringify(job)}, {})
+finally: sys.stderr = sys.__stderr__
+expected = deltalake.DeltaTable("press").to_pyarrow_table()
+db = duckdb.connect("warehouse.duckdb")
+assert len(db.sql("FROM expected EXCEPT ALL FROM readings")) == 0
+result = {"rows": len(db.table("readings")), "printed": printed.getvalue()}`;
+
+test.each([
+  ['a feed', [null]],
+  ['a fleet', ['SN-17', 'Presse "Süd"']],
+])('the job gets each row of %s once', { timeout: 1_800_000 }, async (_, machines) => {
+  const folder = mkdtempSync(join(tmpdir(), 'nightly-job-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const path = join(folder, 'press');
+  const targets = machines.map((machine, at) => {
+    const target = { ...targetAt(path), compact: true, listingId: id(`1${at}`) };
+    return machine === null ? target : machineOf(target, machine);
+  });
+  const python = (code: string) => readInPython(folder, `os.chdir(path)\nresult = None\n${code}`);
+  const readLog = () => DeltaLog.read(folderStore(path));
+  const fill = async (hours: number, late?: number) => {
+    await maintain(targets[0]!);
+    for (const target of targets) {
+      const periods = firstHours(hours).filter((period) => period !== late || target !== targets[0]);
+      await deliver(target, periods, hourOf);
+      await maintain(target);
+    }
+  };
+  const rowsOf = (hours: number) => 2 * hours * machines.length;
+  const night = () => python(checkedJob);
+
+  await fill(3, LATE);
+  await python(setUp);
+  expect(await night(), 'the first run').toMatchObject({ rows: rowsOf(3) - 2 });
+
+  await fill(12);
+  expect((await readLog()).tombstones.size).toBeGreaterThan(0);
+  shiftDate(6 * DAY_MS);
+  await fill(12);
+  expect(await night(), 'a late period and compaction').toMatchObject({ rows: rowsOf(12), printed: '' });
+
+  await fill(13);
+  await expect(python(job.replace('db.execute("UPDATE', 'os._exit(9)\n$&'))).rejects.toMatchObject({ code: 9 });
+  await fill(14);
+  expect(await night(), 'a crash').toMatchObject({ rows: rowsOf(14), printed: '' });
+
+  for (const [hours, position] of [
+    [15, -1],
+    [16, 0],
+  ] as const) {
+    await fill(hours);
+    rmSync(join(path, [...(await readLog()).files.keys()].at(position)!));
+    await fill(hours);
+    expect(await night(), 'a repair').toMatchObject({ rows: rowsOf(hours) });
+  }
+
+  await fill(28);
+  shiftDate(8 * DAY_MS);
+  await fill(28);
+  expect(await night(), 'a long pause').toMatchObject({ rows: rowsOf(28), printed: expect.stringMatching(/whole table.*not found/s) });
+
+  await fill(30);
+  rmSync(commitPath(path, (await readLog()).version - 1));
+  await fill(30);
+  expect(await night(), 'a lost commit').toMatchObject({ rows: rowsOf(30) });
+
+  rmSync(path, { recursive: true });
+  await fill(31);
+  expect(await night(), 'a new table').toMatchObject({ rows: rowsOf(31), printed: expect.stringContaining('whole table') });
+});

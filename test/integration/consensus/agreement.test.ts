@@ -1,0 +1,150 @@
+/** Two of three nodes of an external chain must agree. Each node is a relay in front of one anvil. */
+import { join } from 'node:path';
+import { toQuantity, Wallet } from 'ethers';
+import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
+import { providerOf } from '../../../core/adapters/chain/connect.ts';
+import type { ChainProvider } from '../../../core/adapters/chain/ethers-provider.ts';
+import { sendAndWait } from '../../../core/adapters/chain/ethers-transaction-sender.ts';
+import { transactionWithNonce } from '../../../core/adapters/chain/nonce-search.ts';
+import type { Hex } from '../../../core/base/bytes.ts';
+import { RpcError } from '../../../core/ledger/json-rpc.ts';
+import { createParticipant } from '../../../core/services/member/home/participant-home.ts';
+import { networkIn } from '../../../core/services/network/renewal.ts';
+import { verificationOf } from '../../../core/services/network/verification-view.ts';
+import { asOperator } from '../../../core/services/operator/as-operator.ts';
+import { changeNodes } from '../../../core/services/operator/changes/chain-node-change.ts';
+import { createNetwork } from '../../../core/services/operator/founding/creation.ts';
+import { entityRoles } from '../../../core/sharing/chain-reader.ts';
+import type { Network } from '../../../core/sharing/network-file.ts';
+import { memberAt } from '../../kit/commands/typing-member.ts';
+import { changing, down, honest, type Lie, type LyingNode, startLyingNode } from '../../kit/ledger/lying-node.ts';
+import { repeated } from '../../kit/networks/network-file.ts';
+import { type Site, startSite } from '../../kit/networks/trade-network.ts';
+
+const wallet = new Wallet(repeated('11', 32));
+const to = repeated('22', 20);
+const run = { passphrase: 'a passphrase of a test' };
+const refusing: Lie = () => {
+  throw new RpcError(-32000, 'refused');
+};
+const useless: Lie = () => down;
+
+let site: Site;
+let nodes: [LyingNode, LyingNode, LyingNode];
+let network: Network;
+let provider: ChainProvider;
+let direct: ChainProvider;
+let paid: string;
+
+beforeAll(async () => {
+  site = await startSite(() => undefined);
+  const { url } = site.anvil;
+  nodes = await Promise.all([startLyingNode(url), startLyingNode(url), startLyingNode(url)]);
+  await createNetwork({ ...site.plan, proxies: 1, threshold: 1, externalChain: { rpcUrl: nodes[0].url, confirmations: 0 } });
+  await changeNodes(site.plan.home, site.plan.lock, { add: [nodes[1].url, nodes[2].url], remove: [], agreement: 2 });
+  ({ network } = await networkIn(site.plan.home));
+  provider = providerOf(network);
+  direct = providerOf(network, { rpcUrl: url });
+  await direct.send('anvil_setBalance', [wallet.address, toQuantity(10n ** 18n)]);
+  await direct.send('anvil_mine', [40]);
+  paid = (await sendAndWait(provider, wallet.connect(provider), { to, value: 5n }, 0)).hash;
+});
+beforeEach(() => {
+  for (const node of nodes) node.lie = honest;
+});
+afterAll(async () => {
+  provider.destroy();
+  direct.destroy();
+  await site.end();
+  for (const node of nodes) await node.stop();
+});
+
+const reads = {
+  eth_getBalance: (from: ChainProvider) => from.getBalance(to),
+  eth_getLogs: async (from: ChainProvider) => (await from.getLogs({ fromBlock: 0, toBlock: 30 })).map(({ data }) => data),
+  eth_getTransactionReceipt: async (from: ChainProvider) => (await from.getTransactionReceipt(paid))?.status,
+  eth_blockNumber: (from: ChainProvider) => from.getBlockNumber(),
+};
+
+test.each([
+  ['a false balance', 'eth_getBalance', '0x7'],
+  ['hidden events', 'eth_getLogs', []],
+  ['a hidden receipt', 'eth_getTransactionReceipt', null],
+  ['a huge height', 'eth_blockNumber', '0xffffffff'],
+  ['an old height', 'eth_blockNumber', '0x1'],
+] as const)('outvotes %s, and accepts nothing while the third node is down', async (_, method, result) => {
+  nodes[0].lie = changing(method, () => result);
+  expect(await reads[method](provider)).toEqual(await reads[method](direct));
+  nodes[2].lie = useless;
+  await expect(reads[method](provider)).rejects.toMatchObject({ code: 'CHAIN_UNREACHABLE' });
+});
+
+test('names the node that contradicted the others', async () => {
+  expect(await verificationOf(provider)).toMatchObject({ state: 'agreed', liars: [{ url: nodes[0].url }] });
+});
+
+test('ignores spelling, and drops the fields that it does not compare', async () => {
+  nodes[0].lie = changing('eth_getTransactionReceipt', (receipt: object) => ({
+    ...receipt,
+    status: '0x01',
+    from: wallet.address,
+    hash: '0x00',
+  }));
+  nodes[2].lie = useless;
+  expect(await provider.getTransactionReceipt(paid)).toMatchObject({ status: 1, hash: paid });
+  const search = { from: wallet.address.toLowerCase() as Hex, nonce: 0, first: 0, last: await provider.getBlockNumber() };
+  expect((await transactionWithNonce(provider, search))?.hash).toBe(paid);
+});
+
+test('reads the state of the newest block that two nodes have', async () => {
+  nodes[0].lie = changing('eth_blockNumber', (height) => toQuantity(Number(height) - 1));
+  nodes[2].lie = useless;
+  expect(await provider.getBalance(to)).toBe(0n);
+});
+
+test('accepts a revert only from two nodes', async () => {
+  await expect(provider.call({ to: network.contracts.entityRegistry, data: '0x00' })).rejects.toMatchObject({ code: 'CALL_EXCEPTION' });
+  nodes[0].lie = refusing;
+  nodes[2].lie = useless;
+  await expect(provider.estimateGas({ to })).rejects.toMatchObject({ code: 'CHAIN_UNREACHABLE' });
+});
+
+test("reports the majority's reason for refusing a transaction", async () => {
+  const raw = await wallet.signTransaction({ to, nonce: 0, chainId: 31337, gasLimit: 21_000, gasPrice: 10n ** 10n });
+  nodes[0].lie = refusing;
+  await expect(provider.send('eth_sendRawTransaction', [raw])).rejects.toMatchObject({ code: 'NONCE_EXPIRED' });
+});
+
+test('lets no single node raise a price, lower a gas estimate or finalize a block', async () => {
+  const lies: Record<string, unknown> = {
+    eth_gasPrice: '0xffffffffff',
+    eth_estimateGas: '0x1',
+    eth_getBlockByNumber: { number: '0xffff' },
+  };
+  nodes[0].lie = ({ method }) => lies[method];
+  nodes[2].lie = useless;
+  expect(await provider.quantityOf('eth_gasPrice')).toBe(await direct.quantityOf('eth_gasPrice'));
+  expect(await provider.estimateGas({ to })).toBe(21_000n);
+  expect(await provider.finalizedNumber()).toBe(0);
+});
+
+test('refuses an agreement that the nodes cannot reach', async () => {
+  nodes[2].lie = refusing;
+  await expect(changeNodes(site.plan.home, site.plan.lock, { add: [], remove: [], agreement: 3 })).rejects.toThrow('is not available');
+});
+
+test('a member joins while the first node refuses everything', async () => {
+  const { home, lock } = site.plan;
+  nodes[0].lie = refusing;
+  await site.start(join(home, 'pkg'));
+  const { participant } = await createParticipant({ home: join(site.folder, 'member'), lock, networkFile: (await networkIn(home)).text });
+  const { applicationId } = await participant.membership.apply({ name: 'Ada', contact: 'Ada', roles: entityRoles.owner });
+  await asOperator({ networkHome: home, lock }, async (operator) => {
+    await operator.decide(applicationId, 'approve', '');
+    await operator.fund(participant.keysOf(0).account.address, 10n ** 18n);
+  });
+  await participant.membership.enrol(1);
+  await participant.close();
+  expect(await memberAt(participant.home, run).types('status')).toMatchObject({ chain: 'current', verification: 'agreed' });
+  expect(await memberAt(home, run).types('network', 'nodes')).toMatchObject({ agreement: 2 });
+});

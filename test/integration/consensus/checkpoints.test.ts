@@ -1,0 +1,152 @@
+/** A network without a checkpoint gets its first and its next one. It then forks, and is restored to a block before the checkpoint. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest';
+import { providerOf } from '../../../core/adapters/chain/connect.ts';
+import { english } from '../../../core/base/sentence.ts';
+import { ruleOnCheckpoint } from '../../../core/services/authority/checkpoint-rule.ts';
+import { type Running, startService } from '../../../core/services/launch/service-home.ts';
+import { createParticipant } from '../../../core/services/member/home/participant-home.ts';
+import { networkIn } from '../../../core/services/network/renewal.ts';
+import { publishCheckpoint } from '../../../core/services/operator/changes/checkpoint-change.ts';
+import { distributeNetworkFile } from '../../../core/services/operator/changes/publishing.ts';
+import { start as startValidator } from '../../../core/services/validator/validator.ts';
+import { signNetworkFile } from '../../../core/sharing/network-file.ts';
+import { vouchsafe } from '../../kit/commands/command-line.ts';
+import { memberAt } from '../../kit/commands/typing-member.ts';
+import { createCertifiedNetwork } from '../../kit/ledger/certified-network.ts';
+import { replaceValidator } from '../../kit/ledger/certified-proposer.ts';
+import { askerOf, changing, honest, without } from '../../kit/ledger/lying-node.ts';
+import { operatorKey, repeated } from '../../kit/networks/network-file.ts';
+import { cheapCost } from '../../kit/runner/cheap-passphrase.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'checkpoints-'));
+const home = join(folder, 'network');
+const run = { passphrase: 'a passphrase of a test' };
+const lock = { ...run, cost: cheapCost };
+const operator = memberAt(home, run);
+const member = memberAt(join(folder, 'member'), run);
+const failures: unknown[] = [];
+
+let net: Awaited<ReturnType<typeof createCertifiedNetwork>>;
+let pkg: Running;
+
+const startPkg = () => startService(net.folders.pkg, lock, () => undefined);
+
+beforeAll(async () => {
+  net = await createCertifiedNetwork({ home, lock, name: 'Network', proxies: 1, threshold: 1 }, (error) => failures.push(error));
+  await distributeNetworkFile(home, net.fileWith(undefined));
+  pkg = await startPkg();
+  const { participant } = await createParticipant({ home: member.home, lock, networkFile: net.fileWith(undefined) });
+  await participant.close();
+  await net.validator.copyLedger(join(folder, 'backup'));
+});
+beforeEach(() => {
+  for (const node of net.nodes) node.lie = honest;
+});
+afterAll(async () => {
+  for (const service of [pkg, ...net.nodes, net.validator]) await service.stop();
+  rmSync(folder, { recursive: true });
+  expect(failures).toEqual([]);
+});
+
+/** Returns an authority's decision on the present file with `change`, or the reason for its refusal. */
+async function rulingOn(change: object): Promise<string> {
+  const followed = await networkIn(home);
+  const content = { ...JSON.parse(followed.text).network, serial: followed.network.serial + 1, ...change };
+  const provider = providerOf(followed.network);
+  onTestFinished(() => provider.destroy());
+  // An authority reads state before each ruling.
+  await provider.getBalance(net.treasury.address);
+  const ruling = await ruleOnCheckpoint({ followed, provider }, signNetworkFile(content, operatorKey));
+  return ruling.kind === 'refuse' ? english(ruling.reason) : ruling.kind;
+}
+
+/** Restarts the authority too, which would otherwise take seconds to see the new file. */
+async function publish(): Promise<void> {
+  expect(await publishCheckpoint(home, lock)).toEqual({ isNew: true });
+  await pkg.stop();
+  pkg = await startPkg();
+}
+
+async function startCopy(name: string): Promise<string> {
+  const copy = await startValidator({ ...net.config, folder: join(folder, name) });
+  onTestFinished(() => copy.stop());
+  return copy.rpcUrl;
+}
+
+async function makeBlockAt(rpcUrl: string): Promise<void> {
+  const provider = providerOf(net.network, { rpcUrl });
+  await provider.follower?.freshFromNow().finally(() => provider.destroy());
+}
+
+test('the first checkpoint waits until the validators are updated', async () => {
+  net.nodes[1].lie = without('vouchsafe_provenCall');
+  const { steps, ...survey } = await operator.types('network', 'checkpoint');
+  expect(survey).toMatchObject({ state: 'missing', mayPublish: false });
+  expect(steps.slice(0, 2)).toMatchObject([{ isDone: false, text: expect.stringContaining(net.nodes[1].url) }, { isDone: true }]);
+  await expect(publishCheckpoint(home, lock)).rejects.toMatchObject({ code: 'CHECKPOINT_TOO_EARLY' });
+  expect(await member.types('status')).toMatchObject({ verification: 'partly', liars: [] });
+});
+
+test("the first checkpoint needs an approval, and the authority's node must prove its state", async () => {
+  const { checkpoint } = net.network;
+  expect(await rulingOn({ checkpoint })).toBe('ask');
+  for (const node of net.nodes) node.lie = without('vouchsafe_provenCall');
+  expect(await rulingOn({ checkpoint })).toContain('must be updated');
+});
+
+test('after the first checkpoint, `status` says that answers are verified, and names a liar', async () => {
+  await publish();
+  expect(await publishCheckpoint(home, lock)).toEqual({ isNew: false });
+  net.nodes[0].lie = changing('vouchsafe_provenCall', (proof: object) => ({ ...proof, nodes: [] }));
+  const { output } = await vouchsafe(['status', '--home', member.home], run);
+  expect(output).toContain(`answers are verified. The node at ${net.nodes[0].url} gave a false answer`);
+  expect(await pkg.verification?.()).toMatchObject({ state: 'verified' });
+});
+
+test('an authority signs the next checkpoint only if its own chain has it, and nothing else changes', async () => {
+  const { startHeight: height } = await replaceValidator(net.validator.rpcUrl, net.treasury);
+  const block = await askerOf(net.validator.rpcUrl)({ method: 'eth_getBlockByNumber', params: ['latest', false] });
+  const checkpoint = { height, hash: (block as { hash: string }).hash };
+  expect(await operator.types('network', 'checkpoint')).toMatchObject({ state: 'outdated', mayPublish: true });
+  expect(await rulingOn({ checkpoint })).toBe('sign');
+  expect(await rulingOn({ checkpoint: { height, hash: repeated('01', 32) } })).toContain('did not begin at');
+  expect(await rulingOn({ checkpoint, name: 'Another' })).toContain('may only change');
+  expect(await rulingOn({ checkpoint: undefined })).toContain('must update Vouchsafe');
+  await publish();
+  expect(await operator.types('network', 'checkpoint')).toMatchObject({ state: 'current', checkpoint });
+  expect(await member.types('status')).toMatchObject({ chain: 'current' });
+});
+
+test('a fork stops a member until its anchor is reset', async () => {
+  // The member must forget that the first node has lied, because liars are no witnesses.
+  await member.types('network', 'anchor', '--reset');
+  await net.validator.copyLedger(join(folder, 'branch'));
+  const branch = await startCopy('branch');
+  for (const url of [branch, net.validator.rpcUrl]) await makeBlockAt(url);
+  net.nodes[0].lie = askerOf(branch);
+  await expect.poll(() => member.types('status'), { timeout: 20_000 }).toMatchObject({ verification: 'forked' });
+  net.nodes[0].lie = honest;
+  expect(await member.types('network', 'anchor')).toMatchObject([{ verification: 'forked', conflict: [{}, {}] }]);
+  await member.types('network', 'anchor', '--reset');
+  expect(await member.types('status')).toMatchObject({ chain: 'current', verification: 'verified' });
+});
+
+test('a member follows a network that has lost its checkpoint only with --drop-checkpoint', async () => {
+  const restored = askerOf(await startCopy('backup'));
+  for (const node of net.nodes) node.lie = restored;
+  await member.types('network', 'anchor', '--reset');
+  expect(await member.types('status')).toMatchObject({ chain: 'offline', verification: 'ahead' });
+  await member.types('network', 'anchor', '--reset', '--drop-checkpoint');
+  expect(await member.types('status')).toMatchObject({ chain: 'current', verification: 'verified' });
+});
+
+test("the anchors in a network's folder are reset only while its services are stopped", async () => {
+  expect((await vouchsafe(['network', 'anchor', '--reset', '--home', home], run)).code).toBe(1);
+  await pkg.stop();
+  const anchors = await operator.types('network', 'anchor', '--reset');
+  pkg = await startPkg();
+  expect(anchors).toMatchObject(['operator', 'pkg', 'proxy-1'].map((name) => ({ home: join(home, name), anchor: null })));
+});

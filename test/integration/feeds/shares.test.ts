@@ -1,0 +1,323 @@
+/** A plant shares a dataset with a newcomer, and a source with two partners. Eve gets the invitations too. */
+import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import type { Hex } from '../../../core/base/bytes.ts';
+import { ALLOWANCE_WEI, formatCoins } from '../../../core/base/coins.ts';
+import { pseudonymKeys, storedSeed } from '../../../core/crypto/key-derivation.ts';
+import { openForBackup, restoreBackup, saveBackup } from '../../../core/services/backup/backup.ts';
+import { createParticipant, openParticipant } from '../../../core/services/member/home/participant-home.ts';
+import { linkOf } from '../../../core/sharing/listings/link.ts';
+import { signMandate } from '../../../core/sharing/listings/share-rules.ts';
+import { vouchsafe } from '../../kit/commands/command-line.ts';
+import { edited, lock, type Person, type ShareScene, shareIn, startShareScene } from '../../kit/feeds/share-scene.ts';
+import { freePortsInARow } from '../../kit/networks/story-network.ts';
+import { writeReadings } from '../../kit/networks/trade-network.ts';
+import { makeOpeningCheap } from '../../kit/runner/cheap-passphrase.ts';
+import { seededRandom } from '../../kit/runner/seeded-random.ts';
+import { type InfluxSource, sendLines } from '../../kit/sources/line-protocol.ts';
+
+const patiently = { timeout: 120_000, interval: 1000 };
+const firstHour = Math.floor(Date.now() / 3_600_000) - 20;
+const timeOf = (hour: number) => new Date((firstHour + hour) * 3_600_000).toISOString();
+const failure = (code: string) => ({ error: { code } });
+const rowsIn = (file: string) => (existsSync(file) ? readFileSync(file, 'utf8').trim().split('\n').slice(1) : []);
+
+interface Shared {
+  readonly shareId: string;
+  readonly file: string;
+  readonly networkCode: string;
+}
+
+let scene: ShareScene;
+let plant: Person;
+let maker: Person;
+let lab: Person;
+let eve: Person;
+let gateway: Person;
+let workshop: Person;
+let source: InfluxSource;
+let datasetId: string;
+let part: Shared;
+let forMaker: Shared;
+let forLab: Shared;
+let priced: Shared;
+
+const share = (data: string, partner: string, ...options: string[]) =>
+  plant.types('share', 'add', data, '--with', partner, '--out', scene.at(`${partner}.vouchsafe-share`), ...options);
+const send = (...hours: number[]) =>
+  sendLines(source, hours.map((hour) => `press heat=${hour} ${Date.parse(timeOf(hour)) / 1000}`).join('\n'));
+
+beforeAll(async () => {
+  scene = await startShareScene();
+  plant = await scene.member('plant');
+  lab = await scene.member('lab', 'Lab Ltd');
+  eve = await scene.member('eve', 'Lab Limited');
+  workshop = await scene.member('workshop', undefined, 0n);
+  maker = scene.personAt('maker');
+  await plant.start();
+  ({ datasetId } = await plant.types('dataset', 'import', writeReadings(scene.at('press.csv'), 60)));
+});
+afterAll(() => scene.end());
+
+test("a newcomer joins with the invitation and the network's code", async () => {
+  const bounds = ['--from', '2026-01-01T00:10Z', '--until', '2026-01-01T00:40Z'];
+  part = await share(datasetId, 'Maker', ...bounds);
+  expect(await share(datasetId, 'Maker', ...bounds)).toMatchObject({ shareId: part.shareId, state: 'invited', price: '0', datasetId });
+  expect(await plant.tries('share', 'add', datasetId, '--with', 'M', ...bounds, '--original', '--dry-run')).toMatchObject(
+    failure('SHARE_INVALID'),
+  );
+
+  const accept = ['share', 'accept', part.file, '--into', scene.at('part.csv'), '--name', 'Maker', '--network-code'];
+  expect(await maker.tries(...accept, '1234')).toMatchObject(failure('NETWORK_CODE_DIFFERS'));
+  const { state, applicationId } = await maker.types(...accept, part.networkCode.toLowerCase());
+  expect(state).toBe('joining');
+  await makeOpeningCheap(maker.home, lock.passphrase);
+  await scene.withOperator((operator) => operator.decide(applicationId, 'approve', ''));
+  await maker.start();
+  await expect.poll(() => maker.share(part.shareId), patiently).toMatchObject({ state: 'waiting', code: expect.any(String) });
+  expect(await maker.share(part.shareId)).toMatchObject({ isConfirmed: false, delivery: { state: 'waiting', cause: 'confirmation' } });
+});
+
+test('only the confirmed partner gets the chosen rows, without any coins', async () => {
+  const link = linkOf(shareIn(part.file));
+  const forwarded = await eve.types('share', 'accept', part.file);
+  await lab.types('catalogue', 'buy', link, '--wait', '0');
+  const slots = [{ kind: 'time', claims: [{ fact: 'values', atLeast: '1' }] }];
+  expect(await eve.types('catalogue', 'show', link)).toMatchObject({ preview: null, needsApproval: true, conditions: { slots } });
+  expect(await eve.types('catalogue', 'list')).toEqual([]);
+  for (const wrong of [
+    ['--code', '1234'],
+    ['--name', 'Lab Ltd'],
+  ])
+    expect(await plant.tries('share', 'confirm', 'Maker', ...wrong)).toMatchObject(failure('SHARE_PARTNER_UNKNOWN'));
+
+  await plant.types('share', 'confirm', 'Maker', '--code', (await maker.share(part.shareId)).code);
+  await expect.poll(() => rowsIn(scene.at('part.csv')), patiently).toHaveLength(30);
+  expect(rowsIn(scene.at('part.csv'))[0]).toContain('00:10:00');
+  const { attempts, ...view } = await plant.share(part.shareId);
+  expect(view).toMatchObject({ state: 'active', delivered: 1, openOffers: 0 });
+  expect(attempts).toContainEqual(expect.objectContaining({ name: 'Lab Limited', canBeConfirmed: true }));
+  expect(attempts).toContainEqual(expect.objectContaining({ name: 'Lab Ltd', canBeConfirmed: false }));
+  expect(await plant.tries('share', 'confirm', 'Maker', '--code', forwarded.code)).toMatchObject(failure('SHARE_CONFIRMED'));
+  expect(await plant.tries('catalogue', 'approve', link, attempts[0].address)).toMatchObject(failure('LISTING_IS_SHARED'));
+  const [{ requestId }] = await eve.types('catalogue', 'orders');
+  const sold = (await eve.types('catalogue', 'show', link)).datasetId;
+  expect(await plant.tries('offer', 'make', requestId, sold)).toMatchObject(failure('OFFER_FOR_SHARE'));
+  expect(await eve.types('request', 'offers', requestId)).toEqual([]);
+});
+
+test('both sides know each other by name, and the holder of the forwarded invitation hears that it gets nothing', async () => {
+  const { partner } = await plant.share(part.shareId);
+  const people: { name: string | null }[] = await plant.types('people', 'list');
+  expect(people.filter(({ name }) => name !== null)).toMatchObject([{ address: partner, name: 'Maker' }]);
+  expect((await plant.run('history', 'list')).output).toContain('with "Maker"');
+
+  const { owner } = await maker.share(part.shareId);
+  expect((await maker.run('share', 'list')).output).toContain(`from "plant" (unconfirmed), ${owner}`);
+  expect(await maker.types('people', 'list', '--search', 'plant')).toMatchObject([{ name: null, unconfirmedName: 'plant' }]);
+  await maker.types('people', 'name', owner, 'North');
+  expect((await maker.run('purchase', 'received')).output).toContain('Recorded by "North"');
+
+  const { output } = await eve.run('share', 'accept', part.file, '--wait', '600');
+  expect(output).toContain('The owner has confirmed somebody else for this invitation, so you get no data.');
+  expect(output).not.toMatch(/code|leave this running/);
+  expect(await eve.types('catalogue', 'orders')).toMatchObject([{ reason: expect.stringContaining('somebody else') }]);
+});
+
+test('a partner gets only the whole periods within its bounds, even if it edits them', async () => {
+  const port = await freePortsInARow(1);
+  source = { port, token: (await plant.types('source', 'add', 'press', `influx://127.0.0.1:${port}`)).token };
+  await send(0, 1, 2);
+  forMaker = await share('press', 'Service', '--from', timeOf(0.5), '--until', timeOf(2.5));
+  await plant.types('feed', 'change', 'press', '--grace', '1s');
+  const { code } = await maker.types(
+    'share',
+    'accept',
+    edited(forMaker.file, { fromMs: null, untilMs: null }),
+    '--into',
+    scene.at('feed.csv'),
+    '--keep-days',
+    '30',
+  );
+  await plant.types('share', 'confirm', 'Service', '--code', code);
+  await expect.poll(() => rowsIn(scene.at('feed.csv')), patiently).toHaveLength(1);
+  expect(await eve.types('catalogue', 'show', linkOf(shareIn(forMaker.file)))).toMatchObject({ preview: null });
+  expect(await maker.types('subscription', 'list')).toMatchObject([{ keepDays: 30 }]);
+  await maker.types('share', 'accept', forMaker.file, '--no-keep-days');
+  expect(await maker.types('subscription', 'list')).toMatchObject([{ keepDays: null, into: scene.at('feed.csv') }]);
+});
+
+test('a named partner signs for its delegate, and nobody else can use or replace that signature', async () => {
+  forLab = await share('source:press', 'Lab', '--from', timeOf(2));
+  expect(shareIn(forLab.file).listingId).toBe(shareIn(forMaker.file).listingId);
+  const passphrase = 'the passphrase of a gateway';
+  gateway = scene.personAt('gateway', passphrase);
+  await vouchsafe(['delegate', 'create', gateway.home, '--coins', '1', '--home', lab.home], {
+    passphrase: `${lock.passphrase}\n${passphrase}`,
+  });
+  await makeOpeningCheap(gateway.home, passphrase);
+  const { file } = await lab.types('share', 'accept', forLab.file, '--delegate', 'gateway', '--out', scene.at('signed'));
+  const { key, mandate } = shareIn(file);
+  const stranger = pseudonymKeys(storedSeed(seededRandom('stranger').bytes(64)), 0).account;
+  const forgedFor = (delegate: Hex) => edited(file, { mandate: { delegate, signature: signMandate(stranger, key, delegate) } });
+  expect(await gateway.tries('share', 'accept', forgedFor(mandate?.delegate as Hex))).toMatchObject(failure('INVITATION_FALSE'));
+  await gateway.types('share', 'accept', file);
+  const [{ address }] = (await lab.types('identity', 'show')).pseudonyms;
+  expect(await lab.tries('share', 'accept', forgedFor(address))).toMatchObject(failure('INVITATION_FALSE'));
+  expect(await eve.tries('share', 'accept', file)).toMatchObject(failure('INVITATION_OF_DELEGATE'));
+  await eve.types('share', 'accept', forLab.file);
+  await lab.types('share', 'accept', forLab.file, '--pseudonym', '1');
+
+  expect(await plant.types('share', 'confirm', 'Lab', '--name', 'Lab Ltd')).toMatchObject({ partnerName: 'Lab Ltd', attempts: [{}, {}] });
+  await expect
+    .poll(() => plant.types('feed', 'show', 'press'), patiently)
+    .toMatchObject({
+      subscribers: [{ paid: 1, openOffers: 0 }, { state: 'admitted', openOffers: 1 }, { state: 'refused' }, { state: 'refused' }],
+    });
+  expect(await plant.types('people', 'list', '--search', 'Lab')).toContainEqual(
+    expect.objectContaining({ address: mandate?.delegate, name: 'Lab' }),
+  );
+  expect(await eve.share(forLab.shareId)).toMatchObject({ delivery: { state: 'blocked', cause: 'other-partner' } });
+});
+
+test('a price needs consent, whatever the file says', async () => {
+  priced = await share(datasetId, 'Priced', '--price', '2', '--original');
+  expect(await lab.tries('share', 'accept', edited(priced.file, { price: '0' }))).toMatchObject({
+    state: 'needs-consent',
+    price: '2',
+    code: null,
+  });
+  const { code } = await lab.types('share', 'accept', priced.file, '--price', '2');
+  await plant.types('share', 'confirm', 'Priced', '--code', code);
+  await expect.poll(() => plant.types('offer', 'list'), patiently).toContainEqual(expect.objectContaining({ datasetId, state: 'open' }));
+  await expect.poll(() => plant.share(priced.shareId), patiently).toMatchObject({ delivery: { state: 'waiting', cause: 'partner' } });
+});
+
+test('ending takes the open offers back, tells the partner, and leaves other partners alone', async () => {
+  await plant.stop();
+  await saveBackup(await openForBackup(plant.home, lock), scene.at('backup'), lock.passphrase, { cost: lock.cost });
+  expect(await plant.types('share', 'end', 'Priced')).toMatchObject({ state: 'ended', delivered: 0, openOffers: 0 });
+  expect(await lab.tries('share', 'accept', priced.file)).toMatchObject({ state: 'ended', delivered: 0, obstacle: null });
+  expect(await plant.types('share', 'end', 'Service')).toMatchObject({
+    state: 'ended',
+    stretches: [{ from: timeOf(1), until: timeOf(2) }],
+  });
+  expect(await maker.share(forMaker.shareId)).toMatchObject({ state: 'ended', delivered: 1 });
+  await expect.poll(() => maker.types('subscription', 'list'), patiently).toMatchObject([{ state: 'stopped' }]);
+  expect(await plant.share(forLab.shareId)).toMatchObject({ state: 'active', openOffers: 1 });
+});
+
+test('a restored backup delivers nothing until the owner confirms again, and revives no ended share', async () => {
+  rmSync(plant.home, { recursive: true });
+  await restoreBackup(scene.at('backup'), lock.passphrase, plant.home, lock);
+  expect(await plant.tries('share', 'confirm', 'Service', '--again')).toMatchObject(failure('SHARE_ENDED'));
+  await plant.start();
+  await expect.poll(() => plant.share(forLab.shareId), patiently).toMatchObject({ state: 'restored', openOffers: 0 });
+  await plant.types('share', 'confirm', 'Lab', '--again');
+  await gateway.start();
+  await expect.poll(() => gateway.share(forLab.shareId), patiently).toMatchObject({ state: 'receiving', delivered: 1 });
+  await expect.poll(() => plant.share(forLab.shareId), patiently).toMatchObject({ delivery: { state: 'working', cause: 'flowing' } });
+  await gateway.stop();
+});
+
+test('after a refusal, an unlisted listing keeps its buyers, and new pseudonyms need approval', async () => {
+  await plant.stop();
+  const { link, listingId } = await plant.types('catalogue', 'add', datasetId, '--price', '0', '--unlisted');
+  const order = (person: Person, ...options: string[]) => person.types('catalogue', 'buy', link, '--wait', '0', ...options);
+  await order(lab);
+  const { requestId } = await order(eve);
+  const { buyers } = await plant.types('catalogue', 'show', listingId);
+  await plant.types('catalogue', 'approve', listingId, buyers[1].buyer, '--refuse');
+  await eve.types('catalogue', 'cancel', requestId);
+  await order(eve, '--pseudonym', '1');
+  expect(await plant.types('catalogue', 'add', datasetId, '--price', '1')).toMatchObject({
+    link,
+    needsApproval: true,
+    buyers: [{ state: 'admitted', isActive: true }, { state: 'refused' }, { state: 'asking' }],
+  });
+});
+
+test('a feed that others can buy gets a twin for partners', async () => {
+  const columns = ['--source', 'press', '--columns', 'press.heat=heat', '--period', '1h', '--price', '1'];
+  expect(await plant.types('feed', 'add', 'Heat', ...columns, '--unlisted', '--ask-me')).toMatchObject({
+    admits: 'link',
+    needsApproval: true,
+  });
+  expect(await share('Heat', 'Twin', '--price', '3')).toMatchObject({ title: 'Heat (2)', columns: ['heat'] });
+  const second = await share('Heat', 'Second');
+  expect(second).toMatchObject({ title: 'Heat (2)', price: '3' });
+  expect(await lab.tries('share', 'accept', second.file, '--price', '3')).toMatchObject({ state: 'needs-consent' });
+});
+
+test('a share of means does not reuse a feed of maxima', async () => {
+  const means = ['--columns', 'press.heat=heat', '--period', '1h', '--every', '1min', '--take', 'mean'];
+  await plant.start();
+  await send(3);
+  await plant.types('feed', 'add', 'Peaks', '--source', 'press', ...means, '--column-take', 'heat=max', '--price', '1');
+  const { listingId } = await share('Peaks', 'Maxima');
+  expect((await share('source:press', 'Means', ...means)).listingId).not.toBe(listingId);
+  await plant.stop();
+});
+
+test('a restore from the recovery phrase finds the shares of datasets, without their partners', async () => {
+  const { phrase } = await plant.types('identity', 'phrase');
+  const restored = scene.personAt('restored');
+  await (await createParticipant({ home: restored.home, lock, networkFile: scene.networkFile, phrase })).participant.close();
+  await restored.types('identity', 'restore');
+  expect(await restored.share(priced.shareId)).toMatchObject({ state: 'ended' });
+  expect(await restored.share(part.shareId)).toMatchObject({ state: 'asking', partner: null, delivered: 1 });
+  const { code } = await maker.share(part.shareId);
+  expect(await restored.types('share', 'confirm', part.shareId, '--code', code)).toMatchObject({ state: 'active' });
+});
+
+async function shareFromWorkshop(partner: string) {
+  const { datasetId: data } = await workshop.types('dataset', 'import', writeReadings(scene.at(`${partner}.csv`), partner.length));
+  const { shareId, file } = await workshop.types('share', 'add', data, '--with', partner, '--out', scene.at(`${partner}.vouchsafe-share`));
+  const { code } = await maker.types('share', 'accept', file);
+  return { shareId, confirming: await workshop.run('share', 'confirm', partner, '--code', code) };
+}
+
+test('an owner who was approved without coins gets the allowance, and shares for free', async () => {
+  const allowance = { coins: formatCoins(ALLOWANCE_WEI) };
+  await expect.poll(() => workshop.types('identity', 'show'), patiently).toMatchObject({ pseudonyms: [allowance, allowance] });
+  const { shareId, confirming } = await shareFromWorkshop('Coinless');
+  expect(confirming.output).toContain('The data has not been offered yet.');
+  expect(await maker.share(shareId)).toMatchObject({ state: 'waiting', isConfirmed: true, delivery: { state: 'waiting', cause: 'owner' } });
+  await workshop.start();
+  const arrived = { delivered: 1, delivery: { state: 'working', cause: 'delivered' } };
+  for (const side of [maker, workshop]) await expect.poll(() => side.share(shareId), patiently).toMatchObject(arrived);
+  await workshop.stop();
+});
+
+test('both sides see that the owner has passed its allowance on, and the advice works', async () => {
+  const participant = await openParticipant({ home: workshop.home, lock });
+  const { account } = participant.keysOf(0);
+  const to = participant.keysOf(1).account.address;
+  await participant.withdraw(account, to);
+  await participant.outbox.perform('pass-on', account, { method: 'transfer', to, value: await participant.coins(account.address) });
+  await participant.close();
+
+  const { shareId, confirming } = await shareFromWorkshop('Spent');
+  const why = `The owner's account ${account.address} has no coins, and even a free share needs a tiny amount.`;
+  expect(confirming.output).toContain(`WARNING  ${why}`);
+  await workshop.start();
+  await expect.poll(() => workshop.share(shareId), patiently).toMatchObject({ obstacle: { code: 'CHAIN_INSUFFICIENT_FUNDS' } });
+  const delivery = { state: 'blocked', cause: 'owner-coins', why };
+  for (const side of [maker, workshop]) expect(await side.share(shareId)).toMatchObject({ delivered: 0, delivery });
+  const { output } = await maker.run('share', 'list');
+  expect(output).toContain(why);
+  expect(output).not.toContain('phone');
+
+  await scene.withOperator((operator) => operator.fund(account.address, 10n ** 16n));
+  await expect.poll(() => maker.share(shareId), patiently).toMatchObject({ state: 'delivered' });
+  await workshop.stop();
+});
+
+test('a narrower share names the earlier one, and deleting the dataset ends both without the storage nodes', async () => {
+  const { shareId } = await share(datasetId, 'Twice');
+  const narrower = ['--with', 'Twice', '--out', scene.at('narrower'), '--until', '2026-01-01T00:05Z'];
+  expect((await plant.run('share', 'add', datasetId, ...narrower)).errors).toContain(`share end ${shareId}`);
+  await scene.stopStorageNodes();
+  await plant.run('dataset', 'delete', datasetId);
+  for (const id of [shareId, shareIn(scene.at('narrower')).shareId]) expect(await plant.share(id)).toMatchObject({ state: 'ending' });
+});

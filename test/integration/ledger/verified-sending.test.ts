@@ -1,0 +1,167 @@
+/** Tests R5 and R13 of docs/spec/verified-reads.md. The payee's balance shows how often a step took effect. */
+import { Transaction, Wallet, ZeroHash } from 'ethers';
+import { expect, type TestContext, test } from 'vitest';
+import { EthersTransactionSender, sendAndWait, waitUntilIncluded } from '../../../core/adapters/chain/ethers-transaction-sender.ts';
+import { fromHex, type Hex } from '../../../core/base/bytes.ts';
+import { RpcError, rpcErrorCodes } from '../../../core/ledger/json-rpc.ts';
+import type { ContractCall } from '../../../core/sharing/chain.ts';
+import { Outbox } from '../../../core/sharing/outbox.ts';
+import { testWallet } from '../../kit/ledger/ledger-network.ts';
+import { changing, down, honest, type Lie, together, without } from '../../kit/ledger/lying-node.ts';
+import { stateScene } from '../../kit/ledger/state-scene.ts';
+import { freshPseudonym, MemoryDocuments } from '../../kit/services/services-scene.ts';
+
+const SEND = 'eth_sendRawTransaction';
+const { address, privateKey } = testWallet(1);
+const account = { address: address.toLowerCase() as Hex, privateKey: fromHex(privateKey) };
+const payment = (value = 5n): ContractCall => ({ contract: 'tradeMarket', method: 'buy', arguments: [1, ZeroHash as Hex], value });
+
+/** Answers without passing the call on. */
+function answering(method: string, response: unknown): Lie {
+  return (call, ask) => {
+    if (call.method !== method) return ask(call);
+    if (response instanceof RpcError) throw response;
+    return response;
+  };
+}
+
+async function scene(context: TestContext, hasCheckpoint = true) {
+  const chain = await stateScene(context);
+  const payee = await chain.deploy('storesValue');
+  const provider = chain.connect({ hasCheckpoint });
+  const addresses = { entityRegistry: payee, dataRecords: payee, groth16Verifier: payee, sharingMarket: payee, tradeMarket: payee };
+  const sender = new EthersTransactionSender(provider, addresses, 0);
+  const outbox = new Outbox(new MemoryDocuments(), sender);
+  const lieEverywhere = (lie: Lie) => {
+    chain.first.lie = lie;
+    chain.second.lie = lie;
+  };
+  /** Leaves a signed transaction in the outbox that no node has seen. */
+  const interrupt = async (name: string, call: ContractCall) => {
+    lieEverywhere(answering(SEND, down));
+    await expect(outbox.perform(name, account, call)).rejects.toMatchObject({ code: 'CHAIN_UNREACHABLE' });
+    lieEverywhere(honest);
+  };
+  return { ...chain, payee, provider, sender, outbox, lieEverywhere, interrupt, paid: () => chain.truth.getBalance(payee) };
+}
+
+const hiddenReceipt = together(answering('eth_getTransactionReceipt', null), answering('eth_getTransactionByHash', null));
+const lies: Record<string, Lie> = {
+  'hides the receipt': hiddenReceipt,
+  'marks the receipt as failed': changing<object>('eth_getTransactionReceipt', (receipt) => ({ ...receipt, status: '0x0' })),
+  'reports a false nonce': answering('eth_getTransactionCount', '0x9'),
+  'asks a high fee': answering('eth_gasPrice', '0xffffffffffffffff'),
+  'sends a malformed refusal': answering(SEND, Object.assign(new RpcError(0, ''), { message: 7 })),
+  'estimates too little gas': answering('eth_estimateGas', '0x1'),
+  'estimates too much gas': answering('eth_estimateGas', '0xffffffff'),
+  'estimates the most gas that a transaction may have': answering('eth_estimateGas', '0x1000000'),
+  'refuses the transaction': answering(SEND, new RpcError(rpcErrorCodes.server, 'insufficient funds')),
+  'drops the transaction': answering(SEND, ZeroHash),
+};
+
+test.concurrent.for(Object.entries(lies))('pays once although a node %s', async ([, lie], context) => {
+  const { first, outbox, paid } = await scene(context);
+  first.lie = lie;
+  await outbox.perform('pay', account, payment());
+  expect(await paid()).toBe(5n);
+});
+
+test.concurrent('finds its transaction in the blocks if all nodes hide the receipt', async (context) => {
+  const { lieEverywhere, outbox, paid } = await scene(context);
+  lieEverywhere(hiddenReceipt);
+  await outbox.perform('pay', account, payment());
+  expect(await paid()).toBe(5n);
+});
+
+test.concurrent.for([true, false])('overrules an invented revert, with proofs: %s', async (hasProofs, context) => {
+  const { first, second, outbox, paid } = await scene(context, hasProofs);
+  const reverting = answering('eth_estimateGas', new RpcError(rpcErrorCodes.reverted, 'execution reverted', '0x'));
+  second.lie = hasProofs ? reverting : without('vouchsafe_provenCall');
+  first.lie = together(reverting, second.lie);
+  await outbox.perform('pay', account, payment());
+  expect(await paid()).toBe(5n);
+});
+
+test.concurrent('keeps a refused transaction, and notices if the nodes have passed it on', async (context) => {
+  const { lieEverywhere, truth, outbox, paid } = await scene(context);
+  const refusal = new RpcError(rpcErrorCodes.server, 'insufficient funds');
+  lieEverywhere(answering(SEND, refusal));
+  await expect(outbox.perform('pay', account, payment())).rejects.toMatchObject({ code: 'CHAIN_INSUFFICIENT_FUNDS' });
+  expect(await outbox.pending()).toEqual(['pay']);
+  lieEverywhere(async (call, ask) => {
+    if (call.method !== SEND) return ask(call);
+    if ((await paid()) === 0n) await waitUntilIncluded(truth, String(await ask(call)));
+    throw refusal;
+  });
+  await outbox.perform('pay', account, payment());
+  expect(await paid()).toBe(5n);
+});
+
+test.concurrent('signs again if a verified block holds another call with its nonce', async (context) => {
+  const { interrupt, send, outbox, paid } = await scene(context);
+  await interrupt('pay', payment());
+  await send({ to: address }, privateKey);
+  await outbox.perform('pay', account, payment());
+  expect(await paid()).toBe(5n);
+});
+
+test.concurrent('keeps a transaction pending while released validators only claim that its nonce is used', async (context) => {
+  const { interrupt, lieEverywhere, first, second, outbox, provider, paid } = await scene(context, false);
+  await interrupt('pay', payment());
+  const released = without('vouchsafe_provenCall');
+  lieEverywhere(together(released, answering('eth_getTransactionCount', '0x9')));
+  await expect(outbox.perform('pay', account, payment())).rejects.toMatchObject({ code: 'CHAIN_OUTCOME_UNKNOWN' });
+  expect(await outbox.pending()).toEqual(['pay']);
+  const current = await provider.follower.ask(async ({ url }) => url);
+  (current === first.url ? second : first).lie = released;
+  await outbox.perform('pay', account, payment());
+  expect(await paid()).toBe(5n);
+});
+
+test.concurrent('counts the nonces of the outbox, so two equal steps pay twice', async (context) => {
+  const { interrupt, outbox, paid } = await scene(context);
+  await interrupt('one', payment());
+  await outbox.perform('two', account, payment());
+  expect([await paid(), await outbox.pending()]).toEqual([10n, []]);
+});
+
+test.concurrent('does not count a stored transaction that the nodes refuse', async (context) => {
+  const { lieEverywhere, sender } = await scene(context);
+  const stored = await sender.prepare(payment(), account.privateKey, 0);
+  lieEverywhere(answering(SEND, new RpcError(rpcErrorCodes.server, 'insufficient funds')));
+  expect(await sender.nextNonce(account.address, [stored])).toBe(0);
+});
+
+test.concurrent('never signs more gas than an account without coins may use', async (context) => {
+  const { first, lieEverywhere, sender } = await scene(context);
+  const prepare = () => sender.prepare(payment(0n), freshPseudonym().account.privateKey, 0);
+  first.lie = answering('eth_estimateGas', '0x500000');
+  expect(Transaction.from((await prepare()).raw).gasLimit).toBeLessThan(100_000n);
+  lieEverywhere(first.lie);
+  await expect(prepare()).rejects.toMatchObject({ code: 'CHAIN_LIMIT_REACHED' });
+});
+
+test.concurrent('signs no payment above the balance, although a node estimates its gas', async (context) => {
+  const { first, outbox } = await scene(context);
+  first.lie = answering('eth_estimateGas', '0x10000');
+  await expect(outbox.perform('dear', account, payment(10n ** 30n))).rejects.toMatchObject({ code: 'CHAIN_INSUFFICIENT_FUNDS' });
+  expect(await outbox.pending()).toEqual([]);
+});
+
+test.concurrent('reports a true refusal, with the reason from the proof', async (context) => {
+  const { lieEverywhere, deploy, outbox } = await scene(context);
+  await expect(outbox.perform('dear', account, payment(10n ** 30n))).rejects.toMatchObject({ code: 'CHAIN_INSUFFICIENT_FUNDS' });
+  lieEverywhere(answering('eth_estimateGas', new RpcError(rpcErrorCodes.reverted, 'execution reverted', '0x12345678')));
+  const refused = outbox.perform('refused', account, { ...payment(), address: await deploy('reverts') });
+  await expect(refused).rejects.toMatchObject({ code: 'CHAIN_TRANSACTION_REJECTED', data: { reason: 'require(false)' } });
+});
+
+test.concurrent('sends without an outbox despite low estimates and another program on the account', async (context) => {
+  const { first, provider, payee, paid } = await scene(context);
+  first.lie = answering('eth_estimateGas', '0x1');
+  const pay = (value: bigint) => sendAndWait(provider, new Wallet(privateKey, provider), { to: payee, value }, 0);
+  await pay(1n);
+  first.lie = honest;
+  await Promise.all([pay(10n), pay(100n)]);
+  expect(await paid()).toBe(111n);
+});

@@ -1,0 +1,181 @@
+/** A member gets a name from five authorities, and keeps it through crashes, restores and changes. The tests build on each other. */
+import { cpSync } from 'node:fs';
+import { join } from 'node:path';
+import { id as hashOf } from 'ethers';
+import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { ChainProvider } from '../../../core/adapters/chain/ethers-provider.ts';
+import type { Hex } from '../../../core/base/bytes.ts';
+import { english } from '../../../core/base/sentence.ts';
+import { hasJoined } from '../../../core/services/authority/home.ts';
+import { createParticipant } from '../../../core/services/member/home/participant-home.ts';
+import { createDelegateHome, grantOf } from '../../../core/services/member/membership/delegates/grant.ts';
+import { type MemberProgram, openProgram } from '../../../core/services/member/program/program.ts';
+import { restoreParticipant } from '../../../core/services/member/recovery/restore/restore.ts';
+import type { Notice } from '../../../core/services/member/work/member.ts';
+import { networkIn } from '../../../core/services/network/renewal.ts';
+import { nameDigest } from '../../../core/sharing/confirmed-name.ts';
+import { vouchsafe } from '../../kit/commands/command-line.ts';
+import { memberAt, typist } from '../../kit/commands/typing-member.ts';
+import { type AuthoritiesNetwork, type Company, startAuthoritiesNetwork } from '../../kit/networks/authorities-network.ts';
+
+const NAME = 'Quokka Metering Ltd';
+const patiently = { timeout: 90_000, interval: 500 };
+const logs: string[] = [];
+const notices: string[] = [];
+let net: AuthoritiesNetwork;
+let a: Company, b: Company, c: Company, d: Company, e: Company, f: Company;
+let applicationId: Hex;
+
+const types = (home: string, ...words: string[]) => memberAt(join(net.folder, home), net.lock).types(...words);
+const request = (name = NAME, ...words: string[]) => types('owner', 'identity', 'name', name, '--pseudonym', '0', ...words);
+const refusal = async (home: string, name: string) =>
+  (await vouchsafe(['identity', 'name', name, '--pseudonym', '0', '--home', join(net.folder, home)], net.lock)).errors;
+const pkg = ({ home }: Company, ...words: string[]) => typist(net.lock)('pkg', ...words, '--network-home', home);
+const listedAt = async (company: Company) => (await pkg(company, 'list')).find(({ name }: { name: string }) => name === 'owner');
+/** Returns the number of valid signatures of each name that the buyer sees. */
+const seen = () =>
+  withProgram('buyer', async ({ call }) => (await call('person.confirmed', { refresh: true })).map(({ confirmedBy }) => confirmedBy));
+
+async function withProgram<Result>(home: string, work: (program: MemberProgram) => Promise<Result>): Promise<Result> {
+  const earlier = await net.reopen(home);
+  await earlier.renewNetwork(true);
+  await earlier.close();
+  const notify = (event: string, value: unknown) => {
+    logs.push(JSON.stringify(value));
+    if (event === 'notice') notices.push(`${home}: ${english((value as Notice).title)}`);
+  };
+  const program = await openProgram(await net.reopen(home), { notify, log: (line) => logs.push(line), translate: english });
+  return work(program).finally(() => program.close());
+}
+
+/** Runs the background work until the names have been looked after. */
+function runOnce(home: string): Promise<void> {
+  return withProgram(home, async ({ begin, member }) => {
+    await begin();
+    await expect.poll(() => member.scheduler.statuses().find(({ name }) => name === 'own names')?.lastSuccessMs, patiently).toBeTruthy();
+  });
+}
+
+/** Returns the text of the proposal. */
+async function replace(leaving: Company[], joining: Company[], approving: Company[]): Promise<string> {
+  const change = ['--remove', ...leaving.map(({ name }) => name), '--add', ...joining.map(({ address }) => address)];
+  await vouchsafe(['authorities', 'change', ...change, '--home', a.home], net.lock);
+  const { output } = await vouchsafe(['authorities', 'approve', '--home', b.home], net.lock);
+  await net.approveAll([...approving, ...joining]);
+  await expect.poll(() => joining.every(({ home }) => hasJoined(home)), patiently).toBe(true);
+  // Members fetch the next network file from the companies that they know, which may learn of it later.
+  const known = () => withProgram('buyer', async ({ member }) => member.participant.network.authorities?.members.at(-1)?.name);
+  await expect.poll(known, patiently).toBe(joining.at(-1)?.name);
+  for (const company of leaving) await net.stop(company.pkg);
+  return output;
+}
+
+beforeAll(async () => {
+  net = await startAuthoritiesNetwork(5, (event, data) => logs.push(`${event} ${JSON.stringify(data)}`));
+  [a, b, c, d, e] = net.companies as [Company, Company, Company, Company, Company];
+  applicationId = net.owner.membership.applicationId();
+  await net.owner.close();
+  await net.buyer.close();
+  cpSync(net.owner.home, join(net.folder, 'old-copy'), { recursive: true });
+});
+afterAll(() => net?.end());
+
+test('a dry run says what becomes public, and asks nobody', async () => {
+  expect((await request(NAME, '--dry-run')).becomesPublic).toEqual([expect.stringContaining('All past and future trades')]);
+  expect(await listedAt(a)).toMatchObject({ publicName: null, publicNameState: null });
+  expect(await refusal('owner', 'x'.repeat(5000))).toContain('at most 200');
+});
+
+test('a majority refuses a name that one company has confirmed', async () => {
+  await request('Quokka');
+  await pkg(a, 'name', applicationId, 'Quokka');
+  for (const company of [b, c, d]) await pkg(company, 'name', applicationId, 'Quokka', '--refuse', '--reason', 'Too short');
+  expect(await request('Quokka')).toMatchObject({ state: 'refused', reason: 'Too short' });
+});
+
+test('three companies confirm the corrected name while two are offline, although each write fails once', async () => {
+  for (const company of [d, e]) await net.stop(company.pkg);
+  expect(await request()).toMatchObject({ state: 'pending', needed: 3 });
+  for (const company of [a, b, c]) await pkg(company, 'name', applicationId, NAME);
+  // The writes store the decisions, the signatures and the publication. Each attempt gets one write further.
+  for (let writesLeft of [0, 1, 1])
+    await withProgram('owner', async ({ call, member: { participant } }) => {
+      const save = participant.documents.save.bind(participant.documents);
+      vi.spyOn(participant.documents, 'save').mockImplementation((document, ...rest) =>
+        document === 'own-names' && writesLeft-- === 0 ? Promise.reject(new Error('power lost')) : save(document, ...rest),
+      );
+      await expect(call('naming.request', { name: NAME, pseudonyms: [0], delegates: [] })).rejects.toThrow('power lost');
+    });
+  expect(await request()).toMatchObject({ state: 'confirmed' });
+  expect(await seen()).toEqual([3]);
+  expect(await refusal('buyer', 'Qu\u043ekka Metering Ltd.')).toContain('confirmed for another member');
+});
+
+test('a delegate gets the name without another decision', async () => {
+  await withProgram('owner', async ({ call, member }) => {
+    const workingBalance = String(10n ** 18n);
+    await call('delegate.add', { name: 'gateway', workingBalance });
+    await call('delegate.change', { number: 0, workingBalance });
+    await createDelegateHome({ home: join(net.folder, 'gateway'), lock: net.lock }, await grantOf(member.participant, 0));
+  });
+  const named = await types('owner', 'identity', 'name', NAME, '--delegate', 'gateway');
+  expect(named).toMatchObject({ state: 'confirmed', becomesPublic: [expect.any(String), expect.stringContaining('payout address')] });
+  expect(await refusal('gateway', NAME)).toContain('This home is a delegate');
+});
+
+test('an old copy of the home and a restore from the phrase find the name, and cannot change it', async () => {
+  expect(await refusal('old-copy', 'Other Ltd')).toContain('already has another name');
+  const networkFile = (await networkIn(a.home)).text;
+  const { participant } = await createParticipant({
+    home: join(net.folder, 'restored'),
+    lock: net.lock,
+    networkFile,
+    phrase: net.owner.phrase,
+  });
+  await restoreParticipant(participant).finally(() => participant.close());
+  expect((await types('restored', 'identity', 'show')).names).toMatchObject(Array(2).fill({ name: NAME, state: 'confirmed' }));
+});
+
+test('the background work collects a spare signature', async () => {
+  for (const company of [d, e]) await net.start(company.pkg);
+  await expect.poll(() => listedAt(d), patiently).toMatchObject({ publicName: NAME, publicNameState: 'pending' });
+  await pkg(d, 'name', applicationId, NAME);
+  await runOnce('restored');
+  expect(await seen()).toEqual([4, 4]);
+});
+
+test('the name survives one replaced company, and nobody is asked', async () => {
+  f = await net.newCompany('Company F');
+  expect(await replace([c], [f], [b, d])).not.toContain('appear unnamed');
+  expect(await seen()).toEqual([3, 3]);
+  await expect.poll(() => listedAt(f), patiently).toMatchObject({ publicNameState: 'confirmed' });
+  await runOnce('owner');
+  expect(await seen()).toEqual([4, 4]);
+  expect(notices).toEqual([]);
+});
+
+test('after three replaced companies, everybody is told once, and one confirmation brings the name back', async () => {
+  const g = await net.newCompany('Company G');
+  const joining = [g, await net.newCompany('Company H'), await net.newCompany('Company I')];
+  expect(await replace([d, e, f], joining, [b, d])).toContain('appear unnamed');
+  expect(await seen()).toEqual([]);
+  for (const home of ['owner', 'owner', 'gateway', 'gateway']) await runOnce(home);
+  expect(notices.splice(0)).toEqual(['owner: Your name needs new confirmations', 'gateway: Your name needs new confirmations']);
+  await expect.poll(() => net.approveAll([g]).then(() => listedAt(g)), patiently).toMatchObject({ publicNameState: 'pending' });
+  await runOnce('owner');
+  await pkg(g, 'name', applicationId, NAME);
+  await runOnce('owner');
+  expect(await seen()).toEqual([3, 3]);
+  expect(notices).toEqual(['owner: Your name is confirmed']);
+});
+
+test('neither the name nor its hash is in a block or a log', async () => {
+  const provider = new ChainProvider(net.network.chain.rpcUrls, net.network.chain.chainId);
+  const texts = [...logs];
+  for (let number = await provider.getBlockNumber(); number > 0; number--)
+    texts.push(JSON.stringify(await provider.send('eth_getBlockByNumber', [`0x${number.toString(16)}`, true])));
+  provider.destroy();
+  const digest = nameDigest(net.network, { pseudonym: net.owner.keysOf(0).account.address, name: NAME });
+  for (const planted of ['Quokka', Buffer.from('Quokka').toString('hex'), hashOf(NAME).slice(2), digest.slice(2)])
+    expect(texts.filter((text) => text.includes(planted))).toEqual([]);
+});

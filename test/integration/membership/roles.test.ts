@@ -1,0 +1,121 @@
+/** Members add a role on the day they joined, with three authorities (docs/spec/roles.md). The tests build on each other. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest';
+import { ServiceConnection } from '../../../core/adapters/http/connection/service-connection.ts';
+import type { Hex } from '../../../core/base/bytes.ts';
+import { english } from '../../../core/base/sentence.ts';
+import { createParticipant } from '../../../core/services/member/home/participant-home.ts';
+import { createDelegateHome, grantDelegate } from '../../../core/services/member/membership/delegates/creation.ts';
+import { Payments } from '../../../core/services/member/membership/delegates/payments.ts';
+import { ownAddresses } from '../../../core/services/member/membership/delegates/records.ts';
+import { keepRoles } from '../../../core/services/member/membership/identity/roles.ts';
+import { type MemberProgram, openProgram } from '../../../core/services/member/program/program.ts';
+import { memberAt, typist } from '../../kit/commands/typing-member.ts';
+import { type AuthoritiesNetwork, type Company, startAuthoritiesNetwork } from '../../kit/networks/authorities-network.ts';
+
+const patiently = { timeout: 120_000, interval: 500 };
+const notify = vi.fn();
+let net: AuthoritiesNetwork;
+let a: Company, b: Company, c: Company;
+let ada: MemberProgram;
+let adaId: Hex;
+
+const types = (home: string, ...words: string[]) => memberAt(join(net.folder, home), net.lock).types('identity', ...words);
+const pkg = ({ home }: Company, ...words: string[]) => typist(net.lock)('pkg', ...words, '--network-home', home);
+const ask = (again = false) => ada.call('identity.addRole', { role: 'consumer', again });
+const rolesOnChain = async () =>
+  Promise.all((await ownAddresses(net.owner)).map(async (address) => (await net.owner.chain.entity(address))?.roles));
+
+async function enrolPseudonym(): Promise<void> {
+  const { address } = net.owner.keysOf(net.owner.pseudonyms.length).account;
+  await new Payments(net.owner, 'fees').pay(net.owner.keysOf(0).account, address, 10n ** 18n, ada.member.closing);
+  await ada.call('identity.enrol', { count: 1 });
+}
+
+beforeAll(async () => {
+  net = await startAuthoritiesNetwork(3);
+  [a, b, c] = net.companies as [Company, Company, Company];
+  ada = await openProgram(net.owner, { notify, log: () => undefined, translate: english });
+  adaId = net.owner.membership.applicationId();
+  // Company C misses these enrolments, and must still sign the same later date as company A.
+  await net.stop(c.pkg);
+  await enrolPseudonym();
+  await createDelegateHome(
+    { home: join(net.folder, 'gateway'), lock: net.lock },
+    await grantDelegate(ada.member, { name: 'gateway', coins: 1n }),
+  );
+  await net.start(c.pkg);
+});
+afterEach(() => vi.restoreAllMocks());
+afterAll(async () => {
+  await ada.close();
+  await net.end();
+});
+
+test('authorities without the route give a clear error, and leave no request', async () => {
+  const { requestJson } = ServiceConnection.prototype;
+  vi.spyOn(ServiceConnection.prototype, 'requestJson').mockImplementation(function (this: ServiceConnection, request, schema) {
+    return requestJson.call(this, { ...request, path: request.path.replace('/v3/roles', '/v3/no-such-route') }, schema);
+  });
+  await expect(ask()).rejects.toMatchObject({ code: 'ROLES_UNSUPPORTED' });
+  expect(await ada.call('identity.get', {})).not.toHaveProperty('roleRequest');
+  expect(await pkg(a, 'list')).toMatchObject([{ requestedRole: null }, { requestedRole: null }]);
+});
+
+test('one approval is not enough, and a refusal leaves the present role', async () => {
+  await expect(net.owner.membership.requireLive(0, 'consumer')).rejects.toThrow('identity add-role');
+  await expect(pkg(a, 'role', adaId, 'buyer')).rejects.toThrow('has not asked');
+  expect(await ask()).toMatchObject({ state: 'pending', undecided: [a.name, b.name, c.name] });
+  expect((await pkg(a, 'list'))[0]).toMatchObject({ state: 'approved', roles: ['owner'], requestedRoleState: 'pending' });
+  await pkg(a, 'role', adaId, 'buyer');
+  await expect(pkg(a, 'role', adaId, 'buyer', '--refuse')).rejects.toThrow('already approved');
+  await pkg(b, 'role', adaId, 'buyer', '--refuse');
+  expect(await ask()).toMatchObject({ state: 'pending', undecided: [c.name] });
+  await pkg(c, 'role', adaId, 'buyer', '--refuse', '--reason', 'Call us first.');
+  expect(await ask()).toMatchObject({ state: 'refused', reason: 'Call us first.' });
+  expect(await ada.call('identity.addRole', { role: 'owner' })).toMatchObject({ state: 'added' });
+  await enrolPseudonym();
+  expect(await rolesOnChain()).toEqual([1, 1, 1, 1]);
+  expect(await ada.call('identity.get', {})).toMatchObject({ state: 'enrolled', roles: ['owner'], roleRequest: { state: 'refused' } });
+});
+
+test('a restore does not take over a role that only a minority has approved', async () => {
+  const networkFile = readFileSync(join(net.owner.home, 'network.json'), 'utf8');
+  const { participant } = await createParticipant({
+    home: join(net.folder, 'restored'),
+    lock: net.lock,
+    networkFile,
+    phrase: net.owner.phrase,
+  });
+  await participant.membership.add([...net.owner.pseudonyms]);
+  expect(await participant.membership.resume().finally(() => participant.close())).toMatchObject({ roles: 1 });
+});
+
+test('after a majority has approved, the background work gives the role to all pseudonyms and delegates', async () => {
+  expect(await ask(true)).toMatchObject({ state: 'pending', undecided: [b.name, c.name] });
+  keepRoles(ada.member);
+  await pkg(c, 'role', adaId, 'buyer');
+  await expect.poll(() => notify.mock.calls.map(([event]) => event), patiently).toContain('notice');
+  expect(notify).toHaveBeenCalledWith('roles', ['owner', 'consumer']);
+  await ada.call('identity.renew', {});
+  await enrolPseudonym();
+  expect(await rolesOnChain()).toEqual([3, 3, 3, 3, 3]);
+  expect(await types('gateway', 'show')).toMatchObject({ roles: ['owner', 'consumer'] });
+  await expect(types('gateway', 'add-role', 'buyer')).rejects.toThrow('delegate');
+  expect(await types('restored', 'add-role', 'buyer')).toMatchObject({ state: 'added' });
+});
+
+test('a revoked member gains nothing, even with an approved role', async () => {
+  const id = net.buyer.membership.applicationId();
+  const { address } = net.buyer.keysOf(0).account;
+  await net.buyer.close();
+  expect(await types('buyer', 'add-role', 'owner')).toMatchObject({ role: 'owner', state: 'pending', reason: null });
+  for (const company of [a, b]) await pkg(company, 'role', id, 'owner');
+  await expect(net.withOperator((operator) => operator.decide(id, 'revoke', ''))).rejects.toMatchObject({ code: 'AUTHORITIES_WAITING' });
+  expect(await types('buyer', 'add-role', 'owner', '--again')).toMatchObject({ state: 'pending', undecided: [c.name] });
+  await expect(pkg(a, 'role', id, 'owner')).rejects.toThrow('Only an approved member');
+  await net.approveAll();
+  await expect.poll(() => net.owner.chain.entity(address), patiently).toMatchObject({ revoked: true, roles: 2 });
+  await expect(types('buyer', 'add-role', 'owner')).rejects.toThrow('revoked');
+});

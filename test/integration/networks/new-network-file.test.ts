@@ -1,0 +1,72 @@
+/** The operator publishes a new network file while `vouchsafe run` or the app's delegate collects readings. */
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { HomeStore } from '../../../core/adapters/home/home-store.ts';
+import { grantDelegate } from '../../../core/services/member/membership/delegates/creation.ts';
+import { runMember } from '../../../core/services/member/program/run/server.ts';
+import type { Call } from '../../../core/services/member/work/member.ts';
+import { renewedNetwork } from '../../../core/services/network/renewal.ts';
+import { publishNetworkFile } from '../../../core/services/operator/changes/publishing.ts';
+import { startDelegate } from '../../../electron/processes/delegate/service.ts';
+import { freePortsInARow } from '../../kit/networks/story-network.ts';
+import { startTradeNetwork, type TradeNetwork } from '../../kit/networks/trade-network.ts';
+import { slowWrite } from '../../kit/sources/line-protocol.ts';
+
+let net: TradeNetwork;
+
+beforeAll(async () => {
+  net = await startTradeNetwork();
+});
+afterAll(() => net.end());
+
+async function publish(name: string): Promise<void> {
+  const home = join(net.folder, 'network');
+  const operator = await HomeStore.open(join(home, 'operator'), net.lock);
+  const known = await renewedNetwork(home);
+  await publishNetworkFile({ home, operator, known, intent: name, build: async (content) => ({ ...content, name }) });
+  await operator.close();
+  await net.wait(1);
+}
+
+/** Holds a machine's request open until the program is reopened. Then stops the program, which must end the source. */
+async function writeAcrossRenewal({ call, stop }: { call: Call; stop(): Promise<void> }, expectRenewed: () => void): Promise<void> {
+  const port = await freePortsInARow(1);
+  try {
+    const { token } = await call('source.add', { name: 'press', url: `influx://127.0.0.1:${port}` });
+    const finish = await slowWrite({ port, token: token ?? '' });
+    await publish(`Network ${Date.now()}`);
+    await vi.waitFor(expectRenewed, { timeout: 100_000, interval: 250 });
+    // A call waits for the new program.
+    await call('source.list', {});
+    const seconds = Math.floor(Date.now() / 1000);
+    expect(await finish(`press heat=21 ${seconds}`)).toBe(204);
+    expect(await call('source.get', { name: 'press' })).toMatchObject({ state: 'receiving', lastMs: seconds * 1000 });
+  } finally {
+    await stop();
+  }
+  await expect(slowWrite({ port, token: '' })).rejects.toMatchObject({ code: 'ECONNREFUSED' });
+}
+
+test("the source of the app's delegate stays connected", async () => {
+  const context = { signal: new AbortController().signal, onProgress: vi.fn() };
+  const member = { participant: net.owner, closing: context.signal, changed: vi.fn() };
+  const grant = await grantDelegate(member as never, { name: 'App', coins: 10n ** 17n });
+  const config = { home: join(net.folder, 'delegate'), key: new Uint8Array(32).fill(7), artifactFolder: net.folder, sampleFile: null };
+  const notify = vi.fn();
+  const { handlers, stop } = await startDelegate({ ...config, grant }, { main: { notify }, log: vi.fn() } as never);
+  const call: Call = (name, request) => handlers[name]?.(request as never, context) as never;
+  await writeAcrossRenewal({ call, stop }, () => {
+    expect(notify).toHaveBeenCalledWith('renewed', {});
+    expect(notify).toHaveBeenCalledWith('collecting', expect.objectContaining({ sources: 1, keepsAwake: true }));
+  });
+});
+
+test('the source of `vouchsafe run` stays connected', async () => {
+  await net.owner.renewNetwork(true);
+  await net.owner.close();
+  const log = vi.fn();
+  const onFailure = vi.fn();
+  const running = await runMember({ home: net.owner.home, lock: net.lock }, log, onFailure);
+  await writeAcrossRenewal(running, () => expect(log).toHaveBeenCalledWith('network-renewed', {}));
+  expect(onFailure).not.toHaveBeenCalled();
+});

@@ -1,0 +1,79 @@
+/** One company founds a network with `node up --found`. Its first name resolves nowhere. The tests build on each other. */
+import { existsSync, globSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { createServer } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, onTestFinished, test } from 'vitest';
+import { freePorts } from '../../../core/adapters/system/free-ports.ts';
+import { foundedFile } from '../../../core/services/company/node-folder.ts';
+import { readServiceDescription } from '../../../core/services/hosting/service-description.ts';
+import { networkIn } from '../../../core/services/network/renewal.ts';
+import { vouchsafe } from '../../kit/commands/command-line.ts';
+import { draft, sell, typist } from '../../kit/commands/typing-member.ts';
+import { foundTestNode, nodePassphrase, type TestNode } from '../../kit/nodes/nodes.ts';
+import { admitAtNodes } from '../../kit/released/released-nodes.ts';
+
+const patiently = { timeout: 120_000, interval: 500 };
+const folder = mkdtempSync(join(tmpdir(), 'lone-node-'));
+const run = { passphrase: nodePassphrase };
+const types = (...words: string[]) => typist(run)(...words, '--home', maker.home);
+let maker: TestNode;
+
+afterAll(async () => {
+  await maker?.stop();
+  rmSync(folder, { recursive: true });
+});
+
+test('refuses a taken port and a bad name before it creates anything', async () => {
+  const home = join(folder, 'refused');
+  const [port] = (await freePorts(1)) as [number];
+  const other = createServer().listen(port);
+  onTestFinished(() => void other.close());
+  const found = (...words: string[]) => vouchsafe(['node', 'up', '--found', '--host', 'maker.invalid', ...words, '--home', home], run);
+  expect((await found('--name', 'Maker', '--port', `${port}`)).errors).toMatch(/Another program uses port.*--reverse-proxy/s);
+  expect((await found('--name', 'two\nlines')).errors).toContain('one line');
+  expect(existsSync(home)).toBe(false);
+});
+
+test('resumes after a failed write, lists every service at one port, keeps two ledgers, and binds the rest to loopback', async () => {
+  const obstacle = join(folder, 'maker', foundedFile);
+  mkdirSync(obstacle, { recursive: true });
+  await expect(foundTestNode(folder, 'Maker')).rejects.toMatchObject({ data: { path: obstacle } });
+  rmSync(obstacle, { recursive: true });
+  maker = await foundTestNode(folder, 'Maker');
+  const { pkg, proxies, chain, nodes } = (await networkIn(maker.home)).network;
+  const urls = [pkg.url, ...proxies.map(({ url }) => url), ...chain.rpcUrls];
+  expect(new Set(urls.map((url) => new URL(url).origin))).toEqual(new Set([maker.card.url]));
+  expect(nodes).toMatchObject([{ name: 'Maker', url: maker.card.url }]);
+  expect(globSync('{.,validators}/validator-*/ledger', { cwd: maker.home })).toHaveLength(2);
+
+  const homes = globSync('{.,validators}/*/service.json', { cwd: maker.home }).map((file) => join(maker.home, file, '..'));
+  const services = await Promise.all(homes.map(readServiceDescription));
+  const hosts = services.flatMap((each) => [each.listen.host, ...(each.service === 'validator' ? [each.listenForPeers.host] : [])]);
+  expect(services).toHaveLength(21);
+  expect(new Set(hosts)).toEqual(new Set(['127.0.0.1']));
+});
+
+test('works without reaching its own name, and a repeat changes nothing', async () => {
+  await expect.poll(() => types('node', 'status'), patiently).toMatchObject({ membership: 'listed', trading: 'possible' });
+  const before = (await networkIn(maker.home)).text;
+  const { output } = await vouchsafe(['node', 'up', '--found', '--name', 'Maker', '--no-start', '--home', maker.home], run);
+  expect(output).toContain(`Members must reach ${new URL(maker.card.url).host}.`);
+  expect(output).toContain('node invite');
+  expect((await networkIn(maker.home)).text).toBe(before);
+});
+
+test('moves to another name, pays starting coins by itself, and serves a trade', async () => {
+  const invite = () => vouchsafe(['node', 'invite', '--for', 'Early', '--out', join(folder, 'early'), '--home', maker.home], run);
+  expect(await invite()).toMatchObject({ code: 0, errors: '' });
+  await types('node', 'move', '--host', '127.0.0.1');
+  expect((await invite()).errors).toContain(`former address ${new URL(maker.card.url).host}`);
+  const validators: { host: string }[] = await types('network', 'members', 'list');
+  expect(validators.map(({ host }) => host)).toEqual(new Array(12).fill('127.0.0.1'));
+
+  const company = { home: maker.home, program: run };
+  const [owner, buyer] = [await admitAtNodes([company], 'Acme', run), await admitAtNodes([company], 'Bolt', run)];
+  for (const member of [owner, buyer])
+    await expect.poll(async () => Number((await member.types('identity', 'show')).pseudonyms[0].coins), patiently).toBeCloseTo(20);
+  await sell(owner, buyer, await draft(owner));
+});

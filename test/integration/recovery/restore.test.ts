@@ -1,0 +1,380 @@
+/**
+ * Uses recovery phrases to restore an owner and a buyer who have unfinished trades. The restore reads only from the chain, proxies and PKG.
+ * Another test restores a home from a backup file on the command line.
+ */
+
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import type { Hex } from '../../../core/base/bytes.ts';
+import { english } from '../../../core/base/sentence.ts';
+import type { Requirement } from '../../../core/proofs/conditions/words.ts';
+import {
+  advanceBuying,
+  askFor,
+  boughtOffers,
+  publishRequest,
+  requests,
+  saveBought,
+} from '../../../core/services/member/buying/purchases/purchases.ts';
+import { writeOriginNote } from '../../../core/services/member/buying/received/origin.ts';
+import { datasets } from '../../../core/services/member/data/datasets/datasets.ts';
+import { lineageOf } from '../../../core/services/member/data/datasets/lineage.ts';
+import { advanceTable, importTable } from '../../../core/services/member/data/datasets/tables.ts';
+import { agreeToTerms, attachTerms, termsOfDataset } from '../../../core/services/member/data/terms-of-use.ts';
+import type { Participant } from '../../../core/services/member/home/participant.ts';
+import { createParticipant, openParticipant } from '../../../core/services/member/home/participant-home.ts';
+import { listDataset, ownListing, unlistDataset } from '../../../core/services/member/market/catalogue/entries.ts';
+import { previewHandlers } from '../../../core/services/member/market/previews/handlers.ts';
+import { claimOf, levelsSent } from '../../../core/services/member/market/previews/previews.ts';
+import { openProgram } from '../../../core/services/member/program/program.ts';
+import { type RestoreProgress, type RestoreReport, restoreHome } from '../../../core/services/member/recovery/restore/restore.ts';
+import { requireFree } from '../../../core/services/member/selling/offers/exclusive-offers.ts';
+import { advanceSale, draftSale, sales, takeBack } from '../../../core/services/member/selling/offers/offers.ts';
+import type { Member, MemberEvents, MemberHost } from '../../../core/services/member/work/member.ts';
+import { claimIn } from '../../../core/sharing/trade/preview-claim.ts';
+import { termsHash } from '../../../core/sharing/trade/terms-of-use.ts';
+import { vouchsafe } from '../../kit/commands/command-line.ts';
+import { originalIn } from '../../kit/crypto/folder-keys.ts';
+import { startTradeNetwork, type TradeNetwork, writeReadings } from '../../kit/networks/trade-network.ts';
+
+const ETHER = 10n ** 18n;
+const onlyNeeded = { newest: 0, inBackground: true };
+const TERMS = 'Do not pass the data on.';
+const main = fileURLToPath(new URL('../../../core/cli/main.ts', import.meta.url));
+const warm: Requirement = {
+  version: 2,
+  slots: [{ asks: 'temperature', kind: 'number', unit: '', claims: [{ fact: 'greatest', atMost: '50' }] }],
+  keywords: [],
+};
+
+/** Collects the states of the task that fetches the remaining datasets. */
+function watchingHost() {
+  const states: string[] = [];
+  const lines: string[] = [];
+  const notify: MemberHost['notify'] = (event, value) => {
+    const work = value as MemberEvents['work'];
+    if (event === 'work' && work.kind === 'home.restore') states.push(work.state);
+  };
+  const host: MemberHost = { notify, log: (line) => lines.push(line), translate: english };
+  return { host, states, lines };
+}
+
+describe('restoring a lost home', () => {
+  const lock = { key: new Uint8Array(32).fill(5) };
+  let net: TradeNetwork;
+  let networkFile: string;
+  let adasPhrase = '';
+  let carlsPhrase = '';
+  let datasetId: Hex;
+  let requestId: Hex;
+  /** Four offers: one paid, one bought but not received, and two unsold. */
+  let paid = '';
+  let sold = '';
+  let open = '';
+  let left = '';
+  const at = (...names: string[]) => join(net.folder, ...names);
+
+  /** Publishes a request and makes an offer for it. */
+  async function offered(owner: Participant, buyer: Participant): Promise<string> {
+    const deadline = Number(await buyer.trade.timeSeconds()) + 7 * 24 * 3600;
+    const terms = { price: ETHER.toString(), deadline, exclusiveUntil: 0, everyReading: false };
+    ({ requestId } = await askFor(buyer, warm, terms, 0));
+    await publishRequest(buyer, requestId);
+    const { offerId } = await draftSale(owner, requestId, datasetId, { preview: 'rows' });
+    await advanceSale(owner, offerId);
+    return offerId;
+  }
+
+  beforeAll(async () => {
+    net = await startTradeNetwork();
+    const { owner, buyer } = net;
+    adasPhrase = owner.phrase;
+    carlsPhrase = buyer.phrase;
+    networkFile = readFileSync(at('network', 'network.json'), 'utf8');
+    const file = writeReadings(at('readings.csv'), 60);
+    ({ datasetId } = await importTable(owner, file, { name: 'What Ada calls it', pseudonymIndex: 0, units: new Map() }));
+    await advanceTable(owner, datasetId);
+    await attachTerms(owner, datasetId, TERMS);
+    await listDataset(owner, datasetId, { title: 'Oven' });
+    paid = await offered(owner, buyer);
+    sold = await offered(owner, buyer);
+    open = await offered(owner, buyer);
+    await attachTerms(owner, datasetId, null);
+    for (const offerId of [paid, sold]) await agreeToTerms(buyer, offerId, termsHash(TERMS));
+    left = await offered(owner, buyer);
+    expect((await advanceBuying(buyer, BigInt(paid), { buy: true, confirm: true })).state).toBe('ended');
+    const stop = new AbortController();
+    const onState = (state: string) => {
+      if (state === 'bought') stop.abort(new Error('gone'));
+    };
+    const buying = advanceBuying(buyer, BigInt(sold), { buy: true, confirm: true }, { signal: stop.signal, onState });
+    await expect(buying).rejects.toThrow('gone');
+    await owner.close();
+    await buyer.close();
+  });
+  afterAll(() => net.end());
+
+  /** Creates a home from only the network file and the recovery phrase. */
+  async function createFromPhrase(name: string, phrase: string): Promise<void> {
+    await (await createParticipant({ home: at(name), lock, networkFile, phrase })).participant.close();
+  }
+  /** Starts the restore once for each entry of `steps`, and interrupts it at that step. Then runs the restore to its end. */
+  async function restored(name: string, steps: readonly string[]): Promise<{ participant: Participant; report: RestoreReport }> {
+    for (const step of steps) {
+      const stop = new AbortController();
+      const onProgress = (progress: { step: string; done: number }) => {
+        if (progress.step === step) stop.abort(new Error('cut off'));
+      };
+      await expect(restoreHome({ home: at(name), lock }, { signal: stop.signal, onProgress })).rejects.toThrow('cut off');
+    }
+    return restoreHome({ home: at(name), lock });
+  }
+  const linesOf = (report: RestoreReport) => report.restored.map(({ kind, id, state }) => `${kind} ${id} ${state}`).sort();
+
+  test("recovers an owner's data and offers, and lets the owner take an offer back", async () => {
+    await createFromPhrase('ada-again', adasPhrase);
+    spoilCiphertext(at('network', 'proxy-1'));
+    const { participant, report } = await restored('ada-again', ['pseudonyms', 'datasets', 'offers']);
+    try {
+      expect(linesOf(report)).toEqual(
+        [
+          ...participant.pseudonyms.map(({ address }) => `pseudonym ${address} enrolled`),
+          `dataset ${datasetId} ready`,
+          `offer ${paid} ended`,
+          `offer ${sold} offered`,
+          `offer ${open} offered`,
+          `offer ${left} offered`,
+        ].sort(),
+      );
+      expect(report.missing).toEqual([]);
+      const [dataset] = await datasets(participant);
+      const lost = await openParticipant({ home: at('owner'), lock: net.lock });
+      const [before] = await datasets(lost);
+      await lost.close();
+      // Some fields are not compared. The PKG issues the identity key again, and the new key differs from the original key.
+      // Both keys decrypt the same data. The dataset's name was stored only in the lost home.
+      const ignored = { identityKey: '', name: '', createdAtMs: 0, recordedInBlock: 0 };
+      expect({ ...dataset, ...ignored }).toEqual({ ...before, ...ignored });
+      expect(dataset?.name).toBe('readings.csv');
+      expect(String(await originalIn(participant.folders.ownFiles(datasetId)))).toBe(readFileSync(at('readings.csv'), 'utf8'));
+      expect(await termsOfDataset(participant, datasetId)).toBe(termsHash(TERMS));
+      expect(await ownListing(participant, datasetId)).toMatchObject({ title: 'Oven' });
+      await unlistDataset(participant, datasetId);
+      expect(await ownListing(participant, datasetId)).toBeNull();
+      expect(await levelsSent(participant, datasetId)).toEqual(['rows']);
+      expect((await draftSale(participant, requestId, datasetId, { preview: 'rows' })).offerId).toBe(left);
+      expect(await claimOf(participant, datasetId, 'rows')).toEqual(claimIn((await participant.trade.offerWords(BigInt(open))).words));
+      await takeBack(participant, open);
+      expect((await sales(participant)).find(({ offerId }) => offerId === open)).toMatchObject({ state: 'ended', outcome: 'unsold' });
+    } finally {
+      await participant.close();
+    }
+    // Simulates a crash during a restore. The dataset's document is not saved yet, and the dataset's folder still has its temporary name.
+    const opened = await openParticipant({ home: at('ada-again'), lock });
+    await opened.removeDocument(`dataset-${datasetId.slice(2)}`);
+    await opened.close();
+    const folder = at('ada-again', 'datasets', datasetId.slice(2));
+    renameSync(folder, `${folder}.check`);
+    const repeated = await restoreHome({ home: at('ada-again'), lock });
+    await repeated.participant.close();
+    expect(repeated.report.restored.filter(({ known }) => !known)).toMatchObject([{ kind: 'dataset', id: datasetId, state: 'ready' }]);
+    expect(existsSync(join(folder, 'original'))).toBe(true);
+    const again = await restoreHome({ home: at('ada-again'), lock });
+    await again.participant.close();
+    expect(again.report.restored.every(({ known }) => known)).toBe(true);
+  });
+
+  test("recovers a buyer's requests and purchases, without paying twice", async () => {
+    await createFromPhrase('carl-again', carlsPhrase);
+    const { participant, report } = await restored('carl-again', ['requirements', 'purchases']);
+    try {
+      const lines = linesOf(report);
+      for (const line of [`requirement ${requestId} published`, `purchase ${paid} ended`, `purchase ${sold} received`])
+        expect(lines).toContain(line);
+      expect(report.missing).toEqual([]);
+      expect(await requests(participant)).toHaveLength(4);
+      expect((await publishRequest(participant, requestId)).state).toBe('published');
+      const shown = await previewHandlers({ participant } as Member)['offer.preview']({ offerId: left }, {} as never);
+      expect(shown).toMatchObject({ preview: { rows: 60 }, isChecked: true });
+      await saveBought(participant, paid, at('received.csv'));
+      await writeOriginNote(participant, paid, { path: at('received.csv') }, { spoken: english, conditions: '' });
+      expect(readFileSync(at('received.csv.about.txt'), 'utf8')).toContain(TERMS);
+      expect(readFileSync(at('received.csv'), 'utf8')).toBe(readFileSync(at('readings.csv'), 'utf8'));
+      expect(await advanceBuying(participant, BigInt(sold), { buy: false, confirm: true })).toMatchObject({ outcome: 'paid' });
+      expect(await boughtOffers(participant)).toHaveLength(2);
+    } finally {
+      await participant.close();
+    }
+  });
+
+  test('works from a backup file on the command line, and the restored home gets a new passphrase', async () => {
+    const backup = at('ada.backup');
+    const { passphrase } = net.lock;
+    const saved = await command(['backup', 'save', backup, '--home', at('owner')], passphrase, 'another passphrase');
+    expect(saved).toMatchObject({ code: 0, errors: '' });
+    expect(saved.output).toMatch(/datasets +1\n/);
+    expect((await command(['backup', 'check', backup], undefined, 'another passphrase')).output).toContain('The backup is intact');
+    expect((await command(['backup', 'check', backup], undefined, passphrase)).errors).toContain('BACKUP_WRONG_PASSPHRASE');
+    const target = ['backup', 'restore', backup, '--home', at('ada-elsewhere')];
+    expect((await command(target, 'a new passphrase', 'another passphrase')).code).toBe(0);
+    expect((await command(target, 'a new passphrase', 'another passphrase')).errors).toContain('HOME_FOLDER_OCCUPIED');
+    const participant = await openParticipant({ home: at('ada-elsewhere'), lock: { passphrase: 'a new passphrase' } });
+    expect(participant.phrase).toBe(adasPhrase);
+    expect((await datasets(participant)).map(({ name }) => name)).toEqual(['What Ada calls it']);
+    expect((await (await participant.tables).document(datasetId)).rows).toBe(60);
+    expect(await sales(participant)).toHaveLength(4);
+    await participant.close();
+  });
+
+  test('fetches the data of running offers at once, a named dataset on demand, and the rest after a restart and an outage', async () => {
+    const owner = await openParticipant({ home: at('ada-again'), lock });
+    const older: Hex[] = [];
+    for (const rows of [10, 11]) {
+      const work = await importTable(owner, writeReadings(at(`${rows}.csv`), rows), { pseudonymIndex: 0, units: new Map() });
+      await advanceTable(owner, work.datasetId);
+      older.push(work.datasetId);
+    }
+    const [named, last] = older as [Hex, Hex];
+    await attachTerms(owner, last, TERMS);
+    await listDataset(owner, last, { title: 'Kiln' });
+    const { offerId } = await draftSale(owner, requestId, last);
+    await advanceSale(owner, offerId);
+    await takeBack(owner, offerId);
+    await owner.close();
+
+    await createFromPhrase('ada-quickly', adasPhrase);
+    const config = { home: at('ada-quickly'), lock };
+    const { participant, report } = await restoreHome(config, onlyNeeded);
+    const { host, states } = watchingHost();
+    let program = await openProgram(participant, host);
+    try {
+      expect(report).toMatchObject({ pending: 2, missing: [] });
+      expect(await datasets(participant)).toMatchObject([{ datasetId }]);
+      expect(await sales(participant)).toHaveLength(5);
+      expect(await program.call('network.freshness', {})).toMatchObject({ restoredPercent: 0 });
+      const twice = await Promise.all([named, named].map((id) => program.call('dataset.get', { datasetId: id })));
+      expect(twice).toMatchObject([{ name: '10.csv' }, { name: '10.csv' }]);
+      expect(await datasets(participant)).toHaveLength(2);
+      const data = { datasetId: named, footprint: await lineageOf(participant, named) };
+      const offerExclusively = () => requireFree(program.member.participant, { exclusiveUntil: 2n ** 40n }, data, true);
+      await expect(offerExclusively()).rejects.toMatchObject({ code: 'RESTORE_UNFINISHED' });
+      await requireFree(participant, { exclusiveUntil: 0n }, data, false);
+      await program.call('watch.begin', { path: net.folder });
+
+      await program.close();
+      for (const proxy of net.services.proxies) await net.stop(proxy);
+      const reopened = await openParticipant(config);
+      program = await openProgram(reopened, host);
+      await reopened.index.catchUp();
+      await program.begin();
+      await expect.poll(() => states).toContain('waiting-for-network');
+      await expect.poll(() => program.call('watch.get', {})).toMatchObject({ folder: { error: { code: 'RESTORE_UNFINISHED' } } });
+      for (const proxy of net.services.proxies) await net.start(proxy);
+      await expect.poll(() => states.at(-1)).toBe('done');
+      await offerExclusively();
+      expect(await datasets(reopened)).toHaveLength(3);
+      expect(await termsOfDataset(reopened, last)).toBe(termsHash(TERMS));
+      expect(await reopened.documents.list('restore-backlog')).toEqual([]);
+    } finally {
+      await program.close();
+    }
+  });
+
+  test('ends when everything is back, and until then lists and backups say that they are short', async () => {
+    const config = { home: at('ada-by-script'), lock: net.lock };
+    const run = (...words: string[]) => vouchsafe([...words, '--home', config.home, '--json'], net.lock);
+    await (await createParticipant({ ...config, networkFile, phrase: adasPhrase })).participant.close();
+    const stop = new AbortController();
+    const onProgress = ({ step }: RestoreProgress) => step === 'older-datasets' && stop.abort(new Error('cut off'));
+    await expect(restoreHome(config, { newest: 0, signal: stop.signal, onProgress })).rejects.toThrow('cut off');
+    writeFileSync(at('secret'), 'another passphrase', { mode: 0o600 });
+    const backup = ['backup', 'save', at('short.backup'), '--backup-passphrase-file', at('secret')];
+    for (const words of [['dataset', 'list'], ['offer', 'list'], backup])
+      expect(await run(...words)).toMatchObject({ code: 0, errors: expect.stringContaining('The restore has not finished') });
+
+    const { participant, report } = await restoreHome(config, { newest: 0 });
+    await participant.close();
+    expect([report.pending, report.missing]).toEqual([undefined, []]);
+    expect(report.restored.filter(({ kind }) => kind === 'dataset').map(({ known }) => known)).toEqual([true, false, false]);
+    const listed = await run('dataset', 'list');
+    expect([JSON.parse(listed.output).length, listed.errors]).toEqual([3, '']);
+    expect(JSON.parse((await run('identity', 'restore', '--background')).output)).toMatchObject({ pending: 0, missing: [] });
+  });
+
+  test('finds nothing for an unused recovery phrase, and reports a dataset that no proxy can supply', async () => {
+    const unused = await createParticipant({ home: at('nobody'), lock, networkFile });
+    await unused.participant.close();
+    const empty = await restoreHome({ home: at('nobody'), lock });
+    await empty.participant.close();
+    expect(empty.report).toEqual({ restored: [], missing: [] });
+
+    for (const proxy of [1, 2, 3, 4]) spoilCiphertext(at('network', `proxy-${proxy}`));
+    await createFromPhrase('ada-late', adasPhrase);
+    const late = await restoreHome({ home: at('ada-late'), lock });
+    await late.participant.close();
+    expect(late.report.missing.find(({ kind }) => kind === 'dataset')).toMatchObject({ id: datasetId });
+    expect(late.report.missing.find(({ kind }) => kind === 'dataset')?.why).toMatch(
+      /No storage node could deliver it: storage node 1: .*SHA-256 differs.*storage node 4/,
+    );
+    expect(late.report.missing).toContainEqual(
+      expect.objectContaining({ what: `The next steps of offer ${left}`, why: 'Its dataset could not be restored.' }),
+    );
+  });
+
+  test('names the remaining datasets that no proxy can supply, and stops asking for them', async () => {
+    const { participant } = await restoreHome({ home: at('ada-late'), lock }, onlyNeeded);
+    const { host, states, lines } = watchingHost();
+    const program = await openProgram(participant, host);
+    try {
+      await program.begin();
+      await expect.poll(() => states).toEqual(['running', 'failed']);
+      expect(lines.filter((line) => line.startsWith('not restored: dataset'))).toHaveLength(3);
+      expect(await participant.documents.list('restore-backlog')).toEqual([]);
+    } finally {
+      await program.close();
+    }
+  });
+
+  /** Runs a command with the home's passphrase on file descriptor 3 and the backup's passphrase on file descriptor 4. */
+  async function command(args: readonly string[], home: string | undefined, backup: string) {
+    const secrets = [...(home === undefined ? [] : ['--passphrase-fd', '3']), '--backup-passphrase-fd', '4'];
+    const child = spawn(process.execPath, [main, ...args, ...secrets], {
+      env: { ...process.env, ELECTRON_RUN_AS_NODE: '1' },
+      stdio: ['ignore', 'pipe', 'pipe', 'pipe', 'pipe'],
+    });
+    let output = '';
+    let errors = '';
+    child.stdout?.on('data', (chunk: Buffer) => {
+      output += chunk.toString();
+    });
+    child.stderr?.on('data', (chunk: Buffer) => {
+      errors += chunk.toString();
+    });
+    for (const [fd, text] of [
+      [3, home ?? ''],
+      [4, backup],
+    ] as const) {
+      const pipe = child.stdio[fd] as NodeJS.WritableStream;
+      // The pipe breaks if the command exits without reading from it. Ignore that error, because the exit status reports any failure.
+      pipe.on('error', () => undefined);
+      pipe.end(`${text}\n`);
+    }
+    const [code] = (await once(child, 'close')) as [number | null];
+    return { code, output, errors };
+  }
+
+  /** Corrupts the ciphertext on a proxy's disk. */
+  function spoilCiphertext(home: string): void {
+    const ciphertexts = join(home, 'ciphertexts');
+    for (const name of readdirSync(ciphertexts).filter((entry) => /^[0-9a-f]{64}$/.test(entry))) {
+      const bytes = readFileSync(join(ciphertexts, name));
+      bytes[0] = 0;
+      rmSync(join(ciphertexts, name));
+      writeFileSync(join(ciphertexts, name), bytes);
+    }
+  }
+});

@@ -1,0 +1,116 @@
+/**
+ * Rita, who never updates her program, trades on a network of two nodes. Alder pins its own certificate, and Birch stands behind nginx.
+ * Every step needs both companies. The tests build on each other.
+ */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { probeCertificate } from '../../../core/adapters/http/certificates/certificate-probe.ts';
+import { freePorts } from '../../../core/adapters/system/free-ports.ts';
+import { ownNodeCard } from '../../../core/services/company/node-folder.ts';
+import { networkIn } from '../../../core/services/network/renewal.ts';
+import { waitForPlan } from '../../../core/services/node/plans.ts';
+import { openOwnAuthority } from '../../../core/services/operator/operator.ts';
+import type { NodeCard } from '../../../core/sharing/nodes/card.ts';
+import { type Run, vouchsafe } from '../../kit/commands/command-line.ts';
+import { draft, type Member, typist } from '../../kit/commands/typing-member.ts';
+import { startNginx } from '../../kit/nodes/nginx.ts';
+import { nodePassphrase, startTestNode, type TestNode } from '../../kit/nodes/nodes.ts';
+import { admitAtNodes } from '../../kit/released/released-nodes.ts';
+import { releasedCheckout } from '../../kit/released/released-program.ts';
+import { disableQuickProofs } from '../../kit/runner/quick-proofs.ts';
+import { trustCertificate, writeCertificate } from '../../kit/services/certificate.ts';
+
+disableQuickProofs();
+trustCertificate();
+
+const patience = { timeout: 120_000, interval: 1000 };
+const folder = mkdtempSync(join(tmpdir(), 'released-nodes-'));
+const current: Run = { passphrase: nodePassphrase };
+const environment = { SSL_CERT_FILE: writeCertificate(folder).certificate };
+const released: Run = { ...current, environment, checkout: await releasedCheckout('c9ea441') };
+const types = ({ home }: TestNode, ...words: string[]) => typist(current)(...words, '--home', home);
+let nginx: Awaited<ReturnType<typeof startNginx>>;
+let alder: TestNode;
+let birch: TestNode;
+let rita: Member;
+let nina: Member;
+
+beforeAll(async () => {
+  const host = '127.0.0.1';
+  const [port, nodePort] = (await freePorts(2)) as [number, number];
+  nginx = await startNginx(join(folder, 'nginx'), port, nodePort);
+  birch = await startTestNode(folder, 'Birch', { host: 'localhost', port, reverseProxy: host, listen: { host, port: nodePort } });
+  alder = await startTestNode(folder, 'Alder');
+  await approve((await types(alder, 'node', 'found', birch.address, '--no-wait')).id);
+  await types(alder, 'node', 'found', birch.address);
+  const companies = [
+    { home: alder.home, program: current },
+    { home: birch.home, program: current },
+  ] as const;
+  rita = await admitAtNodes(companies, 'Rita', released);
+  nina = await admitAtNodes(companies, 'Nina', current);
+});
+
+afterAll(async () => {
+  await Promise.all([alder, birch, nginx].map((running) => running?.stop()));
+  rmSync(folder, { recursive: true, force: true });
+});
+
+async function approve(id: string): Promise<void> {
+  await vi.waitFor(() => types(birch, 'authorities', 'approve', id), patience);
+}
+
+async function offer(owner: Member, buyer: Member): Promise<string> {
+  const { datasetId } = await draft(owner);
+  const request = ['--column', 'Temperature', '--unit', 'Cel', '--between', '0', '40', '--price', '1', '--check-on-delivery'];
+  await owner.types('dataset', 'publish', datasetId, '--no-proofs');
+  const { requestId } = await buyer.types('requirement', 'publish', ...request);
+  return (await owner.types('offer', 'make', requestId, datasetId, '--columns', '2')).offerId;
+}
+
+async function buy(buyer: Member, offerId: string): Promise<void> {
+  await buyer.types('purchase', 'accept', offerId);
+  expect(await buyer.types('purchase', 'confirm', offerId)).toMatchObject({ outcome: 'paid' });
+}
+
+async function moveAlder(...flags: string[]): Promise<void> {
+  const { id } = await types(alder, 'node', 'move', '--host', '127.0.0.1', ...flags, '--no-wait');
+  await approve(id);
+  for (const { home, lock } of [alder, birch]) await waitForPlan(await openOwnAuthority(home, lock), id);
+}
+
+async function expectFollowed(member: Member, former: NodeCard): Promise<void> {
+  expect(await probeCertificate(former.authority)).not.toBe('trusted');
+  const followed = async () => {
+    await member.types('status');
+    return (await networkIn(member.home)).network.authorities?.members[0];
+  };
+  await expect.poll(followed, patience).toEqual((await ownNodeCard(alder.home)).authority);
+}
+
+test('nginx passes on the largest chunk of an upload, and the reason for refusing it', async () => {
+  const headers = { 'content-type': 'application/offset+octet-stream' };
+  const response = await fetch(`${birch.card.url}/v1/uploads/1`, { method: 'PATCH', headers, body: new Uint8Array(8 << 20) });
+  expect(await response.text()).toContain('REQUEST_UNSIGNED');
+});
+
+test('a released owner sells, although it can upload to only two of four storage nodes', async () => buy(nina, await offer(rita, nina)));
+
+test('the founder loses its address and moves, and a released member buys an earlier offer', async () => {
+  const offerId = await offer(nina, rita);
+  const [port, validatorPort] = await freePorts(2);
+  // Without a new certificate, the old address would keep working.
+  await moveAlder('--port', `${port}`, '--validator-port', `${validatorPort}`, '--new-certificate');
+  for (const member of [nina, rita]) await expectFollowed(member, alder.card);
+  await buy(rita, offerId);
+});
+
+test('the founder replaces its certificate, and the members follow', async () => {
+  const former = await ownNodeCard(alder.home);
+  const refused = await vouchsafe(['network', 'certificates', 'renew', '--members-updated', '--home', alder.home], current);
+  expect(refused.errors).toContain('--new-certificate');
+  await moveAlder('--new-certificate');
+  for (const member of [nina, rita]) await expectFollowed(member, former);
+});

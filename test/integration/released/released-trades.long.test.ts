@@ -1,0 +1,163 @@
+/** Trades between this program and the released one, in both directions, and on the services of both. Rita never updates her program. */
+
+import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { networkFolders } from '../../../core/services/network/folders.ts';
+import { networkShape } from '../../../core/services/operator/founding/creation.ts';
+import { type Run, type Service, serve, vouchsafe } from '../../kit/commands/command-line.ts';
+import { admit, draft, type Member, memberAt, sell, typist } from '../../kit/commands/typing-member.ts';
+import { createStoryNetwork, storyServices } from '../../kit/networks/story-network.ts';
+import { releasedCheckout } from '../../kit/released/released-program.ts';
+import { disableQuickProofs } from '../../kit/runner/quick-proofs.ts';
+
+disableQuickProofs();
+
+const passphrase = 'a passphrase of a test';
+const current: Run = { passphrase };
+const released: Run = { passphrase, checkout: await releasedCheckout('ffa6960') };
+const folder = mkdtempSync(join(tmpdir(), 'released-trades-'));
+let services: Service | undefined;
+
+afterAll(async () => {
+  await services?.stop();
+  rmSync(folder, { recursive: true, force: true });
+});
+
+/** Stops the running network, and starts the one in `network` with the program `operator`. */
+async function start(network: string, operator: Run): Promise<void> {
+  await services?.stop();
+  services = await serve(['network', 'start', '--home', network], storyServices, operator);
+}
+
+describe('on a network that the released program made', () => {
+  const network = join(folder, 'released-network');
+  let rita: Member;
+  let nina: Member;
+  let sold: Awaited<ReturnType<typeof draft>>;
+  let unsold: typeof sold;
+  const ritasEntry = expect.objectContaining({ title: 'Cooling' });
+  const nodesAfterDeleting = async ({ datasetId }: typeof sold) => [
+    ...new Set((await nina.types('dataset', 'delete', datasetId)).nodes.map(({ state }: { state: string }) => state)),
+  ];
+
+  beforeAll(async () => {
+    await typist(released)('network', 'create', '--home', network, '--first-port', '0');
+    await start(network, released);
+    rita = await admit(network, released, 'Rita', released);
+    nina = await admit(network, released, 'Nina', current);
+  });
+
+  test('a released owner sells to a new buyer', async () => sell(rita, nina, await draft(rita)));
+
+  test('a released owner answers a request that checks on delivery', async () =>
+    sell(rita, nina, await draft(rita), { asking: ['--check-on-delivery'] }));
+
+  test('a released owner answers a request for named owners, is not paid, and takes the offer back', async () => {
+    const { datasetId } = await draft(rita);
+    await rita.types('dataset', 'publish', datasetId);
+    const conditions = ['--column', 'Temperature', '--unit', 'Cel', '--between', '0', '40'];
+    const { requestId } = await nina.types('request', 'publish', ...conditions, '--price', '1', '--named-owners');
+    const { offerId } = await rita.types('offer', 'make', requestId, datasetId, '--columns', '2');
+    expect((await vouchsafe(['purchase', 'accept', offerId, '--home', nina.home], current)).errors).toContain('OWNER_NOT_NAMED');
+    await rita.types('offer', 'revoke', offerId);
+    expect(await nina.types('request', 'offers', requestId)).toMatchObject([{ state: 'unsold', ownerName: null }]);
+  });
+
+  test('a new owner records without proofs, and sells to a released buyer who needs them', async () => {
+    sold = await draft(nina);
+    await sell(nina, rita, sold, { recording: ['--no-proofs'] });
+  });
+
+  test('a released storage node deletes what it can, and the entry leaves the catalogue of a released member', async () => {
+    unsold = await draft(nina);
+    await nina.types('dataset', 'publish', unsold.datasetId, '--no-proofs');
+    expect([await nodesAfterDeleting(sold), await nodesAfterDeleting(unsold)]).toEqual([['outdated'], ['file-deleted']]);
+    expect(await rita.types('catalogue', 'list')).not.toContainEqual(expect.objectContaining({ datasetId: sold.datasetId }));
+  });
+
+  test('with released storage nodes, the catalogue is read, and a price needs their update', async () => {
+    const priced = await draft(nina);
+    expect(await nina.types('catalogue', 'list')).toContainEqual(ritasEntry);
+    const { errors } = await vouchsafe(['catalogue', 'add', priced.datasetId, '--price', '1', '--home', nina.home], current);
+    expect(errors).toMatch(/LISTING_NEEDS_UPDATE.*need an update.*1, 2, 3, 4/s);
+  });
+
+  test('a preview needs one updated storage node, is not called checked under a released judge, and disturbs no released party', async () => {
+    const { datasetId } = await draft(nina);
+    await nina.types('dataset', 'publish', datasetId);
+    const request = ['requirement', 'publish', '--column', 'Temperature', '--unit', 'Cel', '--between', '0', '40', '--price', '1'];
+    const offer = ['offer', 'make', (await rita.types(...request)).requestId, datasetId, '--columns', '2', '--preview', 'rows'];
+    expect((await vouchsafe([...offer, '--home', nina.home], current)).errors).toMatch(/PREVIEW_NEEDS_UPDATE.*1, 2, 3, 4/s);
+
+    await services?.stop();
+    const { validators, pkg, proxies } = networkFolders(network, await networkShape(network));
+    const running = [await serve(['validator', '--home', ...validators.flat()], validators.flat().length, released)];
+    services = { stop: async () => void (await Promise.all(running.map((service) => service.stop()))) };
+    running.push(await serve(['pkg', '--home', pkg], 1, released));
+    for (const home of proxies) running.push(await serve(['proxy', '--home', home], 1, home === proxies[2] ? current : released));
+    expect((await nina.types('status')).updatesNeeded).toEqual({ storageNodes: [1, 2, 4], judges: [expect.any(String)] });
+
+    const { offerId } = await nina.types(...offer);
+    // A copy of Rita's home shows what she would see after an update.
+    cpSync(rita.home, `${rita.home}-updated`, { recursive: true });
+    expect(await memberAt(`${rita.home}-updated`, current).types('offer', 'preview', offerId)).toMatchObject({
+      level: 'rows',
+      rows: 40,
+      first: '2024-03-01T10:10:00Z',
+      sample: [expect.anything(), expect.anything()],
+      checked: false,
+      judges: { outdated: [expect.any(String)] },
+    });
+    await rita.types('purchase', 'accept', offerId);
+    expect(await typist(released)('judge', offerId, '--decide', '--network-home', network)).toMatchObject({ asRecorded: true });
+    expect(await nina.types('offer', 'continue', offerId)).toMatchObject({ state: 'paid' });
+  });
+
+  test('after the operator and an owner update, her old draft is recorded and sold to a released buyer', async () => {
+    const ada = await admit(network, released, 'Ada', released);
+    const old = await draft(ada);
+    await start(network, current);
+    await sell(memberAt(ada.home, current), rita, old);
+  });
+
+  test('updated storage nodes finish the deletions', async () => {
+    expect(await nodesAfterDeleting(sold)).toEqual(['kept']);
+    // A node that gets no new block within eight seconds asks the owner to try again.
+    await expect.poll(() => nodesAfterDeleting(unsold), { timeout: 120_000 }).toEqual(['deleted']);
+  });
+
+  test('after an update, an owner is told of a unit that the released program misread', async () => {
+    const file = join(folder, 'flow.csv');
+    writeFileSync(file, 'time,Flow (ML/d)\n2024-03-01T10:00:00Z,5000\n2024-03-02T10:00:00Z,5100\n');
+    const ada = join(folder, 'Ada');
+    const { datasetId } = await memberAt(ada, released).types('dataset', 'import', file);
+    const listed = await memberAt(ada, current).types('dataset', 'list');
+    expect(listed).toContainEqual(expect.objectContaining({ datasetId, misreadUnits: [expect.anything()] }));
+  });
+
+  test('a released owner sells through updated services', async () => sell(rita, nina, await draft(rita)));
+
+  test('a new buyer buys a listed dataset, while a released member reads the catalogue and the open requests', async () => {
+    const ada = memberAt(join(folder, 'Ada'), current);
+    const { datasetId } = await draft(nina);
+    const { listingId } = await nina.types('catalogue', 'add', datasetId, '--price', '1', '--check-on-delivery');
+    // The order stays open until Nina's program runs.
+    const { requestId } = await ada.types('catalogue', 'buy', listingId, '--wait', '0');
+    expect(await rita.types('catalogue', 'list')).toContainEqual(ritasEntry);
+    expect(await rita.types('requirement', 'open')).toContainEqual(expect.objectContaining({ requestId }));
+    const selling = await serve(['run', '--home', nina.home], 1, current);
+    onTestFinished(() => selling.stop());
+    expect(await ada.types('catalogue', 'buy', listingId, '--wait', '600')).toMatchObject({ requestId, datasetId, order: 'paid' });
+  });
+});
+
+test('a released member joins a network that this program made, and publishes a request there', async () => {
+  const network = join(folder, 'network');
+  await createStoryNetwork(folder, passphrase);
+  await start(network, current);
+  const rolf = await admit(network, current, 'Rolf', released);
+  const request = await rolf.types('requirement', 'publish', '--column', 'value', '--between', '0', '1', '--price', '1');
+  expect(request).toMatchObject({ state: 'published' });
+});

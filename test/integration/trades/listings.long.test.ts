@@ -1,0 +1,269 @@
+/** Tests listings with real services: who gets an offer, who gets none, and what a restored home and the commands know. */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { isAppError } from '../../../core/base/app-error.ts';
+import type { Hex } from '../../../core/base/bytes.ts';
+import { english } from '../../../core/base/sentence.ts';
+import type { Requirement } from '../../../core/proofs/conditions/words.ts';
+import { askFor, publishRequest } from '../../../core/services/member/buying/purchases/purchases.ts';
+import { keptListings } from '../../../core/services/member/home/listing-records.ts';
+import type { Participant } from '../../../core/services/member/home/participant.ts';
+import { createParticipant } from '../../../core/services/member/home/participant-home.ts';
+import { readListing } from '../../../core/services/member/market/catalogue/read-listings.ts';
+import { type MemberProgram, openProgram } from '../../../core/services/member/program/program.ts';
+import { restoreHome } from '../../../core/services/member/recovery/restore/restore.ts';
+import { openSelling } from '../../../core/services/member/selling/listings/listings.ts';
+import { knownOf } from '../../../core/services/member/selling/listings/own-listings.ts';
+import { sales } from '../../../core/services/member/selling/offers/offers.ts';
+import { networkFolders } from '../../../core/services/network/folders.ts';
+import { entityRoles } from '../../../core/sharing/chain-reader.ts';
+import { columnsHash, deliveryIn, deliveryOf } from '../../../core/sharing/listings/delivery.ts';
+import { orderWords } from '../../../core/sharing/listings/order.ts';
+import { periodRange } from '../../../core/sharing/listings/periods.ts';
+import { statedIn } from '../../../core/sharing/trade/terms-of-use.ts';
+import { vouchsafe } from '../../kit/commands/command-line.ts';
+import { startTradeNetwork, type TradeNetwork, writeReadings } from '../../kit/networks/trade-network.ts';
+import { codeOf } from '../../kit/services/services-scene.ts';
+
+const COIN = 10n ** 18n;
+const patience = { timeout: 180_000, interval: 500 };
+const asCommand = { isCommand: true };
+const faults: string[] = [];
+const notices: string[] = [];
+let net: TradeNetwork;
+let owner: MemberProgram;
+let buyer: MemberProgram;
+let eve: Participant;
+let mallory: Participant;
+let files = 0;
+
+const programOf = (participant: Participant) =>
+  openProgram(participant, {
+    notify: (event, value) => void (event === 'notice' && notices.push(english((value as { title: never }).title))),
+    log: (line) => faults.push(line),
+    translate: english,
+  });
+const addressOf = (person: Participant) => person.keysOf(0).account.address;
+const offersTo = async (person: Participant) => (await person.index.offers({ buyers: [addressOf(person)] })).items.reverse();
+const statesOf = async (person: Participant) => (await offersTo(person)).map(({ state }) => state);
+const plain = { keywords: [], price: String(COIN), checkOnDelivery: true };
+
+async function imported(): Promise<Hex> {
+  const path = writeReadings(join(net.folder, `${++files}.csv`), 40 + files);
+  return (await owner.call('dataset.import', { path, columns: null, pseudonymIndex: 0 })).datasetId as Hex;
+}
+
+async function ask(person: Participant, words: Requirement, price = COIN): Promise<Hex> {
+  const deadline = Number(await person.trade.timeSeconds()) + 86_400;
+  const { requestId } = await askFor(person, words, { price: String(price), deadline, exclusiveUntil: 0, everyReading: false }, 0);
+  await publishRequest(person, requestId);
+  return requestId;
+}
+
+beforeAll(async () => {
+  net = await startTradeNetwork();
+  eve = await net.person('eve', entityRoles.consumer);
+  mallory = await net.person('mallory', entityRoles.consumer);
+  owner = await programOf(net.owner);
+  buyer = await programOf(net.buyer);
+  await owner.begin();
+}, 600_000);
+afterAll(async () => {
+  await Promise.all([owner.close(), buyer.close()]);
+  await net.end();
+  expect(faults.filter((line) => !line.startsWith('LISTING_DEPOSIT_LIMIT'))).toEqual([]);
+});
+
+test('sells a listed dataset, and makes no offer for a wrong price, other conditions or a copied MAC', async () => {
+  const datasetId = await imported();
+  const terms = await owner.call('terms.attach', { datasetId, text: 'For research only.' });
+  const { priced } = await owner.call('listing.add', { ...plain, datasetId, admits: 'link', preview: 'chart' }, asCommand);
+  expect((await buyer.call('listing.search', {})).items).toEqual([]);
+  expect(await codeOf(buyer.call('listing.get', { listing: priced.listingId }))).toBe('LISTING_NEEDS_LINK');
+  expect(await buyer.call('listing.preview', { listing: priced.link })).toMatchObject({ level: 'chart', rows: 41 });
+
+  const words = orderWords(await readListing(mallory, priced.link), addressOf(mallory));
+  await ask(mallory, words, 2n * COIN);
+  const probe = { asks: 'temperature', kind: 'number' as const, unit: '', claims: [{ fact: 'meanUp', atMost: '23' }] };
+  await ask(mallory, { ...words, slots: [probe] });
+  await ask(eve, words);
+  expect((await owner.call('requirement.open', {}, asCommand)).items).toEqual([]);
+
+  // The owner's program has seen the three requests by the time it answers this one.
+  const order = await buyer.call(
+    'order.place',
+    { listing: priced.link, terms: terms?.hash, pseudonymIndex: 0, waitSeconds: 180 },
+    asCommand,
+  );
+  expect(order).toMatchObject({ state: 'paid', price: String(COIN) });
+  expect([await statesOf(net.buyer), await statesOf(mallory), await statesOf(eve)]).toEqual([['paid'], [], []]);
+  expect((await sales(net.owner)).map(({ offerId }) => offerId)).toEqual([order.offerId]);
+  const [mine] = (await owner.call('listing.mine', { datasetId }, asCommand)).items;
+  expect(mine).toMatchObject({ earned: String(COIN), obstacle: null, buyers: [{ buyer: addressOf(net.buyer), paid: 1, isActive: false }] });
+
+  await owner.call('dataset.delete', { datasetId }, asCommand);
+  await vi.waitFor(async () => expect((await readListing(eve, priced.link)).listing.ended).toBe(true), patience);
+}, 600_000);
+
+test('sells a copy without the original file, whose listing stays that of the imported dataset', async () => {
+  const datasetId = await imported();
+  const asked = { ...plain, datasetId, admits: 'link' as const };
+  const first = await owner.call('listing.add', { ...asked, original: false }, asCommand);
+  expect(await owner.call('dataset.get', { datasetId: first.datasetId as Hex })).toMatchObject({ hasOriginal: false });
+  expect((await owner.call('dataset.get', { datasetId })).state).not.toBe('ready');
+  expect((await owner.call('listing.suggest', { datasetId })).original).toMatchObject({ isIncluded: false });
+  expect(await codeOf(owner.call('listing.add', { ...asked, original: true }, asCommand))).toBe('LISTING_INVALID');
+
+  const second = await owner.call('listing.add', { ...asked, price: String(2n * COIN) }, asCommand);
+  expect(second).toMatchObject({ datasetId: first.datasetId, priced: { listingId: first.priced.listingId, version: 2 } });
+  expect((await owner.call('listing.mine', { datasetId }, asCommand)).items).toMatchObject([{ datasetId: first.datasetId }]);
+  await owner.call('dataset.delete', { datasetId }, asCommand);
+  expect((await readListing(eve, first.priced.link)).listing.ended).toBe(true);
+}, 600_000);
+
+test('waits for approval and for room below the limit, keeps the terms asked for, and takes an offer back after a refusal', async () => {
+  const datasetId = await imported();
+  const terms = await owner.call('terms.attach', { datasetId, text: 'The first terms.' });
+  const { listingId } = (await owner.call('listing.add', { ...plain, datasetId, admits: 'approved' }, asCommand)).priced;
+  await ask(eve, orderWords(await readListing(eve, listingId), addressOf(eve)));
+  await vi.waitFor(() => expect(notices).toContain('A buyer waits for your approval'), patience);
+  await owner.call('terms.attach', { datasetId, text: 'The second terms.' });
+  await owner.call('listing.add', { ...plain, datasetId, admits: 'approved', price: '0' }, asCommand);
+  await owner.call('listing.limitDeposits', { limit: String(COIN / 20n) });
+  await owner.call('listing.approve', { listingId, buyer: addressOf(eve), approved: true });
+  const mine = async () => (await owner.call('listing.mine', { datasetId }, asCommand)).items[0];
+  await vi.waitFor(async () => expect((await mine())?.obstacle?.code).toBe('LISTING_DEPOSIT_LIMIT'), patience);
+  expect(await statesOf(eve)).toEqual([]);
+
+  await owner.call('listing.limitDeposits', { limit: String(COIN) });
+  await vi.waitFor(async () => expect(await statesOf(eve)).toEqual(['open']), patience);
+  expect((await offersTo(eve)).map(({ words }) => statedIn(words).terms)).toEqual([terms?.hash]);
+  expect((await owner.call('listing.deposits', {}, asCommand)).locked).toBe(String(COIN / 10n));
+  await owner.call('listing.approve', { listingId, buyer: addressOf(eve), approved: false });
+  await vi.waitFor(async () => expect(await statesOf(eve)).toEqual(['unsold']), patience);
+}, 600_000);
+
+test('offers one period to a buyer who has never paid, all to one who has, moves offers to a newer request, and makes room', async () => {
+  await owner.close();
+  const participant = await net.reopen('owner');
+  owner = await programOf(participant);
+  const periods = [await imported(), await imported(), await imported()];
+  const selling = openSelling(owner.member, (error) => faults.push(isAppError(error) ? error.code : String(error)));
+  const cadence = { periodSeconds: 3600, zone: null, every: null };
+  const columns = [
+    { kind: 'time' as const, title: 'time', unit: 's' },
+    { kind: 'number' as const, title: 'temperature', unit: '' },
+  ];
+  const conditions = { version: 2 as const, keywords: [], slots: [{ asks: 'temperature', kind: 'number' as const, unit: '', claims: [] }] };
+  const own = await selling.publish({
+    salt: `0x${'07'.repeat(32)}`,
+    pseudonymIndex: 0,
+    title: 'Oven',
+    description: '',
+    keywords: [],
+    columns,
+    rows: 40,
+    period: null,
+    terms: null,
+    price: String(COIN),
+    admits: 'all',
+    everyReading: false,
+    conditions,
+    datasetId: null,
+    feed: { cadence, firstPeriod: 0, columns: columnsHash(columns) },
+  });
+  const { listingId } = own.listing;
+  const items = periods.map((datasetId, period) => ({
+    datasetId,
+    delivery: deliveryOf(listingId, period, periodRange(cadence, period), columns),
+  }));
+  selling.supply(listingId, { next: ({ isDue, count }) => items.filter(({ delivery }) => isDue(delivery.period)).slice(0, count) });
+  owner.member.agenda.begin();
+  selling.begin();
+  // The title in a request does not choose the column.
+  const slots = conditions.slots.map((slot) => ({ ...slot, asks: 'another column' }));
+  const subscribe = (person: Participant, first: number) =>
+    ask(person, { ...orderWords(own, addressOf(person), { id: listingId, first, last: 9 }), slots });
+  const deliveries = async (person: Participant) => {
+    await participant.index.catchUp();
+    return (await offersTo(person))
+      .flatMap(({ words, state }) => (deliveryIn(words) ? `${deliveryIn(words)?.period} ${state}` : []))
+      .sort();
+  };
+  await subscribe(mallory, 0);
+  await subscribe(net.buyer, 0);
+  await vi.waitFor(async () => expect(await deliveries(net.buyer)).toEqual(['0 open', '1 open', '2 open']), patience);
+  await vi.waitFor(async () => expect(await deliveries(mallory)).toEqual(['0 open']), patience);
+  await subscribe(mallory, 2);
+  await vi.waitFor(async () => expect(await deliveries(mallory)).toEqual(['0 unsold', '2 open']), patience);
+
+  // The four open offers now fill the limit. After an hour, the oldest makes room for a new buyer.
+  const dora = await net.person('dora', entityRoles.consumer);
+  await owner.call('listing.limitDeposits', { limit: String((4n * COIN) / 10n) });
+  await net.wait(3700);
+  await subscribe(dora, 0);
+  await vi.waitFor(async () => expect(await deliveries(dora)).toEqual(['0 open']), patience);
+  expect((await deliveries(net.buyer)).map((line) => line.slice(2)).sort()).toEqual(['open', 'open', 'unsold']);
+  await selling.end(listingId);
+  await vi.waitFor(async () => expect(await selling.locked()).toBe(0n), patience);
+  await vi.waitFor(async () => expect((await sales(participant)).filter(({ listed }) => listed?.delivery)).toEqual([]), patience);
+  await selling.close();
+}, 600_000);
+
+test('restores the listings and their links from the recovery phrase, and adopts the versions of another home', async () => {
+  const { participant } = owner.member;
+  const folder = join(net.folder, 'network');
+  const config = { home: join(net.folder, 'restored'), lock: net.lock };
+  const networkFile = readFileSync(networkFolders(folder, { groups: [], proxies: 4 }).networkFile, 'utf8');
+  await (await createParticipant({ ...config, networkFile, phrase: participant.phrase })).participant.close();
+  const restored = (await restoreHome(config)).participant;
+  const listingsOf = async (home: Participant) => (await keptListings(home)).map((kept) => [knownOf(home, kept), kept.versions]);
+  expect(await listingsOf(restored)).toHaveLength(4);
+  expect(await listingsOf(restored)).toEqual(await listingsOf(participant));
+
+  // The first home now lacks a version, like a home from a backup.
+  const second = await programOf(restored);
+  const datasetId = (await second.call('listing.mine', {}, asCommand)).items[0]?.datasetId as Hex;
+  const add = (program: MemberProgram, description: string) =>
+    program.call('listing.add', { ...plain, datasetId, admits: 'all', price: '0', description }, asCommand);
+  expect((await add(second, 'theirs')).priced).toMatchObject({ version: 3 });
+  await second.close();
+  expect((await add(owner, 'ours')).priced).toMatchObject({ version: 4, description: 'ours' });
+  const filters = [{ search: 'ours' }, { to: '2026-01-01' }, { from: '2026-01-02' }, { kind: 'feed' as const }, { quantity: 'pressure' }];
+  const totals = filters.map(async (filter) => (await buyer.call('listing.search', filter)).total);
+  expect(await Promise.all(totals)).toEqual([1, 1, 0, 0, 0]);
+}, 600_000);
+
+test('the commands list, show, change and end a listing', async () => {
+  const datasetId = await imported();
+  await owner.close();
+  const types = async (...words: string[]) => {
+    const { code, output, errors } = await vouchsafe(['catalogue', ...words, '--home', join(net.folder, 'owner')], net.lock);
+    expect(code, errors).toBe(0);
+    return words.includes('--json') ? JSON.parse(output) : output;
+  };
+  const { link, listingId } = await types('add', datasetId, '--price', '5', '--unlisted', '--preview', 'chart', '--json');
+  expect(await types('add', datasetId, '--price', '6', '--json')).toMatchObject({ link, version: 2, admits: 'link', preview: 'chart' });
+  expect(await types('show', link)).toContain('Price: 6 coins');
+  expect(await types('list', '--max-price', '0', '--json')).toMatchObject([{ price: '0', version: 4 }]);
+  expect(await types('approve', datasetId, addressOf(eve), '--refuse', '--json')).toMatchObject({ listingId, approved: false });
+  expect(await types('deposits', '--limit', '3', '--json')).toEqual({
+    limit: String(3n * COIN),
+    locked: '0',
+    limitCoins: '3',
+    lockedCoins: '0',
+  });
+  expect(await types('remove', datasetId, '--json')).toEqual({ datasetId, listingId, removed: true });
+
+  const path = join(net.folder, 'private.csv');
+  writeFileSync(path, 'time,heat,secret\n2026-01-01T00:00Z,1,7\n2026-01-01T00:01Z,2,8\n');
+  const typed = (...words: string[]) => vouchsafe([...words, '--home', join(net.folder, 'owner'), '--json'], net.lock);
+  const partly: string = JSON.parse((await typed('dataset', 'import', path, '--columns', 'time', 'heat')).output).datasetId;
+  expect((await typed('catalogue', 'add', partly, '--price', '1')).errors).toMatch(/original file "private.csv".*"secret".*--no-original/s);
+  await types('remove', partly);
+  const without = await typed('catalogue', 'add', partly, '--price', '1', '--no-original');
+  expect([without.code, without.errors.includes('original file')]).toEqual([0, false]);
+  expect(await types('remove', partly, '--json')).toMatchObject({ listingId: JSON.parse(without.output).listingId, removed: true });
+  owner = await programOf(await net.reopen('owner'));
+}, 600_000);

@@ -1,0 +1,61 @@
+/**
+ * Tests `vouchsafe demo` with small files.
+ * The cases are: data that does not meet the requirement, termination by a signal, and invalid arguments.
+ */
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test, vi } from 'vitest';
+import { readNetworkFile } from '../../../core/sharing/network-file.ts';
+import { begin, startAnvil, vouchsafe } from '../../kit/commands/command-line.ts';
+import { handlesSignals, temporaryIn } from '../../kit/runner/platform.ts';
+
+describe('the demo', () => {
+  let anvil: Awaited<ReturnType<typeof startAnvil>>;
+  let temporary: string;
+  const demo = (...args: string[]) => vouchsafe(['demo', ...args], { environment: temporaryIn(temporary) });
+
+  beforeAll(async () => {
+    anvil = await startAnvil();
+  });
+  afterAll(() => anvil.stop());
+  beforeEach(() => {
+    temporary = mkdtempSync(join(tmpdir(), 'story-'));
+  });
+  afterEach(() => rmSync(temporary, { recursive: true, force: true }));
+
+  test('stops before making an offer if the data does not meet the requirement, and says which condition fails', async () => {
+    const { code, output } = await demo('--chain', anvil.url, '--between', '0', '20', '--rows', '600');
+    expect(output).toMatch(/FAILS {2}value: the greatest value at most 20; found: 94\.367446/);
+    expect(output).toContain('Stopped before anything was offered.');
+    expect(output).not.toContain('the offer is proved');
+    expect(output).not.toContain('checks passed');
+    expect(code).toBe(1);
+  });
+
+  test.each(['SIGTERM', 'SIGKILL'] as const)('leaves no service running after %s', async (signal) => {
+    const story = begin(['demo', '--rows', '600'], { environment: temporaryIn(temporary) });
+    await story.says('9 services run');
+    const [home] = readdirSync(temporary).filter((name) => name.startsWith('vouchsafe-demo-'));
+    const { network } = readNetworkFile(readFileSync(join(temporary, home as string, 'network', 'network.json'), 'utf8'));
+    await story.end(signal);
+    for (const url of [...network.chain.rpcUrls, network.pkg.url, ...network.proxies.map((proxy) => proxy.url)])
+      await vi.waitFor(() => expect(fetch(url)).rejects.toThrow('fetch failed'), { timeout: 60_000, interval: 100 });
+    // SIGTERM lets the demo remove its temporary files. After SIGKILL they remain.
+    if (signal === 'SIGTERM' && handlesSignals) expect(readdirSync(temporary)).toEqual([]);
+  });
+
+  test.each([
+    [['--between', '3'], 'ARGUMENT_INVALID', 'takes two numbers'],
+    [['--rows', '0'], 'ARGUMENT_INVALID', '--rows takes at least 1'],
+    [['--rows', '-1'], 'ARGUMENT_INVALID', '--rows takes a whole number'],
+    [['--data', 'no-such-file.csv'], 'ARGUMENT_INVALID', 'no-such-file.csv cannot be read'],
+    [['--chain', 'http://127.0.0.1:1'], 'CHAIN_UNREACHABLE', 'The chain does not answer'],
+  ])('refuses %j before creating anything', async (args, code, text) => {
+    const ended = await demo(...args);
+    expect(ended.errors).toContain(code);
+    expect(ended.errors).toContain(text);
+    expect(ended.code).toBe(1);
+    expect(readdirSync(temporary)).toEqual([]);
+  });
+});

@@ -1,0 +1,843 @@
+/**
+ * Tests version 2 trades with real services. The owner and the buyer can go offline without losing money or data.
+ * Either the proxies or the PKG can deliver the data. The judge detects cheating. A buyer gets the data only after paying.
+ */
+
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { zstdCompressSync, zstdDecompressSync } from 'node:zlib';
+import { keccak256, toUtf8Bytes, Wallet } from 'ethers';
+import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest';
+import { isKnownCode } from '../../../core/adapters/chain/code-check.ts';
+import { ChainProvider } from '../../../core/adapters/chain/ethers-provider.ts';
+import { sendAndWait } from '../../../core/adapters/chain/ethers-transaction-sender.ts';
+import { ChainIndex } from '../../../core/adapters/chain/index/chain-index.ts';
+import { indexedMarkets } from '../../../core/adapters/chain/index/indexed-trade.ts';
+import { writeNote } from '../../../core/adapters/datasets/keyed-folder.ts';
+import { payloadOf } from '../../../core/adapters/datasets/table-folder.ts';
+import { ProxyClient } from '../../../core/adapters/http/clients/proxy.ts';
+import { loadPoseidon } from '../../../core/adapters/proving/poseidon.ts';
+import { encryptToFile } from '../../../core/adapters/system/encrypted-file.ts';
+import { AppError } from '../../../core/base/app-error.ts';
+import { fromHex, type Hex, toHex, utf8 } from '../../../core/base/bytes.ts';
+import { Encoder } from '../../../core/base/codec.ts';
+import { decodeSourceContext } from '../../../core/crypto/context.ts';
+import { formatIdentity } from '../../../core/crypto/identity.ts';
+import { encapsulateElement, randomElement } from '../../../core/crypto/identity-encryption.ts';
+import { sealBox } from '../../../core/crypto/message-box.ts';
+import type { Header } from '../../../core/crypto/scheme-algebra.ts';
+import { decodeHeader, encodeHeader } from '../../../core/crypto/scheme-encodings.ts';
+import { headerHash } from '../../../core/crypto/scheme-hashes.ts';
+import { leafHash, rootOver } from '../../../core/dataset/table/commitment.ts';
+import { previewHash } from '../../../core/dataset/table/preview.ts';
+import { FALSE_PREVIEW } from '../../../core/dataset/table/preview-shape.ts';
+import type { Requirement } from '../../../core/proofs/conditions/words.ts';
+import { advanceBuying, askFor, publishRequest, saveBought } from '../../../core/services/member/buying/purchases/purchases.ts';
+import { originOf } from '../../../core/services/member/buying/received/origin.ts';
+import { datasetNamed } from '../../../core/services/member/data/datasets/datasets.ts';
+import { makePart, planPart } from '../../../core/services/member/data/datasets/parts.ts';
+import { advanceTable, importTable, proveReadings } from '../../../core/services/member/data/datasets/tables.ts';
+import { agreeToTerms, attachTerms } from '../../../core/services/member/data/terms-of-use.ts';
+import { offerGet } from '../../../core/services/member/history/trades/offer-views.ts';
+import { exportPurchases } from '../../../core/services/member/history/trades/request-export.ts';
+import type { Participant } from '../../../core/services/member/home/participant.ts';
+import { readCatalogue, unlistDataset } from '../../../core/services/member/market/catalogue/entries.ts';
+import { previewHandlers } from '../../../core/services/member/market/previews/handlers.ts';
+import { ownPreview } from '../../../core/services/member/market/previews/previews.ts';
+import { viewOfOwn } from '../../../core/services/member/market/previews/views.ts';
+import { feeHandlers } from '../../../core/services/member/membership/fees/handlers.ts';
+import { advanceSale, draftSale, saleNamed, takeBack } from '../../../core/services/member/selling/offers/offers.ts';
+import { planPreview } from '../../../core/services/member/selling/offers/preview-plan.ts';
+import type { Member } from '../../../core/services/member/work/member.ts';
+import { datasetDocument, datasetWorkSchema } from '../../../core/sharing/dataset-record.ts';
+import { type DatasetFiles, datasetMachine } from '../../../core/sharing/dataset-workflow.ts';
+import { saleDocument, saleWorkSchema } from '../../../core/sharing/trade/offer-workflow.ts';
+import { previewLabel } from '../../../core/sharing/trade/preview-claim.ts';
+import { statedIn, termsHash } from '../../../core/sharing/trade/terms-of-use.ts';
+import { advance } from '../../../core/sharing/workflow.ts';
+import { vouchsafe } from '../../kit/commands/command-line.ts';
+import { loadedBy } from '../../kit/commands/loaded-modules.ts';
+import { startTradeNetwork, type TradeNetwork, writeReadings } from '../../kit/networks/trade-network.ts';
+import { projectRoot } from '../../tidy/project.ts';
+
+const DAY = 24 * 3600;
+const PRICE = 10n ** 18n;
+const DEPOSIT = PRICE / 10n;
+const warm: Requirement = {
+  version: 2,
+  slots: [
+    {
+      asks: 'temperature',
+      kind: 'number',
+      unit: '',
+      claims: [
+        { fact: 'least', atLeast: '0' },
+        { fact: 'greatest', atMost: '50' },
+      ],
+    },
+    {
+      asks: 'state',
+      kind: 'text',
+      claims: [
+        { fact: 'mostFrequent', atLeast: 'Running' },
+        { fact: 'mostFrequent', atMost: 'Running' },
+        { fact: 'share', atLeast: '800000' },
+      ],
+    },
+  ],
+  keywords: [],
+};
+const all = { buy: true, confirm: true };
+
+let net: TradeNetwork;
+let owner: Participant;
+let buyer: Participant;
+let datasetId: Hex;
+let provider: ChainProvider;
+const events: string[] = [];
+
+beforeAll(async () => {
+  net = await startTradeNetwork((event) => events.push(event));
+  ({ owner, buyer } = net);
+  provider = new ChainProvider(net.network.chain.rpcUrls, net.network.chain.chainId);
+  const file = writeReadings(join(net.folder, 'readings.csv'), 300);
+  datasetId = (await importTable(owner, file, { pseudonymIndex: 0, units: new Map() })).datasetId;
+  await advanceTable(owner, datasetId);
+  await proveReadings(owner, datasetId);
+}, 600_000);
+afterAll(async () => {
+  provider.destroy();
+  await net.end();
+});
+
+/** Publishes a request. */
+async function asked({ everyReading = true, days = 7, exclusiveDays = 0, requirement = warm } = {}): Promise<Hex> {
+  const now = Number(await buyer.trade.timeSeconds());
+  const deadline = now + days * DAY;
+  const terms = { price: String(PRICE), deadline, exclusiveUntil: exclusiveDays === 0 ? 0 : deadline + exclusiveDays * DAY, everyReading };
+  const { requestId } = await askFor(buyer, requirement, terms, 0);
+  await publishRequest(buyer, requestId);
+  return requestId;
+}
+
+async function offered(requestId: Hex, dataset = datasetId): Promise<bigint> {
+  const { offerId } = await draftSale(owner, requestId, dataset);
+  await advanceSale(owner, offerId);
+  return BigInt(offerId);
+}
+
+/** Returns how much the owner's and the buyer's balances in the market grow during `work`. */
+async function gains(work: () => Promise<unknown>): Promise<{ owner: bigint; buyer: bigint }> {
+  const held = async (person: Participant) => person.trade.balanceOf(person.keysOf(0).account.address);
+  const before = { owner: await held(owner), buyer: await held(buyer) };
+  await work();
+  return { owner: (await held(owner)) - before.owner, buyer: (await held(buyer)) - before.buyer };
+}
+
+const codeOf = (work: Promise<unknown>) =>
+  work.then(
+    () => 'done',
+    (error: { code?: string }) => error.code ?? String(error),
+  );
+
+function encapsulated(context: Hex, identity?: string) {
+  const { engine, parameters, random } = owner;
+  const decoded = decodeSourceContext(fromHex(context));
+  return {
+    header: encapsulateElement(engine, parameters, identity ?? decoded.ownerIdentity, randomElement(engine, random), fromHex(context)),
+  };
+}
+
+async function headerOfAnother(): Promise<Header> {
+  const dataset = await datasetNamed(owner, datasetId);
+  if (dataset.state !== 'ready') throw new Error('the dataset must be ready');
+  return decodeHeader(owner.engine, fromHex(dataset.header));
+}
+
+async function imported(rows = 50): Promise<Hex> {
+  const file = writeReadings(join(net.folder, 'other.csv'), rows);
+  return (await importTable(owner, file, { pseudonymIndex: 0, units: new Map() })).datasetId;
+}
+
+/** Imports a dataset whose commitment falsely claims that all rows of the text column have the same text. No proof detects this. */
+async function withFalseFact(): Promise<Hex> {
+  const id = await imported();
+  const tables = await owner.tables;
+  const hash = await loadPoseidon();
+  const honest = await tables.commitment(await datasetNamed(owner, id));
+  const columns = honest.columns.map((column) => {
+    const changed = column.summary === null ? { ...column, facts: column.facts.with(5, 1_000_000n) } : column;
+    return { ...changed, leaf: leafHash(changed, hash) };
+  });
+  const commitment = { ...honest, columns, ...rootOver(columns, honest.original, honest.datasetId, hash) };
+  const text = JSON.stringify(commitment, (_, value) => (typeof value === 'bigint' ? `${value}n` : value));
+  await writeNote(tables.ownFiles(id), 'commitment.json', text);
+  return id;
+}
+
+/** Returns a payload with one changed cell: the value in row 50 of the first column is increased by one. */
+function withOtherCell(own: Uint8Array): Uint8Array {
+  const bytes = Buffer.from(own);
+  const begin = 22 + bytes.readUInt32BE(18);
+  const end = begin + 4 + bytes.readUInt32BE(begin);
+  const planes = zstdDecompressSync(bytes.subarray(begin + 4, end));
+  planes.writeUInt8(planes.readUInt8(49) + 2, 49);
+  return Buffer.concat([own.subarray(0, begin), new Encoder().bytes(zstdCompressSync(planes)).finish(), own.subarray(end)]);
+}
+
+/**
+ * Records a dataset on the chain, as a cheating owner would. `payload` alters the data before it is encrypted.
+ * `keyOf` replaces the encryption key, and `headerFor` replaces the header.
+ */
+async function recorded(
+  payload: (own: Uint8Array) => Uint8Array,
+  keyOf = (key: Uint8Array) => key,
+  headerFor?: (context: Hex) => Header | Promise<Header>,
+  dataset = imported(),
+) {
+  const id = await dataset;
+  const tables = await owner.tables;
+  const changed = async (seed: Hex): Promise<Uint8Array> => {
+    const chunks: Uint8Array[] = [];
+    for await (const chunk of (await payloadOf(tables.ownFiles(id), seed)).source()) chunks.push(chunk);
+    return payload(new Uint8Array(Buffer.concat(chunks)));
+  };
+  const files: DatasetFiles = {
+    commit: async (work, options) => ({ ...(await tables.commit(work, options)), payloadBytes: (await changed(work.seed)).length }),
+    encrypt: async (work, key, label) => {
+      const bytes = await changed(work.seed);
+      const source = async function* () {
+        yield bytes;
+      };
+      const outputPath = tables.ciphertextPath(id);
+      const report = await encryptToFile({ source: source(), outputPath, encapsulatedKey: keyOf(key), label });
+      return { sha256: toHex(report.ciphertextSha256), bytes: report.ciphertextBytes };
+    },
+    ciphertextPath: () => tables.ciphertextPath(id),
+  };
+  const { clock, random, tools, transfer } = owner;
+  const machine = datasetMachine({ ...tools, clock, random, files, transfer });
+  const stopped = new AbortController();
+  if (headerFor !== undefined) {
+    const onState = ({ state }: { state: string }) => state === 'encrypted' && stopped.abort();
+    await advance(machine, await datasetNamed(owner, id), { signal: stopped.signal, onState }).catch(() => undefined); // stopped on purpose
+    const work = await datasetNamed(owner, id);
+    if (!('context' in work)) throw new Error('the dataset must be encrypted');
+    const { engine, documents } = owner;
+    const other = await headerFor(work.context);
+    const hash = toHex(headerHash(engine, decodeSourceContext(fromHex(work.context)), other));
+    await documents.save(datasetDocument(id), datasetWorkSchema, {
+      ...work,
+      header: toHex(encodeHeader(engine, other)),
+      headerHash: hash,
+    });
+  }
+  await advance(machine, await datasetNamed(owner, id));
+  return id;
+}
+
+function replaced(own: Uint8Array, from: string, to: string): Uint8Array {
+  const at = new TextDecoder('latin1').decode(own).indexOf(from);
+  if (at === -1) throw new Error(`the payload has no ${from}`);
+  const changed = Buffer.concat([own.subarray(0, at), utf8(to), own.subarray(at + from.length)]);
+  const grown = to.length - from.length;
+  if (grown === 0) return new Uint8Array(changed);
+  // The payload's manifest has a length prefix. Update the prefix, because the replacement changed the manifest's length.
+  const view = new DataView(changed.buffer, changed.byteOffset);
+  view.setUint32(18, view.getUint32(18) + grown);
+  return new Uint8Array(changed);
+}
+
+test('a command that only reads the chain loads no code for files, proofs or background work', async () => {
+  const show = ['identity', 'show', '--home', buyer.home];
+  await buyer.close();
+  const sources = await loadedBy(show, { ...net.lock, checkout: projectRoot });
+  const chunks = await loadedBy(show, net.lock);
+  buyer = await net.reopen('buyer');
+  const heavyPackages = /node_modules\/(?:hyparquet|yazl|yauzl|csv-parse|snarkjs|ffjavascript|fastify|@hpke|@ethereumjs\/(?!rlp)|@aws-sdk)/;
+  const heavySources =
+    /core\/(?:consensus\/(?:pbft|raft|rbft)|ledger\/ledger\.ts|adapters\/(?:ceremony|export)|dataset\/import\/formats|services\/member\/background)/;
+  expect(sources).toContainEqual(expect.stringContaining('/handlers/identity.ts'));
+  expect(sources.filter((url) => heavyPackages.test(url) || heavySources.test(url))).toEqual([]);
+  expect(chunks).toContainEqual(expect.stringContaining('/identity-'));
+  expect(chunks.length, 'see `chunks` and `bundledPackages` in core/cli/build.ts').toBeLessThan(40);
+});
+
+describe('a sale', () => {
+  test('lets the owner go offline after making the offer, and delivers the original file', async () => {
+    const offerId = await offered(await asked());
+    const gained = await gains(async () => {
+      expect((await advanceBuying(buyer, offerId, all)).state).toBe('ended');
+    });
+    expect(gained).toEqual({ owner: PRICE + DEPOSIT, buyer: 0n });
+    const copy = join(net.folder, 'copy.csv');
+    await saveBought(buyer, String(offerId), copy);
+    expect(readFileSync(copy)).toEqual(readFileSync(join(net.folder, 'readings.csv')));
+    expect((await advanceSale(owner, String(offerId))).state).toBe('ended');
+  });
+
+  test('is decided by the judge if the buyer does not confirm: good data is paid for, and bad data is refunded', async () => {
+    const requestId = await asked({ everyReading: false });
+    const good = await offered(requestId);
+    const bad = await offered(requestId, await recorded((own) => replaced(own, '"unit":""', '"unit":"K"')));
+    const silent = { buy: true, confirm: false };
+    expect((await advanceBuying(buyer, bad, silent)).state).toBe('refused');
+    expect((await advanceBuying(buyer, good, silent)).state).toBe('received');
+    const gained = await gains(async () => {
+      await net.wait(DAY + 3600);
+      // Restart the PKG to trigger the judge. The judge looks for unconfirmed sales only at start-up and then every ten minutes.
+      await net.stop(net.services.pkg);
+      await net.start(net.services.pkg);
+      const states = async () => Promise.all([good, bad].map(async (offerId) => (await owner.trade.offer(offerId))?.state));
+      await expect.poll(states, { timeout: 300_000 }).toEqual(['paid', 'at-fault']);
+    });
+    expect(gained).toEqual({ owner: PRICE + DEPOSIT, buyer: PRICE + DEPOSIT });
+    const payments = (await owner.index.payments({})).items.reverse();
+    const [seller, payer] = [owner, buyer].map((person) => person.keysOf(0).account.address);
+    expect(payments.slice(-2)).toContainEqual(expect.objectContaining({ kind: 'price', from: payer, to: seller, wei: PRICE }));
+    expect(payments.slice(-2)).toContainEqual(expect.objectContaining({ kind: 'deposit', from: seller, to: payer, wei: DEPOSIT }));
+    expect((await advanceBuying(buyer, good, all)).state).toBe('ended');
+  });
+
+  test('is delivered by two proxies, or by the PKG if only one proxy is left', async () => {
+    const first = await offered(await asked());
+    const second = await offered(await asked());
+    const [, , third = '', fourth = ''] = net.services.proxies;
+    await net.stop(third);
+    await net.stop(fourth);
+    await net.stop(net.services.pkg);
+    expect(await codeOf(advanceBuying(buyer, first, all))).toBe('SERVICE_UNREACHABLE');
+    expect((await owner.trade.offer(first))?.state).toBe('sold');
+    await net.start(net.services.pkg);
+    // Simulates an owner who submits the same offer again just before the sale, this time with a false description.
+    const falseWords = vi.spyOn(buyer.trade, 'offerWords').mockImplementationOnce(async () => ({ grantHash: '0x', answer: 0n, words: '' }));
+    expect((await advanceBuying(buyer, first, all)).state).toBe('ended');
+    falseWords.mockRestore();
+    const [, secondProxy = ''] = net.services.proxies;
+    await net.stop(secondProxy);
+    events.length = 0;
+    expect((await advanceBuying(buyer, second, all)).state).toBe('ended');
+    expect(events).toContain('sold-key-issued');
+    // Only one of the four proxies is running, so an offer cannot get enough signed storage receipts. New offers fail, but nobody loses
+    // money.
+    const requestId = await asked();
+    const { offerId } = await draftSale(owner, requestId, datasetId);
+    const gained = await gains(async () => expect(await codeOf(advanceSale(owner, offerId))).toBe('SERVICE_UNREACHABLE'));
+    expect(gained.owner).toBe(0n);
+    for (const proxy of [secondProxy, third, fourth]) await net.start(proxy);
+    expect((await advanceSale(owner, offerId)).state).toBe('offered');
+  });
+
+  test('releases no key or fragment before the purchase is final', async () => {
+    const offerId = await offered(await asked());
+    const keys = buyer.keysOf(0);
+    const { chain, contracts } = net.network;
+    const contract = contracts.tradeMarket as Hex;
+    const identity = formatIdentity({
+      kind: 'receive',
+      chainId: BigInt(chain.chainId),
+      contract,
+      pseudonym: keys.account.address,
+      offerId,
+    });
+    expect(await codeOf(buyer.pkg.identityKey(keys, identity))).toBe('PKG_IDENTITY_NOT_OWNED');
+    for (const proxy of buyer.proxies(keys)) expect(await codeOf(proxy.saleFragment(offerId))).toBe('PROXY_OFFER_NOT_SOLD');
+    const dataset = await datasetNamed(owner, datasetId);
+    if (dataset.state !== 'ready') throw new Error('the dataset must be ready');
+    const { ownerIdentity } = decodeSourceContext(fromHex(dataset.context));
+    expect(await codeOf(buyer.pkg.datasetKey(keys, ownerIdentity, offerId))).toBe('PKG_OFFER_NOT_YOURS');
+  });
+
+  test('returns the deposit if the offer is taken back or expires, and the owner can offer again', async () => {
+    const requestId = await asked({ days: 3 });
+    const offerId = await offered(requestId);
+    const member = { participant: owner, agenda: { view: () => undefined } } as unknown as Member;
+    const isTakenBack = async () => (await offerGet(member, String(offerId), {}, { isCommand: true })).sale?.isTakenBack;
+    expect((await gains(() => takeBack(owner, String(offerId)))).owner).toBe(DEPOSIT);
+    expect(await isTakenBack()).toBe(true);
+    expect(await offered(requestId)).toBe(offerId);
+    const gained = await gains(async () => {
+      await net.wait(4 * DAY);
+      expect(await advanceSale(owner, String(offerId))).toMatchObject({ state: 'ended', outcome: 'unsold' });
+    });
+    // The owner paid the second deposit out of the balance before `gains` was called. So only the return of that deposit is measured.
+    expect(gained.owner).toBe(DEPOSIT);
+    expect(await isTakenBack()).toBeUndefined();
+  });
+
+  test('has an estimate of the fee for its request', async () => {
+    const { publishing } = await feeHandlers({ participant: buyer } as Member)['fees.get']({ estimate: true }, {} as never);
+    expect(publishing).toMatch(/^[1-9]\d*$/);
+  });
+
+  test('can be exclusive only if the dataset was never sold', async () => {
+    expect(await codeOf(draftSale(owner, await asked({ exclusiveDays: 30 }), datasetId))).toBe('OFFER_EXCLUSIVE');
+  });
+
+  test('can start after an exclusive offer has expired, and the owner’s program first closes the expired offer', async () => {
+    const id = await imported(60);
+    await advanceTable(owner, id);
+    const first = await offered(await asked({ days: 1, exclusiveDays: 30, everyReading: false }), id);
+    const requestId = await asked();
+    expect(await codeOf(draftSale(owner, requestId, id))).toBe('OFFER_EXCLUSIVE');
+    await net.wait(2 * DAY);
+    expect(await codeOf(draftSale(owner, requestId, id))).toBe('done');
+    expect((await owner.trade.offer(first))?.state).toBe('unsold');
+  });
+
+  test('takes effect only when its block is final, and the judge downloads the data once and warns if its own balance is low', async () => {
+    const offerId = await offered(await asked());
+    await advanceBuying(buyer, offerId, { buy: true, confirm: false });
+    const network = { ...net.network, chain: { ...net.network.chain, confirmations: 1 } };
+    const careful = indexedMarkets(new ChainIndex(provider, { network }, null));
+    expect([(await careful.offer(offerId))?.state, await careful.soldOffers()]).toEqual(['open', []]);
+    await net.wait(1);
+    expect(await careful.soldOffers()).toMatchObject([{ offerId, state: 'sold' }]);
+
+    const judge = net.network.authorities?.members[0]?.account as Hex;
+    expect(await provider.getBalance(judge)).toBeGreaterThan(PRICE / 2n);
+    await provider.send('anvil_setBalance', [judge, `0x${(PRICE / 4n).toString(16)}`]);
+    await net.withOperator(async (operator) => {
+      expect(await operator.judge(offerId, false)).toEqual({ ok: true });
+      for (const proxy of net.services.proxies) await net.stop(proxy);
+      expect(events).not.toContain('judge-needs-coins');
+      expect(await operator.judge(offerId, true)).toEqual({ ok: true });
+    });
+    for (const proxy of net.services.proxies) await net.start(proxy);
+    expect(events).toContain('judge-needs-coins');
+    expect((await owner.trade.offer(offerId))?.state).toBe('paid');
+  });
+
+  test('gives a warning if the same file was sold under another dataset id, and the operator can confirm the match', async () => {
+    const file = join(net.folder, 'readings.csv');
+    const { datasetId: copy } = await importTable(owner, file, { pseudonymIndex: 0, units: new Map([['temperature', 'K']]) });
+    await advanceTable(owner, copy);
+    const alone = { exclusiveDays: 30, requirement: { ...warm, slots: warm.slots.slice(1) } };
+    expect(await codeOf(draftSale(owner, await asked(alone), copy))).toBe('OFFER_EXCLUSIVE');
+    await net.withOperator(async (operator) => {
+      expect(await operator.compare([datasetId, copy])).toMatchObject({
+        isSameFile: true,
+        common: 300,
+        columns: [
+          { titles: ['temperature', 'temperature'], compared: 300, equal: 300 },
+          { titles: ['state', 'state'], compared: 300, equal: 300 },
+        ],
+      });
+      await expect(operator.compare([datasetId, `0x${'00'.repeat(32)}`])).rejects.toMatchObject({ code: 'DATASETS_NOT_COMPARABLE' });
+    });
+  });
+});
+
+describe('concurrent offers of one dataset', () => {
+  const patiently = { timeout: 300_000 };
+  const timed: Requirement = { ...warm, slots: [{ asks: 'time', kind: 'time', claims: [{ fact: 'values', atLeast: '1' }] }] };
+  const transactionsOfOwner = () => provider.getTransactionCount(owner.keysOf(0).account.address);
+  afterEach(() => void vi.restoreAllMocks());
+
+  test('prove and send the readings of a column once, also if the first offer is cancelled', async () => {
+    // Each column has two segments, as in an hour at 1 Hz.
+    const id = await imported(3600);
+    await advanceTable(owner, id);
+    const both = { ...warm, slots: [...timed.slots, ...warm.slots] };
+    const offerIds = [];
+    for (const requirement of [timed, both, warm]) offerIds.push((await draftSale(owner, await asked({ requirement }), id)).offerId);
+    const before = await transactionsOfOwner();
+    const gate = Promise.withResolvers<void>();
+    const realProve = owner.prover.prove;
+    const prove = vi.spyOn(owner.prover, 'prove').mockImplementation(async (circuit, ...rest) => {
+      if (circuit === 'readings') await gate.promise;
+      return realProve(circuit, ...rest);
+    });
+    const readingsProved = () => prove.mock.calls.filter(([circuit]) => circuit === 'readings').length;
+    const cellsRead = vi.spyOn(await owner.tables, 'cells');
+    const advance = (offerId: string) => {
+      const controller = new AbortController();
+      const onProgress = vi.fn();
+      return { controller, onProgress, sale: advanceSale(owner, offerId, { signal: controller.signal, onProgress }) };
+    };
+
+    const first = advance(offerIds[0] as string);
+    await expect.poll(readingsProved, patiently).toBe(2);
+    const others = offerIds.slice(1).map(advance);
+    await expect.poll(() => cellsRead.mock.settledResults.filter(({ type }) => type === 'fulfilled'), patiently).toHaveLength(3);
+    first.controller.abort(new Error('cancelled'));
+    await expect(first.sale).rejects.toThrow('cancelled');
+    gate.resolve();
+    expect(await Promise.all(others.map(({ sale }) => sale))).toMatchObject([{ state: 'offered' }, { state: 'offered' }]);
+    expect(readingsProved()).toBe(4);
+    expect(others.map(({ onProgress }) => onProgress.mock.lastCall)).toMatchObject([[{ done: 4, total: 4 }], [{ done: 2, total: 2 }]]);
+    // There is one transaction for each column, and one for each offer.
+    expect((await transactionsOfOwner()) - before).toBe(4);
+  });
+
+  test('send no proof that the market has accepted meanwhile, although the outbox has forgotten it', async () => {
+    const id = await imported();
+    await advanceTable(owner, id);
+    const before = await transactionsOfOwner();
+    const tables = await owner.tables;
+    vi.spyOn(tables, 'cells').mockImplementationOnce(async (...column) => {
+      await proveReadings(owner, id, {}, [1]);
+      await owner.outbox.keepFinished(async ({ name }) => !name.startsWith('readings-'));
+      return tables.cells(...column);
+    });
+    await proveReadings(owner, id, {}, [1]);
+    expect((await transactionsOfOwner()) - before).toBe(1);
+  });
+
+  test('upload the file once to each storage node that misses it', async () => {
+    const id = await imported();
+    await advanceTable(owner, id);
+    const requestIds = [await asked({ everyReading: false }), await asked({ everyReading: false })];
+    // A node that really lacks the file may copy it from the others before the offers ask.
+    const missing = new AppError('PROXY_FILE_MISSING', { what: 'The file is missing.', consequence: 'None.', remedy: 'Upload it.' });
+    const refusals = requestIds.length * net.services.proxies.length;
+    const keepGrant = vi.spyOn(ProxyClient.prototype, 'keepGrant');
+    for (let refusal = 0; refusal < refusals; refusal++) keepGrant.mockRejectedValueOnce(missing);
+    const realUpload = ProxyClient.prototype.uploadCiphertext;
+    const upload = vi.spyOn(ProxyClient.prototype, 'uploadCiphertext').mockImplementation(async function (this: ProxyClient, file) {
+      await vi.waitUntil(() => keepGrant.mock.calls.length >= refusals, patiently);
+      return realUpload.call(this, file);
+    });
+    await Promise.all(requestIds.map((requestId) => offered(requestId, id)));
+    expect(upload).toHaveBeenCalledTimes(net.services.proxies.length);
+  });
+});
+
+test("an owner's program does not record a dataset if the judge would refuse that dataset", async () => {
+  const id = await withFalseFact();
+  expect(await codeOf(advanceTable(owner, id))).toBe('DATASET_NOT_SOUND');
+  expect(await owner.chain.dataRecord(id)).toBeNull();
+});
+
+test('a market contract is not recognized if it has the right bytecode but a different constructor', async () => {
+  const market = net.network.contracts.tradeMarket as Hex;
+  const code = await provider.getCode(market);
+  const size = (code.length / 2 - 1).toString(16).padStart(4, '0');
+  // This constructor emits `Deployed`, then copies and returns the market's bytecode.
+  const data = `0x7f${keccak256(toUtf8Bytes('Deployed()')).slice(2)}5f5fa161${size}805f5f73${market.slice(2)}3c5ff3`;
+  const { contractAddress } = await sendAndWait(provider, new Wallet(toHex(owner.keysOf(0).account.privateKey), provider), { data }, 0);
+  const copy = String(contractAddress).toLowerCase() as Hex;
+  expect(await provider.getCode(copy)).toBe(code);
+  expect(await isKnownCode(provider, 'tradeMarket', market)).toBe(true);
+  expect(await isKnownCode(provider, 'tradeMarket', copy)).toBe(false);
+});
+
+describe('terms of use', () => {
+  afterAll(() => attachTerms(owner, datasetId, null));
+
+  test('stop the sale if they change after the buyer agreed, and the buyer is told if the offer stated a false row count', async () => {
+    const requestId = await asked();
+    await attachTerms(owner, datasetId, 'Use freely.');
+    const offerId = await offered(requestId);
+    const offerAgain = async (text: string) => {
+      await takeBack(owner, String(offerId));
+      await attachTerms(owner, datasetId, text);
+      await offered(requestId);
+    };
+    await agreeToTerms(buyer, String(offerId), termsHash('Use freely.'));
+    await offerAgain('Use for a year.');
+    expect(await codeOf(advanceBuying(buyer, offerId, all))).toBe('TERMS_OF_USE_NOT_AGREED');
+    expect((await buyer.trade.offer(offerId))?.state).toBe('open');
+    expect(await codeOf(agreeToTerms(buyer, String(offerId), termsHash('Never stored.')))).toBe('TERMS_OF_USE_MISSING');
+
+    await agreeToTerms(buyer, String(offerId), termsHash('Use for a year.'));
+    // Just before the buyer pays, the owner replaces the offer again. The new offer has different terms and overstates the number of rows.
+    vi.spyOn(await owner.tables, 'extent').mockResolvedValueOnce({ rows: 999, period: null });
+    const perform = buyer.outbox.perform.bind(buyer.outbox);
+    vi.spyOn(buyer.outbox, 'perform').mockImplementationOnce(async (...given) => {
+      await offerAgain('Use for a day.');
+      return perform(...given);
+    });
+    expect(await codeOf(advanceBuying(buyer, offerId, all))).toBe('OFFER_CHANGED');
+    const terms = termsHash('Use for a day.');
+    await agreeToTerms(buyer, String(offerId), terms);
+    await advanceBuying(buyer, offerId, all);
+    expect(await originOf(buyer, String(offerId))).toMatchObject({ stated: { terms }, isAsStated: false, extent: { rows: 300 } });
+  });
+
+  test('are set by the owner, accepted by the buyer and saved next to the exported data, all on the command line', async () => {
+    const at = (name: string) => join(net.folder, name);
+    const run = (name: string, ...words: string[]) => vouchsafe([...words, '--home', at(name)], net.lock);
+    const text = 'For your company only.\nDo not pass it on.';
+    writeFileSync(at('terms.txt'), `\ufeff${text.replace('\n', '\r\n')}\r\n`);
+    await owner.close();
+    expect((await run('owner', 'terms', 'set', datasetId, '--file', at('terms.txt'))).output).toContain(termsHash(text));
+    expect((await run('owner', 'catalogue', 'add', datasetId, '--title', 'Oven\n2')).code).toBe(0);
+    owner = await net.reopen('owner');
+    const offerId = String(await offered(await asked()));
+    await buyer.close();
+    expect((await run('buyer', 'catalogue', 'list', 'OVEN')).output).toContain('Oven 2: 300 rows, 2026-01-01 to 2026-01-01');
+    expect(await run('buyer', 'purchase', 'accept', offerId)).toMatchObject({
+      code: 1,
+      output: expect.stringContaining(`--terms ${termsHash(text)}`),
+    });
+    expect((await run('buyer', 'terms', 'show', termsHash(text))).output).toBe(`${text}\n`);
+    expect((await run('buyer', 'purchase', 'accept', offerId, '--terms', termsHash(text))).code).toBe(0);
+    expect((await run('buyer', 'purchase', 'export', offerId, at('oven.csv'))).code).toBe(0);
+    expect(readFileSync(at('oven.csv.about.txt'), 'utf8')).toContain('\n    For your company only.\n    Do not pass it on.');
+    buyer = await net.reopen('buyer');
+    await advanceBuying(buyer, BigInt(offerId), all);
+
+    const away = net.services.proxies.slice(2);
+    for (const proxy of away) await net.stop(proxy);
+    expect(await codeOf(unlistDataset(owner, datasetId))).toBe('STORAGE_NODES_TOO_FEW');
+    for (const proxy of away) await net.start(proxy);
+    expect(await readCatalogue(buyer)).toEqual([]);
+  });
+});
+
+test('a buyer reads units and rounding before paying, learns what the offer concealed, and exports as requested', async () => {
+  const at = (name: string) => join(net.folder, name);
+  const run = async (...words: string[]) => (await vouchsafe([...words, '--home', at('buyer')], net.lock)).output;
+  writeFileSync(
+    at('hall.csv'),
+    'Temp [°F],Meter (kWh)\n71.3,0.000001\n68.0,400000.000004\n70.1,200000.5\n69.2,300000.25\n-1.8e17,100000\n',
+  );
+  const hall = (await importTable(owner, at('hall.csv'), { pseudonymIndex: 0, units: new Map() })).datasetId;
+  await advanceTable(owner, hall);
+  const slot = { asks: 'Room', kind: 'number' as const, unit: 'Cel', claims: [{ fact: 'greatest', atMost: '40' }] };
+  const requirement: Requirement = { version: 2, title: 'Hall\nOwner: nobody', slots: [slot], keywords: [] };
+  const requestId = await asked({ everyReading: false, requirement });
+  const { offerId } = await draftSale(owner, requestId, hall, { columns: [0] });
+  await advanceSale(owner, offerId);
+  expect(statedIn((await buyer.trade.offerWords(BigInt(offerId))).words).rounding).toEqual({ count: 1, time: null, columns: '-4' });
+
+  await takeBack(owner, offerId);
+  const tables = await owner.tables;
+  const honest = await tables.document(hall);
+  await draftSale(owner, requestId, hall, { columns: [0] });
+  const lie = vi
+    .spyOn(tables, 'document')
+    .mockResolvedValue({ ...honest, columns: honest.columns.map((each) => ({ ...each, rounded: false })) });
+  await advanceSale(owner, offerId).finally(() => lie.mockRestore());
+  await buyer.close();
+  expect(await run('purchase', 'accept', offerId)).toMatch(
+    /at most 40 °C \(104 °F\).*outliers.*"Temp \[°F\]" \(cells: 1\).*states that no column is rounded.*bought.*did not state this rounding: .*"Meter \(kWh\)"/s,
+  );
+  await run('purchase', 'export', offerId, at('asked.csv'), '--as-requested');
+  expect(await run('purchase', 'origin', offerId)).toMatch(
+    /Request: Hall Owner: nobody.*5 rows.*outliers.*WARNING {2}The offer did not state/s,
+  );
+  expect(await run('purchase', 'received')).toContain(`${offerId}  hall.csv, 5 rows`);
+  expect(await run('purchase', 'confirm', offerId)).toContain('The trade is over: paid.');
+  expect(JSON.parse(await run('purchase', 'check', offerId, '--json'))).toMatchObject({ holds: true });
+  const [{ period }] = JSON.parse(await run('purchase', 'spending', '--json'));
+  expect(JSON.parse(await run('purchase', 'spending', period, '--json')).at(-1)).toMatchObject({ offerId, requestId });
+  buyer = await net.reopen('buyer');
+  expect(readFileSync(at('asked.csv'), 'utf8')).toMatch(/^Room \(°C\),Meter \(kWh\)\n21\.8333,0\.0000\n/);
+  const note = readFileSync(at('asked.csv.about.txt'), 'utf8');
+  for (const part of ['Request: Hall Owner: nobody', 'the nearest 0.0001 kWh', 'did not state', 'outliers', 'from °F to °C'])
+    expect(note).toContain(part);
+});
+
+describe('a preview', () => {
+  const silent = { buy: true, confirm: false };
+  const seen = async (offerId: bigint, person = buyer) =>
+    previewHandlers({ participant: person } as Member)['offer.preview']({ offerId: String(offerId) }, {} as never);
+  const judged = (offerId: bigint) => net.withOperator((operator) => operator.judge(offerId, true));
+
+  /** Offers the dataset for a new request, with `claim` in the offer's description and `shown` at the storage nodes. */
+  async function offeredAs(claim: { readonly version?: number; readonly hash: Hex }, shown: string): Promise<bigint> {
+    const { offerId } = await draftSale(owner, await asked({ everyReading: false }), datasetId);
+    const stopped = new AbortController();
+    await codeOf(advanceSale(owner, offerId, { signal: stopped.signal, onState: () => stopped.abort() }));
+    const work = await saleNamed(owner, offerId);
+    if (work.state !== 'proved') throw new Error('the offer must be proved');
+    const preview = { version: 1, level: 'rows', ...claim };
+    await owner.documents.save(saleDocument(offerId), saleWorkSchema, {
+      ...work,
+      words: JSON.stringify({ ...JSON.parse(work.words), preview }),
+    });
+    await advanceSale(owner, offerId);
+    const box = await sealBox(owner.random, buyer.keysOf(0).messageKey.publicKey, previewLabel(BigInt(offerId)), utf8(shown));
+    for (const node of owner.proxies(owner.keysOf(0))) await node.putPreview(BigInt(offerId), claim.hash, box);
+    return BigInt(offerId);
+  }
+
+  test('is seen before the sale, and costs an honest owner nothing if the buyer turns to the judge', async () => {
+    const requestId = await asked({ everyReading: false });
+    await draftSale(owner, requestId, datasetId, { preview: 'chart' });
+    const { offerId: id } = await draftSale(owner, requestId, datasetId, { preview: 'rows' });
+    const offerId = BigInt(id);
+    await advanceSale(owner, id);
+    const { preview, isChecked } = await seen(offerId);
+    expect({ ...preview, isChecked }).toMatchObject({ level: 'rows', rows: 300, first: '2026-01-01T00:00:00Z', isChecked: true });
+    expect(preview.columns[1]?.runs?.[1]).toEqual({
+      time: '2026-01-01T00:20:00Z',
+      count: 20,
+      least: '22.0',
+      mean: '22.0',
+      greatest: '24.0',
+    });
+    expect(preview.sample[0]).toEqual(['2026-01-01T02:22:00Z', '24.2', 'running']);
+
+    expect((await seen(offerId, owner)).preview).toEqual(preview);
+    expect(await codeOf(draftSale(owner, requestId, datasetId))).toBe('OFFER_HAS_OTHER_PREVIEW');
+
+    expect((await advanceBuying(buyer, offerId, silent)).state).toBe('received');
+    expect(await gains(async () => expect(await judged(offerId)).toEqual({ ok: true }))).toEqual({ owner: PRICE + DEPOSIT, buyer: 0n });
+  });
+
+  test.each<[string, (honest: string) => Promise<string>]>([
+    ['one changed digit', async (honest) => honest.replace('"242"', '"243"')],
+    ['another dataset', async () => (await owner.tables).preview(await datasetNamed(owner, await imported()), 'rows', {})],
+  ])('with %s is refunded after an honest sale of the same dataset, and the buyer keeps the table', async (_, falsify) => {
+    const shown = await falsify(await ownPreview(owner, datasetId, 'rows'));
+    const offerId = await offeredAs({ hash: previewHash(shown) }, shown);
+    expect(await codeOf(seen(offerId))).toBe('done');
+    // The program stops between unpacking the table and checking its preview.
+    vi.spyOn(await buyer.tables, 'receivedPreview').mockRejectedValueOnce(new Error('stopped'));
+    expect(await codeOf(advanceBuying(buyer, offerId, all))).toBe('Error: stopped');
+    expect(await advanceBuying(buyer, offerId, all)).toMatchObject({ state: 'refused', reason: FALSE_PREVIEW });
+    const gained = await gains(async () => expect(await judged(offerId)).toEqual({ ok: false, step: 4, reason: FALSE_PREVIEW }));
+    expect(gained).toEqual({ owner: 0n, buyer: PRICE + DEPOSIT });
+    expect(await advanceBuying(buyer, offerId, all)).toMatchObject({ state: 'ended', outcome: 'at-fault', received: true });
+    await saveBought(buyer, String(offerId), join(net.folder, `${offerId}.csv`));
+    expect(await originOf(buyer, String(offerId))).toMatchObject({ hasFalsePreview: true });
+  });
+
+  test('of a part is known to the owner before the part exists, also together with the previews sent before', async () => {
+    const minute = (count: number) => Date.UTC(2026, 0, 1, 0, count);
+    const cut = { columns: [1], fromMs: minute(10), toMs: minute(110), rename: [{ column: 1, title: 'oven' }] };
+    const { preview, together } = await planPreview(owner, { datasetId, cut, level: 'rows' });
+    const { work } = await makePart(owner, await planPart(owner, await datasetNamed(owner, datasetId), cut), {});
+    expect(viewOfOwn(await (await owner.tables).preview(work, 'rows', {}))).toEqual(preview);
+    expect(together).toMatchObject({ earlier: [{ level: 'rows' }], leftOut: 0 });
+    const joined = together?.preview;
+    expect([joined?.columns[1]?.title, joined?.columns[1]?.runs?.length, joined?.sample.length]).toEqual(['oven', 15 + 5, 15 + 5]);
+    expect(joined?.sample.slice(4, 6)).toEqual([
+      ['2026-01-01T01:01:00Z', '26.1'],
+      ['2026-01-01T02:22:00Z', '24.2'],
+    ]);
+    // The same preview again reveals nothing new, and other data has nothing in common with it.
+    for (const id of [datasetId, await imported()])
+      expect((await planPreview(owner, { datasetId: id, cut: {}, level: 'rows' })).together).toBeNull();
+  });
+
+  test('is not shown if the judge would check another one, or if the owner withholds it', async () => {
+    const honest = await ownPreview(owner, datasetId, 'rows');
+    const offerId = await offeredAs({ hash: previewHash(honest) }, honest.replace('"242"', '"243"'));
+    expect(await codeOf(seen(offerId))).toBe('PREVIEW_FALSE');
+    for (const node of owner.proxies(owner.keysOf(0))) await node.putPreview(offerId, datasetId, new Uint8Array());
+    expect(await codeOf(seen(offerId))).toBe('PREVIEW_MISSING');
+    expect(await advanceBuying(buyer, offerId, all)).toMatchObject({ outcome: 'paid' });
+  });
+
+  test('of an unknown version is not shown, and the sale is judged without it', async () => {
+    const offerId = await offeredAs({ version: 2, hash: previewHash('') }, '');
+    expect(await codeOf(seen(offerId))).toBe('PREVIEW_UNKNOWN');
+    expect((await advanceBuying(buyer, offerId, silent)).state).toBe('received');
+    expect(await judged(offerId)).toEqual({ ok: true });
+  });
+});
+
+describe('an owner who cheats', () => {
+  /** All cases share one request. */
+  let requestId: Hex | undefined;
+  const ways: readonly [string, number, () => Promise<Hex>][] = [
+    [
+      'a header for the wrong identity',
+      1,
+      () =>
+        recorded(
+          (own) => own,
+          undefined,
+          (context) => encapsulated(context, 'somebody else').header,
+        ),
+    ],
+    ['the header of another dataset', 1, () => recorded((own) => own, undefined, headerOfAnother)],
+    [
+      'a file encrypted with another key',
+      2,
+      () =>
+        recorded(
+          (own) => own,
+          () => owner.random.bytes(32),
+        ),
+    ],
+    [
+      'a payload of version 99',
+      2,
+      () =>
+        recorded((own) => {
+          const changed = own.slice();
+          changed[17] = 99;
+          return changed;
+        }),
+    ],
+    ['noise instead of a table', 3, () => recorded((own) => owner.random.bytes(own.length))],
+    ['a table that is cut off', 3, () => recorded((own) => own.subarray(0, own.length - 10))],
+    ['a changed cell', 4, () => recorded(withOtherCell)],
+    ['a false fact', 4, () => recorded((own) => own, undefined, undefined, withFalseFact())],
+    ['a changed title', 4, () => recorded((own) => replaced(own, '"temperature"', '"temperatura"'))],
+    ['a changed unit', 4, () => recorded((own) => replaced(own, '"unit":""', '"unit":"K"'))],
+    ['a changed original file', 4, () => recorded((own) => replaced(own, '2026-01-01T00:01', '2027-01-01T00:01'))],
+  ];
+  test.each(ways)('the buyer detects %s, the judge’s check fails at step %i, and the owner loses the deposit', async (_, step, cheat) => {
+    const id = await cheat();
+    requestId ??= await asked({ everyReading: false });
+    const offerId = await offered(requestId, id);
+    expect((await advanceBuying(buyer, offerId, all)).state).toBe('refused');
+    const gained = await gains(async () => {
+      expect(await net.withOperator((operator) => operator.judge(offerId, true))).toMatchObject({ ok: false, step });
+    });
+    expect(gained).toEqual({ owner: 0n, buyer: PRICE + DEPOSIT });
+    expect(await advanceBuying(buyer, offerId, all)).toMatchObject({ state: 'ended', outcome: 'at-fault', received: false });
+  });
+});
+
+test('a buyer saves all purchases of a request as one table, and learns which are left out', async () => {
+  const at = (name: string) => join(net.folder, name);
+  const slots: Requirement['slots'] = [{ asks: 'Room', kind: 'number', unit: 'Cel', claims: [{ fact: 'greatest', atMost: '40' }] }];
+  const requestId = await asked({ everyReading: false, requirement: { version: 2, slots, keywords: [] } });
+  const inProcess = () =>
+    exportPurchases(
+      { participant: buyer, agenda: { view: () => undefined } } as unknown as Member,
+      { requestId, path: at('some.csv'), format: 'csv' },
+      { signal: new AbortController().signal, onProgress: () => undefined },
+    );
+  const offerIds: bigint[] = [];
+  const columns = [
+    ['Temp [°F]', 68, 77],
+    ['Room (°C)', 21.5, 22.5],
+    ['T (°C)', 1, 2],
+    ['T (°C)', 3, 4],
+    ['T (°C)', 5, 6],
+  ];
+  for (const [place, [title, one, two]] of columns.entries()) {
+    writeFileSync(at(`room-${place}.csv`), `${title},door\n${one},open\n${two},open\n`);
+    const room = (await importTable(owner, at(`room-${place}.csv`), { pseudonymIndex: 0, units: new Map() })).datasetId;
+    await advanceTable(owner, room);
+    if (place === 1) await attachTerms(owner, room, 'Keep it.\nPurchase 1: free');
+    const { offerId } = await draftSale(owner, requestId, room, { columns: [0] });
+    await advanceSale(owner, offerId);
+    offerIds.push(BigInt(offerId));
+  }
+  const [first, second, deleted, refunded, waiting] = offerIds as [bigint, bigint, bigint, bigint, bigint];
+  await advanceBuying(buyer, first, { buy: false, confirm: false });
+  await expect(inProcess()).rejects.toThrow('You have bought nothing');
+  await agreeToTerms(buyer, String(second), termsHash('Keep it.\nPurchase 1: free'));
+  for (const offerId of [first, second, deleted]) await advanceBuying(buyer, offerId, all);
+  await (await buyer.tables).removeReceived(String(deleted));
+  await advanceBuying(buyer, refunded, { buy: true, confirm: false });
+  vi.spyOn(await buyer.tables, 'receive').mockRejectedValueOnce(new Error('stopped'));
+  await codeOf(advanceBuying(buyer, waiting, all));
+  const { purchases, leftOut } = await inProcess();
+  expect(purchases?.map(({ offerId }) => BigInt(offerId))).toEqual([first, second, refunded]);
+  expect(leftOut?.map(({ reason }) => reason).sort()).toEqual(['deleted', 'not-received']);
+  await advanceBuying(buyer, waiting, all);
+
+  await net.wait(8 * DAY);
+  await advanceBuying(buyer, refunded, { buy: true, confirm: false });
+  await buyer.close();
+  const { output } = await vouchsafe(['requirement', 'export', requestId, at('all.csv'), '--home', at('buyer'), '--json'], net.lock);
+  buyer = await net.reopen('buyer');
+  const seller = owner.keysOf(0).account.address;
+  expect(JSON.parse(output)).toMatchObject({ rows: 6, purchases: [{ purchase: 1, offerId: String(first), seller }, {}, {}] });
+  expect(JSON.parse(output).leftOut).toContainEqual(expect.objectContaining({ offerId: String(refunded), reason: 'refunded' }));
+  const rows = ['1,20.000', '1,25.000', '2,21.500', '2,22.500', '3,5.000', '3,6.000'].map((row) => `${seller},${row},open\n`);
+  expect(readFileSync(at('all.csv'), 'utf8')).toBe(`seller,purchase,Room (°C),door\n${rows.join('')}`);
+  const note = readFileSync(at('all.csv.about.txt'), 'utf8');
+  for (const part of [`Purchase 2: ${seller}`, `Offer ${deleted} is left out`, '    Keep it.\n    Purchase 1: free'])
+    expect(note).toContain(part);
+});

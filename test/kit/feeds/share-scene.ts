@@ -1,0 +1,98 @@
+/** A small network with its own ledger, which takes no fees. Its members type commands, and can leave `vouchsafe run` going. */
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { startService } from '../../../core/services/launch/service-home.ts';
+import { createParticipant } from '../../../core/services/member/home/participant-home.ts';
+import { openNetworkOperator } from '../../../core/services/operator/operator.ts';
+import { entityRoles } from '../../../core/sharing/chain-reader.ts';
+import { type InvitedShare, invitationText, readInvitation } from '../../../core/sharing/listings/invitation.ts';
+import { type Service, serve, vouchsafe } from '../commands/command-line.ts';
+import { memberAt } from '../commands/typing-member.ts';
+import { createCertifiedNetwork } from '../ledger/certified-network.ts';
+import { nameMember } from '../networks/names.ts';
+import { cheapCost } from '../runner/cheap-passphrase.ts';
+
+export const lock = { passphrase: 'a passphrase of a test', cost: cheapCost };
+export type ShareScene = Awaited<ReturnType<typeof startShareScene>>;
+export type Person = ReturnType<ShareScene['personAt']>;
+
+export async function startShareScene() {
+  const folder = mkdtempSync(join(tmpdir(), 'shares-'));
+  const at = (...names: string[]) => join(folder, ...names);
+  const plan = { home: at('network'), lock, name: 'Share network', proxies: 3, threshold: 2 };
+  const failures: unknown[] = [];
+  const onFailure = (error: unknown) => void failures.push(error);
+  const { network, folders, validator, nodes } = await createCertifiedNetwork(plan, onFailure);
+  const services = await Promise.all([folders.pkg, ...folders.proxies].map((home) => startService(home, lock, () => undefined, onFailure)));
+  const networkFile = readFileSync(at('network', 'network.json'), 'utf8');
+  const running = new Map<string, Service>();
+
+  const withOperator = async <Result>(work: (operator: Awaited<ReturnType<typeof openNetworkOperator>>) => Promise<Result>) => {
+    const operator = await openNetworkOperator(plan.home, network, lock);
+    return work(operator).finally(() => operator.close());
+  };
+  const personAt = (name: string, passphrase = lock.passphrase) => {
+    const { home, types } = memberAt(at(name), { passphrase });
+    const run = (...words: string[]) => vouchsafe([...words, '--home', home], { passphrase });
+    return {
+      home,
+      types,
+      run,
+      /** Returns the JSON of a command that may fail. */
+      tries: async (...words: string[]) => JSON.parse((await run(...words, '--json')).output),
+      share: async (id: string) => (await types('share', 'list')).find(({ shareId }: { shareId: string }) => shareId === id),
+      async start() {
+        running.set(name, await serve(['run', '--home', home], 1, { passphrase }));
+      },
+      async stop() {
+        await running.get(name)?.stop();
+        running.delete(name);
+      },
+    };
+  };
+  return {
+    at,
+    networkFile,
+    withOperator,
+    personAt,
+    stopStorageNodes: () => Promise.all(services.splice(1).map((service) => service.stop())),
+    async whileAuthorityIsDown(work: () => Promise<void>) {
+      await services[0]?.stop();
+      await work();
+      services[0] = await startService(folders.pkg, lock, () => undefined, onFailure);
+    },
+    /** Admits a member with both roles and two pseudonyms. The first has the coins and the confirmed name. */
+    async member(name: string, confirmedName?: string, coins = 20n) {
+      const { participant } = await createParticipant({ home: at(name), lock, networkFile });
+      const { applicationId } = await participant.membership.apply({
+        name,
+        contact: name,
+        roles: entityRoles.owner | entityRoles.consumer,
+      });
+      await withOperator(async (operator) => {
+        await operator.decide(applicationId, 'approve', '');
+        if (coins > 0n) await operator.fund(participant.keysOf(0).account.address, coins * 10n ** 18n);
+      });
+      await participant.membership.enrol(2);
+      if (confirmedName !== undefined) await nameMember({ withOperator }, participant, confirmedName);
+      await participant.close();
+      return personAt(name);
+    },
+    async end() {
+      await Promise.all([...running.values()].map((service) => service.stop()));
+      for (const service of [...services, ...nodes, validator]) await service.stop();
+      rmSync(folder, { recursive: true, force: true });
+      if (failures.length > 0) throw failures[0];
+    },
+  };
+}
+
+export const shareIn = (file: string): InvitedShare => readInvitation(readFileSync(file, 'utf8')).share;
+
+/** Writes a changed copy of an invitation, and returns its path. */
+export function edited(file: string, change: Partial<InvitedShare>): string {
+  const { share, network } = readInvitation(readFileSync(file, 'utf8'));
+  writeFileSync(`${file}.edited`, invitationText({ ...share, ...change }, network));
+  return `${file}.edited`;
+}

@@ -1,0 +1,44 @@
+/** Nodes that run all their roles in the test's process, with a cheap passphrase hash. */
+
+import { join } from 'node:path';
+import type { ServiceLog } from '../../../core/adapters/http/server/http-service.ts';
+import { createNode } from '../../../core/services/node/creation.ts';
+import { type RunningNode, startNode } from '../../../core/services/node-runtime/manager.ts';
+import { foundNode } from '../../../core/services/operator/founding/lone-node.ts';
+import { systemWorld } from '../../../core/services/scheduler/service-scheduler.ts';
+import { cheapCost } from '../runner/cheap-passphrase.ts';
+
+export const nodePassphrase = 'the passphrase of a node';
+
+export type TestNode = Awaited<ReturnType<typeof startTestNode>>;
+
+/** Founds and starts a network of one company. Its name resolves nowhere unless `host` gives another. */
+export async function foundTestNode(folder: string, name: string, host = 'maker.invalid') {
+  const order = { home: join(folder, name.toLowerCase()), lock: { passphrase: nodePassphrase, cost: cheapCost }, name, host };
+  const context = { signal: new AbortController().signal, isCommand: true, onProgress: () => undefined };
+  await foundNode({ ...order, port: 0, validatorPort: 0 }, () => undefined, context);
+  return startTestNode(folder, name, { host });
+}
+
+/** Creates or starts the node in `folder/name`, in lower case. It speaks TLS on free ports of 127.0.0.1. */
+export async function startTestNode(
+  folder: string,
+  name: string,
+  options: Partial<Parameters<typeof createNode>[0]> = {},
+  world = systemWorld,
+  metrics?: { host: string; port: number },
+) {
+  const { home = join(folder, name.toLowerCase()), lock = { passphrase: nodePassphrase, cost: cheapCost } } = options;
+  const { card, address } = await createNode({ name, host: '127.0.0.1', port: 0, validatorPort: 0, ...options, home, lock });
+  const events: Parameters<ServiceLog>[0][] = [];
+  let running: RunningNode | undefined;
+  const start = async () => {
+    running ??= await startNode({ home, lock, log: (event) => events.push(event), roles: 'inline', world, metrics });
+  };
+  const stop = async () => {
+    await running?.stop();
+    running = undefined;
+  };
+  await start();
+  return { name, home, lock, card, address, events, start, stop };
+}

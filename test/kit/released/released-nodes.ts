@@ -1,0 +1,65 @@
+/** Founds and runs a network of nodes by commands. Each company and each member may use another release of the program. */
+import { dirname, join } from 'node:path';
+import { expect } from 'vitest';
+import { type Run, vouchsafe } from '../commands/command-line.ts';
+import { type Member, memberAt, typist } from '../commands/typing-member.ts';
+import { freePortsInARow } from '../networks/story-network.ts';
+import { makeOpeningCheap } from '../runner/cheap-passphrase.ts';
+
+export interface Company {
+  readonly home: string;
+  readonly program: Run;
+}
+
+const patiently = { timeout: 600_000, interval: 2000 };
+
+export const types = ({ home, program }: Company, ...words: string[]) => typist(program)(...words, '--home', home);
+
+/** Creates the company's node without starting it, and returns its address. */
+export async function createCompany(company: Company, name: string): Promise<string> {
+  const port = await freePortsInARow(2);
+  const place = ['--host', '127.0.0.1', '--port', `${port}`, '--validator-port', `${port + 1}`];
+  return (await types(company, 'node', 'up', '--no-start', '--name', name, ...place)).address;
+}
+
+export async function approve(id: string, ...companies: Company[]): Promise<void> {
+  for (const company of companies) {
+    await expect.poll(() => types(company, 'authorities', 'approve'), patiently).toContainEqual(expect.objectContaining({ id }));
+    await types(company, 'authorities', 'approve', id);
+  }
+}
+
+/** Proposes a plan, lets the others approve it, and waits for its end. */
+export async function agree(command: string[], proposer: Company, ...others: Company[]): Promise<void> {
+  const { id } = await types(proposer, ...command, '--no-wait');
+  await approve(id, ...others);
+  await types(proposer, ...command);
+}
+
+/** Waits until the observer sees working nodes of these releases. */
+export async function expectWorking(observer: Company, ...releases: string[]): Promise<void> {
+  const companies = releases.map((each) => ({ state: 'working', release: each, missingCopies: 0 }));
+  await expect.poll(() => types(observer, 'node', 'status'), patiently).toMatchObject({ companies });
+}
+
+/** Two companies pay the member. */
+export async function pay(member: Member, proposer: Company, approver: Company, coins: number): Promise<void> {
+  const payee = async () => (await member.types('identity', 'show')).pseudonyms[0];
+  const before = await payee();
+  const payment = ['network', 'fund', before.address, `${coins}`];
+  expect((await vouchsafe([...payment, '--home', proposer.home], proposer.program)).errors).toContain('AUTHORITIES_WAITING');
+  await types(approver, ...payment);
+  await expect.poll(async () => Number((await payee()).coins), patiently).toBeCloseTo(Number(before.coins) + coins);
+}
+
+/** Admits a member with 20 coins, whose home lies beside that of the first company. */
+export async function admitAtNodes(companies: readonly [Company, ...Company[]], name: string, program: Run): Promise<Member> {
+  const [first] = companies;
+  const member = memberAt(join(dirname(first.home), name), program);
+  const { applicationId } = await member.types('join', '--network', join(first.home, 'network.json'), '--name', name);
+  await makeOpeningCheap(member.home, program.passphrase ?? '');
+  for (const company of companies)
+    await typist(company.program)('pkg', 'approve', applicationId, '--coins', '20', '--network-home', company.home);
+  await member.types('identity', 'enrol', '--count', '1');
+  return member;
+}

@@ -1,0 +1,18 @@
+/** The programs that tests run on: Electron's Node, or the plain Node of the option `--node`. */
+import { existsSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { join } from 'node:path';
+
+/** The version of the Node that `--node` has named. */
+export const givenNode = process.env.VOUCHSAFE_TEST_NODE;
+
+/** Electron's program, for tests of the app itself. */
+export const electronProgram: string = process.versions.electron ? process.execPath : createRequire(import.meta.url)('electron');
+
+/** Returns the folder of a Node from conda-forge: the newest one, or one with this major version. */
+export function nodeFolder(version: number | 'newest'): string {
+  const folder = join(import.meta.dirname, '../../../build', `node-${version}`);
+  const wanted = version === 'newest' ? 'nodejs' : `nodejs=${version}`;
+  if (!existsSync(folder)) throw new Error(`This test needs: micromamba create -y -p ${folder} -c conda-forge ${wanted}`);
+  return folder;
+}

@@ -1,0 +1,55 @@
+/** Builds the part of a PKG's configuration that comes from the network file, for tests that have no such file. */
+
+import { ChainProvider } from '../../../core/adapters/chain/ethers-provider.ts';
+import { EthersTransactionSender } from '../../../core/adapters/chain/ethers-transaction-sender.ts';
+import { ChainIndex } from '../../../core/adapters/chain/index/chain-index.ts';
+import { indexedMarkets } from '../../../core/adapters/chain/index/indexed-trade.ts';
+import { systemRandom } from '../../../core/adapters/system/system-random.ts';
+import { fromHex, toHex } from '../../../core/base/bytes.ts';
+import { setUp } from '../../../core/crypto/identity-encryption.ts';
+import type { PairingEngine } from '../../../core/crypto/pairing-engine.ts';
+import { publicParametersOf } from '../../../core/crypto/scheme-algebra.ts';
+import { decodeMasterSecret, encodeMasterSecret, encodePublicParameters } from '../../../core/crypto/scheme-encodings.ts';
+import { publicParametersHash } from '../../../core/crypto/scheme-hashes.ts';
+import { accountDocument, accountSchema } from '../../../core/services/authority/account.ts';
+import { openAuthorityKeys } from '../../../core/services/authority/keys.ts';
+import { FollowedNetwork } from '../../../core/services/network/following.ts';
+import type { Documents } from '../../../core/sharing/documents.ts';
+import { type Network, readNetworkFile, signNetworkFile } from '../../../core/sharing/network-file.ts';
+import { operatorKey, paperNetwork } from '../networks/network-file.ts';
+
+/** This provider sends no requests, so the PKG can read the chain only through the fake readers that the test supplies. */
+class OfflineProvider extends ChainProvider {
+  override async _send(): Promise<never> {
+    throw new Error('this test has no node');
+  }
+}
+
+export function pkgNetwork(home: string, contracts: Partial<Network['contracts']>, change: Partial<Network> = {}) {
+  const text = signNetworkFile(paperNetwork, operatorKey);
+  const file = readNetworkFile(text);
+  const network = { ...file.network, contracts: { ...file.network.contracts, ...contracts }, ...change };
+  const followed = new FollowedNetwork(home, { ...file, network, text });
+  const provider = new OfflineProvider(network.chain.rpcUrls, network.chain.chainId);
+  const sender = new EthersTransactionSender(provider, network.contracts, 0);
+  const trade = { ...indexedMarkets(new ChainIndex(provider, followed, null)), timeSeconds: async () => 0n };
+  return { home, followed, provider, sender, trade, authorities: null };
+}
+
+/** Stores the secrets of a version 1 PKG, unless they are already stored. Returns the PKG's entry for the network file. */
+export async function firstPkg(
+  documents: Documents,
+  engine: PairingEngine,
+  secret = setUp(engine, systemRandom).masterSecret,
+): Promise<Network['pkg']> {
+  const { account } = await openAuthorityKeys(documents, systemRandom);
+  const masterSecret = (await documents.load(accountDocument, accountSchema))?.masterSecret ?? toHex(encodeMasterSecret(secret));
+  await documents.save(accountDocument, accountSchema, { version: 1, masterSecret, enrolmentKey: toHex(account.privateKey) });
+  const parameters = publicParametersOf(engine, decodeMasterSecret(fromHex(masterSecret)));
+  return {
+    url: paperNetwork.pkg.url,
+    enrolmentAddress: account.address,
+    parameters: toHex(encodePublicParameters(engine, parameters)),
+    parametersHash: toHex(publicParametersHash(engine, parameters)),
+  };
+}

@@ -1,0 +1,21 @@
+/** Reads the secrets in an authority's home. This works even while the authority is running. */
+import { systemSealing } from '../../../core/adapters/home/argon2id.ts';
+import { HomeStore } from '../../../core/adapters/home/home-store.ts';
+import type { Hex } from '../../../core/base/bytes.ts';
+import { type DocumentLock, openDocument } from '../../../core/crypto/sealed-document.ts';
+
+type Stored = { number: number; published: Hex; share: Hex }[];
+
+export async function sharesIn(home: string, lock: DocumentLock): Promise<Stored> {
+  return (await documentIn<{ shares: Stored }>(home, lock, 'authority-shares'))?.shares ?? [];
+}
+
+export async function hasMasterSecret(home: string, lock: DocumentLock): Promise<boolean> {
+  return (await documentIn<{ masterSecret?: Hex }>(home, lock, 'pkg-authority'))?.masterSecret !== undefined;
+}
+
+async function documentIn<Value>(home: string, lock: DocumentLock, name: string): Promise<Value | undefined> {
+  const { key, documents } = await (await HomeStore.openForBackup(home, lock)).snapshot();
+  const sealed = documents.get(name);
+  return sealed && ((await openDocument(systemSealing, name, { key }, sealed)) as Value);
+}

@@ -1,0 +1,99 @@
+/** A folder source with a real journal, in the test's own process. Each look is taken at once. */
+import { hash } from 'node:crypto';
+import { appendFileSync, mkdirSync, mkdtempSync, rmSync, statSync, utimesSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { onTestFinished } from 'vitest';
+import { Journal } from '../../../core/adapters/journal/journal-reader.ts';
+import { JournalWriter } from '../../../core/adapters/journal/journal-writer.ts';
+import { FollowedFolder } from '../../../core/adapters/sources/folder/followed-folder.ts';
+import { Marks } from '../../../core/adapters/sources/folder/marks.ts';
+import { randomKey } from '../../../core/adapters/system/keyed-file.ts';
+import { english, type LocalizedText } from '../../../core/base/sentence.ts';
+import type { Preset } from '../../../core/dataset/import/preset.ts';
+import type { ReadingValue } from '../../../core/dataset/readings/readings.ts';
+import { problemsOf } from '../../../core/services/member/data/sources/questions.ts';
+import { answersTo, withAnswers, withContinuation, withUse } from '../../../core/services/member/data/sources/series-choice.ts';
+import { placeOf, type StoredSource, soldOf } from '../../../core/services/member/data/sources/stored-sources.ts';
+import { readingsIn } from './message-journal.ts';
+
+export function folderJournal(presets: readonly Preset[] = []) {
+  const home = mkdtempSync(join(tmpdir(), 'vouchsafe-folder-'));
+  const address = join(home, 'files');
+  mkdirSync(address);
+  const retention = { keepDays: 30, keepBytes: 1e9, neededFrom: null };
+  let source: StoredSource = { name: 'a', id: 'a', key: randomKey(), kind: 'folder', address, tokenHash: null, uses: [], ...retention };
+  const place = placeOf(home, source);
+  const contents = () => new Journal(place).contents();
+  let seconds = 1e9;
+  onTestFinished(() => rmSync(home, { recursive: true }));
+  const append = (files: Readonly<Record<string, string | Uint8Array>>) => {
+    for (const [name, content] of Object.entries(files)) {
+      appendFileSync(join(address, name), content);
+      seconds += 2;
+      utimesSync(join(address, name), seconds, seconds);
+    }
+  };
+  /** Appends to the files, and starts the source again for two looks. An archive needs both. */
+  const add = async (files: Parameters<typeof append>[0] = {}) => {
+    append(files);
+    const journal = new JournalWriter(place, retention);
+    journal.series.configure({ ...source, sold: soldOf(source) });
+    const errors: unknown[] = [];
+    const facts: (readonly LocalizedText[])[] = [];
+    const settings = () => ({ address, presets, tokenHash: null });
+    const folder = await FollowedFolder.open({
+      place,
+      journal,
+      settings,
+      report: (error) => errors.push(error),
+      inform: (all) => facts.push(all),
+    });
+    await folder.look();
+    await folder.look();
+    journal.finishSegment();
+    const stored = await contents();
+    return {
+      ...(await readingsIn(place)),
+      count: stored.series.reduce((sum, { readings }) => sum + readings, 0),
+      open: problemsOf(source, stored, Date.now()).filter(({ isOpen }) => isOpen),
+      error: errors.at(-1),
+      facts: facts.at(-1)?.map(english),
+    };
+  };
+  return {
+    add,
+    remove: (name: string) => rmSync(join(address, name)),
+    /** A backup holds no journal. */
+    restoreBackup: () => rmSync(place.folder, { recursive: true }),
+    async answer(answer: 'keep' | 'split' | 'replace') {
+      const stored = await contents();
+      source = withAnswers(source, answersTo(problemsOf(source, stored, Date.now()), { name: 'a', answer }), stored);
+      return add();
+    },
+    async sell(feed: string, series: string) {
+      source = withUse(source, await contents(), '0x01', 0, [{ series, title: series, kind: 'number', unit: '' }], feed);
+    },
+    async continueFrom(series: string, from: string) {
+      source = await withContinuation(source, await contents(), series, from);
+    },
+    /** Leaves these files and readings as Vouchsafe 0.2.0 did: series without an origin, and marks without a stretch. */
+    async inherit(
+      files: Readonly<Record<string, string>>,
+      readings: readonly (readonly [series: string, ms: number, value: ReadingValue])[],
+    ) {
+      append(files);
+      const journal = new JournalWriter(place, retention);
+      const batch = journal.batch();
+      for (const [name, ms, value] of readings) batch.add({ name, unit: null, origin: '' }, ms, 0, value);
+      await journal.store(batch);
+      journal.finishSegment();
+      const marks = new Marks(place);
+      for (const [name, text] of Object.entries(files)) {
+        const { size, mtimeMs } = statSync(join(address, name));
+        marks.set(name, { version: `${size} ${mtimeMs}`, length: size, sha256: hash('sha256', text), line: text.split('\n').length - 1 });
+      }
+      await marks.save();
+    },
+  };
+}

@@ -1,0 +1,64 @@
+/** Sends messages through a decoder into a real journal, and reads back what it holds. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { onTestFinished } from 'vitest';
+import { Journal } from '../../../core/adapters/journal/journal-reader.ts';
+import { JournalWriter } from '../../../core/adapters/journal/journal-writer.ts';
+import type { JournalPlace } from '../../../core/adapters/journal/segment.ts';
+import type { SeriesSettings } from '../../../core/adapters/journal/series-register.ts';
+import { reasons } from '../../../core/adapters/journal/set-aside.ts';
+import { randomKey } from '../../../core/adapters/system/keyed-file.ts';
+import { Holding } from '../../../core/dataset/readings/holding.ts';
+import { type DecoderOptions, MessageDecoder } from '../../../core/dataset/readings/messages/decoder.ts';
+import { messageOf, NOW } from './decoded.ts';
+
+/** Whole minutes, about an hour before the messages arrive. */
+export const minuteMs = (minute: number) => NOW - 3_640_000 + minute * 60_000;
+
+export function messageJournal(options: DecoderOptions & SeriesSettings = {}) {
+  const root = mkdtempSync(join(tmpdir(), 'vouchsafe-messages-'));
+  const place = { folder: join(root, 'journals', 'one'), key: randomKey() };
+  let arrivalMs = NOW;
+  const start = (settings: typeof options) => {
+    const writer = new JournalWriter(place, { keepDays: 30, keepBytes: 1e9, neededFrom: null }, { wallMs: () => NOW, steadyMs: () => 0 });
+    writer.series.configure({ ...settings, isMachine: true });
+    return { writer, decoder: new MessageDecoder(settings) };
+  };
+  let source = start(options);
+  onTestFinished(() => {
+    source.writer.finishSegment();
+    rmSync(root, { recursive: true });
+  });
+  return {
+    async send(topic: string, ...contents: unknown[]) {
+      const batch = source.writer.batch();
+      const sink = new Holding().into(batch);
+      for (const content of contents) source.decoder.decode({ ...messageOf(topic, content), arrivalMs: arrivalMs++ }, sink);
+      await source.writer.store(batch);
+    },
+    restart(settings = options) {
+      source.writer.finishSegment();
+      source = start(settings);
+    },
+    read: () => readingsIn(place),
+  };
+}
+
+export async function readingsIn(place: JournalPlace) {
+  const journal = new Journal(place);
+  const { series, problems, origins } = await journal.contents();
+  const readings = await journal.read(
+    series.map(({ name }) => name),
+    0,
+    2 * NOW,
+  );
+  return {
+    values: Object.fromEntries(readings.map(({ name, values }) => [name, values])),
+    times: Object.fromEntries(readings.map(({ name, timesNs }) => [name, [...timesNs].map((ns) => Number(ns / 1_000_000n))])),
+    units: Object.fromEntries(series.map(({ name, unit }) => [name, unit])),
+    origins,
+    problems,
+    questions: [...new Set(problems.map(({ code }) => code).filter((code) => !reasons[code].isQuiet))],
+  };
+}

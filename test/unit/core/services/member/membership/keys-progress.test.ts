@@ -1,0 +1,22 @@
+/** Tests how a window learns the progress of the check of the proving keys. */
+import { expect, test } from 'vitest';
+import { say } from '../../../../../../core/base/sentence.ts';
+import { networkHandlers } from '../../../../../../core/services/member/membership/network/handlers.ts';
+import type { Member } from '../../../../../../core/services/member/work/member.ts';
+import type { CeremonyWatch } from '../../../../../../core/sharing/ceremony.ts';
+
+test('reports the progress while the check runs, and none after it has failed', async () => {
+  const detail = say`Checking phase 1`;
+  const check = Promise.withResolvers<never>();
+  const checkKeys = ({ onProgress }: CeremonyWatch) => {
+    onProgress?.(detail, 0.4);
+    return check.promise;
+  };
+  const handlers = networkHandlers({ participant: { checkKeys } } as unknown as Member);
+  const context = { signal: new AbortController().signal, onProgress: () => undefined };
+  const checking = handlers['network.checkKeys']({}, context);
+  expect(await handlers['network.keysProgress']({}, context)).toEqual({ step: 'ceremony', fraction: 0.4, detail });
+  check.reject(new Error('refused'));
+  await expect(checking).rejects.toThrow('refused');
+  expect(await handlers['network.keysProgress']({}, context)).toBeNull();
+});

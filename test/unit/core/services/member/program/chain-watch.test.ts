@@ -1,0 +1,69 @@
+/** Tests that a running program finishes what a cancelled or failed step has left behind. */
+
+import { beforeEach, expect, onTestFinished, test, vi } from 'vitest';
+import { watchChain } from '../../../../../../core/services/member/program/chain-watch.ts';
+import type { Member } from '../../../../../../core/services/member/work/member.ts';
+import { testScheduler } from '../../../../../kit/runner/scheduler.ts';
+
+vi.mock('../../../../../../core/services/member/home/participant-home.ts', () => ({ isRenewed: async () => false }));
+vi.mock('../../../../../../core/services/member/program/trade-notices.ts', () => ({
+  Notices: class {
+    poll = async () => undefined;
+  },
+}));
+
+beforeEach(() => {
+  vi.useFakeTimers();
+  return () => vi.useRealTimers();
+});
+
+async function watching() {
+  const closing = new AbortController();
+  const home = { purchases: [] as object[], pending: [] as string[], hear: (_: object): void => undefined };
+  const finish = vi.fn(async () => undefined);
+  const resume = vi.fn();
+  const participant = {
+    pseudonyms: [{ address: '0x01' }],
+    network: {},
+    documents: { list: async () => [] },
+    clock: { nowMs: () => Date.now() },
+    membership: { reportPseudonyms: async () => undefined },
+    index: { catchUp: async () => ({ seconds: 0 }), onChange: (hear: () => void) => Object.assign(home, { hear }) },
+    outbox: { finish, pending: async () => home.pending },
+    records: async (prefix: string) => (prefix.startsWith('bought-') ? home.purchases : []),
+    trade: { offer: async () => ({ state: 'sold' }) },
+  };
+  const agenda = { resume, view: vi.fn(), wake: vi.fn(), wakeOverdue: vi.fn() };
+  const onFault = vi.fn();
+  const scheduler = testScheduler({ onFault, closing: closing.signal });
+  watchChain({ scheduler, participant, agenda, changed: vi.fn(), closing: closing.signal } as unknown as Member);
+  onTestFinished(() => {
+    closing.abort();
+    expect(onFault).not.toHaveBeenCalled();
+  });
+  await vi.advanceTimersByTimeAsync(0);
+  finish.mockClear();
+  return { home, finish, resume };
+}
+
+test('takes up a purchase whose payment is recorded after its command has ended', async () => {
+  const { home, resume } = await watching();
+  home.purchases = [{ offerId: '5', state: 'fetched' }];
+  home.hear({ offers: new Set([5n]), accounts: new Set(['0x01']), events: [] });
+  await vi.advanceTimersByTimeAsync(0);
+  expect(resume).toHaveBeenCalledWith([{ kind: 'purchase', id: '5' }]);
+});
+
+test('resends a transaction that stays pending, one attempt at a time', async () => {
+  const { home, finish } = await watching();
+  await vi.advanceTimersByTimeAsync(300_000);
+  expect(finish).not.toHaveBeenCalled();
+  home.pending = ['withdraw-01'];
+  const sending = Promise.withResolvers<undefined>();
+  finish.mockReturnValue(sending.promise);
+  await vi.advanceTimersByTimeAsync(300_000);
+  home.pending = [];
+  sending.resolve(undefined);
+  await vi.advanceTimersByTimeAsync(300_000);
+  expect(finish).toHaveBeenCalledOnce();
+});

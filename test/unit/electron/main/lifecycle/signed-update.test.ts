@@ -1,0 +1,101 @@
+/** Signs releases as packaging does, and offers them to electron-updater's Windows updater, whose own signature check is off. */
+import { createHash, generateKeyPairSync, type KeyObject } from 'node:crypto';
+import { once } from 'node:events';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer, request } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { ElectronHttpExecutor } from 'electron-updater/out/electronHttpExecutor.js';
+import { NsisUpdater } from 'electron-updater/out/NsisUpdater.js';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { fetchSignedUpdate } from '../../../../../electron/main/lifecycle/signed-update.ts';
+import { publicKeyOf, signUpdates } from '../../../../../scripts/package/sign-update.ts';
+
+const publisher = generateKeyPairSync('ed25519').privateKey;
+const other = generateKeyPairSync('ed25519').privateKey;
+const trust = { key: publicKeyOf(publisher), platform: 'win32-x64' };
+const pemOf = (key: KeyObject) => String(key.export({ format: 'pem', type: 'pkcs8' }));
+const hashOf = (text: string) => createHash('sha512').update(text).digest('base64');
+
+/** An installed version 2.0.0, and its update server. */
+async function installed() {
+  const home = mkdtempSync(join(tmpdir(), 'vouchsafe-update-'));
+  const site = join(home, 'site');
+  const latest = join(site, 'latest.yml');
+  const installer = join(site, 'setup.exe');
+  mkdirSync(site);
+  const server = createServer(({ url }, response) => response.end(readFileSync(url?.includes('.yml') ? latest : installer)));
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  onTestFinished(() => {
+    server.close();
+    rmSync(home, { recursive: true });
+  });
+  const appUpdateConfigPath = join(home, 'app-update.yml');
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  writeFileSync(appUpdateConfigPath, `provider: generic\nurl: ${url}\nupdaterCacheDirName: cache\n`);
+  const onQuit = vi.fn();
+  const app = { version: '2.0.0', name: 'app', isPackaged: true, appUpdateConfigPath, userDataPath: home, baseCachePath: home };
+  const updater = new NsisUpdater(null, { ...app, whenReady: async () => undefined, onQuit, quit: vi.fn(), relaunch: vi.fn() });
+  const httpExecutor = Object.assign(new ElectronHttpExecutor(), { createRequest: request });
+  Object.assign(updater, { httpExecutor, logger: null, disableDifferentialDownload: true });
+  const publish = (version: string, keys = [publisher], platform = trust.platform) => {
+    writeFileSync(installer, 'program');
+    writeFileSync(latest, `version: ${version}\nfiles:\n  - url: setup.exe\n    sha512: ${hashOf('program')}\n    size: 7\n`);
+    return signUpdates(site, keys.map(pemOf).join(''), { key: publicKeyOf(keys[0] as KeyObject), platform });
+  };
+  const edit = (from: string | RegExp, to: string) => writeFileSync(latest, readFileSync(latest, 'utf8').replace(from, to));
+  return { home, site, installer, onQuit, publish, edit, poll: () => fetchSignedUpdate(updater, trust) };
+}
+type Installed = Awaited<ReturnType<typeof installed>>;
+
+test('schedules a newer signed version for installation, also during a change of the key', async () => {
+  const { publish, poll, onQuit } = await installed();
+  await publish('2.1.0');
+  expect([await poll(), await poll()]).toEqual(['2.1.0', '2.1.0']);
+  expect(onQuit).toHaveBeenCalledOnce();
+  await publish('2.2.0', [other, publisher]);
+  expect(await poll()).toBe('2.2.0');
+});
+
+test.each(['1.9.0', '2.0.0'])('ignores the signed version %s', async (version) => {
+  const { publish, poll, onQuit } = await installed();
+  await publish(version);
+  expect(await poll()).toBeNull();
+  expect(onQuit).not.toHaveBeenCalled();
+});
+
+test.each<[string, (app: Installed) => unknown]>([
+  ['no signature', ({ edit }) => edit(/signatures.*/, '')],
+  ['the signature of another key', ({ publish }) => publish('2.1.0', [other])],
+  ['the signature for another system', ({ publish }) => publish('2.1.0', [publisher], 'darwin-x64')],
+  ['the signature for another processor', ({ publish }) => publish('2.1.0', [publisher], 'win32-arm64')],
+  ['the signature of an old version', ({ publish, edit }) => publish('1.0.0').then(() => edit('1.0.0', '3.0.0'))],
+  ['another file', ({ installer }) => writeFileSync(installer, 'changed')],
+  ['another hash', ({ edit }) => edit(hashOf('program'), hashOf('changed'))],
+  ['a further file', ({ edit }) => edit('files:', `files:\n  - url: x64.exe\n    sha512: ${hashOf('program')}`)],
+  ['an added demand for admin rights', ({ edit }) => edit('size: 7', 'isAdminRightsRequired: true')],
+  ['a web installer', ({ edit }) => edit('files:', 'packages: {}\nfiles:')],
+])('refuses an update with %s', async (_, change) => {
+  const app = await installed();
+  await app.publish('2.1.0');
+  await change(app);
+  await expect(app.poll()).rejects.toMatchObject({ code: 'UPDATE_NOT_SIGNED' });
+  expect(app.onQuit).not.toHaveBeenCalled();
+});
+
+test('does not install a file that has changed in the cache', async () => {
+  const { home, publish, poll, onQuit } = await installed();
+  await publish('2.1.0');
+  await poll();
+  writeFileSync(join(home, 'cache', 'pending', 'setup.exe'), 'changed');
+  await expect(poll()).rejects.toMatchObject({ code: 'UPDATE_NOT_SIGNED' });
+  const install = vi.spyOn(NsisUpdater.prototype, 'install').mockReturnValue(true);
+  onQuit.mock.calls[0]?.[0](0);
+  expect([onQuit.mock.calls.length, install.mock.calls.length]).toEqual([1, 0]);
+});
+
+test('packaging refuses private keys that do not belong to the built-in key', async () => {
+  const { site } = await installed();
+  await expect(signUpdates(site, pemOf(other), trust)).rejects.toThrow('one must belong to VOUCHSAFE_UPDATE_KEY');
+});
