@@ -5,14 +5,15 @@
  *   --feeds 10             the owner's hourly feeds; each has three subscribers
  *   --rows node,buyer      only these rows; `crowd` and `index` run only if they are named
  *   --resume               reuses the figures of each row that an earlier run has finished
- *   --against CHECKOUT     also measures an older checkout, up to the smallest size; it must be set up
  *   --folder build/age     keeps the networks for later runs
  *
- * Release 0.2.0 makes the networks, and each checkout migrates them once. Delete its folder `migrated-*` to measure that again.
+ * Release 0.2.0 makes the networks, and this checkout migrates them once. Delete the folder `migrated-here` to measure that again.
  * The rows run on a copy, `work`, which keeps the programs' logs.
- * It exits with 1 if a row fails with this checkout's programs, or if calls grow. Other missed goals are only printed.
+ * It exits with 1 if a row fails, or if calls grow. Other missed goals are only printed.
+ *
+ * Only the owner and the new member build an index. All other homes get a copy of the owner's.
+ * A real new company also builds three indexes, and copies the stored data.
  */
-import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
@@ -29,7 +30,7 @@ import { Programs } from './age/programs.ts';
 import { type Note, Results } from './age/results.ts';
 import { type Scene, settleServices, startNode } from './age/scene.ts';
 import { buyers, HOURS_MAX, makeSeed, saveSeed, seedIn } from './age/seed.ts';
-import { report } from './figures.ts';
+import { figure } from './figures.ts';
 
 const rows: Record<string, (scene: Scene) => Promise<void>> = {
   node,
@@ -54,7 +55,6 @@ const { values } = parseArgs({
     feeds: { type: 'string', default: '10' },
     rows: { type: 'string', default: rowNames.filter((name) => !['crowd', 'index'].includes(name)).join() },
     resume: { type: 'boolean' },
-    against: { type: 'string' },
     folder: { type: 'string', default: join(projectRoot, 'build/age') },
   },
 });
@@ -84,7 +84,7 @@ function refuse(reason: string): never {
 async function measureNetworks(): Promise<void> {
   console.log(`Real: two companies, an owner with ${feeds} hourly feeds, three buyers, and one delivery of each feed to each buyer.`);
   console.log('Generated: copies of these sales in the ledgers, the storage nodes, and the homes of the owner and one buyer.');
-  console.log('docs/benchmarks.md says how they differ from real sales. Times are processor times, unless they are "by the clock".');
+  console.log('age/generate.ts says how they differ from real sales. Times are processor times, unless they are "by the clock".');
   await enableQuickProofs();
   const maker = await releasedCheckout('61c4464', ['commands']);
   const seed = join(root, '0');
@@ -92,25 +92,30 @@ async function measureNetworks(): Promise<void> {
     const programs = new Programs(maker, folder);
     await programs.within(15 + 2 * feeds, () => makeSeed(programs, feeds)).finally(() => programs.stop());
   });
-  const now = new Results(sizes);
-  const olderSizes = sizes.slice(0, 2);
-  const older = new Results(olderSizes);
+  const results = new Results(sizes);
   for (const size of sizes) {
     await keep(join(root, String(size)), (folder) => {
       copyFolder(seed, folder);
       return generate(maker, folder, size);
     });
-    if (!(await measure(projectRoot, size, now))) process.exitCode = 1;
-    if (values.against !== undefined && olderSizes.includes(size)) await measure(resolve(values.against), size, older);
+    if (!(await measure(size, results))) process.exitCode = 1;
   }
-  if (now.missesCalls) process.exitCode = 1;
-  report('Generated sales', sizes.join(' / '));
-  for (const what of now.names) {
-    // The page lists only those screens and commands that grow.
-    if (/ screen |`/.test(what) && !now.hasDoubled(what)) console.log(`${what}: ${now.describe(what)}`);
-    else report(what, now.describe(what));
-  }
-  for (const what of older.names) console.log(`The older checkout. ${what}: ${older.describe(what)}`);
+  if (results.missesCalls) process.exitCode = 1;
+  console.log(`Generated sales: ${sizes.join(' / ')}`);
+  for (const what of results.names) console.log(`${what}: ${results.describe(what)}`);
+  reportFigures(results);
+}
+
+/** A row that has failed, or was not asked for, has no figure. */
+function reportFigures(results: Results): void {
+  const ledgers = results.valuesOf("A node's ledgers", 'MB');
+  if (ledgers !== null) figure("A node's ledger", ledgers);
+  const databases = results.valuesOf("The databases of a node's two storage nodes", 'MB');
+  if (databases !== null) figure('The databases of its two storage nodes', databases);
+  const memory = results.valuesOf('Restarting a node', 'MB of memory');
+  if (memory !== null) figure('A node after a restart', memory);
+  const [seconds, size] = (['s', 'MB'] as const).map((unit) => results.valuesOf("A new member's first index", unit));
+  if (seconds && size) figure("A new member's first index of the chain", `${seconds} of processor time; ${size}`);
 }
 
 /** Prints the figures of `work` as they come, and stores them in `file` if it succeeds. */
@@ -126,20 +131,19 @@ async function record(file: string, work: (note: Note) => Promise<void>): Promis
 }
 
 /** Returns whether all rows have ended without an error. */
-async function measure(checkout: string, size: number, results: Results): Promise<boolean> {
-  console.error(`${size} generated sales, with the programs of ${checkout}`);
-  const label = checkout === projectRoot ? 'here' : createHash('sha256').update(checkout).digest('hex').slice(0, 8);
-  const network = join(root, `migrated-${label}`, String(size));
+async function measure(size: number, results: Results): Promise<boolean> {
+  console.error(`${size} generated sales`);
+  const network = join(root, 'migrated-here', String(size));
   const fileOf = (row: string) => join(`${network}-figures`, `${row}.json`);
   await keep(network, (folder) =>
-    onCopy(checkout, join(root, String(size)), folder, (programs) =>
+    onCopy(join(root, String(size)), folder, (programs) =>
       record(fileOf('migration'), (note) => programs.within(minutesFor(size), () => migrate(programs, note, size))),
     ),
   );
   if (!values.resume) for (const [name] of askedRows) rmSync(fileOf(name), { force: true });
   const openRows = () => askedRows.filter(([name]) => !existsSync(fileOf(name)));
   if (openRows().length > 0)
-    await onCopy(checkout, network, resolve(values.folder, 'work'), async (programs) => {
+    await onCopy(network, resolve(values.folder, 'work'), async (programs) => {
       const scene = await programs.within(minutesFor(size), () => startScene(programs, size));
       for (const [name, row] of openRows())
         await record(fileOf(name), (note) => programs.within(minutesFor(size), () => row({ ...scene, note }))).catch((error: unknown) =>
@@ -153,10 +157,10 @@ async function measure(checkout: string, size: number, results: Results): Promis
   return openRows().length === 0;
 }
 
-async function onCopy(checkout: string, network: string, folder: string, work: (programs: Programs) => Promise<void>): Promise<void> {
+async function onCopy(network: string, folder: string, work: (programs: Programs) => Promise<void>): Promise<void> {
   copyFolder(network, folder);
   const { madeAtMs, ownerPhrase } = seedIn(folder);
-  const programs = new Programs(checkout, folder, madeAtMs);
+  const programs = new Programs(projectRoot, folder, madeAtMs);
   await work(programs).finally(() => programs.stop());
   saveSeed(folder, { madeAtMs: programs.nowMs, ownerPhrase });
 }

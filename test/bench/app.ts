@@ -142,11 +142,11 @@ try {
     };
     row(name, cell('firstFrameMs', 'ms'), cell('wholeScreenMs', 'ms'), cell('memoryMiB', 'MiB'));
   }
-  const beside = (of: keyof Figures, unit: string) => `${middle('vouchsafe', of).toFixed(0)} ${unit} (${middle('empty', of).toFixed(0)})`;
-  figure(
-    'Start of the app (of an empty Electron app)',
-    `first frame ${beside('firstFrameMs', 'ms')}, whole screen ${beside('wholeScreenMs', 'ms')}, ${beside('memoryMiB', 'MiB')}`,
-  );
+  const summary = (name: string) => {
+    const rounded = (of: keyof Figures) => middle(name, of).toFixed(0);
+    return `first frame ${rounded('firstFrameMs')} ms, whole screen ${rounded('wholeScreenMs')} ms, ${rounded('memoryMiB')} MiB`;
+  };
+  figure('Starting the app', summary('vouchsafe'), `an empty Electron app: ${summary('empty')}`);
   row('goal', '1.30 times', '', '1.40 times');
 } finally {
   rmSync(folder, { recursive: true, force: true, maxRetries: 10, retryDelay: 200 });

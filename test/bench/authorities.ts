@@ -17,7 +17,6 @@ import { surveyAuthorities } from '../../core/services/operator/inspection/autho
 import { identityOfDataset } from '../../core/sharing/trade/header-check.ts';
 import { startAuthoritiesNetwork } from '../kit/networks/authorities-network.ts';
 import { writeReadings } from '../kit/networks/trade-network.ts';
-import { figure } from './figures.ts';
 
 const ROUNDS = 21;
 
@@ -44,11 +43,10 @@ try {
     { datasetId, owner: owner.keysOf(0).account.address },
   );
   process.stdout.write(`median (least to most) of ${ROUNDS} keys, in milliseconds\n`);
-  const all = await measure('all five answer (goals: 300 in total, 50 for the requester)', identity);
+  await measure('all five answer (goals: 300 in total, 50 for the requester)', identity);
   services[0]?.kill('SIGSTOP');
-  const frozen = await measure('one is frozen (goal: at most 1000 more)', identity);
+  await measure('one is frozen (goal: at most 1000 more)', identity);
   services[0]?.kill('SIGCONT');
-  figure('A key from 3 of 5 authorities', `${all} ms; ${frozen} ms if one is frozen`);
   await measureChange();
 } finally {
   services[0]?.kill('SIGCONT');
@@ -56,8 +54,7 @@ try {
   await net.end();
 }
 
-/** Returns the median of the total time, in milliseconds. */
-async function measure(title: string, identity: string): Promise<number | undefined> {
+async function measure(title: string, identity: string): Promise<void> {
   const total: number[] = [];
   const own: number[] = [];
   for (let round = 0; round < ROUNDS; round++) {
@@ -70,7 +67,6 @@ async function measure(title: string, identity: string): Promise<number | undefi
     assert(checkIdentityKey(owner.engine, owner.parameters, identity, key));
   }
   process.stdout.write(`${title}\n  total time                 ${spread(total)}\n  requester's processor time ${spread(own)}\n`);
-  return total.map(Math.round).sort((left, right) => left - right)[ROUNDS >> 1];
 }
 
 async function measureChange(): Promise<void> {

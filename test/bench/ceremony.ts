@@ -1,7 +1,5 @@
 /**
  * Times a ceremony's computations for the circuits `readings` and `requirement`, then makes a proof with a new key. Needs Linux's /proc.
- * Goals on two idle cores: computing the initial proving keys (first keys) takes at most 300 s. Members then contribute to them.
- * One contribution takes at most 120 s and 650 MB. A client checks the ceremony's transcripts in at most 1 s.
  * Phase 1 (the powers of tau) runs only with `--phase-one`. Otherwise the benchmark uses a phase 1 test file whose secrets are known.
  */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -29,6 +27,7 @@ const keyPaths = (index: number) => ({ first: join(folder, `first-${index}`), la
 try {
   printRow('', 'seconds', 'processor', 'peak MB');
   await runPhaseTwo(values['phase-one'] ? await runPhaseOne() : await cachedKnownPowers(17));
+  console.log("Goals on two idle cores: 300 s for the first keys, 120 s and 650 MB for a contribution, and 1 s for a client's check.");
 } finally {
   rmSync(folder, { recursive: true });
 }
@@ -83,8 +82,9 @@ async function measure<Result>(label: string, work: () => Promise<Result>): Prom
   const result = await work().finally(() => clearInterval(sampling));
   const processor = processorSeconds() - startSeconds;
   printRow(label, ((performance.now() - startMs) / 1000).toFixed(1), processor.toFixed(1), peak > 0 ? peak.toFixed(0) : '-');
-  if (/^(?:phase 1|member 1):|first keys/.test(label))
-    figure(`Ceremony, ${label}`, `${processor.toFixed(0)} s of processor time, ${peak.toFixed(0)} MB`);
+  const cost = `${processor.toFixed(0)} s of processor time, ${peak.toFixed(0)} MB`;
+  if (label.endsWith('first keys')) figure("A ceremony's first keys", cost);
+  if (label.startsWith('member 1:')) figure('One contribution to a ceremony', cost);
   return result;
 }
 

@@ -11,7 +11,7 @@ import { promisify } from 'node:util';
 import { serve } from '../kit/commands/command-line.ts';
 import { storyServices } from '../kit/networks/story-network.ts';
 import { projectRoot } from '../tidy/project.ts';
-import { report } from './figures.ts';
+import { figure } from './figures.ts';
 import { processorSeconds } from './trade/meter.ts';
 
 const ROUNDS = 15;
@@ -50,7 +50,9 @@ async function measure(place: string, program: Program): Promise<void> {
     await outputOf(program, line);
     const before = processorSeconds();
     for (let round = 0; round < ROUNDS; round++) await outputOf(program, line);
-    report(`\`${command}\` ${place}, processor time`, `${((processorSeconds() - before) / ROUNDS).toFixed(2)} s`);
+    const result = `${((processorSeconds() - before) / ROUNDS).toFixed(2)} s of processor time`;
+    console.log(`\`${command}\` ${place}: ${result}`);
+    if (command === 'offer list' && program !== launcher) figure('One command, `offer list`', result);
   }
 }
 
@@ -59,7 +61,7 @@ try {
   const network = await serve(['network', 'start', '--home', join(folder, 'net')], storyServices, { passphrase });
   try {
     const { applicationId } = JSON.parse(await outputOf(launcher, 'join --home ada --network net/network.json --name Ada'));
-    await outputOf(launcher, `pkg approve ${applicationId} --network-home net`);
+    await outputOf(launcher, `member approve ${applicationId} --network-home net`);
     await outputOf(launcher, 'identity enrol --home ada');
     await measure('in a checkout', launcher);
     if (!process.argv.includes('--no-package')) await measure('in the packaged app', await packagedApp());

@@ -76,12 +76,9 @@ async function protocols(): Promise<void> {
     }
     const flat = costs.get('flat PBFT') as CountedFigures;
     const own = costs.get('RBFT 4 x 3');
-    const beside = (of: keyof CountedFigures, unit: string) => `${own?.[of].toFixed(0)} ${unit} (${flat[of].toFixed(0)})`;
-    if (own !== undefined)
-      figure(
-        'One block, 12 nodes: RBFT (flat PBFT)',
-        `${beside('messages', 'messages')}, ${beside('verifications', 'signature checks')}, ${beside('hops', 'hops')}`,
-      );
+    const counts = ({ messages, verifications, hops }: CountedFigures) =>
+      `${messages.toFixed(0)} messages, ${verifications.toFixed(0)} signature checks, ${hops.toFixed(0)} hops`;
+    if (own !== undefined) figure('One block among 12 validators', counts(own), `PBFT without groups: ${counts(flat)}`);
     for (const [name, cost] of costs)
       if (name.startsWith('RBFT'))
         print(
@@ -103,18 +100,15 @@ async function protocols(): Promise<void> {
           figures.set(kind, [...(figures.get(kind) ?? []), found]);
         }
     const flat = medianOf((figures.get('flat PBFT') ?? []).map(({ blocksPerSecond }) => blocksPerSecond));
-    const results: string[] = [];
     for (const [name, found] of figures) {
       const rates = found.map(({ blocksPerSecond }) => blocksPerSecond);
       const [p50, p99] = [0, 1].map((at) => medianOf(found.map(({ latencyMs }) => latencyMs[at] as number))) as [number, number];
-      if (!name.endsWith('*')) results.push(`${name}: ${medianOf(rates).toFixed(1)}`);
       print(
         `${nodes.padStart(2)} nodes, ${name.padEnd(13)} ${medianOf(rates).toFixed(1)} blocks per second (${Math.min(...rates).toFixed(1)} to ${Math.max(...rates).toFixed(1)}), ` +
           `${(medianOf(rates) / flat).toFixed(2)} times flat PBFT; time to finality ${p50.toFixed(0)} ms (median), ${p99.toFixed(0)} ms (p99)` +
           `; ${found.reduce((total, { viewChanges }) => total + viewChanges, 0)} view changes`,
       );
     }
-    if (nodes === '12') figure(`Blocks per second without execution, ${nodes} nodes`, results.join(', '));
   }
   await besideEtcd();
 }
@@ -142,7 +136,6 @@ async function besideEtcd(): Promise<void> {
   const medians = [own, etcd].flatMap((found) => (found[0] === undefined ? [] : [medianFigures(found[0].name, found)]));
   for (const { name, rate, p50, p99 } of medians)
     print(`  ${name}: ${rate.toFixed(1)} per second; ${p50.toFixed(0)} ms (median), ${p99.toFixed(0)} ms (p99)`);
-  figure('Writes per second, 3 nodes', medians.map(({ name, rate }) => `${name}: ${rate.toFixed(1)}`).join(', '));
   if (version === null) print('etcd is not installed here (Debian: etcd-server and etcd-client), so it was not measured');
 }
 
@@ -184,10 +177,8 @@ async function transfers(): Promise<void> {
       `12 validators in ${String(processes).padStart(2)} processes  ${spread(rates)} transfers per second (goal ${goal}); at ${goal / 2} per second, time to finality is ` +
         `${(half.p50 / 1_000).toFixed(2)} s (median), ${(half.p99 / 1_000).toFixed(2)} s (p99; goal ${seconds}), ${(half.max / 1_000).toFixed(2)} s (max)`,
     );
-    figure(
-      `Transfers, 12 validators in ${processes} processes`,
-      `${medianOf(rates).toFixed(0)} per second; final after ${(half.p50 / 1_000).toFixed(2)} s at ${goal / 2} per second`,
-    );
+    const result = `${medianOf(rates).toFixed(0)} a second; final after ${(half.p50 / 1_000).toFixed(2)} s at ${goal / 2} a second`;
+    if (perProcess === 'group') figure('Transfers of coins', result);
   }
   const silent = silentRounds === 0 ? '' : `; rounds excluded because anvil stopped answering: ${silentRounds}`;
   print(`anvil, after each round        ${spread(anvil)} transfers per second${silent}`);
@@ -206,7 +197,8 @@ async function recovery(): Promise<void> {
         `the proposing ${who} was killed ${count} times: next final block after ` +
           `${(p50 / 1_000).toFixed(2)} s (median), ${(p99 / 1_000).toFixed(2)} s (p99; goal ${goal}), ${(max / 1_000).toFixed(2)} s (max)`,
       );
-      figure(`Next block after the proposing ${who} is killed`, `${(p50 / 1_000).toFixed(2)} s, p99 ${(p99 / 1_000).toFixed(2)} s`);
+      if (who === 'leader')
+        figure('The next block after its proposer is killed', `${(p50 / 1_000).toFixed(2)} s, p99 ${(p99 / 1_000).toFixed(2)} s`);
     }
   } finally {
     await network.stop();

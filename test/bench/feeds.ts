@@ -1,9 +1,7 @@
 /**
  * Measures sources, feeds and subscriptions. Needs Linux's /proc. `--only ROW,ROW` chooses rows.
- * The row `year` plays 400 days in the members' simulator.
- * In the rows `plant` and `fleet`, `--closing` limits how many feeds deliver an hour. feeds/fleet.ts explains `--folder` and `--against`.
+ * In the rows `plant` and `fleet`, `--closing` limits how many feeds deliver an hour. feeds/fleet.ts explains `--folder`.
  */
-import { execFileSync } from 'node:child_process';
 import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -19,32 +17,30 @@ import { ingest } from './feeds/ingest.ts';
 import { FEEDS, plant } from './feeds/plant.ts';
 import { provedPlant } from './feeds/proved-plant.ts';
 import { usageOf } from './feeds/usage.ts';
-import { figure, report } from './figures.ts';
+import { figure } from './figures.ts';
 import { startMarket } from './trade/market.ts';
 
 const rows = {
   ingest,
   delivery,
-  plant: (): Promise<void> => plant(Math.min(closing, FEEDS), result),
-  'proved-plant': (): Promise<void> => provedPlant(report),
-  fleet: (): Promise<void> => fleet({ closing, folder: values.folder, against: values.against }),
+  plant: (): Promise<void> => plant(Math.min(closing, FEEDS)),
+  'proved-plant': provedPlant,
+  fleet: (): Promise<void> => fleet({ closing, folder: values.folder }),
   health: measureHealth,
   compaction,
   table: agedTable,
-  year,
 };
 const { values } = parseArgs({
   options: {
     only: { type: 'string', default: Object.keys(rows).join() },
     closing: { type: 'string', default: String(MACHINES) },
     folder: { type: 'string' },
-    against: { type: 'string' },
   },
 });
 const only = values.only.split(',');
 const closing = Number(values.closing);
 if (only.some((name) => !Object.hasOwn(rows, name)) || !Number.isInteger(closing) || closing < 1 || closing > MACHINES) {
-  const options = `[--only ${Object.keys(rows).join()}] [--closing 1..${MACHINES}] [--folder FOLDER] [--against CHECKOUT]`;
+  const options = `[--only ${Object.keys(rows).join()}] [--closing 1..${MACHINES}] [--folder FOLDER]`;
   process.stderr.write(`usage: npm run bench -- feeds ${options}\n`);
   process.exit(2);
 }
@@ -88,28 +84,21 @@ async function delivery(): Promise<void> {
     };
     const one = await withOneMore();
     const two = await withOneMore();
-    result("Each further subscriber, in the owner's processor time", `${(two.processor - one.processor).toFixed(1)} s`, '3 s');
+    console.log(`Each further subscriber, in the owner's processor time: ${(two.processor - one.processor).toFixed(1)} s. Goal: 3 s`);
     await delay(REST_SECONDS * 1000);
     const before = usageOf(seller).seconds;
     await delay(REST_SECONDS * 1000);
     const { seconds, megabytes } = usageOf(seller);
     const load = `${((100 * (seconds - before)) / REST_SECONDS).toFixed(1)} % of a core`;
-    result("An owner's `run` at rest", `${load}; processes of ${megabytes.join(' + ')} MB`, '1 %; 200 MB');
+    const atRest = `${load}; processes of ${megabytes.join(' + ')} MB`;
+    console.log(`An owner's program at rest: ${atRest}. Goal: 1 %; 200 MB`);
+    figure("An owner's `run` at rest", atRest);
     const rested = await closeHour();
     const times = `${one.wall.toFixed(1)} s; after a rest, to two buyers: ${rested.wall.toFixed(1)} s`;
-    result("From a closed hour of 4 series at 1 Hz to the buyer's file", times, '8 s');
+    console.log(`From a closed hour of 4 series at 1 Hz to the buyer's file: ${times}. Goal: 8 s`);
+    figure("From a closed hour to the buyer's file", `${one.wall.toFixed(1)} s`);
   } finally {
     await Promise.all(programs.map((program) => program.end('SIGTERM')));
     await market.stop();
   }
-}
-
-/** Runs in a process of its own, because it replaces the proving keys and the clock. */
-async function year(): Promise<void> {
-  execFileSync(process.execPath, [join(import.meta.dirname, '../simulator/members/main.ts'), '--members'], { stdio: 'inherit' });
-}
-
-function result(what: string, text: string, goal: string): void {
-  process.stdout.write(`${what}: ${text}. Goal: ${goal}\n`);
-  figure(what, text);
 }

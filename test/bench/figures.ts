@@ -1,33 +1,51 @@
-/** The tables in docs/benchmarks.md, and how a benchmark reports its rows for them. */
+/** How a benchmark reports a figure, and how that figure replaces its row in docs/benchmarks.md. The page decides which rows exist. */
 import { appendFileSync } from 'node:fs';
 
-/** Names the file in which `npm run bench` collects a benchmark's rows. */
+/** Names the file in which `npm run bench` collects a benchmark's figures. */
 export const FIGURES_VARIABLE = 'VOUCHSAFE_BENCH_FIGURES';
+/** Above this, other programs have disturbed a measurement. */
+const OTHER_CORES_MAX = 0.25;
 
-/** Reports one row. A benchmark that was started without `npm run bench` reports nothing. */
-export function figure(what: string, result: string): void {
+export interface Figure {
+  /** The first cell of the row. */
+  readonly name: string;
+  readonly result: string;
+  /** What the result is compared with. It is empty if nothing was measured beside it. */
+  readonly peer: string;
+}
+
+export interface BenchRun {
+  readonly command: string;
+  /** The date, and the machine if the page names another. */
+  readonly measured: string;
+  /** The most cores that other programs used meanwhile, or null if the system does not tell. */
+  readonly otherCores: number | null;
+}
+
+/** Reports a figure without printing it. A benchmark that was started without `npm run bench` reports nothing. */
+export function figure(name: string, result: string, peer = ''): void {
   const file = process.env[FIGURES_VARIABLE];
-  if (file !== undefined) appendFileSync(file, `| ${what} | ${result} |\n`);
+  if (file !== undefined) appendFileSync(file, `${JSON.stringify({ name, result, peer })}\n`);
 }
 
-/** Prints one row, and reports it. */
-export function report(what: string, result: string): void {
-  console.log(`${what}: ${result}`);
-  figure(what, result);
-}
-
-/**
- * Returns `page` with the rows of `command` replaced by the reported ones.
- * The rows of a new command follow those of the same benchmark, or go to the end of the last table.
- */
-export function withFigures(page: string, reported: string, command: string, conditions: string): string {
-  const cell = ` \`${command}\` |`;
-  const rows = reported.split('\n').flatMap((row) => (row === '' ? [] : `${row}${cell} ${conditions} |`));
-  if (rows.length === 0) throw new Error(`${command} reported no figure`);
+/** Returns the page with the figure in its row, or the reason why the row must stay as it is. */
+export function withFigure(page: string, { name, result, peer }: Figure, run: BenchRun): { page: string } | { refusal: string } {
   const lines = page.split('\n');
-  const isOld = (line: string) => line.includes(`|${cell}`);
-  const benchmark = new RegExp(`^\\|.*\\| \`${command.split(/ --\w/)[0]}[ \`]`);
-  const neighbour = lines.some((line) => benchmark.test(line)) ? benchmark : /^\|/;
-  const at = lines.some(isOld) ? lines.findIndex(isOld) : lines.findLastIndex((line) => neighbour.test(line)) + 1;
-  return [...lines.slice(0, at), ...rows, ...lines.slice(at).filter((line) => !isOld(line))].join('\n');
+  const at = lines.findIndex((line) => line.startsWith(`| ${name} |`));
+  if (at === -1) return { refusal: 'the page has no such row' };
+  const [, , , earlierPeer, command = ''] = (lines[at] as string).split('|').map((cell) => cell.trim());
+
+  if (methodOf(command) !== methodOf(run.command)) return { refusal: `the row is measured with ${command}` };
+  if (peer === '' && earlierPeer !== '') return { refusal: 'the compared program was not measured' };
+  if (run.otherCores === null) return { refusal: 'only Linux tells whether the machine was quiet' };
+  if (run.otherCores > OTHER_CORES_MAX)
+    return { refusal: `the machine was busy: other programs used ${run.otherCores.toFixed(2)} cores, and may use ${OTHER_CORES_MAX}` };
+
+  const row = `| ${name} | ${result} | ${peer} | ${command} | ${run.measured} |`;
+  return { page: lines.with(at, row.replace('|  |', '| |')).join('\n') };
+}
+
+/** Returns a command without the options that change no figure. They choose among the figures, or name a folder. */
+function methodOf(command: string): string {
+  return command.replaceAll('`', '').replace(/ --(?:only|rows|folder)[ =]\S+/g, '');
 }

@@ -125,14 +125,11 @@ async function compare(bytes: number, rounds: number): Promise<void> {
     const age =
       recipient === null
         ? ''
-        : `; age ${times(
+        : `age ${times(
             median(theirs, (run) => run.encryptToDisk),
             median(theirs, (run) => run.decryptToDisk),
           )}`;
-    figure(
-      `Encrypting / decrypting ${bytes / 1e9} GB, on disk`,
-      `${own} in ${median(ours, (run) => run.peakMebibytes).toFixed(0)} MiB${age}`,
-    );
+    figure('Encrypting / decrypting 1 GB', `${own} in ${median(ours, (run) => run.peakMebibytes).toFixed(0)} MiB`, age);
     const smallRun = await measureApart(small);
     for (const [what, pick] of [
       ['encrypting', (run: Measurement) => run.encryptPeakMebibytes],

@@ -4,7 +4,6 @@ import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { projectRoot } from '../tidy/project.ts';
-import { report } from './figures.ts';
 import { type Measured, measure } from './trade/meter.ts';
 
 const run = promisify(execFile);
@@ -26,7 +25,7 @@ try {
   const first = await measure(demo);
   const second = await measure(demo);
   const result = `first ${times(first)}, second ${times(second)}; ${(first.wall / second.wall).toFixed(2)} times`;
-  report('The demo in a fresh checkout', result);
+  console.log(`The demo in a fresh checkout: ${result}`);
 } finally {
   rmSync(folder, { recursive: true });
 }

@@ -14,7 +14,6 @@ import { fileURLToPath } from 'node:url';
 import { bn254 } from '@noble/curves/bn254.js';
 import { testWallet } from '../kit/ledger/ledger-network.ts';
 import { launchAnvil } from './anvil.ts';
-import { figure } from './figures.ts';
 import { measure } from './transaction-rate.ts';
 
 const accounts = 10;
@@ -37,7 +36,6 @@ try {
       })),
     },
   ];
-  const rates: string[] = [];
   for (const [name, launch] of [
     ['ledger', launchLedger],
     ['anvil', () => launchAnvil(chainId, accounts)],
@@ -47,14 +45,12 @@ try {
       for (const { name: kind, raws } of work) {
         const rate = await measure(url, raws);
         process.stdout.write(`${name.padEnd(8)} ${kind.padEnd(16)} ${rate.toFixed(0).padStart(6)} a second\n`);
-        rates.push(`${name} ${rate.toFixed(0)} ${kind}`);
       }
     } finally {
       child.kill('SIGTERM');
       await once(child, 'exit');
     }
   }
-  figure('Execution without consensus, per second', rates.join(', '));
 } finally {
   rmSync(folder, { recursive: true, force: true });
 }

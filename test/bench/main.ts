@@ -1,14 +1,15 @@
 /**
  * `npm run bench [NAME ...] [OPTIONS]` runs the benchmarks one at a time, each in its own process.
- * It shows their output, and writes the figures that they report to docs/benchmarks.md, with the command and the date.
+ * They print all details and goals. If the machine was quiet, their figures also replace the rows in docs/benchmarks.md.
  * The figures depend on the machine, so only compare figures that come from the same run.
  */
 import { spawn } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { cpus, loadavg, tmpdir } from 'node:os';
+import { cpus, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { FIGURES_VARIABLE, withFigures } from './figures.ts';
+import { type BenchRun, FIGURES_VARIABLE, type Figure, withFigure } from './figures.ts';
+import { watchOtherLoad } from './other-load.ts';
 
 interface Bench {
   readonly title: string;
@@ -23,7 +24,6 @@ const benches: Readonly<Record<string, Bench>> = {
   ceremony: { title: 'The ceremony: first keys, contributions and checks', arguments: [] },
   're-encryption': { title: 'Re-encryption: noble, mcl, Umbral', arguments: [] },
   'file-encryption': { title: 'Encrypting a 1 GB file, compared with the tool age', arguments: [] },
-  import: { title: 'Inspecting and importing a CSV file, compared with DuckDB', arguments: [] },
   ledger: { title: 'The ledger without its consensus, compared with anvil', arguments: [] },
   'consensus-protocols': { title: 'RBFT, compared with flat PBFT and flat Raft', arguments: ['protocols'], file: 'consensus' },
   'consensus-transfers': {
@@ -33,7 +33,6 @@ const benches: Readonly<Record<string, Bench>> = {
   },
   'consensus-recovery': { title: 'Recovery after a leader or a group fails', arguments: ['recovery'], file: 'consensus' },
   authorities: { title: 'A key from 3 of 5 authorities', arguments: [] },
-  demo: { title: 'The demo on twelve validators, compared with anvil, a single-node chain', arguments: [] },
   'first-demo': { title: 'The first and second demo of a fresh checkout', arguments: [] },
   'command-start': { title: 'The processor time of a command', arguments: [] },
   rest: { title: 'A network and a node at rest', arguments: [] },
@@ -59,10 +58,6 @@ const asked = process.argv.slice(2);
 const firstOption = asked.findIndex((word) => word.startsWith('--'));
 /** The options are passed on to the benchmarks. */
 const options = firstOption === -1 ? [] : asked.splice(firstOption);
-/** `--resume` and `--folder` change no figure, and a folder is a place on this machine. */
-const shownOptions = options
-  .filter((word, at) => !/^--(folder|resume)/.test(word) && options[at - 1] !== '--folder')
-  .map((word, at, all) => (all[at - 1] === '--against' ? 'CHECKOUT' : word));
 const namesOf = (word: string) => Object.keys(benches).filter((name) => name === word || benches[name]?.file === word);
 const unknown = asked.find((word) => namesOf(word).length === 0);
 if (unknown !== undefined) {
@@ -70,32 +65,41 @@ if (unknown !== undefined) {
   process.exit(2);
 }
 for (const name of asked.length > 0 ? asked.flatMap(namesOf) : Object.keys(benches)) {
-  const processor = cpus()[0]?.model.trim() ?? 'unknown processor';
-  const machine = `${cpus().length} x ${processor}`;
-  const conditions = [new Date().toISOString().slice(0, 10), `load ${(loadavg()[0] ?? 0).toFixed(1)}`];
   const folder = mkdtempSync(join(tmpdir(), 'vouchsafe-bench-figures-'));
-  const rows = join(folder, 'rows');
+  const reported = join(folder, 'figures');
   try {
-    writeFileSync(rows, '');
-    await run(name, rows);
-    const command = ['npm run bench --', name, ...shownOptions].join(' ');
-    const page = readFileSync(documentPath, 'utf8');
-    if (!page.includes(`**${machine}**`)) conditions.push(machine);
-    writeFileSync(documentPath, withFigures(page, readFileSync(rows, 'utf8'), command, conditions.join(', ')));
+    writeFileSync(reported, '');
+    const endWatch = process.platform === 'linux' ? watchOtherLoad() : () => null;
+    await run(name, reported);
+    const conditions = { otherCores: endWatch(), command: ['npm run bench --', name, ...options].join(' '), measured: dateAndMachine() };
+    for (const line of readFileSync(reported, 'utf8').split('\n').filter(Boolean)) writeRow(JSON.parse(line), conditions);
   } finally {
     rmSync(folder, { recursive: true });
   }
 }
 
-/** Runs a benchmark, which reports its figures to the file `rows`. */
-function run(name: string, rows: string): Promise<void> {
+function dateAndMachine(): string {
+  const date = new Date().toISOString().slice(0, 10);
+  const machine = `${cpus().length} x ${cpus()[0]?.model.trim() ?? 'unknown processor'}`;
+  return readFileSync(documentPath, 'utf8').includes(`**${machine}**`) ? date : `${date}, ${machine}`;
+}
+
+function writeRow(figure: Figure, conditions: BenchRun): void {
+  const outcome = withFigure(readFileSync(documentPath, 'utf8'), figure, conditions);
+  if ('page' in outcome) writeFileSync(documentPath, outcome.page);
+  const verdict = 'page' in outcome ? 'is rewritten' : `stays as it is, because ${outcome.refusal}`;
+  process.stdout.write(`In docs/benchmarks.md, "${figure.name}" ${verdict}.\n`);
+}
+
+/** Runs a benchmark, which reports its figures to the file `reported`. */
+function run(name: string, reported: string): Promise<void> {
   const file = fileURLToPath(new URL(`./${benches[name]?.file ?? name}.ts`, import.meta.url));
   const command = [process.execPath, file, ...(benches[name]?.arguments ?? []), ...options];
   // A window needs a display. Use a virtual display if there is none.
   if (benches[name]?.window && process.platform === 'linux' && !process.env.DISPLAY) command.unshift('xvfb-run', '-a');
   process.stdout.write(`\n${benches[name]?.title}\n`);
   const child = spawn(command[0] as string, command.slice(1), {
-    env: { ...process.env, ELECTRON_RUN_AS_NODE: '1', [FIGURES_VARIABLE]: rows },
+    env: { ...process.env, ELECTRON_RUN_AS_NODE: '1', [FIGURES_VARIABLE]: reported },
     stdio: ['ignore', 'inherit', 'inherit'],
   });
   return new Promise((resolve, reject) => {

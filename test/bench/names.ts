@@ -16,7 +16,6 @@ import { openProgram } from '../../core/services/member/program/program.ts';
 import { listingIdOf, signListing } from '../../core/sharing/listings/listing.ts';
 import { startAuthoritiesNetwork } from '../kit/networks/authorities-network.ts';
 import { nameMember } from '../kit/networks/names.ts';
-import { figure } from './figures.ts';
 
 const LISTINGS = 1000;
 const ROUNDS = 3;
@@ -35,8 +34,8 @@ try {
     services.push(service);
     await ready(service, 'storage node');
   }
-  const results = [await measure('at first'), await measure('every ten minutes'), await measure('otherwise')];
-  figure(`What the names of ${owners} owners add to a catalogue of 1,000 listings (goal: 10%)`, results.join('; '));
+  console.log(`What the names of ${owners} owners add to a catalogue of ${LISTINGS} listings. Goal: 10%`);
+  for (const when of ['at first', 'every ten minutes', 'otherwise'] as const) await measure(when);
 } finally {
   await Promise.all(services.map(stopService));
   await net.end();
@@ -84,7 +83,7 @@ async function addListing(index: number, title: string): Promise<void> {
 }
 
 /** Makes the two calls of `catalogue list`, each time in a newly opened home. */
-async function measure(when: 'at first' | 'every ten minutes' | 'otherwise'): Promise<string> {
+async function measure(when: 'at first' | 'every ten minutes' | 'otherwise'): Promise<void> {
   let catalogueMs = 0;
   let namesMs = 0;
   for (let round = 0; round < ROUNDS; round++) {
@@ -104,5 +103,4 @@ async function measure(when: 'at first' | 'every ten minutes' | 'otherwise'): Pr
   }
   const result = `${((100 * namesMs) / catalogueMs).toFixed(1)}% ${when}`;
   process.stdout.write(`${result}: ${Math.round(namesMs)} ms for the names, ${Math.round(catalogueMs)} ms for the catalogue\n`);
-  return result;
 }

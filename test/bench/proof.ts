@@ -1,7 +1,6 @@
 /**
  * Compares our prover with snarkjs and rapidsnark on 3,024 readings, with the same key and witness. Needs Linux's /proc.
  * Also times the app's whole path from inputs to a verified proof. On that path, our prover runs in a separate process.
- * Our prover should need at most a tenth of snarkjs's time, 1.1 times rapidsnark's processor time, and 250 MB of memory.
  * `--proofs N` (default 5) sets the number of measured proofs per prover. Each prover first makes one warm-up proof.
  */
 import { execFileSync } from 'node:child_process';
@@ -76,12 +75,15 @@ try {
   row(`${CIRCUIT}, medians of ${proofs}`, 'wall time', 'ours/this', 'processor time', 'ours/this');
   for (const { name, wall, processor } of medians)
     row(name, seconds(wall), times((ours?.wall ?? 0) / wall), seconds(processor), times((ours?.processor ?? 0) / processor));
-  figure('One proof of readings', medians.map(({ name, wall }) => `${name} ${seconds(wall)}`).join('; '));
+  const peers = medians.slice(1, -1).map(({ name, wall }) => `${name} ${seconds(wall)}`);
+  figure('One proof of 3,024 readings', seconds(ours?.wall ?? Number.NaN), peers.join('; '));
   const peak = megabytes('VmHWM');
   const shared = megabytes('RssFile');
   process.stdout.write(
     `peak memory of the prover process: ${peak} MB, ${shared} MB of which are program files shared with other processes\n`,
   );
+  console.log("Goals: a tenth of snarkjs's time, 1.1 times rapidsnark's processor time, and 250 MB.");
+  console.log('The product may take 1.1 times as long as our prover alone.');
 } finally {
   await product.close();
   await engine.close();

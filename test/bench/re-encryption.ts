@@ -2,6 +2,7 @@
  * Times three steps: encrypting a key, making one proxy's fragment, and decrypting with 2 of 3 fragments. The candidates are our scheme on
  * the pairing library noble, our scheme on the pairing library mcl, and Umbral (@nucypher/umbral-pre). Umbral is a threshold proxy
  * re-encryption over secp256k1, without identities or pairings. The candidates take turns, so machine load affects them equally.
+ * The product uses mcl.
  * Usage: re-encryption.ts [rounds]. Prints the median, minimum and maximum processor time, in milliseconds.
  */
 import {
@@ -21,7 +22,6 @@ import type { PairingEngine } from '../../core/crypto/pairing-engine.ts';
 import { createFragment, open } from '../../core/crypto/re-encryption.ts';
 import { createNobleEngine } from '../kit/crypto/noble-engine.ts';
 import { deliveryOf, fragmentsOf, grantOf, network } from '../kit/crypto/sharing-scene.ts';
-import { figure } from './figures.ts';
 
 const WARM_UP_ROUNDS = 5;
 const rounds = Number(process.argv[2] ?? 15);
@@ -107,12 +107,9 @@ for (let round = -WARM_UP_ROUNDS; round < rounds; round++) {
 process.stdout.write(`median (least to most) of ${rounds} rounds, milliseconds of processor time\n`);
 for (const step of Object.keys(candidates[0]?.steps ?? {})) {
   process.stdout.write(`${step}\n`);
-  const medians: string[] = [];
   for (const { name } of candidates) {
     const sorted = (measured.get(`${step}|${name}`) ?? []).sort((left, right) => left - right);
     const at = (share: number) => (sorted[Math.floor(share * (sorted.length - 1))] ?? Number.NaN).toFixed(1);
     process.stdout.write(`  ${name.padEnd(22)} ${at(0.5).padStart(7)}  (${at(0)} to ${at(1)})\n`);
-    medians.push(`${name} ${at(0.5)} ms`);
   }
-  if (step.startsWith('decrypt')) figure('Decrypting a header with 2 of 3 fragments, processor time', medians.join(', '));
 }

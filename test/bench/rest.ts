@@ -7,7 +7,7 @@ import { createNode } from '../../core/services/node/creation.ts';
 import { begin } from '../kit/commands/command-line.ts';
 import { typist } from '../kit/commands/typing-member.ts';
 import { usageOf } from './feeds/usage.ts';
-import { report } from './figures.ts';
+import { figure } from './figures.ts';
 
 const SERVICES = 17;
 /** The compiler is still optimizing in the first minute. */
@@ -53,22 +53,25 @@ async function foundNodes() {
   return alder.program;
 }
 
-async function measure(what: string, program: { readonly pid: number }): Promise<void> {
+async function measure(what: string, program: { readonly pid: number }): Promise<string> {
   await delay(WARM_UP_SECONDS * 1000);
   const before = usageOf(program);
   await delay(SECONDS * 1000);
   const { seconds, megabytes } = usageOf(program);
   const percent = (100 * (seconds - before.seconds)) / SECONDS;
-  report(what, `${percent.toFixed(1)} % of a core, ${megabytes.reduce((sum, each) => sum + each)} MB`);
+  const result = `${percent.toFixed(1)} % of a core, ${megabytes.reduce((sum, each) => sum + each)} MB`;
+  console.log(`${what}: ${result}`);
+  return result;
 }
 
 try {
   const network = await startNetwork();
   const node = await foundNodes();
-  await Promise.all([
+  const [, ofNode] = await Promise.all([
     measure('A network at rest: 12 validators, an authority and 4 storage nodes', network),
     measure('A node at rest: 6 validators, an authority and 2 storage nodes', node),
   ]);
+  figure('A node at rest', ofNode);
 } finally {
   for (const program of programs) await program.end('SIGTERM');
   rmSync(folder, { recursive: true });

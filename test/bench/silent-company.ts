@@ -24,7 +24,7 @@ const services: ReturnType<typeof begin>[] = [];
 
 /** Runs a command, and returns its JSON. A proposal that waits for approvals counts as a success. */
 async function run(line: string, home: string) {
-  const words = [...line.split(' '), line.startsWith('pkg ') ? '--network-home' : '--home', at(home), '--json'];
+  const words = [...line.split(' '), line.startsWith('member ') ? '--network-home' : '--home', at(home), '--json'];
   const { code, output, errors } = await vouchsafe(words, {
     checkout: projectRoot,
     ...(!/^authorities (list|node)/.test(line) && { passphrase }),
@@ -62,7 +62,7 @@ async function addChainNode(): Promise<void> {
   const [port, rpcPort] = await freePorts(2);
   await run(`validator init --network ${at('Birch/network.json')} --port ${port} --rpc-port ${rpcPort}`, 'node');
   await (await start('validator', at('node'))).says('caught-up');
-  await run(`network nodes --add http://127.0.0.1:${rpcPort}`, 'Birch');
+  await run(`network chain-nodes --add http://127.0.0.1:${rpcPort}`, 'Birch');
   await approve('Cedar');
   await delay(FOLLOW_MS);
 }
@@ -70,7 +70,7 @@ async function addChainNode(): Promise<void> {
 /** Returns the member's address. */
 async function addMember(): Promise<string> {
   const { applicationId } = await run(`join --network ${at('Cedar/network.json')} --name Ada`, 'Ada');
-  for (const company of ['Birch', 'Cedar']) await run(`pkg approve ${applicationId}`, company);
+  for (const company of ['Birch', 'Cedar']) await run(`member approve ${applicationId}`, company);
   return (await run('identity enrol --count 1', 'Ada')).pseudonyms[0].address;
 }
 
@@ -102,7 +102,7 @@ try {
   const address = await addMember();
   const commands: readonly (readonly [name: string, line: string, home: string])[] = [
     ...['identity show', 'status', 'catalogue list'].map((line) => [line, line, 'Ada'] as const),
-    ...['network members list', 'authorities list'].map((line) => [line, line, 'Birch'] as const),
+    ...['network validators list', 'authorities list'].map((line) => [line, line, 'Birch'] as const),
     ['network fund', `network fund ${address} 1`, 'Birch'],
   ];
   const usual = new Map<string, number>();
@@ -110,12 +110,13 @@ try {
   await validators.end('SIGTERM');
   await silenceChainNodes();
   for (const { pid } of frozen) process.kill(pid, 'SIGSTOP');
-  const results = [];
+  const extras: number[] = [];
   for (const [name, ...command] of commands) {
-    results.push(`${name} ${((await secondsOf(...command)) - (usual.get(name) ?? 0)).toFixed(1)} s`);
-    console.log(results.at(-1));
+    const extra = (await secondsOf(...command)) - (usual.get(name) ?? 0);
+    console.log(`${name}: ${extra.toFixed(1)} s longer`);
+    extras.push(extra);
   }
-  figure('Extra time of a command while the founder is silent', results.join('; '));
+  figure('Extra time of a command while one company is silent', `${Math.min(...extras).toFixed(1)} to ${Math.max(...extras).toFixed(1)} s`);
 } finally {
   for (const service of services) await service.end('SIGKILL');
   rmSync(folder, { recursive: true });

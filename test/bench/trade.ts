@@ -9,12 +9,7 @@ import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs, promisify } from 'node:util';
-import { loadPoseidon } from '../../core/adapters/proving/poseidon.ts';
-import { createProver } from '../../core/adapters/proving/prover.ts';
-import { createWasmProver } from '../../core/adapters/proving/wasm-prover.ts';
-import { mapConcurrently } from '../../core/base/task-queue.ts';
-import { provingFiles, readingsExample } from '../circuits/readings-example.ts';
-import { calculateWitness } from '../circuits/witness.ts';
+import { provingFiles } from '../circuits/readings-example.ts';
 import { vouchsafeProcess } from '../kit/commands/command-line.ts';
 import { duckdb } from './duckdb.ts';
 import { figure } from './figures.ts';
@@ -22,8 +17,8 @@ import { type Market, type Member, startMarket } from './trade/market.ts';
 import { type Measured, measure, together } from './trade/meter.ts';
 import { timeOfRow, writePlantFile } from './trade/plant-file.ts';
 
-/** The rows that need no running network come last, so idle services do not disturb them. */
-const rows = { large, part, import: importing, tenfold, proof, demo };
+/** The demo needs no running network and comes last, so idle services do not disturb it. */
+const rows = { large, part, import: importing, tenfold, demo };
 const { values } = parseArgs({
   options: { only: { type: 'string', default: Object.keys(rows).join() }, scale: { type: 'string', default: '1' } },
 });
@@ -60,14 +55,14 @@ try {
 async function large(): Promise<void> {
   const what = `${count(LARGE_ROWS)} rows of 15 columns, from file to paid, checked on delivery`;
   const whole = await sellOnDelivery(what, importLarge);
-  result(what, `${seconds(whole.wall)}; largest process ${whole.largest.megabytes} MB`, '100 s; 600 MB');
+  figure('1.5 million rows of 15 columns, from file to paid', result(timeAndMemory(whole), '100 s; 600 MB'));
 }
 
 /** Memory depends on the rows, not on the columns. `--only large --scale 10` takes all 15 columns, ten minutes and 20 GB of disk. */
 async function tenfold(): Promise<void> {
   const what = `${count(10 * LARGE_ROWS)} rows of 3 columns, from file to paid, checked on delivery`;
   const whole = await sellOnDelivery(what, async () => importFile((await members()).owner, plantFile(10 * LARGE_ROWS, 3)));
-  result(what, `${seconds(whole.wall)}; largest process ${whole.largest.megabytes} MB`, '600 MB');
+  figure('15 million rows of 3 columns, from file to paid', result(timeAndMemory(whole), '600 MB'));
 }
 
 async function sellOnDelivery(what: string, importIt: typeof importLarge): Promise<Measured> {
@@ -89,14 +84,15 @@ async function part(): Promise<void> {
   const sell = async (what: string, to: Member) => {
     heading(what);
     const offered = await command(owner, 'offer make --only-asked', await ask(to, ...period), datasetId);
-    return { offered, whole: together([offered, ...(await buy(to, offered.result.offerId))]) };
+    const whole = together([offered, ...(await buy(to, offered.result.offerId))]);
+    return { offered, text: `offered in ${seconds(offered.wall)}, paid after ${seconds(whole.wall)}` };
   };
   const what = `${count(day)} rows of one column out of that table, every reading proved`;
   const first = await sell(what, buyer);
-  result(what, `offered in ${seconds(first.offered.wall)}, paid after ${seconds(first.whole.wall)}`, '90 s');
+  figure('86,400 readings of that table, every one proved', result(first.text, '90 s'));
   const second = await sell('The same part for a second buyer', await (await market()).admit());
   assert.equal(second.offered.result.datasetId, first.offered.result.datasetId, 'the second buyer must get the same part');
-  result('The same part for a second buyer', `offered in ${seconds(second.offered.wall)}, paid after ${seconds(second.whole.wall)}`, '5 s');
+  figure('Those readings for a second buyer', result(second.text, '5 s'));
 }
 
 async function importing(): Promise<void> {
@@ -105,45 +101,13 @@ async function importing(): Promise<void> {
   const database = await duckdb();
   heading(what);
   const ours = await step('dataset import', importLarge());
-  if ('missing' in database) return result(what, `not measured; the import takes ${seconds(ours.wall)}`, `5 times. ${database.missing}`);
+  if ('missing' in database) return console.log(database.missing);
   const read = () => run(...database.command(`CREATE TABLE plant AS FROM read_csv('${file}'); SELECT count(*) FROM plant`));
   const theirs = await step('DuckDB', measure(read));
   assert.match(theirs.result.stdout, new RegExp(`${LARGE_ROWS} rows`));
-  result(what, `${times(ours.wall / theirs.wall)}; ${ours.largest.megabytes} MB`, '5 times; 500 MB');
-}
-
-/** The candidates take turns, so that a change in the machine's speed affects all of them. */
-async function proof(): Promise<void> {
-  await stopNetwork();
-  const what = 'A proof from inputs to verified, over the prover alone';
-  const statement = readingsExample('readings', await loadPoseidon());
-  const files = await provingFiles('readings');
-  const witness = await calculateWitness('readings', statement.inputs);
-  const engine = createWasmProver() ?? assert.fail('the fast prover does not work on this machine');
-  const product = createProver(async () => files);
-  const candidates = [
-    { name: 'the prover alone', atOnce: 1, prove: () => engine.prove(witness, new AbortController().signal) },
-    // An owner's program has two proofs under way at a time.
-    { name: 'from inputs to verified', atOnce: 2, prove: () => product.prove('readings', statement) },
-  ].map((candidate) => ({ ...candidate, seconds: 0 }));
-  const turns = 2;
-  const proofs = Math.min(8, scaled(8));
-  try {
-    await engine.load(files.provingKey);
-    for (const { prove } of candidates) await prove();
-    for (let turn = 0; turn < turns; turn++)
-      for (const each of candidates) {
-        const begun = performance.now();
-        await mapConcurrently(Array(proofs).keys(), each.atOnce, each.prove);
-        each.seconds += (performance.now() - begun) / 1000 / proofs / turns;
-      }
-  } finally {
-    for (const prover of [engine, product]) await prover.close();
-  }
-  heading(`${what} (mean of ${turns * proofs})`);
-  for (const each of candidates) print(`  ${each.name}`, `${each.seconds.toFixed(2)} s`);
-  const [alone, ours] = candidates.map((each) => each.seconds) as [number, number];
-  result(what, times(ours / alone), '1.1 times');
+  const ratio = `${(ours.wall / theirs.wall).toFixed(2)} times as long as DuckDB`;
+  result(`${ratio}; ${ours.largest.megabytes} MB`, '5 times; 500 MB');
+  figure('Importing 1.5 million rows of 15 columns', ratio, 'DuckDB reads the file into a table');
 }
 
 async function demo(): Promise<void> {
@@ -156,7 +120,7 @@ async function demo(): Promise<void> {
     assert.equal(code, 0, errors);
   };
   heading(what);
-  figure(what, seconds((await step('demo', measure(show))).wall));
+  await step('demo', measure(show));
 }
 
 function market(): Promise<Market> {
@@ -222,9 +186,14 @@ function heading(what: string): void {
   process.stdout.write(`\n${what}\n`);
 }
 
-function result(what: string, text: string, goal: string): void {
+/** Prints a result with its goal, and returns the result. */
+function result(text: string, goal: string): string {
   process.stdout.write(`  RESULT: ${text}. Goal: ${goal}\n`);
-  figure(what, text);
+  return text;
+}
+
+function timeAndMemory({ wall, largest }: Measured): string {
+  return `${seconds(wall)}; largest process ${largest.megabytes} MB`;
 }
 
 function print(name: string, wall = '', processor = '', memory = ''): void {
@@ -237,8 +206,4 @@ function count(number: number): string {
 
 function seconds(value: number): string {
   return `${value.toFixed(1)} s`;
-}
-
-function times(ratio: number): string {
-  return `${ratio.toFixed(2)} times`;
 }

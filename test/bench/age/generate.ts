@@ -1,4 +1,11 @@
-/** Adds generated sales to a copy of the seed. */
+/**
+ * Adds generated sales to a copy of the seed. They are copies of its real sales, with valid ids, transactions, receipts and certificates.
+ * The buyer has a third of them. As after a year, the owner has deleted three quarters of the periods. Unlike real sales:
+ * - They repeat the proofs and key shares. A validator can copy their blocks but not execute them, and a buyer cannot fetch them again.
+ * - Repeated proofs compress well, so a real ledger is larger. Repeated summaries save an index about 65 bytes a sale.
+ * - They repeat 60 rows of four series. The buyer keeps no table.
+ * - They are all paid in one second, so one statement holds them all.
+ */
 import { globSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { Hex } from '../../../core/base/bytes.ts';

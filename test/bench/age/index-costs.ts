@@ -5,7 +5,6 @@ import { IndexStore } from '../../../core/adapters/chain/index/index-store.ts';
 import { monthlyStatements, spanOfMonth } from '../../../core/sharing/settlement.ts';
 import { feedEvents, feedNetwork } from '../../kit/feeds/feed-events.ts';
 import { withFolder } from '../../kit/ledger/ledger-network.ts';
-import { report } from '../figures.ts';
 
 const FEEDS = 2;
 const SALE_BYTES_MAX = 2500;
@@ -14,9 +13,9 @@ const SALE_BYTES_MAX = 2500;
 export async function measureIndex(): Promise<boolean> {
   const year = await withFolder((home) => store(home, 365));
   const month = await withFolder((home) => store(home, 31));
-  report('The index for one sale of a feed with four series', `${year.saleBytes.toFixed(0)} bytes`);
+  console.log(`The index for one sale of a feed with four series: ${year.saleBytes.toFixed(0)} bytes. Goal: ${SALE_BYTES_MAX}`);
   const statements = `${month.statementMs.toFixed(0)} / ${year.statementMs.toFixed(0)} ms`;
-  report("Processor time for one month's statement, in an index of 1 / 12 months", statements);
+  console.log(`Processor time for one month's statement, in an index of 1 / 12 months: ${statements}`);
   return year.saleBytes <= SALE_BYTES_MAX;
 }
 

@@ -5,7 +5,6 @@ import { monthOf } from '../../../core/operations/offer-states.ts';
 import { reachRunning } from '../../../core/services/member/program/run/client.ts';
 import { makeOpeningCheap } from '../../kit/runner/cheap-passphrase.ts';
 import { weigh } from './folders.ts';
-import { isRecent } from './migration.ts';
 import { lock, type Program } from './programs.ts';
 import { backUp, copyIndex, paidSales, type Scene, startMember, timed } from './scene.ts';
 import { type Query, screensIn } from './screens.ts';
@@ -111,11 +110,11 @@ export async function restore(scene: Scene): Promise<void> {
   // This checks the copied index.
   await programs.run('restored', 'request', 'open');
   const what = 'Restoring the owner from the phrase, after its index';
-  const command = programs.start('restored', ['identity', 'restore', '--json', ...(isRecent(programs) ? ['--background'] : [])]);
+  const command = programs.start('restored', ['identity', 'restore', '--json', '--background']);
   note(what, (await timed(scene, what, command.cost)).seconds, 's', { order: 'constant' });
   assert.deepEqual(JSON.parse(await command.output()).missing.slice(0, 3), []);
   assert.equal(await paidSales(programs, 'restored'), sales);
-  if (!isRecent(programs) || scene.size === 0) return;
+  if (scene.size === 0) return;
   const datasets = () => readdirSync(programs.at('restored/datasets')).length;
   const before = datasets();
   const member = await startMember(programs, 'restored');

@@ -1,6 +1,6 @@
-/** The first start of a checkout's programs on the data of release 0.2.0. */
+/** The first start of the programs on the data of release 0.2.0. */
 import assert from 'node:assert/strict';
-import { existsSync, readdirSync, rmSync } from 'node:fs';
+import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { openLevelLedgerStore } from '../../../core/adapters/ledger/level-ledger-store.ts';
 import { removeSpare } from '../../../core/adapters/ledger/spare-ledgers.ts';
@@ -14,16 +14,12 @@ import { companies } from './seed.ts';
 /** A buyer archives its deliveries if this many are waiting. */
 const ARCHIVE_BATCH = 200;
 
-/** Whether the programs share a node's ledger, archive deliveries, and restore in the background. An older checkout may not. */
-export const isRecent = ({ checkout }: Programs) => existsSync(join(checkout, 'core/services/validator/ledger-check.ts'));
-
 export async function migrate(programs: Programs, note: Note, size: number): Promise<void> {
   const nodes = await programs.holdingServices(() => buildIndexes(programs, note));
   await Promise.all(nodes.map(nodeIsReady));
   await Promise.all(['owner', 'buyer'].map((role) => migrateMember(programs, role, note)));
   const [{ seconds }] = await Promise.all([settleServices(nodes[0]), settleServices(nodes[1])]);
   note("The first start of a node's other services after 0.2.0", seconds, 's');
-  if (!isRecent(programs)) return;
   // A node deletes its spare ledgers after a check, which pauses nine tenths of the time. Only a new node's check is quick enough.
   if (size === 0) await Promise.all(nodes.map((node) => node.says('ledger-spare-removed', 5)));
   await programs.stop();
@@ -62,7 +58,7 @@ async function migrateMember(programs: Programs, role: string, note: Note): Prom
   const member = await startMember(programs, role);
   const purchases = () => readdirSync(programs.at(role)).filter((name) => name.startsWith('bought-')).length;
   await member.rests();
-  if (isRecent(programs)) await member.until(() => purchases() < ARCHIVE_BATCH, 10_000);
+  await member.until(() => purchases() < ARCHIVE_BATCH, 10_000);
   await paidSales(programs, role);
   await member.rests();
   const { seconds, megabytes } = member.usage();

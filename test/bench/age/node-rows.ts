@@ -3,7 +3,6 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { usageOf } from '../feeds/usage.ts';
 import { weigh } from './folders.ts';
-import { isRecent } from './migration.ts';
 import { backUp, copyIndex, type Scene, serviceHomes, settleServices, startNode, timed } from './scene.ts';
 import { approve, newNode } from './seed.ts';
 
@@ -53,8 +52,7 @@ export async function company(scene: Scene): Promise<void> {
   await program.says('The ledger is far behind');
   const seconds = () => usageOf({ pid: program.role('validators') }).seconds;
   const before = seconds();
-  const copies = () => (isRecent(programs) ? 1 : program.transcript().split('"service":"validator"').length - 1);
   const what = "A new company's copy of the ledger";
-  await timed(scene, what, () => program.until(() => program.transcript().split('The copy of the ledger is complete').length > copies()));
+  await timed(scene, what, () => program.until(() => program.transcript().includes('The copy of the ledger is complete')));
   note(what, seconds() - before, 's', { perSale: 0.0025 });
 }

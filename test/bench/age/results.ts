@@ -47,17 +47,20 @@ export class Results {
     return all.some(([unit, series]) => ['calls', 'MB fetched'].includes(unit) && this.#verdict(unit, series).includes(MISSED));
   }
 
-  hasDoubled(what: string): boolean {
-    const all = [...(this.#figures.get(what)?.values() ?? [])];
-    return all.some(({ values }) => Math.max(...values.values()) > 2 * Math.min(...values.values()));
+  /** Returns the values of all sizes without a verdict, or null if one is missing. */
+  valuesOf(what: string, unit: Unit): string | null {
+    const series = this.#figures.get(what)?.get(unit);
+    return series?.values.size === this.#sizes.length ? this.#listed(unit, series) : null;
   }
 
   describe(what: string): string {
-    const parts = [...(this.#figures.get(what) ?? [])].map(([unit, series]) => {
-      const values = this.#sizes.map((size) => series.values.get(size)).map((value) => (value === undefined ? '–' : shown(value)));
-      return `${values.join(' / ')} ${unit}${this.#verdict(unit, series)}`;
-    });
+    const parts = [...(this.#figures.get(what) ?? [])].map(([unit, series]) => this.#listed(unit, series) + this.#verdict(unit, series));
     return parts.join('; ');
+  }
+
+  #listed(unit: Unit, { values }: Series): string {
+    const texts = this.#sizes.map((size) => values.get(size)).map((value) => (value === undefined ? '–' : shown(value)));
+    return `${texts.join(' / ')} ${unit}`;
   }
 
   #verdict(unit: Unit, { goal, values }: Series): string {

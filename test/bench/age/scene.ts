@@ -1,4 +1,4 @@
-/** A running network of one size, with the programs of one checkout. */
+/** A running network of one size. */
 import { copyFileSync, rmSync } from 'node:fs';
 import type { Program, Programs } from './programs.ts';
 import type { Note } from './results.ts';

@@ -1,6 +1,5 @@
 /**
  * Measures how responsive the app's window is during the import of a 1 GB CSV file, and while scrolling through the file's million rows.
- * The goal is that the window never stalls for more than 100 ms, and that no frame takes longer than that.
  * A busy machine stalls every process, so each measurement has a baseline.
  * The baseline for the import is an idle window. The baseline for scrolling is the same table while it does not scroll.
  */
@@ -109,7 +108,7 @@ export async function measureLargeFile({ app, window }: RunningApp, folder: stri
   const size = `${(statSync(file).size / 1e9).toFixed(2)} GB`;
   const stalls = await stallsOf(window);
   report(`importing ${size}`, stalls);
-  figure(`Inspecting and importing ${size} in the app`, `${seconds.toFixed(0)} s; longest stall ${ms(quantile(stalls, 1))}`);
+  figure('Importing 1 GB in the app', `${seconds.toFixed(0)} s; longest stall ${ms(quantile(stalls, 1))}`);
   report('  an idle window meanwhile', await stallsOf(idleWindow));
   process.stdout.write(`  the import took ${seconds.toFixed(0)} s, including the inspection of the file\n\n`);
   await idleWindow.close();
@@ -134,9 +133,8 @@ export async function measureLargeFile({ app, window }: RunningApp, folder: stri
       }
     });
   row(`frames, ${rows} rows`, 'median', 'p99', 'longest', `over ${longMs} ms`);
-  const frames = await framesDuring(window, wheel);
-  report('scrolling by the wheel', frames);
-  figure(`A frame while scrolling ${rows} rows`, `${ms(quantile(frames, 0.5))}, p99 ${ms(quantile(frames, 0.99))}`);
+  report('scrolling by the wheel', await framesDuring(window, wheel));
   report('dragging through all rows', await framesDuring(window, drag));
   report('  the table at rest, after that', await framesDuring(window, () => window.waitForTimeout(6000)));
+  console.log(`Goal: no stall and no frame takes longer than ${longMs} ms.`);
 }

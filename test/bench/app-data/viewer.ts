@@ -1,7 +1,4 @@
-/**
- * Measures the viewer on a subscription with hourly periods of 4 series at 1 Hz, after a month and after a year.
- * The goals for the year: it opens in 2 s, a zoom takes 300 ms, both at most twice as long as for the month, and no process passes 500 MB.
- */
+/** Measures the viewer on a subscription with hourly periods of 4 series at 1 Hz, after a month and after a year. */
 import assert from 'node:assert/strict';
 import type { Locator, Page } from '@playwright/test';
 import { freePorts } from '../../../core/adapters/system/free-ports.ts';
@@ -39,6 +36,7 @@ export async function measureViewer(running: RunningApp, sample: Sample, passphr
     await window.waitForTimeout(SETTLE_MS);
   };
   let filled = 1;
+  let ofMonth = '';
   for (const [name, hours] of Object.entries(sizes)) {
     await restartDelegate(async () => {
       const delegate = await openDelegate(userData, sample.consumer, passphrase);
@@ -69,9 +67,12 @@ export async function measureViewer(running: RunningApp, sample: Sample, passphr
     ].join('; ');
     const large = peaks.filter(({ megabytes }) => megabytes > 250).map(({ kind, megabytes }) => `${kind} ${megabytes}`);
     process.stdout.write(`a ${name}: ${result}\n  zooms in ms: ${zoomsMs.join(' ')}\n  peaks in MB: ${large.join(', ')}\n`);
-    figure(`The viewer on a ${name} of hourly periods with 4 series at 1 Hz`, result);
+    const summary = `opens in ${openMs} ms; a zoom takes ${sorted[ZOOMS / 2]} ms`;
+    if (name === 'month') ofMonth = summary;
+    else figure('The viewer on a year of readings', summary, `a month: ${ofMonth}`);
     filled = hours;
   }
+  console.log('Goals for the year: it opens in 2 s, a zoom takes 300 ms, both at most twice as long as for the month; 500 MB a process.');
 }
 
 /** Subscribes to a feed that began a year ago, and buys the hour before `endHour`. */

@@ -12,7 +12,6 @@ import { FilePeriods } from '../../../core/adapters/export/growing/machine-perio
 import { originsName } from '../../../core/adapters/export/growing/origins.ts';
 import { machineKey, periodFileName } from '../../../core/adapters/export/growing/shapes.ts';
 import { deliver, FIRST, machineOf, targetAt } from '../../kit/tables/delivered-tables.ts';
-import { report } from '../figures.ts';
 import { HOURS, hourOf, ROWS } from './compaction.ts';
 
 const MACHINES = 200;
@@ -29,9 +28,9 @@ export async function agedTable(): Promise<void> {
   const costs = (name: string, machines: number) =>
     execFileSync(process.execPath, [join(import.meta.dirname, 'table-costs.ts'), join(root, name), String(machines)], { encoding: 'utf8' });
   try {
-    report('The new table of one machine', costs('new', 1));
+    console.log(`The new table of one machine: ${costs('new', 1)}`);
     await generate(join(root, 'aged'));
-    report(`The table of ${MACHINES} hourly machines after a year`, costs('aged', MACHINES));
+    console.log(`The table of ${MACHINES} hourly machines after a year: ${costs('aged', MACHINES)}`);
   } finally {
     rmSync(root, { recursive: true });
   }

@@ -48,8 +48,12 @@ export async function compaction(): Promise<void> {
     const [delta, single, files] = (await readInPython(target.path, script)) as [number, number, number];
     const what = 'Processor time for `deltalake` to read a compacted year of 3.2 million rows';
     const result = `${delta.toFixed(2)} s for ${files} files; one Parquet file: ${single.toFixed(2)} s; ratio ${(delta / single).toFixed(1)}`;
-    process.stdout.write(`${what}: ${result}. Goal: ratio 3\n`);
-    figure(what, result);
+    console.log(`${what}: ${result}. Goal: ratio 3`);
+    figure(
+      'Reading a year of deliveries into pandas',
+      `${delta.toFixed(2)} s of processor time`,
+      `one Parquet file: ${single.toFixed(2)} s`,
+    );
   } finally {
     clock.mock.restore();
     rmSync(root, { recursive: true });

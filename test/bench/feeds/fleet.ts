@@ -9,7 +9,7 @@ import { projectRoot } from '../../tidy/project.ts';
 import { copyFolder, keep } from '../age/folders.ts';
 import { Programs } from '../age/programs.ts';
 import { startMember } from '../age/scene.ts';
-import { report } from '../figures.ts';
+import { figure } from '../figures.ts';
 import {
   type Buyer,
   buyers,
@@ -31,8 +31,6 @@ export interface FleetOptions {
   readonly closing: number;
   /** Keeps the scene for further runs, as long as its requests last. */
   readonly folder?: string | undefined;
-  /** Another checkout, which is set up. Its buyers have plain subscriptions, with a table for each. */
-  readonly against?: string | undefined;
 }
 
 const FLEET = 'presses';
@@ -41,12 +39,11 @@ const PAGES = 20;
 const REST_SECONDS = 80;
 const DELIVERED = ' delivery {';
 
-export async function fleet({ closing, folder, against }: FleetOptions): Promise<void> {
+export async function fleet({ closing, folder }: FleetOptions): Promise<void> {
   await enableQuickProofs();
   const root = resolve(folder ?? mkdtempSync(join(tmpdir(), 'vouchsafe-fleet-')));
-  const isFleet = against === undefined;
   const runIn = (place: string, work: (programs: Programs) => Promise<void>) => {
-    const programs = new Programs(resolve(against ?? projectRoot), place);
+    const programs = new Programs(projectRoot, place);
     return programs.within(180, () => work(programs)).finally(() => programs.stop());
   };
   const subscribed = join(root, 'subscribed');
@@ -60,9 +57,9 @@ export async function fleet({ closing, folder, against }: FleetOptions): Promise
   copyFolder(offered, measured);
   await runIn(measured, async (programs) => {
     await startNetwork(programs);
-    for (const buyer of buyers) await (isFleet ? createFleet : createTables)(programs, buyer);
-    await buyAtOnce(programs, isFleet);
-    await compareBuyers(programs, isFleet);
+    for (const buyer of buyers) await createFleet(programs, buyer);
+    await buyAtOnce(programs);
+    await compareBuyers(programs);
   });
   if (folder === undefined) rmSync(root, { recursive: true });
 }
@@ -76,15 +73,8 @@ function createFleet(programs: Programs, buyer: Buyer): Promise<void> {
   });
 }
 
-function createTables(programs: Programs, buyer: Buyer): Promise<void> {
-  return withHome(programs, buyer, async ({ call }) => {
-    for (const { subscriptionId } of await call('subscription.list', {}))
-      await call('subscription.into', { subscriptionId, path: programs.at(`table-${subscriptionId}`) });
-  });
-}
-
 /** Each buyer starts, and finds the offers of an hour. */
-async function buyAtOnce(programs: Programs, isFleet: boolean): Promise<void> {
+async function buyAtOnce(programs: Programs): Promise<void> {
   for (const buyer of buyers) {
     const offers = await withHome(programs, buyer, ({ member }) => openOffers(member));
     const run = await startMember(programs, buyer);
@@ -94,22 +84,19 @@ async function buyAtOnce(programs: Programs, isFleet: boolean): Promise<void> {
       return offers.every((offerId) => run.transcript().includes(`"offerId":"${offerId}"`));
     }, 1000);
     await run.rests();
-    if (buyer === 'all')
-      report(
-        `${isFleet ? `A fleet of ${MACHINES} machines` : `${MACHINES} plain subscriptions`}: \`run\` starts, and buys the waiting offers (${offers.length})`,
-        `${run.usage().seconds.toFixed(1)} s of processor time; at most ${megabytes} MB`,
-      );
+    const cost = `${run.usage().seconds.toFixed(1)} s of processor time; at most ${megabytes} MB`;
+    if (buyer === 'all') console.log(`A fleet of ${MACHINES} machines starts, and buys ${offers.length} offers: ${cost}. Goal: 600 MB`);
     await run.stop();
   }
 }
 
-async function compareBuyers(programs: Programs, isFleet: boolean): Promise<void> {
+async function compareBuyers(programs: Programs): Promise<void> {
   const one = await startRun(programs, 'one');
   const ten = await startRun(programs, 'ten');
   const all = await startRun(programs, 'all');
   await Promise.all([one.rests(), all.rests()]);
   const startOf = (run: Run) => `${run.usage().seconds.toFixed(1)} s`;
-  report('The same: processor time to start `run`', `${startOf(all)}; one machine: ${startOf(one)}`);
+  console.log(`  processor time to start: ${startOf(all)}; one machine: ${startOf(one)}`);
 
   const owner = await startMember(programs, 'live');
   let delivered = 0;
@@ -118,22 +105,24 @@ async function compareBuyers(programs: Programs, isFleet: boolean): Promise<void
     await writeHour(sceneOf(programs), 'live', fleets.one, 1 + delivered);
     await Promise.all([one, all].map((run) => run.says(DELIVERED, delivered).then(() => run.rests())));
   };
-  report("The same: the buyer's processor time for a delivery", await compared(all, one, 'one machine', DELIVERIES, deliver));
+  const delivery = await compared(all, one, 'one machine', DELIVERIES, deliver);
+  console.log(`  processor time for a delivery: ${delivery.details}. Goal: ratio 1.3`);
+  figure(
+    'A delivery, for a buyer with a fleet of 200 machines',
+    `${delivery.largeMs} ms of processor time`,
+    `one machine: ${delivery.smallMs} ms`,
+  );
   await owner.stop();
 
   const meters = { all: await startMeter(all), one: await startMeter(one) };
   await delay(1000 * REST_SECONDS);
   const loadOf = ({ seconds, megabytes }: Used) => `${((100 * seconds) / REST_SECONDS).toFixed(1)} % of a core, ${megabytes} MB`;
-  report('The same: `run` at rest', `${loadOf(await meters.all())}; one machine: ${loadOf(await meters.one())}`);
+  console.log(`  at rest: ${loadOf(await meters.all())}; one machine: ${loadOf(await meters.one())}`);
 
-  const open = ({ call }: Run) =>
-    isFleet ? Promise.all([call('fleet.list', {}), call('fleet.get', { name: FLEET })]) : call('subscription.list', {});
-  const openBoth = () => Promise.all([all, ten].map(open));
-  report(
-    "The same: processor time of `run` for the page's queries",
-    await compared(all, ten, 'ten machines', isFleet ? PAGES : 3, openBoth),
-  );
-  if (isFleet) assert((await all.call('fleet.get', { name: FLEET })).machines.every(({ notInTable }) => notInTable === 0));
+  const open = ({ call }: Run) => Promise.all([call('fleet.list', {}), call('fleet.get', { name: FLEET })]);
+  const page = await compared(all, ten, 'ten machines', PAGES, () => Promise.all([all, ten].map(open)));
+  console.log(`  processor time for the queries of the fleet's screen: ${page.details}. Goal: ratio 2`);
+  assert((await all.call('fleet.get', { name: FLEET })).machines.every(({ notInTable }) => notInTable === 0));
   await Promise.all([one, ten, all].map((run) => run.stop()));
 }
 
@@ -153,11 +142,13 @@ async function startMeter(run: Run): Promise<() => Promise<Used>> {
 }
 
 /** Compares the mean cost of a step, including the background work meanwhile. A first step loads the code, and does not count. */
-async function compared(large: Run, small: Run, smallName: string, times: number, step: () => Promise<unknown>): Promise<string> {
+async function compared(large: Run, small: Run, smallName: string, times: number, step: () => Promise<unknown>) {
   await step();
   const meters = { large: await startMeter(large), small: await startMeter(small) };
   for (let done = 0; done < times; done++) await step();
   const used = { large: await meters.large(), small: await meters.small() };
-  const text = ({ seconds, calls }: Used) => `${Math.round((1000 * seconds) / times)} ms, ${Math.round(calls / times)} chain calls`;
-  return `${text(used.large)}; ${smallName}: ${text(used.small)}; ratio ${(used.large.seconds / used.small.seconds).toFixed(2)}`;
+  const msOf = ({ seconds }: Used) => Math.round((1000 * seconds) / times);
+  const text = (each: Used) => `${msOf(each)} ms, ${Math.round(each.calls / times)} chain calls`;
+  const details = `${text(used.large)}; ${smallName}: ${text(used.small)}; ratio ${(used.large.seconds / used.small.seconds).toFixed(2)}`;
+  return { largeMs: msOf(used.large), smallMs: msOf(used.small), details };
 }

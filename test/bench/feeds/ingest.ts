@@ -26,10 +26,9 @@ export async function ingest(requests = 750): Promise<void> {
     const ours = await rateOf(`${url}/write?db=plant&u=any&p=${token}`, bodies);
     assert.equal((await scene.call('source.get', { name: 'plant' })).readings, bodies.length * LINES * FIELDS);
     const rounded = (rate: number) => Number(rate.toPrecision(2)).toLocaleString('en');
-    const what = 'Readings a second through the write API and on disk';
-    const result = `${rounded(ours)}; InfluxDB 1.6: ${rounded(theirs)}; ratio ${(ours / theirs).toFixed(2)}`;
-    process.stdout.write(`${what}: ${result}. Goal: 100,000; ratio 0.5\n`);
-    figure(what, result);
+    const peer = `InfluxDB 1.6: ${rounded(theirs)}`;
+    console.log(`Readings a second on disk: ${rounded(ours)}; ${peer}; ratio ${(ours / theirs).toFixed(2)}. Goal: 100,000; ratio 0.5`);
+    figure('Readings a second through the write API', rounded(ours), peer);
   } finally {
     await scene.close();
   }

@@ -1,14 +1,18 @@
-/** Compares an owner's `run` with one hourly feed, with 50, and with 50 whose retention is full. Each feed has three subscribers. */
+/**
+ * Compares an owner's `run` with one hourly feed, with 50, and with 50 whose retention is full. Each feed has three subscribers.
+ * A start counts until the program rests. It lists the names of all periods, so a full retention slows it.
+ */
 import { setTimeout as delay } from 'node:timers/promises';
 import { feedSettingTable } from '../../../core/base/feed-settings.ts';
 import { HOUR_MS, until } from '../../kit/feeds/feed-scene.ts';
 import { startTradeNetwork } from '../../kit/networks/trade-network.ts';
+import { figure } from '../figures.ts';
 import { fillRetention } from './full-retention.ts';
 import { addFeed, addSource, log, openBuyers, paidOffers, startOwner } from './plant-scene.ts';
 
 export const FEEDS = 50;
 
-export async function plant(closing: number, result: (what: string, text: string, goal: string) => void): Promise<void> {
+export async function plant(closing: number): Promise<void> {
   const net = await startTradeNetwork();
   await net.owner.close();
   const buyers = await openBuyers(net);
@@ -60,10 +64,12 @@ export async function plant(closing: number, result: (what: string, text: string
 
     const compared = (seconds: number, other: string, otherSeconds: number) =>
       `${seconds.toFixed(1)} s; ${other}: ${otherSeconds.toFixed(1)} s; ratio ${(seconds / otherSeconds).toFixed(2)}`;
-    const scene = `${FEEDS} hourly feeds with 3 subscribers each and a full retention`;
-    result(`${scene}: the owner's processor time for a delivery`, compared(full.seconds, 'one new feed', single.seconds), 'ratio 1.3');
-    result('The same: most memory of `run`, with its source and prover', `${full.megabytes} MB`, '1000 MB');
-    result('The same: processor time to start `run`', compared(owner.startSeconds, 'no periods', emptyStart), 'ratio 1');
+    console.log(`${FEEDS} hourly feeds with 3 subscribers each and a full retention`);
+    console.log(`  processor time for a delivery: ${compared(full.seconds, 'one new feed', single.seconds)}. Goal: ratio 1.3`);
+    console.log(`  most memory, with the source and the prover: ${full.megabytes} MB. Goal: 1000 MB`);
+    console.log(`  processor time to start: ${compared(owner.startSeconds, 'no periods', emptyStart)}. Goal: ratio 1`);
+    const result = `${full.seconds.toFixed(1)} s of processor time; at most ${full.megabytes} MB`;
+    figure('A delivery, for an owner of 50 feeds', result, `one new feed: ${single.seconds.toFixed(1)} s`);
   } finally {
     await Promise.all([owner.stop(), ...buyers.map((buyer) => buyer.close())]);
     await net.end();

@@ -1,17 +1,19 @@
 /**
  * Measures an owner's `run` whose feeds prove every reading, as `feed add` does by default. The proofs are real.
  * Two feeds each deliver one hour to three subscribers. The first must start the prover, and the second finds it running, as in a busy plant.
+ * With one proved series, the owner makes 4 proofs of readings and 3 of conditions. With four series, it makes 10 and 3.
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { HOUR_MS, until } from '../../kit/feeds/feed-scene.ts';
 import { startTradeNetwork } from '../../kit/networks/trade-network.ts';
+import { figure } from '../figures.ts';
 import { descendants, procFile } from '../trade/meter.ts';
 import { addFeed, addSource, log, openBuyers, paidOffers, SERIES, startOwner } from './plant-scene.ts';
 import { usageOf } from './usage.ts';
 
 const HOUR_SECONDS = 3600;
 
-export async function provedPlant(report: (what: string, text: string) => void): Promise<void> {
+export async function provedPlant(): Promise<void> {
   const net = await startTradeNetwork();
   await net.owner.close();
   const buyers = await openBuyers(net);
@@ -45,10 +47,12 @@ export async function provedPlant(report: (what: string, text: string) => void):
     const all = await deliver('all');
 
     const times = (hour: typeof one) => `${hour.all.toFixed(1)} s, of which the prover ${hour.prover.toFixed(1)} s`;
-    const scene = "Default settings, an hour at 1 Hz for 3 subscribers: the owner's processor time";
-    report(`${scene} with one proved series, and the prover's start`, times(one));
-    report(`The same with ${SERIES.length} proved series, and a running prover`, times(all));
-    report('The same: proved series that fill one core', String(Math.floor((SERIES.length * HOUR_SECONDS) / all.all)));
+    const series = Math.floor((SERIES.length * HOUR_SECONDS) / all.all);
+    console.log("The owner's processor time for an hour at 1 Hz and 3 subscribers");
+    console.log(`  one proved series, and the prover's start: ${times(one)}`);
+    console.log(`  ${SERIES.length} proved series, and a running prover: ${times(all)}`);
+    console.log(`  proved series that fill one core: ${series}`);
+    figure('Proved series that fill one core', String(series));
   } finally {
     await Promise.all([owner.stop(), ...buyers.map((buyer) => buyer.close())]);
     await net.end();

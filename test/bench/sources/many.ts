@@ -32,7 +32,7 @@ export async function manySources(): Promise<void> {
 
 async function measureKinds(network: string): Promise<void> {
   const lastHourMs = (Math.floor(Date.now() / HOUR_MS) - 1) * HOUR_MS;
-  await measure(network, 50, 'with the write API', async ({ types }, name) => {
+  const writeApi = await measure(network, 50, 'with the write API', async ({ types }, name) => {
     const port = await freePortsInARow(1);
     const { token } = await types('source', 'add', name, `influx://127.0.0.1:${port}`);
     await sendLines({ port, token }, hourOfLines(lastHourMs, 1));
@@ -40,20 +40,22 @@ async function measureKinds(network: string): Promise<void> {
   const server = await startOpcuaServer();
   try {
     const { id } = server.add('Press/Heat', { value: 0 });
-    await measure(network, 8, 'for OPC UA', ({ types }, name) =>
+    const opcua = await measure(network, 8, 'for OPC UA', ({ types }, name) =>
       types('source', 'add', name, server.address, '--fingerprint', server.fingerprint, '--pick', id, '--no-test'),
     );
+    figure('Memory of each source at rest', `${writeApi} MB with the write API; ${opcua} MB with OPC UA`);
   } finally {
     await server.stop();
   }
 }
 
+/** Returns the megabytes of one source. */
 async function measure(
   network: string,
   count: number,
   kind: string,
   add: (owner: Member, name: string) => Promise<unknown>,
-): Promise<void> {
+): Promise<number> {
   const owner = await admit(network, lock, `owner-${count}`, lock);
   const program = begin(['run', '--home', owner.home], lock);
   try {
@@ -63,10 +65,9 @@ async function measure(
     await delay(REST_MS);
     const children = usageOf(program).megabytes.slice(1);
     const megabytes = children.reduce((sum, each) => sum + each);
-    const what = `Memory of ${count} separate sources ${kind}, at rest`;
-    const result = `${megabytes} MB, or ${Math.round(megabytes / count)} MB each`;
-    process.stdout.write(`${what}: ${result}\n`);
-    figure(what, result);
+    const perSource = Math.round(megabytes / count);
+    console.log(`Memory of ${count} separate sources ${kind}, at rest: ${megabytes} MB, or ${perSource} MB each`);
+    return perSource;
   } finally {
     await program.end('SIGTERM');
   }

@@ -43,8 +43,9 @@ function mqttRate(messages = 400_000): Promise<void> {
     const warm = await readings(scene);
     await publish(WARM_UP).then(() => stored(warm + WARM_UP));
     const ours = await timed(() => stored(warm + WARM_UP + messages));
-    const text = `${rounded(ours)}; \`mosquitto_sub\` without a disk: ${rounded(theirs)}; ratio ${(ours / theirs).toFixed(2)}`;
-    result('MQTT messages a second on disk', text, '20,000');
+    const peer = `\`mosquitto_sub\` ${rounded(theirs)}, without a disk`;
+    console.log(`MQTT messages a second on disk: ${rounded(ours)}; ${peer}; ratio ${(ours / theirs).toFixed(2)}. Goal: ${rounded(GOAL)}`);
+    figure('MQTT messages a second', rounded(ours), peer);
   });
 }
 
@@ -67,7 +68,7 @@ function mqttMemory(minutes: number, isDiskSlow: boolean, rate: number): Promise
     const most = (quarter: number) => Math.max(...megabytes.filter((_, at) => Math.floor((4 * at) / megabytes.length) === quarter));
     const rates = `${rounded((await readings(scene)) / seconds)} of ${rounded((minutes * 60 * rate) / seconds)} a second stored`;
     const text = `${most(1).toFixed(0)} MB, then ${most(3).toFixed(0)} MB after ${minutes} min; ${rates}`;
-    result(`Memory of an MQTT source${isDiskSlow ? ' whose disk is too slow' : ''}`, text, 'flat');
+    console.log(`Memory of an MQTT source${isDiskSlow ? ' whose disk is too slow' : ''}: ${text}. Goal: flat`);
   });
 }
 
@@ -106,9 +107,4 @@ async function withBroker(queued: number, work: (port: number, scene: SourceScen
     await scene.close();
     await broker.close();
   }
-}
-
-function result(what: string, text: string, goal: string): void {
-  process.stdout.write(`${what}: ${text}. Goal: ${goal}\n`);
-  figure(what, text);
 }

@@ -46,9 +46,11 @@ async function opcuaLoad(minutes: number, isDiskSlow: boolean, count = VARIABLES
     const most = (quarter: number) => Math.max(...megabytes.filter((_, at) => Math.floor((4 * at) / megabytes.length) === quarter));
     const rates = `${rounded(((await readings(scene)) - count) / seconds)} of ${rounded((megabytes.length * count) / seconds)}`;
     const memory = `${most(1).toFixed(0)} MB, then ${most(3).toFixed(0)} MB after ${minutes} min`;
-    if (isDiskSlow) return result('Memory of an OPC UA source whose disk is too slow', `${memory}; ${rates} a second stored`, 'flat');
-    if (count < VARIABLES) return result('Memory of an OPC UA source', `${memory}; ${rates} a second stored`, 'flat');
-    result('OPC UA values a second on disk', `${rates} offered, with ${((100 * busy) / seconds).toFixed(0)}% of a core`, '5,000');
+    const what = `Memory of an OPC UA source${isDiskSlow ? ' whose disk is too slow' : ''}`;
+    if (isDiskSlow || count < VARIABLES) return console.log(`${what}: ${memory}; ${rates} a second stored. Goal: flat`);
+    const result = `${rates} offered, with ${((100 * busy) / seconds).toFixed(0)}% of a core`;
+    console.log(`OPC UA values a second on disk: ${result}. Goal: 5,000`);
+    figure('OPC UA values a second', result);
   } finally {
     await scene.close();
     await server.stop();
@@ -62,9 +64,4 @@ function busySeconds(pid: string | undefined): number {
     .replace(/^.*\) /s, '')
     .split(' ');
   return (Number(fields[11]) + Number(fields[12])) / 100;
-}
-
-function result(what: string, text: string, goal: string): void {
-  process.stdout.write(`${what}: ${text}. Goal: ${goal}\n`);
-  figure(what, text);
 }

@@ -29,6 +29,7 @@ test('compares the largest network with the new one, and gives no verdict on a f
   results.note(0, 'backup', 1, 's', { times: 2 });
   expect(results.describe('node')).toBe('2 / 4.5 s (2.25 times MISSES the goal of 2); 5 / 13 MB (8 kB a sale meets the goal of 10)');
   expect(results.describe('backup')).toBe('1 / – s');
+  expect([results.valuesOf('node', 'MB'), results.valuesOf('backup', 's')]).toEqual(['5 / 13 MB', null]);
   expect(results.missesCalls).toBe(false);
   results.note(0, 'list', 4, 'calls', { times: 1.5 });
   results.note(1000, 'list', 7, 'calls');
@@ -41,7 +42,6 @@ test('judges growth between the generated sizes, and a fixed limit', () => {
   results.note(1000, 'index', 22, 'MB fetched');
   results.note(1000, 'list', 10, 'calls', { most: 10 });
   expect(results.describe('index')).toBe('– / 2 / 22 MB fetched (11 times meets the goal of 12)');
-  expect(results.names.filter((what) => results.hasDoubled(what))).toEqual(['index']);
   expect(results.missesCalls).toBe(false);
   results.note(1000, 'list', 11, 'calls');
   expect(results.missesCalls).toBe(true);
