@@ -8,11 +8,12 @@ import { release } from '../base/release.ts';
 import { english } from '../base/sentence.ts';
 import { authoritiesCommand } from './authorities/authorities-commands.ts';
 import { ceremonyCommand } from './authorities/ceremony-commands.ts';
+import { fullName, ownSubcommands } from './command-names.ts';
 import { completionCommand } from './completion.ts';
 import { delegateCommand } from './delegates/delegate-commands.ts';
 import { feedCommand } from './feeds/feed-commands.ts';
 import { fleetCommand } from './fleets/fleet-commands.ts';
-import { groupCommands } from './help.ts';
+import { addHelpPages } from './help.ts';
 import { expandHomeFolder } from './home-folder.ts';
 import { clockCommand } from './hosting/clock-commands.ts';
 import { serviceCommands } from './hosting/service-commands.ts';
@@ -44,11 +45,8 @@ import { ownerCommands } from './trades/owner-commands.ts';
 /** Defines all commands. A command's implementation is imported only when the command runs, so help and usage errors appear quickly. */
 export function commandLine(): Command {
   const program = new Command('vouchsafe')
-    .description(
-      'Vouch for data, share it safely: prove that data meets a request without showing it, and deliver it encrypted to the buyer.',
-    )
     .version(release)
-    // An option applies only to the command that it follows. This matters because both `pkg` and `pkg list` define `--passphrase-fd`.
+    // An option applies only to the command that it follows. This matters because both `pkg` and `pkg compare` define `--passphrase-fd`.
     .enablePositionalOptions()
     .showHelpAfterError();
 
@@ -74,7 +72,7 @@ export function commandLine(): Command {
   program.addCommand(runCommand());
   program.addCommand(webhookCommand());
   program.addCommand(completionCommand(program));
-  groupCommands(program);
+  addHelpPages(program);
   addSharedRules(program);
   program.hook('preAction', async (_, command) => {
     if (command.optsWithGlobals().json) chooseJson();
@@ -108,7 +106,7 @@ function addSharedRules(command: Command): void {
     outputError: (text) => warn(...text.trimEnd().split(/\n(?=\(Did you mean)/)),
   });
   expandHomeFolder(command);
-  for (const below of command.commands) addSharedRules(below);
+  for (const below of ownSubcommands(command)) addSharedRules(below);
 }
 
 /** Runs the command for these arguments, and sets `process.exitCode` on failure. */
@@ -146,9 +144,8 @@ type ShownHelp = { readonly command: Command; write(text: string): void };
 /** Commander cannot wait for an import, so the JSON fields follow after it has printed a command's help. */
 async function appendJsonHelp({ command, write }: ShownHelp): Promise<void> {
   if (command.commands.length > 0) return;
-  const namesOf = (each: Command): string[] => (each.parent === null ? [] : [...namesOf(each.parent), each.name()]);
   const { jsonHelp } = await import('./json-help.ts');
-  for (const sentence of jsonHelp[namesOf(command).join(' ')] ?? []) write(`\n${sentence}\n`);
+  for (const sentence of jsonHelp[fullName(command)] ?? []) write(`\n${sentence}\n`);
 }
 
 /**

@@ -31,12 +31,18 @@ export function completionCommand(program: Command): Command {
 function completionsOf(command: Command, path: string): Completions[] {
   const help = command.createHelp();
   const visible = help.visibleCommands(command).filter((child) => command.commands.includes(child));
-  const words = [...visible.map((child) => child.name()), ...(command.registeredArguments[0]?.argChoices ?? [])];
-  const options = help.visibleOptions(command).map(({ long }) => long);
+  const words = [...visible.flatMap(offeredNames), ...(command.registeredArguments[0]?.argChoices ?? [])];
+  const options = help.visibleOptions(command).flatMap(({ flags }) => flags.match(/--[\w-]+/g) ?? []);
   return [
     { path, words: words.join(' '), options: options.join(' ') },
     ...command.commands.flatMap((child) => [child.name(), ...child.aliases()].flatMap((name) => completionsOf(child, `${path} ${name}`))),
   ];
+}
+
+/** An alias with the name's first letter is left out, because Tab would stop where the two differ. */
+function offeredNames(command: Command): string[] {
+  const name = command.name();
+  return [name, ...command.aliases().filter((alias) => alias[0] !== name[0])];
 }
 
 /**

@@ -1,65 +1,89 @@
-/** Arranges `--help`: the commands by who needs them, without what has no effect. */
-import { type Command, Help, Option } from 'commander';
+/** The two pages of the top-level help. `--help` is for newcomers, and `--help-all` lists every command by who needs it. */
+import { type Command, Option } from 'commander';
 import { assert } from '../base/assert.ts';
 import { homeVariable, passphraseFileVariable } from './shared-options.ts';
 
+/** It must fit 50 lines of 80 columns, and explain each term before it uses it. */
+const firstPage = `Usage: vouchsafe COMMAND [options]
+
+Share sensor data with another company, or sell it. The data travels encrypted.
+A network is a group of companies that exchange data through their own servers.
+A home is the folder with your keys and data. Name it with --home FOLDER.
+
+Share data:
+  dataset       import a file of readings as a dataset: a table with an ID
+  source        connect a machine, and collect its readings
+  share         give data to one company, or accept data that is given to you
+  view          show or export the data that you have
+
+  $ vouchsafe dataset import pump.csv --home ada
+  $ vouchsafe share add ID --with Acme --out acme.vouchsafe-share --home ada
+
+Join or start a network:
+  join          create your home, with the file that a network has sent you
+  node          run your company's server, and invite others to its network
+  member        approve or refuse the companies that apply to your network
+  demo          watch a whole sale on this computer; it needs no network or home
+
+Sell data:
+  listing       put a dataset on sale at a fixed price
+  feed          sell a machine's new readings, for example hour by hour
+  offer         answer a company that asks for data, and prove that yours fits
+
+Buy data:
+  catalogue     search what is on sale, and buy it
+  subscription  keep buying a machine's new readings, within a budget
+  request       ask the whole network for the data that you need
+  purchase      buy a dataset that a company has offered, and save it
+
+Every day:
+  run           keep collecting, sending and receiving data until you stop it
+  status        show whether the network answers and your data flows
+  statement     show what you have earned and spent in each month
+  backup        save your home to one encrypted file, or restore it
+
+More:
+  vouchsafe COMMAND --help  the steps and options of one command
+  vouchsafe COMMAND --json  its result as JSON, for scripts
+  vouchsafe --help-all      all commands, also those for specialists
+  vouchsafe --version       the version of this program
+`;
+
 export const commandGroups = [
-  {
-    heading: 'Getting started:',
-    names: ['demo', 'join', 'identity', 'status'],
-    example: 'join --home ada --network network.json --name Ada',
-  },
-  {
-    heading: 'For owners, who sell data:',
-    names: ['dataset', 'offer', 'terms', 'source', 'feed'],
-    example: 'dataset import pump.csv --home ada',
-  },
-  {
-    heading: 'For buyers, who need data:',
-    names: ['catalogue', 'request', 'purchase', 'subscription', 'fleet'],
-    example: 'catalogue list temperature --home carl',
-  },
+  { heading: 'Share data:', names: ['dataset', 'source', 'share', 'view'] },
+  { heading: 'Get started:', names: ['demo', 'join', 'identity'] },
+  { heading: 'Sell data:', names: ['listing', 'feed', 'offer', 'terms'] },
+  { heading: 'Buy data:', names: ['catalogue', 'subscription', 'request', 'purchase', 'fleet'] },
   {
     heading: 'For every member:',
-    names: ['share', 'view', 'history', 'activity', 'statement', 'people', 'outbox', 'fees', 'clock', 'backup', 'passphrase'],
-    example: 'statement 2026-03 --out march.csv --home ada',
+    names: ['status', 'statement', 'history', 'activity', 'people', 'outbox', 'fees', 'clock', 'backup', 'passphrase'],
   },
-  {
-    heading: 'For servers and shells:',
-    names: ['run', 'delegate', 'webhook', 'completion'],
-    example: 'run --home ada --passphrase-file passphrase.txt',
-  },
-  {
-    heading: 'For operators, who run a network:',
-    names: ['node', 'network', 'pkg', 'validator', 'proxy', 'authorities', 'ceremony', 'judge', 'verify'],
-    example: 'network create --home net',
-  },
+  { heading: 'For servers and shells:', names: ['run', 'delegate', 'webhook', 'completion'] },
+  { heading: 'For operators, who run a network:', names: ['node', 'member', 'network', 'authorities', 'ceremony', 'judge', 'verify'] },
+  { heading: 'For operators who run single services:', names: ['validator', 'storage-node', 'pkg'] },
 ];
 
-const footer = `
+const environment = `
 Environment:
   ${homeVariable}             the default of --home and --network-home
-  ${passphraseFileVariable}  the default of --passphrase-file
+  ${passphraseFileVariable}  the default of --passphrase-file`;
 
-For the options of a command, run: vouchsafe COMMAND --help`;
-
-/** Puts each top-level command into its group, and ends each group with its example. */
-export function groupCommands(program: Command): void {
+/** Makes `--help` print the first page, and adds `--help-all`. */
+export function addHelpPages(program: Command): void {
   const ordered = commandGroups.flatMap(({ heading, names }) =>
     names.flatMap((name) => program.commands.find((command) => command.name() === name)?.helpGroup(heading) ?? []),
   );
   assert(ordered.length === program.commands.length, 'every top-level command must be in commandGroups');
-  program.configureHelp({
-    visibleCommands: () => ordered,
-    groupItems: (_, visible, groupOf) => Map.groupBy(visible, groupOf),
-    subcommandTerm: (command) => command.name(),
-    formatItemList(heading, items, helper) {
-      const group = commandGroups.find((each) => each.heading === heading);
-      const example = group === undefined ? [] : [`  Example: vouchsafe ${group.example}`];
-      return Help.prototype.formatItemList(heading, [...items, ...example], helper);
-    },
+
+  program.configureHelp({ formatHelp: () => firstPage });
+  program.option('--help-all', 'list all commands').on('option:help-all', () => {
+    program.configureHelp({
+      visibleCommands: () => ordered,
+      groupItems: (_, visible, groupOf) => Map.groupBy(visible, groupOf),
+      subcommandTerm: (command) => command.name(),
+    });
+    program.addHelpText('after', environment).help();
   });
-  program.addHelpText('after', footer);
 }
 
 /** An option that is accepted only so that scripts keep working. docs/commands.md lists it, but help and completion do not. */

@@ -2,6 +2,7 @@
 import type { Command } from 'commander';
 import { mapConcurrently } from '../base/task-queue.ts';
 import { PREFIX_DIGITS_MIN, typedHexDigits } from '../base/typed-text.ts';
+import { fullName } from './command-names.ts';
 import type { IdKind } from './listed-ids.ts';
 
 const kindOfName: Readonly<Record<string, IdKind>> = {
@@ -18,8 +19,8 @@ const kindOfName: Readonly<Record<string, IdKind>> = {
 /** The commands whose names for their values do not tell the kind. An operator has no list of datasets. */
 const exceptions: Readonly<Record<string, Readonly<Record<string, IdKind>>>> = {
   'catalogue show': { dataset: 'entry' },
-  'catalogue remove': { dataset: 'ownEntry' },
-  'catalogue approve': { listing: 'ownEntry' },
+  'listing remove': { dataset: 'ownEntry' },
+  'listing approve': { listing: 'ownEntry' },
   'terms show': { id: 'dataset' },
   'view dataset': { id: 'dataset' },
   'pkg compare': {},
@@ -27,12 +28,12 @@ const exceptions: Readonly<Record<string, Readonly<Record<string, IdKind>>>> = {
 
 const idDigits: Readonly<Partial<Record<IdKind, number>>> = { application: 32, invitation: 16 };
 
-const approvals = ['authorities approve', 'pkg approve', 'pkg name', 'pkg role'];
+const approvals = ['authorities approve', 'member approve', 'member name', 'member role'];
 /** Another party chooses what is approved, and could search for a second id with the same short prefix. */
 const APPROVAL_DIGITS = 32;
 
 export async function completeIds(command: Command): Promise<void> {
-  const name = command.name() === 'view' ? `view ${command.processedArgs[0]}` : `${command.parent?.name()} ${command.name()}`;
+  const name = command.name() === 'view' ? `view ${command.processedArgs[0]}` : fullName(command);
   const kinds = exceptions[name] ?? kindOfName;
   const options = command.opts();
 

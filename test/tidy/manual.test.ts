@@ -9,10 +9,10 @@ const program = commandLine();
 
 /** Returns the words that name no command or option. */
 function unknownWords(words: readonly string[], command = program): string[] {
-  const below = command.commands.find((each) => each.name() === words[0]);
+  const below = command.commands.find((each) => [each.name(), ...each.aliases()].includes(words[0] ?? ''));
   if (below !== undefined) return unknownWords(words.slice(1), below);
   if (command.commands.length > 0 && /^[a-z]/.test(words[0] ?? '')) return words.slice(0, 1);
-  return words.filter((word) => word.startsWith('--') && !command.options.some(({ long }) => long === word));
+  return words.filter((word) => word.startsWith('--') && !command.options.some(({ short, long }) => [short, long].includes(word)));
 }
 
 test('every command and option that the pages mention exists', () => {

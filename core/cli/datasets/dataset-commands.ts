@@ -99,7 +99,8 @@ export function datasetCommand(): Command {
     .argument('<dataset>', 'id of the dataset')
     .requiredOption('--for <request>', 'id of the request')
     .action(async (datasetId, options) => (await datasetActions()).copy(datasetId, options));
-  homeCommand(dataset, 'remove', 'delete a dataset that is not recorded on the chain; the file that you imported stays')
+  homeCommand(dataset, 'discard', 'delete a dataset that is not recorded on the chain; the file that you imported stays')
+    .alias('remove')
     .argument('<dataset>', 'id of the dataset')
     .action(async (datasetId, options) => (await datasetActions()).remove(datasetId, options));
   addTidyingCommands(dataset);

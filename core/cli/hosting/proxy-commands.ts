@@ -1,4 +1,4 @@
-/** Defines `vouchsafe proxy ...`: run or create a storage node, and choose where it keeps files. */
+/** Defines `vouchsafe storage-node ...`: run or create a storage node, and choose where it keeps files. */
 import { Command } from 'commander';
 import { bucketOptions } from '../bucket-options.ts';
 import { metricsOption } from './metrics-option.ts';
@@ -7,7 +7,8 @@ const actions = () => import('./proxy-actions.ts');
 const storageActions = () => import('./storage-actions.ts');
 
 export function proxyCommand(): Command {
-  const proxy = new Command('proxy')
+  const proxy = new Command('storage-node')
+    .alias('proxy')
     .description('run a storage node, which keeps encrypted files and re-encrypts their keys for buyers')
     .enablePositionalOptions()
     .option('--home <folder>', 'folder of the storage node')

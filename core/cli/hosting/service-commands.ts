@@ -1,6 +1,7 @@
-/** Defines `vouchsafe validator|pkg|proxy`, which run services without a window. Also defines the commands of the PKG's operator. */
+/** Defines `vouchsafe validator|pkg|storage-node`, which run services without a window, and the operator's `member` and `judge`. */
 
 import { Command } from 'commander';
+import { alsoUnder } from '../command-names.ts';
 import { metricsOption } from './metrics-option.ts';
 import { proxyCommand } from './proxy-commands.ts';
 
@@ -29,53 +30,18 @@ export function serviceCommands(): Command[] {
     .option('--passphrase-fd <number>', 'read the passphrase from this file descriptor')
     .action(async (options) => (await actions()).initValidator(options));
   const pkg = new Command('pkg')
-    .description('run the private key generator, or decide applications')
+    .description('run the key service (PKG), which enrols members and derives their keys')
     .enablePositionalOptions()
     .option('--home <folder>', "the PKG's home")
     .option('--passphrase-fd <number>', 'read the passphrase from this file descriptor')
     .addOption(metricsOption())
     .action(async (options) => (await actions()).runPkg(options));
-  const operator = (name: string, description: string) =>
-    pkg
-      .command(name)
-      .description(description)
-      .requiredOption('--network-home <folder>', 'folder of the network, with the operator’s keys')
-      .option('--passphrase-fd <number>', 'read the passphrase from this file descriptor');
-  operator('list', 'list the applicants, with real names').action(async (options) => (await actions()).listApplications(options));
-  operator('approve', 'approve applications')
-    .argument('<application...>', 'id of the application')
-    .option('--reason <text>', 'the reason that the applicant sees', '')
-    .option('--coins <amount>', 'starting coins, paid once; all approving companies give the same amount')
-    .option('--no-wait', "do not wait for the member's enrolment; a sole operator then repeats the command to pay")
-    .action(async (texts, options) => (await actions()).approve(texts, options));
-  for (const outcome of ['refuse', 'revoke'] as const)
-    operator(outcome, `${outcome} an application`)
-      .argument('<application>', 'id of the application')
-      .option(
-        '--reason <text>',
-        `the reason that ${outcome === 'revoke' ? 'the member and the other companies see' : 'the applicant sees'}`,
-        '',
-      )
-      .action(async (text, options) => (await actions()).decide(outcome, text, options));
-  operator('revoke-pseudonym', 'revoke a pseudonym whose application a restore has lost; a known member is revoked with it')
-    .argument('<address>', 'the address that the settlement shows instead of a name')
-    .action(async (text, options) => (await actions()).revokePseudonym(text, options));
-  operator('name', "confirm a member's public name, after checking its register entry and calling a number from an independent source")
-    .argument('<application>', 'id of the application')
-    .argument('<name>', 'exactly the name that you have checked')
-    .option('--refuse', 'refuse the name')
-    .option('--reason <text>', 'the reason that the member sees', '')
-    .action(async (text, name, options) => (await actions()).decideName(text, name, options));
-  operator('role', 'approve the further role that a member has asked for')
-    .argument('<application>', 'id of the application')
-    .argument('<role>', 'owner or buyer')
-    .option('--refuse', 'refuse the role; the member keeps its present one')
-    .option('--reason <text>', 'the reason that the member sees', '')
-    .action(async (text, role, options) => (await actions()).decideRole(text, role, options));
-  operator('compare', 'compare the readings of two recorded datasets, to check whether exclusive data was sold again')
+  operatorCommand(pkg, 'compare', 'compare the readings of two recorded datasets, to check whether exclusive data was sold again')
     .argument('<dataset>', 'id of a dataset')
     .argument('<other>', 'id of the other dataset')
     .action(async (first, second, options) => (await actions()).compare(first, second, options));
+  const member = memberCommand();
+  alsoUnder(pkg, member, ['list', 'approve', 'refuse', 'revoke', 'revoke-pseudonym', 'name', 'role']);
   const judge = new Command('judge')
     .description('check the data of an offer as the network’s judge does, and name the step that fails')
     .argument('<offer>', 'id of the offer')
@@ -86,5 +52,55 @@ export function serviceCommands(): Command[] {
     )
     .option('--passphrase-fd <number>', 'read the passphrase from this file descriptor')
     .action(async (offerId, options) => (await actions()).judge(offerId, options));
-  return [validator, pkg, proxyCommand(), judge];
+  return [member, validator, pkg, proxyCommand(), judge];
+}
+
+function memberCommand(): Command {
+  const member = new Command('member').description('list, approve or revoke the members of your network');
+  operatorCommand(member, 'list', 'list the members and applicants, with real names').action(async (options) =>
+    (await actions()).listApplications(options),
+  );
+  operatorCommand(member, 'approve', 'approve applications')
+    .argument('<application...>', 'id of the application')
+    .option('--reason <text>', 'the reason that the applicant sees', '')
+    .option('--coins <amount>', 'starting coins, paid once; all approving companies give the same amount')
+    .option('--no-wait', "do not wait for the member's enrolment; a sole operator then repeats the command to pay")
+    .action(async (texts, options) => (await actions()).approve(texts, options));
+  for (const outcome of ['refuse', 'revoke'] as const)
+    operatorCommand(member, outcome, `${outcome} an application`)
+      .argument('<application>', 'id of the application')
+      .option(
+        '--reason <text>',
+        `the reason that ${outcome === 'revoke' ? 'the member and the other companies see' : 'the applicant sees'}`,
+        '',
+      )
+      .action(async (text, options) => (await actions()).decide(outcome, text, options));
+  operatorCommand(member, 'revoke-pseudonym', 'revoke a pseudonym whose application a restore has lost; a known member is revoked with it')
+    .argument('<address>', 'the address that the settlement shows instead of a name')
+    .action(async (text, options) => (await actions()).revokePseudonym(text, options));
+  operatorCommand(
+    member,
+    'name',
+    "confirm a member's public name, after checking its register entry and calling a number from an independent source",
+  )
+    .argument('<application>', 'id of the application')
+    .argument('<name>', 'exactly the name that you have checked')
+    .option('--refuse', 'refuse the name')
+    .option('--reason <text>', 'the reason that the member sees', '')
+    .action(async (text, name, options) => (await actions()).decideName(text, name, options));
+  operatorCommand(member, 'role', 'approve the further role that a member has asked for')
+    .argument('<application>', 'id of the application')
+    .argument('<role>', 'owner or buyer')
+    .option('--refuse', 'refuse the role; the member keeps its present one')
+    .option('--reason <text>', 'the reason that the member sees', '')
+    .action(async (text, role, options) => (await actions()).decideRole(text, role, options));
+  return member;
+}
+
+function operatorCommand(group: Command, name: string, description: string): Command {
+  return group
+    .command(name)
+    .description(description)
+    .requiredOption('--network-home <folder>', 'folder of the network, with the operator’s keys')
+    .option('--passphrase-fd <number>', 'read the passphrase from this file descriptor');
 }

@@ -6,7 +6,7 @@ import { ignoredOption } from '../help.ts';
 import { homeCommand } from '../home-command.ts';
 import { metricsOption } from '../hosting/metrics-option.ts';
 import { homeVariableOnlyIf } from '../shared-options.ts';
-import { membersCommand } from './validator-list-commands.ts';
+import { validatorsCommand } from './validator-list-commands.ts';
 
 const actions = () => import('./network-actions.ts');
 
@@ -14,7 +14,7 @@ const DEFAULT_CHAIN_ID = 76401;
 const DEFAULT_FIRST_PORT = 17600;
 
 export function networkCommand(): Command {
-  const network = new Command('network').description('make and run a network');
+  const network = new Command('network').description('make and run a network, change its validators, and settle its accounts');
   const command = (name: string, description: string, home = 'folder of the network') => homeCommand(network, name, description, { home });
   command('create', 'make keys, chain, contracts, proving keys and the signed network file')
     .option('--name <name>', 'name of the network', 'Development network')
@@ -24,8 +24,8 @@ export function networkCommand(): Command {
     .option('--chain-id <number>', 'id of the new chain', String(DEFAULT_CHAIN_ID))
     .option('--confirmations <number>', 'on an existing chain: the number of later blocks that make a transaction final', '0')
     .option('--groups <number>', 'number of validator groups of the new chain, at least 4', '4')
-    .option('--members <number>', 'validators in each group, at least 3', '3')
-    .option('--proxies <number>', 'number of storage nodes, at least 2 * threshold - 1', String(networkDefaults.proxies))
+    .option('--group-size, --members <number>', 'validators in each group, at least 3', '3')
+    .option('--storage-nodes, --proxies <number>', 'number of storage nodes, at least 2 * threshold - 1', String(networkDefaults.proxies))
     .option('--threshold <number>', 'number of storage nodes needed to deliver data', String(networkDefaults.threshold))
     .addOption(ignoredOption('--templates <names...>', 'every network supports all conditions'))
     .option('--host <name>', 'public host name or IP address of this machine (default: serve only this machine)')
@@ -48,7 +48,7 @@ export function networkCommand(): Command {
     'change the storage nodes by creating a new market, or upgrade a network of version 1',
     'folder of the network; its validators must be running',
   )
-    .option('--proxy <files...>', 'add running storage nodes, using the files that `proxy init` wrote')
+    .option('--storage-node, --proxy <files...>', 'add running storage nodes, using the files that `storage-node init` wrote')
     .option('--retire <addresses...>', 'leave these storage nodes out of new trades')
     .option('--threshold <number>', 'number of storage nodes needed to deliver data in new trades (default: unchanged)')
     .action(async (options) => (await actions()).upgrade(options));
@@ -57,8 +57,9 @@ export function networkCommand(): Command {
     .argument('<coins>', 'amount, such as 100')
     .option('--reason <text>', 'the reason that the approving companies see')
     .action(async (account, coins, options) => (await actions()).fund(account, coins, options));
-  network.addCommand(membersCommand());
-  command('nodes', 'list or change the chain nodes that members and services use')
+  network.addCommand(validatorsCommand());
+  command('chain-nodes', 'list or change the chain nodes that members and services use')
+    .alias('nodes')
     .option('--add <urls...>', 'add running nodes of this chain')
     .option('--remove <urls...>', 'remove these nodes from the network file')
     .option('--agreement <number>', 'on an external chain: how many nodes must give the same answer; a majority, or 1')

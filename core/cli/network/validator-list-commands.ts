@@ -1,12 +1,12 @@
-/** Defines `vouchsafe network members ...`, which lists and changes validators. */
+/** Defines `vouchsafe network validators ...`, which lists and changes validators. */
 import { Command } from 'commander';
 import { homeCommand } from '../home-command.ts';
 
 const actions = () => import('./validator-list-actions.ts');
 
-export function membersCommand(): Command {
-  const members = new Command('members').description('list and change the validators');
-  const command = (name: string, description: string) => homeCommand(members, name, description, { home: 'folder of the network' });
+export function validatorsCommand(): Command {
+  const validators = new Command('validators').alias('members').description('list and change the validators');
+  const command = (name: string, description: string) => homeCommand(validators, name, description, { home: 'folder of the network' });
   command('list', 'list the validators by group').action(async (options) => (await actions()).list(options));
   command('add', 'add a validator that `validator init` created; start it first, so that it has all blocks')
     .argument('<file>', 'the validator.json of the new validator')
@@ -19,5 +19,5 @@ export function membersCommand(): Command {
     .argument('<key>', 'the key of the old validator')
     .argument('<file>', 'the validator.json of the new validator')
     .action(async (text, file, options) => (await actions()).replace(text, file, options));
-  return members;
+  return validators;
 }

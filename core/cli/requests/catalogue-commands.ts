@@ -1,12 +1,13 @@
-/** Defines `vouchsafe catalogue|terms ...`. */
+/** Defines `vouchsafe catalogue|listing|terms ...`. */
 import { Command, Option } from 'commander';
 import { licenceNames } from '../../base/licences.ts';
+import { alsoUnder } from '../command-names.ts';
 import { homeCommand } from '../home-command.ts';
 
 const actions = () => import('./catalogue-actions.ts');
 
 export function catalogueCommands(): Command[] {
-  const catalogue = new Command('catalogue').description('see which datasets owners have listed, and list your own');
+  const catalogue = new Command('catalogue').description('search the datasets and feeds that owners have listed, and buy a dataset');
   homeCommand(catalogue, 'list', 'show the datasets and feeds that owners have listed')
     .argument('[words...]', 'show only entries that contain all of these words')
     .option('--quantity <name>', 'only entries that measure this, such as temperature or pressure')
@@ -15,7 +16,15 @@ export function catalogueCommands(): Command[] {
     .option('--max-price <coins>', 'only entries with a price of at most this')
     .addOption(new Option('--kind <kind>', 'only datasets, or only feeds').choices(['dataset', 'feed']))
     .action(async (words, options) => (await actions()).list(words, options));
-  homeCommand(catalogue, 'add', 'list a recorded dataset; all members then see its title, columns, period, row count, keywords and terms')
+  homeCommand(catalogue, 'show', 'show a listing, the entry of your dataset, or the entry that it would get')
+    .argument('<dataset>', 'id of your dataset, or the id or link of a listing')
+    .action(async (datasetId, options) => (await actions()).show(datasetId, options));
+  homeCommand(catalogue, 'sales', 'show how the earlier sales of an owner ended')
+    .argument('<owner>', 'address of the owner, from the catalogue or an offer')
+    .action(async (owner, options) => (await actions()).sales(owner, options));
+
+  const listing = new Command('listing').description('put your datasets into the catalogue, and sell them at a fixed price');
+  homeCommand(listing, 'add', 'list a recorded dataset; all members then see its title, columns, period, row count, keywords and terms')
     .argument('<dataset>', 'id of the dataset')
     .option('--title <title>', 'title of the entry (default: the name of the dataset)')
     .option('--keyword <words...>', 'keywords that help buyers find the dataset', [])
@@ -29,23 +38,19 @@ export function catalogueCommands(): Command[] {
     .addOption(new Option('--unlisted', 'show and sell it only to those who have the link').conflicts('public'))
     .option('--public', 'sell to every member (default for a new listing)')
     .action(async (datasetId, options) => (await actions()).add(datasetId, options));
-  homeCommand(catalogue, 'remove', 'remove your dataset from the catalogue, and end its listing')
+  homeCommand(listing, 'remove', 'remove your dataset from the catalogue, and end its listing')
     .argument('<dataset>', 'id of the dataset or the listing')
     .action(async (datasetId, options) => (await actions()).remove(datasetId, options));
-  homeCommand(catalogue, 'show', 'show a listing, the entry of your dataset, or the entry that it would get')
-    .argument('<dataset>', 'id of your dataset, or the id or link of a listing')
-    .action(async (datasetId, options) => (await actions()).show(datasetId, options));
-  homeCommand(catalogue, 'approve', 'let a buyer buy your listing')
+  homeCommand(listing, 'approve', 'let a buyer buy your listing')
     .argument('<listing>', 'id of the listing or its dataset')
-    .argument('<buyer>', 'address of the buyer, from `catalogue show`')
+    .argument('<buyer>', 'address of the buyer, from `listing show`')
     .option('--refuse', 'make no more offers to this buyer')
-    .action(async (listing, buyer, options) => (await actions()).approve(listing, buyer, options));
-  homeCommand(catalogue, 'deposits', 'show or limit the deposits that offers for your listings and feeds hold')
+    .action(async (id, buyer, options) => (await actions()).approve(id, buyer, options));
+  homeCommand(listing, 'deposits', 'show or limit the deposits that offers for your listings and feeds hold')
     .option('--limit <coins>', 'the most that these deposits may hold together (at first 100)')
     .action(async (options) => (await actions()).deposits(options));
-  homeCommand(catalogue, 'sales', 'show how the earlier sales of an owner ended')
-    .argument('<owner>', 'address of the owner, from the catalogue or an offer')
-    .action(async (owner, options) => (await actions()).sales(owner, options));
+  alsoUnder(listing, catalogue, ['show']);
+  alsoUnder(catalogue, listing, ['add', 'remove', 'approve', 'deposits']);
 
   const terms = new Command('terms').description("attach terms of use to a dataset, or read another owner's terms");
   homeCommand(terms, 'set', 'set the terms for later offers of a dataset')
@@ -57,5 +62,5 @@ export function catalogueCommands(): Command[] {
   homeCommand(terms, 'show', 'print terms of use')
     .argument('<id>', 'the hash of the terms, from an offer or the catalogue, or the id of one of your datasets')
     .action(async (id, options) => (await actions()).showTerms(id, options));
-  return [catalogue, terms];
+  return [catalogue, listing, terms];
 }

@@ -36,7 +36,8 @@ function requirementCommand(): Command {
     (await own()).resume(id, options),
   );
   homeCommand(requirement, 'list', 'list your requests').action(async (options) => (await own()).list(options));
-  homeCommand(requirement, 'open', 'list the open requests of all buyers')
+  homeCommand(requirement, 'browse', 'list the open requests of all buyers')
+    .alias('open')
     .option('--can-meet', 'list only the requests that one of your datasets meets, the best fit first')
     .action(async (options) => (await open()).listOpen(options));
   onRequest('offers', 'list the offers made for a request').action(async (id, options) =>

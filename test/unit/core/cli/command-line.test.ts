@@ -4,13 +4,15 @@ import { readFileSync } from 'node:fs';
 import type { Command } from 'commander';
 import { expect, it } from 'vitest';
 import { commandLine } from '../../../../core/cli/command-line.ts';
-import { commandGroups } from '../../../../core/cli/help.ts';
+import { ownSubcommands } from '../../../../core/cli/command-names.ts';
 import { vouchsafe } from '../../../kit/commands/command-line.ts';
 import { loadedBy } from '../../../kit/commands/loaded-modules.ts';
-import { projectRoot } from '../../../tidy/project.ts';
+import { projectRoot, readProjectFile } from '../../../tidy/project.ts';
 import { commandReference, runnableCommands } from './command-reference.ts';
 
 const fromSource = { checkout: projectRoot };
+const { output: firstPage } = await vouchsafe(['--help']);
+const firstCommands = [...firstPage.matchAll(/^ {2}([a-z]+) {2,}/gm)].map(([, name]) => name);
 
 it('the help text of every command matches help.txt', async () => {
   // After you change a command, run vitest with -u to update help.txt.
@@ -28,8 +30,78 @@ it('lists what has no effect in the reference, but not in the help', () => {
   expect(commandReference(commandLine())).toContain('| `--bond <coins>` | has no effect');
 });
 
-it.each(commandGroups)('has a valid example under: $heading', async ({ names, example }) => {
-  expect(names).toContain((await chosenBy(example))?.split(' ')[0]);
+it('--help fits 50 lines of 80 columns, and begins with sharing', () => {
+  const lines = firstPage.trimEnd().split('\n');
+  expect(lines.length).toBeLessThanOrEqual(50);
+  expect(lines.filter((line) => line.length > 80)).toEqual([]);
+  expect(lines.find((line) => line.endsWith(':'))).toBe('Share data:');
+});
+
+it('--help uses a term of the glossary only if it explains the term', () => {
+  const entries = [
+    ...readProjectFile('docs/manual/glossary.md')
+      .toLowerCase()
+      .matchAll(/^- \*\*(.+?)\*\*/gm),
+  ];
+  const terms = entries.flatMap(([, entry = '']) => entry.split(', '));
+  const used = terms.filter((term) => new RegExp(`\\b${term}s?\\b`, 'i').test(firstPage));
+  expect(used).toContain('home');
+  expect(used.filter((term) => !firstCommands.includes(term) && !firstPage.toLowerCase().includes(`a ${term} is `))).toEqual([]);
+});
+
+it('--help has only valid commands and examples', async () => {
+  expect(firstCommands).toContain('share');
+  expect(commandLine().commands.map((command) => command.name())).toEqual(expect.arrayContaining(firstCommands));
+  const examples = [...firstPage.matchAll(/\$ vouchsafe (.+)/g)].map(([, line = '']) => chosenBy(line));
+  expect(await Promise.all(examples)).toEqual(['dataset import', 'share add']);
+});
+
+it('--help-all lists every command', async () => {
+  const { code, output } = await vouchsafe(['--help-all']);
+  expect(code).toBe(0);
+  for (const command of commandLine().commands) expect(output).toContain(`\n  ${command.name()}  `);
+});
+
+it('suggests a command that --help leaves out', async () => {
+  expect((await vouchsafe(['ceremonie'])).errors).toContain('Did you mean ceremony?');
+});
+
+it.each([
+  ['network validators list', 'network members list', '--home'],
+  ['network chain-nodes', 'network nodes', '--home'],
+  ['member list', 'pkg list', '--network-home'],
+  ['listing deposits', 'catalogue deposits', '--home'],
+  ['storage-node quota', 'proxy quota', '--home'],
+  ['request browse', 'request open', '--home'],
+  ['dataset discard 123', 'dataset remove 123', '--home'],
+])('"%s" has the same help, error and exit status as "%s"', async (name, alias, homeOption) => {
+  for (const [options, code, text] of [
+    ['--help', 0, '\nJSON: '],
+    [`${homeOption} nowhere --json`, 1, '"remedy"'],
+  ] as const) {
+    const ended = await vouchsafe(`${name} ${options}`.split(' '));
+    expect(ended).toMatchObject({ code, output: expect.stringContaining(text) });
+    expect(await vouchsafe(`${alias} ${options}`.split(' '))).toEqual(ended);
+  }
+});
+
+it('takes --json between the two words of an alias', async () => {
+  const { output } = await vouchsafe(['pkg', '--json', 'list', '--network-home', 'nowhere']);
+  expect(JSON.parse(output)).toHaveProperty('error.code');
+});
+
+it.each([
+  ['create --group-size 5 --storage-nodes=7', { members: '5', proxies: '7' }],
+  ['upgrade --storage-node a.json b.json --proxy c.json', { proxy: ['a.json', 'b.json', 'c.json'] }],
+])('reads both spellings of an option into one value: network %s', async (line, values) => {
+  const program = commandLine();
+  let options: unknown;
+  for (const { command } of runnableCommands(program))
+    command.action(() => {
+      options = command.opts();
+    });
+  await program.parseAsync(`network ${line} --home net`.split(' '), { from: 'user' });
+  expect(options).toMatchObject(values);
 });
 
 it.each(['request', 'requirement'])('accepts the spelling "%s", also with hidden commands and options', async (word) => {
@@ -73,5 +145,5 @@ async function chosenBy(line: string): Promise<string | undefined> {
 }
 
 function helpOf(command: Command): string[] {
-  return [command.helpInformation(), ...command.commands.flatMap(helpOf)];
+  return [command.helpInformation(), ...ownSubcommands(command).flatMap(helpOf)];
 }

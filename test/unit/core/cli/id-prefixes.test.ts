@@ -20,7 +20,7 @@ async function received(line: string): Promise<unknown[]> {
     command.action((...given) => void values.push(...given.slice(0, -2).flat(), ...Object.values(given.at(-2))));
   };
   record(program);
-  await program.parseAsync([...line.split(' '), line.startsWith('pkg') ? '--network-home' : '--home', 'ada'], { from: 'user' });
+  await program.parseAsync([...line.split(' '), /^(?:pkg|member)/.test(line) ? '--network-home' : '--home', 'ada'], { from: 'user' });
   return values;
 }
 
@@ -31,13 +31,20 @@ test.each([
   ['view feed abcd', 'abcd'],
   ['catalogue show abcd', '0xabcd-entry'],
   ['catalogue approve abcd 0x1234', '0xabcd-ownEntry', '0x1234'],
+  ['listing approve abcd 0x1234', '0xabcd-ownEntry', '0x1234'],
+  ['listing show abcd', '0xabcd-entry'],
+  ['listing remove abcd', '0xabcd-ownEntry'],
+  ['catalogue remove abcd', '0xabcd-ownEntry'],
   ['catalogue buy abcd --terms 0x1234', '0xabcd-listing', '0x1234'],
   ['network fund 0xabcd 1000', '0xabcd', '1000'],
   ['network settlement --paid abcd', '0xabcd-application'],
   ['network members remove abcd', '0xabcd-validator'],
+  ['network validators remove abcd', '0xabcd-validator'],
   ['dataset delete 123', '123'],
   ['purchase fetch 1234', '1234'],
   ['pkg revoke abcd', '0xabcd-application'],
+  ['member revoke abcd', '0xabcd-application'],
+  ['pkg compare abcd 1234', 'abcd', '1234'],
   ['authorities approve abcd --refuse', '0xabcd-proposal'],
   [`authorities approve ${'a'.repeat(32)}`, `0x${'a'.repeat(32)}-proposal`],
   [`dataset show 0x${'a'.repeat(64)}`, `0x${'a'.repeat(64)}`],
@@ -45,7 +52,9 @@ test.each([
   expect(await received(line)).toEqual(expect.arrayContaining(expected));
 });
 
-test.each(['authorities approve ID', 'pkg approve ID', 'pkg name ID Ada', 'pkg role ID owner'])('%s needs 32 digits', async (line) => {
+const approvals = ['member', 'pkg'].flatMap((group) => [`${group} approve ID`, `${group} name ID Ada`, `${group} role ID owner`]);
+
+test.each(['authorities approve ID', ...approvals])('%s needs 32 digits', async (line) => {
   await expect(received(line.replace('ID', `0x${'a'.repeat(31)}`))).rejects.toThrow('needs 32 digits');
 });
 

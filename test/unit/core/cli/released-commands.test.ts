@@ -7,8 +7,10 @@ import type { Command } from 'commander';
 import { describe, expect, test } from 'vitest';
 import { z } from 'zod';
 import { commandLine } from '../../../../core/cli/command-line.ts';
+import { fullName } from '../../../../core/cli/command-names.ts';
 import { fieldsOf, unwrapped } from '../../../../core/cli/json-help.ts';
 import { schemaOf } from '../../../kit/commands/json-fields.ts';
+import { spellings } from './command-reference.ts';
 
 /** Words are separated by spaces. `1` stands for any value, and `1 2` for several. */
 interface ReleasedCommand {
@@ -31,15 +33,10 @@ function commandsOf(release: string): Record<string, ReleasedCommand> {
   return JSON.parse(readFileSync(new URL(`../../../vectors/released-commands-${release}.json`, import.meta.url), 'utf8'));
 }
 
-/** Returns the commands that the words of `name` select, by name or alias. */
-function pathTo(name: string): Command[] {
-  const path: Command[] = [];
-  for (const word of name.split(' ')) {
-    const command = (path.at(-1) ?? program).commands.find((each) => [each.name(), ...each.aliases()].includes(word));
-    if (command === undefined) throw new Error(`The command "${name}" has vanished.`);
-    path.push(command);
-  }
-  return path;
+function commandSpelled(name: string): Command {
+  const found = spellings(program).find(({ spelling }) => spelling === name);
+  if (found === undefined) throw new Error(`The command "${name}" has vanished.`);
+  return found.command;
 }
 
 /** Turns `a b(c)` into `a`, `b` and `b.c`. */
@@ -62,8 +59,7 @@ function schemaPaths(schema: z.ZodType): string[] {
 }
 
 async function expectKept(name: string, promised: ReleasedCommand): Promise<void> {
-  const path = pathTo(name);
-  const command = path.at(-1) as Command;
+  const command = commandSpelled(name);
   // The command is only parsed.
   command.action(() => undefined);
   const expectAccepted = async (args = '', option = '', required = promised.required) => {
@@ -77,7 +73,7 @@ async function expectKept(name: string, promised: ReleasedCommand): Promise<void
   if (promised.instead !== undefined) await expectAccepted(promised.arguments[0], '', promised.instead);
 
   for (const kind of ['fields', 'list'] as const) {
-    const schema = schemaOf(path.map((each) => each.name()).join(' '), kind === 'list');
+    const schema = schemaOf(fullName(command), kind === 'list');
     const declaredKind = schema instanceof z.ZodArray ? 'list' : 'fields';
     const kept = declaredKind === kind ? schemaPaths(schema) : [];
     const vanished = fieldPaths(promised[kind]).filter((field) => !kept.includes(field));
