@@ -6,8 +6,8 @@ import { hasBacklog } from '../services/member/data/datasets/backlog.ts';
 import { listDeletions } from '../services/member/data/datasets/deletion-records.ts';
 import { storedHandlers } from '../services/member/data/datasets/offline-handlers.ts';
 import { otherDatasetDocuments } from '../services/member/home/period-names.ts';
-import { recordsIn } from '../services/member/home/person-home.ts';
-import { datasetWorkSchema } from '../sharing/dataset-record.ts';
+import { datasetDocument } from '../sharing/dataset-record.ts';
+import { recordReader } from '../sharing/documents.ts';
 import { printError } from './output.ts';
 import { type HomeOptions, withDocuments } from './unlock.ts';
 
@@ -17,13 +17,13 @@ type Stored = ReturnType<typeof storedHandlers> & {
 };
 
 export function withStored<Result>(options: HomeOptions, work: (handlers: Stored) => Promise<Result>): Promise<Result> {
-  return withDocuments(options, (documents, keys) =>
-    work({
-      ...storedHandlers(new HomeFolders(options.home, keys), documents, async () =>
-        recordsIn(documents, await otherDatasetDocuments(documents), datasetWorkSchema, printError),
-      ),
-      'deletion.list': (asked) => listDeletions({ records: (prefix, schema) => recordsIn(documents, prefix, schema, printError) }, asked),
+  return withDocuments(options, (documents, keys) => {
+    const reader = recordReader(documents, printError);
+    const datasets = async () => reader.records(datasetDocument, await otherDatasetDocuments(documents));
+    return work({
+      ...storedHandlers(new HomeFolders(options.home, keys), documents, datasets),
+      'deletion.list': (asked) => listDeletions(reader, asked),
       hasBacklog: () => hasBacklog(documents),
-    }),
-  );
+    });
+  });
 }

@@ -1,6 +1,6 @@
 /** The record that an owner's home directory stores for each dataset. */
 import { z } from 'zod';
-import type { Hex } from '../base/bytes.ts';
+import { documentFamily } from './documents.ts';
 import { hexOfLength, hexUpTo } from './enrolment.ts';
 
 const decimal = z.string().regex(/^(0|[1-9][0-9]{0,77})$/);
@@ -64,6 +64,4 @@ export type DatasetState = DatasetWork['state'];
 export type ReadyDataset = Extract<DatasetWork, { state: 'ready' }>;
 
 /** Returns the name under which a dataset's record is stored. */
-export function datasetDocument(datasetId: Hex): string {
-  return `dataset-${datasetId.slice(2)}`;
-}
+export const datasetDocument = documentFamily('dataset-', datasetWorkSchema);

@@ -18,14 +18,7 @@ import type { PublicParameters } from '../crypto/scheme-algebra.ts';
 import { decodeIdentityKey, encodeHeader, encodeIdentityKey } from '../crypto/scheme-encodings.ts';
 import { headerHash } from '../crypto/scheme-hashes.ts';
 import type { ChainDataRecord, ChainReader } from './chain-reader.ts';
-import {
-  type CommittedDataset,
-  type DatasetState,
-  type DatasetWork,
-  datasetDocument,
-  datasetWorkSchema,
-  type ReadyDataset,
-} from './dataset-record.ts';
+import { type CommittedDataset, type DatasetState, type DatasetWork, datasetDocument, type ReadyDataset } from './dataset-record.ts';
 import type { Documents } from './documents.ts';
 import type { Network } from './network-file.ts';
 import type { Outbox } from './outbox.ts';
@@ -84,7 +77,7 @@ type DatasetIn<State extends DatasetState> = Extract<DatasetWork, { state: State
 export function datasetMachine(ports: DatasetPorts): Machine<DatasetState, DatasetWork> {
   const { documents, files, transfer } = ports;
   return {
-    save: (work) => documents.save(datasetDocument(work.datasetId), datasetWorkSchema, work),
+    save: (work) => documents.save(datasetDocument(work.datasetId), work),
     stages: {
       imported: {
         waitsFor: 'me',

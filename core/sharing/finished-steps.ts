@@ -6,13 +6,13 @@ import { z } from 'zod';
 import { AppError } from '../base/app-error.ts';
 import { type Hex, isHex } from '../base/bytes.ts';
 import { createQueue } from '../base/task-queue.ts';
-import type { Documents } from './documents.ts';
+import { type Documents, singleDocument } from './documents.ts';
 
-const document = 'finished-steps';
 const REMEMBERED = 100;
 
 export const finalSchema = z.strictObject({ hash: z.custom<Hex>(isHex), blockNumber: z.int(), gasUsed: z.string() });
 const stepsSchema = z.array(finalSchema.extend({ name: z.string() }));
+const document = singleDocument('finished-steps', stepsSchema);
 export type FinishedStep = z.infer<typeof stepsSchema>[number];
 
 /** Returns whether a step's workflow still has to store the step's result. Such a step is not forgotten. */
@@ -36,7 +36,7 @@ export class FinishedSteps {
   /** Returns the remembered steps, oldest first. */
   async all(): Promise<readonly FinishedStep[]> {
     try {
-      return (await this.#documents.load(document, stepsSchema)) ?? [];
+      return (await this.#documents.load(document)) ?? [];
     } catch (error) {
       // Forgetting is safe, but a damaged document that stays would stop every transaction.
       if (isDamage(error)) return [];
@@ -48,7 +48,7 @@ export class FinishedSteps {
     return this.#mutex(async () => {
       const kept = [];
       for (const step of await this.all()) if (await isKept(step)) kept.push(step);
-      await this.#documents.save(document, stepsSchema, kept);
+      await this.#documents.save(document, kept);
     });
   }
 
@@ -58,7 +58,7 @@ export class FinishedSteps {
       const known = [...(await this.all()).filter(({ name }) => !names.has(name)), ...steps];
       const awaited = [];
       for (const step of known.slice(0, -REMEMBERED)) if (await this.#isAwaited(step.name)) awaited.push(step);
-      await this.#documents.save(document, stepsSchema, [...awaited, ...known.slice(-REMEMBERED)]);
+      await this.#documents.save(document, [...awaited, ...known.slice(-REMEMBERED)]);
     });
   }
 }

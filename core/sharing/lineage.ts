@@ -6,6 +6,7 @@ import { z } from 'zod';
 import type { Hex } from '../base/bytes.ts';
 import { beyondShape } from '../dataset/import/beyond-table.ts';
 import { columnOutliersShape } from '../dataset/table/outliers.ts';
+import { documentFamily } from './documents.ts';
 import { hexOfLength } from './enrolment.ts';
 import { footprintShape } from './trade/overlap.ts';
 
@@ -25,9 +26,7 @@ export const lineageSchema = footprintShape.extend({
 });
 export type Lineage = z.infer<typeof lineageSchema>;
 
-export function lineageDocument(datasetId: Hex): string {
-  return `lineage-${datasetId.slice(2)}`;
-}
+export const lineageDocument = documentFamily('lineage-', lineageSchema);
 
 /**
  * Puts each part after its source, and otherwise keeps the order. A part whose source is not in the list stands by itself.

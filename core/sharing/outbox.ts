@@ -18,7 +18,7 @@ import {
   type TransactionFate,
   type TransactionSender,
 } from './chain.ts';
-import type { Documents } from './documents.ts';
+import { type Documents, documentFamily, idsIn } from './documents.ts';
 import { type FinishedStep, FinishedSteps, finalSchema, type IsAwaited, isDamage } from './finished-steps.ts';
 
 const hex = z.custom<Hex>(isHex);
@@ -34,8 +34,7 @@ const entrySchema = z
   })
   .nullable();
 
-const documentPrefix = 'outbox-';
-export const outboxDocument = (name: string): string => `${documentPrefix}${name}`;
+export const outboxDocument = documentFamily('outbox-', entrySchema);
 
 interface Account {
   readonly address: Hex;
@@ -187,18 +186,17 @@ export class Outbox {
   }
 
   #store(name: string, transaction: SignedTransaction): Promise<void> {
-    return this.#documents.save(outboxDocument(name), entrySchema, { ...transaction, final: null });
+    return this.#documents.save(outboxDocument(name), { ...transaction, final: null });
   }
 
   #load(name: string) {
-    return this.#documents.load(outboxDocument(name), entrySchema);
+    return this.#documents.load(outboxDocument(name));
   }
 
   /** Returns the stored entries by step. A damaged entry is left out, so that only its own step fails and reports the damage. */
   async #entries() {
     const entries = [];
-    for (const document of await this.#documents.list(documentPrefix)) {
-      const name = document.slice(documentPrefix.length);
+    for (const name of await idsIn(this.#documents, outboxDocument)) {
       try {
         entries.push({ name, entry: await this.#load(name) });
       } catch (error) {

@@ -9,12 +9,12 @@ import { supervision, transferOf, type Watch } from '../sharing/watch.ts';
 import { advance } from '../sharing/workflow.ts';
 import { type FirstHome, type OpenHome, withFirstProxies } from './home.ts';
 import type { MarketOffer } from './market.ts';
-import { type PurchaseWork, purchaseDocument, purchaseMachine, purchaseWorkSchema } from './purchase-workflow.ts';
-import { type RequirementWork, requirementDocumentName, requirementWorkSchema } from './requirement-workflow.ts';
+import { type PurchaseWork, purchaseDocument, purchaseMachine } from './purchase-workflow.ts';
+import { type RequirementWork, requirementDocument } from './requirement-workflow.ts';
 
 /** Returns the requirements that this home has drafted or published. */
 export function requirements(home: OpenHome): Promise<RequirementWork[]> {
-  return home.records(requirementDocumentName('0x'), requirementWorkSchema);
+  return home.records(requirementDocument);
 }
 
 /** Reads the offers for a requirement from the chain. @throws AppError `REQUIREMENT_UNKNOWN` */
@@ -27,7 +27,7 @@ export async function offersFor({ market }: FirstHome, requestId: Hex): Promise<
 /** Starts the purchase of an offer, or returns the existing purchase. */
 export async function beginPurchase(home: FirstHome, offerId: bigint): Promise<PurchaseWork> {
   const { documents, market, pseudonyms } = home;
-  const known = await documents.load(purchaseDocument(offerId.toString()), purchaseWorkSchema);
+  const known = await documents.load(purchaseDocument(offerId.toString()));
   if (known !== undefined) return known;
   const offer = await market.marketOffer(offerId);
   if (offer === null) throw unknownHere('OFFER_UNKNOWN', say`offer`, offerId.toString());
@@ -47,13 +47,13 @@ export async function beginPurchase(home: FirstHome, offerId: bigint): Promise<P
     datasetId,
     pseudonymIndex: pseudonym.index,
   };
-  await documents.save(purchaseDocument(work.offerId), purchaseWorkSchema, work);
+  await documents.save(purchaseDocument(work.offerId), work);
   return work;
 }
 
 /** Returns the home's purchases. */
 export function purchases(home: FirstHome): Promise<PurchaseWork[]> {
-  return home.records(purchaseDocument(''), purchaseWorkSchema);
+  return home.records(purchaseDocument);
 }
 
 /** Advances a purchase as far as possible. If the user has not accepted the offer yet, the purchase stops just before the payment. */

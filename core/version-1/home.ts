@@ -1,6 +1,5 @@
 /** The services and data of an open home that are needed for trades of version 1. */
 
-import type { z } from 'zod';
 import type { BlockClock } from '../adapters/chain/block-clock.ts';
 import type { ChainIndex } from '../adapters/chain/index/chain-index.ts';
 import type { Hex } from '../base/bytes.ts';
@@ -9,7 +8,7 @@ import type { PseudonymKeys } from '../crypto/key-derivation.ts';
 import type { PairingEngine } from '../crypto/pairing-engine.ts';
 import type { PublicParameters } from '../crypto/scheme-algebra.ts';
 import type { ChainReader } from '../sharing/chain-reader.ts';
-import type { Documents } from '../sharing/documents.ts';
+import type { Documents, RecordReader } from '../sharing/documents.ts';
 import type { Network } from '../sharing/network-file.ts';
 import { firstProxies } from '../sharing/network-proxies.ts';
 import type { Outbox } from '../sharing/outbox.ts';
@@ -38,7 +37,7 @@ export interface OpenHome {
   readonly random: Random;
   readonly transfer: TransferOptions;
   readonly pseudonyms: readonly { readonly index: number; readonly address: Hex }[];
-  records<Record>(prefix: string, schema: z.ZodType<Record>): Promise<Record[]>;
+  readonly records: RecordReader['records'];
 }
 
 export interface FirstHome extends OpenHome {

@@ -1,5 +1,4 @@
-/** Says which trades belong to version 1, and advances them for the agenda. */
-import type { Hex } from '../base/bytes.ts';
+import { type DocumentFamily, hasDocument } from '../sharing/documents.ts';
 import { saleDocument } from '../sharing/trade/offer-workflow.ts';
 import { boughtDocument } from '../sharing/trade/purchase-workflow.ts';
 import { requestDocument } from '../sharing/trade/request-workflow.ts';
@@ -10,7 +9,7 @@ import { type FirstHome, isOwn } from './home.ts';
 import { offerDocument } from './offer-workflow.ts';
 import { advanceOffer, offers } from './offers.ts';
 import { purchaseDocument } from './purchase-workflow.ts';
-import { requirementDocumentName } from './requirement-workflow.ts';
+import { requirementDocument } from './requirement-workflow.ts';
 
 export interface TradeJob {
   readonly kind: 'offer' | 'purchase';
@@ -29,11 +28,12 @@ export interface Named {
 
 export async function owns(home: FirstHome, { offerId, requestId }: Named): Promise<boolean> {
   if (home.network.markets.length === 0) return true;
-  if (offerId === undefined) return requestId !== undefined && hasAny(home, requirementDocumentName(requestId as Hex));
-  if (await hasAny(home, saleDocument(offerId), boughtDocument(offerId))) return false;
-  if (await hasAny(home, offerDocument(offerId), purchaseDocument(offerId))) return true;
+  if (offerId === undefined) return requestId !== undefined && hasDocument(home.documents, requirementDocument(requestId));
+  const has = (family: DocumentFamily) => hasDocument(home.documents, family(offerId));
+  if ((await has(saleDocument)) || (await has(boughtDocument))) return false;
+  if ((await has(offerDocument)) || (await has(purchaseDocument))) return true;
   // A buyer has no record of an offer before it has fetched that offer.
-  if (!(await hasAny(home, requirementDocumentName('0x')))) return false;
+  if (!(await hasAny(home, requirementDocument))) return false;
   const offer = await whileOnline(() => home.market.marketOffer(BigInt(offerId)), null);
   return offer !== null && isOwn(home, offer.consumer);
 }
@@ -41,13 +41,13 @@ export async function owns(home: FirstHome, { offerId, requestId }: Named): Prom
 /** Says which versions a list command shows. It leaves out a version in which the home has nothing, but never both. */
 export async function listed(home: FirstHome): Promise<{ version1: boolean; version2: boolean }> {
   if (home.network.markets.length === 0) return { version1: true, version2: false };
-  const version1 = await hasAny(home, offerDocument(''), purchaseDocument(''), requirementDocumentName('0x'));
-  return { version1, version2: !version1 || (await hasAny(home, saleDocument(''), boughtDocument(''), requestDocument('0x'))) };
+  const version1 = await hasAny(home, offerDocument, purchaseDocument, requirementDocument);
+  return { version1, version2: !version1 || (await hasAny(home, saleDocument, boughtDocument, requestDocument)) };
 }
 
-/** Returns whether the home has a document whose name starts with one of these prefixes. */
-async function hasAny({ documents }: FirstHome, ...prefixes: string[]): Promise<boolean> {
-  for (const prefix of prefixes) if ((await documents.list(prefix)).length > 0) return true;
+/** Returns whether the home has a document of one of these families. */
+async function hasAny({ documents }: FirstHome, ...families: DocumentFamily[]): Promise<boolean> {
+  for (const { prefix } of families) if ((await documents.list(prefix)).length > 0) return true;
   return false;
 }
 

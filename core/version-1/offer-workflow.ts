@@ -23,7 +23,7 @@ import { firstRecords, type MethodCall } from '../sharing/chain.ts';
 import { type OfferOutcome, offerOutcomes, outcomeOf } from '../sharing/chain-reader.ts';
 import type { ReadyDataset } from '../sharing/dataset-record.ts';
 import { datasetKeyOf } from '../sharing/dataset-workflow.ts';
-import type { Documents } from '../sharing/documents.ts';
+import { type Documents, documentFamily } from '../sharing/documents.ts';
 import { hexOfLength, hexUpTo } from '../sharing/enrolment.ts';
 import type { Network } from '../sharing/network-file.ts';
 import type { Outbox } from '../sharing/outbox.ts';
@@ -98,9 +98,7 @@ export interface OfferPorts {
 const GRANT_LIFE_SECONDS = 30n * 24n * 3600n;
 
 /** Returns the name under which an offer is stored. */
-export function offerDocument(offerId: string): string {
-  return `offer-${offerId}`;
-}
+export const offerDocument = documentFamily('offer-', offerWorkSchema);
 
 /** Returns the identity for which the proxies re-encrypt the header. The buyer has a separate identity for each offer. */
 export function receivingIdentity(network: Network, consumer: Hex, offerId: bigint): string {
@@ -120,7 +118,7 @@ export function offerMachine(ports: OfferPorts): Machine<OfferWorkState, OfferWo
   const { documents } = ports;
   const unproved = { waitsFor: 'me' as const, step: (work: OfferWork) => revokeUnproved(ports, work) };
   return {
-    save: (work) => documents.save(offerDocument(work.offerId), offerWorkSchema, work),
+    save: (work) => documents.save(offerDocument(work.offerId), work),
     stages: {
       drafted: unproved,
       made: unproved,

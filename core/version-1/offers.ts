@@ -5,20 +5,20 @@
 
 import { AppError } from '../base/app-error.ts';
 import { say } from '../base/sentence.ts';
-import { datasetDocument, datasetWorkSchema, type ReadyDataset } from '../sharing/dataset-record.ts';
+import { datasetDocument, type ReadyDataset } from '../sharing/dataset-record.ts';
 import { supervision, type Watch } from '../sharing/watch.ts';
 import { advance } from '../sharing/workflow.ts';
 import { type FirstHome, type OpenHome, withFirstProxies } from './home.ts';
-import { type OfferWork, offerDocument, offerMachine, offerWorkSchema } from './offer-workflow.ts';
+import { type OfferWork, offerDocument, offerMachine } from './offer-workflow.ts';
 
 /** Returns the home's offers. */
 export function offers(home: OpenHome): Promise<OfferWork[]> {
-  return home.records(offerDocument(''), offerWorkSchema);
+  return home.records(offerDocument);
 }
 
 /** Loads an offer from the home. @throws AppError `OFFER_UNKNOWN` */
 export async function offerNamed({ documents }: FirstHome, offerId: string): Promise<OfferWork> {
-  const work = await documents.load(offerDocument(offerId), offerWorkSchema);
+  const work = await documents.load(offerDocument(offerId));
   if (work !== undefined) return work;
   throw new AppError(
     'OFFER_UNKNOWN',
@@ -33,7 +33,7 @@ export async function offerNamed({ documents }: FirstHome, offerId: string): Pro
 
 /** Returns the recorded dataset of an offer. @throws AppError `DATASET_NOT_READY` */
 export async function offeredDataset({ documents }: FirstHome, { datasetId }: Pick<OfferWork, 'datasetId'>): Promise<ReadyDataset> {
-  const work = await documents.load(datasetDocument(datasetId), datasetWorkSchema);
+  const work = await documents.load(datasetDocument(datasetId));
   if (work?.state === 'ready') return work;
   throw new AppError(
     'DATASET_NOT_READY',

@@ -21,7 +21,7 @@ import { decodeGrantPreimage, grantHash, headerHash } from '../crypto/scheme-has
 import type { MethodCall } from '../sharing/chain.ts';
 import type { ChainDataRecord, ChainReader } from '../sharing/chain-reader.ts';
 import { datasetIdentity } from '../sharing/dataset-workflow.ts';
-import type { Documents } from '../sharing/documents.ts';
+import { type Documents, documentFamily } from '../sharing/documents.ts';
 import { hexOfLength, hexUpTo } from '../sharing/enrolment.ts';
 import type { Network } from '../sharing/network-file.ts';
 import type { Outbox } from '../sharing/outbox.ts';
@@ -100,9 +100,7 @@ export interface PurchasePorts {
 }
 
 /** Returns the name under which a purchase is stored. */
-export function purchaseDocument(offerId: string): string {
-  return `purchase-${offerId}`;
-}
+export const purchaseDocument = documentFamily('purchase-', purchaseWorkSchema);
 
 type PurchaseIn<State extends PurchaseState> = Extract<PurchaseWork, { state: State }>;
 
@@ -110,7 +108,7 @@ type PurchaseIn<State extends PurchaseState> = Extract<PurchaseWork, { state: St
 export function purchaseMachine(ports: PurchasePorts): Machine<PurchaseState, PurchaseWork> {
   const { documents, files, network, engine, pkg, keysOf, transfer, decided } = ports;
   return {
-    save: (work) => documents.save(purchaseDocument(work.offerId), purchaseWorkSchema, work),
+    save: (work) => documents.save(purchaseDocument(work.offerId), work),
     stages: {
       found: { waitsFor: 'proxies', step: (work) => fetchFile(ports, work) },
       fetched: {

@@ -9,7 +9,7 @@ import { requirements } from './buying.ts';
 import { type FirstHome, isOwn } from './home.ts';
 import type { MarketRequirement } from './market.ts';
 import { requirementOfDocument } from './requirement-words.ts';
-import { type RequirementWork, requirementDocumentName, requirementWorkSchema } from './requirement-workflow.ts';
+import { type RequirementWork, requirementDocument } from './requirement-workflow.ts';
 import { knownRequirement } from './requirements-seen.ts';
 
 /** Lists the profile's requirements and drafts, latest deadline first. */
@@ -38,11 +38,11 @@ export async function discardDraft(home: FirstHome, requestId: Hex): Promise<voi
       },
       { data: { requestId } },
     );
-  await home.documents.remove(requirementDocumentName(requestId));
+  await home.documents.remove(requirementDocument(requestId));
 }
 
 function ownWork({ documents }: FirstHome, requestId: Hex): Promise<RequirementWork | undefined> {
-  return documents.load(requirementDocumentName(requestId), requirementWorkSchema);
+  return documents.load(requirementDocument(requestId));
 }
 
 async function viewOfOwn(home: FirstHome, work: RequirementWork): Promise<RequirementView> {

@@ -3,8 +3,8 @@
  * A draft can be published as a request of version 2.
  */
 import { z } from 'zod';
-import type { Hex } from '../base/bytes.ts';
 import { provedStatementSchema } from '../proofs/proof.ts';
+import { documentFamily } from '../sharing/documents.ts';
 import { hexOfLength } from '../sharing/enrolment.ts';
 import { parseRequirementDocument } from './requirement-document.ts';
 
@@ -44,6 +44,4 @@ export const requirementWorkSchema = z.discriminatedUnion('state', [
 export type RequirementWork = z.infer<typeof requirementWorkSchema>;
 
 /** Returns the name under which a requirement is stored. */
-export function requirementDocumentName(requestId: Hex): string {
-  return `requirement-${requestId.slice(2)}`;
-}
+export const requirementDocument = documentFamily('requirement-', requirementWorkSchema);

@@ -8,7 +8,7 @@ import { loadPoseidon } from '../adapters/proving/poseidon.ts';
 import { ifWritable } from '../adapters/system/atomic-file.ts';
 import type { Hex } from '../base/bytes.ts';
 import type { FieldHash } from '../dataset/field.ts';
-import type { Documents } from '../sharing/documents.ts';
+import { type Documents, documentFamily } from '../sharing/documents.ts';
 import { hexOfLength } from '../sharing/enrolment.ts';
 import { whileOnline } from '../sharing/while-online.ts';
 import type { FirstHome } from './home.ts';
@@ -43,8 +43,7 @@ const seenSchema = z.strictObject({
   }),
 });
 
-const prefix = 'seen-requirement-';
-const nameOf = (requestId: Hex) => `${prefix}${requestId.slice(2)}`;
+const seenDocument = documentFamily('seen-requirement-', seenSchema);
 
 /**
  * Caches a requirement, unless the cached copy is identical or the requirement's fields are invalid.
@@ -56,7 +55,7 @@ export async function rememberRequirement(documents: Documents, requirement: Mar
   const known = await requirementSeen(documents, requirement.requestId);
   if (known?.state === requirement.state && known.escrow === requirement.escrow) return;
   await ifWritable(() =>
-    documents.save(nameOf(requirement.requestId), seenSchema, {
+    documents.save(seenDocument(requirement.requestId), {
       version: 1,
       ...requirement,
       escrow: String(requirement.escrow),
@@ -71,7 +70,7 @@ export async function rememberRequirement(documents: Documents, requirement: Mar
 
 /** Returns the cached requirement. */
 async function requirementSeen(documents: Documents, requestId: Hex): Promise<MarketRequirement | undefined> {
-  const seen = await documents.load(nameOf(requestId), seenSchema);
+  const seen = await documents.load(seenDocument(requestId));
   if (seen === undefined) return undefined;
   const { version: _, ...requirement } = seen;
   return requirement;

@@ -2,15 +2,15 @@
 
 import type { Publication } from '../adapters/chain/chain-history.ts';
 import { say } from '../base/sentence.ts';
-import { datasetDocument, datasetWorkSchema } from '../sharing/dataset-record.ts';
+import { datasetDocument } from '../sharing/dataset-record.ts';
 import { type Keyed, type Miss, notRestorable, type Restored } from '../sharing/restored.ts';
 import { advancePurchase } from './buying.ts';
 import type { FirstWorker } from './dataset-work.ts';
 import type { FirstHome } from './home.ts';
 import type { MarketOffer } from './market.ts';
-import { type OfferWork, offerDocument, offerWorkSchema } from './offer-workflow.ts';
-import { purchaseDocument, purchaseWorkSchema } from './purchase-workflow.ts';
-import { type RequirementWork, requirementDocumentName, requirementWorkSchema } from './requirement-workflow.ts';
+import { type OfferWork, offerDocument } from './offer-workflow.ts';
+import { purchaseDocument } from './purchase-workflow.ts';
+import { type RequirementWork, requirementDocument } from './requirement-workflow.ts';
 
 export interface Restorer {
   requirement(keyed: Keyed<Publication>): Restored;
@@ -31,8 +31,8 @@ export function restorer(home: FirstHome): Restorer {
 
 async function restoreFirstRequirement({ documents, market }: FirstHome, { keys, item }: Keyed<Publication>): Restored {
   const { requestId, escrow, blockNumber } = item;
-  const name = requirementDocumentName(requestId);
-  const known = await documents.load(name, requirementWorkSchema);
+  const name = requirementDocument(requestId);
+  const known = await documents.load(name);
   if (known !== undefined) return { state: known.state, known: true };
   const requirement = await market.requirement(requestId);
   if (requirement === null || requirement.document === null) throw notRestorable(say`Its recorded text is not a valid request.`);
@@ -57,16 +57,16 @@ async function restoreFirstRequirement({ documents, market }: FirstHome, { keys,
     statement: null,
     publishedInBlock: blockNumber,
   };
-  await documents.save(name, requirementWorkSchema, work);
+  await documents.save(name, work);
   return { state: work.state, known: false };
 }
 
 async function restoreFirstOffer(home: FirstHome, keyed: Keyed<bigint>, miss: Miss): Restored {
   const { documents } = home;
   const offerId = String(keyed.item);
-  const known = await documents.load(offerDocument(offerId), offerWorkSchema);
+  const known = await documents.load(offerDocument(offerId));
   const work = known ?? (await offerOnChain(home, keyed));
-  if (known === undefined) await documents.save(offerDocument(offerId), offerWorkSchema, work);
+  if (known === undefined) await documents.save(offerDocument(offerId), work);
   if (work.state === 'granted-without-shares')
     miss(
       'offer',
@@ -74,7 +74,7 @@ async function restoreFirstOffer(home: FirstHome, keyed: Keyed<bigint>, miss: Mi
       `The shares of the grant of offer ${offerId}`,
       'Only the storage nodes have them. They still serve the buyer, but this home cannot post the delivery on the chain.',
     );
-  else if (work.state !== 'ended' && (await documents.load(datasetDocument(work.datasetId), datasetWorkSchema)) === undefined)
+  else if (work.state !== 'ended' && (await documents.load(datasetDocument(work.datasetId))) === undefined)
     miss('offer', offerId, `The remaining steps of offer ${offerId}`, 'Its dataset could not be restored.');
   return { state: work.state, known: known !== undefined };
 }
@@ -104,14 +104,14 @@ async function restoreFirstPurchase(
 ): Restored {
   const { documents, market } = home;
   const name = purchaseDocument(offerId.toString());
-  const before = await documents.load(name, purchaseWorkSchema);
+  const before = await documents.load(name);
   const known = before !== undefined;
   if (before === undefined) {
     const offer = await market.marketOffer(offerId);
     if (offer === null) throw notRestorable(say`The chain node lists this offer but returns no details for it. Use another chain node.`);
     const { requestId, datasetId } = offer;
     const facts = { version: 1 as const, offerId: offerId.toString(), requestId, datasetId, pseudonymIndex: keys.index };
-    await documents.save(name, purchaseWorkSchema, { ...facts, state: 'found' });
+    await documents.save(name, { ...facts, state: 'found' });
   }
   // With `accept` and `confirm` false, this call only fetches and decrypts data that was bought earlier. It never pays.
   const work = await advancePurchase(home, offerId, { accept: false, confirm: false }, signal ? { signal } : {});

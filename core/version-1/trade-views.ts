@@ -13,16 +13,16 @@ import type { ReceivedView } from '../operations/purchases.ts';
 import { secondsView } from '../operations/shapes.ts';
 import type { ResponseOf } from '../operations/table.ts';
 import { outcomeOf as chainOutcomeOf } from '../sharing/chain-reader.ts';
-import { datasetDocument, datasetWorkSchema } from '../sharing/dataset-record.ts';
+import { datasetDocument } from '../sharing/dataset-record.ts';
 import type { TransferOptions } from '../sharing/service-ports.ts';
 import { whileOnline } from '../sharing/while-online.ts';
 import { purchases, requirements } from './buying.ts';
 import { fileView } from './column-view.ts';
 import { type FirstHome, isOwn } from './home.ts';
 import type { MarketOffer, MarketRequirement } from './market.ts';
-import { type OfferWork, offerDocument, offerWorkSchema } from './offer-workflow.ts';
+import { type OfferWork, offerDocument } from './offer-workflow.ts';
 import { offers } from './offers.ts';
-import { type PurchaseWork, purchaseDocument, purchaseWorkSchema } from './purchase-workflow.ts';
+import { type PurchaseWork, purchaseDocument } from './purchase-workflow.ts';
 import { requirementOfDocument } from './requirement-words.ts';
 import { knownRequirement } from './requirements-seen.ts';
 import { possibleSteps } from './trade-steps.ts';
@@ -80,7 +80,7 @@ async function ownerOf({ market }: FirstHome, offerId: string, work: PurchaseWor
 /** Recomputes the hashes of received data, and compares each hash with the value on the chain. */
 export async function receivedCheck(home: FirstHome, offerId: string, transfer: TransferOptions): Promise<ResponseOf<'received.check'>> {
   const { engine, chain, market, documents } = home;
-  const work = await documents.load(purchaseDocument(offerId), purchaseWorkSchema);
+  const work = await documents.load(purchaseDocument(offerId));
   const record = work && (await chain.dataRecord(work.datasetId));
   if (work === undefined || !('context' in work) || record === null || record === undefined)
     throw new AppError('PURCHASE_NOT_RECEIVED', {
@@ -136,8 +136,8 @@ async function viewsOf(home: FirstHome, offerIds: Iterable<string>): Promise<Off
 /** Returns the view of one trade. Returns undefined if the trade is unknown, or if this profile is neither its owner nor its buyer. */
 export async function tradeView(home: FirstHome, offerId: string): Promise<OfferView | undefined> {
   const { documents, market, chain, clock } = home;
-  const work = await documents.load(offerDocument(offerId), offerWorkSchema);
-  const purchase = await documents.load(purchaseDocument(offerId), purchaseWorkSchema);
+  const work = await documents.load(offerDocument(offerId));
+  const purchase = await documents.load(purchaseDocument(offerId));
   const offer = await whileOnline(() => market.marketOffer(BigInt(offerId)), null);
   const side = work !== undefined || (offer !== null && purchase === undefined && isOwn(home, offer.owner)) ? 'owner' : 'consumer';
   const known = work ?? purchase ?? offer ?? undefined;
@@ -145,7 +145,7 @@ export async function tradeView(home: FirstHome, offerId: string): Promise<Offer
   const { requestId, datasetId } = known;
   const requirement = (await knownRequirement(home, requestId)) ?? null;
   const grant = offer === null ? null : await whileOnline(() => chain.grant(BigInt(offerId)), null);
-  const dataset = await documents.load(datasetDocument(datasetId), datasetWorkSchema);
+  const dataset = await documents.load(datasetDocument(datasetId));
   // An idle chain makes no blocks, so its time can be old.
   const now = BigInt(Math.max(Number(await whileOnline(() => market.timeSeconds(), 0n)), Math.floor(clock.nowMs() / 1000)));
   return {

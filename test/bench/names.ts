@@ -89,7 +89,7 @@ async function measure(when: 'at first' | 'every ten minutes' | 'otherwise'): Pr
   let namesMs = 0;
   for (let round = 0; round < ROUNDS; round++) {
     const buyer = await net.reopen('buyer');
-    if (when === 'at first') await buyer.documents.remove('confirmed-names');
+    if (when === 'at first') await buyer.documents.remove({ name: 'confirmed-names' });
     const { call, close } = await openProgram(buyer, { notify: () => undefined, log: () => undefined, translate: english });
     const begunMs = performance.now();
     const { items } = await call('listing.search', {}, { isCommand: true });

@@ -69,6 +69,31 @@ const waysToImportService: Planted[] = [
   ['detour', "export { name } from '../../../services/operator/powers.ts';\n"],
 ].map(([way, source]) => ({ file: `core/services/authority/deeper/${way}-import.ts`, source: source!, rule: 'plugin' }));
 
+/** The groups of a member's program, from the lowest to the highest. */
+const memberOrder = [['home'], ['work'], ['membership'], ['data'], ['market'], ['selling', 'buying'], ['history', 'recovery'], ['program']];
+const groups = memberOrder.flatMap((names, rank) => names.map((group) => ({ group, rank })));
+
+const groupPairs: Planted[] = groups.flatMap((from) => {
+  const folder = `core/services/member/${from.group}`;
+  const importing = (file: string, target: string, isAllowed: boolean) => ({
+    file: `${folder}/${file}`,
+    source: `export { name } from '${target}';\n`,
+    rule: isAllowed ? null : 'plugin',
+  });
+  return [
+    importing('a-service.ts', '../../data/files.ts', true),
+    importing('feature/own-handlers.ts', './handlers.ts', true),
+    importing('feature/other-handlers.ts', '../other/handlers.ts', from.group === 'program'),
+    ...groups
+      .filter((to) => to !== from)
+      .flatMap((to) => [
+        importing(`imports-${to.group}.ts`, `../${to.group}/file.ts`, to.rank < from.rank),
+        importing(`feature/imports-${to.group}.ts`, `../../${to.group}/feature/file.ts`, to.rank < from.rank),
+        importing(`uses-${to.group}/handlers.ts`, `../../${to.group}/feature/file.ts`, to.group !== 'program'),
+      ]),
+  ];
+});
+
 const intoVersion1: Planted[] = ['core/services', 'core/demo', 'core/cli', 'electron/main', 'scripts/dev'].flatMap((folder) => {
   const from = folder.startsWith('core') ? '../version-1' : '../../core/version-1';
   const rule = 'lint/style/noRestrictedImports';
@@ -169,6 +194,7 @@ const planted = [
   ...layerPairs,
   ...waysToImport,
   ...servicePairs,
+  ...groupPairs,
   ...waysToImportService,
   ...intoVersion1,
   ...plantedInPure,
@@ -222,6 +248,10 @@ test('every folder of core has a layer', () => {
 
 test('every folder of core/services has a place in the order', () => {
   expect(readdirSync(path.join(projectRoot, 'core/services')).sort()).toEqual(serviceOrder.flat().sort());
+});
+
+test("every group of a member's program has a place in the order", () => {
+  expect(readdirSync(path.join(projectRoot, 'core/services/member')).sort()).toEqual(memberOrder.flat().sort());
 });
 
 test('few modules use the index of version 1', () => {

@@ -1,8 +1,9 @@
 /** Moves the files of finished deliveries into the home's archive. */
 import { existsSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { memberKindsWhere } from '../../sharing/document-kinds.ts';
 import { type ArchivedDelivery, archiveOf } from '../home/archive.ts';
-import { documentFile, type HomeStore, purchaseDocuments } from '../home/home-store.ts';
+import { documentFile, type HomeStore } from '../home/home-store.ts';
 import { writeFailure } from '../system/atomic-file.ts';
 import { folderName } from './home-folders.ts';
 import { plainDescription } from './keyed-folder.ts';
@@ -12,6 +13,7 @@ import { isArchived } from './received-files.ts';
 export const TABLE_BYTES_MAX = 8 << 20;
 /** One commit blocks the process, and needs this much free space. */
 const COMMIT_BYTES = 16 << 20;
+const archivedKinds = ['detail', 'record'].flatMap((part) => memberKindsWhere(({ inArchive }) => inArchive === part));
 
 export type FinishedDelivery = Omit<ArchivedDelivery, 'hasData'>;
 
@@ -25,7 +27,7 @@ export async function archiveDeliveries(store: HomeStore, deliveries: readonly F
       batch.push(delivery);
       bytes += tableBytes(join(store.folder, folderName.received(delivery.offerId)));
     }
-    const documents = batch.flatMap(({ offerId }) => purchaseDocuments(offerId));
+    const documents = batch.flatMap(({ offerId }) => archivedKinds.map((prefix) => prefix + offerId));
     await store.moveOut(documents, () => move(store.folder, batch, documents.map(documentFile)));
   }
 }

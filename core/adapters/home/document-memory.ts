@@ -1,4 +1,5 @@
 /** Keeps the names and the decrypted content of a home's documents, while this process is the only one that writes to the home. */
+import { decisionsFor } from '../../sharing/document-kinds.ts';
 
 interface Known {
   readonly content: Promise<unknown>;
@@ -6,8 +7,7 @@ interface Known {
   readonly parsed: WeakMap<object, Promise<unknown>>;
 }
 
-/** Feeds add two such documents with each period, so only a limited number of them stay in memory. */
-const NUMEROUS = /^(dataset|period)-/;
+/** The number of documents of numerous kinds that stay in memory. */
 export const NUMEROUS_MAX = 20_000;
 
 export class DocumentMemory {
@@ -15,7 +15,7 @@ export class DocumentMemory {
   readonly #known = new Map<string, Known>();
   readonly #lists = new Map<string, string[]>();
   readonly #emptyList: string[] = [];
-  /** The known names that match {@link NUMEROUS}, the least recently read first. */
+  /** The known names of numerous kinds, the least recently read first. */
   readonly #numerous = new Set<string>();
   #names: string[] | undefined;
 
@@ -30,7 +30,7 @@ export class DocumentMemory {
     if (this.#names !== undefined && this.#names[placeOf(this.#names, name)] !== name) return Promise.resolve(undefined).then(parse);
     const known = this.#known.get(name) ?? { content: open(), parsed: new WeakMap() };
     this.#known.set(name, known);
-    if (NUMEROUS.test(name)) this.#noteUse(name);
+    if (decisionsFor(name)?.isNumerous) this.#noteUse(name);
     let parsed = known.parsed.get(schema) as Promise<Value> | undefined;
     if (parsed === undefined) {
       parsed = known.content.then(parse);

@@ -1,13 +1,19 @@
-/** Implements the {@link Documents} port with the sealed documents of a home. */
+/** Implements the {@link Documents} port with the sealed documents of a home. It writes only declared kinds, and leaves others alone. */
+
+import type { z } from 'zod';
 import { AppError } from '../../base/app-error.ts';
+import { assert } from '../../base/assert.ts';
 import { say } from '../../base/sentence.ts';
-import type { Documents } from '../../sharing/documents.ts';
+import { kindOf } from '../../sharing/document-kinds.ts';
+import type { Documents, StoredDocument } from '../../sharing/documents.ts';
 import { type HomeStore, placesOf } from './home-store.ts';
 
 export function homeDocuments(home: Pick<HomeStore, 'read' | 'write' | 'remove' | 'list'>): Documents {
   return {
-    load: async (name, schema) => (await home.read(name, schema)) ?? undefined,
-    async save(name, schema, value) {
+    load: async <Schema extends z.ZodType>({ name, schema }: StoredDocument<Schema>) =>
+      ((await home.read(name, schema)) ?? undefined) as z.output<Schema> | undefined,
+    async save({ name, schema }, value) {
+      assert(kindOf(name) !== undefined, 'a document must be of a declared kind');
       const { error } = schema.safeParse(value);
       if (error !== undefined)
         throw new AppError(
@@ -21,7 +27,7 @@ export function homeDocuments(home: Pick<HomeStore, 'read' | 'write' | 'remove' 
         );
       await home.write(name, value);
     },
-    remove: (name) => home.remove(name),
+    remove: ({ name }) => home.remove(name),
     list: (prefix) => home.list(prefix),
   };
 }

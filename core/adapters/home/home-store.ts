@@ -23,6 +23,7 @@ import {
   type SealingPorts,
   sealDocument,
 } from '../../crypto/sealed-document.ts';
+import { decisionsFor, kindOf } from '../../sharing/document-kinds.ts';
 import {
   clearPartialFiles,
   flushFolder,
@@ -46,12 +47,6 @@ const suffix = '.sealed';
 /** The maximum number of attempts to read a consistent snapshot while another process writes to the home. */
 const readingsMax = 1000;
 const documentNamePattern = /^[a-z0-9][a-z0-9-]{0,99}$/;
-/** The documents of a purchase, which can be in the archive. The record itself moves last, so it marks an unfinished move. */
-const purchaseKinds = ['answer', 'origin', 'owner-name', 'bought'];
-const purchasePattern = new RegExp(`^(?:${purchaseKinds.join('|')})-\\d+$`);
-const recordPattern = /^bought-(\d+)$/;
-
-export const purchaseDocuments = (offerId: string): string[] => purchaseKinds.map((kind) => `${kind}-${offerId}`);
 
 const homeKeyDocument = z.object({ version: z.literal(1), key: z.string().refine((text) => isHex(text) && text.length === 66) });
 
@@ -216,7 +211,7 @@ export class HomeStore {
     const open = async () => unseal(readOrNull(this.folder, name));
     const parse = (value: unknown) => (value === undefined ? null : parseDocument(name, schema, value));
     const found = await (this.#memory?.read(name, schema, open, parse) ?? open().then(parse));
-    if (found !== null || !purchasePattern.test(name)) return found;
+    if (found !== null || !decisionsFor(name)?.inArchive) return found;
     return parse(await unseal(archiveOf(this.folder).read(documentFile(name))));
   }
 
@@ -247,7 +242,7 @@ export class HomeStore {
   async remove(name: string): Promise<void> {
     this.#requireOpen(name);
     await this.#change(name, async () => {
-      if (purchasePattern.test(name)) archiveOf(this.folder).remove(documentFile(name));
+      if (decisionsFor(name)?.inArchive) archiveOf(this.folder).remove(documentFile(name));
       await rm(pathOf(this.folder, name), { force: true });
       await flushFolder(this.folder);
     });
@@ -321,8 +316,7 @@ export class HomeStore {
 
   #change(name: string, step: () => Promise<void>): Promise<void> {
     return this.#mutex(async () => {
-      const offerId = recordPattern.exec(name)?.[1];
-      if (offerId !== undefined) archiveOf(this.folder).reopen([offerId]);
+      if (decisionsFor(name)?.inArchive === 'record') archiveOf(this.folder).reopen([name.slice(kindOf(name)?.length)]);
       // A failed step may have changed the file, so the disk says whether the document exists.
       await step().finally(() => this.#memory?.changed(name, existsSync(pathOf(this.folder, name))));
     });

@@ -51,7 +51,7 @@ const kinds: Readonly<Record<BackupSummary['kind'], { readonly holds: string; re
 export async function save(file: string, options: HomeOptions & BackupOptions & { readonly ciphertexts: boolean }): Promise<void> {
   const store = await openForBackup(options.home, await lockOf(options));
   const passphrase = await readNewPassphrase(backupSecret(options, 'New passphrase for the backup: '));
-  if (existsSync(join(options.home, documentFile(backlogDocument)))) warn(backlogWarning);
+  if (existsSync(join(options.home, documentFile(backlogDocument.name)))) warn(backlogWarning);
   const { bytes, summary } = await saveBackup(store, file, passphrase, { ciphertexts: options.ciphertexts });
   addResult<'backup save'>({ file, ...summaryView(summary), bytes });
   printFields({ backup: file, bytes, ...contentsOf(summary) });

@@ -11,7 +11,7 @@ import type { NamingView } from '../../operations/naming.ts';
 import type { RequestOf, ResponseOf } from '../../operations/table.ts';
 import { errorOf } from '../../services/hosting/link.ts';
 import { delegateCannot } from '../../services/member/home/delegation.ts';
-import { identityDocument, identitySchema } from '../../services/member/home/person-home.ts';
+import { identityDocument } from '../../services/member/home/person-home.ts';
 import type { Call } from '../../services/member/work/member.ts';
 import { ENROLMENT_BATCH } from '../../sharing/enrolment.ts';
 import { type JoiningFile, readJoiningFile } from '../../sharing/joining-file.ts';
@@ -129,7 +129,7 @@ function printRoleRequest({ role, state, reason, undecided }: RoleRequestView, h
 
 /** Shows the recovery phrase. No operation returns the phrase, so no window can ask for it. */
 export async function showPhrase(options: HomeOptions): Promise<void> {
-  const identity = await withDocuments(options, (documents) => documents.load(identityDocument, identitySchema));
+  const identity = await withDocuments(options, (documents) => documents.load(identityDocument));
   assert(identity !== undefined, 'an open home must have an identity');
   if (identity.phrase === null) throw delegateCannot();
   addResult<'identity phrase'>({ phrase: identity.phrase });

@@ -8,7 +8,7 @@ import { typedHexDigits } from '../../base/typed-text.ts';
 import { Zone } from '../../dataset/import/time/zones.ts';
 import type { ShareChoice } from '../../operations/shares.ts';
 import type { ResponseOf } from '../../operations/table.ts';
-import { findShare } from '../../services/member/selling/shares/choice.ts';
+import { findShare } from '../../services/member/market/shares/lookup.ts';
 import type { Call } from '../../services/member/work/member.ts';
 import { invitationIn } from '../../sharing/listings/invitation.ts';
 import { argumentInvalid, endArgument, idByPrefix, parseCoins, timeArgument } from '../arguments.ts';

@@ -10,7 +10,7 @@ import { ALLOWANCE_WEI } from '../../base/coins.ts';
 import type { Clock } from '../../base/ports.ts';
 import { say } from '../../base/sentence.ts';
 import type { ChainAccount } from '../../crypto/key-derivation.ts';
-import type { Documents } from '../../sharing/documents.ts';
+import { type Documents, documentFamily, hexIdsIn } from '../../sharing/documents.ts';
 import { hexOfLength } from '../../sharing/enrolment.ts';
 import type { Outbox } from '../../sharing/outbox.ts';
 
@@ -25,7 +25,6 @@ export const STARTING_COINS_MS = 10 * 60_000;
 /** Spending the last coins causes no event, so all balances are read this often. */
 export const SWEEP_MS = 10 * 60_000;
 
-const prefix = 'allowance-';
 const paymentSchema = z.strictObject({
   version: z.literal(1),
   /** Names the step in the outbox. It rises if a restore of the network has lost the payment. */
@@ -33,6 +32,7 @@ const paymentSchema = z.strictObject({
   /** Null until the payment is final. */
   block: z.strictObject({ number: z.int(), hash: hexOfLength(32).nullable() }).nullable(),
 });
+const allowanceDocument = documentFamily('allowance-', paymentSchema);
 type Payment = z.infer<typeof paymentSchema>;
 
 export interface AllowancePorts {
@@ -85,8 +85,7 @@ export class Allowances {
   async #finishInterrupted(signal: AbortSignal): Promise<void> {
     if (!this.#mayBeInterrupted) return;
     const { documents, outbox } = this.#ports;
-    for (const name of await documents.list(prefix)) {
-      const account: Hex = `0x${name.slice(prefix.length)}`;
+    for (const account of await hexIdsIn(documents, allowanceDocument)) {
       const payment = await this.#load(account);
       if (payment?.block === null && (await outbox.has(stepOf(account, payment)))) await this.#send(account, payment, signal);
     }
@@ -131,7 +130,7 @@ export class Allowances {
     if ((held?.coins ?? 0n) < ALLOWANCE_WEI) throw needsCoins(own.address);
     const payment: Payment = { version: 1, attempt: ((await this.#load(account))?.attempt ?? 0) + 1, block: null };
     this.#mayBeInterrupted = true;
-    await this.#ports.documents.save(documentOf(account), paymentSchema, payment);
+    await this.#ports.documents.save(allowanceDocument(account), payment);
     await this.#send(account, payment, signal);
     this.#mayBeInterrupted = false;
   }
@@ -142,16 +141,15 @@ export class Allowances {
     const { blockNumber: number } = await outbox.perform(stepOf(to, payment), account, transfer, signal).catch((error: unknown) => {
       throw isAppError(error, 'CHAIN_INSUFFICIENT_FUNDS') ? needsCoins(account.address) : error;
     });
-    await documents.save(documentOf(to), paymentSchema, { ...payment, block: { number, hash: await blockHash(number) } });
+    await documents.save(allowanceDocument(to), { ...payment, block: { number, hash: await blockHash(number) } });
   }
 
   #load(account: Hex): Promise<Payment | undefined> {
-    return this.#ports.documents.load(documentOf(account), paymentSchema);
+    return this.#ports.documents.load(allowanceDocument(account));
   }
 }
 
-const documentOf = (account: Hex) => `${prefix}${account.slice(2)}`;
-const stepOf = (account: Hex, { attempt }: Payment) => `${documentOf(account)}-${attempt}`;
+const stepOf = (account: Hex, { attempt }: Payment) => `${allowanceDocument(account).name}-${attempt}`;
 const consequence = say`Members without coins cannot give or get free shares.`;
 
 function needsCoins(authority: Hex): AppError {

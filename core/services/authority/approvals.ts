@@ -19,6 +19,7 @@ import {
   type Comment,
   supportSchema,
 } from '../../sharing/authorities/approvals.ts';
+import { singleDocument } from '../../sharing/documents.ts';
 import type { AuthorityCard } from '../../sharing/network-file.ts';
 import type { AuthorityBase } from './context.ts';
 
@@ -30,9 +31,9 @@ const OPEN_MAX = 1024;
 const CLOSED_MAX = 256;
 const HISTORY_MS = 30 * 86_400_000;
 
-const document = 'authority-approvals';
 const storedSchema = approvalSchema.extend({ support: supportSchema });
 const documentSchema = z.strictObject({ version: z.literal(1), approvals: z.array(storedSchema) });
+const document = singleDocument('authority-approvals', documentSchema);
 export type StoredApproval = z.infer<typeof storedSchema>;
 
 type ApprovalsBase = Pick<AuthorityBase, 'documents' | 'clock' | 'log' | 'requireOperator'>;
@@ -65,7 +66,7 @@ export class Approvals {
 
   /** Returns all stored proposals, oldest first. */
   async history(): Promise<StoredApproval[]> {
-    const stored = await this.#base.documents.load(document, documentSchema);
+    const stored = await this.#base.documents.load(document);
     const nowMs = this.#base.clock.nowMs();
     return (stored?.approvals ?? [])
       .filter(({ untilMs }) => untilMs + HISTORY_MS > nowMs)
@@ -204,7 +205,7 @@ export class Approvals {
     const closed = all.filter((approval) => !isOpen(approval));
     const byState = Map.groupBy(closed, ({ state }) => state);
     const forgotten = new Set([...byState.values()].flatMap((same) => same.slice(0, -CLOSED_MAX)));
-    return this.#base.documents.save(document, documentSchema, { version: 1, approvals: all.filter((entry) => !forgotten.has(entry)) });
+    return this.#base.documents.save(document, { version: 1, approvals: all.filter((entry) => !forgotten.has(entry)) });
   }
 }
 

@@ -15,6 +15,7 @@ import { AppError } from '../../base/app-error.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 import { signCall } from '../../sharing/authorities/calls.ts';
 import { FOUNDING_BODY_BYTES_MAX, foundingRequestSchema, matchesFounding, withHash } from '../../sharing/authorities/founding-file.ts';
+import { singleDocument } from '../../sharing/documents.ts';
 import { hasUnknownFields, isPadded, readNetworkFile } from '../../sharing/network-file.ts';
 import { firstFileCall } from '../founding/first-file.ts';
 import { requireKnownContracts } from '../network/renewal.ts';
@@ -23,8 +24,8 @@ import type { NewcomerChanges } from './changes/routes.ts';
 import type { Newcomer } from './changes/seats.ts';
 import type { AuthorityBase } from './context.ts';
 
-const signedDocument = 'authority-first-file';
 const signedSchema = z.strictObject({ version: z.literal(1), file: z.string() });
+const signedDocument = singleDocument('authority-first-file', signedSchema);
 
 export function addFirstFile(
   app: FastifyInstance,
@@ -46,7 +47,7 @@ export function addFirstFile(
     await checkFounding(founding.proposal);
     await asking(requireKnownContracts)(network, { ...network, markets: [], authorities: undefined }, { rpcUrl: base.rpcUrl });
     await storeNetworkFile(base.home, file);
-    await base.documents.save(signedDocument, signedSchema, { version: 1, file });
+    await base.documents.save(signedDocument, { version: 1, file });
     const domain = { chainId: BigInt(network.chain.chainId), contract: network.pkg.enrolmentAddress };
     return { version: 3, signature: signCall(base.keys.account, domain, firstFileCall(domain.contract, file, until)) };
   });
@@ -54,7 +55,7 @@ export function addFirstFile(
 
 /** Returns the first network file. Returns undefined as long as the chain has not recorded the hash of a network file. */
 export async function recordedFirstFile({ documents, home, rpcUrl }: AuthorityBase): Promise<string | undefined> {
-  const signed = await documents.load(signedDocument, signedSchema);
+  const signed = await documents.load(signedDocument);
   if (signed === undefined) return undefined;
   const { network } = readNetworkFile(signed.file);
   const provider = providerOf(network, { rpcUrl });

@@ -8,6 +8,7 @@ import { z } from 'zod';
 import { bodyBytes, readJsonBody } from '../../adapters/http/server/http-service.ts';
 import { isAppError } from '../../base/app-error.ts';
 import { webhookChange } from '../../operations/webhook.ts';
+import { singleDocument } from '../../sharing/documents.ts';
 import { announcedFinding, CHECK_MS, FindingChanges } from '../health/finding-changes.ts';
 import { healthAtAuthority } from '../health/network-health.ts';
 import { addReadinessRoute, probeDisk, type Reporter, ROOM_BYTES_MIN } from '../health/readiness.ts';
@@ -16,8 +17,8 @@ import { failureLog } from '../scheduler/service-scheduler.ts';
 import type { AuthorityContext } from './context.ts';
 import { addReachRoute } from './reach.ts';
 
-const DOCUMENT = 'announced-findings';
 const documentShape = z.strictObject({ version: z.literal(1), announced: z.array(announcedFinding) });
+const findingsDocument = singleDocument('announced-findings', documentShape);
 
 export function addHealth(app: FastifyInstance, context: AuthorityContext, reporter: Reporter): void {
   const { home, documents, clock, scheduler, followed, requireOperator } = context;
@@ -34,12 +35,12 @@ export function addHealth(app: FastifyInstance, context: AuthorityContext, repor
   let tracked: FindingChanges | undefined;
   const check = async (signal: AbortSignal) => {
     if ((await webhook.view()).host === null) return null;
-    tracked ??= new FindingChanges((await documents.load(DOCUMENT, documentShape).catch(onFault))?.announced);
+    tracked ??= new FindingChanges((await documents.load(findingsDocument).catch(onFault))?.announced);
     const { findings } = await healthAtAuthority(home, followed.network, clock);
     signal.throwIfAborted();
     const changes = tracked.after(findings);
     await webhook.post(changes);
-    if (changes.length > 0) await documents.save(DOCUMENT, documentShape, { version: 1, announced: tracked.announced }).catch(onFault);
+    if (changes.length > 0) await documents.save(findingsDocument, { version: 1, announced: tracked.announced }).catch(onFault);
     return CHECK_MS;
   };
   const checking = scheduler.repeat('health-not-checked', CHECK_MS, check);
@@ -56,7 +57,7 @@ export function addHealth(app: FastifyInstance, context: AuthorityContext, repor
     // A new channel has not heard of the present findings.
     await checking.mutex(async () => {
       tracked = new FindingChanges();
-      await documents.remove(DOCUMENT);
+      await documents.remove(findingsDocument);
     });
     checking.wake();
     return view;

@@ -8,13 +8,13 @@ import type { Random } from '../../base/ports.ts';
 import { addressOfPrivateKey, type PseudonymKeys } from '../../crypto/key-derivation.ts';
 import { messageKeyFrom } from '../../crypto/message-box.ts';
 import { requestKeyFrom } from '../../crypto/request-key.ts';
-import type { Documents } from '../../sharing/documents.ts';
+import { type Documents, singleDocument } from '../../sharing/documents.ts';
 import { hexOfLength } from '../../sharing/enrolment.ts';
 import type { AuthorityCard } from '../../sharing/network-file.ts';
 import { openAccountKey } from './account.ts';
 
-const keysDocument = 'judge-keys';
 const keysSchema = z.strictObject({ version: z.literal(1), requestKey: hexOfLength(32), messageKey: hexOfLength(32) });
+const keysDocument = singleDocument('judge-keys', keysSchema);
 
 export type AuthorityKeys = Pick<PseudonymKeys, 'account' | 'requestKey' | 'messageKey'>;
 
@@ -25,10 +25,10 @@ export type AuthorityKeys = Pick<PseudonymKeys, 'account' | 'requestKey' | 'mess
  */
 export async function openAuthorityKeys(documents: Documents, random: Random, accountKey?: Hex): Promise<AuthorityKeys> {
   const privateKey = fromHex(accountKey ?? (await openAccountKey(documents, random)));
-  let stored = await documents.load(keysDocument, keysSchema);
+  let stored = await documents.load(keysDocument);
   if (stored === undefined) {
     stored = { version: 1, requestKey: toHex(random.bytes(32)), messageKey: toHex(random.bytes(32)) };
-    await documents.save(keysDocument, keysSchema, stored);
+    await documents.save(keysDocument, stored);
   }
   const { requestKey, messageKey } = stored;
   return {

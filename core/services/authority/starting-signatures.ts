@@ -9,12 +9,13 @@ import { type Sentence, say } from '../../base/sentence.ts';
 import { createQueue } from '../../base/task-queue.ts';
 import { APPROVAL_SECONDS, type Approval, paysStartingCoins, STARTING_COINS_UNTIL } from '../../sharing/authorities/approvals.ts';
 import { type AuthoritiesCall, callSchema } from '../../sharing/authorities/calls.ts';
+import { documentFamily } from '../../sharing/documents.ts';
 import type { Approvals } from './approvals.ts';
 import { lacksComments } from './comments.ts';
 import type { AuthorityContext } from './context.ts';
 import { callRefused } from './signatures.ts';
 
-const documentOf = (account: Hex) => `signed-starting-coins-${account.slice(2)}`;
+const signedDocument = documentFamily('signed-starting-coins-', callSchema);
 
 export function startingCoinsCall(account: Hex, wei: string): AuthoritiesCall {
   return { ...paymentEffect(account, BigInt(wei)), until: STARTING_COINS_UNTIL };
@@ -57,14 +58,14 @@ export class StartingSignatures {
       if (!isProposed && !paysStartingCoins(call)) return;
       const refusal = await this.refusal(call);
       if (refusal !== null) throw callRefused(refusal);
-      await this.#context.documents.save(documentOf(call.target), callSchema, call);
+      await this.#context.documents.save(signedDocument(call.target), call);
     });
   }
 
   /** Returns the starting coins that this authority has signed for the member whom `payment` pays. */
   async #signedBeside(payment: AuthoritiesCall): Promise<(AuthoritiesCall | undefined)[]> {
     const { documents, followed, keys } = this.#context;
-    const stored = await Promise.all(this.#accountsOf(payment).map((account) => documents.load(documentOf(account), callSchema)));
+    const stored = await Promise.all(this.#accountsOf(payment).map((account) => documents.load(signedDocument(account))));
     // Release 0.2.0 signs each call that it approves, and stores only the proposal.
     const own = followed.network.authorities?.members.find(({ account }) => account === keys.account.address);
     const older = (await this.#proposalsBeside(payment)).filter(({ isStartingCoins }) => isStartingCoins === undefined);

@@ -18,6 +18,7 @@ import { signatureResponseSchema } from '../../sharing/authorities/approvals.ts'
 import { type AuthoritiesCall, signerOf } from '../../sharing/authorities/calls.ts';
 import { notInTurn, soleJudgeOf } from '../../sharing/authorities/judges.ts';
 import { panelOf } from '../../sharing/authorities/panel.ts';
+import { documentFamily } from '../../sharing/documents.ts';
 import type { TradeOffer } from '../../sharing/trade/market.ts';
 import { type Judgement, judgementSchema, REASON_LENGTH_MAX } from '../../sharing/trade/messages.ts';
 import type { AuthorityContext } from './context.ts';
@@ -34,7 +35,7 @@ const LOW_WEI = 5n * 10n ** 17n;
  */
 const DISSENT_MS = 3000;
 
-const documentOf = (offerId: bigint) => `verdict-${offerId.toString(16)}`;
+export const verdictDocument = documentFamily('verdict-', judgementSchema);
 
 /** Returns the contract call that records a verdict. All judges build the same call, so their signatures can be combined. */
 export function verdictCall({ market, offerId, dueAt }: TradeOffer, atFault: boolean): AuthoritiesCall {
@@ -53,7 +54,7 @@ export class Verdicts implements CallPolicy {
   }
 
   stored(offerId: bigint): Promise<Judgement | undefined> {
-    return this.#context.documents.load(documentOf(offerId), judgementSchema);
+    return this.#context.documents.load(verdictDocument(offerId.toString(16)));
   }
 
   /** Allows the authority to sign a proposed verdict only if this judge has reached the same verdict. */
@@ -97,7 +98,7 @@ export class Verdicts implements CallPolicy {
       if (stored !== undefined) return stored;
       // The reason can be long, because it may quote the owner's data. Shorten the reason to the length that the schema allows.
       const verdict = found.ok ? found : { ...found, reason: found.reason.slice(0, REASON_LENGTH_MAX) };
-      await this.#context.documents.save(documentOf(offerId), judgementSchema, verdict);
+      await this.#context.documents.save(verdictDocument(offerId.toString(16)), verdict);
       return verdict;
     });
   }

@@ -10,6 +10,7 @@ import { say } from '../../base/sentence.ts';
 import { marketCircuits } from '../../proofs/conditions/statements.ts';
 import { parseVerifyingKey } from '../../proofs/verifying-key.ts';
 import { type CeremonyWatch, type Contributor, contributionCode, digestOf, type Hosted, type Outcome } from '../../sharing/ceremony.ts';
+import { documentFamily } from '../../sharing/documents.ts';
 import type { TradeMarket } from '../../sharing/network-file.ts';
 import { ceremonyInvalid } from './errors.ts';
 import { type FirstKeys, type FixedParts, firstKeysOf, fixedPartsOf, powersContributors, validContributors } from './first-keys.ts';
@@ -18,7 +19,7 @@ import { during, type Workspace } from './workspace.ts';
 export type KeysOrigin = { readonly kind: 'development' } | { readonly kind: 'ceremony'; readonly contributors: Contributor[] };
 type CeremonyFiles = Omit<Hosted, 'replaces' | 'isClosed'>;
 
-const checkedSchema = z.object({ version: z.literal(1) });
+const checkedDocument = documentFamily('keys-checked-', z.object({ version: z.literal(1) }));
 
 /** Checks every curve point in the ceremony's latest files. Returns the verified contributors. @throws AppError `CEREMONY_*` */
 export async function checkFiles(
@@ -81,8 +82,8 @@ export function requireListed(proved: readonly Contributor[], listed: readonly C
 export async function checkContributions(space: Workspace, market: TradeMarket | undefined, watch: CeremonyWatch): Promise<KeysOrigin> {
   if (market?.ceremony === undefined) return { kind: 'development' };
   const { ceremony, circuits } = market;
-  const cacheName = `keys-checked-${digestOf([ceremony, circuits]).slice(2)}`;
-  if ((await space.documents.load(cacheName, checkedSchema)) === undefined) {
+  const checked = checkedDocument(digestOf([ceremony, circuits]));
+  if ((await space.documents.load(checked)) === undefined) {
     // Import lazily, because most commands do not need the curve library.
     const { checkTranscript } = await import('../../adapters/ceremony/transcript.ts');
     const first = await fixedPartsOf(space, { ...ceremony, isRehearsal: false }, watch);
@@ -94,7 +95,7 @@ export async function checkContributions(space: Workspace, market: TradeMarket |
       keys.push({ contributions });
     }
     requireListed(allContributors(first, keys), ceremony.contributors);
-    await space.documents.save(cacheName, checkedSchema, { version: 1 });
+    await space.documents.save(checked, { version: 1 });
     await space.clear();
   }
   return { kind: 'ceremony', contributors: ceremony.contributors };

@@ -21,6 +21,7 @@ import {
   type Hosted,
   usesPublicFile,
 } from '../../sharing/ceremony.ts';
+import { documentFamily } from '../../sharing/documents.ts';
 import { hexOfLength } from '../../sharing/enrolment.ts';
 import { ceremonyInvalid } from './errors.ts';
 import { during, type Workspace } from './workspace.ts';
@@ -32,6 +33,7 @@ const firstKeysSchema = z.object({
   contributors: contributorsSchema,
   keys: z.array(ceremonyFile.extend({ fixedPart: hexOfLength(32) })),
 });
+const firstKeysDocument = documentFamily('first-keys-', firstKeysSchema);
 export type FirstKeys = z.infer<typeof firstKeysSchema>;
 const fixedPartsSchema = firstKeysSchema.extend({ keys: z.array(z.object({ fixedPart: hexOfLength(32) })) });
 export type FixedParts = z.infer<typeof fixedPartsSchema>;
@@ -54,7 +56,7 @@ export async function makeFirstKeys(space: Workspace, origin: Omit<Origin, 'cont
   const made = await computeFirstKeys({ powers, circuits }, during(watch, say`Computing the first keys`));
   for (const [at, { out }] of circuits.entries()) await space.keep(out, made.keys[at] as FirstKey);
   const first = { contributors: powersContributors(made.powers), keys: [...made.keys] };
-  await space.documents.save(cacheName(origin.powers, files), firstKeysSchema, first);
+  await space.documents.save(cacheOf(origin.powers, files), first);
   return first;
 }
 
@@ -64,13 +66,13 @@ export async function makeFirstKeys(space: Workspace, origin: Omit<Origin, 'cont
  */
 export async function fixedPartsOf(space: Workspace, origin: Origin, watch: CeremonyWatch): Promise<FixedParts> {
   const circuits = await circuitsOf(origin);
-  const name = `${cacheName(origin.powers, circuits)}-fixed`;
-  const known = (await knownFirstKeys(space, origin)) ?? (await space.documents.load(name, fixedPartsSchema));
+  const cache = { name: `${cacheOf(origin.powers, circuits).name}-fixed`, schema: fixedPartsSchema };
+  const known = (await knownFirstKeys(space, origin)) ?? (await space.documents.load(cache));
   if (known !== undefined) return known;
   const files = { powers: await space.fetch(origin.powers, watch), constraints: circuits.map(({ path }) => path) };
   const { powers, fixedParts } = await computeFixedParts(files, during(watch, say`Checking phase 1`));
   const parts = { contributors: powersContributors(powers), keys: fixedParts.map((fixedPart) => ({ fixedPart })) };
-  await space.documents.save(name, fixedPartsSchema, parts);
+  await space.documents.save(cache, parts);
   return parts;
 }
 
@@ -90,9 +92,9 @@ async function knownFirstKeys({ documents }: Workspace, origin: Origin): Promise
   const circuits = await circuitsOf(origin);
   const keys = circuits.map(({ sha256 }) => pinnedFirstKey(origin.powers.sha256, sha256));
   if (usesPublicFile(origin) && keys.every((key) => key !== undefined)) return { contributors: [], keys };
-  return documents.load(cacheName(origin.powers, circuits), firstKeysSchema);
+  return documents.load(cacheOf(origin.powers, circuits));
 }
 
-function cacheName(powers: CeremonyFile, circuits: readonly ArtifactFile[]): string {
-  return `first-keys-${digestOf([powers, ...circuits].map(({ sha256, bytes }) => [sha256, bytes])).slice(2)}`;
+function cacheOf(powers: CeremonyFile, circuits: readonly ArtifactFile[]) {
+  return firstKeysDocument(digestOf([powers, ...circuits].map(({ sha256, bytes }) => [sha256, bytes])));
 }

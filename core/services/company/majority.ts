@@ -8,9 +8,9 @@ import { systemClock } from '../../adapters/system/system-clock.ts';
 import { AppError, isAppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { approvalsMissing, deadlineAfter } from '../../sharing/authorities/approvals.ts';
-import { type AuthoritiesCall, callDigest, callSchema } from '../../sharing/authorities/calls.ts';
+import { type AuthoritiesCall, callDigest, type callSchema } from '../../sharing/authorities/calls.ts';
 import type { AuthoritiesReader } from '../../sharing/authorities/reader.ts';
-import type { Documents } from '../../sharing/documents.ts';
+import type { Documents, StoredDocument } from '../../sharing/documents.ts';
 import type { Network } from '../../sharing/network-file.ts';
 
 /**
@@ -61,11 +61,15 @@ export class Majority {
    * Like {@link make}, for an effect that could happen twice. The call stays in `document` until the operator has an answer.
    * The authority goes on with an interrupted proposal, so a repeat must resume that call. `isResumed` says that it did.
    */
-  async makeOnce(effect: CallEffect, documents: Documents, document: string): Promise<{ readonly isResumed: boolean }> {
-    const stored = await documents.load(document, callSchema);
+  async makeOnce(
+    effect: CallEffect,
+    documents: Documents,
+    document: StoredDocument<typeof callSchema>,
+  ): Promise<{ readonly isResumed: boolean }> {
+    const stored = await documents.load(document);
     const isResumed = stored !== undefined && (stored.until > (await this.#nowSeconds()) || (await this.reader.isMade(stored)));
     const call = isResumed ? stored : await this.#openCallFor(effect);
-    await documents.save(document, callSchema, call);
+    await documents.save(document, call);
     try {
       await this.#propose(call);
     } catch (error) {

@@ -9,9 +9,9 @@ import { systemRandom } from '../../adapters/system/system-random.ts';
 import { isAppError } from '../../base/app-error.ts';
 import { toHex } from '../../base/bytes.ts';
 import type { DocumentLock } from '../../crypto/sealed-document.ts';
+import { singleDocument } from '../../sharing/documents.ts';
 import { hexOfLength } from '../../sharing/enrolment.ts';
 
-const operatorDocument = 'operator';
 /** A command waits this long for another one that has the operator's home open. */
 const HOME_WAIT_MS = 15_000;
 
@@ -24,17 +24,18 @@ const operatorSchema = z.strictObject({
   /** The secp256k1 key of the treasury account, which also deploys the contracts. */
   treasuryKey: hexOfLength(32),
 });
+const operatorDocument = singleDocument('operator', operatorSchema);
 
 export type OperatorKeys = z.infer<typeof operatorSchema>;
 
 /** Loads the operator's keys. The first call generates and seals them. */
 export async function openOperatorKeys(store: HomeStore): Promise<OperatorKeys> {
   const documents = homeDocuments(store);
-  const known = await documents.load(operatorDocument, operatorSchema);
+  const known = await documents.load(operatorDocument);
   if (known !== undefined) return known;
   const key = () => toHex(systemRandom.bytes(32));
   const made = { version: 1 as const, networkKey: key(), decisionKey: key(), treasuryKey: key() };
-  await documents.save(operatorDocument, operatorSchema, made);
+  await documents.save(operatorDocument, made);
   return made;
 }
 
@@ -52,7 +53,9 @@ export async function inOperatorHome<Result>(home: string, lock: DocumentLock, w
 /** Loads the keys without locking the home, so that other commands can use it meanwhile. */
 export async function readOperatorKeys(home: string, lock: DocumentLock): Promise<OperatorKeys> {
   const reader = await HomeStore.openToRead(join(home, 'operator'), lock);
-  const known = await reader.read(operatorDocument, operatorSchema).finally(() => reader.close());
+  const known = await homeDocuments(reader)
+    .load(operatorDocument)
+    .finally(() => reader.close());
   // An interrupted creation has left no keys, and making them needs the lock.
   return known ?? inOperatorHome(home, lock, openOperatorKeys);
 }

@@ -10,7 +10,7 @@ import type { Clock } from '../../base/ports.ts';
 import { say, verbatim } from '../../base/sentence.ts';
 import { createQueue } from '../../base/task-queue.ts';
 import type { WebhookChange, WebhookView } from '../../operations/webhook.ts';
-import type { Documents } from '../../sharing/documents.ts';
+import { type Documents, singleDocument } from '../../sharing/documents.ts';
 import type { Scheduler } from '../scheduler/scheduler.ts';
 import type { NextRun, Task } from '../scheduler/task.ts';
 import { CHANGES_PER_POST, lineOf, type PostedChange, postedChange, webhookBody } from './webhook-body.ts';
@@ -21,8 +21,8 @@ const PAUSE_MS = 2000;
 /** After this many failures in a row, the oldest change goes alone, because it may be the cause. */
 const FAILURES_BEFORE_SINGLE = 2;
 
-const DOCUMENT = 'webhook';
 const storedShape = z.strictObject({ version: z.literal(1), url: z.string(), waiting: z.array(postedChange), dropped: z.int() });
+const webhookDocument = singleDocument('webhook', storedShape);
 type Stored = z.infer<typeof storedShape>;
 
 export type HealthChange = Omit<PostedChange, 'time'>;
@@ -132,7 +132,7 @@ export class Webhook {
 
   #load(): Promise<Stored | null> {
     return this.#mutex(async () => {
-      if (this.#stored === undefined) this.#stored = (await this.#ports.documents.load(DOCUMENT, storedShape)) ?? null;
+      if (this.#stored === undefined) this.#stored = (await this.#ports.documents.load(webhookDocument)) ?? null;
       return this.#stored;
     });
   }
@@ -141,7 +141,7 @@ export class Webhook {
     return this.#mutex(async () => {
       if (!this.#stored) return;
       this.#stored = change(this.#stored);
-      await this.#ports.documents.save(DOCUMENT, storedShape, this.#stored).catch(this.#ports.onFault);
+      await this.#ports.documents.save(webhookDocument, this.#stored).catch(this.#ports.onFault);
     });
   }
 
@@ -151,7 +151,7 @@ export class Webhook {
     await this.#load().catch(onFault);
     await this.#mutex(async () => {
       const next: Stored | null = url === null ? null : { version: 1, waiting: [], dropped: 0, ...this.#stored, url };
-      await (next === null ? documents.remove(DOCUMENT) : documents.save(DOCUMENT, storedShape, next));
+      await (next === null ? documents.remove(webhookDocument) : documents.save(webhookDocument, next));
       this.#stored = next;
     });
   }

@@ -10,21 +10,22 @@ import { issueCertificate, makeAuthority } from '../../adapters/http/certificate
 import type { CertificatePair } from '../../adapters/http/certificates/service-certificate.ts';
 import { AppError } from '../../base/app-error.ts';
 import { say } from '../../base/sentence.ts';
+import { singleDocument } from '../../sharing/documents.ts';
 import { isSameIssuer } from '../../sharing/network-certificates.ts';
 import { authorityCard, type NetworkAuthority } from '../../sharing/network-file.ts';
 
-const certificateDocument = 'certificate';
 const schema = z.strictObject({
   version: z.literal(1),
   pair: z.strictObject({ cert: z.string().max(4096), key: z.string().max(4096) }),
   issuer: authorityCard.shape.authority,
 });
+const certificateDocument = singleDocument('certificate', schema);
 
-const nextDocument = 'next-certificate';
 const nextSchema = schema.extend({
   /** The services of the same operator that follow the network file. A validator has no such file, so it asks them. */
   siblings: z.array(authorityCard.pick({ url: true, authority: true })),
 });
+const nextDocument = singleDocument('next-certificate', nextSchema);
 export type NextCertificate = z.infer<typeof nextSchema>;
 
 /**
@@ -54,18 +55,18 @@ export async function sealNextCertificates(
   const authority = makeAuthority();
   const issuer = { host, certificate: authority.cert };
   for (const home of services)
-    await homeDocuments(home).save(nextDocument, nextSchema, { version: 1, pair: issueCertificate(authority, host), issuer, siblings });
+    await homeDocuments(home).save(nextDocument, { version: 1, pair: issueCertificate(authority, host), issuer, siblings });
   return issuer;
 }
 
 /** Returns the next certificate, unless it is current already. */
 export async function pendingCertificate(home: HomeStore): Promise<NextCertificate | undefined> {
-  const next = await homeDocuments(home).load(nextDocument, nextSchema);
+  const next = await homeDocuments(home).load(nextDocument);
   return next === undefined || isSameIssuer(next.issuer, (await currentIn(home))?.issuer) ? undefined : next;
 }
 
 export function makeCurrent(home: HomeStore, { pair, issuer }: Pick<NextCertificate, 'pair' | 'issuer'>): Promise<void> {
-  return homeDocuments(home).save(certificateDocument, schema, { version: 1, pair, issuer });
+  return homeDocuments(home).save(certificateDocument, { version: 1, pair, issuer });
 }
 
 /**
@@ -83,7 +84,7 @@ export async function switchCertificates(services: readonly HomeStore[], issuer:
   for (const [position, home] of services.entries()) {
     if (shared === undefined || isSameIssuer((await currentIn(home))?.issuer, issuer)) continue;
     // The backup's next certificate is outdated too, and must not become pending.
-    if (fitting[position] === undefined) await home.remove(nextDocument);
+    if (fitting[position] === undefined) await home.remove(nextDocument.name);
     await makeCurrent(home, fitting[position] ?? shared);
     hasChanged = true;
   }
@@ -102,5 +103,5 @@ export async function sealedCertificate(home: HomeStore): Promise<CertificatePai
 }
 
 function currentIn(home: HomeStore) {
-  return homeDocuments(home).load(certificateDocument, schema);
+  return homeDocuments(home).load(certificateDocument);
 }

@@ -2,13 +2,15 @@
 
 import { join } from 'node:path';
 import { type TrustStore, trustRecordSchema } from '../../adapters/chain/verified/trust-store.ts';
+import { homeDocuments } from '../../adapters/home/home-documents.ts';
 import { HomeStore } from '../../adapters/home/home-store.ts';
 import { notifySlowService } from '../../adapters/http/connection/slow-services.ts';
 import { ifWritable } from '../../adapters/system/atomic-file.ts';
 import { say } from '../../base/sentence.ts';
+import { singleDocument } from '../../sharing/documents.ts';
 import { isDamage } from '../../sharing/finished-steps.ts';
 
-const document = 'chain-trust';
+const document = singleDocument('chain-trust', trustRecordSchema);
 const stores = new WeakMap<HomeStore, TrustStore>();
 
 /**
@@ -24,11 +26,12 @@ export function trustIn(folder: string): TrustStore | undefined {
 
 /** Without a record, verifying starts at the network file. So a damaged document, a full disk or a closed home fails no read. */
 function sealedTrust(home: HomeStore): TrustStore {
+  const documents = homeDocuments(home);
   const isOpen = () => HomeStore.held(home.folder) === home;
   return {
     async read() {
       try {
-        return isOpen() ? await home.read(document, trustRecordSchema) : null;
+        return isOpen() ? ((await documents.load(document)) ?? null) : null;
       } catch (error) {
         if (!isDamage(error)) throw error;
         notifySlowService(say`The record of verified blocks in ${home.folder} is damaged. Verifying starts again at the network file.`);
@@ -36,7 +39,7 @@ function sealedTrust(home: HomeStore): TrustStore {
       }
     },
     async write(record) {
-      if (isOpen()) await ifWritable(() => home.write(document, record));
+      if (isOpen()) await ifWritable(() => documents.save(document, record));
     },
   };
 }

@@ -1,11 +1,11 @@
 /** Keeps in a home which chain node answered in place of a silent one. The next command then does not wait for the silent one. */
 import { failoverFrom, failoverSchema, rememberFailover } from '../../adapters/chain/failovers.ts';
 import { ifWritable } from '../../adapters/system/atomic-file.ts';
-import type { Documents } from '../../sharing/documents.ts';
+import { type Documents, singleDocument } from '../../sharing/documents.ts';
 import { isDamage } from '../../sharing/finished-steps.ts';
 import type { Network } from '../../sharing/network-file.ts';
 
-const document = 'chain-failover';
+const document = singleDocument('chain-failover', failoverSchema);
 
 export async function recallFailover(documents: Documents): Promise<void> {
   const stored = await storedIn(documents);
@@ -15,12 +15,12 @@ export async function recallFailover(documents: Documents): Promise<void> {
 export async function storeFailover(documents: Documents, { chain }: Network): Promise<void> {
   const failover = failoverFrom(chain.rpcUrls[0] as string);
   if (failover?.atMs === (await storedIn(documents))?.atMs) return;
-  await ifWritable(() => (failover === undefined ? documents.remove(document) : documents.save(document, failoverSchema, failover)));
+  await ifWritable(() => (failover === undefined ? documents.remove(document) : documents.save(document, failover)));
 }
 
 /** The document only saves time, so a damaged one counts as missing. */
 function storedIn(documents: Documents) {
-  return documents.load(document, failoverSchema).catch((error: unknown) => {
+  return documents.load(document).catch((error: unknown) => {
     if (isDamage(error)) return undefined;
     throw error;
   });

@@ -1,20 +1,20 @@
 /** Keeps a node's TLS certificates in the front's home, one for each host name. A root's private key is discarded at once. */
 import { z } from 'zod';
 import { issueCertificate, makeAuthority } from '../../adapters/http/certificates/certificate-authority.ts';
-import type { Documents } from '../../sharing/documents.ts';
+import { type Documents, singleDocument } from '../../sharing/documents.ts';
 import type { NetworkAuthority } from '../../sharing/network-file.ts';
 
-const document = 'node-certificates';
 const pem = z.string().max(4096);
 const schema = z.array(z.strictObject({ host: z.string(), root: pem, pair: z.strictObject({ cert: pem, key: pem }) }));
+const document = singleDocument('node-certificates', schema);
 export type Certificates = z.infer<typeof schema>;
 
 export async function certificatesIn(front: Documents): Promise<Certificates> {
-  return (await front.load(document, schema)) ?? [];
+  return (await front.load(document)) ?? [];
 }
 
 export function saveCertificates(front: Documents, certificates: Certificates): Promise<void> {
-  return front.save(document, schema, certificates);
+  return front.save(document, certificates);
 }
 
 /** Returns the root for `host`, and the list that holds it. If there is none, or it is `outdated`, creates one with its only certificate. */

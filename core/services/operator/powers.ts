@@ -16,11 +16,14 @@ import type { PkgClient } from '../../adapters/http/clients/pkg.ts';
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
 import { createQueue } from '../../base/task-queue.ts';
 import { encodeMembershipOrder, type MembershipOrder } from '../../ledger/system-transactions.ts';
-import type { Documents } from '../../sharing/documents.ts';
+import { callSchema } from '../../sharing/authorities/calls.ts';
+import { type Documents, documentFamily } from '../../sharing/documents.ts';
 import type { Network } from '../../sharing/network-file.ts';
 import { Majority, majorityOf } from '../company/majority.ts';
 import { passPowers } from '../founding/hand-over.ts';
 import { paymentName, resumeTransfer, sendTransfer, type TransferPorts } from './transfers.ts';
+
+const paymentDocument = documentFamily('payment-', callSchema);
 
 interface PowersParts {
   readonly provider: ChainProvider;
@@ -66,7 +69,7 @@ export class OperatorPowers {
       if (await resumeTransfer(this.transfers, account, wei)) return { isResumed: true };
       const majority = await this.majority();
       if (majority !== null)
-        return majority.makeOnce(paymentEffect(account, wei), this.#parts.documents, `payment-${paymentName(account, wei)}`);
+        return majority.makeOnce(paymentEffect(account, wei), this.#parts.documents, paymentDocument(paymentName(account, wei)));
       await sendTransfer(this.transfers, account, wei);
       return { isResumed: false };
     });

@@ -17,7 +17,7 @@ import {
   type SettlementLineView,
   type SettlementView,
 } from '../../operations/statements.ts';
-import type { Documents } from '../../sharing/documents.ts';
+import { type Documents, singleDocument } from '../../sharing/documents.ts';
 import { hexOfLength } from '../../sharing/enrolment.ts';
 import { currencyCode, moneyText, type Rates } from '../../sharing/rates.ts';
 import {
@@ -36,7 +36,6 @@ import {
 } from '../../sharing/settlement.ts';
 import { statementNumberOf, tradingName } from '../network/statement-entries.ts';
 
-const marksDocument = 'settlement';
 const mark = z.strictObject({
   month: z.string().regex(monthPattern),
   applicationId: hexOfLength(16),
@@ -46,8 +45,9 @@ const mark = z.strictObject({
   atMs: z.int(),
 });
 const marksSchema = z.strictObject({ version: z.literal(1), marks: z.array(mark) });
-const letterheadDocument = 'letterhead';
+const marksDocument = singleDocument('settlement', marksSchema);
 const letterheadSchema = z.strictObject({ version: z.literal(1), letterhead: letterheadView });
+const letterheadDocument = singleDocument('letterhead', letterheadSchema);
 
 interface SettlementPorts<Payment extends TradePayment> {
   readonly networkName: string;
@@ -136,7 +136,7 @@ export class Settlement<Payment extends TradePayment> {
   async letterhead(): Promise<Letterhead> {
     const { hasOwnChain, documents } = this.#ports;
     if (!hasOwnChain) throw noSettlement();
-    return (await documents.load(letterheadDocument, letterheadSchema))?.letterhead ?? { issuer: '', closing: '', recipients: {} };
+    return (await documents.load(letterheadDocument))?.letterhead ?? { issuer: '', closing: '', recipients: {} };
   }
 
   /** An empty text removes the stored one. */
@@ -149,7 +149,7 @@ export class Settlement<Payment extends TradePayment> {
         closing: change.closing?.trim() ?? stored.closing,
         recipients: Object.fromEntries(recipients),
       };
-      await this.#ports.documents.save(letterheadDocument, letterheadSchema, { version: 1, letterhead });
+      await this.#ports.documents.save(letterheadDocument, { version: 1, letterhead });
     });
   }
 
@@ -165,7 +165,7 @@ export class Settlement<Payment extends TradePayment> {
       if (!lines.some((line) => line.applicationId === applicationId)) throw lineUnknown(month);
       const marks = (await this.#marks()).filter((known) => known.month !== month || known.applicationId !== applicationId);
       if (outside !== null) marks.push({ month, applicationId, ...outside, atMs: clock.nowMs() });
-      await documents.save(marksDocument, marksSchema, { version: 1, marks });
+      await documents.save(marksDocument, { version: 1, marks });
     });
   }
 
@@ -176,6 +176,6 @@ export class Settlement<Payment extends TradePayment> {
   }
 
   async #marks() {
-    return (await this.#ports.documents.load(marksDocument, marksSchema))?.marks ?? [];
+    return (await this.#ports.documents.load(marksDocument))?.marks ?? [];
   }
 }

@@ -13,6 +13,7 @@ import type { Hex } from '../../base/bytes.ts';
 import type { TaskQueue } from '../../base/task-queue.ts';
 import { callSchema } from '../../sharing/authorities/calls.ts';
 import type { SignedTransaction } from '../../sharing/chain.ts';
+import { documentFamily } from '../../sharing/documents.ts';
 import type { ApplicationState } from '../../sharing/pkg-messages.ts';
 import type { Majority } from '../company/majority.ts';
 import { type TransferPorts, transferSchema } from './transfers.ts';
@@ -20,7 +21,6 @@ import { type TransferPorts, transferSchema } from './transfers.ts';
 const POLL_MS = 1000;
 const transientCodes = ['SERVICE_UNREACHABLE', 'SERVICE_BUSY'];
 
-const prefix = 'starting-coins-';
 const promiseSchema = z.strictObject({
   version: z.literal(1),
   wei: z.string().regex(/^\d+$/),
@@ -29,6 +29,7 @@ const promiseSchema = z.strictObject({
   call: callSchema.optional(),
   isSent: z.boolean(),
 });
+const promiseDocument = documentFamily('starting-coins-', promiseSchema);
 
 interface StartingCoinsPorts extends TransferPorts {
   readonly authority: Pick<AuthorityOperatorClient, 'grantStartingCoins' | 'announceStartingCoins'>;
@@ -57,21 +58,21 @@ export class StartingCoins {
    */
   async promise(applicationId: Hex, wei: bigint): Promise<bigint> {
     const { documents, authority, isShared } = this.#ports;
-    const name = documentOf(applicationId);
-    const known = await documents.load(name, promiseSchema);
+    const document = promiseDocument(applicationId);
+    const known = await documents.load(document);
     if (known?.transfer || known?.call) return BigInt(known.wei);
     if (isShared) {
-      if (known !== undefined) await documents.remove(name);
+      if (known !== undefined) await documents.remove(document);
       return authority.grantStartingCoins(applicationId, wei);
     }
-    await documents.save(name, promiseSchema, { version: 1, wei: String(wei), transfer: null, isSent: wei === 0n });
+    await documents.save(document, { version: 1, wei: String(wei), transfer: null, isSent: wei === 0n });
     await authority.announceStartingCoins(applicationId, wei);
     return wei;
   }
 
   /** Whether the member's coins wait for a later call of {@link send}. */
   async isUnsent(applicationId: Hex): Promise<boolean> {
-    return (await this.#ports.documents.load(documentOf(applicationId), promiseSchema))?.isSent === false;
+    return (await this.#ports.documents.load(promiseDocument(applicationId)))?.isSent === false;
   }
 
   /** Returns the first of these members that enrols or loses its approval. It outlasts a restart of the PKG, and needs no open home. */
@@ -99,27 +100,23 @@ export class StartingCoins {
 
   async #pay(applicationId: Hex, address: Hex, signal: AbortSignal): Promise<boolean> {
     const { documents, sign, deliver, authority } = this.#ports;
-    const name = documentOf(applicationId);
-    const promised = await documents.load(name, promiseSchema);
+    const document = promiseDocument(applicationId);
+    const promised = await documents.load(document);
     if (promised === undefined || promised.isSent) return false;
     const majority = promised.transfer === null ? await this.#ports.majority() : null;
     if (majority !== null) {
       if (promised.call === undefined) await authority.grantStartingCoins(applicationId, BigInt(promised.wei));
       const isSent = promised.call === undefined || (await majority.approve(promised.call, signal));
-      await documents.save(name, promiseSchema, { ...promised, isSent });
+      await documents.save(document, { ...promised, isSent });
       return isSent;
     }
     const transfer = promised.transfer ?? (await sign(address, BigInt(promised.wei)));
-    const store = (version: SignedTransaction) => documents.save(name, promiseSchema, { ...promised, transfer: version });
+    const store = (version: SignedTransaction) => documents.save(document, { ...promised, transfer: version });
     await store(transfer);
     const isSent = (await deliver(transfer, signal, store)).kind === 'final';
-    await documents.save(name, promiseSchema, { ...promised, transfer: isSent ? transfer : null, isSent });
+    await documents.save(document, { ...promised, transfer: isSent ? transfer : null, isSent });
     // If the transfer comes from an earlier run and has now failed, sign a new transfer and try again.
     // After a crash, another transaction may have used the nonce of the stored transfer.
     return isSent || (promised.transfer !== null && this.#pay(applicationId, address, signal));
   }
-}
-
-function documentOf(applicationId: Hex): string {
-  return `${prefix}${applicationId.slice(2)}`;
 }

@@ -7,7 +7,7 @@ import { z } from 'zod';
 import { transactionFailed } from '../../adapters/chain/ethers-transaction-sender.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { REPLACEMENTS_MAX, type Replacing, type SignedTransaction, type TransactionFate } from '../../sharing/chain.ts';
-import type { Documents } from '../../sharing/documents.ts';
+import { type Documents, documentFamily, type StoredDocument } from '../../sharing/documents.ts';
 import { hexOfLength, hexUpTo } from '../../sharing/enrolment.ts';
 
 export const transferSchema = z.strictObject({
@@ -17,6 +17,7 @@ export const transferSchema = z.strictObject({
   nonce: z.int().min(0),
   earlier: z.array(hexOfLength(32)).readonly().exactOptional(),
 });
+const transferDocument = documentFamily('transfer-', transferSchema);
 
 export interface TransferPorts {
   readonly documents: Documents;
@@ -27,11 +28,11 @@ export interface TransferPorts {
 
 /** Names a payment in the name of a document. */
 export const paymentName = (to: Hex, wei: bigint): string => `${to.slice(2).toLowerCase()}-${wei.toString(36)}`;
-const documentOf = (to: Hex, wei: bigint): string => `transfer-${paymentName(to, wei)}`;
+const documentOf = (to: Hex, wei: bigint) => transferDocument(paymentName(to, wei));
 
 /** Finishes an interrupted transfer of this amount to this account. Returns false if there is none, or if it had no effect. */
 export async function resumeTransfer(ports: TransferPorts, to: Hex, wei: bigint): Promise<boolean> {
-  const stored = await ports.documents.load(documentOf(to, wei), transferSchema);
+  const stored = await ports.documents.load(documentOf(to, wei));
   return stored !== undefined && (await settle(ports, documentOf(to, wei), stored)).kind === 'final';
 }
 
@@ -44,10 +45,14 @@ export async function sendTransfer(ports: TransferPorts, to: Hex, wei: bigint): 
   }
 }
 
-async function settle({ documents, deliver }: TransferPorts, name: string, transfer: SignedTransaction): Promise<TransactionFate> {
-  const store = (version: SignedTransaction) => documents.save(name, transferSchema, version);
+async function settle(
+  { documents, deliver }: TransferPorts,
+  document: StoredDocument<typeof transferSchema>,
+  transfer: SignedTransaction,
+): Promise<TransactionFate> {
+  const store = (version: SignedTransaction) => documents.save(document, version);
   await store(transfer);
   const fate = await deliver(transfer, undefined, store);
-  await documents.remove(name);
+  await documents.remove(document);
   return fate;
 }

@@ -8,7 +8,7 @@ import type { Random } from '../../base/ports.ts';
 import { addressOfPrivateKey, type ChainAccount } from '../../crypto/key-derivation.ts';
 import { type MessageKey, messageKeyFrom } from '../../crypto/message-box.ts';
 import { type RequestKey, requestKeyFrom } from '../../crypto/request-key.ts';
-import type { Documents } from '../../sharing/documents.ts';
+import { type Documents, singleDocument } from '../../sharing/documents.ts';
 import { hexOfLength } from '../../sharing/enrolment.ts';
 
 /** The tables in version 1 of the proxy's database. */
@@ -45,12 +45,12 @@ CREATE TABLE share_grant (
   receipt TEXT
 ) STRICT`;
 
-const keysDocument = 'proxy-keys';
 const keysSchema = z.strictObject({ version: z.literal(1), signingKey: hexOfLength(32), messageKey: hexOfLength(32) });
+const keysDocument = singleDocument('proxy-keys', keysSchema);
 
-/** A separate document stores the key of the proxy's chain account, because a version 1 proxy has no such account. */
-const accountDocument = 'proxy-account';
 const accountSchema = z.strictObject({ version: z.literal(1), privateKey: hexOfLength(32) });
+/** A separate document stores the key of the proxy's chain account, because a version 1 proxy has no such account. */
+const accountDocument = singleDocument('proxy-account', accountSchema);
 
 /** A proxy's keys. The network file lists their public parts. */
 export interface ProxyKeys {
@@ -62,15 +62,15 @@ export interface ProxyKeys {
 
 /** Loads the proxy's keys. The first call generates and seals them. */
 export async function openProxyKeys(documents: Documents, random: Random): Promise<ProxyKeys> {
-  let stored = await documents.load(keysDocument, keysSchema);
+  let stored = await documents.load(keysDocument);
   if (stored === undefined) {
     stored = { version: 1, signingKey: toHex(random.bytes(32)), messageKey: toHex(random.bytes(32)) };
-    await documents.save(keysDocument, keysSchema, stored);
+    await documents.save(keysDocument, stored);
   }
-  let account = await documents.load(accountDocument, accountSchema);
+  let account = await documents.load(accountDocument);
   if (account === undefined) {
     account = { version: 1, privateKey: toHex(random.bytes(32)) };
-    await documents.save(accountDocument, accountSchema, account);
+    await documents.save(accountDocument, account);
   }
   const privateKey = fromHex(account.privateKey);
   return {

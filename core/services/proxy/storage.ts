@@ -23,15 +23,15 @@ import { AppError } from '../../base/app-error.ts';
 import { type Hex, toHex } from '../../base/bytes.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 import type { AskedAccess } from '../../operations/destination.ts';
-import type { Documents } from '../../sharing/documents.ts';
+import { type Documents, singleDocument } from '../../sharing/documents.ts';
 import { openProxyKeys } from './state.ts';
 
 const bucketSchema = serviceSettings.safeExtend({
   name: z.string().regex(/^[A-Za-z0-9][A-Za-z0-9._-]{2,254}$/),
   prefix: z.string(),
 });
-const storageDocument = 'proxy-storage';
 const storageSchema = z.strictObject({ version: z.literal(1), bucket: bucketSchema.nullable() });
+const storageDocument = singleDocument('proxy-storage', storageSchema);
 
 /**
  * The bucket settings that the operator chooses.
@@ -46,7 +46,7 @@ interface ProxyHome {
 
 /** Returns the configured bucket, or null if the proxy stores files on disk. */
 export async function bucketOf(documents: Documents): Promise<Bucket | null> {
-  return (await documents.load(storageDocument, storageSchema))?.bucket ?? null;
+  return (await documents.load(storageDocument))?.bucket ?? null;
 }
 
 export async function openBlobs(home: string, bucket: Bucket | null, log?: ServiceLog): Promise<BlobStore> {
@@ -85,7 +85,7 @@ export async function moveStorage(
         onCopied?.(sha256);
       } else lost.push(sha256);
     }
-    await documents.save(storageDocument, storageSchema, { version: 1, bucket });
+    await documents.save(storageDocument, { version: 1, bucket });
     const disk = await openBlobs(home, null);
     if (bucket !== null) for (const sha256 of kept) await disk.remove(sha256);
     return { files: kept.length, lost };

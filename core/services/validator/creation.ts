@@ -90,7 +90,14 @@ export async function createValidator(plan: ValidatorPlan): Promise<ListedValida
 
 /** Whether the home contains only files that {@link createValidator} writes before it writes `service.json`. */
 function isUnfinishedValidator(home: string): boolean {
-  const written = ['home-key.sealed', 'validator-keys.sealed', `${seedsDocument}.sealed`, voteLogName, 'genesis.json', 'validator.json'];
+  const written = [
+    'home-key.sealed',
+    'validator-keys.sealed',
+    `${seedsDocument.name}.sealed`,
+    voteLogName,
+    'genesis.json',
+    'validator.json',
+  ];
   return readdirSync(home).every((name) => written.includes(name) || name.startsWith(lockFileName) || name.endsWith(partialSuffix));
 }
 

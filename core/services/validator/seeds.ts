@@ -3,18 +3,18 @@ import { z } from 'zod';
 import type { Seeds } from '../../adapters/validator/ledger-peers.ts';
 import { groupMembersMax, groupsMax } from '../../consensus/limits.ts';
 import { listedValidatorSchema } from '../../ledger/validators.ts';
-import type { Documents } from '../../sharing/documents.ts';
+import { type Documents, singleDocument } from '../../sharing/documents.ts';
 
-export const seedsDocument = 'validator-seeds';
 const seedsSchema: z.ZodType<Seeds> = z.strictObject({
   number: z.int().min(0),
   validators: z.array(z.array(listedValidatorSchema).max(groupMembersMax)).max(groupsMax),
 });
+export const seedsDocument = singleDocument('validator-seeds', seedsSchema);
 
 export function saveSeeds(documents: Documents, { number, validators }: Seeds): Promise<void> {
-  return documents.save(seedsDocument, seedsSchema, { number, validators });
+  return documents.save(seedsDocument, { number, validators });
 }
 
 export function loadSeeds(documents: Documents): Promise<Seeds | undefined> {
-  return documents.load(seedsDocument, seedsSchema);
+  return documents.load(seedsDocument);
 }

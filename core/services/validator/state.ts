@@ -14,16 +14,16 @@ import { AppError } from '../../base/app-error.ts';
 import { concatBytes, fromHex, type Hex, toHex, utf8 } from '../../base/bytes.ts';
 import type { Random } from '../../base/ports.ts';
 import { say } from '../../base/sentence.ts';
-import type { Documents } from '../../sharing/documents.ts';
+import { type Documents, singleDocument } from '../../sharing/documents.ts';
 import { hexOfLength } from '../../sharing/enrolment.ts';
 
-const keysDocument = 'validator-keys';
 const keysSchema = z.strictObject({
   version: z.literal(1),
   consensusKey: hexOfLength(32),
   transportKey: hexOfLength(32),
   logId: hexOfLength(16),
 });
+const keysDocument = singleDocument('validator-keys', keysSchema);
 
 /** The PKCS #8 prefix of a 32-byte private Ed25519 key (RFC 8410). */
 const privateKeyPrefix = fromHex('0x302e020100300506032b657004220420');
@@ -36,7 +36,7 @@ interface ValidatorNames {
 
 /** Creates a validator's keys and an empty vote log, unless the keys already exist. Returns the public keys. */
 export async function makeValidatorKeys(documents: Documents, home: string, random: Random): Promise<ValidatorNames> {
-  let stored = await documents.load(keysDocument, keysSchema);
+  let stored = await documents.load(keysDocument);
   if (stored === undefined) {
     const files = filesIn(home);
     // If the home has a vote log but no keys, the log is left over from an interrupted creation.
@@ -44,7 +44,7 @@ export async function makeValidatorKeys(documents: Documents, home: string, rand
     await files.remove(voteLogName);
     const logId = await FileVoteLog.create(files, random);
     stored = { version: 1, consensusKey: toHex(random.bytes(32)), transportKey: toHex(random.bytes(32)), logId: toHex(logId) };
-    await documents.save(keysDocument, keysSchema, stored);
+    await documents.save(keysDocument, stored);
   }
   return { key: publicKeyName(privateKey(stored.consensusKey)), transportKey: publicKeyName(privateKey(stored.transportKey)) };
 }
@@ -63,7 +63,7 @@ export async function replaceValidatorKeys(documents: Documents, home: string, r
 export async function beginVotesAnew(documents: Documents, home: string, random: Random): Promise<void> {
   const stored = await storedKeys(documents, home);
   const logId = await FileVoteLog.create(filesIn(home), random, { isCut: true });
-  await documents.save(keysDocument, keysSchema, { ...stored, logId: toHex(logId) });
+  await documents.save(keysDocument, { ...stored, logId: toHex(logId) });
 }
 
 /** Loads the keys from a validator's home. @throws AppError `VALIDATOR_KEYS_MISSING` */
@@ -78,7 +78,7 @@ export async function openValidatorKeys(documents: Documents, home: string): Pro
 }
 
 async function storedKeys(documents: Documents, home: string): Promise<z.infer<typeof keysSchema>> {
-  const stored = await documents.load(keysDocument, keysSchema);
+  const stored = await documents.load(keysDocument);
   if (stored === undefined)
     throw new AppError(
       'VALIDATOR_KEYS_MISSING',

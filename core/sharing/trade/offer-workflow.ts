@@ -19,6 +19,7 @@ import { previewLevel } from '../../dataset/table/preview-shape.ts';
 import { type ProvedStatement, provedStatementSchema } from '../../proofs/proof.ts';
 import type { ReadyDataset } from '../dataset-record.ts';
 import { contextOfDataset, datasetKeyOf } from '../dataset-workflow.ts';
+import { documentFamily } from '../documents.ts';
 import { hexOfLength, hexUpTo } from '../enrolment.ts';
 import { deliverySchema } from '../listings/delivery.ts';
 import { proxyShareLabel } from '../proxy-messages.ts';
@@ -74,9 +75,7 @@ export type SaleWork = z.infer<typeof saleWorkSchema>;
 type GrantedWork = Extract<SaleWork, { state: 'granted' }>;
 
 /** Returns the name under which an offer's record is stored. */
-export function saleDocument(offerId: string): string {
-  return `sale-${offerId}`;
-}
+export const saleDocument = documentFamily('sale-', saleWorkSchema);
 
 export interface SalePorts {
   readonly dataset: ReadyDataset;
@@ -103,7 +102,7 @@ export function saleFacts({ version, offerId, requestId, datasetId, pseudonymInd
 export function saleMachine(tools: TradeTools, ports: SalePorts): Machine<SaleWork['state'], SaleWork> {
   const { documents, keysOf, trade } = tools;
   return {
-    save: (work) => documents.save(saleDocument(work.offerId), saleWorkSchema, work),
+    save: (work) => documents.save(saleDocument(work.offerId), work),
     stages: {
       drafted: {
         waitsFor: 'me',

@@ -19,6 +19,7 @@ import { decodeFragment, decodeGrant, decodeHeader } from '../../crypto/scheme-e
 import { grantHash } from '../../crypto/scheme-hashes.ts';
 import { FALSE_PREVIEW } from '../../dataset/table/preview-shape.ts';
 import type { ChainDataRecord } from '../chain-reader.ts';
+import { documentFamily } from '../documents.ts';
 import { hexOfLength, hexUpTo } from '../enrolment.ts';
 import type { Guard } from '../outbox.ts';
 import { failureToReport, resultsOf } from '../service-ports.ts';
@@ -60,9 +61,7 @@ export function isKept(work: BoughtWork): boolean {
 }
 
 /** Returns the name under which a purchase's record is stored. */
-export function boughtDocument(offerId: string): string {
-  return `bought-${offerId}`;
-}
+export const boughtDocument = documentFamily('bought-', boughtWorkSchema);
 
 /** A standing rule that buys in the user's place: the {@link Guard} of a purchase whose description has the hash `described`. */
 export type BuyingRule = (described: Hex) => ReturnType<Guard>;
@@ -91,7 +90,7 @@ export function boughtMachine(tools: TradeTools, ports: BoughtPorts): Machine<Bo
   const { documents } = tools;
   const { decided } = ports;
   return {
-    save: (work) => documents.save(boughtDocument(work.offerId), boughtWorkSchema, work),
+    save: (work) => documents.save(boughtDocument(work.offerId), work),
     stages: {
       found: {
         waitsFor: 'proxies',

@@ -10,6 +10,7 @@ import type { PseudonymKeys } from '../../crypto/key-derivation.ts';
 import { tradeRequestId } from '../../proofs/conditions/identifiers.ts';
 import { parseRequirement, publishedWords, type Requirement } from '../../proofs/conditions/words.ts';
 import { type ProvedStatement, provedStatementSchema } from '../../proofs/proof.ts';
+import { documentFamily } from '../documents.ts';
 import { hexOfLength } from '../enrolment.ts';
 import type { Machine } from '../workflow.ts';
 import type { TradeTools } from './tools.ts';
@@ -38,9 +39,7 @@ export type RequestWork = z.infer<typeof requestWorkSchema>;
 export type StoredTerms = RequestWork['terms'];
 
 /** Returns the name under which a request's record is stored. */
-export function requestDocument(requestId: string): string {
-  return `request-${requestId.slice(2)}`;
-}
+export const requestDocument = documentFamily('request-', requestWorkSchema);
 
 export function requirementOf({ words }: Pick<RequestWork, 'words'>): Requirement {
   const read = parseRequirement(JSON.parse(words));
@@ -79,7 +78,7 @@ export function requestMachine(
   prove: (work: RequestWork) => Promise<ProvedStatement>,
 ): Machine<RequestWork['state'], RequestWork> {
   return {
-    save: (work) => documents.save(requestDocument(work.requestId), requestWorkSchema, work),
+    save: (work) => documents.save(requestDocument(work.requestId), work),
     stages: {
       drafted: {
         waitsFor: 'me',

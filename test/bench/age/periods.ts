@@ -17,9 +17,10 @@ import { TAG_ROOT } from '../../../core/dataset/table/constants.ts';
 import { tradeOfferId } from '../../../core/proofs/conditions/identifiers.ts';
 import { datasetIdOf } from '../../../core/proofs/identifiers.ts';
 import type { Participant } from '../../../core/services/member/home/participant.ts';
-import { periodDocument } from '../../../core/services/member/home/period-names.ts';
+import { periodId } from '../../../core/services/member/home/period-names.ts';
+import { periodDocument } from '../../../core/services/member/selling/feeds/records.ts';
 import { periodSalt } from '../../../core/services/member/selling/feeds/salts.ts';
-import { datasetDocument, datasetWorkSchema, type ReadyDataset } from '../../../core/sharing/dataset-record.ts';
+import { datasetDocument, type ReadyDataset } from '../../../core/sharing/dataset-record.ts';
 import { contextOfDataset, datasetIdentity } from '../../../core/sharing/dataset-workflow.ts';
 import { type Delivery, deliveryIn } from '../../../core/sharing/listings/delivery.ts';
 import { deletionMark } from '../../../core/sharing/trade/deletion.ts';
@@ -57,7 +58,7 @@ export async function templatesOf(owner: Participant, all: readonly RealOffer[])
   const tables = await owner.tables;
   const templates: Template[] = [];
   for (const [datasetId, offers] of Map.groupBy(all, (offer) => offer.datasetId)) {
-    const dataset = await owner.documents.load(datasetDocument(datasetId), datasetWorkSchema);
+    const dataset = await owner.documents.load(datasetDocument(datasetId));
     const delivery = deliveryIn(offers[0]?.words ?? '');
     assert(dataset?.state === 'ready' && delivery !== null, 'each real sale must be a delivery');
     const payload = await buffer((await payloadOf(tables.ownFiles(datasetId), dataset.seed)).source());
@@ -89,8 +90,8 @@ export function periodBefore(owner: Participant, template: Template, count: numb
   rewrite.addNumber(BigInt(dataset.datasetId), BigInt(datasetId));
   rewrite.addNumber(commitment.root, root);
   rewrite.addText(
-    periodDocument(delivery.listing, delivery.period, dataset.datasetId),
-    periodDocument(delivery.listing, period, datasetId),
+    periodDocument(periodId(delivery.listing, delivery.period, dataset.datasetId)).name,
+    periodDocument(periodId(delivery.listing, period, datasetId)).name,
   );
   rewrite.addText(`"period":${delivery.period}`, `"period":${period}`);
   const earlierMs = count * (delivery.to - delivery.from);

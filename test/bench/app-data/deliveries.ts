@@ -14,7 +14,7 @@ import { openDocument } from '../../../core/crypto/sealed-document.ts';
 import type { TableRoom } from '../../../core/dataset/import/rows/filled-table.ts';
 import type { Participant } from '../../../core/services/member/home/participant.ts';
 import { openParticipant } from '../../../core/services/member/home/participant-home.ts';
-import { boughtDocument, boughtWorkSchema } from '../../../core/sharing/trade/purchase-workflow.ts';
+import { boughtDocument } from '../../../core/sharing/trade/purchase-workflow.ts';
 import { delegateHome, delegateKey } from '../../../electron/main/profiles/delegate-key.ts';
 import { HOUR_MS } from '../../kit/feeds/feed-scene.ts';
 
@@ -30,7 +30,7 @@ export async function openDelegate(userData: string, profile: string, passphrase
 /** Fills the hours from `first` to just before `end`. */
 export async function addDeliveries({ index, documents, folders }: Participant, first: number, end: number): Promise<void> {
   const [offer] = (await index.offers({ states: ['paid'] })).items;
-  const work = offer && (await documents.load(boughtDocument(String(offer.offerId)), boughtWorkSchema));
+  const work = offer && (await documents.load(boughtDocument(String(offer.offerId))));
   assert(offer && work?.state === 'ended', 'one period must have been bought');
   const { columns } = await readTableDocument(folders.receivedFiles(work.offerId));
   const described = JSON.parse(offer.words);
@@ -42,7 +42,7 @@ export async function addDeliveries({ index, documents, folders }: Participant, 
       return { columns, rows: ROWS };
     };
     await writeTableFolder(folders.receivedFiles(offerId), fill, null, undefined);
-    await documents.save(boughtDocument(offerId), boughtWorkSchema, { ...work, offerId });
+    await documents.save(boughtDocument(offerId), { ...work, offerId });
     const delivery = { ...described.delivery, period, from: period * HOUR_MS, to: (period + 1) * HOUR_MS };
     return { ...offer, offerId: BigInt(offerId), words: JSON.stringify({ ...described, delivery }) };
   });

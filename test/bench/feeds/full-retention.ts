@@ -11,10 +11,11 @@ import { systemSealing } from '../../../core/adapters/home/argon2id.ts';
 import { documentFile, HomeStore } from '../../../core/adapters/home/home-store.ts';
 import { toHex } from '../../../core/base/bytes.ts';
 import { sealDocument } from '../../../core/crypto/sealed-document.ts';
-import { periodDocument } from '../../../core/services/member/home/period-names.ts';
+import { periodId } from '../../../core/services/member/home/period-names.ts';
 import { PeriodDocuments } from '../../../core/services/member/selling/feeds/period-documents.ts';
-import { periodSchema } from '../../../core/services/member/selling/feeds/records.ts';
-import { datasetDocument, datasetWorkSchema } from '../../../core/sharing/dataset-record.ts';
+import { periodDocument } from '../../../core/services/member/selling/feeds/records.ts';
+import { datasetDocument } from '../../../core/sharing/dataset-record.ts';
+import type { StoredDocument } from '../../../core/sharing/documents.ts';
 import { orderIn } from '../../../core/sharing/listings/order.ts';
 import { HOUR_MS } from '../../kit/feeds/feed-scene.ts';
 import type { TradeNetwork } from '../../kit/networks/trade-network.ts';
@@ -28,10 +29,10 @@ export async function fillRetention(net: TradeNetwork, first: number, end: numbe
   const store = await HomeStore.openToRead(home, net.lock);
   const { key } = store.accessForChild();
   // The home's own writes wait for the disk, which would take an hour here.
-  const write = async (name: string, value: unknown) =>
+  const write = async ({ name }: StoredDocument, value: unknown) =>
     writeFileSync(join(home, documentFile(name)), await sealDocument(systemSealing, name, { key }, value));
-  const [closed] = await owner.records('period-', periodSchema);
-  const [dataset] = await owner.records('dataset-', datasetWorkSchema);
+  const [closed] = await owner.records(periodDocument);
+  const [dataset] = await owner.records(datasetDocument);
   const [offer] = (await index.offers({ states: ['paid'] })).items;
   assert(closed && dataset && offer, 'one period must have been sold');
   const described = JSON.parse(offer.words);
@@ -41,7 +42,7 @@ export async function fillRetention(net: TradeNetwork, first: number, end: numbe
     const periods = Array.from({ length: end - first }, (_, place) => ({ period: first + place, datasetId: randomId() }));
     for (const { period, datasetId } of periods) {
       const copy = { ...closed, period, datasetId, closedAtMs: (period + 1) * HOUR_MS, cursor: 0 };
-      await (period === first ? documents.save(copy) : write(periodDocument(listing, period, datasetId), copy));
+      await (period === first ? documents.save(copy) : write(periodDocument(periodId(listing, period, datasetId)), copy));
       await write(datasetDocument(datasetId), { ...dataset, datasetId });
       mkdirSync(datasetPaths.own(home, datasetId));
       writeFileSync(datasetPaths.ciphertext(home, datasetId), '');

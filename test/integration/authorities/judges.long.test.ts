@@ -8,6 +8,7 @@ import { HomeStore } from '../../../core/adapters/home/home-store.ts';
 import type { Hex } from '../../../core/base/bytes.ts';
 import type { Requirement } from '../../../core/proofs/conditions/words.ts';
 import { Shares } from '../../../core/services/authority/keeper/shares.ts';
+import { verdictDocument } from '../../../core/services/authority/verdicts.ts';
 import { advanceBuying, askFor, publishRequest } from '../../../core/services/member/buying/purchases/purchases.ts';
 import { datasetNamed } from '../../../core/services/member/data/datasets/datasets.ts';
 import { importTable } from '../../../core/services/member/data/datasets/tables.ts';
@@ -16,7 +17,7 @@ import { turnOf } from '../../../core/sharing/authorities/judges.ts';
 import { type DatasetFiles, datasetMachine } from '../../../core/sharing/dataset-workflow.ts';
 import type { Documents } from '../../../core/sharing/documents.ts';
 import type { TradeOffer } from '../../../core/sharing/trade/market.ts';
-import { type Judgement, judgementSchema } from '../../../core/sharing/trade/messages.ts';
+import type { Judgement } from '../../../core/sharing/trade/messages.ts';
 import { advance } from '../../../core/sharing/workflow.ts';
 import { vouchsafe } from '../../kit/commands/command-line.ts';
 import { startAuthoritiesNetwork } from '../../kit/networks/authorities-network.ts';
@@ -113,7 +114,7 @@ test.each<[string, 'good' | 'bad', Judgement, string]>([
 ])('if two judges lie in favour of the %s, they are outvoted and logged', async (_, quality, lie, state) => {
   const { offerId, offer, judges, decide } = await sold(quality);
   const liars = judges.slice(0, 2);
-  for (const liar of liars) await tamper(liar, (documents) => documents.save(`verdict-${offerId.toString(16)}`, judgementSchema, lie));
+  for (const liar of liars) await tamper(liar, (documents) => documents.save(verdictDocument(offerId.toString(16)), lie));
   await net.wait(85 * HOUR);
   for (const judge of judges.slice(0, 4)) expect(await decide(judge)).toBe('AUTHORITIES_WAITING');
   expect(await decide(judges[4])).toBe('no error');

@@ -11,8 +11,8 @@ import { homeDocuments } from '../../../core/adapters/home/home-documents.ts';
 import { HomeStore } from '../../../core/adapters/home/home-store.ts';
 import { openServiceDatabase } from '../../../core/adapters/home/service-database.ts';
 import type { Hex } from '../../../core/base/bytes.ts';
-import { saleDocument, saleWorkSchema } from '../../../core/sharing/trade/offer-workflow.ts';
-import { boughtDocument, boughtWorkSchema } from '../../../core/sharing/trade/purchase-workflow.ts';
+import { saleDocument } from '../../../core/sharing/trade/offer-workflow.ts';
+import { boughtDocument } from '../../../core/sharing/trade/purchase-workflow.ts';
 import { type Service, serve, vouchsafe } from '../../kit/commands/command-line.ts';
 import { smallDisk } from '../../soak/small-disk.ts';
 
@@ -39,8 +39,8 @@ beforeAll(async () => {
   const pseudonyms = [{ index: 0, address: hex('33', 20) }];
   await store.write('identity', { ...identity, applicationId: hex('44', 16), roles: 3, pseudonyms });
   for (const offerId of ['7', '8']) {
-    await documents.save(boughtDocument(offerId), boughtWorkSchema, { ...facts, state: 'found', offerId });
-    await documents.save(saleDocument(offerId), saleWorkSchema, { ...facts, state: 'drafted', offerId, positions: [0] });
+    await documents.save(boughtDocument(offerId), { ...facts, state: 'found', offerId });
+    await documents.save(saleDocument(offerId), { ...facts, state: 'drafted', offerId, positions: [0] });
   }
   await store.close();
 });

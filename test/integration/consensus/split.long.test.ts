@@ -16,7 +16,7 @@ import { systemClock } from '../../../core/adapters/system/system-clock.ts';
 import type { Hex } from '../../../core/base/bytes.ts';
 import { english, say } from '../../../core/base/sentence.ts';
 import type { Requirement } from '../../../core/proofs/conditions/words.ts';
-import { accountDocument, accountSchema } from '../../../core/services/authority/account.ts';
+import { accountDocument } from '../../../core/services/authority/account.ts';
 import { createAuthorityHome } from '../../../core/services/authority/home.ts';
 import { openForBackup, saveBackup } from '../../../core/services/backup/backup.ts';
 import {
@@ -199,7 +199,7 @@ test('if trades of versions 1 and 2 began before the split, they finish on their
 test("the old PKG has no master secret, and its enrolment key cannot replace an owner's keys", async () => {
   await net.stop(join(net.home, 'pkg'));
   const store = await HomeStore.open(join(net.home, 'pkg'), lock);
-  const account = await homeDocuments(store).load(accountDocument, accountSchema);
+  const account = await homeDocuments(store).load(accountDocument);
   await store.close();
   expect(account).not.toHaveProperty('masterSecret');
   const oldKey = new Wallet(String(account?.enrolmentKey), net.provider);

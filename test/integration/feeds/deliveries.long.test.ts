@@ -17,7 +17,7 @@ import { advanceTable, importTable } from '../../../core/services/member/data/da
 import { advanceSale, draftSale, saleNamed } from '../../../core/services/member/selling/offers/offers.ts';
 import { deliveryOf, FALSE_DELIVERY } from '../../../core/sharing/listings/delivery.ts';
 import { periodRange } from '../../../core/sharing/listings/periods.ts';
-import { saleDocument, saleWorkSchema } from '../../../core/sharing/trade/offer-workflow.ts';
+import { saleDocument } from '../../../core/sharing/trade/offer-workflow.ts';
 import { vouchsafe } from '../../kit/commands/command-line.ts';
 import { startTradeNetwork, writeReadings } from '../../kit/networks/trade-network.ts';
 import { deliver, deliverChanging, FIRST, id, targetAt } from '../../kit/tables/delivered-tables.ts';
@@ -139,7 +139,7 @@ test('the judge refunds an hour that is sold as another one, after an honest sal
     if (work.state !== 'proved') throw new Error('the offer must be proved');
     const delivery = deliveryOf(id('11'), period, periodRange({ periodSeconds: 3600, zone: null }, period), columns);
     const words = JSON.stringify({ ...JSON.parse(work.words), delivery });
-    await owner.documents.save(saleDocument(offerId), saleWorkSchema, { ...work, words });
+    await owner.documents.save(saleDocument(offerId), { ...work, words });
     await advanceSale(owner, offerId);
     const bought = await advanceBuying(buyer, BigInt(offerId), { buy: true, confirm: false });
     return { offerId, bought, verdict: await net.withOperator((operator) => operator.judge(BigInt(offerId), true)) };

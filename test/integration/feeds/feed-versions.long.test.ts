@@ -2,8 +2,8 @@
 import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { keptListings } from '../../../core/services/member/home/listing-records.ts';
-import { newestOf, saltOf, storeDraft } from '../../../core/services/member/selling/listings/own-listings.ts';
+import { keptListings, newestOf } from '../../../core/services/member/home/listing-records.ts';
+import { saltOf, storeDraft } from '../../../core/services/member/selling/listings/own-listings.ts';
 import { type Service, serve } from '../../kit/commands/command-line.ts';
 import { type Member, memberAt } from '../../kit/commands/typing-member.ts';
 import { HOUR_MS } from '../../kit/feeds/feed-scene.ts';

@@ -8,8 +8,8 @@ import { openForBackup, restoreBackup, saveBackup } from '../../../core/services
 import { confirmClock } from '../../../core/services/hosting/clock-jumps.ts';
 import type { Participant } from '../../../core/services/member/home/participant.ts';
 import { type MemberProgram, openProgram } from '../../../core/services/member/program/program.ts';
-import { feedDocument, feedSchema } from '../../../core/services/member/selling/feeds/records.ts';
-import { datasetWorkSchema } from '../../../core/sharing/dataset-record.ts';
+import { feedDocument } from '../../../core/services/member/selling/feeds/records.ts';
+import { datasetDocument } from '../../../core/sharing/dataset-record.ts';
 import { vouchsafe } from '../../kit/commands/command-line.ts';
 import { freePortsInARow } from '../../kit/networks/story-network.ts';
 import { startTradeNetwork, type TradeNetwork } from '../../kit/networks/trade-network.ts';
@@ -58,7 +58,7 @@ async function types(...words: string[]) {
 const periods = async () => (await owner.call('feed.periods', { name })).items.toReversed();
 const states = async (count: number) => (await periods()).slice(0, count).map(({ state }) => state);
 const reach = (...expected: string[]) => vi.waitFor(async () => expect(await states(expected.length)).toEqual(expected), patiently);
-const periodDatasets = async () => (await owner.member.participant.records('dataset-', datasetWorkSchema)).filter(({ ofFeed }) => ofFeed);
+const periodDatasets = async () => (await owner.member.participant.records(datasetDocument)).filter(({ ofFeed }) => ofFeed);
 
 beforeAll(async () => {
   net = await startTradeNetwork();
@@ -126,7 +126,7 @@ test.each([
   const logged = faults.length;
   let left = count;
   vi.spyOn(documents, 'save').mockImplementation((document, ...rest) => {
-    if (document.startsWith(prefix)) left--;
+    if (document.name.startsWith(prefix)) left--;
     return left > 0 ? save(document, ...rest) : Promise.reject(new Error('killed'));
   });
   // The last case needs a dataset that the name of its period's document hides.
@@ -181,7 +181,7 @@ test('a restored backup adopts the records of the lost home, and closes no perio
   await restoreBackup(join(net.folder, 'backup'), net.lock.passphrase, join(net.folder, 'restored'), net.lock);
   owner = await start(await net.reopen('restored'));
   await vi.waitFor(async () => expect(await recorded()).toEqual(before), patiently);
-  const [feed] = await owner.member.participant.records(feedDocument('0x'), feedSchema);
+  const [feed] = await owner.member.participant.records(feedDocument);
   expect(feed?.keepAllUntilMs).toBeGreaterThan(firstMs + 7 * DAY_MS);
   await write('heat=50', 4, 6);
   await vi.waitFor(async () => expect((await periods())[4]).toMatchObject({ state: 'sold', late: 3, rows: 3, reason: null }), patiently);

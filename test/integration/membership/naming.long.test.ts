@@ -102,7 +102,7 @@ test('three companies confirm the corrected name while two are offline, although
     await withProgram('owner', async ({ call, member: { participant } }) => {
       const save = participant.documents.save.bind(participant.documents);
       vi.spyOn(participant.documents, 'save').mockImplementation((document, ...rest) =>
-        document === 'own-names' && writesLeft-- === 0 ? Promise.reject(new Error('power lost')) : save(document, ...rest),
+        document.name === 'own-names' && writesLeft-- === 0 ? Promise.reject(new Error('power lost')) : save(document, ...rest),
       );
       await expect(call('naming.request', { name: NAME, pseudonyms: [0], delegates: [] })).rejects.toThrow('power lost');
     });

@@ -20,6 +20,7 @@ import { openProgram } from '../../../core/services/member/program/program.ts';
 import { restoreHome } from '../../../core/services/member/recovery/restore/restore.ts';
 import { advanceSale, draftSale, takeBack } from '../../../core/services/member/selling/offers/offers.ts';
 import { networkIn } from '../../../core/services/network/renewal.ts';
+import { singleDocument } from '../../../core/sharing/documents.ts';
 import { describedHash } from '../../../core/sharing/trade/messages.ts';
 import { vouchsafe } from '../../kit/commands/command-line.ts';
 import { startTradeNetwork, type TradeNetwork, writeReadings } from '../../kit/networks/trade-network.ts';
@@ -219,9 +220,10 @@ test('a deletion does not wait for retired proxies that have been off for 30 day
 
   // The proxies would refuse the requests of a clock that is ahead, so the record is aged instead.
   const schema = z.object({ version: z.literal(1), sinceMs: z.record(z.string(), z.int()) });
-  const keys = Object.keys((await owner.documents.load('failing-nodes', schema))?.sinceMs ?? {});
+  const failing = singleDocument('failing-nodes', schema);
+  const keys = Object.keys((await owner.documents.load(failing))?.sinceMs ?? {});
   const sinceMs = Object.fromEntries(keys.map((key) => [key, Date.now() - 30 * DAY * 1000]));
-  await owner.documents.save('failing-nodes', schema, { version: 1, sinceMs });
+  await owner.documents.save(failing, { version: 1, sinceMs });
   const { state, nodes } = await deleted(second);
   expect([state, ...nodes.map((node) => node.state)]).toEqual(['deleted', 'deleted', 'deleted', 'deleted', 'away', 'away', 'away']);
   expect(faults).toEqual([]);

@@ -5,8 +5,8 @@
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, globSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { Hex } from '../../../core/base/bytes.ts';
@@ -35,6 +35,8 @@ import { type RestoreProgress, type RestoreReport, restoreHome } from '../../../
 import { requireFree } from '../../../core/services/member/selling/offers/exclusive-offers.ts';
 import { advanceSale, draftSale, sales, takeBack } from '../../../core/services/member/selling/offers/offers.ts';
 import type { Member, MemberEvents, MemberHost } from '../../../core/services/member/work/member.ts';
+import { datasetDocument } from '../../../core/sharing/dataset-record.ts';
+import { decisionsFor, kindOf, type MemberKind } from '../../../core/sharing/document-kinds.ts';
 import { claimIn } from '../../../core/sharing/trade/preview-claim.ts';
 import { termsHash } from '../../../core/sharing/trade/terms-of-use.ts';
 import { vouchsafe } from '../../kit/commands/command-line.ts';
@@ -133,6 +135,15 @@ describe('restoring a lost home', () => {
     }
     return restoreHome({ home: at(name), lock });
   }
+  /** Compares the kinds of document in a restored home with those in the lost one, and with their declarations. */
+  function expectKindsAsDeclared(lost: string, restored: string): void {
+    const kindsIn = (home: string, decision: MemberKind['afterPhrase']) => {
+      const names = globSync('*.sealed', { cwd: at(home) }).map((file) => basename(file, '.sealed'));
+      return [...new Set(names.filter((name) => decisionsFor(name)?.afterPhrase === decision).map(kindOf))].sort();
+    };
+    expect(kindsIn(restored, 'rebuilt')).toEqual(kindsIn(lost, 'rebuilt'));
+    expect(kindsIn(restored, 'lost')).toEqual([]);
+  }
   const linesOf = (report: RestoreReport) => report.restored.map(({ kind, id, state }) => `${kind} ${id} ${state}`).sort();
 
   test("recovers an owner's data and offers, and lets the owner take an offer back", async () => {
@@ -151,6 +162,7 @@ describe('restoring a lost home', () => {
         ].sort(),
       );
       expect(report.missing).toEqual([]);
+      expectKindsAsDeclared('owner', 'ada-again');
       const [dataset] = await datasets(participant);
       const lost = await openParticipant({ home: at('owner'), lock: net.lock });
       const [before] = await datasets(lost);
@@ -175,7 +187,7 @@ describe('restoring a lost home', () => {
     }
     // Simulates a crash during a restore. The dataset's document is not saved yet, and the dataset's folder still has its temporary name.
     const opened = await openParticipant({ home: at('ada-again'), lock });
-    await opened.removeDocument(`dataset-${datasetId.slice(2)}`);
+    await opened.documents.remove(datasetDocument(datasetId));
     await opened.close();
     const folder = at('ada-again', 'datasets', datasetId.slice(2));
     renameSync(folder, `${folder}.check`);
@@ -196,6 +208,7 @@ describe('restoring a lost home', () => {
       for (const line of [`requirement ${requestId} published`, `purchase ${paid} ended`, `purchase ${sold} received`])
         expect(lines).toContain(line);
       expect(report.missing).toEqual([]);
+      expectKindsAsDeclared('buyer', 'carl-again');
       expect(await requests(participant)).toHaveLength(4);
       expect((await publishRequest(participant, requestId)).state).toBe('published');
       const shown = await previewHandlers({ participant } as Member)['offer.preview']({ offerId: left }, {} as never);

@@ -3,15 +3,15 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
-import type { z } from 'zod';
 import { ChainIndex } from '../../../core/adapters/chain/index/chain-index.ts';
 import { indexedMarkets } from '../../../core/adapters/chain/index/indexed-trade.ts';
 import type { Hex } from '../../../core/base/bytes.ts';
 import type { RequestOf } from '../../../core/operations/table.ts';
 import { historyHandlers } from '../../../core/services/member/history/activity/handlers.ts';
-import { recordsIn } from '../../../core/services/member/home/person-home.ts';
+import { peopleHandlers } from '../../../core/services/member/history/people/handlers.ts';
 import { freshnessOf } from '../../../core/services/member/membership/network/status.ts';
-import type { Member } from '../../../core/services/member/work/member.ts';
+import type { Handlers, Member } from '../../../core/services/member/work/member.ts';
+import { recordReader } from '../../../core/sharing/documents.ts';
 import { type MarketChain, startMarketChain } from '../../kit/ledger/market-chain.ts';
 import { MemoryDocuments } from '../../kit/services/services-scene.ts';
 
@@ -19,7 +19,7 @@ const folder = mkdtempSync(join(tmpdir(), 'vouchsafe-history-'));
 const caller = { signal: new AbortController().signal, onProgress: () => undefined };
 let chain: MarketChain;
 let index: ChainIndex;
-let handlers: ReturnType<typeof historyHandlers>;
+let handlers: Handlers<'activity.' | 'person.'>;
 let [owner, buyer, other, stranger] = [] as unknown as [Hex, Hex, Hex, Hex];
 const sales: { offerId: string; datasetId: Hex }[] = [];
 
@@ -39,9 +39,10 @@ beforeAll(async () => {
     pseudonyms: [{ index: 0, address: owner }],
     applied: { roles: 1 },
     documents,
-    records: (chosen: string | string[], schema: z.ZodType) => recordsIn(documents, chosen, schema, (error) => expect.fail(error.code)),
+    ...recordReader(documents, (error) => expect.fail(error.code)),
   };
-  handlers = historyHandlers({ participant, changed: () => undefined } as unknown as Member);
+  const member = { participant, changed: () => undefined } as unknown as Member;
+  handlers = { ...historyHandlers(member), ...peopleHandlers(member) };
   for (const place of [0, 1, 2, 3]) await chain.enrol(place);
   const market = chain.markets[0] as Hex;
   for (const [salt, place] of [1, 1, 2].entries()) {

@@ -33,6 +33,7 @@ function memberAt(place: number): Member {
     network: chain.network(),
     pseudonyms: [{ index: 0, address: chain.members[place] }],
     documents: new MemoryDocuments(),
+    record: async () => undefined,
     records: async () => noRecords,
     home: folder,
     receivedFolder: (offerId: string) => join(folder, offerId),

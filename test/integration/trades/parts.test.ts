@@ -4,7 +4,6 @@ import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
-import { z } from 'zod';
 import { ChainProvider } from '../../../core/adapters/chain/ethers-provider.ts';
 import { payloadOf, withTable } from '../../../core/adapters/datasets/table-folder.ts';
 import type { Hex } from '../../../core/base/bytes.ts';
@@ -17,6 +16,7 @@ import { saveCopied } from '../../../core/services/member/data/datasets/copy-rec
 import { datasetNamed } from '../../../core/services/member/data/datasets/datasets.ts';
 import { lineageOf } from '../../../core/services/member/data/datasets/lineage.ts';
 import { overlapFinder } from '../../../core/services/member/data/datasets/overlaps.ts';
+import { overlapAcceptedDocument } from '../../../core/services/member/home/obsolete-documents.ts';
 import type { Participant } from '../../../core/services/member/home/participant.ts';
 import { tradeTools } from '../../../core/services/member/home/trade-tools.ts';
 import { createDelegateHome, grantDelegate } from '../../../core/services/member/membership/delegates/creation.ts';
@@ -251,9 +251,9 @@ describe('exclusivity', () => {
     const draft = await draftSale(owner, later, late);
     // The exclusive offer is interrupted after its transaction was signed.
     const save = owner.documents.save.bind(owner.documents);
-    const interrupted = vi.spyOn(owner.documents, 'save').mockImplementation(async (name, schema, value) => {
-      await save(name, schema, value);
-      if (name.startsWith('outbox-offer-')) throw new Error('interrupted');
+    const interrupted = vi.spyOn(owner.documents, 'save').mockImplementation(async (document, value) => {
+      await save(document, value);
+      if (document.name.startsWith('outbox-offer-')) throw new Error('interrupted');
     });
     const reserved = await cut(datasetId, { columns: [1], ...hours(0, 24) });
     await call('dataset.publish', { datasetId: reserved });
@@ -289,7 +289,7 @@ describe('exclusivity', () => {
 
     // A confirmation counts for one offer. The one that a released version has left counts for none.
     await takeBackSale(owner, confirmed.offerId);
-    await owner.documents.save(`overlap-accepted-${confirmed.offerId}`, z.object({ version: z.int() }), { version: 1 });
+    await owner.documents.save(overlapAcceptedDocument(confirmed.offerId), { version: 1 });
     await draftSale(owner, other, confirmed.datasetId as Hex, { breaksExclusive: true });
     expect(await codeOf(advanceSale(owner, confirmed.offerId))).toBe('OFFER_OVERLAP_UNKNOWN');
     expect(await call('offer.make', { ...unsure, acceptOverlap: true })).toMatchObject({ chainState: 'open' });

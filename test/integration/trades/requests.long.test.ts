@@ -17,6 +17,7 @@ import { Notices } from '../../../core/services/member/program/trade-notices.ts'
 import { Matcher } from '../../../core/services/member/selling/offers/matcher.ts';
 import { advanceSale, draftSale } from '../../../core/services/member/selling/offers/offers.ts';
 import type { Notice } from '../../../core/services/member/work/member.ts';
+import { documentFamily } from '../../../core/sharing/documents.ts';
 import { vouchsafe } from '../../kit/commands/command-line.ts';
 import { startTradeNetwork, type TradeNetwork, writeReadings } from '../../kit/networks/trade-network.ts';
 
@@ -156,7 +157,7 @@ test('shows requests offline, from the index or else from the copies of a releas
   const copy = JSON.parse(
     JSON.stringify({ version: 1, ...request, words }, (_, value) => (typeof value === 'bigint' ? String(value) : value)),
   );
-  await net.owner.documents.save(`seen-request-${requestId.slice(2)}`, z.unknown(), copy);
+  await net.owner.documents.save(documentFamily('seen-request-', z.unknown())(requestId), copy);
   await owner.close();
   const home = join(net.folder, 'owner');
   const broken = createServer((_, response) => response.destroy());

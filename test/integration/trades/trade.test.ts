@@ -49,9 +49,9 @@ import { feeHandlers } from '../../../core/services/member/membership/fees/handl
 import { advanceSale, draftSale, saleNamed, takeBack } from '../../../core/services/member/selling/offers/offers.ts';
 import { planPreview } from '../../../core/services/member/selling/offers/preview-plan.ts';
 import type { Member } from '../../../core/services/member/work/member.ts';
-import { datasetDocument, datasetWorkSchema } from '../../../core/sharing/dataset-record.ts';
+import { datasetDocument } from '../../../core/sharing/dataset-record.ts';
 import { type DatasetFiles, datasetMachine } from '../../../core/sharing/dataset-workflow.ts';
-import { saleDocument, saleWorkSchema } from '../../../core/sharing/trade/offer-workflow.ts';
+import { saleDocument } from '../../../core/sharing/trade/offer-workflow.ts';
 import { previewLabel } from '../../../core/sharing/trade/preview-claim.ts';
 import { statedIn, termsHash } from '../../../core/sharing/trade/terms-of-use.ts';
 import { advance } from '../../../core/sharing/workflow.ts';
@@ -226,7 +226,7 @@ async function recorded(
     const { engine, documents } = owner;
     const other = await headerFor(work.context);
     const hash = toHex(headerHash(engine, decodeSourceContext(fromHex(work.context)), other));
-    await documents.save(datasetDocument(id), datasetWorkSchema, {
+    await documents.save(datasetDocument(id), {
       ...work,
       header: toHex(encodeHeader(engine, other)),
       headerHash: hash,
@@ -644,7 +644,7 @@ describe('a preview', () => {
     const work = await saleNamed(owner, offerId);
     if (work.state !== 'proved') throw new Error('the offer must be proved');
     const preview = { version: 1, level: 'rows', ...claim };
-    await owner.documents.save(saleDocument(offerId), saleWorkSchema, {
+    await owner.documents.save(saleDocument(offerId), {
       ...work,
       words: JSON.stringify({ ...JSON.parse(work.words), preview }),
     });

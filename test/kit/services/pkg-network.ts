@@ -11,7 +11,7 @@ import type { PairingEngine } from '../../../core/crypto/pairing-engine.ts';
 import { publicParametersOf } from '../../../core/crypto/scheme-algebra.ts';
 import { decodeMasterSecret, encodeMasterSecret, encodePublicParameters } from '../../../core/crypto/scheme-encodings.ts';
 import { publicParametersHash } from '../../../core/crypto/scheme-hashes.ts';
-import { accountDocument, accountSchema } from '../../../core/services/authority/account.ts';
+import { accountDocument } from '../../../core/services/authority/account.ts';
 import { openAuthorityKeys } from '../../../core/services/authority/keys.ts';
 import { FollowedNetwork } from '../../../core/services/network/following.ts';
 import type { Documents } from '../../../core/sharing/documents.ts';
@@ -43,8 +43,8 @@ export async function firstPkg(
   secret = setUp(engine, systemRandom).masterSecret,
 ): Promise<Network['pkg']> {
   const { account } = await openAuthorityKeys(documents, systemRandom);
-  const masterSecret = (await documents.load(accountDocument, accountSchema))?.masterSecret ?? toHex(encodeMasterSecret(secret));
-  await documents.save(accountDocument, accountSchema, { version: 1, masterSecret, enrolmentKey: toHex(account.privateKey) });
+  const masterSecret = (await documents.load(accountDocument))?.masterSecret ?? toHex(encodeMasterSecret(secret));
+  await documents.save(accountDocument, { version: 1, masterSecret, enrolmentKey: toHex(account.privateKey) });
   const parameters = publicParametersOf(engine, decodeMasterSecret(fromHex(masterSecret)));
   return {
     url: paperNetwork.pkg.url,

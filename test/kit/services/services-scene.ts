@@ -36,7 +36,7 @@ import {
   type ChainReader,
   entityRoles,
 } from '../../../core/sharing/chain-reader.ts';
-import type { Documents } from '../../../core/sharing/documents.ts';
+import type { Documents, StoredDocument } from '../../../core/sharing/documents.ts';
 import { proxyShareLabel } from '../../../core/sharing/proxy-messages.ts';
 import { generateIdentityKey } from '../released/first-identity-key.ts';
 import { firstPkg, pkgNetwork } from './pkg-network.ts';
@@ -52,17 +52,17 @@ export const network = {
 export class MemoryDocuments implements Documents {
   readonly texts = new Map<string, string>();
 
-  async load<Value>(name: string, schema: z.ZodType<Value>): Promise<Value | undefined> {
+  async load<Schema extends z.ZodType>({ name, schema }: StoredDocument<Schema>): Promise<z.output<Schema> | undefined> {
     const text = this.texts.get(name);
     return text === undefined ? undefined : schema.parse(JSON.parse(text));
   }
 
-  async save<Stored>(name: string, schema: z.ZodType<unknown, Stored>, value: Stored): Promise<void> {
+  async save<Schema extends z.ZodType>({ name, schema }: StoredDocument<Schema>, value: z.input<Schema>): Promise<void> {
     schema.parse(value);
     this.texts.set(name, JSON.stringify(value));
   }
 
-  async remove(name: string): Promise<void> {
+  async remove({ name }: Pick<StoredDocument, 'name'>): Promise<void> {
     this.texts.delete(name);
   }
 

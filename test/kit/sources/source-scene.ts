@@ -30,7 +30,7 @@ export async function sourceScene(parent = tmpdir()) {
     const health = new HealthMonitor({ documents, clock: systemClock, scheduler, host, changed, onFault });
     const part = openSources({ participant: { home, documents, clock: systemClock }, host, scheduler, changed, health });
     health.begin();
-    await part.begin();
+    await part.begin?.();
     return { part, close: () => Promise.all([part.close(), scheduler.close()]) };
   };
   let opened = await open();

@@ -11,6 +11,7 @@ import { isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import type { Sentence } from '../../../base/sentence.ts';
 import { keysId, type Progress, TURN_MS } from '../../../sharing/ceremony.ts';
+import { singleDocument } from '../../../sharing/documents.ts';
 import { hexOfLength } from '../../../sharing/enrolment.ts';
 import type { AuthorityCard } from '../../../sharing/network-file.ts';
 import { contributorNameOf, listsCode, OWN_CODES_MAX, type OwnCode, ownCodeSchema, trustsPowers } from '../../../sharing/nodes/ceremony.ts';
@@ -27,9 +28,9 @@ const CODES_EACH = 4;
 const ATTEMPT_MS = 4 * TURN_MS;
 const RETRY_MS_MAX = 60_000;
 
-const document = 'ceremony-contributions';
 const recordSchema = ownCodeSchema.extend({ host: hexOfLength(20), plan: hexOfLength(32).nullable() });
 const storedSchema = z.object({ version: z.literal(1), contributions: z.array(recordSchema) });
+const document = singleDocument('ceremony-contributions', storedSchema);
 type Contribution = z.infer<typeof recordSchema>;
 
 export class NodeContributor {
@@ -51,7 +52,7 @@ export class NodeContributor {
   }
 
   async load(): Promise<void> {
-    this.#contributions = (await this.#context.documents.load(document, storedSchema))?.contributions ?? [];
+    this.#contributions = (await this.#context.documents.load(document))?.contributions ?? [];
   }
 
   /** Returns the codes that this node made for a plan. For null, returns all its codes. */
@@ -117,7 +118,7 @@ export class NodeContributor {
     const all = [...this.#contributions, added];
     const outdated = all.filter(({ host, phase }) => host === added.host && phase === added.phase).slice(0, -CODES_EACH);
     const contributions = all.filter((own) => !outdated.includes(own)).slice(-OWN_CODES_MAX);
-    await this.#context.documents.save(document, storedSchema, { version: 1, contributions });
+    await this.#context.documents.save(document, { version: 1, contributions });
     this.#contributions = contributions;
   }
 }

@@ -29,6 +29,7 @@ import {
   outcomeSchema,
   type Progress,
 } from '../../../sharing/ceremony.ts';
+import { singleDocument } from '../../../sharing/documents.ts';
 import { hexOfLength } from '../../../sharing/enrolment.ts';
 import { BackgroundStep } from '../../ceremony/background-step.ts';
 import { checkFiles } from '../../ceremony/checks.ts';
@@ -41,7 +42,6 @@ import { during, Workspace } from '../../ceremony/workspace.ts';
 import type { AuthorityContext } from '../context.ts';
 
 const CONTRIBUTION_BYTES_MAX = 2048;
-const stateDocument = 'ceremony-hosted';
 const stateSchema = hostedSchema.extend({
   /** The hash of the operator's request that began the ceremony. */
   beginning: z.string(),
@@ -54,14 +54,15 @@ const stateSchema = hostedSchema.extend({
   deployed: z.object({ address: hexOfLength(20), verifier: hexOfLength(20) }).optional(),
 });
 const storedSchema = z.object({ version: z.literal(1), state: stateSchema.nullable() });
+const stateDocument = singleDocument('ceremony-hosted', storedSchema);
 type State = z.infer<typeof stateSchema>;
 
-const checkedDocument = 'ceremony-proposals';
 /**
  * The most recently proposed network files whose proving keys passed this authority's check.
  * The host keeps the ceremony files of these proposals, because a majority of the authorities may still approve one of them.
  */
 const checkedSchema = z.object({ version: z.literal(1), checked: z.array(z.object({ id: z.string(), files: z.array(ceremonyFile) })) });
+const checkedDocument = singleDocument('ceremony-proposals', checkedSchema);
 const CHECKED_MAX = 3;
 
 type HostContext = Pick<AuthorityContext, 'home' | 'documents' | 'followed' | 'clock' | 'random' | 'log'>;
@@ -86,12 +87,12 @@ export class CeremonyHost {
   }
 
   async load(): Promise<void> {
-    const state = (await this.#context.documents.load(stateDocument, storedSchema))?.state;
+    const state = (await this.#context.documents.load(stateDocument))?.state;
     // Ignore the stored state if it refers to a missing file.
     // This happens after a restore, because backups do not include the files of a ceremony.
     const sizes = await Promise.all(filesOf(state ?? null).map(({ sha256 }) => this.space.blobs.size(sha256)));
     if (state && !sizes.includes(null)) this.#stored = state;
-    this.#checked = (await this.#context.documents.load(checkedDocument, checkedSchema))?.checked ?? [];
+    this.#checked = (await this.#context.documents.load(checkedDocument))?.checked ?? [];
     await this.clear();
   }
 
@@ -232,7 +233,7 @@ export class CeremonyHost {
 
   async keepChecked(id: Hex, files: CeremonyFile[]): Promise<void> {
     const checked = [...this.#checked, { id, files }].slice(-CHECKED_MAX);
-    await this.#context.documents.save(checkedDocument, checkedSchema, { version: 1, checked });
+    await this.#context.documents.save(checkedDocument, { version: 1, checked });
     this.#checked = checked;
   }
 
@@ -269,7 +270,7 @@ export class CeremonyHost {
   }
 
   async #save(state: State | null): Promise<void> {
-    await this.#context.documents.save(stateDocument, storedSchema, { version: 1, state });
+    await this.#context.documents.save(stateDocument, { version: 1, state });
     this.#stored = state;
     this.turn.end();
     await this.clear();

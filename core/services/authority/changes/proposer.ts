@@ -25,6 +25,7 @@ import { type Blocker, driveAttempt } from '../../../sharing/authorities/changes
 import type { ChangeProgress } from '../../../sharing/authorities/changes/progress.ts';
 import { ChangeRounds } from '../../../sharing/authorities/changes/rounds.ts';
 import type { AuthoritiesState } from '../../../sharing/authorities/reader.ts';
+import { singleDocument } from '../../../sharing/documents.ts';
 import type { AuthorityCard } from '../../../sharing/network-file.ts';
 import type { Approvals } from '../approvals.ts';
 import type { AuthorityBase } from '../context.ts';
@@ -39,8 +40,8 @@ import { notProposer, type Seat } from './seats.ts';
  */
 const RETRY_MS = 90_000;
 
-const proposalDocument = 'authority-change';
 const storedSchema = z.strictObject({ version: z.literal(1), proposal: proposalSchema.nullable() });
+const proposalDocument = singleDocument('authority-change', storedSchema);
 
 interface ProposerParts {
   readonly seat: Seat;
@@ -79,10 +80,10 @@ export class ChangeProposer {
   retry(): Promise<void> {
     const { documents, approvals, clock } = this.#parts;
     return this.#mutex(async () => {
-      const proposal = (await documents.load(proposalDocument, storedSchema))?.proposal;
+      const proposal = (await documents.load(proposalDocument))?.proposal;
       if (!proposal || clock.nowMs() < this.#pausedUntilMs) return;
       if ((await approvals.find(termsId(termsOf(proposal))))?.state === 'approved') await this.#advance(proposal, false);
-      else await documents.save(proposalDocument, storedSchema, { version: 1, proposal: null });
+      else await documents.save(proposalDocument, { version: 1, proposal: null });
     });
   }
 
@@ -122,7 +123,7 @@ export class ChangeProposer {
     const { handler, approvals, documents } = this.#parts;
     await handler.handle({ ...document, consents: [], needed: consentsNeeded });
     await approvals.decide(termsId(terms), 'approved');
-    if (proposal.kind === 'change') await documents.save(proposalDocument, storedSchema, { version: 1, proposal });
+    if (proposal.kind === 'change') await documents.save(proposalDocument, { version: 1, proposal });
   }
 
   async #drive(change: ChangeRounds): Promise<ChangeProgress> {

@@ -8,6 +8,7 @@ import { say } from '../../../base/sentence.ts';
 import { createQueue } from '../../../base/task-queue.ts';
 import { proposalCode } from '../../../sharing/authorities/changes/document.ts';
 import { FOUNDING_BODY_BYTES_MAX, planInvalid } from '../../../sharing/authorities/founding-file.ts';
+import { singleDocument } from '../../../sharing/documents.ts';
 import { nodeAddress } from '../../../sharing/nodes/card.ts';
 import { type FoundingPlan, foundingOrderSchema, foundingPlanSchema } from '../../../sharing/nodes/founding.ts';
 import type { FoundingProgress } from '../../../sharing/nodes/founding-progress.ts';
@@ -24,8 +25,8 @@ const INVITE_MS = 1000;
 /** A failed attempt can leave a pending share at each founder, and their number is limited. */
 const RETRY_MS_MAX = 90_000;
 
-const planDocument = 'authority-founding-plan';
 const planSchema = z.strictObject({ version: z.literal(1), plan: foundingPlanSchema });
+const planDocument = singleDocument('authority-founding-plan', planSchema);
 
 type DriverParts = Pick<FoundingRun, 'founder' | 'changes'> & { readonly approvals: Approvals };
 
@@ -57,7 +58,7 @@ export class FoundingDriver implements BackgroundTask {
 
   start(): Promise<void> {
     return this.#mutex(async () => {
-      const stored = await this.#base.documents.load(planDocument, planSchema);
+      const stored = await this.#base.documents.load(planDocument);
       if (stored !== undefined) this.#begin(plannedNetwork(stored.plan));
     });
   }
@@ -87,7 +88,7 @@ export class FoundingDriver implements BackgroundTask {
     if (planned.proposer.account !== keys.account.address) throw planInvalid(say`Only the first founder may send the plan.`);
     await founder.consent(planned, []);
     await approvals.decide(planned.id, 'approved');
-    await documents.save(planDocument, planSchema, { version: 1, plan: planned.plan });
+    await documents.save(planDocument, { version: 1, plan: planned.plan });
     await this.stop();
     if (known !== undefined) await approvals.drop(known.planned.id, say`The first founder has proposed another plan.`);
     return this.#begin(planned);

@@ -23,6 +23,7 @@ import {
   termsOf,
 } from '../../../sharing/authorities/changes/document.ts';
 import { FOUNDING_BODY_BYTES_MAX, type FoundingProposal, planInvalid } from '../../../sharing/authorities/founding-file.ts';
+import { singleDocument } from '../../../sharing/documents.ts';
 import { hexOfLength } from '../../../sharing/enrolment.ts';
 import { nodeFingerprint } from '../../../sharing/nodes/card.ts';
 import { founderRequestSchema } from '../../../sharing/nodes/founding.ts';
@@ -37,12 +38,12 @@ import { type PlannedNetwork, plannedNetwork } from './planned-network.ts';
 /** A chain's time never goes back, so a genesis block from the future would shift every deadline. */
 const CLOCK_SKEW_SECONDS = 60;
 
-/** The foundings whose chains this node has started. All but the last are abandoned. */
-const startedDocument = 'authority-foundings';
 const startedSchema = z.strictObject({
   version: z.literal(1),
   foundings: z.array(z.strictObject({ id: hexOfLength(32), chainId: z.int() })),
 });
+/** The foundings whose chains this node has started. All but the last are abandoned. */
+const startedDocument = singleDocument('authority-foundings', startedSchema);
 
 export class Founder {
   readonly #base: AuthorityBase;
@@ -98,7 +99,7 @@ export class Founder {
   };
 
   async #started() {
-    return (await this.#base.documents.load(startedDocument, startedSchema))?.foundings ?? [];
+    return (await this.#base.documents.load(startedDocument))?.foundings ?? [];
   }
 
   async #checkPlan({ id, plan }: PlannedNetwork): Promise<void> {
@@ -120,7 +121,7 @@ export class Founder {
     if (previous !== id) {
       await forgetFirstFile(this.#base);
       if (previous !== undefined) await this.#approvals.drop(previous);
-      await documents.save(startedDocument, startedSchema, { version: 1, foundings: [...started, { id, chainId: genesis.chainId }] });
+      await documents.save(startedDocument, { version: 1, foundings: [...started, { id, chainId: genesis.chainId }] });
       log({ event: 'founding-approved', data: { id } });
     }
     // The node's manager starts the validators from this file.

@@ -11,6 +11,7 @@ import { toHex } from '../../../base/bytes.ts';
 import { english, listed, type Sentence, say } from '../../../base/sentence.ts';
 import { changeResponseSchema, isSignedPiece, type Piece } from '../../../sharing/authorities/changes/document.ts';
 import { withHash } from '../../../sharing/authorities/founding-file.ts';
+import { singleDocument } from '../../../sharing/documents.ts';
 import { hexOfLength } from '../../../sharing/enrolment.ts';
 import type { AuthorityCard } from '../../../sharing/network-file.ts';
 import type { FoundingProgress } from '../../../sharing/nodes/founding-progress.ts';
@@ -26,9 +27,9 @@ import type { PlannedNetwork } from './planned-network.ts';
 /** The validators need a moment to start. */
 const chainStart = { everyMs: 500, forMs: 60_000 };
 
-/** Keeps the first network file, so that a later attempt does not deploy the contracts again. */
-const deployedDocument = 'authority-founding-file';
 const deployedSchema = z.strictObject({ version: z.literal(1), id: hexOfLength(32), file: z.string() });
+/** Keeps the first network file, so that a later attempt does not deploy the contracts again. */
+const deployedDocument = singleDocument('authority-founding-file', deployedSchema);
 
 export interface FoundingRun {
   readonly base: AuthorityBase;
@@ -119,13 +120,13 @@ async function shareChain(run: FoundingRun, site: DeploymentSite): Promise<void>
 async function firstFile(run: FoundingRun, site: DeploymentSite): Promise<string> {
   const { documents, engine } = run.base;
   const { id, proposal } = run.planned;
-  const deployed = await documents.load(deployedDocument, deployedSchema);
+  const deployed = await documents.load(deployedDocument);
   if (deployed?.id === id) return deployed.file;
   enter(run, 'secret');
   const { parameters } = await completeChange(proposal, run.changes.propose, site.provider, site.keys.treasuryKey);
   enter(run, 'contracts');
   const secret = { contract: proposal.contract, ...withHash(engine, parameters) };
   const file = await deployNetwork(site, secret, proposal.next, proposal.network.firstBlock);
-  await documents.save(deployedDocument, deployedSchema, { version: 1, id, file });
+  await documents.save(deployedDocument, { version: 1, id, file });
   return file;
 }

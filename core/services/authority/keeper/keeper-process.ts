@@ -45,7 +45,7 @@ async function lockShares(folder: string): Promise<HomeLock> {
 async function open(): Promise<ShareKeeper> {
   lock ??= await lockShares(access.folder);
   // If a keeper is killed during a write, it leaves a partial file, which can hold old shares.
-  await ifWritable(() => clearPartialFiles(access.folder, documentFile(sharesDocument)));
+  await ifWritable(() => clearPartialFiles(access.folder, documentFile(sharesDocument.name)));
   return new ShareKeeper(homeDocuments(HomeStore.openInChild(access, lock)), await engine, systemRandom);
 }
 

@@ -11,9 +11,9 @@ import { type KeyShare, wholeShareOf } from '../../../crypto/key-parts.ts';
 import { type G2Element, g2Bytes, type PairingEngine } from '../../../crypto/pairing-engine.ts';
 import { decodeMasterSecret } from '../../../crypto/scheme-encodings.ts';
 import type { AuthoritiesState } from '../../../sharing/authorities/reader.ts';
-import type { Documents } from '../../../sharing/documents.ts';
+import { type Documents, singleDocument } from '../../../sharing/documents.ts';
 import { hexOfLength, hexUpTo } from '../../../sharing/enrolment.ts';
-import { accountDocument, accountSchema } from '../account.ts';
+import { accountDocument } from '../account.ts';
 
 /** The limit applies to each proposer separately, so one authority cannot block the changes that other authorities propose. */
 export const PENDING_SHARES_MAX = 16;
@@ -36,8 +36,8 @@ const heldSchema = z.strictObject({
 });
 type Held = z.infer<typeof heldSchema>;
 
-export const sharesDocument = 'authority-shares';
 const sharesSchema = z.strictObject({ version: z.literal(1), shares: z.array(heldSchema) });
+export const sharesDocument = singleDocument('authority-shares', sharesSchema);
 
 export class Shares {
   readonly #documents: Documents;
@@ -77,11 +77,11 @@ export class Shares {
     const engine = this.#engine;
     return this.#mutex(async () => {
       const held = state === null ? undefined : await this.#prune(state);
-      const account = await this.#documents.load(accountDocument, accountSchema);
+      const account = await this.#documents.load(accountDocument);
       if (account?.masterSecret !== undefined) {
         const { masterSecret, ...kept } = account;
         if (state === null || state.changes === 0) return wholeShareOf(engine, decodeMasterSecret(fromHex(masterSecret)));
-        await this.#drop(this.#documents.save(accountDocument, accountSchema, kept), true);
+        await this.#drop(this.#documents.save(accountDocument, kept), true);
       }
       if (held === undefined) return null;
       return { twins: decodeTwins(engine, fromHex(held.published).subarray(0, 2 * g2Bytes)), share: engine.decodeG2(fromHex(held.share)) };
@@ -125,11 +125,11 @@ export class Shares {
   }
 
   async #load(): Promise<Held[]> {
-    return (await this.#documents.load(sharesDocument, sharesSchema))?.shares ?? [];
+    return (await this.#documents.load(sharesDocument))?.shares ?? [];
   }
 
   #save(shares: Held[]): Promise<void> {
-    return this.#documents.save(sharesDocument, sharesSchema, { version: 1, shares });
+    return this.#documents.save(sharesDocument, { version: 1, shares });
   }
 }
 

@@ -5,10 +5,8 @@
 import { z } from 'zod';
 import type { Hex } from '../../../base/bytes.ts';
 import { type IssuedAdmission, issuedAdmissionSchema } from '../../../sharing/admission-messages.ts';
-import type { Documents } from '../../../sharing/documents.ts';
+import { type Documents, documentFamily, loadAll } from '../../../sharing/documents.ts';
 import { hexOfLength } from '../../../sharing/enrolment.ts';
-
-const prefix = 'pkg-admission-';
 
 const recordSchema = z.strictObject({
   ...issuedAdmissionSchema.shape,
@@ -17,6 +15,7 @@ const recordSchema = z.strictObject({
   /** An open admission expires by the clock. */
   state: issuedAdmissionSchema.shape.state.exclude(['expired']),
 });
+const admissionDocument = documentFamily('pkg-admission-', recordSchema);
 export type AdmissionRecord = z.infer<typeof recordSchema>;
 
 export function issuedAt({ version: _, key: __, ...record }: AdmissionRecord, nowMs: number): IssuedAdmission {
@@ -33,10 +32,7 @@ export class AdmissionStore {
 
   static async open(documents: Documents): Promise<AdmissionStore> {
     const store = new AdmissionStore(documents);
-    for (const name of await documents.list(prefix)) {
-      const record = await documents.load(name, recordSchema);
-      if (record !== undefined) store.#byId.set(record.admissionId, record);
-    }
+    for (const record of await loadAll(documents, admissionDocument)) store.#byId.set(record.admissionId, record);
     return store;
   }
 
@@ -50,7 +46,7 @@ export class AdmissionStore {
   }
 
   async save(record: AdmissionRecord): Promise<void> {
-    await this.#documents.save(`${prefix}${record.admissionId.slice(2)}`, recordSchema, record);
+    await this.#documents.save(admissionDocument(record.admissionId), record);
     this.#byId.set(record.admissionId, record);
   }
 }

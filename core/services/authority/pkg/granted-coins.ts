@@ -1,14 +1,14 @@
 /** Tells a member which starting coins the operator has granted. No payment depends on these routes. */
 import type { FastifyInstance } from 'fastify';
 import { bodyBytes, readJsonBody } from '../../../adapters/http/server/http-service.ts';
-import type { Hex } from '../../../base/bytes.ts';
 import { startingCoinsSchema } from '../../../sharing/authorities/approvals.ts';
+import { documentFamily } from '../../../sharing/documents.ts';
 import { applicationUnknown } from '../../../sharing/pkg-messages.ts';
 import type { AuthorityContext } from '../context.ts';
 import { applicantOf } from './enrolments.ts';
 import type { Application } from './state.ts';
 
-const documentOf = (applicationId: Hex) => `announced-coins-${applicationId.slice(2)}`;
+const announcedDocument = documentFamily('announced-coins-', startingCoinsSchema);
 
 export function addGrantedCoinsRoutes(app: FastifyInstance, context: AuthorityContext): void {
   const { applications, documents, requireOperator } = context;
@@ -17,7 +17,7 @@ export function addGrantedCoinsRoutes(app: FastifyInstance, context: AuthorityCo
     await requireOperator(request);
     const announced = readJsonBody(bodyBytes(request), startingCoinsSchema);
     if (applications.byId(announced.applicationId) === undefined) throw applicationUnknown(announced.applicationId);
-    await documents.save(documentOf(announced.applicationId), startingCoinsSchema, announced);
+    await documents.save(announcedDocument(announced.applicationId), announced);
     return announced;
   });
   app.get('/v3/granted-coins', async (request) => {
@@ -27,6 +27,6 @@ export function addGrantedCoinsRoutes(app: FastifyInstance, context: AuthorityCo
 }
 
 export async function grantedWei({ documents }: AuthorityContext, member: Application): Promise<string> {
-  const grant = member.startingCoins ?? (await documents.load(documentOf(member.applicationId), startingCoinsSchema));
+  const grant = member.startingCoins ?? (await documents.load(announcedDocument(member.applicationId)));
   return grant?.wei ?? '0';
 }

@@ -21,6 +21,7 @@ import {
   memberSchema,
 } from '../../../sharing/authorities/member-lists.ts';
 import { panelOf } from '../../../sharing/authorities/panel.ts';
+import { singleDocument } from '../../../sharing/documents.ts';
 import { hexOfLength } from '../../../sharing/enrolment.ts';
 import type { Approvals } from '../approvals.ts';
 import type { AuthorityContext } from '../context.ts';
@@ -35,7 +36,6 @@ const COMPARE_MS = 10 * 60_000;
 /** Further members follow in the next proposal. */
 const PROPOSED_MAX = 500;
 
-const document = 'members-to-keep';
 /** The latest proposal, and the members that its approval covers. */
 const questionSchema = z.strictObject({
   version: z.literal(1),
@@ -43,6 +43,7 @@ const questionSchema = z.strictObject({
   members: z.array(memberSchema),
   isRefused: z.boolean(),
 });
+const document = singleDocument('members-to-keep', questionSchema);
 
 export class KeptMembers {
   readonly #context: AuthorityContext;
@@ -132,7 +133,7 @@ export class KeptMembers {
     const { applications, documents, clock } = this.#context;
     const members = lacking.map(({ member }) => member);
     const id = hashOf(`keep ${JSON.stringify(members)}`) as Hex;
-    const asked = await documents.load(document, questionSchema);
+    const asked = await documents.load(document);
     if (asked?.id === id && asked.isRefused) return;
     if (asked !== undefined && asked.id !== id) {
       // The next comparison applies an approval that has just arrived.
@@ -143,7 +144,7 @@ export class KeptMembers {
       await documents.remove(document);
     }
     if (members.length === 0) return;
-    await documents.save(document, questionSchema, { version: 1, id, members, isRefused: false });
+    await documents.save(document, { version: 1, id, members, isRefused: false });
     const untilMs = clock.nowMs() + APPROVAL_SECONDS * 1000;
     const words = keepingWords(lacking, applications.all());
     await this.#approvals.ask({ id, words, proposer: 'Vouchsafe', signed: [], needed: 1, untilMs });
@@ -151,10 +152,10 @@ export class KeptMembers {
 
   async #applyDecision(): Promise<void> {
     const { documents } = this.#context;
-    const asked = await documents.load(document, questionSchema);
+    const asked = await documents.load(document);
     if (asked === undefined) return;
     const state = (await this.#approvals.find(asked.id))?.state;
-    if (state === 'refused' && !asked.isRefused) await documents.save(document, questionSchema, { ...asked, isRefused: true });
+    if (state === 'refused' && !asked.isRefused) await documents.save(document, { ...asked, isRefused: true });
     if (state !== 'approved') return;
     for (const member of asked.members) await this.#keep(member);
     await this.#approvals.finish(asked.id);

@@ -12,6 +12,7 @@ import { looksAlike } from '../../../base/names.ts';
 import { say } from '../../../base/sentence.ts';
 import type { MemberName } from '../../../sharing/authorities/member-lists.ts';
 import { signName } from '../../../sharing/confirmed-name.ts';
+import { documentFamily, loadAll } from '../../../sharing/documents.ts';
 import { hexOfLength, nameStates } from '../../../sharing/enrolment.ts';
 import {
   type NameDecision,
@@ -25,7 +26,6 @@ import { applicationUnknown } from '../../../sharing/pkg-messages.ts';
 import type { AuthorityContext } from '../context.ts';
 import { applicantOf } from './enrolments.ts';
 
-const prefix = 'pkg-names-';
 /** `pseudonyms` are those for which the authority has signed the name. */
 const storedName = z.strictObject({
   name: z.string(),
@@ -38,6 +38,7 @@ const storedName = z.strictObject({
 type StoredName = z.infer<typeof storedName>;
 /** A member has one pending name at most, so only decisions make this list grow. */
 const documentSchema = z.strictObject({ version: z.literal(1), applicationId: hexOfLength(16), names: z.array(storedName) });
+const namesDocument = documentFamily('pkg-names-', documentSchema);
 
 export class PkgNames {
   readonly #context: AuthorityContext;
@@ -49,10 +50,7 @@ export class PkgNames {
 
   static async open(context: AuthorityContext): Promise<PkgNames> {
     const opened = new PkgNames(context);
-    for (const document of await context.documents.list(prefix)) {
-      const stored = await context.documents.load(document, documentSchema);
-      if (stored !== undefined) opened.#byApplication.set(stored.applicationId, stored.names);
-    }
+    for (const { applicationId, names } of await loadAll(context.documents, namesDocument)) opened.#byApplication.set(applicationId, names);
     return opened;
   }
 
@@ -168,7 +166,7 @@ export class PkgNames {
     const isNewState = this.#find(applicationId, changed.name)?.state !== changed.state;
     const others = this.#namesOf(applicationId).filter((other) => other.name !== changed.name && !(isPending(other) && isPending(changed)));
     const names = [...others, changed];
-    await documents.save(`${prefix}${applicationId.slice(2)}`, documentSchema, { version: 1, applicationId, names });
+    await documents.save(namesDocument(applicationId), { version: 1, applicationId, names });
     this.#byApplication.set(applicationId, names);
     if (isNewState) log({ event: `name-${changed.state}`, data: { applicationId } });
   }

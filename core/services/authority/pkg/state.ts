@@ -8,12 +8,10 @@ import { sha256 } from '@noble/hashes/sha2.js';
 import { z } from 'zod';
 import { fromHex, type Hex, toHex } from '../../../base/bytes.ts';
 import { createQueue } from '../../../base/task-queue.ts';
-import type { Documents } from '../../../sharing/documents.ts';
+import { type Documents, documentFamily, loadAll } from '../../../sharing/documents.ts';
 import { applicationStates, hexOfLength, signedEnrolmentSchema } from '../../../sharing/enrolment.ts';
 import type { Applicant } from '../../../sharing/pkg-messages.ts';
 import { roleStatusSchema } from '../../../sharing/role-requests.ts';
-
-const applicationPrefix = 'pkg-application-';
 
 const applicationSchema = z.strictObject({
   version: z.literal(1),
@@ -37,6 +35,7 @@ const applicationSchema = z.strictObject({
   /** The coins that the operator has granted (starting-payments.ts). The amount is fixed once it has left the stage `granted`. */
   startingCoins: z.strictObject({ wei: z.string(), stage: z.enum(['granted', 'due', 'proposed']) }).optional(),
 });
+const applicationDocument = documentFamily('pkg-application-', applicationSchema);
 /** A person's membership application, with that person's enrolled pseudonyms. */
 export type Application = z.infer<typeof applicationSchema>;
 
@@ -64,10 +63,7 @@ export class Applications {
 
   static async open(documents: Documents): Promise<Applications> {
     const list = new Applications(documents);
-    for (const name of await documents.list(applicationPrefix)) {
-      const application = await documents.load(name, applicationSchema);
-      if (application !== undefined) list.#index(application);
-    }
+    for (const application of await loadAll(documents, applicationDocument)) list.#index(application);
     return list;
   }
 
@@ -98,7 +94,7 @@ export class Applications {
 
   /** Seals and stores the application. Lookups see the change only after it is on disk. */
   async save(application: Application): Promise<void> {
-    await this.#documents.save(`${applicationPrefix}${application.applicationId.slice(2)}`, applicationSchema, application);
+    await this.#documents.save(applicationDocument(application.applicationId), application);
     this.#index(application);
   }
 

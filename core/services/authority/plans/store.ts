@@ -7,6 +7,7 @@ import type { Hex } from '../../../base/bytes.ts';
 import { listed, type Sentence, say } from '../../../base/sentence.ts';
 import { createQueue } from '../../../base/task-queue.ts';
 import { isSignedPiece, signPiece } from '../../../sharing/authorities/changes/document.ts';
+import { documentFamily, loadAll } from '../../../sharing/documents.ts';
 import { hexOfLength } from '../../../sharing/enrolment.ts';
 import { type Consents, consentsSchema, lastSecondOf, planCode, planId, planSchema } from '../../../sharing/nodes/plan.ts';
 import { effectsOf, type PlanEffects, withAccount } from '../../../sharing/nodes/plan-effects.ts';
@@ -21,7 +22,6 @@ const PROPOSER_WAITING_MAX = 4;
 const WAITING_MAX = 64;
 const ENDED_MAX = 16;
 
-const prefix = 'plan-';
 const recordSchema = z.strictObject({
   version: z.literal(1),
   plan: planSchema,
@@ -31,6 +31,7 @@ const recordSchema = z.strictObject({
   market: hexOfLength(20).optional(),
   ending: z.enum(['done', 'overtaken', 'expired', 'cancelled']).optional(),
 });
+const planDocument = documentFamily('plan-', recordSchema);
 type PlanRecord = z.infer<typeof recordSchema>;
 
 const dropWords = {
@@ -67,8 +68,7 @@ export class PlanStore {
 
   static async open(base: StoreBase, approvals: Approvals): Promise<PlanStore> {
     const store = new PlanStore(base, approvals);
-    for (const name of await base.documents.list(prefix)) {
-      const record = (await base.documents.load(name, recordSchema)) as PlanRecord;
+    for (const record of await loadAll(base.documents, planDocument)) {
       const stored = storedPlan(effectsOf(record.plan), record);
       store.#plans.set(stored.id, stored);
     }
@@ -191,12 +191,12 @@ export class PlanStore {
 
   async #save(stored: StoredPlan, change: Partial<PlanRecord>): Promise<void> {
     const record = { ...stored.record, ...change };
-    await this.#base.documents.save(documentOf(stored), recordSchema, record);
+    await this.#base.documents.save(planDocument(stored.id), record);
     stored.record = record;
   }
 
   async #remove(stored: StoredPlan): Promise<void> {
-    await this.#base.documents.remove(documentOf(stored));
+    await this.#base.documents.remove(planDocument(stored.id));
     this.#plans.delete(stored.id);
   }
 }
@@ -220,8 +220,4 @@ export function progressOf(stored: StoredPlan): PlanProgress {
 
 function storedPlan(effects: PlanEffects, record: PlanRecord): StoredPlan {
   return { id: planId(effects.plan), effects, record, peerFailures: new Map() };
-}
-
-function documentOf({ id }: StoredPlan): string {
-  return `${prefix}${id.slice(2)}`;
 }

@@ -8,8 +8,10 @@ import { AppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { licences, TERMS_LENGTH_MAX } from '../../../base/licences.ts';
 import { say } from '../../../base/sentence.ts';
+import type { TermsOfUseView } from '../../../operations/catalogue.ts';
+import { documentFamily } from '../../../sharing/documents.ts';
 import { hexOfLength } from '../../../sharing/enrolment.ts';
-import { lineageDocument, lineageSchema } from '../../../sharing/lineage.ts';
+import { lineageDocument } from '../../../sharing/lineage.ts';
 import { resultsOf } from '../../../sharing/service-ports.ts';
 import { licenceOf, statedIn, termsHash, termsSchema } from '../../../sharing/trade/terms-of-use.ts';
 import type { LocalHome, TradingHome } from '../home/ports.ts';
@@ -17,15 +19,15 @@ import { catalogueSources, leaveAtProxies } from '../home/storage-nodes.ts';
 import { datasetNamed } from './datasets/datasets.ts';
 
 export const termsChoiceSchema = z.strictObject({ version: z.literal(1), terms: hexOfLength(32).nullable() });
-export const attachedDocument = (datasetId: Hex) => `terms-of-${datasetId.slice(2)}`;
-const agreedDocument = (offerId: string) => `terms-agreed-${offerId}`;
-const textDocument = (hash: Hex) => `terms-text-${hash.slice(2)}`;
+export const attachedDocument = documentFamily('terms-of-', termsChoiceSchema);
+const agreedDocument = documentFamily('terms-agreed-', termsChoiceSchema);
+const textDocument = documentFamily('terms-text-', termsSchema);
 
 /** Sets the terms for future offers of a dataset. Passing null removes them. Works offline. @throws AppError `TERMS_OF_USE_INVALID` */
 export async function attachTerms(participant: LocalHome, datasetId: Hex, typed: string | null): Promise<Hex | null> {
   await requireTable(participant, datasetId);
   const terms = await keepTerms(participant, typed);
-  await participant.documents.save(attachedDocument(datasetId), termsChoiceSchema, { version: 1, terms });
+  await participant.documents.save(attachedDocument(datasetId), { version: 1, terms });
   return terms;
 }
 
@@ -62,23 +64,23 @@ export async function requireTable(participant: LocalHome, datasetId: Hex): Prom
 /** A part has the current terms of its source, until its own are set or removed. */
 export async function termsOfDataset(participant: LocalHome, datasetId: Hex): Promise<Hex | null> {
   const { documents } = participant;
-  const own = await documents.load(attachedDocument(datasetId), termsChoiceSchema);
+  const own = await documents.load(attachedDocument(datasetId));
   if (own !== undefined) return own.terms;
-  const part = (await documents.load(lineageDocument(datasetId), lineageSchema))?.part;
+  const part = (await documents.load(lineageDocument(datasetId)))?.part;
   return part ? termsOfDataset(participant, part.sourceId) : null;
 }
 
 /** Gives a dataset the terms of the first predecessor whose terms were set or removed. */
 export async function inheritTerms({ documents }: LocalHome, datasetId: Hex, predecessors: readonly Hex[]): Promise<void> {
   for (const predecessor of predecessors) {
-    const choice = await documents.load(attachedDocument(predecessor), termsChoiceSchema);
-    if (choice !== undefined) return documents.save(attachedDocument(datasetId), termsChoiceSchema, choice);
+    const choice = await documents.load(attachedDocument(predecessor));
+    if (choice !== undefined) return documents.save(attachedDocument(datasetId), choice);
   }
 }
 
 async function keepTermsText({ documents }: LocalHome, text: string): Promise<Hex> {
   const hash = termsHash(text);
-  await documents.save(textDocument(hash), termsSchema, { version: 2, text });
+  await documents.save(textDocument(hash), { version: 2, text });
   return hash;
 }
 
@@ -89,7 +91,7 @@ async function keepTermsText({ documents }: LocalHome, text: string): Promise<He
 export async function termsText(participant: TradingHome, hash: Hex, pseudonymIndex = 0): Promise<string> {
   const licence = licenceOf(hash);
   if (licence !== null) return licences[licence];
-  const kept = await participant.documents.load(textDocument(hash), termsSchema);
+  const kept = await participant.documents.load(textDocument(hash));
   if (kept !== undefined) return kept.text;
   const { proxies, retired = [] } = catalogueSources(participant, pseudonymIndex);
   for await (const response of resultsOf([...proxies, ...retired], (proxy, _, signal) => proxy.terms(hash, signal)))
@@ -115,7 +117,7 @@ export async function leaveTerms(participant: TradingHome, pseudonymIndex: numbe
 /** Records that the buyer agrees to these terms for an offer, and stores their text. @throws AppError `TERMS_OF_USE_MISSING` */
 export async function agreeToTerms(participant: TradingHome, offerId: string, terms: Hex): Promise<void> {
   await keepTermsText(participant, await termsText(participant, terms));
-  await participant.documents.save(agreedDocument(offerId), termsChoiceSchema, { version: 1, terms });
+  await participant.documents.save(agreedDocument(offerId), { version: 1, terms });
 }
 
 /**
@@ -125,7 +127,7 @@ export async function agreeToTerms(participant: TradingHome, offerId: string, te
  */
 export async function requireAgreed(participant: LocalHome, offerId: string, words: string): Promise<void> {
   const { terms } = statedIn(words);
-  if (terms === null || terms === (await participant.documents.load(agreedDocument(offerId), termsChoiceSchema))?.terms) return;
+  if (terms === null || terms === (await participant.documents.load(agreedDocument(offerId)))?.terms) return;
   throw new AppError(
     'TERMS_OF_USE_NOT_AGREED',
     {
@@ -135,4 +137,8 @@ export async function requireAgreed(participant: LocalHome, offerId: string, wor
     },
     { data: { terms } },
   );
+}
+
+export function termsView(hash: Hex | null): TermsOfUseView {
+  return hash === null ? null : { hash, licence: licenceOf(hash) };
 }

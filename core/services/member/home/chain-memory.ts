@@ -7,11 +7,10 @@ import { AppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import type { Clock } from '../../../base/ports.ts';
 import { createQueue } from '../../../base/task-queue.ts';
-import type { Documents } from '../../../sharing/documents.ts';
+import { type Documents, singleDocument } from '../../../sharing/documents.ts';
 import { hexOfLength } from '../../../sharing/enrolment.ts';
 import { isDamage } from '../../../sharing/finished-steps.ts';
 
-const document = 'chain-memory';
 /** Only transactions that follow each other without a reading of the index need more than one block. */
 const BLOCKS_MAX = 16;
 
@@ -31,6 +30,7 @@ const memorySchema = z.strictObject({
   nonces: z.record(z.string(), z.int()),
   loss: lossSchema.nullable(),
 });
+const document = singleDocument('chain-memory', memorySchema);
 type Stored = z.infer<typeof memorySchema>;
 
 export class ChainMemory implements ChainDependent {
@@ -52,7 +52,7 @@ export class ChainMemory implements ChainDependent {
   /** Call it once, before any other method. Without a readable document, the index alone finds a loss. */
   async load(onUnreadable: ((error: AppError) => void) | undefined): Promise<void> {
     try {
-      this.#stored = (await this.#documents.load(document, memorySchema)) ?? this.#stored;
+      this.#stored = (await this.#documents.load(document)) ?? this.#stored;
     } catch (error) {
       if (!isDamage(error)) throw error;
       onUnreadable?.(error as AppError);
@@ -111,13 +111,13 @@ export class ChainMemory implements ChainDependent {
 
   /** The home may work again only once the disk says so. Otherwise the next start would step back its new work. */
   async clearLoss(): Promise<void> {
-    await this.#saving(() => this.#documents.save(document, memorySchema, { ...this.#stored, loss: null }));
+    await this.#saving(() => this.#documents.save(document, { ...this.#stored, loss: null }));
     this.#stored = { ...this.#stored, loss: null };
   }
 
   #save(change: Partial<Stored>): Promise<void> {
     this.#stored = { ...this.#stored, ...change };
-    return this.#saving(() => this.#documents.save(document, memorySchema, this.#stored));
+    return this.#saving(() => this.#documents.save(document, this.#stored));
   }
 }
 

@@ -10,16 +10,16 @@ import { type Admission, admissionSchema } from '../../../sharing/admission.ts';
 import { type AdmissionOutcome, admissionRefusals, admissionRefused } from '../../../sharing/admission-messages.ts';
 import { proveAdmission } from '../../../sharing/admission-proof.ts';
 import { panelOf } from '../../../sharing/authorities/panel.ts';
-import type { Documents } from '../../../sharing/documents.ts';
+import { type Documents, singleDocument } from '../../../sharing/documents.ts';
 import type { Network } from '../../../sharing/network-file.ts';
 import type { Applicant } from '../../../sharing/pkg-messages.ts';
 
-const document = 'admission';
 const heldSchema = z.strictObject({
   version: z.literal(1),
   admission: admissionSchema.optional(),
   refusal: z.enum(admissionRefusals).optional(),
 });
+const document = singleDocument('admission', heldSchema);
 
 interface Presentation {
   readonly network: Network;
@@ -29,19 +29,19 @@ interface Presentation {
 }
 
 export function holdAdmission(documents: Documents, admission: Admission): Promise<void> {
-  return documents.save(document, heldSchema, { version: 1, admission });
+  return documents.save(document, { version: 1, admission });
 }
 
 /** Returns why the last admission did not admit this home. */
 export async function admissionRefusal(documents: Documents): Promise<AppError | undefined> {
-  const refusal = (await documents.load(document, heldSchema))?.refusal;
+  const refusal = (await documents.load(document))?.refusal;
   return refusal && admissionRefused(refusal);
 }
 
 /** Proves a held admission to `client`, if that is the inviting authority. Safe to repeat. */
 export async function presentAdmission(documents: Documents, client: PkgClient, presentation: Presentation): Promise<void> {
   const { network, applicant, details, signal } = presentation;
-  const admission = (await documents.load(document, heldSchema))?.admission;
+  const admission = (await documents.load(document))?.admission;
   if (admission === undefined) return;
   if (!panelOf(network, null).members.some(({ account }) => account === admission.authority)) return settle(documents, 'unknown');
   const person = client.account === admission.authority ? await details() : undefined;
@@ -51,5 +51,5 @@ export async function presentAdmission(documents: Documents, client: PkgClient, 
 }
 
 function settle(documents: Documents, outcome: AdmissionOutcome): Promise<void> {
-  return outcome === 'admitted' ? documents.remove(document) : documents.save(document, heldSchema, { version: 1, refusal: outcome });
+  return outcome === 'admitted' ? documents.remove(document) : documents.save(document, { version: 1, refusal: outcome });
 }

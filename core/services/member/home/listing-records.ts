@@ -1,8 +1,8 @@
 /** The documents in which a home keeps its own listings. Only listings/own.ts writes them. */
 import { z } from 'zod';
-import type { Hex } from '../../../base/bytes.ts';
+import { documentFamily } from '../../../sharing/documents.ts';
 import { hexOfLength } from '../../../sharing/enrolment.ts';
-import { listingSchema, signedListingSchema } from '../../../sharing/listings/listing.ts';
+import { type Listing, listingSchema, signedListingSchema } from '../../../sharing/listings/listing.ts';
 import { shareSchema } from '../../../sharing/listings/share-rules.ts';
 import type { LocalHome } from './ports.ts';
 
@@ -23,8 +23,10 @@ export const keptSchema = z.strictObject({
 });
 export type KeptListing = z.infer<typeof keptSchema>;
 
-export const listingDocument = (listingId: Hex) => `listing-${listingId.slice(2)}`;
+export const listingDocument = documentFamily('listing-', keptSchema);
 
 export function keptListings(participant: LocalHome): Promise<KeptListing[]> {
-  return participant.records(listingDocument('0x'), keptSchema);
+  return participant.records(listingDocument);
 }
+
+export const newestOf = ({ versions }: KeptListing): Listing => (versions.at(-1) as Version).listing;

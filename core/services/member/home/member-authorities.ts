@@ -23,7 +23,7 @@ import { type JointStatus, jointStatus } from '../../../sharing/authorities/join
 import { largestGroup, noMajority, type PanelMember, panelOf } from '../../../sharing/authorities/panel.ts';
 import type { AuthoritiesReader } from '../../../sharing/authorities/reader.ts';
 import { nameDigest } from '../../../sharing/confirmed-name.ts';
-import type { Documents } from '../../../sharing/documents.ts';
+import { type Documents, singleDocument } from '../../../sharing/documents.ts';
 import { enrolmentBatchMax, type SignedEnrolment } from '../../../sharing/enrolment.ts';
 import type { NameRequest, NameStatus } from '../../../sharing/name-messages.ts';
 import type { Network } from '../../../sharing/network-file.ts';
@@ -49,22 +49,22 @@ interface MemberOptions {
 type StatusRequest = (client: PkgClient, signal: AbortSignal) => Promise<ApplicationStatus>;
 
 /** This document stores the applicant's details, so the application can also be sent to authorities that join later. */
-const applicantDocument = 'applicant';
+const applicantDocument = singleDocument('applicant', applicantSchema);
 /** A request is retried if it fails because the list of authorities is changing. */
 const RETRIES_MAX = 2;
 const RETRY_MS = 500;
 
-export const reportedDocument = 'pseudonyms-reported';
-export const reportedDelegatesDocument = 'delegates-reported';
 /** `counts` maps each authority's account to the number of this member's pseudonyms that the authority has confirmed. */
 const reportedSchema = z.strictObject({ version: z.literal(1), triedAtMs: z.int(), counts: z.record(z.string(), z.int()) });
+const reportedDocument = singleDocument('pseudonyms-reported', reportedSchema);
+export const reportedDelegatesDocument = singleDocument('delegates-reported', reportedSchema);
 /** The timeout and the minimum interval for `report`. Without these limits, an offline authority would delay every command. */
 const REPORT_MS = 3000;
 const REPORT_INTERVAL_MS = 10 * 60_000;
 
 /** Returns the name with which the member joined, or null if the home has not stored it. */
 export async function joinedName(documents: Documents): Promise<string | null> {
-  return (await documents.load(applicantDocument, applicantSchema))?.name ?? null;
+  return (await documents.load(applicantDocument))?.name ?? null;
 }
 
 export class MemberAuthorities implements TradePkg {
@@ -108,7 +108,7 @@ export class MemberAuthorities implements TradePkg {
       await this.#presentAdmission(client, async () => person, signal);
       return client.apply(applicant, person, signal);
     });
-    await documents.save(applicantDocument, applicantSchema, person);
+    await documents.save(applicantDocument, person);
     return admission;
   }
 
@@ -171,8 +171,8 @@ export class MemberAuthorities implements TradePkg {
   /** Stores the roles for which the member applies to authorities that join later. */
   async setRoles(roles: number): Promise<void> {
     const { documents } = this.#options;
-    const person = await documents.load(applicantDocument, applicantSchema);
-    if (person !== undefined) await documents.save(applicantDocument, applicantSchema, { ...person, roles });
+    const person = await documents.load(applicantDocument);
+    if (person !== undefined) await documents.save(applicantDocument, { ...person, roles });
   }
 
   /** Returns the revocation of one of the member's pseudonyms, signed by a majority of the authorities. */
@@ -226,7 +226,7 @@ export class MemberAuthorities implements TradePkg {
     const {
       counts,
       triedAtMs,
-    }: Omit<z.infer<typeof reportedSchema>, 'version'> = (await documents.load(document, reportedSchema)) ?? {
+    }: Omit<z.infer<typeof reportedSchema>, 'version'> = (await documents.load(document)) ?? {
       counts: {},
       triedAtMs: 0,
     };
@@ -248,7 +248,7 @@ export class MemberAuthorities implements TradePkg {
     };
     for (const result of await Promise.allSettled(authorities.panel.members.map(reportTo)).finally(() => ended.abort()))
       if (result.status === 'rejected' && !isAppError(result.reason) && result.reason !== signal.reason) throw result.reason;
-    await ifWritable(() => documents.save(document, reportedSchema, { version: 1, triedAtMs: nowMs, counts }));
+    await ifWritable(() => documents.save(document, { version: 1, triedAtMs: nowMs, counts }));
   }
 
   /** Precedes each request about the application, because the inviting authority may have been down while a majority answered. */
@@ -280,12 +280,12 @@ export class MemberAuthorities implements TradePkg {
    */
   async #details(): Promise<Applicant | undefined> {
     const { applicant, documents } = this.#options;
-    const stored = await documents.load(applicantDocument, applicantSchema);
+    const stored = await documents.load(applicantDocument);
     const authorities = this.listed();
     const pkg = authorities.panel.members.find(({ account }) => account === this.#network.earlier?.enrolmentAddress);
     if (stored !== undefined || pkg === undefined) return stored;
     const person = await authorities.clientOf(pkg).applicant(applicant);
-    await documents.save(applicantDocument, applicantSchema, person);
+    await documents.save(applicantDocument, person);
     return person;
   }
 

@@ -15,7 +15,7 @@ import { secondsMax } from '../../../operations/shapes.ts';
 import type { Admission } from '../../../sharing/admission.ts';
 import type { JointStatus } from '../../../sharing/authorities/joint-status.ts';
 import { type ChainReader, entityRoles } from '../../../sharing/chain-reader.ts';
-import type { Documents } from '../../../sharing/documents.ts';
+import { type Documents, singleDocument } from '../../../sharing/documents.ts';
 import { ENROLMENT_BATCH, enrolmentBatchMax, type SignedEnrolment } from '../../../sharing/enrolment.ts';
 import { isDamage } from '../../../sharing/finished-steps.ts';
 import type { Outbox } from '../../../sharing/outbox.ts';
@@ -24,7 +24,7 @@ import { whileOnline } from '../../../sharing/while-online.ts';
 import { bring } from '../../../sharing/workflow.ts';
 import { delegateCannot } from './delegation.ts';
 import { holdAdmission } from './held-admission.ts';
-import { type MemberAuthorities, reportedDelegatesDocument, reportedDocument } from './member-authorities.ts';
+import type { MemberAuthorities } from './member-authorities.ts';
 import {
   applicationUnsent,
   batchInvalid,
@@ -40,7 +40,7 @@ import {
   renewalUnfunded,
   roleMissing,
 } from './membership-errors.ts';
-import { type Identity, identityDocument, identitySchema } from './person-home.ts';
+import { type Identity, identityDocument } from './person-home.ts';
 import { renewalSeconds } from './renewal-time.ts';
 
 interface MembershipParts {
@@ -56,13 +56,13 @@ interface MembershipParts {
 }
 
 /** Holds what a newcomer has typed, until a majority of the authorities has confirmed the application. */
-const unsentDocument = 'application-unsent';
+const unsentDocument = singleDocument('application-unsent', applicantSchema);
 /** Sending the same details again cannot end these errors. */
 const finalRefusals = ['PKG_APPLICATION_EXISTS', 'REQUEST_MALFORMED'];
 
-const nextDocument = 'next-renewal';
 /** The time of the first renewal among the first `count` pseudonyms. An enrolment's date never moves back, so this time stays safe. */
 const nextSchema = z.strictObject({ version: z.literal(1), count: z.int(), seconds: z.int() });
+const nextDocument = singleDocument('next-renewal', nextSchema);
 
 /** A pseudonym's enrolment on the chain. */
 export interface Term {
@@ -127,12 +127,12 @@ export class Membership {
       if (admission !== undefined) await holdAdmission(documents, admission);
       if (this.#identity.applicationId !== null || !applicantSchema.safeParse(person).success) return this.#send(person);
       const earlier = await this.unsent();
-      await documents.save(unsentDocument, applicantSchema, person);
+      await documents.save(unsentDocument, person);
       onSaved?.();
       return this.#send(person).catch(async (error: unknown) => {
         if (!isAppError(error) || !finalRefusals.includes(error.code)) throw this.#noteUnsent(error);
         // The authorities may have got the earlier details, although their answer was lost.
-        await (earlier === undefined ? documents.remove(unsentDocument) : documents.save(unsentDocument, applicantSchema, earlier));
+        await (earlier === undefined ? documents.remove(unsentDocument) : documents.save(unsentDocument, earlier));
         throw error;
       });
     });
@@ -140,7 +140,7 @@ export class Membership {
 
   /** Returns the details of a first application that the authorities have not confirmed. */
   async unsent(): Promise<Applicant | undefined> {
-    return this.#identity.applicationId === null ? this.#parts.documents.load(unsentDocument, applicantSchema) : undefined;
+    return this.#identity.applicationId === null ? this.#parts.documents.load(unsentDocument) : undefined;
   }
 
   async #send(person: Applicant): Promise<JointStatus> {
@@ -235,11 +235,6 @@ export class Membership {
       );
   }
 
-  /** Forgets which renewals and reports are done, because a restored network may lack them. */
-  async forgetProgress(): Promise<void> {
-    for (const name of [nextDocument, reportedDocument, reportedDelegatesDocument]) await this.#parts.documents.remove(name);
-  }
-
   /** Enrols the pseudonyms that a restored chain lacks. Authorities that have lost the application get it again. */
   enrolLost(): Promise<void> {
     return this.#enrolling(async () => {
@@ -322,7 +317,7 @@ export class Membership {
     // An enrolment ends by the chain's time, which may be ahead of every clock.
     const nowSeconds = Math.max(clock.nowMs() / 1000, this.#parts.index.status().blockSeconds ?? 0);
     const count = this.#identity.pseudonyms.length;
-    const next = await documents.load(nextDocument, nextSchema).catch((error: unknown) => {
+    const next = await documents.load(nextDocument).catch((error: unknown) => {
       // The chain has the same dates, and the document is written again below.
       if (!isDamage(error)) throw error;
     });
@@ -333,7 +328,7 @@ export class Membership {
     const seconds = Math.min(secondsMax, ...live.map(timeOf));
     // A lagging node may not know the newest pseudonym yet.
     if (terms.length === count && (next?.count !== count || next.seconds !== seconds))
-      await ifWritable(() => documents.save(nextDocument, nextSchema, { version: 1, count, seconds }));
+      await ifWritable(() => documents.save(nextDocument, { version: 1, count, seconds }));
     return live.filter((term) => nowSeconds >= timeOf(term));
   }
 
@@ -425,7 +420,7 @@ export class Membership {
   #changeIdentity(change: (identity: Identity) => Identity): Promise<void> {
     return this.#saving(async () => {
       const identity = change(this.#identity);
-      await this.#parts.documents.save(identityDocument, identitySchema, identity);
+      await this.#parts.documents.save(identityDocument, identity);
       this.#identity = identity;
     });
   }

@@ -22,7 +22,7 @@ import { readNetworkFile } from '../../../sharing/network-file.ts';
 import { networkFileName } from '../../network/folders.ts';
 import { recallFailover } from '../../network/stored-failover.ts';
 import { Participant, type ParticipantConfig } from './participant.ts';
-import { type Identity, identityDocument, identitySchema, readHome } from './person-home.ts';
+import { type Identity, identityDocument, readHome } from './person-home.ts';
 
 export interface HomeConfig extends ParticipantConfig {
   /** The home's store, if the caller keeps it open. */
@@ -66,7 +66,7 @@ export async function createParticipant(config: JoiningConfig): Promise<{ partic
     if ((await store.list()).length > 0) throw homeExists(config.home);
     const identity: Identity = { version: 1, phrase, networkSigner: signer, applicationId: null, roles: 0, pseudonyms: [] };
     await writeFileAtomically(join(config.home, networkFileName), utf8(config.networkFile));
-    await homeDocuments(store).save(identityDocument, identitySchema, identity);
+    await homeDocuments(store).save(identityDocument, identity);
     return { participant: await assemble(config, store, { isJoining: true }), phrase };
   } catch (error) {
     await store.close();

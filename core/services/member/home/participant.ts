@@ -5,7 +5,6 @@
  */
 
 import { join } from 'node:path';
-import type { z } from 'zod';
 import { type AccountBalances, accountBalances } from '../../../adapters/chain/account-balances.ts';
 import { BlockClock } from '../../../adapters/chain/block-clock.ts';
 import { createAuthoritiesReader } from '../../../adapters/chain/ethers-authorities.ts';
@@ -51,7 +50,7 @@ import type { Prover } from '../../../proofs/proof.ts';
 import type { CeremonyWatch } from '../../../sharing/ceremony.ts';
 import type { FinalTransaction } from '../../../sharing/chain.ts';
 import type { ChainReader } from '../../../sharing/chain-reader.ts';
-import type { Documents } from '../../../sharing/documents.ts';
+import { type Documents, type RecordReader, recordReader, type StoredDocument } from '../../../sharing/documents.ts';
 import { type Network, type NetworkProxy, readNetworkFile } from '../../../sharing/network-file.ts';
 import { Outbox } from '../../../sharing/outbox.ts';
 import type { ProxyPort, TransferOptions } from '../../../sharing/service-ports.ts';
@@ -74,7 +73,7 @@ import { feeLimitOf } from './fee-limit.ts';
 import { MemberAuthorities } from './member-authorities.ts';
 import { Membership } from './membership.ts';
 import { otherDatasetIds } from './period-names.ts';
-import { datasetIdsIn, type Identity, pinNetworkFiles, readHome, recordsIn } from './person-home.ts';
+import { datasetIdsIn, type Identity, pinNetworkFiles, readHome } from './person-home.ts';
 import { completeWorld, type World } from './world.ts';
 
 export interface ParticipantConfig extends SealingWatch {
@@ -111,6 +110,8 @@ export class Participant {
   readonly network: Network;
   readonly engine: PairingEngine;
   readonly parameters: PublicParameters;
+  readonly record: RecordReader['record'];
+  readonly records: RecordReader['records'];
   readonly documents: Documents;
   /** The index of the chain. `chain`, `trade` and `blockClock` answer from it. */
   readonly index: ChainIndex;
@@ -140,7 +141,6 @@ export class Participant {
   readonly #provider: ChainProvider;
   readonly #rpcUrl: string | undefined;
   readonly #filesOf: FilesOfCircuit;
-  readonly #onUnreadable: (error: AppError) => void;
   readonly #sealing: SealingWatch;
   #version1: Promise<Version1 | undefined> | undefined;
   #tables: Promise<TableWorker> | undefined;
@@ -163,8 +163,9 @@ export class Participant {
     this.parameters = parameters;
     this.documents = parts.documents;
     this.transfer = config.transfer ?? {};
-    this.#onUnreadable = config.onUnreadable ?? (() => undefined);
-    this.#sealing = { onSealing: config.onSealing, onNotSealed: config.onNotSealed ?? this.#onUnreadable };
+    const { onUnreadable = () => undefined } = config;
+    ({ record: this.record, records: this.records } = recordReader(this.documents, onUnreadable));
+    this.#sealing = { onSealing: config.onSealing, onNotSealed: config.onNotSealed ?? onUnreadable };
     this.#store = parts.store;
     this.folders = new HomeFolders(parts.store.folder, parts.store.folderKey);
     this.#seed = parts.seed;
@@ -331,11 +332,6 @@ export class Participant {
     return { applicationId, roles };
   }
 
-  /** Loads the records with a prefix, or those in a list of names. Unreadable records are reported and skipped. */
-  records<Record>(chosen: string | readonly string[], schema: z.ZodType<Record>): Promise<Record[]> {
-    return recordsIn(this.documents, chosen, schema, this.#onUnreadable);
-  }
-
   /** Moves deliveries into the home's archive. Older programs refuse the home before the first file moves. @throws AppError `DISK_*` */
   async archive(deliveries: readonly FinishedDelivery[]): Promise<void> {
     await archiveOf(this.home).create();
@@ -343,12 +339,8 @@ export class Participant {
     await archiveDeliveries(this.#store, deliveries);
   }
 
-  removeDocument(name: string): Promise<void> {
-    return this.#store.remove(name);
-  }
-
   /** Returns the time at which a document was last saved, in Unix milliseconds. */
-  async savedAtMs(name: string): Promise<number> {
+  async savedAtMs({ name }: StoredDocument): Promise<number> {
     return this.#store.savedAtMs(name);
   }
 

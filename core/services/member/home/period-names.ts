@@ -4,17 +4,17 @@
  */
 import type { Hex } from '../../../base/bytes.ts';
 import { datasetDocument } from '../../../sharing/dataset-record.ts';
+import type { KindName } from '../../../sharing/document-kinds.ts';
 import type { Documents } from '../../../sharing/documents.ts';
 
-const PREFIX = 'period-';
+const PREFIX: KindName = 'period-';
 const ID_DIGITS = 16;
-const DATASET_PREFIX = datasetDocument('0x');
+const DATASET_PREFIX = datasetDocument.prefix;
 
-export const periodPrefix = (listingId: Hex): string => `${PREFIX}${listingId.slice(2)}-`;
-
-export function periodDocument(listingId: Hex, period: number, datasetId: Hex | null): string {
-  const name = `${periodPrefix(listingId)}${period}`;
-  return datasetId === null ? name : `${name}-${datasetId.slice(2, 2 + ID_DIGITS)}`;
+/** Returns the id of a period's document. */
+export function periodId(listingId: Hex, period: number, datasetId: Hex | null): string {
+  const id = `${listingId}-${period}`;
+  return datasetId === null ? id : `${id}-${datasetId.slice(2, 2 + ID_DIGITS)}`;
 }
 
 /** For each list of datasets, the result and the list of periods that it is valid for. */

@@ -13,13 +13,11 @@ import { AppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
 import { datasetDocument } from '../../../sharing/dataset-record.ts';
-import type { Documents } from '../../../sharing/documents.ts';
+import { type Documents, hexIdsIn, singleDocument } from '../../../sharing/documents.ts';
 import { hexOfLength } from '../../../sharing/enrolment.ts';
 import { type Network, networkFileHash, readNetworkFile } from '../../../sharing/network-file.ts';
 import { networkFileName } from '../../network/folders.ts';
 import { delegationSchema } from './delegation.ts';
-
-export const identityDocument = 'identity';
 
 const holderSchema = z.strictObject({
   version: z.literal(1),
@@ -42,17 +40,18 @@ export const identitySchema = z.union([
   holderSchema.extend({ phrase: z.string(), delegate: z.never().exactOptional() }),
   holderSchema.extend({ phrase: z.null(), delegate: delegationSchema }),
 ]);
+export const identityDocument = singleDocument('identity', identitySchema);
 export type Identity = z.infer<typeof identitySchema>;
 
-const pinsDocument = 'network-pins';
 const pinsSchema = z.strictObject({ version: z.literal(1), hashes: z.array(hexOfLength(32)) });
+const pinsDocument = singleDocument('network-pins', pinsSchema);
 
 /**
  * Stores the hashes of network files. The home then accepts these files, no matter who signed them.
  * Pass both the current file and the next one, because a crash during the update may leave either file in the home.
  */
 export function pinNetworkFiles(documents: Documents, texts: readonly string[]): Promise<void> {
-  return documents.save(pinsDocument, pinsSchema, { version: 1, hashes: texts.map(networkFileHash) });
+  return documents.save(pinsDocument, { version: 1, hashes: texts.map(networkFileHash) });
 }
 
 /** @throws AppError `HOME_NOT_A_PARTICIPANT`, `NETWORK_FILE_OTHER_SIGNER` */
@@ -63,7 +62,7 @@ export async function readHome(
   const documents = homeDocuments(store);
   // The identity document is written last when a user joins a network.
   // If that document is missing, either the attempt to join was interrupted, or the home belongs to a service.
-  const identity = await documents.load(identityDocument, identitySchema);
+  const identity = await documents.load(identityDocument);
   if (identity === undefined)
     throw new AppError('HOME_NOT_A_PARTICIPANT', {
       what: 'This home belongs to a service, or the attempt to join a network was interrupted.',
@@ -71,9 +70,9 @@ export async function readHome(
       remedy: 'Choose the home of a person, or join again in an empty folder.',
     });
   archiveOf(store.folder).setRequired(identity.hasArchive === true);
-  const text = await textFile(join(store.folder, networkFileName), say`the network file in this home`);
+  const text = await networkTextOf({ home: store.folder });
   const { network, signer } = readNetworkFile(text);
-  if (signer !== identity.networkSigner && !(await documents.load(pinsDocument, pinsSchema))?.hashes.includes(networkFileHash(text)))
+  if (signer !== identity.networkSigner && !(await documents.load(pinsDocument))?.hashes.includes(networkFileHash(text)))
     throw new AppError('NETWORK_FILE_OTHER_SIGNER', {
       what: "The home's network file is not signed by the operator of the network that you joined.",
       consequence: 'The file was not used, because it could send your keys and money to services that you did not choose.',
@@ -82,39 +81,11 @@ export async function readHome(
   return { documents, identity, network, text };
 }
 
-/** The records of each list of names, by schema. */
-const loaded = new WeakMap<readonly string[], WeakMap<object, unknown[]>>();
-
-/**
- * Loads the records with a prefix, or those in a list of names. Unreadable records are reported and skipped.
- * If all are readable, the result is the same array until one of them changes. Do not change it.
- */
-export async function recordsIn<Record>(
-  documents: Documents,
-  chosen: string | readonly string[],
-  schema: z.ZodType<Record>,
-  onUnreadable: (error: AppError) => void,
-): Promise<Record[]> {
-  const names = typeof chosen === 'string' ? await documents.list(chosen) : chosen;
-  const bySchema = loaded.get(names) ?? new WeakMap();
-  loaded.set(names, bySchema);
-  if (bySchema.has(schema)) return bySchema.get(schema) as Record[];
-  const found: Record[] = [];
-  for (const name of names) {
-    try {
-      const record = await documents.load(name, schema);
-      if (record !== undefined) found.push(record);
-    } catch (error) {
-      if (!(error instanceof AppError)) throw error;
-      onUnreadable(error);
-    }
-  }
-  if (found.length === names.length) bySchema.set(schema, found);
-  return found;
+/** Lists the datasets whose document is in the home. */
+export function datasetIdsIn(documents: Documents): Promise<Hex[]> {
+  return hexIdsIn(documents, datasetDocument);
 }
 
-/** Lists the datasets whose document is in the home. */
-export async function datasetIdsIn(documents: Documents): Promise<Hex[]> {
-  const prefix = datasetDocument('0x');
-  return (await documents.list(prefix)).map((name): Hex => `0x${name.slice(prefix.length)}`);
+export function networkTextOf({ home }: { readonly home: string }): Promise<string> {
+  return textFile(join(home, networkFileName), say`the network file in this home`);
 }

@@ -1,7 +1,7 @@
 /** The parts of an open home. A function asks for the smallest that it needs, so its type shows whether it can fail offline or pay. */
 import type { Participant } from './participant.ts';
 
-type Storage = 'home' | 'documents' | 'records' | 'removeDocument' | 'tables' | 'folders' | 'receivedFolder';
+type Storage = 'home' | 'documents' | 'record' | 'records' | 'tables' | 'folders' | 'receivedFolder';
 
 /** Works without a network. */
 export type LocalHome = Pick<Participant, Storage | 'network' | 'pseudonyms' | 'keysOf' | 'clock' | 'random' | 'transfer'>;

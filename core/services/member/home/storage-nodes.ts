@@ -1,11 +1,12 @@
 /** Connects a member to the proxies that store the catalogue and the terms of use. */
 
 import type { AppError } from '../../../base/app-error.ts';
+import type { Documents } from '../../../sharing/documents.ts';
 import { retiredProxies } from '../../../sharing/network-proxies.ts';
 import { failureToReport, resultsOf } from '../../../sharing/service-ports.ts';
+import type { CataloguePlace } from '../../../sharing/trade/catalogue.ts';
 import type { CatalogueProxy } from '../../../sharing/trade/ports.ts';
 import { requireUpgraded } from '../../network/upgraded.ts';
-import type { CatalogueSources } from '../market/catalogue/read-entries.ts';
 import type { TradingHome } from './ports.ts';
 import { tradeTools } from './trade-tools.ts';
 
@@ -28,3 +29,19 @@ export async function leaveAtProxies(
     if ('failure' in response) failures.push(response.failure);
   return proxies.length - failures.length >= quorum ? undefined : failureToReport(failures);
 }
+
+export interface CatalogueSources {
+  readonly proxies: readonly CatalogueProxy[];
+  /**
+   * Proxies that serve only older markets. They may store entries that the current proxies lack.
+   * The catalogue can be read even if these older proxies are offline.
+   */
+  readonly retired?: readonly CatalogueProxy[];
+  /** The number of proxies that must accept each change to the catalogue. */
+  readonly quorum: number;
+  readonly place: CataloguePlace;
+  readonly documents: Documents;
+}
+
+/** Time limit for reading from one proxy, which could be slow on purpose. */
+export const READING_MS = 60_000;

@@ -2,8 +2,9 @@
 
 import { AppError, isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
+import { hasDocument } from '../../../sharing/documents.ts';
 import { isServed } from '../../../sharing/trade/market.ts';
-import { saleDocument, saleWorkSchema } from '../../../sharing/trade/offer-workflow.ts';
+import { saleDocument } from '../../../sharing/trade/offer-workflow.ts';
 import { requestDocument } from '../../../sharing/trade/request-workflow.ts';
 import { requireUpgraded } from '../../network/upgraded.ts';
 import { advanceBuying, boughtNamed, publishRequest } from '../buying/purchases/purchases.ts';
@@ -58,7 +59,7 @@ async function advanceJob(member: Member, job: Job, caller: Attendant): Promise<
   if (kind === 'dataset') return publishDataset(participant, id as Hex, watch, caller, decided.prove);
   if (kind === 'requirement') {
     // A draft of version 1 has no such document. It is published only when the user asks.
-    if ((await documents.list(requestDocument(id))).length === 0) return done;
+    if (!(await hasDocument(documents, requestDocument(id)))) return done;
     watch.begin('prove');
     await publishRequest(participant, id as Hex, watch);
     return done;
@@ -67,7 +68,7 @@ async function advanceJob(member: Member, job: Job, caller: Attendant): Promise<
   if (first !== undefined && (await first.owns({ offerId: id })))
     return (await first.advance({ kind, id }, decided, watch)) === 'done' ? done : { kind: 'waits', dueAt: null };
   const waits = async (): Promise<Outcome> => ({ kind: 'waits', dueAt: caller.isCommand ? null : await deadlineOf(participant, id) });
-  const sale = kind === 'offer' ? await documents.load(saleDocument(id), saleWorkSchema) : undefined;
+  const sale = kind === 'offer' ? await documents.load(saleDocument(id)) : undefined;
   if (sale !== undefined && (await deletionOf(documents, sale.datasetId)) !== undefined)
     return sale.state === 'ended' || (await withdrawSale(participant, sale, caller.signal)) ? done : waits();
   if (sale !== undefined && isDraft(sale) && (await breaksShare(participant, sale))) {

@@ -24,8 +24,7 @@ import { HealthMonitor } from '../work/health/monitor.ts';
 import { type Call, type Handlers, type Member, type MemberHost, ownTopics } from '../work/member.ts';
 import type { Caller } from '../work/progress.ts';
 import { createThrottle } from '../work/throttle.ts';
-import { openStanding } from './features.ts';
-import { lazyHandlers } from './router.ts';
+import { openRouter } from './router.ts';
 import type { Newer } from './version-1-overlay.ts';
 
 /** A window's query does not ask the chain if the index is at most this old. */
@@ -88,19 +87,17 @@ export async function openProgram(
     watched = await (await import('../data/watched-folder/handlers.ts')).openWatched(member, fault);
     return watched;
   });
-  const { handlers, loadAll } = lazyHandlers(member, openWatched);
-  const standing = openStanding(member, fault);
+  const router = openRouter(member, openWatched, fault);
   return {
     member,
-    call: callOf(member, await ofAllVersions(member, { ...handlers, ...standing.handlers }), () => chainPoll?.wake()),
-    journalOf: standing.journalOf,
+    call: callOf(member, await ofAllVersions(member, router.handlers), () => chainPoll?.wake()),
+    journalOf: router.journalOf,
     async begin() {
-      // A program that keeps running loads all handlers now, because an update may replace its files later.
-      const [work] = await Promise.all([background(), loadAll()]);
+      const [work] = await Promise.all([background(), openWatched()]);
       if (closing.signal.aborted) return;
       chainPoll = await work.beginWork(member);
       watched?.begin();
-      await standing.begin();
+      await router.begin();
     },
     async cancelTask(id) {
       const entry = agenda.views().find((view) => workId(participant, view.entry) === id)?.entry;
@@ -110,7 +107,7 @@ export async function openProgram(
     async close() {
       closing.abort();
       await watched?.close();
-      await Promise.all([agenda.close(), standing.close(), scheduler.close()]);
+      await Promise.all([agenda.close(), router.close(), scheduler.close()]);
       await participant.close();
     },
   };

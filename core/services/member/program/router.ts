@@ -1,58 +1,145 @@
-/** Routes each operation to the module that handles it. A module is loaded at its first use, so a command loads only what it calls. */
+/**
+ * Routes each operation to the feature that handles it. A feature is loaded at its first use, so a command loads only what it calls.
+ * The types check both directions: each route's feature has all of its handlers, and each operation has a route.
+ */
 import { once } from '../../../base/once.ts';
 import { deletionOperations } from '../../../operations/deletions.ts';
 import { type OperationName, operations } from '../../../operations/table.ts';
 import type { WatchedFiles } from '../data/watched-folder/handlers.ts';
+import type { Feature, OnFault } from '../work/feature.ts';
 import type { Handlers, Member } from '../work/member.ts';
+
+type Running = Pick<Feature<never>, 'begin' | 'close'>;
 
 const operationNames = Object.keys(operations) as OperationName[];
 const deletions = Object.keys(deletionOperations) as (keyof typeof deletionOperations)[];
+const matching = ['requirement.open', 'requirement.matches', 'requirement.wanted'] as const;
+const offering = ['offer.dryRun', 'offer.contents', 'offer.make', 'offer.continue'] as const;
+const previews = ['offer.preview', 'offer.planPreview', 'offer.updatesNeeded'] as const;
 
-export function lazyHandlers(member: Member, watched: () => Promise<WatchedFiles>) {
-  const loaders: (() => Promise<unknown>)[] = [];
+export function openRouter(member: Member, watched: () => Promise<WatchedFiles>, onFault: OnFault) {
+  const features: (() => Promise<Running>)[] = [];
+  const opened: Promise<Running>[] = [];
 
-  /** Forwards the operations whose names begin with one of `prefixes`, apart from those in `except`. */
-  function route<Prefix extends string, Except extends OperationName = never>(
-    prefixes: readonly Prefix[],
-    open: () => Promise<NoInfer<Omit<Handlers<Prefix>, Except>>>,
-    except: readonly Except[] = [],
-  ) {
-    const load = once(open) as () => Promise<Handlers>;
-    loaders.push(load);
-    const names = operationNames.filter((name) => prefixes.some((prefix) => name.startsWith(prefix)) && !except.includes(name as Except));
-    const forward = (name: OperationName) => async (request: never, context: never) => (await load())[name](request, context);
-    return Object.fromEntries(names.map((name) => [name, forward(name)])) as unknown as Omit<Handlers<Prefix>, Except>;
+  function feature<Opened extends Running & { readonly handlers: unknown }>(open: () => Promise<Opened>): () => Promise<Opened> {
+    const get = once(() => {
+      const opening = open();
+      opened.push(opening);
+      return opening;
+    });
+    features.push(get);
+    return get;
   }
+  /** A feature without work of its own. */
+  const plain = <Some>(open: () => Promise<Some>) => feature(async () => ({ handlers: await open() }));
 
-  const handlers = {
-    ...route(
-      ['dataset.', 'preset.'],
-      async () => (await import('../data/datasets/handlers.ts')).datasetHandlers(member, await watched()),
-      deletions,
-    ),
-    ...route(['watch.'], async () => (await watched()).handlers),
-    ...route(deletions, async () => (await import('../selling/deletion/handlers.ts')).deletionHandlers(member)),
-    ...route(['requirement.'], async () => (await import('../buying/requests/handlers.ts')).requestHandlers(member), [
-      'requirement.offers',
-      'requirement.reclaim',
-    ]),
-    ...route(['offer.', 'requirement.offers', 'market.stated'], async () =>
-      (await import('../history/trades/handlers.ts')).offerHandlers(member),
-    ),
-    ...route(['purchase.'], async () => (await import('../buying/purchases/handlers.ts')).purchaseHandlers(member)),
-    ...route(
-      ['received.', 'market.origin'],
-      async () => (await import('../buying/received/handlers.ts')).receivedHandlers(member),
-      deletions,
-    ),
-    ...route(['catalogue.', 'terms.', 'market.requests', 'market.prices', 'market.pastTrades'], async () =>
-      (await import('../market/catalogue/handlers.ts')).catalogueHandlers(member),
-    ),
-    ...route(['activity.', 'person.', 'outbox.'], async () => (await import('../history/activity/handlers.ts')).historyHandlers(member)),
-    ...route(['identity.'], async () => (await import('../membership/identity/handlers.ts')).identityHandlers(member)),
-    ...route(['network.', 'ceremony.'], async () => (await import('../membership/network/handlers.ts')).networkHandlers(member)),
-    ...route(['fees.'], async () => (await import('../membership/fees/handlers.ts')).feeHandlers(member)),
-    ...route(['statement.'], async () => (await import('../history/statements/handlers.ts')).statementHandlers(member)),
+  // The features begin in this order.
+  const reconciliation = feature(async () => new (await import('../recovery/reconciliation/reconciliation.ts')).Reconciliation(member));
+  const listings = feature(async () => (await import('../selling/listings/listings.ts')).openSelling(member, onFault));
+  const orders = feature(async () => (await import('../buying/orders/orders.ts')).openOrders(member));
+  const sources = feature(async () => (await import('../data/sources/sources.ts')).openSources(member));
+  const feeds = feature(async () => (await import('../selling/feeds/feeds.ts')).openFeeds(member, await sources(), await listings()));
+  const subscriptions = feature(async () => (await import('../buying/subscriptions/subscriptions.ts')).openSubscriptions(member));
+  const fleets = feature(async () => {
+    const { Fleets } = await import('../buying/fleets/fleets.ts');
+    return new Fleets({ member, subscriptions: await subscriptions(), invitations: await invitations() });
+  });
+  const shares = feature(async () =>
+    (await import('../selling/shares/shares.ts')).openShares(member, await listings(), { sources, feeds }),
+  );
+  const invitations = feature(async () => {
+    const { openInvitations } = await import('../buying/invitations/invitations.ts');
+    return openInvitations(member, { orders: await orders(), subscriptions: await subscriptions() });
+  });
+  const delegates = feature(async () => (await import('../membership/delegates/delegates.ts')).openDelegates(member));
+  const ownNames = feature(async () => (await import('../membership/names/own-names.ts')).openNaming(member));
+  const viewer = feature(async () => (await import('../data/viewer/handlers.ts')).openViewer(member, { sources, feeds, subscriptions }));
+
+  const identity = plain(async () => (await import('../membership/identity/handlers.ts')).identityHandlers(member));
+  const network = plain(async () => (await import('../membership/network/handlers.ts')).networkHandlers(member));
+  const fees = plain(async () => (await import('../membership/fees/handlers.ts')).feeHandlers(member));
+  const datasets = plain(async () => (await import('../data/datasets/handlers.ts')).datasetHandlers(member, await watched()));
+  const catalogue = plain(async () => (await import('../market/catalogue/handlers.ts')).catalogueHandlers(member));
+  const preview = plain(async () => (await import('../market/previews/handlers.ts')).previewHandlers(member));
+  const offers = plain(async () => (await import('../selling/offers/handlers.ts')).offerHandlers(member));
+  const deletion = plain(async () => (await import('../selling/deletion/handlers.ts')).deletionHandlers(member));
+  const requests = plain(async () => (await import('../buying/requests/handlers.ts')).requestHandlers(member));
+  const purchases = plain(async () => (await import('../buying/purchases/handlers.ts')).purchaseHandlers(member));
+  const received = plain(async () => (await import('../buying/received/handlers.ts')).receivedHandlers(member));
+  const trades = plain(async () => (await import('../history/trades/handlers.ts')).tradeHandlers(member));
+  const activity = plain(async () => (await import('../history/activity/handlers.ts')).historyHandlers(member));
+  const people = plain(async () => (await import('../history/people/handlers.ts')).peopleHandlers(member));
+  const statements = plain(async () => (await import('../history/statements/handlers.ts')).statementHandlers(member));
+
+  const health: Handlers<'health.'> = {
+    'health.webhook': () => member.health.webhook.view(),
+    'health.changeWebhook': (change) => member.health.webhook.change(change),
+    'health.list': async ({ withoutFleets }) => {
+      await Promise.all([sources, feeds, subscriptions].map((open) => open().catch(onFault)));
+      return member.health.list(withoutFleets);
+    },
   };
-  return { handlers, loadAll: () => Promise.all(loaders.map((load) => load())) };
+
+  return {
+    handlers: {
+      ...health,
+      ...route(['identity.'], identity),
+      ...route(['network.', 'ceremony.'], network),
+      ...route(['fees.'], fees),
+      ...route(['delegate.'], delegates),
+      ...route(['naming.'], ownNames),
+      ...route(['dataset.', 'preset.'], datasets, deletions),
+      ...route(['watch.'], watched),
+      ...route(['source.'], sources, ['source.import']),
+      ...route(['viewer.'], viewer),
+      ...route(['catalogue.', 'terms.', 'market.requests', 'market.prices', 'market.pastTrades'], catalogue),
+      ...route(previews, preview),
+      ...route([...matching, ...offering], offers),
+      ...route(['listing.'], listings),
+      ...route(['feed.', 'source.import'], feeds),
+      ...route(['share.'], shares),
+      ...route(deletions, deletion),
+      ...route(['requirement.'], requests, [...matching, 'requirement.offers', 'requirement.reclaim']),
+      ...route(['purchase.'], purchases),
+      ...route(['received.', 'market.origin'], received, deletions),
+      ...route(['order.'], orders),
+      ...route(['subscription.'], subscriptions),
+      ...route(['fleet.'], fleets),
+      ...route(['invitation.'], invitations),
+      ...route(['offer.', 'requirement.offers', 'market.stated'], trades, [...offering, ...previews]),
+      ...route(['activity.', 'outbox.'], activity),
+      ...route(['person.'], people),
+      ...route(['statement.'], statements),
+      ...route(['reconciliation.'], reconciliation),
+    },
+    journalOf: async (source: string) => (await sources()).journalOf(source),
+
+    /** Loads every feature, because an update may replace the program's files later, and starts their work. */
+    async begin(): Promise<void> {
+      // All are open before any begins, because a feed tells its source what it still needs, and supplies its listing.
+      const results = await Promise.allSettled(features.map((get) => get()));
+      member.health.begin();
+      for (const result of results)
+        if (result.status === 'rejected') onFault(result.reason);
+        else await Promise.resolve(result.value.begin?.()).catch(onFault);
+    },
+
+    async close(): Promise<void> {
+      // A feature that failed to open has reported that to its caller.
+      const open = (await Promise.allSettled(opened)).flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));
+      await Promise.all(open.map((each) => each.close?.().catch(onFault)));
+    },
+  };
+}
+
+/** Forwards the operations whose names begin with one of `prefixes`, apart from those in `except`. */
+function route<Prefix extends string, Except extends OperationName = never>(
+  prefixes: readonly Prefix[],
+  open: () => Promise<{ readonly handlers: NoInfer<Omit<Handlers<Prefix>, Except>> }>,
+  except: readonly Except[] = [],
+): Omit<Handlers<Prefix>, Except> {
+  const names = operationNames.filter((name) => prefixes.some((prefix) => name.startsWith(prefix)) && !except.includes(name as Except));
+  const forward = (name: OperationName) => async (request: never, context: never) =>
+    ((await open()).handlers as unknown as Handlers)[name](request, context);
+  return Object.fromEntries(names.map((name) => [name, forward(name)])) as unknown as Omit<Handlers<Prefix>, Except>;
 }

@@ -23,6 +23,7 @@ import { cardAddress } from '../../../sharing/authorities/address.ts';
 import { changeInvalid } from '../../../sharing/authorities/changes/document.ts';
 import { contentWithList, hasCard, nextList, requireDistinct } from '../../../sharing/authorities/changes/list.ts';
 import { requireJudgeStays } from '../../../sharing/authorities/split.ts';
+import { singleDocument } from '../../../sharing/documents.ts';
 import { type AuthorityCard, authorityCard, type Network, signNetworkFile } from '../../../sharing/network-file.ts';
 import { runChange } from '../../authority/changes/run-change.ts';
 import { cardAt, infoAt, ownDestination } from '../../company/authority-cards.ts';
@@ -39,13 +40,13 @@ import { surveyAuthorities } from '../inspection/authorities.ts';
 const JOIN_MS = 30_000;
 const POLL_MS = 500;
 
+const lastSchema = z.strictObject({ version: z.literal(1), removed: z.array(z.string()), renewal: z.int().nullable() });
 /**
  * The name of the document that stores the operator's last proposal.
  * An operator may repeat an interrupted command that removes authorities or renews their shares.
  * The document then shows whether that removal or renewal has already happened.
  */
-const lastDocument = 'authorities-change';
-const lastSchema = z.strictObject({ version: z.literal(1), removed: z.array(z.string()), renewal: z.int().nullable() });
+const lastDocument = singleDocument('authorities-change', lastSchema);
 
 export interface AuthoritiesChange {
   /** The addresses of the joining authorities. */
@@ -123,7 +124,7 @@ async function applyChange(operating: Operating, change: AuthoritiesChange): Pro
   const keys = await openOperatorKeys(operator);
   const documents = homeDocuments(operator);
   const removed = (change.remove ?? []).map(withoutJoiners);
-  const last = await documents.load(lastDocument, lastSchema);
+  const last = await documents.load(lastDocument);
   for (const name of removed)
     if (!members.some((member) => member.name === name) && !last?.removed.includes(name))
       throw changeInvalid(say`No authority has the name "${name}".`);
@@ -137,7 +138,7 @@ async function applyChange(operating: Operating, change: AuthoritiesChange): Pro
     const index = new ChainIndex(provider, known, operator.folder);
     await requireJudgeStays(known.network, next, indexedMarkets(index), registry).finally(() => index.close());
     if (state.networkFile === null) await requireUpdatedValidators(known.network);
-    await documents.save(lastDocument, lastSchema, { version: 1, removed, renewal: renews ? number : null });
+    await documents.save(lastDocument, { version: 1, removed, renewal: renews ? number : null });
     const file = signNetworkFile(contentWithList(known.text, next), fromHex(keys.networkKey));
     // Store a copy of the proposed file for the operator, because the change may remove every authority in the current file.
     // In that case the operator knows no service that has the new file, and needs this copy.
@@ -148,7 +149,7 @@ async function applyChange(operating: Operating, change: AuthoritiesChange): Pro
   const unfunded = await fundAuthorities(provider, keys.treasuryKey, network);
   if (isNew || state.networkFile !== null || members.length > 1) await handOver(home, keys, signal);
   await untilServing(home, signal);
-  await documents.save(lastDocument, lastSchema, { version: 1, removed, renewal: null });
+  await documents.save(lastDocument, { version: 1, removed, renewal: null });
   return { network, isNew, faulty, unfunded };
 }
 

@@ -14,6 +14,7 @@ import { poll } from '../../../adapters/system/polling.ts';
 import { AppError, isAppError } from '../../../base/app-error.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
 import type { DocumentLock } from '../../../crypto/sealed-document.ts';
+import { singleDocument } from '../../../sharing/documents.ts';
 import { certifiedUrls, isSameIssuer, issuerCode, lacksCheckpoint } from '../../../sharing/network-certificates.ts';
 import type { Network, NetworkAuthority } from '../../../sharing/network-file.ts';
 import { isNode } from '../../company/node-folder.ts';
@@ -25,9 +26,9 @@ import { type HeldNetwork, renewedNetwork } from '../../network/renewal.ts';
 import { networkShape } from '../founding/creation.ts';
 import { distributeNetworkFile, publishNetworkFile } from './publishing.ts';
 
-/** Exists until the operator has seen a renewal end. A repeat after the last approval therefore begins no second renewal. */
-const renewalDocument = 'certificate-renewal';
 const renewalSchema = z.strictObject({ version: z.literal(1), code: z.string() });
+/** Exists until the operator has seen a renewal end. A repeat after the last approval therefore begins no second renewal. */
+const renewalDocument = singleDocument('certificate-renewal', renewalSchema);
 
 const SWITCH_MS = 30_000;
 
@@ -60,7 +61,7 @@ export async function renewCertificates(home: string, lock: DocumentLock, onSeal
     if (await switchCertificates(stores, issuer)) await waitForSwitch(urls, issuer);
 
     const documents = homeDocuments(operator);
-    const begun = await documents.load(renewalDocument, renewalSchema);
+    const begun = await documents.load(renewalDocument);
     let network: Network;
     if (begun?.code === issuerCode(issuer)) network = await distributeNetworkFile(home, known.text);
     else {
@@ -68,7 +69,7 @@ export async function renewCertificates(home: string, lock: DocumentLock, onSeal
         .filter(({ isValidator }) => !isValidator)
         .map(({ url, authority }) => ({ url, ...(authority && { authority }) }));
       issuer = await sealNextCertificates(stores, issuer.host, siblings);
-      await documents.save(renewalDocument, renewalSchema, { version: 1, code: issuerCode(issuer) });
+      await documents.save(renewalDocument, { version: 1, code: issuerCode(issuer) });
       onSealed(issuerCode(issuer));
       network = await publishIssuer(home, operator, known, issuer);
       await switchCertificates(stores, issuer);

@@ -20,6 +20,7 @@ import { fromHex, type Hex, utf8 } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
 import { addressOfPrivateKey } from '../../../crypto/key-derivation.ts';
 import { fundedWeiMin } from '../../../ledger/limits.ts';
+import { singleDocument } from '../../../sharing/documents.ts';
 import { hexOfLength } from '../../../sharing/enrolment.ts';
 import { type Network, type NetworkContent, networkFileHash, readNetworkFile, signNetworkFile } from '../../../sharing/network-file.ts';
 import { firstProxies } from '../../../sharing/network-proxies.ts';
@@ -32,8 +33,8 @@ import { networkFolders } from '../../network/folders.ts';
 import { trustIn } from '../../network/home-trust.ts';
 import type { HeldNetwork } from '../../network/renewal.ts';
 
-const draftDocument = 'network-draft';
 const draftSchema = z.strictObject({ version: z.literal(1), previous: hexOfLength(32), intent: z.string(), text: z.string() });
+const draftDocument = singleDocument('network-draft', draftSchema);
 
 type Content = Extract<NetworkContent, { version: 2 }>;
 
@@ -64,12 +65,12 @@ export async function publishNetworkFile(publication: Publication): Promise<Netw
   try {
     const majority = await majorityOf(provider, known.network, await ownAuthority(home, keys.decisionKey));
     const previous = networkFileHash(known.text);
-    let draft = await documents.load(draftDocument, draftSchema);
+    let draft = await documents.load(draftDocument);
     if (draft?.previous !== previous || draft.intent !== intent) {
       const deployer = addressOfPrivateKey(fromHex(keys.treasuryKey));
       if (majority !== null && !publication.isFree) await requireFees(provider, deployer);
       draft = { version: 1, previous, intent, text: await buildFile(publication, fromHex(keys.networkKey)) };
-      await documents.save(draftDocument, draftSchema, draft);
+      await documents.save(draftDocument, draft);
     }
     await majority?.make(nameEffect(majority.contract, previous, networkFileHash(draft.text)), draft.text, signal);
     return await distributeNetworkFile(home, draft.text);

@@ -19,6 +19,7 @@ import { createMclEngine } from '../../../crypto/mcl-engine.ts';
 import { proposalCode, proposalSchema, termsId, termsOf } from '../../../sharing/authorities/changes/document.ts';
 import { requireDistinct } from '../../../sharing/authorities/changes/list.ts';
 import { type FoundingProposal, planInvalid, withHash } from '../../../sharing/authorities/founding-file.ts';
+import { singleDocument } from '../../../sharing/documents.ts';
 import { type AuthorityCard, authorityCard } from '../../../sharing/network-file.ts';
 import { runChange } from '../../authority/changes/run-change.ts';
 import { createAuthorityHome, storedAuthority } from '../../authority/home.ts';
@@ -33,8 +34,8 @@ import { networkIn } from '../../network/renewal.ts';
 
 const APPROVAL_POLL_MS = 1000;
 
-const draftDocument = 'founding';
 const draftSchema = z.strictObject({ version: z.literal(1), proposal: proposalSchema.options[0] });
+const draftDocument = singleDocument('founding', draftSchema);
 
 export interface Founding {
   /**
@@ -114,7 +115,7 @@ async function proposalOf(site: NetworkSite, next: AuthorityCard[], home: string
     contract,
     next,
   });
-  const known = (await documents.load(draftDocument, draftSchema))?.proposal;
+  const known = (await documents.load(draftDocument))?.proposal;
   if (known !== undefined && (await asking(() => provider.getCode(known.contract))()) !== '0x') {
     if (termsId(termsOf(known)) === termsId(termsOf(proposed(known.contract, known.network.firstBlock)))) return known;
     if ((await stateOf(site, known)).networkFile !== null)
@@ -125,7 +126,7 @@ async function proposalOf(site: NetworkSite, next: AuthorityCard[], home: string
   const accounts = next.map(({ account }) => account);
   const contract = await deployAuthorities({ ...deployerAt(site), confirmations }, accounts);
   const proposal = proposed(contract, firstBlock);
-  await documents.save(draftDocument, draftSchema, { version: 1, proposal });
+  await documents.save(draftDocument, { version: 1, proposal });
   return proposal;
 }
 

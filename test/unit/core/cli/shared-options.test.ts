@@ -6,7 +6,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { homeDocuments } from '../../../../core/adapters/home/home-documents.ts';
 import { HomeStore } from '../../../../core/adapters/home/home-store.ts';
 import { commandLine } from '../../../../core/cli/command-line.ts';
-import { identityDocument, identitySchema } from '../../../../core/services/member/home/person-home.ts';
+import { identityDocument } from '../../../../core/services/member/home/person-home.ts';
 import { readNetworkFile, signNetworkFile } from '../../../../core/sharing/network-file.ts';
 import { type Run, vouchsafe } from '../../../kit/commands/command-line.ts';
 import { operatorKey, paperNetwork } from '../../../kit/networks/network-file.ts';
@@ -25,7 +25,7 @@ beforeAll(async () => {
   const store = await HomeStore.openOrCreate(home, { passphrase, cost: cheapCost });
   const networkFile = signNetworkFile(paperNetwork, operatorKey);
   writeFileSync(join(home, 'network.json'), networkFile);
-  await homeDocuments(store).save(identityDocument, identitySchema, {
+  await homeDocuments(store).save(identityDocument, {
     version: 1,
     phrase: 'not used',
     networkSigner: readNetworkFile(networkFile).signer,

@@ -199,7 +199,7 @@ test.each([1, 2, 3].flatMap((write) => ['before', 'after'].map((moment) => [mome
 );
 
 test("clears a released version's ended transactions, and remembers the latest steps and those that a workflow awaits", async () => {
-  const store = (name: string, value: unknown) => documents.save(`outbox-${name}`, z.unknown(), value);
+  const store = (name: string, value: unknown) => documents.save({ name: `outbox-${name}`, schema: z.unknown() }, value);
   const signed = { raw: '0x01', hash: '0x02', from: account.address, nonce: 0 };
   for (let block = 0; block < 150; block++)
     await store(`old-${block}`, { ...signed, final: { hash: '0x02', blockNumber: block, gasUsed: '1' } });

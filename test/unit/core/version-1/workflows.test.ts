@@ -26,7 +26,7 @@ import type { ProxyPort } from '../../../../core/sharing/service-ports.ts';
 import { advance } from '../../../../core/sharing/workflow.ts';
 import type { MarketReader, PostedDelivery } from '../../../../core/version-1/market.ts';
 import { type OfferWork, offerMachine } from '../../../../core/version-1/offer-workflow.ts';
-import { type PurchaseWork, purchaseMachine, purchaseWorkSchema } from '../../../../core/version-1/purchase-workflow.ts';
+import { type PurchaseWork, purchaseDocument, purchaseMachine } from '../../../../core/version-1/purchase-workflow.ts';
 import { mcl as engine } from '../../../kit/crypto/pairing-engines.ts';
 import {
   chainId,
@@ -556,7 +556,7 @@ describe('the buyer', () => {
       await run({ ...facts, state: 'found' }, ports).catch((error: Error) => {
         if (error.message !== 'asked') throw error;
       });
-      return documents.load(`purchase-${OFFER}`, purchaseWorkSchema);
+      return documents.load(purchaseDocument(String(OFFER)));
     };
     const flipped = (bytes: Uint8Array, at: number) => bytes.map((byte, index) => (index === at ? byte ^ 1 : byte));
     const otherHeader = encodeHeader(engine, net.dataset(1).header);

@@ -8,7 +8,7 @@ import { invalidDestination, isCsvPath } from '../../../../operations/destinatio
 import type { RequestOf } from '../../../../operations/table.ts';
 import { readTemplate, type Template, templateOf, templateText } from '../../../../sharing/listings/template.ts';
 import type { CallContext } from '../../../hosting/link.ts';
-import type { Part } from '../../work/feature.ts';
+import type { Feature } from '../../work/feature.ts';
 import type { Handlers, Member } from '../../work/member.ts';
 import { cannotBuy } from '../orders/accepted-listing.ts';
 import { checkedPath, chooseDestination, fleetTable } from '../subscriptions/destination.ts';
@@ -18,7 +18,7 @@ import type { OpenSubscriptions } from '../subscriptions/subscriptions.ts';
 import { checkMachine, findNamed, fleetNamed, machineNamed, readFeed, subscriptionsOf } from './machines.ts';
 import { type FleetParts, fleetSummaryOf, fleetViewOf, machineViewOf } from './views.ts';
 
-export class Fleets implements Part<'fleet.'> {
+export class Fleets implements Feature<'fleet.'> {
   readonly #member: Member;
   readonly #subscriptions: OpenSubscriptions;
   readonly #parts: FleetParts;

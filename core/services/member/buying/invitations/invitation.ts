@@ -16,15 +16,10 @@ import { linkOf } from '../../../../sharing/listings/link.ts';
 import { confirmationIn, hasShareEnded, partnerCode, principalOf } from '../../../../sharing/listings/share-rules.ts';
 import type { CallContext } from '../../../hosting/link.ts';
 import type { Task } from '../../../scheduler/task.ts';
-import {
-  confirmationOf,
-  type InvitationRecord,
-  invitationDocument,
-  invitationRecordSchema,
-} from '../../market/catalogue/accepted-invitations.ts';
-import { termsView } from '../../market/catalogue/handlers.ts';
+import { termsView } from '../../data/terms-of-use.ts';
 import { readListing } from '../../market/catalogue/read-listings.ts';
-import { shortageOf } from '../../market/share-coins.ts';
+import { confirmationOf, type InvitationRecord, invitationDocument } from '../../market/shares/accepted-invitations.ts';
+import { shortageOf } from '../../market/shares/coins.ts';
 import {
   allDelivered,
   endOfFeed,
@@ -34,11 +29,11 @@ import {
   refunded,
   takenByOther,
   unknown,
-} from '../../market/share-delivery.ts';
+} from '../../market/shares/delivery.ts';
+import { shareError } from '../../market/shares/lookup.ts';
 import { enrolFirst } from '../../membership/identity/renewal.ts';
 import { confirmedNames } from '../../membership/names/directory.ts';
 import { privateLabel } from '../../membership/names/private-names.ts';
-import { shareError } from '../../selling/shares/choice.ts';
 import { type Member, whileOnline } from '../../work/member.ts';
 import { awaitsApproval } from '../orders/order.ts';
 import type { OpenOrders } from '../orders/orders.ts';
@@ -103,7 +98,7 @@ export class Invitation {
   /** Run it under the task's mutex. */
   async save(change: Partial<InvitationRecord>): Promise<void> {
     const record = { ...this.record, ...change };
-    await this.#member.participant.documents.save(invitationDocument(record.share.shareId), invitationRecordSchema, record);
+    await this.#member.participant.documents.save(invitationDocument(record.share.shareId), record);
     this.record = record;
     this.#code = undefined;
     this.#member.changed('shares');

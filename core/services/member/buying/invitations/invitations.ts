@@ -12,24 +12,19 @@ import { principalOf, signMandate } from '../../../../sharing/listings/share-rul
 import { readNetworkFile } from '../../../../sharing/network-file.ts';
 import type { CallContext } from '../../../hosting/link.ts';
 import { viewOfError } from '../../../hosting/link.ts';
-import {
-  confirmationOf,
-  type InvitationRecord,
-  invitationDocument,
-  invitationRecords,
-} from '../../market/catalogue/accepted-invitations.ts';
+import { networkTextOf } from '../../home/person-home.ts';
+import { confirmationOf, type InvitationRecord, invitationDocument, invitationRecords } from '../../market/shares/accepted-invitations.ts';
+import { findShare, shareError } from '../../market/shares/lookup.ts';
 import { delegatesIn, predecessorsIn } from '../../membership/delegates/records.ts';
 import { rememberSender, unconfirmedNames } from '../../membership/names/private-names.ts';
-import { findShare, shareError } from '../../selling/shares/choice.ts';
-import { networkTextOf } from '../../selling/shares/invitation-file.ts';
-import type { Part } from '../../work/feature.ts';
+import type { Feature } from '../../work/feature.ts';
 import type { Handlers, Member } from '../../work/member.ts';
 import { type Buying, Invitation, isOver } from './invitation.ts';
 
 type Acceptance = RequestOf<'invitation.accept'>;
 type Consent = InvitationRecord['consent'];
 
-export interface OpenInvitations extends Part<'invitation.'> {
+export interface OpenInvitations extends Feature<'invitation.'> {
   /** Returns null unless an invitation has made this subscription, and the owner may still need its code. */
   codeOf(subscriptionId: Hex): string | null;
   /** Does `invitation.remove` for all invitations to a listing. */

@@ -14,16 +14,17 @@ import { needsApproval } from '../../../../sharing/listings/listing.ts';
 import { chainPrice, orderIn } from '../../../../sharing/listings/order.ts';
 import { hasPaidFor, roomForOffers } from '../../../../sharing/listings/owner-rules.ts';
 import { describedHash } from '../../../../sharing/trade/messages.ts';
-import { requestDocument, requestWorkSchema } from '../../../../sharing/trade/request-workflow.ts';
+import { requestDocument } from '../../../../sharing/trade/request-workflow.ts';
 import type { Task } from '../../../scheduler/task.ts';
-import { confirmationFor, otherPartner } from '../../market/catalogue/accepted-invitations.ts';
+import { confirmationFor } from '../../market/shares/accepted-invitations.ts';
 import { privateLabel } from '../../membership/names/private-names.ts';
+import { otherPartner } from '../../work/health/rules.ts';
 import type { Member } from '../../work/member.ts';
 import type { Caller } from '../../work/progress.ts';
 import { boughtNamed, publishRequest } from '../purchases/purchases.ts';
 import { closeRequest } from '../requests/closing.ts';
 import { collect, guardOf, hasPassed, runPurchase, unlessObjected, whyAbsent } from './automatic-purchase.ts';
-import { type OrderRecord, orderDocument, orderRecordSchema, requestsOf } from './record.ts';
+import { type OrderRecord, orderDocument, requestsOf } from './record.ts';
 import { draftSuccessor, hasRetiredNodes } from './successor.ts';
 
 const POLL_MS = 10 * 60_000;
@@ -113,7 +114,7 @@ export class Order {
 
   async #save(change: Partial<OrderRecord>): Promise<void> {
     this.record = { ...this.record, ...change };
-    await this.#member.participant.documents.save(orderDocument(this.record.requestId), orderRecordSchema, this.record);
+    await this.#member.participant.documents.save(orderDocument(this.record.requestId), this.record);
   }
 
   /** Publishes the request, unless it is on the chain. */
@@ -162,7 +163,7 @@ export class Order {
   async #close(requestIds: readonly Hex[]): Promise<void> {
     const { participant } = this.#member;
     for (const requestId of requestIds) {
-      const request = await participant.documents.load(requestDocument(requestId), requestWorkSchema);
+      const request = await participant.documents.load(requestDocument(requestId));
       if (request !== undefined) await closeRequest(participant, request);
     }
   }

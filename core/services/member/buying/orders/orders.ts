@@ -11,21 +11,21 @@ import { isPreviewAsListed } from '../../../../sharing/listings/as-listed.ts';
 import { offersAgain, requestTimes } from '../../../../sharing/listings/buyer-rules.ts';
 import { orderIn, orderWords } from '../../../../sharing/listings/order.ts';
 import { agreeToTerms } from '../../data/terms-of-use.ts';
-import { claimFor } from '../../market/catalogue/accepted-invitations.ts';
 import { type KnownListing, readListing, readListingPreview } from '../../market/catalogue/read-listings.ts';
-import type { Part } from '../../work/feature.ts';
+import { claimFor } from '../../market/shares/accepted-invitations.ts';
+import type { Feature } from '../../work/feature.ts';
 import type { Member } from '../../work/member.ts';
 import type { Caller } from '../../work/progress.ts';
 import { askFor, boughtNamed, unarchivedPurchases } from '../purchases/purchases.ts';
 import { cannotBuy, readAccepted, termsFor } from './accepted-listing.ts';
 import { hasPassed, isStillServed } from './automatic-purchase.ts';
 import { failedCheck, Order } from './order.ts';
-import { type OrderRecord, orderDocument, orderRecordSchema, requestsOf } from './record.ts';
+import { type OrderRecord, orderDocument, requestsOf } from './record.ts';
 
 /** While a user waits, the chain is asked at this pace. */
 const waitingPace = { everyMs: 250, mostMs: 2000 };
 
-export interface OpenOrders extends Part<'order.'> {
+export interface OpenOrders extends Feature<'order.'> {
   find(requestId: string): Order | undefined;
 }
 
@@ -39,7 +39,7 @@ export async function openOrders(member: Member): Promise<OpenOrders> {
     orders.set(record.requestId, order);
     return order;
   };
-  for (const record of await participant.records(orderDocument('0x'), orderRecordSchema)) take(record);
+  for (const record of await participant.records(orderDocument)) take(record);
   return {
     find: (requestId) => orders.get(requestId),
     handlers: {
@@ -120,7 +120,7 @@ async function orderFor(
   if (listing.terms !== null) await agreeToTerms(participant, listing.listingId.slice(2), listing.terms);
   const { requestId } = await askFor(participant, words, termsFor(listing, deadline), pseudonymIndex);
   const record = { version: 1, ...known, pseudonymIndex, requestId, deadline, isCancelled: false } as const;
-  await participant.documents.save(orderDocument(requestId), orderRecordSchema, record);
+  await participant.documents.save(orderDocument(requestId), record);
   return take(record);
 }
 
@@ -139,7 +139,7 @@ async function adoptOrder(member: Member, link: string, newest: KnownListing, st
       // Orders are sorted by their deadlines, and closing has shortened the one on the chain.
       const deadline = atSeconds + requestTimes.life;
       const record = { version: 1, ...known, pseudonymIndex, requestId, deadline, isCancelled: false } as const;
-      await documents.save(orderDocument(requestId), orderRecordSchema, record);
+      await documents.save(orderDocument(requestId), record);
       return record;
     }
   return undefined;

@@ -1,6 +1,7 @@
 /** The stored record of an order. */
 import { z } from 'zod';
 import type { Hex } from '../../../../base/bytes.ts';
+import { documentFamily } from '../../../../sharing/documents.ts';
 import { hexOfLength } from '../../../../sharing/enrolment.ts';
 import { listingSchema } from '../../../../sharing/listings/listing.ts';
 import { MARKETS_MAX } from '../../../../sharing/network-file.ts';
@@ -24,5 +25,5 @@ export const orderRecordSchema = z.strictObject({
   isCancelled: z.boolean(),
 });
 export type OrderRecord = z.infer<typeof orderRecordSchema>;
-export const orderDocument = (requestId: Hex) => `order-${requestId.slice(2)}`;
+export const orderDocument = documentFamily('order-', orderRecordSchema);
 export const requestsOf = ({ requestId, successors = [] }: OrderRecord): Hex[] => [requestId, ...successors];

@@ -6,11 +6,11 @@ import { linkOf } from '../../../../sharing/listings/link.ts';
 import { derived } from '../../../../sharing/listings/listing.ts';
 import { orderWords } from '../../../../sharing/listings/order.ts';
 import type { Network } from '../../../../sharing/network-file.ts';
-import { draftRequest, requestDocument, requestWorkSchema } from '../../../../sharing/trade/request-workflow.ts';
+import { draftRequest, requestDocument } from '../../../../sharing/trade/request-workflow.ts';
 import type { TradingHome } from '../../home/ports.ts';
 import { tradeTools } from '../../home/trade-tools.ts';
-import { claimFor } from '../../market/catalogue/accepted-invitations.ts';
 import { readListing } from '../../market/catalogue/read-listings.ts';
+import { claimFor } from '../../market/shares/accepted-invitations.ts';
 import { termsFor } from './accepted-listing.ts';
 import type { OrderRecord } from './record.ts';
 
@@ -31,6 +31,6 @@ export async function draftSuccessor(participant: TradingHome, record: OrderReco
   const { address } = keys.account;
   const words = orderWords(record, address, undefined, await claimFor(participant, listing, address));
   const draft = draftRequest(tradeTools(participant), keys, words, termsFor(listing, deadline), salt);
-  await participant.documents.save(requestDocument(draft.requestId), requestWorkSchema, draft);
+  await participant.documents.save(requestDocument(draft.requestId), draft);
   return draft.requestId;
 }

@@ -2,7 +2,8 @@
 import { rm } from 'node:fs/promises';
 import { writing } from '../../../../adapters/system/atomic-file.ts';
 import { datasetDocument } from '../../../../sharing/dataset-record.ts';
-import { type BoughtWork, boughtDocument, boughtWorkSchema } from '../../../../sharing/trade/purchase-workflow.ts';
+import { hasDocument } from '../../../../sharing/documents.ts';
+import { type BoughtWork, boughtDocument } from '../../../../sharing/trade/purchase-workflow.ts';
 import type { LocalHome } from '../../home/ports.ts';
 
 /** Whether a purchase is paid, and its data was checked and stored. */
@@ -17,13 +18,13 @@ export async function dropCiphertexts(
   signal?: AbortSignal,
 ): Promise<void> {
   const offerIds = new Set(ended.map(({ offerId }) => offerId));
-  const works = await participant.records(boughtDocument(''), boughtWorkSchema);
+  const works = await participant.records(boughtDocument);
   const needed = new Set(
     works.filter(({ offerId, state }) => state !== 'ended' && !offerIds.has(offerId)).map(({ datasetId }) => datasetId),
   );
   for (const { datasetId } of ended) {
     signal?.throwIfAborted();
-    if (needed.has(datasetId) || (await participant.documents.list(datasetDocument(datasetId))).length > 0) continue;
+    if (needed.has(datasetId) || (await hasDocument(participant.documents, datasetDocument(datasetId)))) continue;
     const path = participant.folders.ciphertextPath(datasetId);
     await writing(path, () => rm(path, { force: true }));
   }

@@ -1,5 +1,6 @@
 /** One record for each purchase whose data has arrived, and whose payment a restore of the network has lost. */
 import { z } from 'zod';
+import { documentFamily } from '../../../../sharing/documents.ts';
 import { hexOfLength } from '../../../../sharing/enrolment.ts';
 import { deliverySchema } from '../../../../sharing/listings/delivery.ts';
 import type { LocalHome } from '../../home/ports.ts';
@@ -21,18 +22,18 @@ const lostPaymentSchema = z.strictObject({
 });
 export type LostPayment = z.infer<typeof lostPaymentSchema>;
 
-export const lostPaymentDocument = (offerId: string): string => `unpaid-${offerId}`;
+export const lostPaymentDocument = documentFamily('unpaid-', lostPaymentSchema);
 
 /** Includes those that have been paid again. */
 export function lostPayments(participant: LocalHome): Promise<LostPayment[]> {
-  return participant.records(lostPaymentDocument(''), lostPaymentSchema);
+  return participant.records(lostPaymentDocument);
 }
 
 export function saveLostPayment({ documents }: LocalHome, payment: LostPayment): Promise<void> {
-  return documents.save(lostPaymentDocument(payment.offerId), lostPaymentSchema, payment);
+  return documents.save(lostPaymentDocument(payment.offerId), payment);
 }
 
 export async function noteDataDeleted(participant: LocalHome, offerId: string): Promise<void> {
-  const payment = await participant.documents.load(lostPaymentDocument(offerId), lostPaymentSchema);
+  const payment = await participant.documents.load(lostPaymentDocument(offerId));
   if (payment !== undefined) await saveLostPayment(participant, { ...payment, isDeleted: true });
 }

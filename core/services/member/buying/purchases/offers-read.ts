@@ -5,16 +5,17 @@
 
 import { z } from 'zod';
 import type { Hex } from '../../../../base/bytes.ts';
+import { documentFamily } from '../../../../sharing/documents.ts';
 import { hexOfLength } from '../../../../sharing/enrolment.ts';
 import { offerChanged } from '../../../../sharing/trade/purchase-workflow.ts';
 import type { LocalHome } from '../../home/ports.ts';
 
 const readSchema = z.strictObject({ version: z.literal(1), described: hexOfLength(32) });
-const readDocument = (offerId: string) => `read-offer-${offerId}`;
+const readDocument = documentFamily('read-offer-', readSchema);
 
 /** Records that the user has seen an offer. `described` is the hash of the offer's description (see `describedHash`). */
 export function noteOfferRead({ documents }: LocalHome, offerId: string, described: Hex): Promise<void> {
-  return documents.save(readDocument(offerId), readSchema, { version: 1, described });
+  return documents.save(readDocument(offerId), { version: 1, described });
 }
 
 /**
@@ -23,6 +24,6 @@ export function noteOfferRead({ documents }: LocalHome, offerId: string, describ
  * @throws AppError `OFFER_CHANGED`
  */
 export async function requireOfferAsRead({ documents }: LocalHome, offerId: string, described: Hex): Promise<void> {
-  const read = await documents.load(readDocument(offerId), readSchema);
+  const read = await documents.load(readDocument(offerId));
   if (read !== undefined && read.described !== described) throw offerChanged();
 }

@@ -4,34 +4,35 @@ import type { Hex } from '../../../../base/bytes.ts';
 import { companyName } from '../../../../base/company-name.ts';
 import type { ConfirmedNameView } from '../../../../operations/confirmed-names.ts';
 import { nameEntrySchema } from '../../../../sharing/confirmed-name.ts';
+import { documentFamily } from '../../../../sharing/documents.ts';
 import type { LocalHome, TradingHome } from '../../home/ports.ts';
 import { requireOwnerName } from '../../membership/names/demands.ts';
 import { authorityCount, confirmedNames, nameViewOf } from '../../membership/names/directory.ts';
 
-const demandDocument = (offerId: string) => `demanded-name-${offerId}`;
 const demandSchema = z.strictObject({ version: z.literal(1), name: z.string() });
-const keptDocument = (offerId: string) => `owner-name-${offerId}`;
+const demandDocument = documentFamily('demanded-name-', demandSchema);
 const keptSchema = z.strictObject({ version: z.literal(1), entry: nameEntrySchema, authorities: z.int() });
+const keptDocument = documentFamily('owner-name-', keptSchema);
 
 /** The demand belongs to the latest decision to buy, which may be carried out after a restart. @throws AppError `NAME_INVALID` */
 export async function demandName({ documents }: LocalHome, offerId: string, name: string | undefined): Promise<void> {
   if (name === undefined) await documents.remove(demandDocument(offerId));
-  else await documents.save(demandDocument(offerId), demandSchema, { version: 1, name: companyName(name) });
+  else await documents.save(demandDocument(offerId), { version: 1, name: companyName(name) });
 }
 
 /** Runs just before the price is locked. @throws AppError of {@link requireOwnerName} */
 export async function checkNameAtPayment(participant: TradingHome, offerId: string, owner: Hex, named = false): Promise<void> {
   const { documents } = participant;
-  const demand = await documents.load(demandDocument(offerId), demandSchema);
+  const demand = await documents.load(demandDocument(offerId));
   const entry = await requireOwnerName(participant, owner, { named, ownerName: demand?.name });
   const document = keptDocument(offerId);
-  if (entry !== undefined) await documents.save(document, keptSchema, { version: 1, entry, authorities: authorityCount(participant) });
+  if (entry !== undefined) await documents.save(document, { version: 1, entry, authorities: authorityCount(participant) });
   else if ((await keptName(participant, offerId)) !== null) await documents.remove(document);
 }
 
 /** A damaged record is reported, and does not keep the buyer from the data. */
 export async function keptName(participant: LocalHome, offerId: string): Promise<ConfirmedNameView | null> {
-  const [kept] = await participant.records([keptDocument(offerId)], keptSchema);
+  const kept = await participant.record(keptDocument(offerId));
   return kept === undefined ? null : nameViewOf(kept.entry, kept.authorities);
 }
 

@@ -11,7 +11,7 @@ import type { Hex } from '../../../../base/bytes.ts';
 import { say } from '../../../../base/sentence.ts';
 import { FALSE_PREVIEW } from '../../../../dataset/table/preview-shape.ts';
 import { type ColumnMapping, readPublishedMapping } from '../../../../proofs/conditions/column-mapping.ts';
-import { encodeSlots, UnusableClaim } from '../../../../proofs/conditions/encoding.ts';
+import { encodeSlots } from '../../../../proofs/conditions/encoding.ts';
 import { exampleFor } from '../../../../proofs/conditions/example.ts';
 import { tradeBinding } from '../../../../proofs/conditions/identifiers.ts';
 import { requirementStatement } from '../../../../proofs/conditions/statements.ts';
@@ -31,7 +31,6 @@ import {
   type BuyingRule,
   boughtDocument,
   boughtMachine,
-  boughtWorkSchema,
   unknownHere,
 } from '../../../../sharing/trade/purchase-workflow.ts';
 import {
@@ -40,7 +39,6 @@ import {
   type RequestWork,
   requestDocument,
   requestMachine,
-  requestWorkSchema,
   requirementOf,
   type StoredTerms,
 } from '../../../../sharing/trade/request-workflow.ts';
@@ -55,27 +53,13 @@ import type { LocalHome, ReadingHome, TradingHome } from '../../home/ports.ts';
 import { provingKeyOf, tradeTools } from '../../home/trade-tools.ts';
 import { isAsPreviewed } from '../../market/previews/previews.ts';
 import { marketOfRequest, requestNamed, requestOfPurchase } from '../../market/requests/published-requests.ts';
+import { requirementProblem } from '../../market/requests/requirement-check.ts';
 import { keepOrigin, provedPositions } from '../received/origin.ts';
 import { dropCiphertexts, isFinished } from './bought-ciphertexts.ts';
 import { isAsDelivered } from './delivery-check.ts';
 import { deliveredPeriod } from './lost-payments.ts';
 import { requireOfferAsRead } from './offers-read.ts';
 import { checkNameAtPayment } from './owner-names.ts';
-
-/** Returns an error if no data can meet the requirement, or if one of its bounds is invalid. Otherwise returns null. */
-export async function requirementProblem({ random }: Pick<Participant, 'random'>, requirement: Requirement): Promise<AppError | null> {
-  try {
-    return exampleFor(requirement, random, await loadPoseidon()) === null ? impossibleRequirement() : null;
-  } catch (error) {
-    if (!(error instanceof UnusableClaim)) throw error;
-    const { claim } = error;
-    return new AppError('REQUIREMENT_INVALID', {
-      what: say`"${'atMost' in claim ? claim.atMost : claim.atLeast}" is not a valid limit for this condition.`,
-      consequence: 'Nothing was published.',
-      remedy: 'Write a number such as -3.5, or a time such as 2026-01-31T00:00:00Z.',
-    });
-  }
-}
 
 /** Saves a draft of a request, without publishing it. @throws AppError `REQUIREMENT_*`, `TERMS_INVALID`, `IDENTITY_NOT_LIVE` */
 export async function askFor(
@@ -89,13 +73,13 @@ export async function askFor(
   const problem = await requirementProblem(participant, requirement);
   if (problem !== null) throw problem;
   await participant.membership.requireLive(pseudonymIndex, 'consumer');
-  await participant.documents.save(requestDocument(work.requestId), requestWorkSchema, work);
+  await participant.documents.save(requestDocument(work.requestId), work);
   return work;
 }
 
 /** Publishes a drafted request, together with a proof that its conditions can be met. @throws AppError `REQUIREMENT_UNKNOWN` */
 export async function publishRequest(participant: TradingHome, requestId: Hex, watch: Watch = {}): Promise<RequestWork> {
-  const work = await participant.documents.load(requestDocument(requestId), requestWorkSchema);
+  const work = await participant.documents.load(requestDocument(requestId));
   if (work === undefined) throw unknownHere('REQUIREMENT_UNKNOWN', say`request`, requestId);
   return publishDraft(participant, work, watch);
 }
@@ -137,7 +121,7 @@ export function isMarketClosed(participant: LocalHome, work: RequestWork): boole
 
 /** Lists the user's own requests. */
 export function requests(participant: LocalHome): Promise<RequestWork[]> {
-  return participant.records(requestDocument('0x'), requestWorkSchema);
+  return participant.records(requestDocument);
 }
 
 /** An offer as a buyer sees it. */
@@ -162,7 +146,7 @@ export async function offerSeen({ trade }: ReadingHome, offer: TradeOffer, requi
 /** Starts the purchase of an offer, or returns the existing purchase. The offer must be for one of the user's own requests. */
 async function beginBuying(participant: ReadingHome, offerId: bigint): Promise<BoughtWork> {
   const { documents, trade, pseudonyms } = participant;
-  const known = await documents.load(boughtDocument(offerId.toString()), boughtWorkSchema);
+  const known = await documents.load(boughtDocument(offerId.toString()));
   if (known !== undefined && (known.state !== 'ended' || known.outcome !== 'unsold')) return known;
   const offer = await trade.offer(offerId);
   if (offer === null) throw unknownHere('OFFER_UNKNOWN', say`offer`, offerId.toString());
@@ -182,25 +166,25 @@ async function beginBuying(participant: ReadingHome, offerId: bigint): Promise<B
     datasetId,
     pseudonymIndex: pseudonym.index,
   };
-  await documents.save(boughtDocument(work.offerId), boughtWorkSchema, work);
+  await documents.save(boughtDocument(work.offerId), work);
   return work;
 }
 
 /** Returns the user's purchase of an offer, or undefined if there is none. */
 export function boughtNamed({ documents }: LocalHome, offerId: string): Promise<BoughtWork | undefined> {
-  return documents.load(boughtDocument(offerId), boughtWorkSchema);
+  return documents.load(boughtDocument(offerId));
 }
 
 /** Reads all purchases, which takes long for a subscriber. */
 export async function boughtOffers(participant: LocalHome): Promise<BoughtWork[]> {
-  const prefix = boughtDocument('');
+  const { prefix } = boughtDocument;
   const names = new Set([...(await participant.documents.list(prefix)), ...archivedDocuments(participant.home, prefix)]);
-  return participant.records([...names].sort(), boughtWorkSchema);
+  return participant.records(boughtDocument, [...names].sort());
 }
 
 /** Leaves out only finished deliveries of subscriptions. */
 export function unarchivedPurchases(participant: LocalHome): Promise<BoughtWork[]> {
-  return participant.records(boughtDocument(''), boughtWorkSchema);
+  return participant.records(boughtDocument);
 }
 
 /**

@@ -7,7 +7,7 @@ import { AppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import type { OfferView } from '../../../../operations/offers.ts';
 import { deliveryIn } from '../../../../sharing/listings/delivery.ts';
-import { boughtDocument, boughtWorkSchema } from '../../../../sharing/trade/purchase-workflow.ts';
+import { boughtDocument } from '../../../../sharing/trade/purchase-workflow.ts';
 import { whileOnline } from '../../../../sharing/while-online.ts';
 import type { LocalHome, ReadingHome } from '../../home/ports.ts';
 import { dropCiphertexts } from '../purchases/bought-ciphertexts.ts';
@@ -48,7 +48,7 @@ export async function removeData(participant: LocalHome, offerIds: readonly stri
   for (const offerId of offerIds.filter((each) => !archive.has(each))) {
     // The lists remember an ended purchase until its document is saved.
     const work = await boughtNamed(participant, offerId);
-    if (work !== undefined) await participant.documents.save(boughtDocument(offerId), boughtWorkSchema, work);
+    if (work !== undefined) await participant.documents.save(boughtDocument(offerId), work);
   }
 }
 

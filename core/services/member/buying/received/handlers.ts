@@ -8,13 +8,13 @@ import type { ReceivedView } from '../../../../operations/purchases.ts';
 import type { RequestOf, ResponseOf } from '../../../../operations/table.ts';
 import { renamedColumns } from '../../../../sharing/trade/as-requested.ts';
 import { clipped, tableColumnView } from '../../../data/column-view.ts';
-import { searchedNames } from '../../history/people/handlers.ts';
+import { termsView } from '../../data/terms-of-use.ts';
 import { listedTrades } from '../../history/trades/offer-list.ts';
 import { isReceived, listedView } from '../../history/trades/offer-views.ts';
-import { termsView } from '../../market/catalogue/handlers.ts';
+import { searchedNames } from '../../membership/names/searched-names.ts';
 import type { Handlers, Member } from '../../work/member.ts';
 import { watchFor } from '../../work/progress.ts';
-import { orderDocument, orderRecordSchema, requestsOf } from '../orders/record.ts';
+import { orderDocument, requestsOf } from '../orders/record.ts';
 import { checkBought, exportReceived, saveBought } from '../purchases/purchases.ts';
 import { requireReceivedKept } from './deletion.ts';
 import { columnNotes, originOf, type SavedFile, writeOriginNote } from './origin.ts';
@@ -70,7 +70,7 @@ export async function listReceived(
   const { offerId, search } = asked;
   const { entries: trades, rest } = await listedTrades(member, { ...asked, side: 'consumer', onlyWithData: true }, {});
   const all = [...trades, ...older.filter((view) => view.offerId === (offerId ?? view.offerId))];
-  const orders = await member.participant.records(orderDocument('0x'), orderRecordSchema);
+  const orders = await member.participant.records(orderDocument);
   const titles = new Map<string, string>(orders.flatMap((order) => requestsOf(order).map((id) => [id, order.listing.title] as const)));
   const viewsOf = async (entries: typeof all) => {
     const views: ReceivedView[] = [];

@@ -19,6 +19,7 @@ import { type ConfirmedNameView, recordedBy } from '../../../../operations/confi
 import { notePathOf } from '../../../../operations/purchases.ts';
 import { readPublishedMapping } from '../../../../proofs/conditions/column-mapping.ts';
 import type { Requirement } from '../../../../proofs/conditions/words.ts';
+import { documentFamily } from '../../../../sharing/documents.ts';
 import { hexOfLength } from '../../../../sharing/enrolment.ts';
 import { askedColumns } from '../../../../sharing/trade/as-requested.ts';
 import { outlierNotes } from '../../../../sharing/trade/stated-outliers.ts';
@@ -31,7 +32,6 @@ import { type KnownRequest, requestOfPurchase } from '../../market/requests/publ
 import { deliveredPeriod } from '../purchases/lost-payments.ts';
 import { nameOfPurchase } from '../purchases/owner-names.ts';
 
-const originDocument = (offerId: string) => `origin-${offerId}`;
 const originSchema = z.strictObject({
   version: z.literal(1),
   owner: hexOfLength(20),
@@ -43,6 +43,7 @@ const originSchema = z.strictObject({
   /** Set if the data differs from the preview of its offer. */
   hasFalsePreview: z.literal(true).exactOptional(),
 });
+const originDocument = documentFamily('origin-', originSchema);
 type KeptOrigin = z.infer<typeof originSchema>;
 
 export interface Origin extends KeptOrigin, KnownRequest {
@@ -58,8 +59,8 @@ export interface Origin extends KeptOrigin, KnownRequest {
   readonly positions: readonly number[] | null;
 }
 
-const mappingDocument = (offerId: string) => `answer-${offerId}`;
 const mappingSchema = z.strictObject({ version: z.literal(1), positions: z.array(z.int().min(0)).nullable() });
+const mappingDocument = documentFamily('answer-', mappingSchema);
 
 /**
  * Returns the positions of the requested columns in a bought offer, or null if the offer's description does not match its proof.
@@ -70,11 +71,11 @@ export async function provedPositions(
   offerId: string,
   requirement: Requirement,
 ): Promise<number[] | null> {
-  const kept = await documents.load(mappingDocument(offerId), mappingSchema);
+  const kept = await documents.load(mappingDocument(offerId));
   if (kept !== undefined) return kept.positions;
   const { words, answer } = await trade.offerWords(BigInt(offerId));
   const positions = readPublishedMapping(words, requirement, answer, await loadPoseidon())?.columns.map(({ position }) => position) ?? null;
-  await ifWritable(() => documents.save(mappingDocument(offerId), mappingSchema, { version: 1, positions }));
+  await ifWritable(() => documents.save(mappingDocument(offerId), { version: 1, positions }));
   return positions;
 }
 
@@ -84,16 +85,16 @@ export function keepOrigin(
   offerId: string,
   facts: Omit<KeptOrigin, 'version' | 'receivedAtMs'>,
 ): Promise<void> {
-  return documents.save(originDocument(offerId), originSchema, { version: 1, ...facts, receivedAtMs: clock.nowMs() });
+  return documents.save(originDocument(offerId), { version: 1, ...facts, receivedAtMs: clock.nowMs() });
 }
 
 export async function storedOrigin(participant: LocalHome, offerId: string): Promise<KeptOrigin | undefined> {
-  return (await participant.records([originDocument(offerId)], originSchema))[0];
+  return participant.record(originDocument(offerId));
 }
 
 /** Returns the origin of received data, or null for a version 1 trade. */
 export async function originOf(participant: TradingHome, offerId: string): Promise<Origin | null> {
-  const kept = await participant.documents.load(originDocument(offerId), originSchema);
+  const kept = await participant.documents.load(originDocument(offerId));
   if (kept === undefined) return null;
   const { stated } = kept;
   const tables = await participant.tables;

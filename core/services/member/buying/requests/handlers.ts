@@ -1,12 +1,9 @@
-/** Handles the operations on requests. */
+/** Handles the operations on a buyer's own requests. */
 
 import { AppError, isAppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
-import { requireUpgraded, tradesByVersion2 } from '../../../network/upgraded.ts';
-import { datasetNamed } from '../../data/datasets/datasets.ts';
+import { requireUpgraded } from '../../../network/upgraded.ts';
 import { exportPurchases } from '../../history/trades/request-export.ts';
-import { removeCopies } from '../../market/requests/request-copies.ts';
-import { openRequests, requestMatches, wantedCounts } from '../../selling/offers/open-requests.ts';
 import type { Handlers, Member } from '../../work/member.ts';
 import {
   ownRequests,
@@ -19,27 +16,10 @@ import {
   requireOwn,
 } from './own-requests.ts';
 
-export function requestHandlers(member: Member): Omit<Handlers<'requirement.'>, 'requirement.offers' | 'requirement.reclaim'> {
+export function requestHandlers(member: Member) {
   const { participant } = member;
   return {
-    'requirement.open': async (asked, { isCommand, signal }) => {
-      if (isCommand) {
-        requireUpgraded(participant);
-        // A command fails instead of listing old requests.
-        await participant.trade.timeSeconds();
-        await removeCopies(participant, signal);
-      }
-      return tradesByVersion2(participant) ? openRequests(member, asked) : { items: [], total: 0, open: 0 };
-    },
     'requirement.export': (asked, caller) => exportPurchases(member, asked, caller),
-    'requirement.matches': (asked) => requestMatches(member, asked),
-    'requirement.wanted': async ({ datasetIds }, { isCommand }) => {
-      if (isCommand) {
-        for (const datasetId of datasetIds) await datasetNamed(participant, datasetId as Hex);
-        await participant.trade.timeSeconds();
-      }
-      return wantedCounts(member, datasetIds);
-    },
     'requirement.mine': (asked, { isCommand }) => {
       if (isCommand) requireUpgraded(participant);
       return ownRequests(member, asked);
@@ -66,7 +46,7 @@ export function requestHandlers(member: Member): Omit<Handlers<'requirement.'>, 
       return {};
     },
     'requirement.close': ({ requestId }) => requestClose(member, requestId as Hex),
-  };
+  } satisfies Partial<Handlers>;
 }
 
 export function unknownRequirement(requestId: Hex): AppError {

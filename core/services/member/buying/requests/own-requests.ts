@@ -1,41 +1,26 @@
 /** Handles the operations on one request, and lists the user's own requests. */
 
-import { AppError, isAppError } from '../../../../base/app-error.ts';
+import { AppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import { type LocalizedText, say } from '../../../../base/sentence.ts';
 import { matches, pageOf } from '../../../../operations/page.ts';
 import { type RequirementView, type RequirementWordsView, requestTexts, requirementWordsView } from '../../../../operations/requests.ts';
 import type { RequestOf, ResponseOf } from '../../../../operations/table.ts';
-import { isEarlierMarket } from '../../../../sharing/authorities/split.ts';
 import { orderIn } from '../../../../sharing/listings/order.ts';
 import { isPast } from '../../../../sharing/terms.ts';
 import { depositOf } from '../../../../sharing/trade/market.ts';
-import { type RequestWork, requestDocument, requestWorkSchema, requirementOf } from '../../../../sharing/trade/request-workflow.ts';
+import { type RequestWork, requestDocument, requirementOf } from '../../../../sharing/trade/request-workflow.ts';
 import type { CallContext } from '../../../hosting/link.ts';
 import { remembered, revisionsOf } from '../../home/memo.ts';
-import { type CheckedRequest, type NamedRequest, orStored, requestNamed } from '../../market/requests/published-requests.ts';
-import { blockingErrorOf, isOwn, type Member, secondsView, whileOnline } from '../../work/member.ts';
-import { askFor, isMarketClosed, requests, requirementProblem } from '../purchases/purchases.ts';
+import { orStored, requestNamed } from '../../market/requests/published-requests.ts';
+import { requirementProblem } from '../../market/requests/requirement-check.ts';
+import { offerCount, timeNow, viewOfPublished } from '../../market/requests/views.ts';
+import { blockingErrorOf, type Member, whileOnline } from '../../work/member.ts';
+import { askFor, isMarketClosed, requests } from '../purchases/purchases.ts';
 import { closeRequest } from './closing.ts';
 
 const DAY_SECONDS = 86_400;
 const entryOf = (requestId: Hex) => ({ kind: 'requirement', id: requestId }) as const;
-
-/** Reads a request. Returns undefined if the request is unknown, or if its words do not match its hash. */
-export async function knownRequest({ participant }: Member, requestId: Hex): Promise<NamedRequest | undefined> {
-  try {
-    return await requestNamed(participant, requestId);
-  } catch (error) {
-    if (isAppError(error, 'REQUIREMENT_UNKNOWN') || isAppError(error, 'REQUIREMENT_CONTRADICTS_CHAIN')) return undefined;
-    throw error;
-  }
-}
-
-/** Returns the chain's time or the local time, whichever is later. */
-export async function timeNow({ participant }: Member): Promise<bigint> {
-  const chainTime = await whileOnline(() => participant.trade.timeSeconds(), 0n);
-  return BigInt(Math.max(Number(chainTime), Math.floor(participant.clock.nowMs() / 1000)));
-}
 
 /** The user's requests in the order of their list. `offers` is the number of offers of an open request. */
 type OwnRow = { readonly work: RequestWork; readonly state: RequirementView['state']; readonly offers: number };
@@ -92,7 +77,7 @@ export async function ownRequests(member: Member, asked: RequestOf<'requirement.
 }
 
 function ownWork({ participant }: Member, requestId: Hex): Promise<RequestWork | undefined> {
-  return participant.documents.load(requestDocument(requestId), requestWorkSchema);
+  return participant.documents.load(requestDocument(requestId));
 }
 
 /** Returns a request of any member. @throws AppError `REQUIREMENT_UNKNOWN`, `REQUIREMENT_CONTRADICTS_CHAIN`, `CHAIN_UNREACHABLE` */
@@ -172,7 +157,7 @@ export async function requestDiscard(member: Member, requestId: Hex): Promise<vo
   await requireDraft(member, requestId);
   await member.agenda.remove(entryOf(requestId));
   await requireDraft(member, requestId);
-  await member.participant.removeDocument(requestDocument(requestId));
+  await member.participant.documents.remove(requestDocument(requestId));
   member.changed('requirements');
 }
 
@@ -200,12 +185,8 @@ export async function requestClose(member: Member, requestId: Hex): Promise<Reco
       remedy: 'Look up the id in the list, and try again.',
     });
   await closeRequest(member.participant, work);
-  await member.participant.documents.save(requestDocument(requestId), requestWorkSchema, { ...work, isClosed: true });
+  await member.participant.documents.save(requestDocument(requestId), { ...work, isClosed: true });
   return {};
-}
-
-async function offerCount({ participant }: Member, requestId: Hex): Promise<number> {
-  return (await participant.index.offers({ requestId }, { limit: 0 })).total;
 }
 
 async function viewOfOwn(member: Member, work: RequestWork, now: bigint): Promise<RequirementView> {
@@ -235,32 +216,5 @@ function viewOfStored(member: Member, work: RequestWork, now: bigint): Requireme
     publishedInBlock: work.state === 'published' ? work.publishedInBlock : null,
     offers: 0,
     obstacle: blockingErrorOf(member, entryOf(requestId)),
-  };
-}
-
-export async function viewOfPublished(member: Member, { request, requirement }: CheckedRequest, now: bigint): Promise<RequirementView> {
-  const { participant } = member;
-  const { requestId, buyer, price, deadline, exclusiveUntil, requirementHash, market } = request;
-  const isOver = isPast(deadline, now);
-  return {
-    requestId,
-    state: isOver ? 'closed' : 'open',
-    mine: isOwn(member, buyer),
-    closable: !isOver && isOwn(member, buyer),
-    marketClosed: isEarlierMarket(participant.network, market),
-    publisher: buyer,
-    words: requirement,
-    terms: {
-      price: String(price),
-      deposit: String(depositOf({ price })),
-      deadline: secondsView(deadline),
-      exclusiveUntil: secondsView(exclusiveUntil),
-      checkOnDelivery: !request.everyReading,
-    },
-    escrow: '0',
-    requirementHash: String(requirementHash),
-    publishedInBlock: null,
-    offers: await whileOnline(() => orStored(participant, () => offerCount(member, requestId)), 0),
-    obstacle: null,
   };
 }

@@ -4,8 +4,9 @@ import { setImmediate as breathe } from 'node:timers/promises';
 import type { FinishedDelivery } from '../../../../adapters/datasets/archiving.ts';
 import { archiveOf } from '../../../../adapters/home/archive.ts';
 import { isAppError } from '../../../../base/app-error.ts';
+import { hasDocument } from '../../../../sharing/documents.ts';
 import { isServed } from '../../../../sharing/trade/market.ts';
-import { boughtDocument, boughtWorkSchema } from '../../../../sharing/trade/purchase-workflow.ts';
+import { boughtDocument } from '../../../../sharing/trade/purchase-workflow.ts';
 import { conversionTask } from '../../work/conversion-task.ts';
 import type { Member } from '../../work/member.ts';
 import { dropCiphertexts, isFinished } from '../purchases/bought-ciphertexts.ts';
@@ -54,9 +55,9 @@ async function waitingPeriods({ participant }: Member, all: readonly Subscriptio
     const delivered = books.paidOffersOf(subscribed.owner, subscribed.listingId);
     for (const { offerId, period } of books.unarchived) {
       if (!delivered.has(offerId) || archive.has(offerId)) continue;
-      const [work] = await participant.records([boughtDocument(offerId)], boughtWorkSchema);
+      const work = await participant.record(boughtDocument(offerId));
       // After a restore from the phrase, old deliveries have at most a first record, and their data has left the storage nodes.
-      const isUnfetched = work ? work.state === 'found' : (await participant.documents.list(boughtDocument(offerId))).length === 0;
+      const isUnfetched = work ? work.state === 'found' : !(await hasDocument(participant.documents, boughtDocument(offerId)));
       const unfetched = isUnfetched ? await participant.trade.offer(BigInt(offerId)) : null;
       if (isFinished(work) || (unfetched !== null && !isServed(unfetched, BigInt(blockSeconds)))) waiting.set(offerId, period);
     }

@@ -9,7 +9,7 @@ import { folded } from '../../../../adapters/export/growing/shapes.ts';
 import { type Hex, toHex, utf8 } from '../../../../base/bytes.ts';
 import { say } from '../../../../base/sentence.ts';
 import { storedDestination } from '../../../../operations/destination.ts';
-import type { Documents } from '../../../../sharing/documents.ts';
+import { type Documents, documentFamily } from '../../../../sharing/documents.ts';
 import { hexOfLength } from '../../../../sharing/enrolment.ts';
 import type { Listing } from '../../../../sharing/listings/listing.ts';
 import { misfitOf, type Template, takeOf, templateSchema } from '../../../../sharing/listings/template.ts';
@@ -39,7 +39,7 @@ const fleetSchema = z.strictObject({
 });
 export type FleetRecord = z.infer<typeof fleetSchema>;
 
-const fleetDocument = (tableId: Hex) => `fleet-${tableId.slice(2)}`;
+const fleetDocument = documentFamily('fleet-', fleetSchema);
 
 export const listingsOf = ({ earlier, listingId }: Machine): Hex[] => [...earlier, listingId];
 
@@ -67,7 +67,7 @@ export class FleetRecords {
   }
 
   static async open(participant: LocalHome): Promise<FleetRecords> {
-    return new FleetRecords(participant.documents, await participant.records(fleetDocument('0x'), fleetSchema));
+    return new FleetRecords(participant.documents, await participant.records(fleetDocument));
   }
 
   /** Returns undefined unless the feed is a machine. */
@@ -76,7 +76,7 @@ export class FleetRecords {
   }
 
   async save(record: FleetRecord): Promise<void> {
-    await this.#documents.save(fleetDocument(record.tableId), fleetSchema, record);
+    await this.#documents.save(fleetDocument(record.tableId), record);
     this.#set([record, ...this.#without(record)]);
   }
 

@@ -4,7 +4,7 @@ import type { HealthView } from '../../../../operations/health.ts';
 import { promiseOf } from '../../../../sharing/listings/coverage.ts';
 import { periodRange } from '../../../../sharing/listings/periods.ts';
 import { forkErrorOf } from '../../../network/verification-view.ts';
-import { confirmationFor } from '../../market/catalogue/accepted-invitations.ts';
+import { confirmationFor } from '../../market/shares/accepted-invitations.ts';
 import { neededParts } from '../../work/health/connection.ts';
 import type { Subject } from '../../work/health/monitor.ts';
 import { endedSubscription, type SubscriptionFacts, subscriptionHealth } from '../../work/health/rules.ts';

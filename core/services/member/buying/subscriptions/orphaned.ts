@@ -14,7 +14,7 @@ import { type DelegateRecord, delegatesIn, isFoundByRestore, ownAddresses } from
 import { cannotBuy } from '../orders/accepted-listing.ts';
 import { Bookkeeper } from './bookkeeper.ts';
 import { periodsBought, subscriptionRequests } from './earlier-buyers.ts';
-import { recordDocument, recordSchema, type SubscriptionRecord } from './record.ts';
+import { type SubscriptionRecord, subscriptionDocument } from './record.ts';
 import { readRequested } from './versions.ts';
 
 export interface Found {
@@ -32,7 +32,7 @@ export interface Found {
 
 /** Reads only the chain, so the result includes subscriptions whose time has passed. */
 export async function findSubscriptions(participant: Participant): Promise<Found[]> {
-  const known = await participant.records(recordDocument('0x'), recordSchema);
+  const known = await participant.records(subscriptionDocument);
   // A user who ends one of this home's own delegates stops its subscriptions on purpose.
   const lost = (await delegatesIn(participant.documents)).filter(isFoundByRestore);
   const requests = await subscriptionRequests(participant, await ownAddresses(participant));

@@ -3,9 +3,9 @@
 import { z } from 'zod';
 import { runShape } from '../../../../adapters/export/growing/shapes.ts';
 import { assert } from '../../../../base/assert.ts';
-import type { Hex } from '../../../../base/bytes.ts';
 import { storedDestination } from '../../../../operations/destination.ts';
 import { wei } from '../../../../operations/shapes.ts';
+import { documentFamily } from '../../../../sharing/documents.ts';
 import { hexOfLength } from '../../../../sharing/enrolment.ts';
 import type { Subscribed } from '../../../../sharing/listings/buyer-rules.ts';
 import { periodNumber } from '../../../../sharing/listings/listing.ts';
@@ -38,7 +38,7 @@ export type StoredSubscription = z.infer<typeof recordSchema>;
 /** With `fleet`, the destination is that fleet's, and not the stored one. */
 export type SubscriptionRecord = StoredSubscription & Pick<Destination, 'fleet'>;
 
-export const recordDocument = (subscriptionId: Hex) => `subscription-${subscriptionId.slice(2)}`;
+export const subscriptionDocument = documentFamily('subscription-', recordSchema);
 
 export function subscribedIn({ subscriptionId, listing, owner, first, limits, isStopped }: SubscriptionRecord): Subscribed {
   const { listingId, terms, price, feed } = listing;

@@ -31,7 +31,7 @@ import { draftRequest } from '../../../../sharing/trade/request-workflow.ts';
 import type { Task } from '../../../scheduler/task.ts';
 import { agreeToTerms } from '../../data/terms-of-use.ts';
 import { tradeTools } from '../../home/trade-tools.ts';
-import { claimFor } from '../../market/catalogue/accepted-invitations.ts';
+import { claimFor } from '../../market/shares/accepted-invitations.ts';
 import { renewFirst } from '../../membership/identity/renewal.ts';
 import type { Member } from '../../work/member.ts';
 import type { Caller } from '../../work/progress.ts';
@@ -44,7 +44,7 @@ import { Collector } from './collector.ts';
 import { Contents } from './contents.ts';
 import { DeliveryEvents } from './delivery-events.ts';
 import type { FleetRecords } from './fleet-records.ts';
-import { recordDocument, recordSchema, type StoredSubscription, type SubscriptionRecord, subscribedIn } from './record.ts';
+import { type StoredSubscription, type SubscriptionRecord, subscribedIn, subscriptionDocument } from './record.ts';
 import { holdsFeed, lastEnded, type Snapshot, stateOf, warningsOf } from './snapshot.ts';
 import { changesBetween, isOvertaken, isSuccessor, readRequested, Versions } from './versions.ts';
 
@@ -120,7 +120,7 @@ export class Subscription {
       const record = { ...this.#stored, ...change };
       // The user may accept a version while an earlier one is being adopted.
       if (record.listing.version < this.record.listing.version) return;
-      await this.#member.participant.documents.save(recordDocument(record.subscriptionId), recordSchema, record);
+      await this.#member.participant.documents.save(subscriptionDocument(record.subscriptionId), record);
       this.#stored = record;
       this.#member.changed('subscriptions');
     });

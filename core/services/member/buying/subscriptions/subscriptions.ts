@@ -9,11 +9,11 @@ import { recordsWithin } from '../../../../sharing/listings/deadline.ts';
 import { listingNameIn } from '../../../../sharing/listings/link.ts';
 import type { Task } from '../../../scheduler/task.ts';
 import { agreeToTerms } from '../../data/terms-of-use.ts';
-import type { Part } from '../../work/feature.ts';
+import { requirementProblem } from '../../market/requests/requirement-check.ts';
+import type { Feature } from '../../work/feature.ts';
 import type { Member } from '../../work/member.ts';
 import type { Caller } from '../../work/progress.ts';
 import { cannotBuy, readAccepted } from '../orders/accepted-listing.ts';
-import { requirementProblem } from '../purchases/purchases.ts';
 import { acceptVersion, changeLimits, requireNotStopped } from './changes.ts';
 import { budgetOf, firstPeriodOf, lastPeriodOf, requireDeadline } from './choices.ts';
 import { chooseDestination, type FleetPlace, feedTable } from './destination.ts';
@@ -23,12 +23,12 @@ import { FleetRecords, requireFit } from './fleet-records.ts';
 import { subscriptionSubject } from './health.ts';
 import { housekeeping } from './housekeeping.ts';
 import { findSubscriptions, foundViews, recordOfFound } from './orphaned.ts';
-import { recordDocument, recordSchema, type SubscriptionRecord } from './record.ts';
+import { type SubscriptionRecord, subscriptionDocument } from './record.ts';
 import { failedDeliveries, holdsFeed } from './snapshot.ts';
 import { Subscription } from './subscription.ts';
 import { periodsOf, refreshedView, viewOf } from './views.ts';
 
-export interface OpenSubscriptions extends Part<'subscription.'> {
+export interface OpenSubscriptions extends Feature<'subscription.'> {
   readonly all: readonly Subscription[];
   readonly fleets: FleetRecords;
   /** Runs one change of the subscriptions or fleets at a time. */
@@ -47,7 +47,7 @@ interface Subscriptions {
 }
 
 export async function openSubscriptions(member: Member): Promise<OpenSubscriptions> {
-  const records = await member.participant.records(recordDocument('0x'), recordSchema);
+  const records = await member.participant.records(subscriptionDocument);
   const fleets = await FleetRecords.open(member.participant);
   const all = records.sort((left, right) => right.sinceMs - left.sinceMs).map((record) => new Subscription(member, record, fleets));
   const tables = () => [...all.map(({ record }) => record), ...fleets.all].flatMap(({ into }) => into ?? []);
@@ -184,14 +184,14 @@ async function store(member: Member, record: SubscriptionRecord, { all, fleets }
   checkFleet(fleets, record);
   await requireUnbought(participant, record);
   if (listing.terms !== null) await agreeToTerms(participant, listing.listingId.slice(2), listing.terms);
-  await participant.documents.save(recordDocument(record.subscriptionId), recordSchema, record);
+  await participant.documents.save(subscriptionDocument(record.subscriptionId), record);
   const subscription = new Subscription(member, record, fleets);
   try {
     await subscription.reconcileRequests(caller);
   } catch (error) {
     // The user has seen the subscription fail, so it must not buy later.
     await subscription.close();
-    await participant.documents.remove(recordDocument(record.subscriptionId));
+    await participant.documents.remove(subscriptionDocument(record.subscriptionId));
     throw error;
   }
   all.unshift(subscription);

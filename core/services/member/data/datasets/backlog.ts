@@ -1,25 +1,25 @@
 /** Remembers that a restore has left datasets for later (docs/spec/restore.md). The chain lists them, up to the block `lastBlock`. */
 import { z } from 'zod';
 import { AppError } from '../../../../base/app-error.ts';
-import type { Documents } from '../../../../sharing/documents.ts';
+import { type Documents, hasDocument, singleDocument } from '../../../../sharing/documents.ts';
 
-export const backlogDocument = 'restore-backlog';
 const backlogSchema = z.strictObject({ version: z.literal(1), lastBlock: z.int().min(0), percent: z.int().min(0).max(100) });
+export const backlogDocument = singleDocument('restore-backlog', backlogSchema);
 type Backlog = z.infer<typeof backlogSchema>;
 
 export const backlogWarning =
   'The restore has not finished, so lists and backups lack older datasets. To fetch them, use `vouchsafe run` or `vouchsafe identity restore`.';
 
-export async function hasBacklog(documents: Pick<Documents, 'list'>): Promise<boolean> {
-  return (await documents.list(backlogDocument)).length > 0;
+export function hasBacklog(documents: Pick<Documents, 'list'>): Promise<boolean> {
+  return hasDocument(documents, backlogDocument);
 }
 
 export function loadBacklog(documents: Documents): Promise<Backlog | undefined> {
-  return documents.load(backlogDocument, backlogSchema);
+  return documents.load(backlogDocument);
 }
 
 export function saveBacklog(documents: Documents, lastBlock: number, percent: number): Promise<void> {
-  return documents.save(backlogDocument, backlogSchema, { version: 1, lastBlock, percent });
+  return documents.save(backlogDocument, { version: 1, lastBlock, percent });
 }
 
 /** Guards a step that compares readings with all of the member's datasets. @throws AppError `RESTORE_UNFINISHED` */

@@ -1,6 +1,7 @@
 /** A member's record of a dataset that its delegate has copied. It outlasts the dataset, as the lineage does. */
 import { z } from 'zod';
 import type { Hex } from '../../../../base/bytes.ts';
+import { documentFamily } from '../../../../sharing/documents.ts';
 import { hexOfLength } from '../../../../sharing/enrolment.ts';
 import type { LocalHome } from '../../home/ports.ts';
 
@@ -14,18 +15,18 @@ const copiedSchema = z.strictObject({
 });
 export type Copied = z.infer<typeof copiedSchema>;
 
-const copiedDocument = (datasetId: Hex) => `copied-${datasetId.slice(2)}`;
+export const copiedDocument = documentFamily('copied-', copiedSchema);
 
 export function copiedDatasets(participant: LocalHome): Promise<Copied[]> {
-  return participant.records(copiedDocument('0x'), copiedSchema);
+  return participant.records(copiedDocument);
 }
 
 export async function copiedOf({ documents }: LocalHome, datasetId: Hex): Promise<Copied> {
-  return (await documents.load(copiedDocument(datasetId), copiedSchema)) ?? { version: 1, datasetId, isOnSale: false, copyIds: [] };
+  return (await documents.load(copiedDocument(datasetId))) ?? { version: 1, datasetId, isOnSale: false, copyIds: [] };
 }
 
 export function saveCopied({ documents }: LocalHome, copied: Copied): Promise<void> {
-  return documents.save(copiedDocument(copied.datasetId), copiedSchema, copied);
+  return documents.save(copiedDocument(copied.datasetId), copied);
 }
 
 /** Returns the member's own dataset for the id of a delegate's copy. Any other id is returned as it is. */

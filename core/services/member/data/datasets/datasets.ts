@@ -3,11 +3,13 @@
 import { AppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import { say } from '../../../../base/sentence.ts';
-import { type DatasetWork, datasetDocument, datasetWorkSchema } from '../../../../sharing/dataset-record.ts';
-import { lineageDocument, lineageSchema } from '../../../../sharing/lineage.ts';
-import { saleDocument, saleWorkSchema } from '../../../../sharing/trade/offer-workflow.ts';
+import { type DatasetWork, datasetDocument } from '../../../../sharing/dataset-record.ts';
+import { hasDocument, removeRecord } from '../../../../sharing/documents.ts';
+import { lineageDocument } from '../../../../sharing/lineage.ts';
+import { saleDocument } from '../../../../sharing/trade/offer-workflow.ts';
 import { otherDatasetDocuments } from '../../home/period-names.ts';
 import type { LocalHome, TradingHome } from '../../home/ports.ts';
+import { copiedDocument } from './copy-records.ts';
 import { requireUndeleted } from './deletion-records.ts';
 
 /** How many datasets are read from the disk at a time. */
@@ -17,7 +19,7 @@ const lastListed = new WeakMap<LocalHome, { readonly all: DatasetWork[]; readonl
 
 /** Lists the datasets, without the periods of feeds. Returns the same array until one of these datasets changes. */
 export async function datasets(participant: LocalHome): Promise<DatasetWork[]> {
-  const all = await participant.records(await otherDatasetDocuments(participant.documents), datasetWorkSchema);
+  const all = await participant.records(datasetDocument, await otherDatasetDocuments(participant.documents));
   const last = lastListed.get(participant);
   if (last?.all === all) return last.own;
   const found = all.filter(({ ofFeed }) => ofFeed !== true);
@@ -47,7 +49,7 @@ export async function datasetOverview(participant: LocalHome): Promise<Overview>
 /** Loads a dataset by its id. @throws AppError `DATASET_UNKNOWN`, `DATASET_DELETED` */
 export async function datasetNamed({ documents }: LocalHome, datasetId: Hex): Promise<DatasetWork> {
   await requireUndeleted(documents, datasetId);
-  return (await documents.load(datasetDocument(datasetId), datasetWorkSchema)) ?? unknown(datasetId);
+  return (await documents.load(datasetDocument(datasetId))) ?? unknown(datasetId);
 }
 
 /**
@@ -62,12 +64,19 @@ export async function removeDataset(
   await requireUnrecorded(participant, datasetId);
   await stop();
   await requireUnrecorded(participant, datasetId);
-  // Remove the document last. After a crash, the dataset is then still listed, and the user can delete it again.
+  // No offer names the dataset, so only its parts and a delegate's copies can still need its lineage and terms.
+  const isUsed = (await hasParts(participant, datasetId)) || (await hasDocument(participant.documents, copiedDocument(datasetId)));
+  await eraseDataset(participant, datasetId, { isUnused: !isUsed });
+}
+
+export async function hasParts(participant: LocalHome, datasetId: Hex): Promise<boolean> {
+  return (await participant.records(lineageDocument)).some(({ part }) => part?.sourceId === datasetId);
+}
+
+/** Removes a dataset's files, and then its documents. After a crash it is still listed, and the caller can repeat this. */
+export async function eraseDataset(participant: LocalHome, datasetId: Hex, { isUnused }: { readonly isUnused: boolean }): Promise<void> {
   await (await participant.tables).remove(datasetId);
-  await participant.removeDocument(datasetDocument(datasetId));
-  // Nobody was offered the dataset, so only its parts still need its lineage.
-  const known = await participant.records(lineageDocument('0x'), lineageSchema);
-  if (known.every(({ part }) => part?.sourceId !== datasetId)) await participant.documents.remove(lineageDocument(datasetId));
+  await removeRecord(participant.documents, datasetDocument(datasetId), { isUnused });
 }
 
 /**
@@ -76,7 +85,7 @@ export async function removeDataset(
  */
 export async function isRemovable(participant: TradingHome, { state, datasetId }: DatasetWork): Promise<boolean> {
   if (state === 'recorded' || state === 'ready' || (await participant.outbox.has(`record-${datasetId.slice(2)}`))) return false;
-  return (await participant.records(saleDocument(''), saleWorkSchema)).every((sale) => sale.datasetId !== datasetId);
+  return (await participant.records(saleDocument)).every((sale) => sale.datasetId !== datasetId);
 }
 
 async function requireUnrecorded(participant: TradingHome, datasetId: Hex): Promise<void> {

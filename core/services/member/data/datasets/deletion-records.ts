@@ -9,7 +9,7 @@ import { say } from '../../../../base/sentence.ts';
 import { type DeletionView, nodeDeletionView } from '../../../../operations/deletions.ts';
 import { matches, pageOf } from '../../../../operations/page.ts';
 import type { RequestOf, ResponseOf } from '../../../../operations/table.ts';
-import type { Documents } from '../../../../sharing/documents.ts';
+import { type Documents, documentFamily, hexIdsIn, type RecordReader } from '../../../../sharing/documents.ts';
 import { hexOfLength } from '../../../../sharing/enrolment.ts';
 
 export const deletionSchema = z.strictObject({
@@ -31,7 +31,10 @@ export const deletionSchema = z.strictObject({
 });
 export type Deletion = z.infer<typeof deletionSchema>;
 
-export const deletionDocument = (state: Deletion['state'], datasetId: Hex): string => `${state}-${datasetId.slice(2)}`;
+export const deletionDocuments = {
+  deleting: documentFamily('deleting-', deletionSchema),
+  deleted: documentFamily('deleted-', deletionSchema),
+};
 
 export function newDeletion(facts: Pick<Deletion, 'datasetId' | 'name' | 'pseudonymIndex' | 'askedAtMs' | 'sent'>): Deletion {
   return { version: 1, ...facts, state: 'deleting', isUnlisted: false, asksAll: false, nodes: [] };
@@ -39,40 +42,34 @@ export function newDeletion(facts: Pick<Deletion, 'datasetId' | 'name' | 'pseudo
 
 /** Returns the record of a dataset's deletion, or undefined if the owner has not deleted the dataset. */
 export async function deletionOf(documents: Documents, datasetId: Hex): Promise<Deletion | undefined> {
-  const load = (state: Deletion['state']) => documents.load(deletionDocument(state, datasetId), deletionSchema);
+  const load = (state: Deletion['state']) => documents.load(deletionDocuments[state](datasetId));
   return (await load('deleting')) ?? load('deleted');
 }
 
 /** A crash can leave both documents. The unfinished one counts then. */
 export async function saveDeletion(documents: Documents, deletion: Deletion): Promise<Deletion> {
   const { state, datasetId } = deletion;
-  if (state === 'deleting' || !deletion.ofFeed) await documents.save(deletionDocument(state, datasetId), deletionSchema, deletion);
-  if (state === 'deleted') await documents.remove(deletionDocument('deleting', datasetId));
+  if (state === 'deleting' || !deletion.ofFeed) await documents.save(deletionDocuments[state](datasetId), deletion);
+  if (state === 'deleted') await documents.remove(deletionDocuments.deleting(datasetId));
   return deletion;
 }
 
 /** Returns the ids of the datasets whose deletion is not finished. */
-export async function unfinishedDeletions(documents: Documents): Promise<Hex[]> {
-  const prefix = deletionDocument('deleting', '0x');
-  return (await documents.list(prefix)).map((name): Hex => `0x${name.slice(prefix.length)}`);
-}
-
-/** The part of an open home that lists need. */
-interface Records {
-  records<Record>(prefix: string, schema: z.ZodType<Record>): Promise<Record[]>;
+export function unfinishedDeletions(documents: Documents): Promise<Hex[]> {
+  return hexIdsIn(documents, deletionDocuments.deleting);
 }
 
 /** Returns the unfinished deletions, then the finished ones, each newest first. */
-export async function allDeletions(home: Records, unfinishedOnly = false): Promise<Deletion[]> {
+export async function allDeletions(home: RecordReader, unfinishedOnly = false): Promise<Deletion[]> {
   const load = async (state: Deletion['state']) =>
-    (await home.records(deletionDocument(state, '0x'), deletionSchema)).toSorted((left, right) => right.askedAtMs - left.askedAtMs);
+    (await home.records(deletionDocuments[state])).toSorted((left, right) => right.askedAtMs - left.askedAtMs);
   const unfinished = await load('deleting');
   const ids = new Set(unfinished.map(({ datasetId }) => datasetId));
   return unfinishedOnly ? unfinished : [...unfinished, ...(await load('deleted')).filter(({ datasetId }) => !ids.has(datasetId))];
 }
 
 export async function listDeletions(
-  home: Records,
+  home: RecordReader,
   asked: RequestOf<'deletion.list'>,
   blockingErrorOf: (datasetId: Hex) => DeletionView['obstacle'] = () => null,
 ): Promise<ResponseOf<'deletion.list'>> {

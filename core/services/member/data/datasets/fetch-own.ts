@@ -14,7 +14,7 @@ import { decodeHeader, encodeIdentityKey } from '../../../../crypto/scheme-encod
 import { headerHash } from '../../../../crypto/scheme-hashes.ts';
 import { datasetIdOf } from '../../../../proofs/identifiers.ts';
 import type { ChainDataRecord } from '../../../../sharing/chain-reader.ts';
-import { datasetDocument, datasetWorkSchema, type ReadyDataset } from '../../../../sharing/dataset-record.ts';
+import { datasetDocument, type ReadyDataset } from '../../../../sharing/dataset-record.ts';
 import { datasetIdentity } from '../../../../sharing/dataset-workflow.ts';
 import { everyProxy } from '../../../../sharing/network-proxies.ts';
 import { type Keyed, notRestorable, type Restored } from '../../../../sharing/restored.ts';
@@ -62,7 +62,7 @@ export class DatasetFetcher {
     const { datasetId, recordedAt, blockNumber, transactionHash } = item;
     const owner = keys.account.address;
     if ((await deletionOf(documents, datasetId)) !== undefined) return { state: 'deleted', known: true };
-    const known = await documents.load(datasetDocument(datasetId), datasetWorkSchema);
+    const known = await documents.load(datasetDocument(datasetId));
     const folder = await this.#ownFolder(datasetId);
     if (known !== undefined && folder !== undefined) return { state: known.state, known: true };
     const record = await chain.dataRecord(datasetId);
@@ -108,7 +108,7 @@ export class DatasetFetcher {
       identityKey: toHex(encodeIdentityKey(engine, identityKey)),
     };
     await this.#options.prepare?.(work);
-    await documents.save(datasetDocument(datasetId), datasetWorkSchema, work);
+    await documents.save(datasetDocument(datasetId), work);
     return { state: work.state, known: false };
   }
 

@@ -1,41 +1,37 @@
 /** Handles the operations on the profile's datasets. */
 
-import { existsSync } from 'node:fs';
 import type { Hex } from '../../../../base/bytes.ts';
 import { mapConcurrently } from '../../../../base/task-queue.ts';
-import { zoneOf } from '../../../../dataset/table/exported.ts';
-import { misreadWords } from '../../../../dataset/units/misread.ts';
 import { type DatasetView, resumesAutomatically } from '../../../../operations/datasets.ts';
 import type { deletionOperations } from '../../../../operations/deletions.ts';
 import { matches, type Page, pageOf } from '../../../../operations/page.ts';
 import type { RequestOf, ResponseOf } from '../../../../operations/table.ts';
 import { askedPeriod, crossesPeriod } from '../../../../proofs/conditions/asked-period.ts';
-import { type DatasetWork, datasetDocument, datasetWorkSchema } from '../../../../sharing/dataset-record.ts';
 import { underSources } from '../../../../sharing/lineage.ts';
-import { tableColumnView } from '../../../data/column-view.ts';
+import { saleDocument } from '../../../../sharing/trade/offer-workflow.ts';
 import type { CallContext } from '../../../hosting/link.ts';
 import { requireUpgraded } from '../../../network/upgraded.ts';
 import { requestNamed } from '../../market/requests/published-requests.ts';
 import { contentsView, lossesOf } from '../../selling/offers/contents.ts';
 import { Matcher } from '../../selling/offers/matcher.ts';
-import { sales } from '../../selling/offers/offers.ts';
 import type { Handlers } from '../../work/member.ts';
-import { blockingErrorOf, type Member, progressOf } from '../../work/member.ts';
+import { type Member, progressOf } from '../../work/member.ts';
 import { type Caller, watchFor } from '../../work/progress.ts';
-import type { WatchedFiles } from '../watched-folder/handlers.ts';
-import { confirmUnits, datasetNamed, datasetOverview, datasets, isRemovable, READS_AT_ONCE, removeDataset } from './datasets.ts';
+import type { WatchedFolder } from '../watched-folder/watched-folder.ts';
+import { confirmUnits, datasetOverview, datasets, READS_AT_ONCE, removeDataset } from './datasets.ts';
 import { importDataset } from './import.ts';
 import { knownParts, lineages } from './lineage.ts';
 import { storedHandlers } from './offline-handlers.ts';
 import { makePart, planPart } from './parts.ts';
 import { tableOfDataset } from './tables.ts';
 import { copyWithUnits } from './unit-copy.ts';
+import { datasetGet, datasetView } from './views.ts';
 
-const name = (datasetId: Hex) => ({ kind: 'dataset', id: datasetId }) as const;
+const jobOf = (datasetId: Hex) => ({ kind: 'dataset', id: datasetId }) as const;
 
 export function datasetHandlers(
   member: Member,
-  watched: WatchedFiles,
+  watched: Pick<WatchedFolder, 'note'>,
 ): Omit<Handlers<'dataset.' | 'preset.'>, keyof typeof deletionOperations> {
   const { participant } = member;
   const stored = storedHandlers(participant.folders, participant.documents, () => datasets(participant));
@@ -51,11 +47,13 @@ export function datasetHandlers(
       return { datasetId: work.datasetId, state: work.state, name: work.name, misreadUnits };
     },
     'dataset.import': async (request, { signal, onProgress }) => {
-      const { work, report } = await importDataset(participant, request, { signal, onTransfer: progressOf('import', onProgress) });
+      const asked = request.requestId === undefined ? undefined : await requestNamed(participant, request.requestId as Hex);
+      const watch = { signal, onTransfer: progressOf('import', onProgress) };
+      const { work, report } = await importDataset(participant, request, watch, asked?.requirement);
       member.changed('datasets');
       for (const file of [request.path, ...(request.morePaths ?? [])])
         if (typeof file === 'string') await watched.note(file, work.datasetId);
-      return { ...(await viewOf(member, work, 0)), report };
+      return { ...(await datasetView(member, work, 0)), report };
     },
     'dataset.cut': (request, context) => datasetCut(member, request, context),
     'dataset.contents': async ({ datasetId, cut }, { signal }) => {
@@ -65,7 +63,7 @@ export function datasetHandlers(
     'dataset.copyWithUnits': ({ datasetId, requestId, columns }) => datasetCopy(member, datasetId as Hex, requestId as Hex, columns),
     'dataset.publish': ({ datasetId, prove = false }, context) => datasetPublish(member, datasetId as Hex, prove, context),
     'dataset.pause': async ({ datasetId }) => {
-      await member.agenda.pause(name(datasetId as Hex));
+      await member.agenda.pause(jobOf(datasetId as Hex));
       return datasetGet(member, datasetId as Hex);
     },
     'dataset.confirm-units': async ({ datasetId }) => {
@@ -74,7 +72,7 @@ export function datasetHandlers(
       return {};
     },
     'dataset.remove': async ({ datasetId }) => {
-      await removeDataset(participant, datasetId as Hex, () => member.agenda.remove(name(datasetId as Hex)));
+      await removeDataset(participant, datasetId as Hex, () => member.agenda.remove(jobOf(datasetId as Hex)));
       member.changed('datasets', 'outbox');
       return {};
     },
@@ -108,9 +106,9 @@ async function datasetList(
     return !isLeftOut(datasetId) && matches(search, name, ...sources, file?.name, ...columns.filter((title) => title !== null));
   });
   const { items, total } = pageOf(found, page);
-  const offered = Map.groupBy(await sales(member.participant), ({ datasetId }) => datasetId);
+  const offered = Map.groupBy(await member.participant.records(saleDocument), ({ datasetId }) => datasetId);
   return {
-    items: await mapConcurrently(items, READS_AT_ONCE, (work) => viewOf(member, work, offered.get(work.datasetId)?.length ?? 0)),
+    items: await mapConcurrently(items, READS_AT_ONCE, (work) => datasetView(member, work, offered.get(work.datasetId)?.length ?? 0)),
     total,
   };
 }
@@ -121,19 +119,13 @@ async function datasetSummary(member: Member): Promise<ResponseOf<'dataset.summa
   // Only a dataset whose publishing has begun can have stopped. If its first step failed, only the agenda knows that.
   const failed = new Set(agenda.views().flatMap(({ entry, error }) => (entry.kind === 'dataset' && error !== null ? [entry.id] : [])));
   const atStart = failed.size === 0 ? [] : newestFirst.filter(({ datasetId, state }) => state === 'imported' && failed.has(datasetId));
-  const views = await mapConcurrently([...atStart, ...halfDone], READS_AT_ONCE, (work) => viewOf(member, work, 0));
+  const views = await mapConcurrently([...atStart, ...halfDone], READS_AT_ONCE, (work) => datasetView(member, work, 0));
   return {
     total: newestFirst.length,
     stopped: views
       .filter((view) => view.obstacle !== null && !resumesAutomatically(view))
       .map(({ datasetId, name }) => ({ datasetId, name })),
   };
-}
-
-/** @throws AppError `DATASET_UNKNOWN` */
-export async function datasetGet(member: Member, datasetId: Hex): Promise<DatasetView> {
-  const work = await datasetNamed(member.participant, datasetId);
-  return viewOf(member, work, (await sales(member.participant)).filter((offer) => offer.datasetId === datasetId).length);
 }
 
 async function datasetCut(
@@ -167,7 +159,7 @@ async function datasetCopy(member: Member, datasetId: Hex, requestId: Hex, chose
       : requirement.slots;
   const work = await copyWithUnits(participant, source, known, { ...requirement, slots }, chosen);
   member.changed('datasets');
-  return viewOf(member, work, 0);
+  return datasetView(member, work, 0);
 }
 
 /** Hands a dataset to the agenda, which takes the steps that are left. Even a ready dataset may still lack proofs. */
@@ -180,89 +172,6 @@ async function datasetPublish(
   const { participant, agenda } = member;
   requireUpgraded(participant);
   const work = await tableOfDataset(participant, datasetId, { signal: context.signal });
-  await agenda.attend(name(work.datasetId), context, prove ? { prove } : {});
+  await agenda.attend(jobOf(work.datasetId), context, prove ? { prove } : {});
   return { ...(await datasetGet(member, work.datasetId)), ...(prove ? { engine: await participant.prover.engine() } : {}) };
 }
-
-async function viewOf(member: Member, work: DatasetWork, offered: number): Promise<DatasetView> {
-  const { datasetId } = work;
-  const entry = member.agenda.view(name(datasetId));
-  const older = work.version === 2 ? undefined : await (await member.participant.version1)?.views.dataset(datasetId);
-  const file = work.version === 2 ? await fileOfTable(member, datasetId) : older?.file;
-  const committed = work.state === 'imported' ? null : work;
-  const encrypted = committed === null || committed.state === 'committed' ? null : committed;
-  return {
-    datasetId,
-    name: work.name,
-    ...noFile,
-    ...(older && { hasOriginal: true, isOfVersion1: true }),
-    ...file,
-    part: await partView(member, datasetId),
-    state: work.state,
-    publishing: entry !== undefined && entry.state !== 'paused',
-    // Once a dataset is ready, the program downloads the proving keys.
-    // Report no blocking error for a ready dataset, even if that download failed.
-    // The program retries the download when the owner makes an offer. The task list still shows the failed download.
-    obstacle: file === undefined ? filesMissing : work.state === 'ready' ? null : blockingErrorOf(member, name(datasetId)),
-    removable: await isRemovable(member.participant, work),
-    archived: work.archived === true,
-    owner: work.owner,
-    createdAtMs: work.createdAtMs,
-    datasetRoot: committed?.datasetRoot ?? null,
-    headerHash: encrypted?.headerHash ?? null,
-    ciphertextHash: encrypted?.ciphertextHash ?? null,
-    recordedInBlock: work.state === 'recorded' || work.state === 'ready' ? work.recordedInBlock : null,
-    offers: older?.offers ?? offered,
-  };
-}
-
-async function partView(member: Member, datasetId: Hex): Promise<DatasetView['part']> {
-  const { participant } = member;
-  const part = (await knownParts(participant)).get(datasetId);
-  if (part === undefined) return null;
-  const { sourceId, forOffer } = part;
-  const source = await participant.documents.load(datasetDocument(sourceId), datasetWorkSchema);
-  const depth = source === undefined ? 0 : 1 + ((await partView(member, sourceId))?.depth ?? 0);
-  return { sourceId, sourceName: source?.name ?? null, depth, forOffer };
-}
-
-type FileFacts = Pick<DatasetView, 'hasOriginal' | 'zone' | 'fileName' | 'fileBytes' | 'fileSha256' | 'rows' | 'columns' | 'misreadUnits'>;
-
-/** The placeholder for a dataset whose files are missing. */
-const noFile: FileFacts = {
-  hasOriginal: false,
-  zone: null,
-  fileName: '',
-  fileBytes: 0,
-  fileSha256: `0x${'00'.repeat(32)}`,
-  rows: 0,
-  columns: [],
-  misreadUnits: [],
-};
-
-async function fileOfTable({ participant }: Member, datasetId: Hex): Promise<FileFacts | undefined> {
-  const tables = await participant.tables;
-  if (!existsSync(tables.ownFolder(datasetId))) return undefined;
-  const { columns, rows, original } = await tables.document(datasetId);
-  const { name: fileName, size: fileBytes, sha256: fileSha256 } = original ?? { name: '', size: 0, sha256: noFile.fileSha256 };
-  const misreadUnits = (await tables.misreadUnits(datasetId)).map(misreadWords);
-  const zone = zoneOf(columns)?.name ?? null;
-  return {
-    hasOriginal: original !== null,
-    zone,
-    fileName,
-    fileBytes,
-    fileSha256,
-    rows,
-    columns: columns.map(tableColumnView),
-    misreadUnits,
-  };
-}
-
-const filesMissing: DatasetView['obstacle'] = {
-  code: 'DATASET_FILES_MISSING',
-  what: 'The files of this dataset are not on this machine.',
-  consequence: 'You cannot view or prove the dataset here. Its record in the network and its copies at the storage nodes are unchanged.',
-  remedy: 'Restore the files from a backup.',
-  data: {},
-};

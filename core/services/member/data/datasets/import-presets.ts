@@ -5,9 +5,8 @@ import { AppError } from '../../../../base/app-error.ts';
 import { say } from '../../../../base/sentence.ts';
 import { importOptionsSchema } from '../../../../dataset/import/options.ts';
 import type { Preset } from '../../../../dataset/import/preset.ts';
-import type { Documents } from '../../../../sharing/documents.ts';
+import { type Documents, singleDocument } from '../../../../sharing/documents.ts';
 
-const documentName = 'import-presets';
 const presetName = z.string().min(1).max(200);
 
 const presetShape = z.strictObject({
@@ -19,6 +18,7 @@ const presetShape = z.strictObject({
   accepted: z.array(z.string()).exactOptional(),
 }) satisfies z.ZodType<Preset>;
 const documentShape = z.strictObject({ version: z.literal(1), presets: z.array(presetShape) });
+const presetsDocument = singleDocument('import-presets', documentShape);
 
 export function isPresetName(text: string): boolean {
   return presetName.safeParse(text).success;
@@ -26,7 +26,7 @@ export function isPresetName(text: string): boolean {
 
 /** Lists all presets, oldest first. */
 export async function importPresets(documents: Documents): Promise<readonly Preset[]> {
-  return (await documents.load(documentName, documentShape))?.presets ?? [];
+  return (await documents.load(presetsDocument))?.presets ?? [];
 }
 
 /** @throws AppError `PRESET_UNKNOWN` */
@@ -60,5 +60,5 @@ async function others(documents: Documents, name: string): Promise<readonly Pres
 }
 
 function save(documents: Documents, presets: readonly Preset[]): Promise<void> {
-  return documents.save(documentName, documentShape, { version: 1, presets: [...presets] as z.infer<typeof presetShape>[] });
+  return documents.save(presetsDocument, { version: 1, presets: [...presets] as z.infer<typeof presetShape>[] });
 }

@@ -1,27 +1,27 @@
 /** Imports the files that an owner has chosen, in the app or with a command, and keeps the settings as a preset if asked. */
 
-import type { Hex } from '../../../../base/bytes.ts';
 import { beyondSentences, withoutOriginal } from '../../../../dataset/import/beyond-table.ts';
 import { acceptedBy, topicsOf } from '../../../../dataset/import/doubts.ts';
 import { sureSpelling } from '../../../../dataset/units/spelling.ts';
 import type { ImportRequest } from '../../../../operations/datasets.ts';
 import type { ResponseOf } from '../../../../operations/table.ts';
+import type { Requirement } from '../../../../proofs/conditions/words.ts';
 import type { DatasetWork } from '../../../../sharing/dataset-record.ts';
 import type { Watch } from '../../../../sharing/watch.ts';
-import type { ReadingHome } from '../../home/ports.ts';
-import { requestNamed } from '../../market/requests/published-requests.ts';
+import type { LocalHome } from '../../home/ports.ts';
 import { importPresets, savePreset } from './import-presets.ts';
 import { importWithReport } from './tables.ts';
 
-/** Works offline, unless it must read the units of a request that this home has not seen. @throws AppError `DATASET_*` */
+/** Works offline. Columns without a unit get the one that `asked` has for their title. @throws AppError `DATASET_*` */
 export async function importDataset(
-  participant: ReadingHome,
+  participant: LocalHome,
   request: ImportRequest,
   watch: Watch,
+  asked?: Requirement,
 ): Promise<{ readonly work: DatasetWork; readonly report: ResponseOf<'dataset.import'>['report'] }> {
   const { path, morePaths = [], name, columns, answers = {}, original = true, pseudonymIndex } = request;
   const files = [path, ...morePaths];
-  const units = await expectedUnits(participant, request);
+  const units = expectedUnits(request, asked);
   const choice = { ...(name === undefined ? {} : { name }), pseudonymIndex, answers, units, original, ...chosenColumns(columns) };
   const { work, report } = await importWithReport(participant, files, choice, watch);
   const tables = await participant.tables;
@@ -45,10 +45,9 @@ export async function importDataset(
   return { work, report: { decisions, questions, losses, beyond, columns: made } };
 }
 
-async function expectedUnits(participant: ReadingHome, { units = {}, requestId }: ImportRequest): Promise<ReadonlyMap<string, string>> {
+function expectedUnits({ units = {} }: ImportRequest, asked?: Requirement): ReadonlyMap<string, string> {
   const expected = new Map(Object.entries(units));
-  const slots = requestId === undefined ? [] : (await requestNamed(participant, requestId as Hex)).requirement.slots;
-  for (const slot of slots) if (slot.kind === 'number') expected.set(slot.asks, sureSpelling(slot.unit));
+  for (const slot of asked?.slots ?? []) if (slot.kind === 'number') expected.set(slot.asks, sureSpelling(slot.unit));
   return expected;
 }
 

@@ -3,7 +3,7 @@ import { AppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import { say } from '../../../../base/sentence.ts';
 import { visibleLine } from '../../../../base/visible-text.ts';
-import { DATASET_NAME_LENGTH_MAX, type DatasetWork, datasetDocument, datasetWorkSchema } from '../../../../sharing/dataset-record.ts';
+import { DATASET_NAME_LENGTH_MAX, type DatasetWork, datasetDocument } from '../../../../sharing/dataset-record.ts';
 import type { Member } from '../../work/member.ts';
 import { datasetNamed } from './datasets.ts';
 import { partsOf } from './lineage.ts';
@@ -40,5 +40,5 @@ async function change({ participant, agenda }: Member, ids: readonly Hex[], edit
   };
   for (const id of ids) await editable(id);
   // Each record is read again right before it is saved, because a deletion may have begun meanwhile.
-  for (const id of ids) await participant.documents.save(datasetDocument(id), datasetWorkSchema, edit(await editable(id)));
+  for (const id of ids) await participant.documents.save(datasetDocument(id), edit(await editable(id)));
 }

@@ -3,15 +3,15 @@
 import type { TableDocument } from '../../../../adapters/datasets/table-folder.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import { mapConcurrently } from '../../../../base/task-queue.ts';
-import { datasetDocument, datasetWorkSchema } from '../../../../sharing/dataset-record.ts';
-import { type Lineage, lineageDocument, lineageSchema, underSources } from '../../../../sharing/lineage.ts';
+import { datasetDocument } from '../../../../sharing/dataset-record.ts';
+import { type Lineage, lineageDocument, underSources } from '../../../../sharing/lineage.ts';
 import { remembered } from '../../home/memo.ts';
 import type { LocalHome } from '../../home/ports.ts';
 import { datasetOverview, datasets, READS_AT_ONCE } from './datasets.ts';
 
 /** Save a lineage before the document of its dataset. A crash then leaves no dataset without one. */
 export function saveLineage({ documents }: LocalHome, lineage: Lineage): Promise<void> {
-  return documents.save(lineageDocument(lineage.datasetId), lineageSchema, lineage);
+  return documents.save(lineageDocument(lineage.datasetId), lineage);
 }
 
 /** Returns what a table tells about its own lineage. Restored datasets, and those of earlier versions, have no other. */
@@ -39,10 +39,10 @@ const derived = new WeakMap<LocalHome, Map<Hex, Lineage>>();
 export async function lineageOf(participant: LocalHome, datasetId: Hex): Promise<Lineage> {
   const known = derived.get(participant) ?? new Map<Hex, Lineage>();
   derived.set(participant, known);
-  const stored = (await participant.documents.load(lineageDocument(datasetId), lineageSchema)) ?? known.get(datasetId);
+  const stored = (await participant.documents.load(lineageDocument(datasetId))) ?? known.get(datasetId);
   if (stored !== undefined) return stored;
   const lineage = lineageOfTable(datasetId, await (await participant.tables).document(datasetId));
-  const work = await participant.documents.load(datasetDocument(datasetId), datasetWorkSchema);
+  const work = await participant.documents.load(datasetDocument(datasetId));
   if (!work?.ofFeed) known.set(datasetId, lineage);
   return lineage;
 }
@@ -72,7 +72,7 @@ export async function lineages(participant: LocalHome): Promise<ReadonlyMap<Hex,
 }
 
 function storedLineages(participant: LocalHome): Promise<Lineage[]> {
-  return participant.records(lineageDocument('0x'), lineageSchema);
+  return participant.records(lineageDocument);
 }
 
 type Parts = ReadonlyMap<Hex, NonNullable<Lineage['part']>>;

@@ -10,7 +10,7 @@ import type { StoredDataset } from '../../../../operations/datasets.ts';
 import type { RequestOf } from '../../../../operations/table.ts';
 import type { DatasetWork } from '../../../../sharing/dataset-record.ts';
 import type { Documents } from '../../../../sharing/documents.ts';
-import { lineageDocument, lineageSchema, underSources } from '../../../../sharing/lineage.ts';
+import { lineageDocument, underSources } from '../../../../sharing/lineage.ts';
 import { importPresets, removePreset } from './import-presets.ts';
 
 export function storedHandlers(folders: HomeFolders, documents: Documents, datasets: () => Promise<readonly DatasetWork[]>) {
@@ -19,8 +19,7 @@ export function storedHandlers(folders: HomeFolders, documents: Documents, datas
       const all: StoredDataset[] = [];
       const sources = new Map<Hex, Hex | undefined>();
       const works = (await datasets()).filter(({ ofFeed }) => ofFeed !== true);
-      for (const { datasetId } of works)
-        sources.set(datasetId, (await documents.load(lineageDocument(datasetId), lineageSchema))?.part?.sourceId);
+      for (const { datasetId } of works) sources.set(datasetId, (await documents.load(lineageDocument(datasetId)))?.part?.sourceId);
       for (const { item, depth } of underSources(works, (datasetId) => sources.get(datasetId))) {
         const { datasetId, state, name, archived } = item;
         const sourceId = sources.get(datasetId);

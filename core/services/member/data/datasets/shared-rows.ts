@@ -3,15 +3,16 @@
 import { z } from 'zod';
 import type { Hex } from '../../../../base/bytes.ts';
 import type { DatasetWork } from '../../../../sharing/dataset-record.ts';
+import { documentFamily } from '../../../../sharing/documents.ts';
 import { hexOfLength } from '../../../../sharing/enrolment.ts';
 import type { Lineage } from '../../../../sharing/lineage.ts';
 import type { LocalHome } from '../../home/ports.ts';
 import { datasetOverview } from './datasets.ts';
 import { lineages } from './lineage.ts';
 
-const linksDocument = (file: Hex) => `shared-rows-${file.slice(2)}`;
 /** Files are identified by their SHA-256. */
 const linksShape = z.strictObject({ version: z.literal(1), file: hexOfLength(32), earlier: z.array(hexOfLength(32)) });
+const linksDocument = documentFamily('shared-rows-', linksShape);
 
 /** A dataset with the titles of its columns, except for the time, and the file that it was imported from. */
 export type FileDataset = DatasetWork & { readonly titles: readonly string[]; readonly file: NonNullable<Lineage['file']> };
@@ -27,12 +28,12 @@ export async function fileDatasets(participant: LocalHome): Promise<FileDataset[
 
 export function noteSharedRows({ documents }: LocalHome, { file }: FileDataset, earlier: readonly FileDataset[]): Promise<void> {
   const links = { version: 1 as const, file: file.sha256, earlier: earlier.map((dataset) => dataset.file.sha256) };
-  return documents.save(linksDocument(file.sha256), linksShape, links);
+  return documents.save(linksDocument(file.sha256), links);
 }
 
 /** Returns a function that lists the files that have rows in common with a file. */
 export async function linkedFilesFinder(participant: LocalHome): Promise<(file: Hex) => Hex[]> {
-  const links = await participant.records(linksDocument('0x'), linksShape);
+  const links = await participant.records(linksDocument);
   const pairs = links.flatMap(({ file, earlier }) => earlier.flatMap((other) => [[file, other] as const, [other, file] as const]));
   const linked = Map.groupBy(pairs, ([file]) => file);
   return (file) => (linked.get(file) ?? []).map(([, other]) => other);

@@ -15,14 +15,9 @@ import type { ColumnCommitment } from '../../../../dataset/table/commitment.ts';
 import { type ReadingsProofs, readingsProofs } from '../../../../proofs/conditions/statements.ts';
 import { datasetIdOf } from '../../../../proofs/identifiers.ts';
 import type { ProvedStatement } from '../../../../proofs/proof.ts';
-import {
-  DATASET_NAME_LENGTH_MAX,
-  type DatasetWork,
-  datasetDocument,
-  datasetWorkSchema,
-  type ReadyDataset,
-} from '../../../../sharing/dataset-record.ts';
+import { DATASET_NAME_LENGTH_MAX, type DatasetWork, datasetDocument, type ReadyDataset } from '../../../../sharing/dataset-record.ts';
 import { datasetMachine } from '../../../../sharing/dataset-workflow.ts';
+import { documentFamily, hasDocument } from '../../../../sharing/documents.ts';
 import { hexOfLength } from '../../../../sharing/enrolment.ts';
 import type { Lineage } from '../../../../sharing/lineage.ts';
 import type { TradeTools } from '../../../../sharing/trade/tools.ts';
@@ -98,13 +93,12 @@ export function newDataset(
 /** Adds a dataset whose table is in its temporary folder. After a crash, the dataset exists exactly if its document was saved. */
 export async function addDataset(participant: LocalHome, work: DatasetWork, lineage: Lineage): Promise<void> {
   await saveLineage(participant, lineage);
-  await participant.documents.save(datasetDocument(work.datasetId), datasetWorkSchema, work);
+  await participant.documents.save(datasetDocument(work.datasetId), work);
   await (await participant.tables).finishImport(work.datasetId);
 }
 
-/** Returns the name of the document that links a version 1 dataset to its version 2 copy. */
-export const renewedDocument = (datasetId: Hex): string => `renewed-${datasetId.slice(2)}`;
-const renewedSchema = z.strictObject({ version: z.literal(1), datasetId: hexOfLength(32) });
+/** Links a version 1 dataset to its version 2 copy. */
+export const renewedDocument = documentFamily('renewed-', z.strictObject({ version: z.literal(1), datasetId: hexOfLength(32) }));
 
 /**
  * Returns a dataset in version 2 format.
@@ -116,15 +110,17 @@ export async function tableOfDataset(participant: Participant, datasetId: Hex, w
   if (work.version === 2) return work;
   const { documents } = participant;
   const document = renewedDocument(datasetId);
-  const renewed = await documents.load(document, renewedSchema);
-  if (renewed !== undefined) return datasetNamed(participant, renewed.datasetId);
+  const renewed = await documents.load(document);
+  // The owner may have deleted the copy, and kept the original.
+  if (renewed !== undefined && (await hasDocument(documents, datasetDocument(renewed.datasetId))))
+    return datasetNamed(participant, renewed.datasetId);
   const file = (await (await participant.version1)?.views.dataset(datasetId))?.file;
   if (file === undefined) return work;
   const units = new Map(file.columns.map((column) => [column.name, column.type === 'number' ? column.unit : ''] as const));
   const { name, pseudonymIndex } = work;
   const source = { ...(await storedFile((await participant.tables).ownFiles(datasetId), 'original')), name: 'original' };
   const made = await importTable(participant, source, { name, pseudonymIndex, units, fileName: file.fileName }, watch);
-  await documents.save(document, renewedSchema, { version: 1, datasetId: made.datasetId });
+  await documents.save(document, { version: 1, datasetId: made.datasetId });
   return made;
 }
 

@@ -6,22 +6,22 @@ import { certificateViewOf } from '../../../../adapters/sources/machine-errors.t
 import type { KeyPair } from '../../../../adapters/sources/source-kind.ts';
 import { writeFileAtomically } from '../../../../adapters/system/atomic-file.ts';
 import { createQueue } from '../../../../base/task-queue.ts';
-import type { Documents } from '../../../../sharing/documents.ts';
+import { type Documents, singleDocument } from '../../../../sharing/documents.ts';
 import { keyPair } from './stored-sources.ts';
 
-const documentName = 'source-certificate';
+const certificateDocument = singleDocument('source-certificate', keyPair);
 
 /** Returns a function that gives the home's one certificate. With `child`, no further process starts for making it. */
 export function ownCertificate(documents: Documents): (child?: ExplorerChild) => Promise<KeyPair> {
   const mutex = createQueue();
   return (child) =>
     mutex(async () => {
-      const stored = await documents.load(documentName, keyPair);
+      const stored = await documents.load(certificateDocument);
       if (stored) return stored;
       const maker = child ?? new ExplorerChild();
       try {
         const made = await maker.ask('makeOwnCertificate', 'opcua');
-        await documents.save(documentName, keyPair, made);
+        await documents.save(certificateDocument, made);
         return made;
       } finally {
         if (child === undefined) await maker.close();

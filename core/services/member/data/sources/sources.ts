@@ -17,7 +17,7 @@ import { matches, pageOf } from '../../../../operations/page.ts';
 import type { SourceView, sourceOperations } from '../../../../operations/sources.ts';
 import type { NextRun, Task } from '../../../scheduler/task.ts';
 import type { Participant } from '../../home/participant.ts';
-import type { Part } from '../../work/feature.ts';
+import type { Feature } from '../../work/feature.ts';
 import type { Subject } from '../../work/health/monitor.ts';
 import { type SourceReport, sourceHealth } from '../../work/health/rules.ts';
 import type { Handlers, Member } from '../../work/member.ts';
@@ -31,7 +31,7 @@ import { placeOf, type StoredSource, saveSources, soldOf, sourceNamed, storedSou
 
 export type { JournalReader };
 
-export interface Sources extends Part<keyof typeof sourceOperations | keyof typeof machineOperations> {
+export interface Sources extends Feature<keyof typeof sourceOperations | keyof typeof machineOperations> {
   /** @throws AppError `SOURCE_UNKNOWN` */
   journalOf(name: string): Promise<Journal>;
   /** Says whether the source's readings arrive. @throws AppError `SOURCE_UNKNOWN` */

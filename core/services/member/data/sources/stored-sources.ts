@@ -9,9 +9,7 @@ import { AppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import { say } from '../../../../base/sentence.ts';
 import { rule } from '../../../../operations/machines.ts';
-import type { Documents } from '../../../../sharing/documents.ts';
-
-const documentName = 'sources';
+import { type Documents, singleDocument } from '../../../../sharing/documents.ts';
 
 export const keyPair = z.strictObject({ certificate: z.string(), key: z.string() });
 
@@ -87,13 +85,14 @@ const storedSource = z.strictObject({
 });
 export type StoredSource = z.infer<typeof storedSource>;
 const documentShape = z.strictObject({ version: z.literal(1), sources: z.array(storedSource) });
+const sourcesDocument = singleDocument('sources', documentShape);
 
 export async function storedSources(documents: Documents): Promise<readonly StoredSource[]> {
-  return (await documents.load(documentName, documentShape))?.sources ?? [];
+  return (await documents.load(sourcesDocument))?.sources ?? [];
 }
 
 export function saveSources(documents: Documents, sources: readonly StoredSource[]): Promise<void> {
-  return documents.save(documentName, documentShape, { version: 1, sources: [...sources] });
+  return documents.save(sourcesDocument, { version: 1, sources: [...sources] });
 }
 
 /** @throws AppError `SOURCE_UNKNOWN` */

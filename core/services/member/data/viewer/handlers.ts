@@ -19,7 +19,7 @@ import { settled } from '../../buying/subscriptions/views.ts';
 import type { LocalHome } from '../../home/ports.ts';
 import type { OpenFeeds } from '../../selling/feeds/feeds.ts';
 import { feedPeriod, feedPeriods, feedViewer } from '../../selling/feeds/viewer.ts';
-import type { Part } from '../../work/feature.ts';
+import type { Feature } from '../../work/feature.ts';
 import { type Member, progressOf } from '../../work/member.ts';
 import type { Caller } from '../../work/progress.ts';
 import { datasetNamed } from '../datasets/datasets.ts';
@@ -33,7 +33,7 @@ interface Parts {
 
 const PREPARE_MS = { first: 60_000, every: 6 * 3_600_000 };
 
-export function openViewer(member: Member, parts: Parts): Part<'viewer.'> {
+export function openViewer(member: Member, parts: Parts): Feature<'viewer.'> {
   const { participant } = member;
   const offline = <Result>(work: () => Promise<Result>) => participant.index.reading(work, { orOld: true });
   const patienceOf = ({ isCommand }: Caller) => (isCommand ? Infinity : PATIENCE_MS);

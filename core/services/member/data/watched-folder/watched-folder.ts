@@ -14,6 +14,7 @@ import type { Hex } from '../../../../base/bytes.ts';
 import { say } from '../../../../base/sentence.ts';
 import { createQueue } from '../../../../base/task-queue.ts';
 import { isNamedAsData } from '../../../../dataset/import/formats/file-names.ts';
+import { singleDocument } from '../../../../sharing/documents.ts';
 import { hexOfLength } from '../../../../sharing/enrolment.ts';
 import type { Participant } from '../../home/participant.ts';
 import { requireNoBacklog } from '../datasets/backlog.ts';
@@ -21,7 +22,6 @@ import { importPresets } from '../datasets/import-presets.ts';
 import { type FileDataset, fileDatasets } from '../datasets/shared-rows.ts';
 import { adoptWatched, type FolderFile, importWatched, resumeWatched, waitingCodes } from './watched-imports.ts';
 
-const documentName = 'watched-folder';
 const knownShape = z.strictObject({
   name: z.string(),
   /** Null for a file that was already in the folder when watching began. */
@@ -47,6 +47,7 @@ const documentShape = z.strictObject({
   /** The import that is in progress. Its result is not in `known` yet. */
   begun: z.strictObject({ name: z.string(), atMs: z.int() }).nullable(),
 });
+const watchDocument = singleDocument('watched-folder', documentShape);
 type Known = z.infer<typeof knownShape>;
 type Kept = z.infer<typeof documentShape>;
 
@@ -114,8 +115,7 @@ export class WatchedFolder {
 
   /** An unreadable record is reported, and no folder is watched. It must not keep the member from trading. */
   static async open(ports: WatchPorts): Promise<WatchedFolder> {
-    const [kept = off] = await ports.participant.records(documentName, documentShape);
-    return new WatchedFolder(ports, kept);
+    return new WatchedFolder(ports, (await ports.participant.record(watchDocument)) ?? off);
   }
 
   /** Null while no folder is watched. */
@@ -328,7 +328,7 @@ export class WatchedFolder {
   #keep(change: (kept: Kept) => Kept): Promise<void> {
     return this.#saving(async () => {
       const next = change(this.#kept);
-      await this.#ports.participant.documents.save(documentName, documentShape, next);
+      await this.#ports.participant.documents.save(watchDocument, next);
       this.#kept = next;
     });
   }

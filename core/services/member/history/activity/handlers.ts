@@ -10,17 +10,17 @@ import { matches } from '../../../../operations/page.ts';
 import { requestTexts } from '../../../../operations/requests.ts';
 import type { RequestOf, ResponseOf } from '../../../../operations/table.ts';
 import type { EventFilter, IndexedEvent } from '../../../../sharing/chain-index.ts';
-import { datasetDocument, datasetWorkSchema } from '../../../../sharing/dataset-record.ts';
+import { datasetDocument } from '../../../../sharing/dataset-record.ts';
 import { orderIn } from '../../../../sharing/listings/order.ts';
 import { depositOf } from '../../../../sharing/trade/market.ts';
 import { clipped } from '../../../data/column-view.ts';
-import { knownRequest } from '../../buying/requests/own-requests.ts';
 import { sourceOfCopy } from '../../data/datasets/copy-records.ts';
 import { deletionOf } from '../../data/datasets/deletion-records.ts';
 import { orStored } from '../../market/requests/published-requests.ts';
+import { knownRequest } from '../../market/requests/views.ts';
 import { ownAddresses } from '../../membership/delegates/records.ts';
+import { searchedNames } from '../../membership/names/searched-names.ts';
 import type { Handlers, Member } from '../../work/member.ts';
-import { peopleHandlers, searchedNames } from '../people/handlers.ts';
 import { pricedOffer } from '../trades/own-trades.ts';
 import { coinMovement, movingEvents, stepName } from './coin-movements.ts';
 import { activityCsv } from './csv.ts';
@@ -111,7 +111,7 @@ async function activityView(member: Member, event: EventView, older: readonly Of
   if (datasetId === null) return view;
   const { documents } = member.participant;
   const ownId = await sourceOfCopy(member.participant, datasetId as Hex);
-  const dataset = (await documents.load(datasetDocument(ownId), datasetWorkSchema)) ?? (await deletionOf(documents, ownId));
+  const dataset = (await documents.load(datasetDocument(ownId))) ?? (await deletionOf(documents, ownId));
   if (dataset !== undefined) return { ...view, datasetName: clipped(dataset.name, 200) };
   return { ...view, other: fields.owner === undefined ? null : { address: fields.owner.toLowerCase(), role: 'owner' } };
 }
@@ -134,10 +134,9 @@ async function wordsOf(member: Member, requestId: string): Promise<ActivityView[
   return (await knownRequest(member, requestId as Hex))?.requirement ?? null;
 }
 
-export function historyHandlers(member: Member): Handlers<'activity.' | 'person.' | 'outbox.'> {
+export function historyHandlers(member: Member): Handlers<'activity.' | 'outbox.'> {
   const { participant } = member;
   return {
-    ...peopleHandlers(member),
     'activity.list': (asked) => orStored(participant, () => activityList(member, asked)),
     'activity.offer': async ({ offerId }) => {
       const offer = await participant.trade.offer(BigInt(offerId));

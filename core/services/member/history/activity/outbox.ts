@@ -2,6 +2,7 @@
 
 import { unlessMissing } from '../../../../adapters/system/atomic-file.ts';
 import type { ResponseOf } from '../../../../operations/table.ts';
+import { outboxDocument } from '../../../../sharing/outbox.ts';
 import type { Member } from '../../work/member.ts';
 
 /** Lists the sent transactions that are not final yet, and the steps whose transactions have not been sent yet. */
@@ -20,7 +21,7 @@ export async function outboxList({ participant, agenda }: Member): Promise<Respo
   for (const name of await participant.outbox.pending()) {
     const method = name.split('-')[0] ?? name;
     // The step may have ended since it was listed.
-    const since = await participant.savedAtMs(`outbox-${name}`).catch(unlessMissing);
+    const since = await participant.savedAtMs(outboxDocument(name)).catch(unlessMissing);
     if (typeof since === 'number') sent.push({ name, state: 'sent', method, kind: kindOf(method), since });
   }
   return [...sent, ...waiting];

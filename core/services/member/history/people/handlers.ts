@@ -16,15 +16,6 @@ import { usesCoins } from './uses-coins.ts';
 /** An address, the role in which it appeared, and the number of trades in that role. */
 type Meeting = readonly [address: string, role: RoleName | null, trades: number];
 
-/** Returns the text by which a search finds each person: all of its names. */
-export async function searchedNames({ participant }: Member): Promise<Map<string, string>> {
-  const names: Map<string, string> = await privateNames(participant);
-  const confirmed = (await confirmedNames(participant)).map(({ address, name }) => [address, name] as const);
-  for (const [address, name] of [...(await unconfirmedNames(participant)), ...confirmed])
-    names.set(address, `${names.get(address) ?? ''} ${name}`);
-  return names;
-}
-
 /** Returns the addresses with a private or an unconfirmed name, and a function that gives those names of any address. */
 async function knownNames(participant: LocalHome) {
   const names = await privateNames(participant);

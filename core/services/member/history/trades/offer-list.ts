@@ -9,9 +9,9 @@ import { matches, pageOf, type SearchRequest } from '../../../../operations/page
 import type { RequestOf, ResponseOf } from '../../../../operations/table.ts';
 import type { IndexedOffer } from '../../../../sharing/chain-index.ts';
 import { partsOf } from '../../data/datasets/lineage.ts';
+import { searchedNames } from '../../membership/names/searched-names.ts';
 import { type Member, whileOnline } from '../../work/member.ts';
 import type { Caller } from '../../work/progress.ts';
-import { searchedNames } from '../people/handlers.ts';
 import { largeSellers } from './large-sellers.ts';
 import { briefView, isReceived, listedView } from './offer-views.ts';
 import { archivedTrades, type OwnTrade, ownTrades } from './own-trades.ts';

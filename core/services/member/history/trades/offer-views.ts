@@ -6,15 +6,15 @@ import type { Hex } from '../../../../base/bytes.ts';
 import type { OfferView } from '../../../../operations/offers.ts';
 import type { RoleName } from '../../../../operations/shapes.ts';
 import { isEarlierMarket } from '../../../../sharing/authorities/split.ts';
-import { datasetDocument, datasetWorkSchema } from '../../../../sharing/dataset-record.ts';
+import { datasetDocument } from '../../../../sharing/dataset-record.ts';
 import { depositOf, marketOutcomes } from '../../../../sharing/trade/market.ts';
-import { saleDocument, saleWorkSchema } from '../../../../sharing/trade/offer-workflow.ts';
+import { saleDocument } from '../../../../sharing/trade/offer-workflow.ts';
 import { type Turn, turnOf } from '../../../../sharing/trade/turn.ts';
 import { boughtNamed, type OfferSeen, offerSeen } from '../../buying/purchases/purchases.ts';
 import { storedOrigin } from '../../buying/received/origin.ts';
-import { knownRequest } from '../../buying/requests/own-requests.ts';
 import { sourceOfCopy } from '../../data/datasets/copy-records.ts';
 import { deletionOf } from '../../data/datasets/deletion-records.ts';
+import { knownRequest } from '../../market/requests/views.ts';
 import { delegatesIn } from '../../membership/delegates/records.ts';
 import { blockingErrorOf, type Member, secondsView, whileOnline } from '../../work/member.ts';
 import type { Caller } from '../../work/progress.ts';
@@ -88,7 +88,7 @@ function waitsFor({ side, work }: OwnTrade, turn: Turn | null): OfferView['waits
 export async function listedView(member: Member, view: OfferView): Promise<OfferView> {
   const { offerId, side, requestId, datasetId } = view;
   const ownId = await sourceOfCopy(member.participant, datasetId as Hex);
-  const dataset = await member.participant.documents.load(datasetDocument(ownId), datasetWorkSchema);
+  const dataset = await member.participant.documents.load(datasetDocument(ownId));
   const known = await whileOnline(() => knownRequest(member, requestId as Hex), undefined);
   const price = known?.request.price ?? BigInt(view.price);
   // The chain lacks a draft, and a purchase that a restore has lost.
@@ -138,7 +138,7 @@ export async function findTrade(
   };
   const { offer = null, seen = null, now = 0n } = (await (isCommand ? read() : whileOnline(read, null))) ?? {};
   const works = {
-    owner: await participant.documents.load(saleDocument(offerId), saleWorkSchema),
+    owner: await participant.documents.load(saleDocument(offerId)),
     consumer: await boughtNamed(participant, offerId),
   };
   const sides = [...(['owner', 'consumer'] as const).filter((side) => works[side]), ...(offer ? sidesIn(participant, offer) : [])];

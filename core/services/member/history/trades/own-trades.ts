@@ -13,7 +13,7 @@ import type { RoleName } from '../../../../operations/shapes.ts';
 import type { IndexedOffer } from '../../../../sharing/chain-index.ts';
 import { saleStates, type TradeOffer } from '../../../../sharing/trade/market.ts';
 import type { SaleWork } from '../../../../sharing/trade/offer-workflow.ts';
-import { type BoughtWork, boughtDocument, boughtWorkSchema } from '../../../../sharing/trade/purchase-workflow.ts';
+import { type BoughtWork, boughtDocument } from '../../../../sharing/trade/purchase-workflow.ts';
 import { splitOffers } from '../../buying/purchases/archived-offers.ts';
 import { unarchivedPurchases } from '../../buying/purchases/purchases.ts';
 import type { LocalHome, ReadingHome } from '../../home/ports.ts';
@@ -85,7 +85,10 @@ class TradeBook {
     const from = [offers, sold, bought, archive.revision];
     if (this.#joined === undefined || this.#joined.from.some((part, place) => part !== from[place])) {
       // The record of a reopened delivery may be only in the archive.
-      const reopened = await this.#participant.records(archive.reopenedOffers().map(boughtDocument), boughtWorkSchema);
+      const reopened = await this.#participant.records(
+        boughtDocument,
+        archive.reopenedOffers().map((offerId) => boughtDocument(offerId).name),
+      );
       const purchases = this.#join('consumer', [...bought, ...reopened], offers).filter(({ offerId }) => !archive.has(offerId));
       const trades = [...this.#join('owner', sold, offers), ...purchases];
       this.#joined = { from, trades };
@@ -166,7 +169,7 @@ export async function archivedTrades(
   const trades: OwnTrade[] = [];
   for (const [place, { offerId }] of deliveries.entries()) {
     if (place % 1000 === 999) await breathe();
-    const [work] = await participant.records([boughtDocument(offerId)], boughtWorkSchema);
+    const work = await participant.record(boughtDocument(offerId));
     const offer = readsChain ? await pricedOffer(participant, BigInt(offerId)) : null;
     const subject = work ?? offer;
     if (subject !== null)

@@ -2,15 +2,14 @@
 
 import type { Hex } from '../../../../base/bytes.ts';
 import { visibleText } from '../../../../base/visible-text.ts';
-import { listingTexts, type TermsOfUseView } from '../../../../operations/catalogue.ts';
+import { listingTexts } from '../../../../operations/catalogue.ts';
 import { matches, pageOf } from '../../../../operations/page.ts';
 import { PAGE_ENTRIES } from '../../../../sharing/trade/catalogue.ts';
-import { licenceOf } from '../../../../sharing/trade/terms-of-use.ts';
 import type { CallContext } from '../../../hosting/link.ts';
 import { requireUpgraded } from '../../../network/upgraded.ts';
 import { datasetNamed } from '../../data/datasets/datasets.ts';
-import { attachTerms, termsOfDataset, termsText } from '../../data/terms-of-use.ts';
-import { searchedNames } from '../../history/people/handlers.ts';
+import { attachTerms, termsOfDataset, termsText, termsView } from '../../data/terms-of-use.ts';
+import { searchedNames } from '../../membership/names/searched-names.ts';
 import type { Handlers, Member } from '../../work/member.ts';
 import { pastTrades } from '../past-trades.ts';
 import { pastPrices, pastRequests } from '../requests/past-requests.ts';
@@ -82,10 +81,6 @@ export function catalogueHandlers(
     'market.prices': ({ words }) => pastPrices(participant, words),
     'market.pastTrades': ({ owner }) => pastTrades(participant, owner as Hex),
   };
-}
-
-export function termsView(hash: Hex | null): TermsOfUseView {
-  return hash === null ? null : { hash, licence: licenceOf(hash) };
 }
 
 function withTerms<Value extends { readonly terms: Hex | null }>({ terms, ...rest }: Value) {

@@ -8,10 +8,9 @@ import { responseTimeout } from '../../../../adapters/system/timeout.ts';
 import { AppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import { say } from '../../../../base/sentence.ts';
-import type { Documents } from '../../../../sharing/documents.ts';
+import { type Documents, singleDocument } from '../../../../sharing/documents.ts';
 import { resultsOf } from '../../../../sharing/service-ports.ts';
 import {
-  type CataloguePlace,
   ENTRIES_MAX,
   type Entry,
   entryName,
@@ -21,25 +20,11 @@ import {
   PAGE_ENTRIES,
 } from '../../../../sharing/trade/catalogue.ts';
 import type { CatalogueProxy } from '../../../../sharing/trade/ports.ts';
-
-export interface CatalogueSources {
-  readonly proxies: readonly CatalogueProxy[];
-  /**
-   * Proxies that serve only older markets. They may store entries that the current proxies lack.
-   * The catalogue can be read even if these older proxies are offline.
-   */
-  readonly retired?: readonly CatalogueProxy[];
-  /** The number of proxies that must accept each change to the catalogue. */
-  readonly quorum: number;
-  readonly place: CataloguePlace;
-  readonly documents: Documents;
-}
+import { type CatalogueSources, READING_MS } from '../../home/storage-nodes.ts';
 
 const firstId: Hex = `0x${'00'.repeat(32)}`;
-/** Time limit for reading from one proxy, which could be slow on purpose. */
-export const READING_MS = 60_000;
-const takenBackDocument = 'catalogue-taken-back';
 const takenBackSchema = z.strictObject({ version: z.literal(1), entries: z.array(entrySchema) });
+const takenBackDocument = singleDocument('catalogue-taken-back', takenBackSchema);
 /** For each open home, the entries whose signatures the last reading has checked. */
 const verifiedIn = new WeakMap<Documents, ReadonlySet<string>>();
 
@@ -72,11 +57,11 @@ export async function readEntries(
   }
   verifiedIn.set(documents, verified);
   if (!hasQuorum()) throw tooFewCopies(answered(), proxies.length, cause);
-  const remembered = (await documents.load(takenBackDocument, takenBackSchema))?.entries ?? [];
+  const remembered = (await documents.load(takenBackDocument))?.entries ?? [];
   const newest = newestEntries([...remembered, ...[...held.values()].flat()]);
   const takenBack = [...newest.values()].filter(({ words }) => words === '').slice(-ENTRIES_MAX);
   if (JSON.stringify(takenBack) !== JSON.stringify(remembered))
-    await ifWritable(() => documents.save(takenBackDocument, takenBackSchema, { version: 1, entries: takenBack }));
+    await ifWritable(() => documents.save(takenBackDocument, { version: 1, entries: takenBack }));
   // Send each proxy the withdrawals that it has missed, and ignore failures.
   // If a proxy refuses a withdrawal, the next member who reads the catalogue sends that withdrawal again.
   await Promise.allSettled([...held].map(([proxy, entries]) => forwardTakenBack(proxy, entries, newest, timeout)));

@@ -25,8 +25,8 @@ import type { CatalogueProxy } from '../../../../sharing/trade/ports.ts';
 import { outlierNotes } from '../../../../sharing/trade/stated-outliers.ts';
 import { licenceOf } from '../../../../sharing/trade/terms-of-use.ts';
 import type { TradingHome } from '../../home/ports.ts';
-import { catalogueSources } from '../../home/storage-nodes.ts';
-import { type CatalogueSources, READING_MS, tooFewCopies } from './read-entries.ts';
+import { type CatalogueSources, catalogueSources, READING_MS } from '../../home/storage-nodes.ts';
+import { tooFewCopies } from './read-entries.ts';
 
 export interface KnownListing {
   readonly listing: Listing;

@@ -8,13 +8,13 @@ import type { RequestOf } from '../../../../operations/table.ts';
 import { openListing } from '../../../../sharing/listings/listing.ts';
 import { quantitiesOf } from '../../../../sharing/listings/quantities.ts';
 import { PAGE_ENTRIES } from '../../../../sharing/trade/catalogue.ts';
-import { searchedNames } from '../../history/people/handlers.ts';
+import { termsView } from '../../data/terms-of-use.ts';
 import { keptListings } from '../../home/listing-records.ts';
 import type { TradingHome } from '../../home/ports.ts';
 import { catalogueSources } from '../../home/storage-nodes.ts';
+import { searchedNames } from '../../membership/names/searched-names.ts';
 import type { Handlers, Member } from '../../work/member.ts';
 import { ofLiveOwners, readCatalogue } from './entries.ts';
-import { termsView } from './handlers.ts';
 import { entryViewOf, type KnownListing, newestListings } from './read-listings.ts';
 
 /** A window gets a long catalogue from memory for this long, so that typing a search does not read all nodes for each letter. */

@@ -12,6 +12,7 @@ import { sealBox } from '../../../../crypto/message-box.ts';
 import type { CutChoice } from '../../../../dataset/table/cut-choice.ts';
 import { previewHash } from '../../../../dataset/table/preview.ts';
 import { PREVIEW_VERSION, type Preview, type PreviewLevel, previewLevel } from '../../../../dataset/table/preview-shape.ts';
+import { documentFamily, hexIdsIn } from '../../../../sharing/documents.ts';
 import { failureToReport, resultsOf, transientErrors } from '../../../../sharing/service-ports.ts';
 import type { TradeOffer, TradeRequest } from '../../../../sharing/trade/market.ts';
 import type { SaleWork } from '../../../../sharing/trade/offer-workflow.ts';
@@ -23,17 +24,16 @@ import type { LocalHome, TradingHome } from '../../home/ports.ts';
 import { tradeTools } from '../../home/trade-tools.ts';
 import { nodesKnowing } from '../rule-support.ts';
 
-export const previewSentDocument = (datasetId: Hex) => `preview-sent-${datasetId.slice(2)}`;
 const sentSchema = z.strictObject({ version: z.literal(1), levels: z.array(previewLevel) });
+export const previewSentDocument = documentFamily('preview-sent-', sentSchema);
 
-export async function datasetsPreviewed({ documents }: LocalHome): Promise<Hex[]> {
-  const prefix = previewSentDocument('0x');
-  return (await documents.list(prefix)).map((name): Hex => `0x${name.slice(prefix.length)}`);
+export function datasetsPreviewed({ documents }: LocalHome): Promise<Hex[]> {
+  return hexIdsIn(documents, previewSentDocument);
 }
 
 /** Returns the levels at which a preview of the dataset has left this home. */
 export async function levelsSent({ documents }: LocalHome, datasetId: Hex): Promise<PreviewLevel[]> {
-  return (await documents.load(previewSentDocument(datasetId), sentSchema))?.levels ?? [];
+  return (await documents.load(previewSentDocument(datasetId)))?.levels ?? [];
 }
 
 /** Remembers the preview of an offer with this description, if it has one. */
@@ -41,7 +41,7 @@ export async function notePreviewSent(participant: LocalHome, datasetId: Hex, wo
   const claim = bindingClaimIn(words);
   const levels = await levelsSent(participant, datasetId);
   if (claim === null || levels.includes(claim.level)) return;
-  await participant.documents.save(previewSentDocument(datasetId), sentSchema, { version: 1, levels: [...levels, claim.level] });
+  await participant.documents.save(previewSentDocument(datasetId), { version: 1, levels: [...levels, claim.level] });
 }
 
 /** A preview never changes, and a window asks for it again after each event. */

@@ -10,7 +10,7 @@ import type { Requirement } from '../../../../proofs/conditions/words.ts';
 import { noContract } from '../../../../sharing/chain.ts';
 import type { IndexedRequest } from '../../../../sharing/chain-index.ts';
 import type { TradeRequest } from '../../../../sharing/trade/market.ts';
-import { type RequestWork, requestDocument, requestWorkSchema, requirementOf } from '../../../../sharing/trade/request-workflow.ts';
+import { type RequestWork, requestDocument, requirementOf } from '../../../../sharing/trade/request-workflow.ts';
 import type { LocalHome, ReadingHome } from '../../home/ports.ts';
 import { copiedRequest } from './request-copies.ts';
 
@@ -54,7 +54,7 @@ export async function requestNamed(participant: ReadingHome, requestId: Hex): Pr
 /** Like {@link requestNamed}, for data that has arrived. A restored network may have lost its request. */
 export function requestOfPurchase(participant: ReadingHome, requestId: Hex): Promise<NamedRequest> {
   return requestNamed(participant, requestId).catch(async (error: unknown) => {
-    const work = isAppError(error) ? await participant.documents.load(requestDocument(requestId), requestWorkSchema) : undefined;
+    const work = isAppError(error) ? await participant.documents.load(requestDocument(requestId)) : undefined;
     if (work === undefined) throw error;
     return { request: await asPublished(work, marketOfRequest(participant, work) ?? noContract), requirement: requirementOf(work) };
   });
@@ -93,7 +93,7 @@ async function publishedRequest(participant: ReadingHome, requestId: Hex): Promi
 
 /** A home that was restored from a backup has no index. Its buyer must still be able to save bought data offline. */
 async function ownRequest(participant: LocalHome, requestId: Hex): Promise<PublishedRequest | null> {
-  const work = await participant.documents.load(requestDocument(requestId), requestWorkSchema);
+  const work = await participant.documents.load(requestDocument(requestId));
   if (work?.state !== 'published') return null;
   const market = marketOfRequest(participant, work);
   return market === undefined ? null : asPublished(work, market);

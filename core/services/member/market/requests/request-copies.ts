@@ -6,10 +6,10 @@
 import { z } from 'zod';
 import { ifWritable } from '../../../../adapters/system/atomic-file.ts';
 import type { Hex } from '../../../../base/bytes.ts';
+import { documentFamily, hexIdsIn } from '../../../../sharing/documents.ts';
 import { hexOfLength } from '../../../../sharing/enrolment.ts';
 import type { LocalHome, ReadingHome } from '../../home/ports.ts';
 
-const prefix = 'seen-request-';
 const integer = z.string().regex(/^\d+$/).transform(BigInt);
 const copySchema = z.strictObject({
   version: z.literal(1),
@@ -22,27 +22,27 @@ const copySchema = z.strictObject({
   requirementHash: integer,
   words: z.string(),
 });
-
-const copiedIds = async ({ documents }: LocalHome) => (await documents.list(prefix)).map((name): Hex => `0x${name.slice(prefix.length)}`);
+const requestCopyDocument = documentFamily('seen-request-', copySchema);
 
 export async function copiedRequest(participant: LocalHome, requestId: Hex) {
-  const [copy] = await participant.records(`${prefix}${requestId.slice(2)}`, copySchema);
+  const copy = await participant.record(requestCopyDocument(requestId));
   return copy === undefined ? null : { ...copy, requestId };
 }
 
 export async function copiedRequests(participant: LocalHome) {
   const copies = [];
-  for (const requestId of await copiedIds(participant)) copies.push(await copiedRequest(participant, requestId));
+  for (const requestId of await hexIdsIn(participant.documents, requestCopyDocument))
+    copies.push(await copiedRequest(participant, requestId));
   return copies.filter((copy) => copy !== null);
 }
 
 /** Removes the copies of all requests that the index has. @throws AppError `CHAIN_UNREACHABLE` */
 export function removeCopies(participant: ReadingHome, signal: AbortSignal): Promise<void> {
   return participant.index.reading(async () => {
-    for (const requestId of await copiedIds(participant)) {
+    for (const requestId of await hexIdsIn(participant.documents, requestCopyDocument)) {
       if (signal.aborted) return;
       if ((await participant.trade.request(requestId)) !== null)
-        await ifWritable(() => participant.documents.remove(`${prefix}${requestId.slice(2)}`));
+        await ifWritable(() => participant.documents.remove(requestCopyDocument(requestId)));
     }
   });
 }

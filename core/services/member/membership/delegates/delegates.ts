@@ -8,7 +8,7 @@ import type { DelegateView } from '../../../../operations/delegates.ts';
 import { viewOfError } from '../../../hosting/link.ts';
 import type { NextRun, Task } from '../../../scheduler/task.ts';
 import { reportedDelegatesDocument } from '../../home/member-authorities.ts';
-import type { Part } from '../../work/feature.ts';
+import type { Feature } from '../../work/feature.ts';
 import { type Handlers, type Member, secondsView } from '../../work/member.ts';
 import { end } from './ending.ts';
 import { change, delegateEnded, holdings, renewIfDue, reserve, topUp, topUpsOf, withMutex } from './maintenance.ts';
@@ -20,7 +20,7 @@ const POLL_MS = 60_000;
 /** The least time between two payments of earnings. */
 const PASS_ON_MS = 60 * 60_000;
 
-export function openDelegates(member: Member): Part<'delegate.'> {
+export function openDelegates(member: Member): Feature<'delegate.'> {
   const delegates = new Delegates(member);
   const task = member.scheduler.add({ name: 'delegates', run: () => delegates.supervise() });
   return { handlers: delegates.handlers(), begin: () => void task.start() };

@@ -15,7 +15,7 @@ import { hexOfLength } from '../../../../sharing/enrolment.ts';
 import { readNetworkFile } from '../../../../sharing/network-file.ts';
 import { networkFileName } from '../../../network/folders.ts';
 import { delegateCannot, delegationSchema } from '../../home/delegation.ts';
-import { identityDocument, identitySchema } from '../../home/person-home.ts';
+import { identityDocument } from '../../home/person-home.ts';
 import { delegateNumbered, delegatesIn, predecessorsDocument, predecessorsSchema } from './records.ts';
 
 /** All that a delegate learns of its member. It is secret, because it holds the delegate's seed. */
@@ -29,7 +29,7 @@ export type DelegateGrant = z.infer<typeof delegateGrantSchema>;
 
 /** Returns the grant of a delegate that the member's home lists. The home must be open, which has checked its network file. */
 export async function grantOf({ home, documents }: { home: string; documents: Documents }, number: number): Promise<DelegateGrant> {
-  const identity = await documents.load(identityDocument, identitySchema);
+  const identity = await documents.load(identityDocument);
   assert(identity !== undefined, 'an open home must have an identity');
   if (identity.phrase === null) throw delegateCannot();
   const { name, address, payout, workingBalance, pseudonymIndex } = await delegateNumbered(documents, number);
@@ -52,10 +52,10 @@ export async function createDelegateHome(config: { readonly home: string; readon
   const store = await HomeStore.openOrCreate(config.home, config.lock);
   try {
     const documents = homeDocuments(store);
-    if ((await documents.load(identityDocument, identitySchema))?.delegate?.seed !== delegate.seed) {
+    if ((await documents.load(identityDocument))?.delegate?.seed !== delegate.seed) {
       if ((await store.list()).length > 0) throw homeExists(config.home);
       await writeFileAtomically(join(config.home, networkFileName), utf8(networkFile));
-      await documents.save(identityDocument, identitySchema, {
+      await documents.save(identityDocument, {
         version: 1,
         phrase: null,
         delegate,
@@ -65,7 +65,7 @@ export async function createDelegateHome(config: { readonly home: string; readon
         pseudonyms: [{ index: 0, address }],
       });
     }
-    await documents.save(predecessorsDocument, predecessorsSchema, { version: 1, addresses: predecessors });
+    await documents.save(predecessorsDocument, { version: 1, addresses: predecessors });
   } finally {
     await store.close();
   }

@@ -8,19 +8,21 @@ import { asking } from '../../../../adapters/chain/contract-events.ts';
 import { gasPrices } from '../../../../adapters/chain/fees.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import type { ChainAccount } from '../../../../crypto/key-derivation.ts';
+import { documentFamily, type StoredDocument } from '../../../../sharing/documents.ts';
 import { hexOfLength } from '../../../../sharing/enrolment.ts';
 import { weiText } from '../../home/delegation.ts';
 import type { ReadingHome, TradingHome } from '../../home/ports.ts';
 
 const seriesSchema = z.strictObject({
   version: z.literal(1),
-  /** `paying-COUNT` keeps the outbox from forgetting the step (../home/awaited-steps.ts). */
+  /** `paying-COUNT` keeps the outbox from forgetting the step (../../home/awaited-steps.ts). */
   state: z.string(),
   /** The number of payments that were begun. It names the step in the outbox. */
   count: z.int(),
   paid: weiText,
   pending: z.strictObject({ to: hexOfLength(20), wei: weiText }).nullable(),
 });
+const seriesDocument = documentFamily('payments-', seriesSchema);
 type Series = z.infer<typeof seriesSchema>;
 
 /** A payment to an account uses 21,000 gas. The rest is room for the sender's margins and for rising fees. */
@@ -34,11 +36,11 @@ export const feeReserve = asking(async ({ index }: ReadingHome): Promise<bigint>
 
 export class Payments {
   readonly #participant: TradingHome;
-  readonly #document: string;
+  readonly #document: StoredDocument<typeof seriesSchema>;
 
   constructor(participant: TradingHome, name: string) {
     this.#participant = participant;
-    this.#document = `payments-${name}`;
+    this.#document = seriesDocument(name);
   }
 
   /** Returns the sum of the payments that are known to be final. */
@@ -56,7 +58,7 @@ export class Payments {
   async settle(from: ChainAccount, signal: AbortSignal): Promise<bigint> {
     const series = await this.#load();
     if (series.pending === null) return BigInt(series.paid);
-    if (await this.#participant.outbox.has(`${this.#document}-${series.count}`)) await this.#send(series, from, signal);
+    if (await this.#participant.outbox.has(`${this.#document.name}-${series.count}`)) await this.#send(series, from, signal);
     else await this.#save({ ...series, pending: null });
     return this.paid();
   }
@@ -73,17 +75,17 @@ export class Payments {
     if (series.pending === null) return;
     const to = series.pending.to;
     const value = BigInt(series.pending.wei);
-    await this.#participant.outbox.perform(`${this.#document}-${series.count}`, from, { method: 'transfer', to, value }, signal);
+    await this.#participant.outbox.perform(`${this.#document.name}-${series.count}`, from, { method: 'transfer', to, value }, signal);
     await this.#save({ ...series, paid: String(BigInt(series.paid) + value), pending: null });
   }
 
   async #load(): Promise<Series> {
-    const stored = await this.#participant.documents.load(this.#document, seriesSchema);
+    const stored = await this.#participant.documents.load(this.#document);
     return stored ?? { version: 1, state: 'settled', count: 0, paid: '0', pending: null };
   }
 
   #save(series: Series): Promise<void> {
     const state = series.pending === null ? 'settled' : `paying-${series.count}`;
-    return this.#participant.documents.save(this.#document, seriesSchema, { ...series, state });
+    return this.#participant.documents.save(this.#document, { ...series, state });
   }
 }

@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { AppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import { say } from '../../../../base/sentence.ts';
-import type { Documents } from '../../../../sharing/documents.ts';
+import { type Documents, singleDocument } from '../../../../sharing/documents.ts';
 import { hexOfLength } from '../../../../sharing/enrolment.ts';
 import { weiText } from '../../home/delegation.ts';
 import type { Participant } from '../../home/participant.ts';
@@ -28,12 +28,12 @@ const recordSchema = z.strictObject({
 });
 export type DelegateRecord = z.infer<typeof recordSchema>;
 
-const listDocument = 'delegates';
 const listSchema = z.strictObject({ version: z.literal(1), delegates: z.array(recordSchema) });
+const listDocument = singleDocument('delegates', listSchema);
 
 /** Returns the delegates in the order of their numbers. */
 export async function delegatesIn(documents: Documents): Promise<readonly DelegateRecord[]> {
-  return (await documents.load(listDocument, listSchema))?.delegates ?? [];
+  return (await documents.load(listDocument))?.delegates ?? [];
 }
 
 /** Returns the member's pseudonyms and those of its delegates. */
@@ -44,12 +44,12 @@ export async function ownAddresses({ pseudonyms, documents }: LocalHome): Promis
 /** Whether a restore has found the delegate, and the user has not funded it since. */
 export const isFoundByRestore = ({ topUpsMax }: DelegateRecord) => topUpsMax === '0';
 
-/** In a delegate's home: the pseudonym that pays for it, and its member's earlier delegates. */
-export const predecessorsDocument = 'predecessors';
 export const predecessorsSchema = z.strictObject({ version: z.literal(1), addresses: z.array(hexOfLength(20)) });
+/** In a delegate's home: the pseudonym that pays for it, and its member's earlier delegates. */
+export const predecessorsDocument = singleDocument('predecessors', predecessorsSchema);
 
 export async function predecessorsIn(documents: Documents): Promise<Hex[]> {
-  return (await documents.load(predecessorsDocument, predecessorsSchema))?.addresses ?? [];
+  return (await documents.load(predecessorsDocument))?.addresses ?? [];
 }
 
 /** @throws AppError `DELEGATE_UNKNOWN` */
@@ -66,7 +66,7 @@ export async function delegateNumbered(documents: Documents, number: number): Pr
 export async function saveDelegate(documents: Documents, record: DelegateRecord): Promise<DelegateRecord> {
   const others = (await delegatesIn(documents)).filter(({ number }) => number !== record.number);
   const delegates = [...others, record].sort((left, right) => left.number - right.number);
-  await documents.save(listDocument, listSchema, { version: 1, delegates });
+  await documents.save(listDocument, { version: 1, delegates });
   return record;
 }
 

@@ -3,6 +3,7 @@
 import { z } from 'zod';
 import type { AdmissionView, IdentityView } from '../../../../operations/identity.ts';
 import { entityRoles } from '../../../../sharing/chain-reader.ts';
+import { singleDocument } from '../../../../sharing/documents.ts';
 import { viewOfError } from '../../../hosting/link.ts';
 import { isTransient } from '../../../scheduler/retry-policy.ts';
 import { admissionRefusal, holdAdmission } from '../../home/held-admission.ts';
@@ -13,13 +14,13 @@ import { whileOnline } from '../../work/member.ts';
 import type { Caller } from '../../work/progress.ts';
 import { addRole, openRoleRequest, roleNames } from './roles.ts';
 
-const statusDocument = 'identity-status';
 const statusSchema = z.strictObject({
   version: z.literal(1),
   state: z.enum(['pending', 'approved', 'refused', 'revoked']),
   reason: z.string().max(500),
   undecided: z.array(z.string()).exactOptional(),
 });
+const statusDocument = singleDocument('identity-status', statusSchema);
 
 type Status = z.infer<typeof statusSchema>;
 
@@ -35,7 +36,7 @@ async function identityGet(member: Member, { isCommand }: Caller): Promise<Ident
   if (participant.delegate !== undefined) await ask(() => membership.readRoles(), undefined);
   const isEnrolled = participant.pseudonyms.length > 0;
   const isRevoked = terms.length > 0 && terms.every((term) => term.isRevoked);
-  const stored = await participant.documents.load(statusDocument, statusSchema);
+  const stored = await participant.documents.load(statusDocument);
   const status = applied.applicationId === null || isCommand ? stored : await applicationStatus(member, stored, isRevoked);
   const unsent = await membership.unsent();
   const applying = status?.state ?? (participant.applied.applicationId !== null ? 'pending' : unsent ? 'sending' : 'not-applied');
@@ -89,7 +90,7 @@ async function applicationStatus({ participant }: Member, known: Status | undefi
     const { state, reason, companies } = await participant.membership.application();
     const undecided = companies.filter((company) => (company.state ?? 'pending') === 'pending').map(({ name }) => name);
     const status = { version: 1, state, reason, ...(companies.length > 1 && { undecided }) } as const;
-    if (JSON.stringify(status) !== JSON.stringify(known)) await participant.documents.save(statusDocument, statusSchema, status);
+    if (JSON.stringify(status) !== JSON.stringify(known)) await participant.documents.save(statusDocument, status);
     return status;
   } catch (error) {
     if (!isTransient(error)) throw error;

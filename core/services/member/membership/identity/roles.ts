@@ -7,6 +7,7 @@ import { say } from '../../../../base/sentence.ts';
 import { type IdentityView, type RoleRequestView, roleRequestView } from '../../../../operations/identity.ts';
 import { type RoleName, roleName } from '../../../../operations/shapes.ts';
 import { entityRoles } from '../../../../sharing/chain-reader.ts';
+import { singleDocument } from '../../../../sharing/documents.ts';
 import { SLOW_RETRY_MS } from '../../../scheduler/retry-policy.ts';
 import type { NextRun, Task } from '../../../scheduler/task.ts';
 import { membershipRevoked, roleMissing, roleWords } from '../../home/membership-errors.ts';
@@ -18,9 +19,9 @@ import { delegatesIn } from '../delegates/records.ts';
 const POLL_MS = 5000;
 const about = { kind: 'membership', id: '', side: 'owner' } as const;
 
-const requestDocument = 'role-request';
 const requestSchema = z.strictObject({ version: z.literal(1), request: roleRequestView });
-const storedRequest = async ({ documents }: Participant) => (await documents.load(requestDocument, requestSchema))?.request;
+const requestDocument = singleDocument('role-request', requestSchema);
+const storedRequest = async ({ documents }: Participant) => (await documents.load(requestDocument))?.request;
 
 const tasks = new WeakMap<Member, Task>();
 
@@ -117,7 +118,7 @@ async function publishRoles({ participant, host }: Member): Promise<void> {
 
 async function store({ participant, changed }: Member, request: RoleRequestView): Promise<RoleRequestView> {
   if (isDeepStrictEqual(request, await storedRequest(participant))) return request;
-  await participant.documents.save(requestDocument, requestSchema, { version: 1, request });
+  await participant.documents.save(requestDocument, { version: 1, request });
   changed('identity');
   return request;
 }

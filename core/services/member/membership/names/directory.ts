@@ -11,6 +11,7 @@ import type { PseudonymKeys } from '../../../../crypto/key-derivation.ts';
 import type { ConfirmedNameView } from '../../../../operations/confirmed-names.ts';
 import type { RequestOf } from '../../../../operations/table.ts';
 import { type NameEntry, type NameNetwork, nameEntrySchema, namesUnsupported, validEntry } from '../../../../sharing/confirmed-name.ts';
+import { singleDocument } from '../../../../sharing/documents.ts';
 import { whileOnline } from '../../../../sharing/while-online.ts';
 import type { LocalHome, ReadingHome, TradingHome } from '../../home/ports.ts';
 import { catalogueSources, leaveAtProxies } from '../../home/storage-nodes.ts';
@@ -22,7 +23,6 @@ const RETRY_MS = 60_000;
 /** A list waits for the names. The next reading goes on where a slow one has stopped. */
 const TIMEOUT_MS = 10_000;
 
-const directoryDocument = 'confirmed-names';
 const directorySchema = z.strictObject({
   version: z.literal(1),
   /** The registry and the authorities against which the entries were checked. */
@@ -33,6 +33,7 @@ const directorySchema = z.strictObject({
   /** The hashes of the copies that the last reading met. They need no second check. */
   checked: z.array(z.string()),
 });
+const directoryDocument = singleDocument('confirmed-names', directorySchema);
 type Directory = z.infer<typeof directorySchema>;
 
 const mutex = createKeyedQueue<LocalHome>();
@@ -115,12 +116,12 @@ function merge(network: NameNetwork, entries: NameEntry[], copy: NameEntry): voi
 async function load(participant: LocalHome): Promise<Directory> {
   const { network } = participant;
   const signers = [network.contracts.entityRegistry, ...(network.authorities?.members ?? []).map(({ account }) => account)].join();
-  const [stored] = await participant.records(directoryDocument, directorySchema);
+  const stored = await participant.record(directoryDocument);
   if (stored?.signers === signers) return stored;
   const entries = stored?.entries.flatMap((entry) => validEntry(network, entry) ?? []) ?? [];
   return { version: 1, signers, readAtMs: 0, isComplete: true, entries, checked: [] };
 }
 
 function save({ documents }: LocalHome, directory: Directory): Promise<void> {
-  return ifWritable(() => documents.save(directoryDocument, directorySchema, directory));
+  return ifWritable(() => documents.save(directoryDocument, directory));
 }

@@ -7,6 +7,7 @@ import { proxiesMax } from '../../../../base/limits.ts';
 import { signerOf } from '../../../../sharing/authorities/calls.ts';
 import { panelOf } from '../../../../sharing/authorities/panel.ts';
 import { currentSignatures, type NameEntry, nameDigest, validEntry } from '../../../../sharing/confirmed-name.ts';
+import { singleDocument } from '../../../../sharing/documents.ts';
 import { hexOfLength, nameStates } from '../../../../sharing/enrolment.ts';
 import type { Participant } from '../../home/participant.ts';
 import type { LocalHome } from '../../home/ports.ts';
@@ -28,8 +29,8 @@ const recordSchema = z.strictObject({
 export type NameRecord = z.infer<typeof recordSchema>;
 export type Holder = NameRecord['holder'];
 
-const document = 'own-names';
 const documentSchema = z.strictObject({ version: z.literal(1), names: z.array(recordSchema) });
+const document = singleDocument('own-names', documentSchema);
 
 export function newRecord(holder: Holder, name: string): NameRecord {
   return { holder, name, state: 'pending', reason: '', decisions: {}, signatures: {}, published: '' };
@@ -55,7 +56,7 @@ export async function holdersIn({ pseudonyms, documents }: LocalHome): Promise<H
 }
 
 export async function nameRecords({ documents }: LocalHome): Promise<readonly NameRecord[]> {
-  return (await documents.load(document, documentSchema))?.names ?? [];
+  return (await documents.load(document))?.names ?? [];
 }
 
 export async function recordOf(home: LocalHome, { address }: Holder): Promise<NameRecord | undefined> {
@@ -66,7 +67,7 @@ export async function saveRecord(home: LocalHome, record: NameRecord): Promise<N
   const all = await nameRecords(home);
   const position = all.findIndex(({ holder }) => holder.address === record.holder.address);
   const names = position < 0 ? [...all, record] : all.with(position, record);
-  if (!isDeepStrictEqual(names, all)) await home.documents.save(document, documentSchema, { version: 1, names });
+  if (!isDeepStrictEqual(names, all)) await home.documents.save(document, { version: 1, names });
   return record;
 }
 

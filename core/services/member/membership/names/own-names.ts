@@ -10,7 +10,7 @@ import { SLOW_RETRY_MS } from '../../../scheduler/retry-policy.ts';
 import type { NextRun } from '../../../scheduler/task.ts';
 import { delegateCannot } from '../../home/delegation.ts';
 import type { Participant } from '../../home/participant.ts';
-import type { Part } from '../../work/feature.ts';
+import type { Feature } from '../../work/feature.ts';
 import { type Member, whileOnline } from '../../work/member.ts';
 import { advanceName } from './confirm-name.ts';
 import {
@@ -42,7 +42,7 @@ const notices = {
   },
 };
 
-export function openNaming(member: Member): Part<'naming.'> {
+export function openNaming(member: Member): Feature<'naming.'> {
   const { participant, scheduler, changed } = member;
   const notice = { about, title: say`Your name could not be published` };
   const task = scheduler.add({ name: 'own names', run: () => reconcile(member), notice, topics: ['identity'], isInterruptible: true });

@@ -9,30 +9,34 @@ import { claimedName, PRIVATE_NAME_LENGTH_MAX } from '../../../../base/names.ts'
 import type { Sentence } from '../../../../base/sentence.ts';
 import { createKeyedQueue } from '../../../../base/task-queue.ts';
 import { privateWords } from '../../../../operations/confirmed-names.ts';
+import { singleDocument } from '../../../../sharing/documents.ts';
 import { hexOfLength } from '../../../../sharing/enrolment.ts';
 import type { Claimed } from '../../../../sharing/listings/share-rules.ts';
 import { keptListings } from '../../home/listing-records.ts';
 import type { LocalHome } from '../../home/ports.ts';
 
-/** Released programs read `people`, so the other names have documents of their own. */
-const documentOf = { typed: 'people', partner: 'partner-names', sender: 'sender-names' } as const;
-type Origin = keyof typeof documentOf;
-
 const namesSchema = z.strictObject({
   version: z.literal(1),
   names: z.array(z.tuple([hexOfLength(20), z.string().max(PRIVATE_NAME_LENGTH_MAX)])).max(100_000),
 });
+/** Released programs read `people`, so the other names have documents of their own. */
+const documentOf = {
+  typed: singleDocument('people', namesSchema),
+  partner: singleDocument('partner-names', namesSchema),
+  sender: singleDocument('sender-names', namesSchema),
+};
+type Origin = keyof typeof documentOf;
 
 const mutex = createKeyedQueue<LocalHome>();
 
 /** A damaged document is reported, and holds up no delivery. */
 async function load(participant: LocalHome, origin: Origin): Promise<Map<Hex, string>> {
-  const [stored] = await participant.records([documentOf[origin]], namesSchema);
+  const stored = await participant.record(documentOf[origin]);
   return new Map(stored?.names);
 }
 
 function save({ documents }: LocalHome, origin: Origin, names: Map<Hex, string>): Promise<void> {
-  return documents.save(documentOf[origin], namesSchema, { version: 1, names: [...names] });
+  return documents.save(documentOf[origin], { version: 1, names: [...names] });
 }
 
 /** Returns the names of the confirmed partners, and of their delegates. A partner with several shares keeps the name in the oldest. */
@@ -64,7 +68,7 @@ export async function privateLabel(participant: LocalHome, address: Hex): Promis
 export function saveTypedName(participant: LocalHome, address: Hex, name: string): Promise<boolean> {
   return mutex(participant, async () => {
     // This fails for a damaged document, instead of replacing the user's names.
-    const names = new Map((await participant.documents.load(documentOf.typed, namesSchema))?.names);
+    const names = new Map((await participant.documents.load(documentOf.typed))?.names);
     if ((names.get(address) ?? '') === name) return false;
     if (name === '') names.delete(address);
     else names.set(address, name);

@@ -9,8 +9,7 @@ import { failureToReport, resultsOf } from '../../../../sharing/service-ports.ts
 import type { CatalogueProxy } from '../../../../sharing/trade/ports.ts';
 import { NAME_RULE } from '../../../../sharing/trade/rules.ts';
 import type { TradingHome } from '../../home/ports.ts';
-import { catalogueSources } from '../../home/storage-nodes.ts';
-import { READING_MS } from '../../market/catalogue/read-entries.ts';
+import { catalogueSources, READING_MS } from '../../home/storage-nodes.ts';
 
 /** A page repeats the entries of a pseudonym that the page before has cut off. */
 const PAGES_MAX = (2 * NAMES_MAX) / PAGE_NAMES;

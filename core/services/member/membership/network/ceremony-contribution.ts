@@ -22,6 +22,7 @@ import {
   keysId,
   usesPublicFile,
 } from '../../../../sharing/ceremony.ts';
+import { documentFamily } from '../../../../sharing/documents.ts';
 import { checkFiles, requireListed } from '../../../ceremony/checks.ts';
 import { addContribution } from '../../../ceremony/contribution.ts';
 import { ceremonyNotOpen } from '../../../ceremony/errors.ts';
@@ -29,12 +30,12 @@ import { findCeremony, type OpenCeremony } from '../../../ceremony/hosts.ts';
 import { Workspace } from '../../../ceremony/workspace.ts';
 import type { Participant } from '../../home/participant.ts';
 
-const ownPrefix = 'contribution-';
 const ownSchema = z.object({
   ...contributorSchema.shape,
   ...hostedSchema.pick({ replaces: true, isRehearsal: true }).shape,
   isAccepted: z.boolean(),
 });
+const contributionDocument = documentFamily('contribution-', ownSchema);
 
 export interface CeremonyState {
   readonly open: OpenCeremony | null;
@@ -48,7 +49,7 @@ export async function ceremonyState(participant: Participant): Promise<CeremonyS
   const open = (await findCeremony(participant.network))?.open ?? null;
   const own = open && (await confirmListed(participant, open));
   const isReplayed = (code: string) => open !== null && listsInOpenPhase(open, code) && code !== own?.code;
-  const mine = (await participant.records(ownPrefix, ownSchema)).map(({ code }) => code).filter((code) => !isReplayed(code));
+  const mine = (await participant.records(contributionDocument)).map(({ code }) => code).filter((code) => !isReplayed(code));
   const dropped = (open?.isRehearsal === false && (await isMissingFrom(participant, open))) || (await isDroppedFromKeys(participant));
   return { open, mine, dropped };
 }
@@ -58,7 +59,7 @@ async function confirmListed(participant: Participant, open: Hosted): Promise<Co
   // Accept only a contribution that was made for this phase of this ceremony.
   // A dishonest host could list the member's code from another phase or ceremony.
   // The member would then skip this phase in the belief of having contributed, and the phase would lack the member's secret.
-  const own = (await participant.records(ownPrefix, ownSchema)).find(
+  const own = (await participant.records(contributionDocument)).find(
     ({ phase, replaces, isRehearsal, code }) =>
       phase === open.phase && replaces === open.replaces && isRehearsal === open.isRehearsal && listsInOpenPhase(open, code),
   );
@@ -71,7 +72,7 @@ function listsInOpenPhase({ phase, contributors }: Hosted, code: string): boolea
 }
 
 function storeOwn({ documents }: Participant, own: z.infer<typeof ownSchema>): Promise<void> {
-  return documents.save(`${ownPrefix}${own.code.toLowerCase()}`, ownSchema, own);
+  return documents.save(contributionDocument(own.code.toLowerCase()), own);
 }
 
 /**
@@ -86,7 +87,7 @@ export async function isDroppedFromKeys(participant: Participant): Promise<boole
 }
 
 async function isMissingFrom(participant: Participant, ceremony: Pick<Hosted, 'replaces' | 'contributors' | 'phase'>): Promise<boolean> {
-  const own = (await participant.records(ownPrefix, ownSchema)).filter(
+  const own = (await participant.records(contributionDocument)).filter(
     ({ replaces, isRehearsal }) => replaces === ceremony.replaces && !isRehearsal,
   );
   const phases = ceremony.phase === 2 && usesPublicFile(ceremony) ? [2] : [1, 2];

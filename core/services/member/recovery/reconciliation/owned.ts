@@ -1,10 +1,10 @@
 /** Compares an owner's datasets, offers, listings and deletions with the restored chain. */
 
-import { type DatasetWork, datasetDocument, datasetWorkSchema } from '../../../../sharing/dataset-record.ts';
+import { type DatasetWork, datasetDocument } from '../../../../sharing/dataset-record.ts';
 import { marketOutcomes } from '../../../../sharing/trade/market.ts';
-import { type SaleWork, saleDocument, saleFacts, saleWorkSchema } from '../../../../sharing/trade/offer-workflow.ts';
+import { type SaleWork, saleDocument, saleFacts } from '../../../../sharing/trade/offer-workflow.ts';
 import { allDeletions, saveDeletion } from '../../data/datasets/deletion-records.ts';
-import { feedDocument, feedSchema } from '../../selling/feeds/records.ts';
+import { feedDocument } from '../../selling/feeds/records.ts';
 import { markListingsUnsent } from '../../selling/listings/own-listings.ts';
 import { sales } from '../../selling/offers/offers.ts';
 import { isDraft } from '../../selling/offers/withdrawal.ts';
@@ -25,7 +25,7 @@ export async function compareOwned(comparison: Comparison): Promise<void> {
 async function compareDatasets({ home, chain, report, writes }: Comparison): Promise<void> {
   const { documents } = home;
   let lastKept = 0;
-  for (const work of await home.records(datasetDocument('0x'), datasetWorkSchema)) {
+  for (const work of await home.records(datasetDocument)) {
     if (work.version === 1 || !('header' in work) || work.state === 'encrypted') continue;
     const { recordedInBlock, identityKey: _, ...encrypted } = { recordedInBlock: null, identityKey: null, ...work };
     if (chain.recordedSeconds(work.datasetId) !== null) {
@@ -34,13 +34,12 @@ async function compareDatasets({ home, chain, report, writes }: Comparison): Pro
     }
     const earlier: DatasetWork = { ...encrypted, state: 'encrypted' };
     report.datasets.push(work.datasetId);
-    writes.push(() => documents.save(datasetDocument(work.datasetId), datasetWorkSchema, earlier));
+    writes.push(() => documents.save(datasetDocument(work.datasetId), earlier));
   }
   // The numbers of the lost blocks are used again, and a feed must adopt their records (O8).
   const checkedBlock = Math.min(lastKept, report.block);
-  for (const feed of await home.records(feedDocument('0x'), feedSchema))
-    if (feed.checkedBlock > checkedBlock)
-      writes.push(() => documents.save(feedDocument(feed.listingId), feedSchema, { ...feed, checkedBlock }));
+  for (const feed of await home.records(feedDocument))
+    if (feed.checkedBlock > checkedBlock) writes.push(() => documents.save(feedDocument(feed.listingId), { ...feed, checkedBlock }));
 }
 
 async function compareSale({ home, chain, report, writes }: Comparison, sale: SaleWork): Promise<void> {
@@ -52,7 +51,7 @@ async function compareSale({ home, chain, report, writes }: Comparison, sale: Sa
     // L5: a request with this id may return with other terms, so not even a draft goes on.
     writes.push(() => home.documents.remove(saleDocument(offerId)));
     if (sale.listed !== undefined || known === 'unsold') return;
-    const [dataset] = await home.records([datasetDocument(datasetId)], datasetWorkSchema);
+    const dataset = await home.record(datasetDocument(datasetId));
     if (dataset !== undefined) report.offers.push({ requestId, datasetId, name: dataset.name });
     return;
   }
@@ -62,5 +61,5 @@ async function compareSale({ home, chain, report, writes }: Comparison, sale: Sa
   if (sale.state === 'offered') return;
   const outcome = marketOutcomes.find((each) => each === state);
   const next: SaleWork = outcome === undefined ? { ...saleFacts(sale), state: 'offered' } : { ...saleFacts(sale), state: 'ended', outcome };
-  writes.push(() => home.documents.save(saleDocument(offerId), saleWorkSchema, next));
+  writes.push(() => home.documents.save(saleDocument(offerId), next));
 }

@@ -2,16 +2,17 @@
 
 import { hasReceived } from '../../../../adapters/datasets/received-files.ts';
 import { archiveOf } from '../../../../adapters/home/archive.ts';
+import { hasDocument, removeRecord } from '../../../../sharing/documents.ts';
 import { orderIn } from '../../../../sharing/listings/order.ts';
 import { marketOutcomes } from '../../../../sharing/trade/market.ts';
-import { type BoughtWork, boughtDocument, boughtWorkSchema } from '../../../../sharing/trade/purchase-workflow.ts';
-import { requestDocument, requestWorkSchema, requirementOf } from '../../../../sharing/trade/request-workflow.ts';
+import { type BoughtWork, boughtDocument } from '../../../../sharing/trade/purchase-workflow.ts';
+import { requestDocument, requirementOf } from '../../../../sharing/trade/request-workflow.ts';
 import { hasPassed } from '../../buying/orders/automatic-purchase.ts';
-import { orderDocument, orderRecordSchema } from '../../buying/orders/record.ts';
+import { orderDocument } from '../../buying/orders/record.ts';
 import { type LostPayment, saveLostPayment } from '../../buying/purchases/lost-payments.ts';
 import { boughtOffers } from '../../buying/purchases/purchases.ts';
 import { storedOrigin } from '../../buying/received/origin.ts';
-import { recordDocument, recordSchema } from '../../buying/subscriptions/record.ts';
+import { subscriptionDocument } from '../../buying/subscriptions/record.ts';
 import type { LocalHome } from '../../home/ports.ts';
 import { jobDocument, loadJobs, saveJob, splitJobList } from '../../work/agenda/stored-jobs.ts';
 import type { Comparison } from './comparison.ts';
@@ -38,7 +39,7 @@ async function comparePurchase({ home, chain, loss, report, writes }: Comparison
   const { documents } = home;
   const { version, offerId, requestId, datasetId, pseudonymIndex } = work;
   const facts = { version, offerId, requestId, datasetId, pseudonymIndex };
-  const save = (next: BoughtWork) => writes.push(() => documents.save(boughtDocument(offerId), boughtWorkSchema, next));
+  const save = (next: BoughtWork) => writes.push(() => documents.save(boughtDocument(offerId), next));
   const state = chain.offer(BigInt(offerId))?.state ?? 'none';
   const known = work.state === 'ended' ? work.outcome : undefined;
   const isBought = state === 'sold' || state === 'paid';
@@ -61,7 +62,7 @@ async function comparePurchase({ home, chain, loss, report, writes }: Comparison
       decided: { accept: false, confirm: false },
       sinceMs: Math.floor(loss.foundAtMs),
     } as const;
-    if ((await documents.list(jobDocument(job))).length === 0) writes.push(() => saveJob(documents, job));
+    if (!(await hasDocument(documents, jobDocument(job)))) writes.push(() => saveJob(documents, job));
     save({ ...facts, state: 'found' });
     return;
   }
@@ -69,7 +70,7 @@ async function comparePurchase({ home, chain, loss, report, writes }: Comparison
   const outcome = marketOutcomes.find((each) => each === state) ?? 'unsold';
   const received = hasPassed(work) || isOwed;
   if (received || hasData || outcome !== 'unsold') save({ ...facts, state: 'ended', outcome, received });
-  else writes.push(() => documents.remove(boughtDocument(offerId)));
+  else writes.push(() => removeRecord(documents, boughtDocument(offerId)));
 }
 
 async function lostPaymentOf(
@@ -78,12 +79,9 @@ async function lostPaymentOf(
   hasData: boolean,
 ): Promise<LostPayment> {
   const origin = await storedOrigin(home, offerId);
-  const [request] = await home.records([requestDocument(requestId)], requestWorkSchema);
+  const request = await home.record(requestDocument(requestId));
   const listingId = origin?.delivery?.listing ?? orderIn(request?.words ?? '')?.listing ?? null;
-  const accepted = [
-    ...(await home.records(recordDocument('0x'), recordSchema)),
-    ...(await home.records(orderDocument('0x'), orderRecordSchema)),
-  ];
+  const accepted = [...(await home.records(subscriptionDocument)), ...(await home.records(orderDocument))];
   const asked = request && requirementOf(request);
   const listed = accepted.find(({ listing }) => listing.listingId === listingId);
   return {

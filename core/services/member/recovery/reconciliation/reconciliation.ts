@@ -11,7 +11,7 @@ import { isSameCode, signerCode } from '../../../../sharing/signer-code.ts';
 import { type HeldNetwork, networkIn } from '../../../network/renewal.ts';
 import { trustOf } from '../../../network/trust-view.ts';
 import type { NextRun, Task } from '../../../scheduler/task.ts';
-import type { Part } from '../../work/feature.ts';
+import type { Feature } from '../../work/feature.ts';
 import { type Handlers, type Member, ownTopics } from '../../work/member.ts';
 import type { Caller } from '../../work/progress.ts';
 import { lostMarkets, olderFileRefused, prepare, useFile } from './preparation.ts';
@@ -22,7 +22,7 @@ import { clearRepaid, unpaidViews } from './unpaid.ts';
 const POLL_MS = 60_000;
 const about = { kind: 'membership', id: '', side: 'owner' } as const;
 
-export class Reconciliation implements Part<'reconciliation.'> {
+export class Reconciliation implements Feature<'reconciliation.'> {
   readonly #member: Member;
   readonly #task: Task;
   readonly #saving = createQueue();

@@ -5,7 +5,8 @@ import { type AppError, isAppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import { datasetIdOf } from '../../../../proofs/identifiers.ts';
 import type { IndexedOffer } from '../../../../sharing/chain-index.ts';
-import { datasetDocument, datasetWorkSchema } from '../../../../sharing/dataset-record.ts';
+import { datasetDocument } from '../../../../sharing/dataset-record.ts';
+import { hasDocument } from '../../../../sharing/documents.ts';
 import { failureToReport, resultsOf } from '../../../../sharing/service-ports.ts';
 import { uploadFiles } from '../../../../sharing/trade/offer-workflow.ts';
 import type { SaleProxy } from '../../../../sharing/trade/ports.ts';
@@ -20,7 +21,7 @@ import type { Participant } from '../../home/participant.ts';
 import { tradeTools } from '../../home/trade-tools.ts';
 import { enrol, withMutex } from '../../membership/delegates/maintenance.ts';
 import { delegatesIn } from '../../membership/delegates/records.ts';
-import { feedDocument, feedSchema } from '../../selling/feeds/records.ts';
+import { feedDocument } from '../../selling/feeds/records.ts';
 import { periodOfSalt } from '../../selling/feeds/salts.ts';
 import { withdrawOffer } from '../../selling/offers/withdrawal.ts';
 import type { JobName } from '../../work/agenda/stored-jobs.ts';
@@ -83,7 +84,7 @@ export const repeat: Readonly<Record<RepeatStep, Step>> = {
     const { documents, chain, clock } = participant;
     const history = createChainHistory(participant.index);
     const isDeleted = deletionFinder(participant);
-    const feeds = await participant.records(feedDocument('0x'), feedSchema);
+    const feeds = await participant.records(feedDocument);
     for (const [pseudonymIndex, own] of Map.groupBy(feeds, (feed) => feed.pseudonymIndex)) {
       const keys = participant.keysOf(pseudonymIndex);
       for (const { datasetId, transactionHash } of await history.records(keys.account.address)) {
@@ -103,8 +104,8 @@ export const repeat: Readonly<Record<RepeatStep, Step>> = {
   },
 };
 
-async function hasDataset({ documents }: Participant, datasetId: Hex): Promise<boolean> {
-  return (await documents.list(datasetDocument(datasetId))).length > 0;
+function hasDataset({ documents }: Participant, datasetId: Hex): Promise<boolean> {
+  return hasDocument(documents, datasetDocument(datasetId));
 }
 
 /** A single command has no background work, so it waits for the job. A job that is refused shows its own error, and holds up no other. */
@@ -137,7 +138,7 @@ async function secureOffer(participant: Participant, offer: IndexedOffer, pseudo
   const lacking = nodes.filter((node) => failures.get(node)?.code === 'PROXY_GRANT_UNKNOWN');
   if (lacking.length === 0) throw failureToReport([...failures.values()]);
   if ((await withdrawOffer(participant, offer, pseudonymIndex)) !== undefined) return;
-  const dataset = await participant.documents.load(datasetDocument(offer.datasetId), datasetWorkSchema);
+  const dataset = await participant.documents.load(datasetDocument(offer.datasetId));
   if (dataset?.state !== 'ready') return;
   const ciphertextPath = (await participant.tables).ciphertextPath(offer.datasetId);
   for (const node of lacking) await uploadFiles(tools, { dataset, ciphertextPath }, node, signal);

@@ -1,5 +1,6 @@
 /** What a reconciliation has found, and what it still has to repeat. */
 import { z } from 'zod';
+import { singleDocument } from '../../../../sharing/documents.ts';
 import { hexOfLength } from '../../../../sharing/enrolment.ts';
 import type { LocalHome } from '../../home/ports.ts';
 
@@ -7,7 +8,6 @@ import type { LocalHome } from '../../home/ports.ts';
 export const repeatSteps = ['stops', 'confirmations', 'grants', 'deletions', 'enrolments', 'publications', 'retention'] as const;
 export type RepeatStep = (typeof repeatSteps)[number];
 
-const document = 'reconciliation';
 const reportSchema = z.strictObject({
   version: z.literal(1),
   foundAtMs: z.number(),
@@ -23,12 +23,13 @@ const reportSchema = z.strictObject({
   stepsLeft: z.array(z.enum(repeatSteps)),
   notice: z.enum(['due', 'sent', 'dismissed']),
 });
+const document = singleDocument('reconciliation', reportSchema);
 export type Report = z.infer<typeof reportSchema>;
 
 export async function storedReport(participant: LocalHome): Promise<Report | undefined> {
-  return (await participant.records([document], reportSchema))[0];
+  return participant.record(document);
 }
 
 export function saveReport({ documents }: LocalHome, report: Report): Promise<void> {
-  return documents.save(document, reportSchema, report);
+  return documents.save(document, report);
 }

@@ -4,11 +4,11 @@ import { hasReceived } from '../../../../adapters/datasets/received-files.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import { tradeRequestId } from '../../../../proofs/conditions/identifiers.ts';
 import { orderIn } from '../../../../sharing/listings/order.ts';
-import { type RequestWork, requestDocument, requestWorkSchema } from '../../../../sharing/trade/request-workflow.ts';
+import { type RequestWork, requestDocument } from '../../../../sharing/trade/request-workflow.ts';
 import { hasPassed } from '../../buying/orders/automatic-purchase.ts';
-import { type OrderRecord, orderDocument, orderRecordSchema, requestsOf } from '../../buying/orders/record.ts';
+import { type OrderRecord, orderDocument, requestsOf } from '../../buying/orders/record.ts';
 import { requests, unarchivedPurchases } from '../../buying/purchases/purchases.ts';
-import { recordDocument, recordSchema } from '../../buying/subscriptions/record.ts';
+import { subscriptionDocument } from '../../buying/subscriptions/record.ts';
 import type { LocalHome } from '../../home/ports.ts';
 import { marketOfRequest } from '../../market/requests/published-requests.ts';
 import type { Comparison } from './comparison.ts';
@@ -37,7 +37,7 @@ function draftOf(home: LocalHome, work: RequestWork): RequestWork {
 function saveRequest({ home, chain, writes }: Comparison, work: RequestWork): void {
   const publishedInBlock = chain.request(work.requestId)?.blockNumber;
   const next: RequestWork = publishedInBlock === undefined ? work : { ...factsOf(work), state: 'published', publishedInBlock };
-  writes.push(() => home.documents.save(requestDocument(work.requestId), requestWorkSchema, next));
+  writes.push(() => home.documents.save(requestDocument(work.requestId), next));
 }
 
 function compareRequest(comparison: Comparison, work: RequestWork): void {
@@ -58,9 +58,9 @@ function compareRequest(comparison: Comparison, work: RequestWork): void {
 
 async function compareOrders(comparison: Comparison, works: ReadonlyMap<Hex, RequestWork>): Promise<void> {
   const { home, chain, writes } = comparison;
-  const orders = await home.records(orderDocument('0x'), orderRecordSchema);
+  const orders = await home.records(orderDocument);
   const deleted = (await unarchivedPurchases(home)).filter((work) => hasPassed(work) && !hasReceived(home, work.offerId));
-  const save = (order: OrderRecord) => writes.push(() => home.documents.save(orderDocument(order.requestId), orderRecordSchema, order));
+  const save = (order: OrderRecord) => writes.push(() => home.documents.save(orderDocument(order.requestId), order));
   for (const order of orders.filter(({ isCancelled }) => !isCancelled)) {
     const ids = requestsOf(order);
     if (ids.some((requestId) => chain.offers({ requestId, states: ['sold', 'paid'] }).total > 0)) continue;
@@ -82,11 +82,11 @@ async function compareSubscriptions({ home, chain, writes }: Comparison, works: 
   const idsIn = (some: readonly { readonly words: string }[]) => new Set(some.map(({ words }) => orderIn(words)?.subscription?.id));
   const onChain = idsIn(chain.requests({ buyers: home.pseudonyms.map(({ address }) => address) }).items);
   const closed = idsIn(works.filter(isClosed));
-  const all = await home.records(recordDocument('0x'), recordSchema);
+  const all = await home.records(subscriptionDocument);
   for (const record of all.filter(({ isStopped }) => !isStopped)) {
     const { subscriptionId, listing, sinceMs } = record;
     const later = all.filter((other) => other.listing.listingId === listing.listingId && other.sinceMs > sinceMs);
     if (closed.has(subscriptionId) || later.some((other) => !onChain.has(other.subscriptionId)))
-      writes.push(() => home.documents.save(recordDocument(subscriptionId), recordSchema, { ...record, isStopped: true }));
+      writes.push(() => home.documents.save(subscriptionDocument(subscriptionId), { ...record, isStopped: true }));
   }
 }

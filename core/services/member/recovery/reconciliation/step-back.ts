@@ -1,6 +1,8 @@
 /** Steps a home's documents back to what the restored chain has. Nothing else may use the home meanwhile. */
 
 import type { BlockMark } from '../../../../adapters/chain/index/final-events.ts';
+import type { IndexTables } from '../../../../adapters/chain/index/index-tables.ts';
+import { type KindsWith, kindOf, memberKindsWhere } from '../../../../sharing/document-kinds.ts';
 import type { Loss } from '../../home/chain-memory.ts';
 import type { Participant } from '../../home/participant.ts';
 import type { LocalHome } from '../../home/ports.ts';
@@ -12,19 +14,48 @@ import { comparePurchases } from './purchases.ts';
 import { type Report, repeatSteps, saveReport, storedReport } from './report.ts';
 import { compareRequests } from './requests.ts';
 
+type SteppedBack = KindsWith<{ afterNetwork: 'stepped-back' }>;
+
+/** The comparison that steps each kind of document back. Each runs once, in this order. */
+const comparisons = {
+  'dataset-': compareOwned,
+  'feed-': compareOwned,
+  'sale-': compareOwned,
+  'deleting-': compareOwned,
+  'deleted-': compareOwned,
+  'listing-': compareOwned,
+  'request-': compareRequests,
+  'order-': compareRequests,
+  'subscription-': compareRequests,
+  'job-': comparePurchases,
+  agenda: comparePurchases,
+  'bought-': comparePurchases,
+} satisfies Partial<Record<SteppedBack, (comparison: Comparison) => Promise<void>>>;
+
+/** The other kinds need no entry in the report. */
+const resets: Record<Exclude<SteppedBack, keyof typeof comparisons>, (participant: Participant, chain: IndexTables) => Promise<void>> = {
+  async 'own-names'(participant) {
+    for (const record of await nameRecords(participant))
+      if (record.published !== '') await saveRecord(participant, { ...record, published: 'before a restore' });
+  },
+  // Payouts that the chain has lost would otherwise hold back as much of the next earnings.
+  async 'payments-'(participant, chain) {
+    if (participant.delegate === undefined) return;
+    await new Payments(participant, 'earnings').limitTo(chain.prices('to', participant.keysOf(0).account.address).wei);
+  },
+};
+
 /** Does nothing unless the loss is prepared. @throws AppError `CHAIN_UNREACHABLE`, `DISK_*` */
 export async function stepBack(participant: Participant): Promise<void> {
-  const { index, memory, membership } = participant;
+  const { index, memory, documents } = participant;
   const { tables, head } = await index.tablesDespiteLoss();
   const { loss } = memory;
   if (!loss?.isPrepared) return;
+
   await stepBackTrades(participant, tables, head, loss);
-  await membership.forgetProgress();
-  for (const record of await nameRecords(participant))
-    if (record.published !== '') await saveRecord(participant, { ...record, published: 'before a restore' });
-  // Payouts that the chain has lost would otherwise hold back as much of the next earnings.
-  if (participant.delegate !== undefined)
-    await new Payments(participant, 'earnings').limitTo(tables.prices('to', participant.keysOf(0).account.address).wei);
+  for (const kind of memberKindsWhere(({ afterNetwork }) => afterNetwork === 'removed'))
+    for (const name of await documents.list(kind)) if (kindOf(name) === kind) await documents.remove({ name });
+  for (const reset of Object.values(resets)) await reset(participant, tables);
   await memory.clearLoss();
 }
 
@@ -32,9 +63,8 @@ export async function stepBackTrades(home: LocalHome, chain: Comparison['chain']
   const report = startReport(await storedReport(home), loss, head.number);
   const nowSeconds = Math.max(head.seconds, home.clock.nowMs() / 1000);
   const comparison: Comparison = { home, chain, loss, nowSeconds, report, writes: [] };
-  await compareOwned(comparison);
-  await compareRequests(comparison);
-  await comparePurchases(comparison);
+  for (const compare of new Set(Object.values(comparisons))) await compare(comparison);
+
   await saveReport(home, {
     ...report,
     datasets: distinct(report.datasets),

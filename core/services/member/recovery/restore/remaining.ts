@@ -5,6 +5,7 @@ import type { AppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import { say } from '../../../../base/sentence.ts';
 import { datasetDocument } from '../../../../sharing/dataset-record.ts';
+import { hasDocument } from '../../../../sharing/documents.ts';
 import { notRestorable, type Restored } from '../../../../sharing/restored.ts';
 import { viewOfError } from '../../../hosting/link.ts';
 import { type NextRun, RECHECK_MS } from '../../../scheduler/task.ts';
@@ -17,7 +18,7 @@ type Work = MemberEvents['work'];
 /** Does nothing if the home has the dataset, or if it is another member's. */
 export async function fetchNeeded(member: Member, datasetId: Hex, signal: AbortSignal): Promise<void> {
   const { index, documents, pseudonyms, keysOf } = member.participant;
-  if ((await documents.list(datasetDocument(datasetId))).length > 0) return;
+  if (await hasDocument(documents, datasetDocument(datasetId))) return;
   const find = async () => {
     const owner = (await member.participant.chain.dataRecord(datasetId))?.owner;
     const pseudonym = pseudonyms.find(({ address }) => address === owner);

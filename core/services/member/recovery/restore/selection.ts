@@ -3,11 +3,11 @@ import { createChainHistory, type RecordedDataset } from '../../../../adapters/c
 import { subjectOf } from '../../../../adapters/chain/index/row-codec.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import { datasetDocument } from '../../../../sharing/dataset-record.ts';
+import { hexIdsIn } from '../../../../sharing/documents.ts';
 import { marketOutcomes } from '../../../../sharing/trade/market.ts';
-import { deletionDocument, deletionSchema } from '../../data/datasets/deletion-records.ts';
-import { keptListings } from '../../home/listing-records.ts';
+import { deletionDocuments } from '../../data/datasets/deletion-records.ts';
+import { keptListings, newestOf } from '../../home/listing-records.ts';
 import type { TradingHome } from '../../home/ports.ts';
-import { newestOf } from '../../selling/listings/own-listings.ts';
 
 /** A pseudonym with at most this many datasets is restored whole. */
 export const shortHistory = 100;
@@ -28,9 +28,9 @@ export async function firstDatasets(home: TradingHome, owner: Hex, newest: numbe
 
 /** Returns the datasets that the home neither has nor has deleted. Reads no document. */
 export async function lackingAmong({ documents }: TradingHome, records: readonly RecordedDataset[]): Promise<RecordedDataset[]> {
-  const prefixes = [datasetDocument('0x'), ...deletionSchema.shape.state.options.map((state) => deletionDocument(state, '0x'))];
-  const known = new Set<string>();
-  for (const prefix of prefixes) for (const name of await documents.list(prefix)) known.add(`0x${name.slice(prefix.length)}`);
+  const known = new Set<Hex>();
+  for (const family of [datasetDocument, ...Object.values(deletionDocuments)])
+    for (const datasetId of await hexIdsIn(documents, family)) known.add(datasetId);
   return records.filter(({ datasetId }) => !known.has(datasetId));
 }
 

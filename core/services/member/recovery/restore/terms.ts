@@ -3,24 +3,24 @@
 import { isAppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import type { DatasetWork } from '../../../../sharing/dataset-record.ts';
+import { hexIdsIn } from '../../../../sharing/documents.ts';
 import type { Miss } from '../../../../sharing/restored.ts';
 import { statedIn } from '../../../../sharing/trade/terms-of-use.ts';
 import { datasets } from '../../data/datasets/datasets.ts';
-import { attachedDocument, termsChoiceSchema } from '../../data/terms-of-use.ts';
-import { keptListings } from '../../home/listing-records.ts';
+import { attachedDocument } from '../../data/terms-of-use.ts';
+import { keptListings, newestOf } from '../../home/listing-records.ts';
 import type { ReadingHome, TradingHome } from '../../home/ports.ts';
 import { entryOf } from '../../market/catalogue/entries.ts';
-import { newestOf } from '../../selling/listings/own-listings.ts';
 
 /**
  * Attaches terms of use to each restored dataset. The terms come from the dataset's listing, or from its newest offer.
  * If the dataset has no offer, or the newest offer has no terms, they come from the dataset's catalogue entry.
  */
 export async function restoreTerms(participant: TradingHome, miss: Miss): Promise<void> {
-  const attached = new Set(await participant.documents.list(attachedDocument('0x')));
+  const attached = new Set(await hexIdsIn(participant.documents, attachedDocument));
   for (const dataset of await datasets(participant)) {
     const { datasetId, state } = dataset;
-    if (state !== 'ready' || attached.has(attachedDocument(datasetId))) continue;
+    if (state !== 'ready' || attached.has(datasetId)) continue;
     try {
       await restoreTermsOf(participant, dataset);
     } catch (error) {
@@ -38,7 +38,7 @@ export async function restoreTermsOf(participant: TradingHome, dataset: DatasetW
     .map(newestOf)
     .find((listing) => listing.datasetId === datasetId && !listing.ended)?.terms;
   const terms = priced ?? (await termsOfNewestOffer(participant, dataset)) ?? (await entryOf(participant, dataset))?.terms ?? null;
-  await participant.documents.save(attachedDocument(datasetId), termsChoiceSchema, { version: 1, terms });
+  await participant.documents.save(attachedDocument(datasetId), { version: 1, terms });
 }
 
 async function termsOfNewestOffer({ index }: ReadingHome, { datasetId }: DatasetWork): Promise<Hex | null> {

@@ -8,15 +8,15 @@ import { loadPoseidon } from '../../../../adapters/proving/poseidon.ts';
 import { say } from '../../../../base/sentence.ts';
 import { readPublishedMapping } from '../../../../proofs/conditions/column-mapping.ts';
 import { tradeRequestId } from '../../../../proofs/conditions/identifiers.ts';
-import { datasetDocument, datasetWorkSchema } from '../../../../sharing/dataset-record.ts';
+import { datasetDocument } from '../../../../sharing/dataset-record.ts';
 import { deliveryIn } from '../../../../sharing/listings/delivery.ts';
 import { orderIn } from '../../../../sharing/listings/order.ts';
 import { type Keyed, type Miss, notRestorable, type Restored } from '../../../../sharing/restored.ts';
 import { marketOutcomes } from '../../../../sharing/trade/market.ts';
-import { saleDocument, saleWorkSchema } from '../../../../sharing/trade/offer-workflow.ts';
+import { saleDocument } from '../../../../sharing/trade/offer-workflow.ts';
 import { bindingClaimIn } from '../../../../sharing/trade/preview-claim.ts';
-import { boughtDocument, boughtWorkSchema } from '../../../../sharing/trade/purchase-workflow.ts';
-import { requestDocument, requestWorkSchema } from '../../../../sharing/trade/request-workflow.ts';
+import { boughtDocument } from '../../../../sharing/trade/purchase-workflow.ts';
+import { requestDocument } from '../../../../sharing/trade/request-workflow.ts';
 import { statedIn } from '../../../../sharing/trade/terms-of-use.ts';
 import { advanceBuying } from '../../buying/purchases/purchases.ts';
 import { deletionOf } from '../../data/datasets/deletion-records.ts';
@@ -29,7 +29,7 @@ export async function restoreRequest(participant: TradingHome, history: ChainHis
   const { documents, trade } = participant;
   const { requestId, blockNumber, transactionHash } = item;
   const name = requestDocument(requestId);
-  const known = await documents.load(name, requestWorkSchema);
+  const known = await documents.load(name);
   if (known !== undefined) return { state: known.state, known: true };
   const { request } = await requestNamed(participant, requestId);
   const { chainId, market } = tradeTools(participant, {}, request.market).place;
@@ -37,7 +37,7 @@ export async function restoreRequest(participant: TradingHome, history: ChainHis
   const salt = await history.saltIn(transactionHash, (words) => tradeRequestId(chainId, market.address, buyer, words) === requestId);
   if (salt === null) throw notRestorable(say`The salt of the request was not found on the chain.`);
   const { price, deadline, exclusiveUntil, everyReading } = request;
-  await documents.save(name, requestWorkSchema, {
+  await documents.save(name, {
     version: 2,
     state: 'published',
     requestId,
@@ -54,7 +54,7 @@ export async function restoreRequest(participant: TradingHome, history: ChainHis
 export async function restoreSale(participant: ReadingHome, { keys, item }: Keyed<bigint>, miss: Miss): Restored {
   const { documents, trade } = participant;
   const offerId = String(item);
-  const known = await documents.load(saleDocument(offerId), saleWorkSchema);
+  const known = await documents.load(saleDocument(offerId));
   if (known !== undefined) return { state: known.state, known: true };
   const offer = await trade.offer(item);
   if (offer === null) throw notRestorable(say`The chain node lists this offer but returns no details for it. Use another chain node.`);
@@ -72,8 +72,8 @@ export async function restoreSale(participant: ReadingHome, { keys, item }: Keye
   const positions = read?.columns.map(({ position }) => position) ?? [];
   const outcome = marketOutcomes.find((ended) => ended === state);
   const work = { ...facts, positions, ...(outcome === undefined ? { state: 'offered' as const } : { state: 'ended' as const, outcome }) };
-  await documents.save(saleDocument(offerId), saleWorkSchema, work);
-  const dataset = (await documents.load(datasetDocument(datasetId), datasetWorkSchema)) ?? (await deletionOf(documents, datasetId));
+  await documents.save(saleDocument(offerId), work);
+  const dataset = (await documents.load(datasetDocument(datasetId))) ?? (await deletionOf(documents, datasetId));
   if (outcome === undefined && dataset === undefined)
     miss('offer', offerId, `The next steps of offer ${offerId}`, 'Its dataset could not be restored.');
   return { state: work.state, known: false };
@@ -82,13 +82,13 @@ export async function restoreSale(participant: ReadingHome, { keys, item }: Keye
 export async function restoreBought(participant: TradingHome, { keys, item }: Keyed<bigint>, signal: AbortSignal | undefined): Restored {
   const { documents, trade } = participant;
   const offerId = String(item);
-  const known = (await documents.load(boughtDocument(offerId), boughtWorkSchema)) !== undefined;
+  const known = (await documents.load(boughtDocument(offerId))) !== undefined;
   if (!known) {
     const offer = await trade.offer(item);
     if (offer === null) throw notRestorable(say`The chain node lists this offer but returns no details for it. Use another chain node.`);
     const { requestId, datasetId } = offer;
     const facts = { version: 2 as const, offerId, requestId, datasetId, pseudonymIndex: keys.index };
-    await documents.save(boughtDocument(offerId), boughtWorkSchema, { ...facts, state: 'found' });
+    await documents.save(boughtDocument(offerId), { ...facts, state: 'found' });
   }
   // This fetches and decrypts data that is already bought. It pays nothing.
   const { state } = await advanceBuying(participant, item, { buy: false, confirm: false }, signal ? { signal } : {});

@@ -5,22 +5,22 @@ import { readTableDocument } from '../../../../adapters/datasets/table-folder.ts
 import { misreadUnitsIn } from '../../../../adapters/datasets/unit-check.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import { createKeyedQueue } from '../../../../base/task-queue.ts';
+import { documentFamily } from '../../../../sharing/documents.ts';
 import { hexOfLength } from '../../../../sharing/enrolment.ts';
 import { confirmUnits, datasets } from '../../data/datasets/datasets.ts';
 import { deletionOf } from '../../data/datasets/deletion-records.ts';
 import { knownParts, lineageOf, partsOf } from '../../data/datasets/lineage.ts';
 import { addDataset, newDataset } from '../../data/datasets/tables.ts';
 import { attachTerms } from '../../data/terms-of-use.ts';
-import { keptListings } from '../../home/listing-records.ts';
+import { keptListings, newestOf } from '../../home/listing-records.ts';
 import type { LocalHome } from '../../home/ports.ts';
 import type { Member } from '../../work/member.ts';
 import { beginDeletion } from '../deletion/delete-dataset.ts';
-import { newestOf } from '../listings/own-listings.ts';
 import { sales } from '../offers/offers.ts';
 import type { CopyGrant, CopyReport } from './messages.ts';
 
 const copySchema = z.strictObject({ version: z.literal(1), copyId: hexOfLength(32), sourceId: hexOfLength(32) });
-const copyDocument = (copyId: Hex) => `held-copy-${copyId.slice(2)}`;
+const copyDocument = documentFamily('held-copy-', copySchema);
 const mutexOf = createKeyedQueue<LocalHome>();
 
 /** A copy of the member's dataset `sourceId`, or a part of that copy. */
@@ -32,7 +32,7 @@ export interface Held {
 }
 
 export async function heldCopies(participant: LocalHome): Promise<Held[]> {
-  const copies = await participant.records(copyDocument('0x'), copySchema);
+  const copies = await participant.records(copyDocument);
   if (copies.length === 0) return [];
   const existing = new Set((await datasets(participant)).map(({ datasetId }) => datasetId));
   const parts = Map.groupBy(await knownParts(participant), ([, part]) => part.sourceId);
@@ -68,7 +68,7 @@ async function makeCopy(participant: LocalHome, { name, folder, lineage }: CopyG
   // Opening the tables clears unfinished imports, so it must come first.
   const tables = await participant.tables;
   await copyTable(folder, tables.importedFiles(copyId), (await readTableDocument(folder)).columns);
-  await participant.documents.save(copyDocument(copyId), copySchema, { version: 1, copyId, sourceId: lineage.datasetId });
+  await participant.documents.save(copyDocument(copyId), { version: 1, copyId, sourceId: lineage.datasetId });
   await addDataset(participant, work, { ...lineage, datasetId: copyId, part: null });
   return copyId;
 }

@@ -12,10 +12,10 @@ import { AppError, isAppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import { say } from '../../../../base/sentence.ts';
 import { isOver } from '../../../../operations/offer-states.ts';
-import { type DatasetWork, datasetDocument, datasetWorkSchema } from '../../../../sharing/dataset-record.ts';
+import { type DatasetWork, datasetDocument } from '../../../../sharing/dataset-record.ts';
 import { saleDocument } from '../../../../sharing/trade/offer-workflow.ts';
 import { tradesByVersion2 } from '../../../network/upgraded.ts';
-import { datasetNamed } from '../../data/datasets/datasets.ts';
+import { datasetNamed, eraseDataset, hasParts } from '../../data/datasets/datasets.ts';
 import { type Deletion, deletionOf, newDeletion, saveDeletion } from '../../data/datasets/deletion-records.ts';
 import { keepLineage } from '../../data/datasets/lineage.ts';
 import { askNodes } from '../../data/datasets/node-deletion.ts';
@@ -55,7 +55,7 @@ export async function beginDeletion(participant: Participant, datasetId: Hex): P
 /** Begins to delete the dataset of a feed's period, if it exists. It has no entry in the catalogue, and no exclusive sale. */
 export async function deletePeriodDataset({ participant, agenda }: Member, datasetId: Hex): Promise<void> {
   const { documents, clock } = participant;
-  const work = await documents.load(datasetDocument(datasetId), datasetWorkSchema);
+  const work = await documents.load(datasetDocument(datasetId));
   if (work === undefined || (await deletionOf(documents, datasetId)) !== undefined) return;
   const { name, pseudonymIndex } = work;
   const deletion = newDeletion({ datasetId, name, pseudonymIndex, askedAtMs: clock.nowMs(), sent: null });
@@ -104,7 +104,7 @@ export async function advanceDeletion(member: Member, datasetId: Hex, { signal }
 async function deleteHere({ participant, agenda, changed }: Member, deletion: Deletion): Promise<Deletion> {
   const { documents } = participant;
   const { datasetId } = deletion;
-  const load = () => documents.load(datasetDocument(datasetId), datasetWorkSchema);
+  const load = () => documents.load(datasetDocument(datasetId));
   if ((await load()) === undefined) return deletion;
   // A share sells a part, which outlasts this dataset. Its end must not wait for the network.
   if (!deletion.ofFeed) await (await import('../listings/own-listings.ts')).storeEndsOf(participant, datasetId);
@@ -119,9 +119,8 @@ async function deleteHere({ participant, agenda, changed }: Member, deletion: De
   const work = await load();
   const sent = work && 'headerHash' in work ? { headerHash: work.headerHash, ciphertextHash: work.ciphertextHash } : deletion.sent;
   const saved = await saveDeletion(documents, { ...deletion, sent });
-  await (await participant.tables).remove(datasetId);
-  // This document goes last, so a crash makes the next run repeat the steps above.
-  await documents.remove(datasetDocument(datasetId));
+  // This comes last, so a crash makes the next run repeat the steps above.
+  await eraseDataset(participant, datasetId, { isUnused: deletion.ofFeed === true && !(await hasParts(participant, datasetId)) });
   changed('datasets', 'offers', 'requirements');
   return saved;
 }

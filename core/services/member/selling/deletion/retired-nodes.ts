@@ -1,14 +1,15 @@
 /** Decides how long a deletion waits for retired storage nodes, which may be switched off for good. */
 import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
+import { singleDocument } from '../../../../sharing/documents.ts';
 import type { Deletion } from '../../data/datasets/deletion-records.ts';
 import type { LocalHome } from '../../home/ports.ts';
 
 const PATIENCE_MS = 30 * 24 * 3_600_000;
 
-const failingDocument = 'failing-nodes';
 /** For each signing key, since when that retired node has accepted no deletion. */
 const failingSchema = z.strictObject({ version: z.literal(1), sinceMs: z.record(z.string(), z.int()) });
+const failingDocument = singleDocument('failing-nodes', failingSchema);
 
 type Nodes = Deletion['nodes'];
 
@@ -29,13 +30,13 @@ export async function awaitedNodes(
   const asked = nodes.filter(
     (node) => !before.nodes.some(({ signingKey, state }) => signingKey === node.signingKey && state === 'deleted'),
   );
-  const known = (await documents.load(failingDocument, failingSchema))?.sinceMs ?? {};
+  const known = (await documents.load(failingDocument))?.sinceMs ?? {};
   const sinceMs = { ...known };
   // Only an accepted request shows that this computer is online, and that its clock is right.
   for (const node of asked.some(hasAccepted) ? asked : [])
     if (hasFailed(node)) sinceMs[node.signingKey] ??= clock.nowMs();
     else delete sinceMs[node.signingKey];
-  if (!isDeepStrictEqual(sinceMs, known)) await documents.save(failingDocument, failingSchema, { version: 1, sinceMs });
+  if (!isDeepStrictEqual(sinceMs, known)) await documents.save(failingDocument, { version: 1, sinceMs });
   const isGivenUp = (node: Nodes[number]) =>
     hasFailed(node) && trustedMs - Math.min(before.askedAtMs, sinceMs[node.signingKey] ?? Infinity) >= PATIENCE_MS;
   return nodes.filter((node) => node.state !== 'deleted' && !isGivenUp(node));

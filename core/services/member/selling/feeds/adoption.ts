@@ -7,8 +7,8 @@ import { isAppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import { say } from '../../../../base/sentence.ts';
 import { datasetIdOf } from '../../../../proofs/identifiers.ts';
-import { datasetDocument, datasetWorkSchema } from '../../../../sharing/dataset-record.ts';
-import { datasetNamed } from '../../data/datasets/datasets.ts';
+import { datasetDocument } from '../../../../sharing/dataset-record.ts';
+import { datasetNamed, eraseDataset } from '../../data/datasets/datasets.ts';
 import { deletionOf } from '../../data/datasets/deletion-records.ts';
 import { otherDatasetIds } from '../../home/period-names.ts';
 import type { Member } from '../../work/member.ts';
@@ -31,7 +31,7 @@ export async function adoptPeriods(adopting: Adopting): Promise<boolean> {
   const { documents, index, keysOf } = member.participant;
   const owner = keysOf(feed.pseudonymIndex).account.address;
   const history = createChainHistory(index);
-  const load = (datasetId: Hex) => documents.load(datasetDocument(datasetId), datasetWorkSchema);
+  const load = (datasetId: Hex) => documents.load(datasetDocument(datasetId));
   let isComplete = true;
   for (const record of await history.records(owner, feed.checkedBlock)) {
     const { datasetId, transactionHash } = record;
@@ -71,8 +71,7 @@ async function fetchRecorded(adopting: Adopting, period: number, record: Recorde
   // The lost home has taken late readings after its backup, and buyers may have that table.
   else await closed.replace({ ...blank(member, period), datasetId, reason });
   await agenda.remove({ kind: 'dataset', id: datasetId });
-  await (await participant.tables).remove(datasetId);
-  await participant.documents.remove(datasetDocument(datasetId));
+  await eraseDataset(participant, datasetId, { isUnused: false });
   const { DatasetFetcher } = await import('../../data/datasets/fetch-own.ts');
   const fetcher = new DatasetFetcher(participant, { signal: closing });
   try {
@@ -92,7 +91,7 @@ async function adopt({ member, feed, closed }: Adopting, period: number, dataset
   const earlier = await closed.get(period);
   if ((earlier?.datasetId ?? datasetId) !== datasetId) return deletePeriodDataset(member, datasetId);
   const work = { ...(await datasetNamed(participant, datasetId)), name: periodName(feed, period), ofFeed: true } as const;
-  await participant.documents.save(datasetDocument(datasetId), datasetWorkSchema, work);
+  await participant.documents.save(datasetDocument(datasetId), work);
   const tables = await participant.tables;
   const { columns, rows } = await tables.document(datasetId);
   await closed.save({ ...blank(member, period), ...earlier, datasetId, rows, series: columns.length - 1, reason: null });

@@ -7,7 +7,7 @@ import type { Hex } from '../../../../base/bytes.ts';
 import { sentenceOf } from '../../../../base/sentence.ts';
 import { createQueue } from '../../../../base/task-queue.ts';
 import type { MadeTable } from '../../../../dataset/readings/table-of-readings.ts';
-import { datasetDocument, datasetWorkSchema } from '../../../../sharing/dataset-record.ts';
+import { datasetDocument } from '../../../../sharing/dataset-record.ts';
 import { type PeriodPromise, summaryOf } from '../../../../sharing/listings/coverage.ts';
 import { type DeadlinePromise, deadlineMs, isInTime } from '../../../../sharing/listings/deadline.ts';
 import { columnsHash, deliveryOf } from '../../../../sharing/listings/delivery.ts';
@@ -34,7 +34,7 @@ export async function addFeedDataset(participant: LocalHome, feed: StoredFeed, n
   const work = newDataset(participant, feed.pseudonymIndex, name, salt);
   const tables = await participant.tables;
   await tables.writeTable(work.datasetId, table, {});
-  await participant.documents.save(datasetDocument(work.datasetId), datasetWorkSchema, { ...work, ofFeed: true });
+  await participant.documents.save(datasetDocument(work.datasetId), { ...work, ofFeed: true });
   await tables.finishImport(work.datasetId);
   return work.datasetId;
 }
@@ -136,7 +136,7 @@ export class ClosedPeriods extends PeriodDocuments {
     if (!datasetId || agenda.view({ kind: 'dataset', id: datasetId }) !== undefined) return false;
     if ((await deletionOf(participant.documents, datasetId)) !== undefined) return false;
     if ((await unendedSales(participant, datasetId)).length > 0) return false;
-    return (await participant.documents.load(datasetDocument(datasetId), datasetWorkSchema))?.state === 'imported';
+    return (await participant.documents.load(datasetDocument(datasetId)))?.state === 'imported';
   }
 
   async takesLateReadings(feed: DeadlinePromise, period: number): Promise<boolean> {

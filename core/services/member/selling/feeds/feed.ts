@@ -11,10 +11,10 @@ import type { PeriodPromise } from '../../../../sharing/listings/coverage.ts';
 import { periodRange } from '../../../../sharing/listings/periods.ts';
 import type { Task } from '../../../scheduler/task.ts';
 import type { Sources } from '../../data/sources/sources.ts';
-import type { KeptListing } from '../../home/listing-records.ts';
+import { type KeptListing, newestOf } from '../../home/listing-records.ts';
 import type { Member } from '../../work/member.ts';
 import type { Selling } from '../listings/listings.ts';
-import { keptListing, newestOf } from '../listings/own-listings.ts';
+import { keptListing } from '../listings/own-listings.ts';
 import type { StockItem, Wanted } from '../listings/stock.ts';
 import { adoptPeriods } from './adoption.ts';
 import { ClosedPeriods } from './closed-periods.ts';
@@ -22,7 +22,7 @@ import { closePeriod } from './closing.ts';
 import { addChart, givesChart } from './later-chart.ts';
 import { OpenPeriods } from './open-periods.ts';
 import { Recorder } from './recorder.ts';
-import { feedDocument, feedSchema, type StoredFeed } from './records.ts';
+import { feedDocument, type StoredFeed } from './records.ts';
 
 export interface FeedPorts {
   readonly member: Member;
@@ -271,7 +271,7 @@ export class Feed {
   }
 
   async #save(stored: StoredFeed): Promise<void> {
-    await this.#ports.member.participant.documents.save(feedDocument(stored.listingId), feedSchema, stored);
+    await this.#ports.member.participant.documents.save(feedDocument(stored.listingId), stored);
     this.#stored = stored;
   }
 }

@@ -6,28 +6,30 @@ import { type LocalizedText, say } from '../../../../base/sentence.ts';
 import { createQueue, mapConcurrently } from '../../../../base/task-queue.ts';
 import { type FeedChoice, type FeedView, type feedOperations, feedSettings } from '../../../../operations/feeds.ts';
 import type { RequestOf } from '../../../../operations/table.ts';
+import { removeRecord } from '../../../../sharing/documents.ts';
 import { listingIdOf } from '../../../../sharing/listings/listing.ts';
 import { requireUpgraded } from '../../../network/upgraded.ts';
 import type { Sources } from '../../data/sources/sources.ts';
 import { keepTerms } from '../../data/terms-of-use.ts';
-import type { Part } from '../../work/feature.ts';
+import { newestOf } from '../../home/listing-records.ts';
+import type { Feature } from '../../work/feature.ts';
 import type { Handlers, Member } from '../../work/member.ts';
 import type { Selling } from '../listings/listings.ts';
-import { currentListing, keptListing, newestOf } from '../listings/own-listings.ts';
+import { currentListing, keptListing } from '../listings/own-listings.ts';
 import { invalidChoice, requireTimeToRecord } from './choice.ts';
 import { Feed, type FeedPorts } from './feed.ts';
 import { demandOf, feedSubject } from './health.ts';
 import { addStretch, tableOfStretch } from './importing.ts';
 import { lostColumn, type Promised, publishFeed, removeExample } from './listing.ts';
 import { type Plan, planFeed, requireRoom } from './plan.ts';
-import { feedDocument, feedSchema, type StoredFeed, settingsOf, storedSettings } from './records.ts';
+import { feedDocument, type StoredFeed, settingsOf, storedSettings } from './records.ts';
 import { revisedColumns, revisedConditions, revisedHours } from './revision.ts';
 import { askForLimits, checkRoom, type FeedSize, type Sized, sizeOf } from './storage-limits.ts';
 import { feedViewOf, periodViews } from './views.ts';
 
 type Operation = keyof typeof feedOperations;
 
-export interface OpenFeeds extends Part<Operation> {
+export interface OpenFeeds extends Feature<Operation> {
   /** @throws AppError `FEED_UNKNOWN` */
   find(name: string): [FeedPorts, Feed];
   /** The feeds that have not ended. */
@@ -42,7 +44,7 @@ const SHARED_SOURCE_MS = 200;
 
 export async function openFeeds(member: Member, sources: Sources, selling: Selling): Promise<OpenFeeds> {
   const feeds = new Feeds({ member, sources, selling });
-  for (const stored of await member.participant.records(feedDocument('0x'), feedSchema)) await feeds.resume(stored);
+  for (const stored of await member.participant.records(feedDocument)) await feeds.resume(stored);
   return feeds;
 }
 
@@ -119,7 +121,7 @@ class Feeds implements OpenFeeds {
     const kept = await keptListing(member.participant, stored.listingId);
     if (kept === undefined) {
       await sources.release(stored.source, stored.listingId);
-      return member.participant.documents.remove(feedDocument(stored.listingId));
+      return removeRecord(member.participant.documents, feedDocument(stored.listingId));
     }
     const feed = await Feed.load(this.#ports, stored, kept);
     this.#all.push(feed);
@@ -209,7 +211,7 @@ class Feeds implements OpenFeeds {
       goneBefore: 0,
       checkedBlock: participant.index.status().block ?? 0,
     };
-    await participant.documents.save(feedDocument(stored.listingId), feedSchema, stored);
+    await participant.documents.save(feedDocument(stored.listingId), stored);
     try {
       await sources.use(source, stored.listingId, 0, columns, name);
       const listed = { ...promised, price, admits, needsApproval, description, keywords, terms, rows, hours: choice.hours ?? undefined };

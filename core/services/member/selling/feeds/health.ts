@@ -5,7 +5,7 @@ import type { ErrorView } from '../../../../operations/shapes.ts';
 import { isExpected } from '../../../../sharing/listings/calendar.ts';
 import { promiseOf } from '../../../../sharing/listings/coverage.ts';
 import { periodAt, periodRange } from '../../../../sharing/listings/periods.ts';
-import { saleDocument, saleWorkSchema } from '../../../../sharing/trade/offer-workflow.ts';
+import { saleDocument } from '../../../../sharing/trade/offer-workflow.ts';
 import { viewOfError } from '../../../hosting/link.ts';
 import { forkErrorOf } from '../../../network/verification-view.ts';
 import { isTransient } from '../../../scheduler/retry-policy.ts';
@@ -60,7 +60,7 @@ async function offerErrorOf({ member, selling }: FeedPorts, { stored, recorder }
   // The listing knows only the offers that have failed, and not those that wait for a service.
   for (const { entry, error } of member.agenda.views()) {
     if (entry.kind !== 'offer' || !isTransient(error)) continue;
-    const sale = await member.participant.documents.load(saleDocument(entry.id), saleWorkSchema);
+    const sale = await member.participant.documents.load(saleDocument(entry.id));
     if (sale?.listed?.listingId === stored.listingId) return viewOfError(error);
   }
   return null;

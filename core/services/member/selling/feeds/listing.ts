@@ -5,10 +5,11 @@ import { say } from '../../../../base/sentence.ts';
 import { type MadeTable, TIME_TITLE } from '../../../../dataset/readings/table-of-readings.ts';
 import { datasetIdOf } from '../../../../proofs/identifiers.ts';
 import { datasetDocument } from '../../../../sharing/dataset-record.ts';
+import { hasDocument } from '../../../../sharing/documents.ts';
 import { columnsHash } from '../../../../sharing/listings/delivery.ts';
 import type { ListedFeed, Listing } from '../../../../sharing/listings/listing.ts';
+import { eraseDataset } from '../../data/datasets/datasets.ts';
 import type { LocalHome } from '../../home/ports.ts';
-import { previewSentDocument } from '../../market/previews/previews.ts';
 import type { Selling } from '../listings/listings.ts';
 import { addFeedDataset } from './closed-periods.ts';
 import type { StoredFeed } from './records.ts';
@@ -89,8 +90,5 @@ export function lostColumn({ columns }: StoredFeed, listing: Listing): AppError 
 export async function removeExample(participant: LocalHome, { salt, pseudonymIndex }: StoredFeed): Promise<void> {
   const { documents, keysOf } = participant;
   const datasetId = datasetIdOf(keysOf(pseudonymIndex).account.address, salt);
-  if ((await documents.list(datasetDocument(datasetId))).length === 0) return;
-  await (await participant.tables).remove(datasetId);
-  await documents.remove(previewSentDocument(datasetId));
-  await documents.remove(datasetDocument(datasetId));
+  if (await hasDocument(documents, datasetDocument(datasetId))) await eraseDataset(participant, datasetId, { isUnused: true });
 }

@@ -2,24 +2,25 @@
 import { z } from 'zod';
 import type { Hex } from '../../../../base/bytes.ts';
 import { DAY_MS } from '../../../../dataset/table/intervals.ts';
+import { documentFamily } from '../../../../sharing/documents.ts';
 import { periodAt } from '../../../../sharing/listings/periods.ts';
-import { periodDocument, periodPrefix } from '../../home/period-names.ts';
+import { periodId } from '../../home/period-names.ts';
 import type { LocalHome } from '../../home/ports.ts';
-import { type ClosedPeriod, periodSchema, periodsKept, type StoredFeed } from './records.ts';
+import { type ClosedPeriod, periodDocument, periodsKept, type StoredFeed } from './records.ts';
 
-type Home = Pick<LocalHome, 'documents' | 'records'>;
+type Home = Pick<LocalHome, 'documents' | 'record'>;
 
 /**
  * The summary is saved before a period changes, and leaves that period out.
  * Together with that period's document it is exact, whether or not a crash has prevented the change.
  */
 const summarySchema = z.strictObject({ version: z.literal(1), except: z.int(), late: z.int(), cursor: z.int() });
-const summaryDocument = (listingId: Hex) => `late-${listingId.slice(2)}`;
+const summaryDocument = documentFamily('late-', summarySchema);
 
 export class PeriodDocuments {
   readonly #home: Home;
   readonly #listingId: Hex;
-  readonly #names = new Map<number, string>();
+  readonly #documents = new Map<number, ReturnType<typeof periodDocument>>();
   readonly #unreadable = new Set<number>();
   /** The closing times that the retention has read. */
   readonly #closedAtMs = new Map<number, number>();
@@ -34,10 +35,11 @@ export class PeriodDocuments {
 
   /** Call it once, before any other method. Without a summary, it reads all periods. */
   async open(): Promise<this> {
-    const prefix = periodPrefix(this.#listingId);
-    for (const name of await this.#home.documents.list(prefix)) this.#names.set(Number.parseInt(name.slice(prefix.length), 10), name);
+    const prefix = periodDocument(`${this.#listingId}-`).name;
+    for (const name of await this.#home.documents.list(prefix))
+      this.#documents.set(Number.parseInt(name.slice(prefix.length), 10), { name, schema: periodDocument.schema });
     this.#sort();
-    const [summary] = await this.#home.records(summaryDocument(this.#listingId), summarySchema);
+    const summary = await this.#home.record(summaryDocument(this.#listingId));
     const parts: (Pick<ClosedPeriod, 'late' | 'cursor'> | undefined)[] = [summary];
     for (const period of summary ? [summary.except] : this.#numbers) parts.push(await this.get(period));
     for (const part of parts) {
@@ -63,14 +65,14 @@ export class PeriodDocuments {
   }
 
   has(period: number): boolean {
-    return this.#names.has(period);
+    return this.#documents.has(period);
   }
 
   /** Also returns undefined for an unreadable document, which the home reports. Its period stays closed. */
   async get(period: number): Promise<ClosedPeriod | undefined> {
-    const name = this.#names.get(period);
-    if (name === undefined || this.#unreadable.has(period)) return undefined;
-    const [closed] = await this.#home.records([name], periodSchema);
+    const document = this.#documents.get(period);
+    if (document === undefined || this.#unreadable.has(period)) return undefined;
+    const closed = await this.#home.record(document);
     if (closed === undefined) this.#unreadable.add(period);
     return closed;
   }
@@ -79,9 +81,9 @@ export class PeriodDocuments {
     const { period, datasetId, late, cursor } = closed;
     const earlier = await this.get(period);
     const otherLate = await this.#summariseWithout(period);
-    const name = this.#names.get(period) ?? periodDocument(this.#listingId, period, datasetId);
-    await this.#home.documents.save(name, periodSchema, closed);
-    this.#names.set(period, name);
+    const document = this.#documents.get(period) ?? periodDocument(periodId(this.#listingId, period, datasetId));
+    await this.#home.documents.save(document, closed);
+    this.#documents.set(period, document);
     this.#unreadable.delete(period);
     this.#late = otherLate + late;
     if (cursor !== (earlier?.cursor ?? 0)) this.#cursor = cursor;
@@ -89,13 +91,13 @@ export class PeriodDocuments {
   }
 
   async remove(period: number): Promise<void> {
-    const name = this.#names.get(period);
-    if (name === undefined) return;
+    const document = this.#documents.get(period);
+    if (document === undefined) return;
     const otherLate = await this.#summariseWithout(period);
     // An ended feed would keep its summary for good.
-    if (this.#names.size === 1) await this.#home.documents.remove(summaryDocument(this.#listingId));
-    await this.#home.documents.remove(name);
-    this.#names.delete(period);
+    if (this.#documents.size === 1) await this.#home.documents.remove(summaryDocument(this.#listingId));
+    await this.#home.documents.remove(document);
+    this.#documents.delete(period);
     this.#closedAtMs.delete(period);
     this.#late = otherLate;
     this.#sort();
@@ -120,11 +122,11 @@ export class PeriodDocuments {
   /** Returns the number of late readings in the other periods. */
   async #summariseWithout(except: number): Promise<number> {
     const late = this.#late - ((await this.get(except))?.late ?? 0);
-    await this.#home.documents.save(summaryDocument(this.#listingId), summarySchema, { version: 1, except, late, cursor: this.#cursor });
+    await this.#home.documents.save(summaryDocument(this.#listingId), { version: 1, except, late, cursor: this.#cursor });
     return late;
   }
 
   #sort(): void {
-    this.#numbers = [...this.#names.keys()].sort((left, right) => left - right);
+    this.#numbers = [...this.#documents.keys()].sort((left, right) => left - right);
   }
 }

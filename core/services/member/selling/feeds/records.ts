@@ -1,10 +1,10 @@
 /** The documents of a feed: one for the feed, and one for each closed period within its retention. */
 import { z } from 'zod';
-import type { Hex } from '../../../../base/bytes.ts';
 import { takes } from '../../../../dataset/table/cut-choice.ts';
 import { type FeedSettings, feedSettings } from '../../../../operations/feeds.ts';
 import { localizedText } from '../../../../operations/shapes.ts';
 import { requirementWords } from '../../../../proofs/conditions/words.ts';
+import { documentFamily } from '../../../../sharing/documents.ts';
 import { hexOfLength } from '../../../../sharing/enrolment.ts';
 import { cadenceSchema, DAY_SECONDS } from '../../../../sharing/listings/periods.ts';
 import { templateSchema } from '../../../../sharing/listings/template.ts';
@@ -93,9 +93,10 @@ export const periodSchema = z.strictObject({
   replaced: hexOfLength(32).optional(),
   replacedAtMs: z.int().optional(),
 });
+export const periodDocument = documentFamily('period-', periodSchema);
 export type ClosedPeriod = z.infer<typeof periodSchema>;
 
-export const feedDocument = (listingId: Hex): string => `feed-${listingId.slice(2)}`;
+export const feedDocument = documentFamily('feed-', feedSchema);
 
 /** Returns the number of closed periods that a feed keeps at most. */
 export function periodsKept({ keepDays, cadence }: Pick<StoredFeed, 'keepDays' | 'cadence'>): number {

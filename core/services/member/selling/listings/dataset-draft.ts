@@ -14,21 +14,20 @@ import { meetsConditions, suggestedConditions } from '../../../../sharing/listin
 import { type Listing as Entry, wordsOfListing } from '../../../../sharing/trade/catalogue.ts';
 import { LISTING_RULE } from '../../../../sharing/trade/rules.ts';
 import { outlierNotes, statedOutliers } from '../../../../sharing/trade/stated-outliers.ts';
-import { requirementProblem } from '../../buying/purchases/purchases.ts';
 import { datasetNamed } from '../../data/datasets/datasets.ts';
 import { lineageOf } from '../../data/datasets/lineage.ts';
 import { makePart, planPart } from '../../data/datasets/parts.ts';
-import { requireTable } from '../../data/terms-of-use.ts';
-import type { KeptListing } from '../../home/listing-records.ts';
+import { requireTable, termsView } from '../../data/terms-of-use.ts';
+import { type KeptListing, newestOf } from '../../home/listing-records.ts';
 import type { LocalHome } from '../../home/ports.ts';
 import { catalogueSources } from '../../home/storage-nodes.ts';
 import { describeDataset, proposedListing } from '../../market/catalogue/entries.ts';
-import { termsView } from '../../market/catalogue/handlers.ts';
+import { requirementProblem } from '../../market/requests/requirement-check.ts';
 import { nodesKnowing } from '../../market/rule-support.ts';
 import type { Member } from '../../work/member.ts';
 import { type Caller, watchFor } from '../../work/progress.ts';
 import { originalOf } from '../offers/contents.ts';
-import { type ListingDraft, listingsOf, newestOf, saltOf } from './own-listings.ts';
+import { type ListingDraft, listingsOf, saltOf } from './own-listings.ts';
 
 async function knownColumns(participant: LocalHome, datasetId: Hex): Promise<KnownColumn[]> {
   await requireTable(participant, datasetId);

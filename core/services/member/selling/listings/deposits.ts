@@ -3,19 +3,20 @@
 import { z } from 'zod';
 import { AppError } from '../../../../base/app-error.ts';
 import { wei } from '../../../../operations/shapes.ts';
+import { singleDocument } from '../../../../sharing/documents.ts';
 import type { LocalHome } from '../../home/ports.ts';
 
-const name = 'deposit-limit';
 const schema = z.strictObject({ version: z.literal(1), limit: wei });
+const limitDocument = singleDocument('deposit-limit', schema);
 /** 100 coins. */
 const DEFAULT_LIMIT = 10n ** 20n;
 
 export async function depositLimit({ documents }: LocalHome): Promise<bigint> {
-  return BigInt((await documents.load(name, schema))?.limit ?? DEFAULT_LIMIT);
+  return BigInt((await documents.load(limitDocument))?.limit ?? DEFAULT_LIMIT);
 }
 
 export function limitDeposits({ documents }: LocalHome, limit: string): Promise<void> {
-  return documents.save(name, schema, { version: 1, limit });
+  return documents.save(limitDocument, { version: 1, limit });
 }
 
 export function limitReached(): AppError {

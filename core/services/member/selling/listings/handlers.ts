@@ -7,7 +7,7 @@ import { matches, pageOf } from '../../../../operations/page.ts';
 import type { ErrorView } from '../../../../operations/shapes.ts';
 import { trackRecord } from '../../../../sharing/listings/track-record.ts';
 import { requireUpgraded } from '../../../network/upgraded.ts';
-import { keptListings } from '../../home/listing-records.ts';
+import { keptListings, newestOf } from '../../home/listing-records.ts';
 import { readCalendar } from '../../market/catalogue/past-hours.ts';
 import { entryViewOf, type KnownListing, readListing, readListingPreview } from '../../market/catalogue/read-listings.ts';
 import { catalogueSearch } from '../../market/catalogue/search.ts';
@@ -18,7 +18,7 @@ import type { Handlers, Member } from '../../work/member.ts';
 import { draftOfDataset, suggestFor } from './dataset-draft.ts';
 import { demandsFor } from './demands.ts';
 import { depositLimit, limitDeposits } from './deposits.ts';
-import { type ListingDraft, listingsOf, newestOf } from './own-listings.ts';
+import { type ListingDraft, listingsOf } from './own-listings.ts';
 
 type Own = KnownListing & { readonly obstacle: ErrorView | null };
 

@@ -12,9 +12,9 @@ import { transientErrors } from '../../../../sharing/service-ports.ts';
 import { depositOf } from '../../../../sharing/trade/market.ts';
 import { viewOfError } from '../../../hosting/link.ts';
 import { type NextRun, RECHECK_MS, type Task } from '../../../scheduler/task.ts';
-import { type KeptListing, keptListings } from '../../home/listing-records.ts';
+import { type KeptListing, keptListings, newestOf } from '../../home/listing-records.ts';
 import type { KnownListing } from '../../market/catalogue/read-listings.ts';
-import type { OnFault, Part } from '../../work/feature.ts';
+import type { Feature, OnFault } from '../../work/feature.ts';
 import { type Member, whileOnline } from '../../work/member.ts';
 import { Book, type Pages } from './book.ts';
 import { buyersIn } from './buyers.ts';
@@ -26,7 +26,6 @@ import {
   keptListing,
   knownOf,
   type ListingDraft,
-  newestOf,
   sendListing,
   storeApproval,
   storeDraft,
@@ -49,8 +48,8 @@ export function openSelling(member: Member, onFault: OnFault): Selling {
   return new Selling(member, onFault);
 }
 
-export class Selling implements Part<'listing.'> {
-  readonly handlers: Part<'listing.'>['handlers'];
+export class Selling implements Feature<'listing.'> {
+  readonly handlers: Feature<'listing.'>['handlers'];
   readonly #member: Member;
   readonly #onFault: OnFault;
   readonly #book: Book;

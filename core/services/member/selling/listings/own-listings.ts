@@ -13,6 +13,7 @@ import { createKeyedQueue } from '../../../../base/task-queue.ts';
 import type { PreviewLevel } from '../../../../dataset/table/preview-shape.ts';
 import { KEYWORD_LENGTH_MAX, KEYWORDS_MAX, TITLE_LENGTH_MAX } from '../../../../proofs/conditions/words.ts';
 import { noContract } from '../../../../sharing/chain.ts';
+import { documentFamily } from '../../../../sharing/documents.ts';
 import {
   DESCRIPTION_LENGTH_MAX,
   type Listing,
@@ -30,7 +31,7 @@ import { fitsInOrders } from '../../../../sharing/listings/order.ts';
 import { hasShareEnded, partnerTag, type Share, shareKey } from '../../../../sharing/listings/share-rules.ts';
 import { whileOnline } from '../../../../sharing/while-online.ts';
 import { leaveTerms } from '../../data/terms-of-use.ts';
-import { type KeptListing, keptListings, keptSchema, listingDocument, type Version } from '../../home/listing-records.ts';
+import { type KeptListing, keptListings, listingDocument, newestOf, type Version } from '../../home/listing-records.ts';
 import type { Participant } from '../../home/participant.ts';
 import type { LocalHome, TradingHome } from '../../home/ports.ts';
 import { catalogueSources, leaveAtProxies } from '../../home/storage-nodes.ts';
@@ -55,12 +56,10 @@ export interface ListingDraft
   readonly preview?: { readonly datasetId: Hex; readonly level: PreviewLevel } | null | undefined;
 }
 
-const previewPrefix = (listingId: Hex) => `listed-preview-${listingId.slice(2, 34)}-`;
-const previewDocument = (listingId: Hex, hash: Hex) => `${previewPrefix(listingId)}${hash.slice(2, 34)}`;
-const previewSchema = z.strictObject({ version: z.literal(1), text: z.string() });
+const previewDocuments = documentFamily('listed-preview-', z.strictObject({ version: z.literal(1), text: z.string() }));
+/** Both ids are cut, because a name has at most 100 characters. Without a hash, the name is the prefix of the listing's previews. */
+const previewDocument = (listingId: Hex, hash: Hex = '0x') => previewDocuments(`${listingId.slice(2, 34)}-${hash.slice(2, 34)}`);
 const mutexOf = createKeyedQueue<LocalHome>();
-
-export const newestOf = ({ versions }: KeptListing): Listing => (versions.at(-1) as Version).listing;
 
 /** Returns the listings of a dataset, and those of its copy without the original file. */
 export async function listingsOf(participant: LocalHome, datasetId: Hex): Promise<KeptListing[]> {
@@ -68,7 +67,7 @@ export async function listingsOf(participant: LocalHome, datasetId: Hex): Promis
 }
 
 export function keptListing({ documents }: LocalHome, listingId: Hex): Promise<KeptListing | undefined> {
-  return documents.load(listingDocument(listingId), keptSchema);
+  return documents.load(listingDocument(listingId));
 }
 
 export function knownOf({ keysOf }: LocalHome, kept: KeptListing): KnownListing {
@@ -87,7 +86,7 @@ export function isSent({ network }: LocalHome, kept: KeptListing): boolean {
 }
 
 async function save({ documents }: LocalHome, kept: KeptListing): Promise<KeptListing> {
-  await documents.save(listingDocument(newestOf(kept).listingId), keptSchema, kept);
+  await documents.save(listingDocument(newestOf(kept).listingId), kept);
   return kept;
 }
 
@@ -130,7 +129,7 @@ export function storeDraft(participant: Participant, draft: ListingDraft): Promi
     if (isDeepStrictEqual(listing, before)) return isDeepStrictEqual(kept, stored) ? kept : save(participant, kept);
     if (preview && claim) {
       const text = await ownPreview(participant, preview.datasetId, preview.level);
-      await participant.documents.save(previewDocument(listingId, claim.hash), previewSchema, { version: 1, text });
+      await participant.documents.save(previewDocument(listingId, claim.hash), { version: 1, text });
       await notePreviewSent(participant, preview.datasetId, JSON.stringify({ preview: claim }));
     }
     return save(participant, await withVersion(participant, kept, salt, listing));
@@ -291,8 +290,8 @@ export async function sendListing(participant: TradingHome, listingId: Hex): Pro
     const sent = kept.sent?.market === market ? kept.sent.version : 0;
     const missing = kept.versions.filter(({ signed }) => signed.version > sent);
     const claim = listing.ended ? null : listing.preview;
-    const previewName = claim && previewDocument(listingId, claim.hash);
-    const text = previewName && (await documents.load(previewName, previewSchema))?.text;
+    const currentPreview = claim && previewDocument(listingId, claim.hash);
+    const text = currentPreview && (await documents.load(currentPreview))?.text;
     const box = text && (await sealForLink(random, { listingId, secret }, 'listing-preview', text));
     if (!listing.ended) await leaveTerms(participant, kept.pseudonymIndex, listing.terms);
     const failure = await leaveAtProxies(sources, async (node) => {
@@ -304,7 +303,8 @@ export async function sendListing(participant: TradingHome, listingId: Hex): Pro
       if (claim && box) await node.putListingPreview(listingId, claim.hash, box);
     });
     if (failure !== undefined) throw notSent(failure);
-    for (const name of await documents.list(previewPrefix(listingId))) if (name !== previewName) await documents.remove(name);
+    for (const name of await documents.list(previewDocument(listingId).name))
+      if (name !== currentPreview?.name) await documents.remove({ name });
     return { ...kept, sent: { version: listing.version, market } };
   });
 }

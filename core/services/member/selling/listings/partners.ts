@@ -16,9 +16,8 @@ import {
   shareKey,
 } from '../../../../sharing/listings/share-rules.ts';
 import type { SaleWork } from '../../../../sharing/trade/offer-workflow.ts';
-import { type KeptListing, keptListings } from '../../home/listing-records.ts';
+import { type KeptListing, keptListings, newestOf } from '../../home/listing-records.ts';
 import type { LocalHome, ReadingHome } from '../../home/ports.ts';
-import { newestOf } from './own-listings.ts';
 
 /** Backups hold only documents and data, also those that older programs make. So every restore loses this file (S3). */
 const epochFile = ({ home }: LocalHome) => join(home, 'share-epoch');

@@ -18,12 +18,12 @@ import {
 } from '../../../../sharing/listings/owner-rules.ts';
 import { sharedPeriods } from '../../../../sharing/listings/share-rules.ts';
 import { depositOf } from '../../../../sharing/trade/market.ts';
-import { type SaleWork, saleDocument, saleWorkSchema } from '../../../../sharing/trade/offer-workflow.ts';
+import { type SaleWork, saleDocument } from '../../../../sharing/trade/offer-workflow.ts';
 import { SLOW_RETRY_MS } from '../../../scheduler/retry-policy.ts';
 import { requireTable } from '../../data/terms-of-use.ts';
-import type { KeptListing } from '../../home/listing-records.ts';
+import { type KeptListing, newestOf } from '../../home/listing-records.ts';
 import { requestNamed } from '../../market/requests/published-requests.ts';
-import { fundShare } from '../../market/share-coins.ts';
+import { fundShare } from '../../market/shares/coins.ts';
 import { nameDelegate } from '../../membership/names/private-names.ts';
 import type { Member } from '../../work/member.ts';
 import { draftSale, notMet, sales } from '../offers/offers.ts';
@@ -31,7 +31,6 @@ import { isDraft, withdrawSale } from '../offers/withdrawal.ts';
 import { type Book, DAY_SECONDS, type Pages, type Running } from './book.ts';
 import { type Buyer, buyersIn } from './buyers.ts';
 import { depositLimit, limitReached } from './deposits.ts';
-import { newestOf } from './own-listings.ts';
 import type { Stock, StockItem } from './stock.ts';
 
 /** What one round has found out about a listing. */
@@ -246,7 +245,7 @@ export class Responder {
 
   async #takeBack(round: Round, { pseudonymIndex }: KeptListing, { offerId, requestId, datasetId, listingId }: Running): Promise<void> {
     const { participant, agenda, closing, changed } = this.#member;
-    const load = () => participant.documents.load(saleDocument(offerId), saleWorkSchema);
+    const load = () => participant.documents.load(saleDocument(offerId));
     await agenda.remove(jobOf(offerId));
     // A home from a backup may have no document of the offer.
     const facts = {

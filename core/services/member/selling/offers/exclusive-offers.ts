@@ -7,10 +7,10 @@ import { AppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import { listed, type Sentence, say } from '../../../../base/sentence.ts';
 import { createKeyedQueue } from '../../../../base/task-queue.ts';
-import { datasetDocument, datasetWorkSchema } from '../../../../sharing/dataset-record.ts';
+import { datasetDocument } from '../../../../sharing/dataset-record.ts';
 import { type ExclusiveConflict, exclusiveConflict } from '../../../../sharing/trade/exclusivity.ts';
 import type { RequestTerms } from '../../../../sharing/trade/market.ts';
-import { type SaleWork, saleDocument, saleWorkSchema } from '../../../../sharing/trade/offer-workflow.ts';
+import { type SaleWork, saleDocument } from '../../../../sharing/trade/offer-workflow.ts';
 import type { Footprint } from '../../../../sharing/trade/overlap.ts';
 import { endOf, type TradeTools } from '../../../../sharing/trade/tools.ts';
 import { whileOnline } from '../../../../sharing/while-online.ts';
@@ -43,7 +43,7 @@ export async function overlapping(participant: ReadingHome, footprint: Footprint
   // The chain also knows the offers that this home does not: those from another computer, and those since a restored backup.
   const recorded = await whileOnline(async () => (await participant.index.offers({ owners, ...among })).items, []);
   const delegated = request?.exclusiveUntil ? await whileOnline(() => offersOfDelegates(participant), []) : [];
-  const stored = await participant.records(saleDocument(''), saleWorkSchema);
+  const stored = await participant.records(saleDocument);
   const offered = [...stored, ...recorded, ...delegated].map(({ datasetId }) => datasetId);
   return (await overlapFinder(participant, [...(await lineages(participant)).keys(), ...offered]))(footprint);
 }
@@ -164,7 +164,7 @@ async function settledBlocker(participant: TradingHome, request: Terms, among: O
 
 async function nameOf(participant: LocalHome, datasetId: Hex): Promise<string> {
   const ownId = await sourceOfCopy(participant, datasetId);
-  return (await participant.documents.load(datasetDocument(ownId), datasetWorkSchema))?.name ?? ownId;
+  return (await participant.documents.load(datasetDocument(ownId)))?.name ?? ownId;
 }
 
 function doubtAbout(name: string): Sentence {

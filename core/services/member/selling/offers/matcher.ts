@@ -13,6 +13,7 @@ import { askedPeriod, crossesPeriod } from '../../../../proofs/conditions/asked-
 import { type Match, matcherOf } from '../../../../proofs/conditions/matching.ts';
 import type { KnownColumn } from '../../../../proofs/conditions/trial.ts';
 import type { DatasetWork } from '../../../../sharing/dataset-record.ts';
+import { hasDocument } from '../../../../sharing/documents.ts';
 import { datasets, READS_AT_ONCE } from '../../data/datasets/datasets.ts';
 import { knownParts } from '../../data/datasets/lineage.ts';
 import { renewedDocument } from '../../data/datasets/tables.ts';
@@ -138,7 +139,7 @@ export class Matcher {
     const { datasetId, version } = work;
     const { tables, documents } = this.#participant;
     if (!holdsTable((await tables).ownFolder(datasetId)))
-      return version !== 2 && (await documents.list(renewedDocument(datasetId))).length === 0 ? 'unchecked' : undefined;
+      return version !== 2 && !(await hasDocument(documents, renewedDocument(datasetId))) ? 'unchecked' : undefined;
     // Do not throw, because one damaged dataset would then hide all requests from the user.
     // The user still sees the error when checking that one dataset against a request (a dry run).
     const [read] = await Promise.allSettled([this.columnsOf(work)]);

@@ -21,7 +21,7 @@ import { isMet, type TriedSlot, tryColumns } from '../../../../proofs/conditions
 import type { ProvedStatement } from '../../../../proofs/proof.ts';
 import { requireCurrentJudges } from '../../../../sharing/authorities/split.ts';
 import type { DatasetWork } from '../../../../sharing/dataset-record.ts';
-import { type SaleWork, saleDocument, saleMachine, saleWorkSchema } from '../../../../sharing/trade/offer-workflow.ts';
+import { type SaleWork, saleDocument, saleMachine } from '../../../../sharing/trade/offer-workflow.ts';
 import { statedOutliers } from '../../../../sharing/trade/stated-outliers.ts';
 import { statedPrice } from '../../../../sharing/trade/stated-price.ts';
 import { roundingOf } from '../../../../sharing/trade/stated-rounding.ts';
@@ -125,7 +125,7 @@ export function notMet(doubt?: Sentence | null): AppError {
 
 /** Loads the record of an offer. Returns undefined if there is none, or if the offer ended unsold and can be made again. */
 export async function standingSale({ documents }: LocalHome, offerId: string): Promise<SaleWork | undefined> {
-  const known = await documents.load(saleDocument(offerId), saleWorkSchema);
+  const known = await documents.load(saleDocument(offerId));
   return known?.state === 'ended' && known.outcome === 'unsold' ? undefined : known;
 }
 
@@ -139,7 +139,7 @@ export async function draftSale(participant: Participant, requestId: Hex, datase
   if (known !== undefined && (await keepsDraft(participant, known, preview))) {
     if (!acceptOverlap || known.state === 'offered' || known.state === 'ended') return known;
     const confirmed: SaleWork = { ...known, acceptsOverlap: true };
-    await documents.save(saleDocument(offerId), saleWorkSchema, confirmed);
+    await documents.save(saleDocument(offerId), confirmed);
     return confirmed;
   }
   const { requirement } = await requestNamed(participant, requestId);
@@ -166,18 +166,18 @@ export async function draftSale(participant: Participant, requestId: Hex, datase
     ...(listed && { listed }),
     ...(acceptOverlap && { acceptsOverlap: true }),
   };
-  await documents.save(saleDocument(offerId), saleWorkSchema, work);
+  await documents.save(saleDocument(offerId), work);
   return work;
 }
 
 /** Lists the user's offers. */
 export function sales(participant: LocalHome): Promise<SaleWork[]> {
-  return participant.records(saleDocument(''), saleWorkSchema);
+  return participant.records(saleDocument);
 }
 
 /** Loads one of the user's offers. @throws AppError `OFFER_UNKNOWN` */
 export async function saleNamed({ documents }: LocalHome, offerId: string): Promise<SaleWork> {
-  return (await documents.load(saleDocument(offerId), saleWorkSchema)) ?? unknownHere(offerId);
+  return (await documents.load(saleDocument(offerId))) ?? unknownHere(offerId);
 }
 
 /**

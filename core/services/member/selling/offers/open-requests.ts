@@ -6,7 +6,6 @@ import { fits, type MatchView, matchingVerdicts, matchView, type OpenRequestView
 import type { RequestOf, ResponseOf } from '../../../../operations/table.ts';
 import { isEarlierMarket } from '../../../../sharing/authorities/split.ts';
 import { isPast } from '../../../../sharing/terms.ts';
-import { timeNow, viewOfPublished } from '../../buying/requests/own-requests.ts';
 import { remembered, revisionsOf } from '../../home/memo.ts';
 import {
   type CheckedRequest,
@@ -16,6 +15,7 @@ import {
   requestNamed,
 } from '../../market/requests/published-requests.ts';
 import { copiedRequests } from '../../market/requests/request-copies.ts';
+import { timeNow, viewOfPublished } from '../../market/requests/views.ts';
 import { isOwn, type Member, whileOnline } from '../../work/member.ts';
 import { type Uses, usesOf } from './dataset-uses.ts';
 import { type Candidate, Matcher } from './matcher.ts';

@@ -2,7 +2,7 @@
 
 import type { Hex } from '../../../../base/bytes.ts';
 import type { MarketOutcome, TradeOffer } from '../../../../sharing/trade/market.ts';
-import { type SaleWork, saleDocument, saleFacts, saleWorkSchema } from '../../../../sharing/trade/offer-workflow.ts';
+import { type SaleWork, saleDocument, saleFacts } from '../../../../sharing/trade/offer-workflow.ts';
 import { endOf } from '../../../../sharing/trade/tools.ts';
 import { bring } from '../../../../sharing/workflow.ts';
 import type { LocalHome, TradingHome } from '../../home/ports.ts';
@@ -36,7 +36,7 @@ export async function withdrawSale(participant: TradingHome, sale: SaleWork, sig
   const outcome = await withdrawOffer(participant, offer, pseudonymIndex);
   const facts = saleFacts(sale);
   const next: SaleWork = outcome === undefined ? { ...facts, state: 'offered' } : { ...facts, state: 'ended', outcome };
-  if (next.state !== sale.state) await documents.save(saleDocument(offerId), saleWorkSchema, next);
+  if (next.state !== sale.state) await documents.save(saleDocument(offerId), next);
   return outcome !== undefined;
 }
 

@@ -7,10 +7,11 @@ import type { RequestOf } from '../../../../operations/table.ts';
 import { partnerCode } from '../../../../sharing/listings/share-rules.ts';
 import { isSameCode } from '../../../../sharing/signer-code.ts';
 import type { TradingHome } from '../../home/ports.ts';
+import { shareError } from '../../market/shares/lookup.ts';
 import { confirmedNames } from '../../membership/names/directory.ts';
 import type { Pages } from '../listings/book.ts';
 import { keyOfShare } from '../listings/partners.ts';
-import { type OwnShare, shareError } from './choice.ts';
+import type { OwnShare } from './choice.ts';
 import { askersOf } from './views.ts';
 
 /** @throws AppError `SHARE_INVALID`, `SHARE_PARTNER_UNKNOWN` */

@@ -8,15 +8,16 @@ import { leastConditions } from '../../../../sharing/listings/suggestion.ts';
 import { datasetNamed } from '../../data/datasets/datasets.ts';
 import { makePart, type PlannedPart, planPart } from '../../data/datasets/parts.ts';
 import { requireTable } from '../../data/terms-of-use.ts';
-import type { KeptListing } from '../../home/listing-records.ts';
+import { type KeptListing, newestOf } from '../../home/listing-records.ts';
+import { shareError } from '../../market/shares/lookup.ts';
 import type { Member } from '../../work/member.ts';
 import { watchFor } from '../../work/progress.ts';
 import { draftOfDataset, runningListing } from '../listings/dataset-draft.ts';
 import type { Selling } from '../listings/listings.ts';
-import { type ListingDraft, listingsOf, newestOf, storeShare } from '../listings/own-listings.ts';
+import { type ListingDraft, listingsOf, storeShare } from '../listings/own-listings.ts';
 import { firstShareOf, sharesOf } from '../listings/partners.ts';
 import { originalOf } from '../offers/contents.ts';
-import { publicTrade, type SharePlan, seenWithInvitation, shareError } from './choice.ts';
+import { publicTrade, type SharePlan, seenWithInvitation } from './choice.ts';
 
 export async function planDatasetShare(member: Member, selling: Selling, choice: ShareChoice): Promise<SharePlan> {
   const { participant } = member;

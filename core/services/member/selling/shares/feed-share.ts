@@ -12,17 +12,18 @@ import { type Cadence, periodAt, periodRange } from '../../../../sharing/listing
 import { type Bounds, hasShareEnded, sharedPeriods } from '../../../../sharing/listings/share-rules.ts';
 import { misfitOf } from '../../../../sharing/listings/template.ts';
 import type { Sources } from '../../data/sources/sources.ts';
-import type { KeptListing } from '../../home/listing-records.ts';
+import { type KeptListing, newestOf } from '../../home/listing-records.ts';
 import type { LocalHome } from '../../home/ports.ts';
 import { unknownListing } from '../../market/catalogue/read-listings.ts';
+import { shareError } from '../../market/shares/lookup.ts';
 import type { Member } from '../../work/member.ts';
 import { cadenceOf } from '../feeds/choice.ts';
 import { type OpenFeeds, unended } from '../feeds/feeds.ts';
 import { type FeedColumn, type StoredFeed, settingsOf } from '../feeds/records.ts';
 import { misfitWarnings } from '../feeds/template-plan.ts';
-import { keptListing, newestOf, storeShare } from '../listings/own-listings.ts';
+import { keptListing, storeShare } from '../listings/own-listings.ts';
 import { sharesOf } from '../listings/partners.ts';
-import { publicTrade, type SharePlan, seenWithInvitation, shareError } from './choice.ts';
+import { publicTrade, type SharePlan, seenWithInvitation } from './choice.ts';
 
 /** The feed that a share needs. */
 interface Wanted extends Omit<FeedChoice, 'price' | 'between' | 'checkOnDelivery' | 'admits' | 'terms'> {

@@ -1,7 +1,4 @@
-/** Writes the invitation of a share, and the mail that goes with it. */
-import { join } from 'node:path';
 import { writeFileAtomically } from '../../../../adapters/system/atomic-file.ts';
-import { textFile } from '../../../../adapters/system/text-file.ts';
 import { assert } from '../../../../base/assert.ts';
 import { utf8 } from '../../../../base/bytes.ts';
 import { say } from '../../../../base/sentence.ts';
@@ -10,15 +7,12 @@ import { panelOf } from '../../../../sharing/authorities/panel.ts';
 import { invitationText } from '../../../../sharing/listings/invitation.ts';
 import { readNetworkFile } from '../../../../sharing/network-file.ts';
 import { signerCode } from '../../../../sharing/signer-code.ts';
-import { networkFileName } from '../../../network/folders.ts';
+import { networkTextOf } from '../../home/person-home.ts';
 import type { LocalHome } from '../../home/ports.ts';
+import { shareError } from '../../market/shares/lookup.ts';
 import { knownOf } from '../listings/own-listings.ts';
 import { keyOfShare } from '../listings/partners.ts';
-import { type OwnShare, shareError } from './choice.ts';
-
-export function networkTextOf({ home }: LocalHome): Promise<string> {
-  return textFile(join(home, networkFileName), say`the network file in this home`);
-}
+import type { OwnShare } from './choice.ts';
 
 /** The file to write, and what it carries beside the share. */
 export type InvitationFile = InvitationExtras & { readonly path: string };

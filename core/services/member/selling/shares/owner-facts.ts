@@ -6,13 +6,14 @@ import { promiseOf } from '../../../../sharing/listings/coverage.ts';
 import { periodRange } from '../../../../sharing/listings/periods.ts';
 import { sharedPeriods } from '../../../../sharing/listings/share-rules.ts';
 import { whileOnline } from '../../../../sharing/while-online.ts';
+import { newestOf } from '../../home/listing-records.ts';
 import type { Participant } from '../../home/participant.ts';
-import { shortageOf } from '../../market/share-coins.ts';
-import { ownerDelivery, unknown } from '../../market/share-delivery.ts';
+import { shortageOf } from '../../market/shares/coins.ts';
+import { ownerDelivery, unknown } from '../../market/shares/delivery.ts';
 import { expectedPeriods } from '../../work/health/silence.ts';
 import type { Account, Pages } from '../listings/book.ts';
 import { type Buyer, buyersIn } from '../listings/buyers.ts';
-import { knownOf, newestOf } from '../listings/own-listings.ts';
+import { knownOf } from '../listings/own-listings.ts';
 import type { OwnShare } from './choice.ts';
 
 /** A delivery is overdue after this many periods, as it is for the subscriber. */

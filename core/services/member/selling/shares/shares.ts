@@ -6,16 +6,17 @@ import type { RequestOf } from '../../../../operations/table.ts';
 import { hasShareEnded } from '../../../../sharing/listings/share-rules.ts';
 import { requireUpgraded } from '../../../network/upgraded.ts';
 import type { Sources } from '../../data/sources/sources.ts';
-import { keptListings } from '../../home/listing-records.ts';
+import { keptListings, newestOf } from '../../home/listing-records.ts';
 import type { LocalHome } from '../../home/ports.ts';
+import { findShare, shareError } from '../../market/shares/lookup.ts';
 import { renewFirst } from '../../membership/identity/renewal.ts';
-import type { Part } from '../../work/feature.ts';
+import type { Feature } from '../../work/feature.ts';
 import type { Member } from '../../work/member.ts';
 import type { OpenFeeds } from '../feeds/feeds.ts';
 import type { Selling } from '../listings/listings.ts';
-import { currentListing, isSent, newestOf, sendListing, storeShare } from '../listings/own-listings.ts';
+import { currentListing, isSent, sendListing, storeShare } from '../listings/own-listings.ts';
 import { ensureEpoch, sharesOf } from '../listings/partners.ts';
-import { findShare, type OwnShare, type SharePlan, shareError } from './choice.ts';
+import type { OwnShare, SharePlan } from './choice.ts';
 import { identifyPartner } from './confirm-partner.ts';
 import { planDatasetShare } from './dataset-share.ts';
 import { planFeedShare } from './feed-share.ts';
@@ -27,7 +28,7 @@ interface LazyParts {
   sources(): Promise<Sources>;
 }
 
-export function openShares(member: Member, selling: Selling, parts: LazyParts): Part<'share.'> {
+export function openShares(member: Member, selling: Selling, parts: LazyParts): Feature<'share.'> {
   const { participant } = member;
   // Recording a large dataset must not hold up a confirmation or an end.
   const adding = createQueue();

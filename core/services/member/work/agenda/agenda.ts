@@ -13,7 +13,7 @@ import type { Scheduler } from '../../../scheduler/scheduler.ts';
 import type { NextRun, Task } from '../../../scheduler/task.ts';
 import type { Caller, Progress } from '../progress.ts';
 import { type JobState, type Outcome, type RunEnd, verdictOf } from './schedule.ts';
-import { type Job, type JobName, jobDocument, loadJobs, saveJob, splitJobList } from './stored-jobs.ts';
+import { type Job, type JobName, jobDocument, jobKey, loadJobs, saveJob, splitJobList } from './stored-jobs.ts';
 
 /** The number of background runs of one kind. Each kind has its own limit, so that long proofs cannot delay a trade. */
 const RUNS_MAX = 4;
@@ -107,7 +107,7 @@ export class Agenda {
   }
 
   view(name: JobName): JobView | undefined {
-    const item = this.#items.get(jobDocument(name));
+    const item = this.#items.get(jobKey(name));
     return item && viewOf(item);
   }
 
@@ -124,7 +124,7 @@ export class Agenda {
 
   /** Adds the jobs that are not on the agenda. They are not stored, because the caller finds them again after a restart. */
   resume(names: readonly JobName[]): void {
-    for (const name of names) if (!this.#items.has(jobDocument(name))) this.#start(this.#put(name, () => undecided));
+    for (const name of names) if (!this.#items.has(jobKey(name))) this.#start(this.#put(name, () => undecided));
   }
 
   /**
@@ -172,7 +172,7 @@ export class Agenda {
 
   /** Stops working on a job until the user resumes it. */
   async pause(name: JobName): Promise<void> {
-    const item = this.#items.get(jobDocument(name));
+    const item = this.#items.get(jobKey(name));
     if (item === undefined) return;
     item.job = { ...item.job, paused: true };
     item.rest = { ...item.rest, sinceMs: this.#ports.clock.nowMs() };
@@ -187,13 +187,13 @@ export class Agenda {
     // Somebody may resume the job while its run ends.
     do await this.pause(name);
     while (this.view(name)?.entry.paused === false);
-    const item = this.#items.get(jobDocument(name));
+    const item = this.#items.get(jobKey(name));
     if (item !== undefined) await this.#drop(item);
   }
 
   /** Runs a job that waits for another party, because an event on the chain concerns the job. */
   wake(name: JobName): void {
-    const item = this.#items.get(jobDocument(name));
+    const item = this.#items.get(jobKey(name));
     if (item?.run !== undefined || item?.rest.state === 'waiting-for-other') item.task.wake();
   }
 
@@ -212,7 +212,7 @@ export class Agenda {
   }
 
   #put({ kind, id }: JobName, decide: (earlier: Job['decided']) => Job['decided']): Item {
-    const key = jobDocument({ kind, id });
+    const key = jobKey({ kind, id });
     const item = this.#items.get(key) ?? this.#addItem({ kind, id, paused: false, decided: undecided, sinceMs: this.#ports.clock.nowMs() });
     item.job = { ...item.job, paused: false, decided: decide(item.job.decided) };
     item.task.reset();
@@ -232,7 +232,7 @@ export class Agenda {
     });
     const rest = { state: 'waiting-for-other', sinceMs: this.#ports.clock.nowMs(), againMs: null, dueAt: null } as const;
     const item: Item = { job, stored: undefined, rest, progress: null, error: null, task, run: undefined, callers: new Set() };
-    this.#items.set(jobDocument(job), item);
+    this.#items.set(jobKey(job), item);
     return item;
   }
 
@@ -245,7 +245,7 @@ export class Agenda {
     // A trade with locked money must come to its end, even if the command was refused or cancelled.
     const isDropped = state === 'gone' || (isGivenUp && !(await this.#isLocked(item)));
     item.callers.delete(caller);
-    if (this.#phase === 'closed' || item.callers.size > 0 || this.#items.get(jobDocument(item.job)) !== item) return;
+    if (this.#phase === 'closed' || item.callers.size > 0 || this.#items.get(jobKey(item.job)) !== item) return;
     if (isDropped || (item.isDone && !item.task.isDue)) return this.#drop(item);
     if (isGivenUp) item.job = { ...item.job, decided: undecided };
     if (state === 'paused' && isGivenUp) item.task.wake();
@@ -320,7 +320,7 @@ export class Agenda {
   async #drop(item: Item): Promise<void> {
     // The task's own run may be the caller, so its end cannot be awaited.
     void item.task.stop();
-    this.#items.delete(jobDocument(item.job));
+    this.#items.delete(jobKey(item.job));
     this.#ports.onChange(item.job, null);
     await this.#store(item, false);
   }
@@ -339,7 +339,7 @@ export class Agenda {
   }
 
   #notify(item: Item): void {
-    if (this.#items.get(jobDocument(item.job)) === item) this.#ports.onChange(item.job, viewOf(item));
+    if (this.#items.get(jobKey(item.job)) === item) this.#ports.onChange(item.job, viewOf(item));
   }
 }
 

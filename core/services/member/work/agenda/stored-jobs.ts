@@ -1,8 +1,7 @@
 /** Stores each job of the agenda as a document of its own. */
 import { z } from 'zod';
 import type { AppError } from '../../../../base/app-error.ts';
-import type { Documents } from '../../../../sharing/documents.ts';
-import { recordsIn } from '../../home/person-home.ts';
+import { type Documents, documentFamily, recordReader, singleDocument } from '../../../../sharing/documents.ts';
 
 const jobSchema = z.strictObject({
   kind: z.enum(['dataset', 'requirement', 'offer', 'purchase', 'deletion']),
@@ -15,34 +14,32 @@ const jobSchema = z.strictObject({
 export type Job = z.infer<typeof jobSchema>;
 export type JobName = Pick<Job, 'kind' | 'id'>;
 
-const prefix = 'job-';
-const documentSchema = z.strictObject({ version: z.literal(1), job: jobSchema });
+const jobDocuments = documentFamily('job-', z.strictObject({ version: z.literal(1), job: jobSchema }));
 /** Earlier releases keep all jobs in this one document. */
-const listDocument = 'agenda';
-const listSchema = z.strictObject({ version: z.literal(1), entries: z.array(jobSchema) });
+const listDocument = singleDocument('agenda', z.strictObject({ version: z.literal(1), entries: z.array(jobSchema) }));
 
-export function jobDocument({ kind, id }: JobName): string {
-  return `${prefix}${kind}-${id}`;
-}
+export const jobKey = ({ kind, id }: JobName): string => `${kind}-${id}`;
+export const jobDocument = (job: JobName) => jobDocuments(jobKey(job));
 
 export function saveJob(documents: Documents, job: Job): Promise<void> {
-  return documents.save(jobDocument(job), documentSchema, { version: 1, job });
+  return documents.save(jobDocument(job), { version: 1, job });
 }
 
 /** Loads all jobs, oldest first. It writes nothing, so a home on a full disk still opens. */
 export async function loadJobs(documents: Documents, onUnreadable: (error: AppError) => void): Promise<Job[]> {
-  const single = await recordsIn(documents, prefix, documentSchema, onUnreadable);
-  const lists = await recordsIn(documents, listDocument, listSchema, onUnreadable);
+  const { record, records } = recordReader(documents, onUnreadable);
+  const single = await records(jobDocuments);
+  const list = await record(listDocument);
   // The list wins, because no job changes before `splitJobList` has removed the list.
-  const jobs = [...single.map(({ job }) => job), ...lists.flatMap(({ entries }) => entries)];
-  return [...new Map(jobs.map((job) => [jobDocument(job), job])).values()].sort((left, right) => left.sinceMs - right.sinceMs);
+  const jobs = [...single.map(({ job }) => job), ...(list?.entries ?? [])];
+  return [...new Map(jobs.map((job) => [jobKey(job), job])).values()].sort((left, right) => left.sinceMs - right.sinceMs);
 }
 
 /** Moves the jobs of an earlier release into single documents. Call it before changing a job. It is safe to repeat after a crash. */
 export async function splitJobList(documents: Documents): Promise<void> {
   // `loadJobs` has reported an unreadable list. Such a list stays on the disk.
-  for (const { entries } of await recordsIn(documents, listDocument, listSchema, () => undefined)) {
-    for (const job of entries) await saveJob(documents, job);
-    await documents.remove(listDocument);
-  }
+  const list = await recordReader(documents, () => undefined).record(listDocument);
+  if (list === undefined) return;
+  for (const job of list.entries) await saveJob(documents, job);
+  await documents.remove(listDocument);
 }

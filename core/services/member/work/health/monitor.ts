@@ -8,7 +8,7 @@ import { once } from '../../../../base/once.ts';
 import type { Clock } from '../../../../base/ports.ts';
 import { type HealthEntryView, type HealthView, healthView } from '../../../../operations/health.ts';
 import type { Topic } from '../../../../operations/shapes.ts';
-import type { Documents } from '../../../../sharing/documents.ts';
+import { type Documents, singleDocument } from '../../../../sharing/documents.ts';
 import { Webhook } from '../../../health/webhook.ts';
 import { viewOfError } from '../../../hosting/link.ts';
 import type { Scheduler } from '../../../scheduler/scheduler.ts';
@@ -21,9 +21,9 @@ const CHECK_MS = 10_000;
 const QUIET_MS = 60_000;
 const REPEAT_MS = 3_600_000;
 
-const DOCUMENT = 'health';
 const announcedShape = healthView.pick({ state: true, cause: true, sinceMs: true });
 const documentShape = z.strictObject({ version: z.literal(1), announced: z.array(z.tuple([z.string(), announcedShape])) });
+const healthDocument = singleDocument('health', documentShape);
 
 export interface Subject extends Omit<HealthEntryView, 'health'> {
   /** Stays the same when the name changes. */
@@ -120,7 +120,7 @@ export class HealthMonitor {
 
   /** A damaged document only makes the monitor announce the present troubles again. */
   readonly #announced = once(async () => {
-    const stored = await this.#ports.documents.load(DOCUMENT, documentShape).catch((error: unknown) => void this.#ports.onFault(error));
+    const stored = await this.#ports.documents.load(healthDocument).catch((error: unknown) => void this.#ports.onFault(error));
     return new Map(stored?.announced);
   });
 
@@ -179,7 +179,7 @@ export class HealthMonitor {
     const changes = Math.abs(nowMs - this.#quietFromMs) >= QUIET_MS ? this.#announce(due, announced, nowMs) : [];
     await this.webhook.post(postedChanges(changes));
     // Saving comes last, because a full disk is one of the things to announce.
-    if (!this.#isSaved) await documents.save(DOCUMENT, documentShape, { version: 1, announced: [...announced] });
+    if (!this.#isSaved) await documents.save(healthDocument, { version: 1, announced: [...announced] });
     this.#isSaved = true;
     return CHECK_MS;
   }

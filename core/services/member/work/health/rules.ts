@@ -9,7 +9,6 @@ import type { SubscriptionView } from '../../../../operations/subscriptions.ts';
 import { type Calendar, isOffAt, type Timetable } from '../../../../sharing/listings/calendar.ts';
 import type { Confirmation } from '../../../../sharing/listings/share-rules.ts';
 import { transientErrors } from '../../../../sharing/service-ports.ts';
-import { otherPartner } from '../../market/catalogue/accepted-invitations.ts';
 import { expectedPeriods, hasLasted, isSilent, MARGIN_MS, type SeriesFlow, silenceOf } from './silence.ts';
 
 /** Without `sinceMs`, the state counts from when it was first seen. */
@@ -303,3 +302,8 @@ export function subscriptionHealth(facts: SubscriptionFacts, nowMs: number): Fin
   if (!facts.hasWorked) return { state: 'late', cause: 'unknown', why: say`Vouchsafe is still checking the subscription after its start.` };
   return ifConfirmed({ state: 'working', cause: 'flowing', why: say`Deliveries are arriving.` }, facts.connection);
 }
+
+export const otherPartner = {
+  why: say`The owner has confirmed somebody else for this invitation, so you get no data.`,
+  remedy: say`Leave this share, and ask the owner for an invitation of your own.`,
+};

@@ -115,7 +115,7 @@ test('finishes a use that a crash interrupted before the approval', async () => 
   const applicant = freshKeySigner();
   await use(admission, applicant);
   await service.stop();
-  for (const name of await world.pkgDocuments.list('pkg-application-')) await world.pkgDocuments.remove(name);
+  for (const name of await world.pkgDocuments.list('pkg-application-')) await world.pkgDocuments.remove({ name });
   await start();
   expect((await AdmissionStore.open(world.pkgDocuments)).byId(admission.id)?.state).toBe('used');
   expect([await use(admission, freshKeySigner()), await use(admission, applicant)]).toEqual(['used', 'admitted']);

@@ -6,13 +6,13 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import type { z } from 'zod';
 import { sha256OfFile } from '../../../../../core/adapters/proving/artifact-store.ts';
 import { findCeremony } from '../../../../../core/services/ceremony/hosts.ts';
 import { Workspace } from '../../../../../core/services/ceremony/workspace.ts';
 import type { Participant } from '../../../../../core/services/member/home/participant.ts';
 import { ceremonyState, contribute } from '../../../../../core/services/member/membership/network/ceremony-contribution.ts';
 import { contributionCode, contributorName, digestOf } from '../../../../../core/sharing/ceremony.ts';
+import type { DocumentFamily, StoredDocument } from '../../../../../core/sharing/documents.ts';
 
 vi.mock('../../../../../core/services/ceremony/hosts.ts');
 vi.mock('../../../../../core/services/ceremony/first-keys.ts');
@@ -31,8 +31,8 @@ function memberWith(change: object): Participant {
     network: { markets: [] },
     pseudonyms: [],
     keysOf: vi.fn(),
-    records: async (_: string, schema: z.ZodType) => [schema.parse(stored)],
-    documents: { save: async (_name: string, _schema: z.ZodType, value: object) => Object.assign(stored, value) },
+    records: async ({ schema }: DocumentFamily) => [schema.parse(stored)],
+    documents: { save: async (_: StoredDocument, value: object) => Object.assign(stored, value) },
   } as unknown as Participant;
 }
 

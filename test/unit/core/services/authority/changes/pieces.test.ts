@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { toHex } from '../../../../../../core/base/bytes.ts';
 import { setUp } from '../../../../../../core/crypto/identity-encryption.ts';
 import { encodeMasterSecret, encodePublicParameters } from '../../../../../../core/crypto/scheme-encodings.ts';
-import { accountDocument, accountSchema } from '../../../../../../core/services/authority/account.ts';
+import { accountDocument } from '../../../../../../core/services/authority/account.ts';
 import { ATTEMPT_SECONDS } from '../../../../../../core/services/authority/changes/pieces.ts';
 import { EXIT_DELAY_MS } from '../../../../../../core/services/authority/keeper/share-keeper.ts';
 import { PENDING_SHARES_MAX } from '../../../../../../core/services/authority/keeper/shares.ts';
@@ -24,14 +24,14 @@ test('a PKG keeps its master secret until the change that splits the secret amon
   const { scene, a, b, c } = await sceneWith(0);
   const { masterSecret, publicParameters } = setUp(engine, scene.random);
   const account = { version: 1 as const, enrolmentKey: toHex(a.keys.account.privateKey) };
-  await a.documents.save(accountDocument, accountSchema, { ...account, masterSecret: toHex(encodeMasterSecret(masterSecret)) });
+  await a.documents.save(accountDocument, { ...account, masterSecret: toHex(encodeMasterSecret(masterSecret)) });
   scene.parameters = toHex(encodePublicParameters(engine, publicParameters));
   scene.deploy([a]);
   const signed = await scene.drive([a, b, c]);
   expect(await scene.canMakeKey([a])).toBe(true);
   scene.send(signed);
   expect([await scene.canMakeKey([a]), await scene.canMakeKey([b, c])]).toEqual([false, true]);
-  expect(await a.documents.load(accountDocument, accountSchema)).toEqual(account);
+  expect(await a.documents.load(accountDocument)).toEqual(account);
 });
 
 test('a majority removes an authority that distributes invalid shares or never answers', async () => {

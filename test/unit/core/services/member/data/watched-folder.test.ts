@@ -5,7 +5,6 @@ import { appendFile, mkdir, mkdtemp, rename, rm, stat, symlink, utimes, writeFil
 import { tmpdir } from 'node:os';
 import { join, parse } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import type { z } from 'zod';
 import { TableDatasets } from '../../../../../../core/adapters/datasets/table-datasets.ts';
 import { inspectTable } from '../../../../../../core/adapters/import/inspect.ts';
 import { loadPoseidon } from '../../../../../../core/adapters/proving/poseidon.ts';
@@ -23,9 +22,9 @@ import { importTable } from '../../../../../../core/services/member/data/dataset
 import { attachTerms, termsOfDataset } from '../../../../../../core/services/member/data/terms-of-use.ts';
 import { WatchedFolder, type WatchPorts } from '../../../../../../core/services/member/data/watched-folder/watched-folder.ts';
 import type { Participant } from '../../../../../../core/services/member/home/participant.ts';
-import { recordsIn } from '../../../../../../core/services/member/home/person-home.ts';
 import { beginDeletion } from '../../../../../../core/services/member/selling/deletion/delete-dataset.ts';
 import { datasetDocument } from '../../../../../../core/sharing/dataset-record.ts';
+import { recordReader } from '../../../../../../core/sharing/documents.ts';
 import { testKeys } from '../../../../../kit/crypto/folder-keys.ts';
 import { MemoryDocuments } from '../../../../../kit/services/services-scene.ts';
 import { workbookOf, zipOf } from '../../../../../kit/tables/zip.ts';
@@ -53,9 +52,7 @@ beforeEach(async () => {
     random: { bytes: randomBytes },
     tables: Promise.resolve(new TableDatasets(home, loadPoseidon, testKeys)),
     keysOf: () => ({ account: { address: `0x${'11'.repeat(20)}` } }),
-    records: async (chosen: string | string[], shape: z.ZodType) =>
-      Promise.all((typeof chosen === 'string' ? await documents.list(chosen) : chosen).map((name) => documents.load(name, shape))),
-    removeDocument: async (name: string) => documents.texts.delete(name),
+    ...recordReader(documents, (error) => expect.fail(error.code)),
   } as unknown as Participant;
   await savePreset(documents, preset);
 });
@@ -424,7 +421,7 @@ test('opens without a folder if its record is damaged, and reports the damage', 
   const damaged = new AppError('SEALED_DAMAGED', { what: 'Damaged.', consequence: 'Not used.', remedy: 'Restore it.' });
   vi.spyOn(documents, 'load').mockRejectedValue(damaged);
   const onUnreadable = vi.fn();
-  participant.records = (prefix, shape) => recordsIn(documents, prefix, shape, onUnreadable);
+  Object.assign(participant, recordReader(documents, onUnreadable));
   expect((await open()).folder).toBeNull();
   expect(onUnreadable.mock.calls).toEqual([[damaged]]);
 });

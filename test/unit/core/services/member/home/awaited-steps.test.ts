@@ -5,21 +5,21 @@ import type { Hex } from '../../../../../../core/base/bytes.ts';
 import { awaitedSteps } from '../../../../../../core/services/member/home/awaited-steps.ts';
 import { datasetDocument } from '../../../../../../core/sharing/dataset-record.ts';
 import { requestDocument } from '../../../../../../core/sharing/trade/request-workflow.ts';
-import { requirementDocumentName } from '../../../../../../core/version-1/requirement-workflow.ts';
+import { requirementDocument } from '../../../../../../core/version-1/requirement-workflow.ts';
 import { MemoryDocuments } from '../../../../../kit/services/services-scene.ts';
 
 const id: Hex = `0x${'ab'.repeat(32)}`;
 
 test.each([
   ['publish', 'proved', 'published', requestDocument(id)],
-  ['publish', 'proved', 'published', requirementDocumentName(id)],
+  ['publish', 'proved', 'published', requirementDocument(id)],
   ['record', 'uploaded', 'recorded', datasetDocument(id)],
 ])('the step %s is awaited while its record is %s, but not once it is %s', async (step, before, after, document) => {
   const documents = new MemoryDocuments();
   const isAwaited = () => awaitedSteps(documents)(`${step}-${id.slice(2)}`);
   expect(await isAwaited()).toBe(false);
-  await documents.save(document, z.unknown(), { state: before });
+  await documents.save({ ...document, schema: z.unknown() }, { state: before });
   expect(await isAwaited()).toBe(true);
-  await documents.save(document, z.unknown(), { state: after });
+  await documents.save({ ...document, schema: z.unknown() }, { state: after });
   expect(await isAwaited()).toBe(false);
 });

@@ -5,7 +5,7 @@ import type { Hex } from '../../../../../../core/base/bytes.ts';
 import { tradeRequestId } from '../../../../../../core/proofs/conditions/identifiers.ts';
 import type { Participant } from '../../../../../../core/services/member/home/participant.ts';
 import { requestNamed } from '../../../../../../core/services/member/market/requests/published-requests.ts';
-import { requestDocument, requestWorkSchema } from '../../../../../../core/sharing/trade/request-workflow.ts';
+import { requestDocument } from '../../../../../../core/sharing/trade/request-workflow.ts';
 import { MemoryDocuments } from '../../../../../kit/services/services-scene.ts';
 
 const market: Hex = `0x${'11'.repeat(20)}`;
@@ -26,13 +26,14 @@ test('a buyer reads its own request from the home, but only if it is published',
     network: { chain: { chainId: 1 }, markets: [{ address: market }] },
     trade: { request: () => Promise.reject(outage) },
     index: { reading: (read: () => unknown) => read() },
+    record: async () => undefined,
     records: async () => [],
   } as unknown as Participant;
   const terms = { price: '50', deadline: 1_800_000_000, exclusiveUntil: 0, everyReading: true };
   const facts = { version: 2, requestId, salt, pseudonymIndex: 0, buyer, words: JSON.stringify(requirement), terms } as const;
 
-  await documents.save(requestDocument(requestId), requestWorkSchema, { ...facts, state: 'drafted' });
+  await documents.save(requestDocument(requestId), { ...facts, state: 'drafted' });
   await expect(requestNamed(participant, requestId)).rejects.toBe(outage);
-  await documents.save(requestDocument(requestId), requestWorkSchema, { ...facts, state: 'published', publishedInBlock: 7 });
+  await documents.save(requestDocument(requestId), { ...facts, state: 'published', publishedInBlock: 7 });
   expect(await requestNamed(participant, requestId)).toMatchObject({ requirement, request: { requestId, market, buyer, price: 50n } });
 });

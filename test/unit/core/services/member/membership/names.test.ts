@@ -2,11 +2,9 @@
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { expect, test, vi } from 'vitest';
-import type { z } from 'zod';
 import type { Hex } from '../../../../../../core/base/bytes.ts';
 import { checkNameAtPayment, demandName, keptName } from '../../../../../../core/services/member/buying/purchases/owner-names.ts';
 import type { Participant } from '../../../../../../core/services/member/home/participant.ts';
-import { recordsIn } from '../../../../../../core/services/member/home/person-home.ts';
 import type { TradingHome } from '../../../../../../core/services/member/home/ports.ts';
 import { saveDelegate } from '../../../../../../core/services/member/membership/delegates/records.ts';
 import { requireOwnerName } from '../../../../../../core/services/member/membership/names/demands.ts';
@@ -15,6 +13,7 @@ import { nameRecords, restoreNames } from '../../../../../../core/services/membe
 import { publishedEntries } from '../../../../../../core/services/member/membership/names/read-names.ts';
 import { entityRoles } from '../../../../../../core/sharing/chain-reader.ts';
 import type { NameEntry } from '../../../../../../core/sharing/confirmed-name.ts';
+import { recordReader } from '../../../../../../core/sharing/documents.ts';
 import type { CatalogueProxy } from '../../../../../../core/sharing/trade/ports.ts';
 import { signedEntry } from '../../../../../kit/networks/names.ts';
 import { copyScene } from '../../../../../kit/services/copy-scene.ts';
@@ -47,7 +46,7 @@ async function scene() {
       trade: { at: () => undefined },
       index: { reading: (work: () => unknown) => work() },
       proxies: (_: unknown, retired?: unknown) => (retired ? [] : nodes),
-      records: (prefix: string, schema: z.ZodType) => recordsIn(documents, prefix, schema, (error) => expect.fail(error.code)),
+      ...recordReader(documents, (error) => expect.fail(error.code)),
     } as unknown as TradingHome;
   };
   return { world, network, owner, address: owner.account.address, node: await addNode('first'), addNode, appoint, entry, reader };

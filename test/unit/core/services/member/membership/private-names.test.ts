@@ -1,9 +1,7 @@
 /** Tests which private or unconfirmed name a home shows for an address. */
 import { expect, test } from 'vitest';
-import type { z } from 'zod';
 import type { Hex } from '../../../../../../core/base/bytes.ts';
 import { english } from '../../../../../../core/base/sentence.ts';
-import { recordsIn } from '../../../../../../core/services/member/home/person-home.ts';
 import type { LocalHome } from '../../../../../../core/services/member/home/ports.ts';
 import {
   nameDelegate,
@@ -12,6 +10,7 @@ import {
   rememberSender,
   saveTypedName,
 } from '../../../../../../core/services/member/membership/names/private-names.ts';
+import { recordReader } from '../../../../../../core/sharing/documents.ts';
 import type { Share } from '../../../../../../core/sharing/listings/share-rules.ts';
 import { MemoryDocuments } from '../../../../../kit/services/services-scene.ts';
 
@@ -24,9 +23,8 @@ function share(name: string, partner: Hex | null, createdAtMs = 0): Share {
 
 function homeWith(...shares: Share[]): LocalHome {
   const documents = new MemoryDocuments();
-  const records = async (chosen: string | string[], schema: z.ZodType) =>
-    chosen === 'listing-' ? [{ shares }] : recordsIn(documents, chosen, schema, (error) => expect.fail(error.code));
-  return { documents, records } as unknown as LocalHome;
+  const { record } = recordReader(documents, (error) => expect.fail(error.code));
+  return { documents, record, records: async () => [{ shares }] } as unknown as LocalHome;
 }
 
 async function label(home: LocalHome, address: Hex): Promise<string | null> {

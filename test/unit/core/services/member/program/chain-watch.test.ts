@@ -3,6 +3,7 @@
 import { beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { watchChain } from '../../../../../../core/services/member/program/chain-watch.ts';
 import type { Member } from '../../../../../../core/services/member/work/member.ts';
+import type { DocumentFamily } from '../../../../../../core/sharing/documents.ts';
 import { testScheduler } from '../../../../../kit/runner/scheduler.ts';
 
 vi.mock('../../../../../../core/services/member/home/participant-home.ts', () => ({ isRenewed: async () => false }));
@@ -25,12 +26,12 @@ async function watching() {
   const participant = {
     pseudonyms: [{ address: '0x01' }],
     network: {},
-    documents: { list: async () => [] },
+    documents: { list: async () => home.purchases.map(() => 'bought-5') },
     clock: { nowMs: () => Date.now() },
     membership: { reportPseudonyms: async () => undefined },
     index: { catchUp: async () => ({ seconds: 0 }), onChange: (hear: () => void) => Object.assign(home, { hear }) },
     outbox: { finish, pending: async () => home.pending },
-    records: async (prefix: string) => (prefix.startsWith('bought-') ? home.purchases : []),
+    records: async ({ prefix }: DocumentFamily) => (prefix === 'bought-' ? home.purchases : []),
     trade: { offer: async () => ({ state: 'sold' }) },
   };
   const agenda = { resume, view: vi.fn(), wake: vi.fn(), wakeOverdue: vi.fn() };

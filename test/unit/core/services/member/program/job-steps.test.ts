@@ -4,6 +4,7 @@ import { resume } from '../../../../../../core/services/member/program/job-steps
 import { Agenda } from '../../../../../../core/services/member/work/agenda/agenda.ts';
 import type { Member } from '../../../../../../core/services/member/work/member.ts';
 import { datasetDocument } from '../../../../../../core/sharing/dataset-record.ts';
+import type { StoredDocument } from '../../../../../../core/sharing/documents.ts';
 import { saleDocument } from '../../../../../../core/sharing/trade/offer-workflow.ts';
 import { testScheduler } from '../../../../../kit/runner/scheduler.ts';
 import { MemoryDocuments } from '../../../../../kit/services/services-scene.ts';
@@ -16,8 +17,8 @@ test.each([
   { subject: 'another dataset', ofFeed: undefined, state: 'paused' },
 ])('the recording of $subject is $state after its offer is taken back', async ({ ofFeed, state }) => {
   const stored = {
-    [saleDocument(offer.id)]: { state: 'drafted', datasetId: dataset.id },
-    [datasetDocument(dataset.id)]: { state: 'imported', ofFeed },
+    [saleDocument(offer.id).name]: { state: 'drafted', datasetId: dataset.id },
+    [datasetDocument(dataset.id).name]: { state: 'imported', ofFeed },
   };
   const clock = { nowMs: () => 0 };
   const onFault = vi.fn();
@@ -36,7 +37,12 @@ test.each([
     onUnreadable: onFault,
     onFault,
   });
-  const participant = { clock, membership: {}, records: async () => [], documents: { load: async (name: string) => stored[name] } };
+  const participant = {
+    clock,
+    membership: {},
+    records: async () => [],
+    documents: { load: async ({ name }: StoredDocument) => stored[name], list: async () => [] },
+  };
   const member = { agenda, participant } as unknown as Member;
   agenda.begin();
   await agenda.add(offer);

@@ -7,11 +7,10 @@ import { afterAll, expect, test } from 'vitest';
 import { archiveOf } from '../../../../../../core/adapters/home/archive.ts';
 import type { Hex } from '../../../../../../core/base/bytes.ts';
 import { tradeRequestId } from '../../../../../../core/proofs/conditions/identifiers.ts';
-import { recordsIn } from '../../../../../../core/services/member/home/person-home.ts';
 import type { LocalHome } from '../../../../../../core/services/member/home/ports.ts';
 import type { Comparison } from '../../../../../../core/services/member/recovery/reconciliation/comparison.ts';
 import { stepBackTrades } from '../../../../../../core/services/member/recovery/reconciliation/step-back.ts';
-import type { Documents } from '../../../../../../core/sharing/documents.ts';
+import { type Documents, recordReader } from '../../../../../../core/sharing/documents.ts';
 import { MemoryDocuments } from '../../../../../kit/services/services-scene.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'step-back-'));
@@ -100,15 +99,14 @@ async function stepBack(stored: MemoryDocuments, crashAt = Infinity) {
   let writes = 0;
   const write = (step: () => Promise<void>) => (writes++ >= crashAt ? Promise.reject(new Error('crash')) : step());
   const documents: Documents = {
-    load: (name, schema) => stored.load(name, schema),
+    load: (document) => stored.load(document),
     list: (prefix) => stored.list(prefix),
-    save: (name, schema, value) => write(() => stored.save(name, schema, value)),
-    remove: (name) => write(() => stored.remove(name)),
+    save: (document, value) => write(() => stored.save(document, value)),
+    remove: (document) => write(() => stored.remove(document)),
   };
-  const records: LocalHome['records'] = (chosen, schema) => recordsIn(documents, chosen, schema, (error) => expect.fail(error.message));
   const home = {
     documents,
-    records,
+    ...recordReader(documents, (error) => expect.fail(error.code)),
     network: { chain: { chainId: 1 }, contracts: { tradeMarket: market }, markets: [{ address: market }] },
     pseudonyms: [{ index: 0, address: me }],
     clock: { nowMs: () => 200_000 },

@@ -1,10 +1,10 @@
 import { beforeEach, expect, test, vi } from 'vitest';
 import type { Hex } from '../../../../../../../core/base/bytes.ts';
 import { otherDatasetIds } from '../../../../../../../core/services/member/home/period-names.ts';
-import { recordsIn } from '../../../../../../../core/services/member/home/person-home.ts';
 import { PeriodDocuments } from '../../../../../../../core/services/member/selling/feeds/period-documents.ts';
-import { type ClosedPeriod, periodSchema } from '../../../../../../../core/services/member/selling/feeds/records.ts';
+import { type ClosedPeriod, periodDocument } from '../../../../../../../core/services/member/selling/feeds/records.ts';
 import { datasetDocument } from '../../../../../../../core/sharing/dataset-record.ts';
+import { recordReader } from '../../../../../../../core/sharing/documents.ts';
 import { MemoryDocuments } from '../../../../../../kit/services/services-scene.ts';
 
 const HOUR_MS = 3_600_000;
@@ -22,10 +22,7 @@ function closed(period: number, change: Partial<ClosedPeriod> = {}): ClosedPerio
 }
 
 function open(): Promise<PeriodDocuments> {
-  return new PeriodDocuments(
-    { documents, records: (names, schema) => recordsIn(documents, names, schema, () => expect.unreachable()) },
-    listingId,
-  ).open();
+  return new PeriodDocuments({ documents, ...recordReader(documents, () => expect.unreachable()) }, listingId).open();
 }
 
 test('opening a feed and checking its retention read only a few documents', async () => {
@@ -68,11 +65,11 @@ test('the last period leaves no document behind', async () => {
 });
 
 test("an earlier release's period keeps its document, and only its dataset has to be read", async () => {
-  await documents.save(`period-${listingId.slice(2)}-1`, periodSchema, closed(1));
+  await documents.save(periodDocument(`${listingId}-1`), closed(1));
   const periods = await open();
   expect(periods).toMatchObject({ late: 1, cursor: 1 });
   for (const period of [1, 2]) await periods.save(closed(period));
-  for (const number of [1, 2, 3]) await documents.save(datasetDocument(idOf(number)), periodSchema, closed(number));
+  for (const number of [1, 2, 3]) documents.texts.set(datasetDocument(idOf(number)).name, '{}');
   expect(await documents.list('period-')).toHaveLength(2);
   expect(await otherDatasetIds(documents)).toEqual([idOf(1), idOf(3)]);
 });

@@ -1,15 +1,14 @@
 /** The coins that a share needs. The market takes its least price, and a deposit, even for free data (docs/spec/shares.md#coins). */
-import { AppError } from '../../../base/app-error.ts';
-import type { Hex } from '../../../base/bytes.ts';
-import { formatCoins } from '../../../base/coins.ts';
-import { type Sentence, say } from '../../../base/sentence.ts';
-import { chainPrice } from '../../../sharing/listings/order.ts';
-import { ownerLimits } from '../../../sharing/listings/owner-rules.ts';
-import { depositOf } from '../../../sharing/trade/market.ts';
-import type { KeptListing } from '../home/listing-records.ts';
-import type { Participant } from '../home/participant.ts';
-import { feeReserve } from '../membership/delegates/payments.ts';
-import { newestOf } from '../selling/listings/own-listings.ts';
+import { AppError } from '../../../../base/app-error.ts';
+import type { Hex } from '../../../../base/bytes.ts';
+import { formatCoins } from '../../../../base/coins.ts';
+import { type Sentence, say } from '../../../../base/sentence.ts';
+import { chainPrice } from '../../../../sharing/listings/order.ts';
+import { ownerLimits } from '../../../../sharing/listings/owner-rules.ts';
+import { depositOf } from '../../../../sharing/trade/market.ts';
+import { type KeptListing, newestOf } from '../../home/listing-records.ts';
+import type { Participant } from '../../home/participant.ts';
+import { feeReserve } from '../../membership/delegates/payments.ts';
 
 const COVERED_PERIODS = 1000n;
 

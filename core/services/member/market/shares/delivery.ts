@@ -2,12 +2,11 @@
  * Says how the delivery of a share stands, for its owner and for its partner (docs/spec/shares.md#the-delivery).
  * Invariant: only a paid delivery makes it `working`, and for a feed only a recent one. The first rule that applies wins.
  */
-import { type LocalizedText, say } from '../../../base/sentence.ts';
-import type { ErrorView } from '../../../operations/shapes.ts';
-import type { ShareDeliveryView } from '../../../operations/shares.ts';
-import type { Finding } from '../work/health/rules.ts';
-import { otherPartner } from './catalogue/accepted-invitations.ts';
-import type { Shortage } from './share-coins.ts';
+import { type LocalizedText, say } from '../../../../base/sentence.ts';
+import type { ErrorView } from '../../../../operations/shapes.ts';
+import type { ShareDeliveryView } from '../../../../operations/shares.ts';
+import { type Finding, otherPartner } from '../../work/health/rules.ts';
+import type { Shortage } from './coins.ts';
 
 type Cause = ShareDeliveryView['cause'];
 

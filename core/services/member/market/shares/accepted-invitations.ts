@@ -1,9 +1,9 @@
 /** The invitations that a partner's home has accepted. Its orders and subscriptions take their claims from them. */
 import { z } from 'zod';
 import type { Hex } from '../../../../base/bytes.ts';
-import { say } from '../../../../base/sentence.ts';
 import { destinationFields } from '../../../../operations/destination.ts';
 import { shareConsent } from '../../../../operations/shares.ts';
+import { documentFamily } from '../../../../sharing/documents.ts';
 import { hexOfLength } from '../../../../sharing/enrolment.ts';
 import { invitedShareSchema } from '../../../../sharing/listings/invitation.ts';
 import type { Listing } from '../../../../sharing/listings/listing.ts';
@@ -32,18 +32,13 @@ export const invitationRecordSchema = z.strictObject({
 });
 export type InvitationRecord = z.infer<typeof invitationRecordSchema>;
 
-export const invitationDocument = (shareId: Hex) => `invitation-${shareId.slice(2)}`;
+export const invitationDocument = documentFamily('invitation-', invitationRecordSchema);
 
 /** Newest first. */
 export async function invitationRecords(participant: LocalHome): Promise<InvitationRecord[]> {
-  const records = await participant.records(invitationDocument('0x'), invitationRecordSchema);
+  const records = await participant.records(invitationDocument);
   return records.toSorted((left, right) => right.number - left.number);
 }
-
-export const otherPartner = {
-  why: say`The owner has confirmed somebody else for this invitation, so you get no data.`,
-  remedy: say`Leave this share, and ask the owner for an invitation of your own.`,
-};
 
 export function confirmationOf({ isConfirmed, hasOtherPartner }: InvitationRecord): Confirmation {
   if (isConfirmed) return 'own';
@@ -52,7 +47,7 @@ export function confirmationOf({ isConfirmed, hasOtherPartner }: InvitationRecor
 
 /** Returns undefined unless an invitation has made this order or subscription. */
 export async function confirmationFor(participant: LocalHome, id: Hex): Promise<Confirmation | undefined> {
-  const record = (await participant.records(invitationDocument('0x'), invitationRecordSchema)).find(({ askedWith }) => askedWith === id);
+  const record = (await participant.records(invitationDocument)).find(({ askedWith }) => askedWith === id);
   return record && confirmationOf(record);
 }
 

@@ -1,0 +1,106 @@
+/** Builds the view of a dataset, for windows and commands. */
+import { existsSync } from 'node:fs';
+import type { Hex } from '../../../../base/bytes.ts';
+import { zoneOf } from '../../../../dataset/table/exported.ts';
+import { misreadWords } from '../../../../dataset/units/misread.ts';
+import type { DatasetView } from '../../../../operations/datasets.ts';
+import { type DatasetWork, datasetDocument } from '../../../../sharing/dataset-record.ts';
+import { saleDocument } from '../../../../sharing/trade/offer-workflow.ts';
+import { tableColumnView } from '../../../data/column-view.ts';
+import { blockingErrorOf, type Member } from '../../work/member.ts';
+import { datasetNamed, isRemovable } from './datasets.ts';
+import { knownParts } from './lineage.ts';
+
+/** @throws AppError `DATASET_UNKNOWN` */
+export async function datasetGet(member: Member, datasetId: Hex): Promise<DatasetView> {
+  const work = await datasetNamed(member.participant, datasetId);
+  return datasetView(
+    member,
+    work,
+    (await member.participant.records(saleDocument)).filter((offer) => offer.datasetId === datasetId).length,
+  );
+}
+
+export async function datasetView(member: Member, work: DatasetWork, offered: number): Promise<DatasetView> {
+  const { datasetId } = work;
+  const entry = member.agenda.view({ kind: 'dataset', id: datasetId });
+  const older = work.version === 2 ? undefined : await (await member.participant.version1)?.views.dataset(datasetId);
+  const file = work.version === 2 ? await fileOfTable(member, datasetId) : older?.file;
+  const committed = work.state === 'imported' ? null : work;
+  const encrypted = committed === null || committed.state === 'committed' ? null : committed;
+  return {
+    datasetId,
+    name: work.name,
+    ...noFile,
+    ...(older && { hasOriginal: true, isOfVersion1: true }),
+    ...file,
+    part: await partView(member, datasetId),
+    state: work.state,
+    publishing: entry !== undefined && entry.state !== 'paused',
+    // Once a dataset is ready, the program downloads the proving keys.
+    // Report no blocking error for a ready dataset, even if that download failed.
+    // The program retries the download when the owner makes an offer. The task list still shows the failed download.
+    obstacle:
+      file === undefined ? filesMissing : work.state === 'ready' ? null : blockingErrorOf(member, { kind: 'dataset', id: datasetId }),
+    removable: await isRemovable(member.participant, work),
+    archived: work.archived === true,
+    owner: work.owner,
+    createdAtMs: work.createdAtMs,
+    datasetRoot: committed?.datasetRoot ?? null,
+    headerHash: encrypted?.headerHash ?? null,
+    ciphertextHash: encrypted?.ciphertextHash ?? null,
+    recordedInBlock: work.state === 'recorded' || work.state === 'ready' ? work.recordedInBlock : null,
+    offers: older?.offers ?? offered,
+  };
+}
+
+async function partView(member: Member, datasetId: Hex): Promise<DatasetView['part']> {
+  const { participant } = member;
+  const part = (await knownParts(participant)).get(datasetId);
+  if (part === undefined) return null;
+  const { sourceId, forOffer } = part;
+  const source = await participant.documents.load(datasetDocument(sourceId));
+  const depth = source === undefined ? 0 : 1 + ((await partView(member, sourceId))?.depth ?? 0);
+  return { sourceId, sourceName: source?.name ?? null, depth, forOffer };
+}
+
+type FileFacts = Pick<DatasetView, 'hasOriginal' | 'zone' | 'fileName' | 'fileBytes' | 'fileSha256' | 'rows' | 'columns' | 'misreadUnits'>;
+
+/** The placeholder for a dataset whose files are missing. */
+const noFile: FileFacts = {
+  hasOriginal: false,
+  zone: null,
+  fileName: '',
+  fileBytes: 0,
+  fileSha256: `0x${'00'.repeat(32)}`,
+  rows: 0,
+  columns: [],
+  misreadUnits: [],
+};
+
+async function fileOfTable({ participant }: Member, datasetId: Hex): Promise<FileFacts | undefined> {
+  const tables = await participant.tables;
+  if (!existsSync(tables.ownFolder(datasetId))) return undefined;
+  const { columns, rows, original } = await tables.document(datasetId);
+  const { name: fileName, size: fileBytes, sha256: fileSha256 } = original ?? { name: '', size: 0, sha256: noFile.fileSha256 };
+  const misreadUnits = (await tables.misreadUnits(datasetId)).map(misreadWords);
+  const zone = zoneOf(columns)?.name ?? null;
+  return {
+    hasOriginal: original !== null,
+    zone,
+    fileName,
+    fileBytes,
+    fileSha256,
+    rows,
+    columns: columns.map(tableColumnView),
+    misreadUnits,
+  };
+}
+
+const filesMissing: DatasetView['obstacle'] = {
+  code: 'DATASET_FILES_MISSING',
+  what: 'The files of this dataset are not on this machine.',
+  consequence: 'You cannot view or prove the dataset here. Its record in the network and its copies at the storage nodes are unchanged.',
+  remedy: 'Restore the files from a backup.',
+  data: {},
+};

@@ -1,0 +1,24 @@
+/** Checks that some data could meet the conditions of a request or a listing. */
+import { loadPoseidon } from '../../../../adapters/proving/poseidon.ts';
+import { AppError } from '../../../../base/app-error.ts';
+import { say } from '../../../../base/sentence.ts';
+import { UnusableClaim } from '../../../../proofs/conditions/encoding.ts';
+import { exampleFor } from '../../../../proofs/conditions/example.ts';
+import type { Requirement } from '../../../../proofs/conditions/words.ts';
+import { impossibleRequirement } from '../../../../sharing/trade/request-workflow.ts';
+import type { Participant } from '../../home/participant.ts';
+
+/** Returns an error if no data can meet the requirement, or if one of its bounds is invalid. Otherwise returns null. */
+export async function requirementProblem({ random }: Pick<Participant, 'random'>, requirement: Requirement): Promise<AppError | null> {
+  try {
+    return exampleFor(requirement, random, await loadPoseidon()) === null ? impossibleRequirement() : null;
+  } catch (error) {
+    if (!(error instanceof UnusableClaim)) throw error;
+    const { claim } = error;
+    return new AppError('REQUIREMENT_INVALID', {
+      what: say`"${'atMost' in claim ? claim.atMost : claim.atLeast}" is not a valid limit for this condition.`,
+      consequence: 'Nothing was published.',
+      remedy: 'Write a number such as -3.5, or a time such as 2026-01-31T00:00:00Z.',
+    });
+  }
+}

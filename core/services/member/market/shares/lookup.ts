@@ -1,0 +1,25 @@
+/** Finds a share by what the user has typed, for its owner and for its partner. */
+import { AppError } from '../../../../base/app-error.ts';
+import type { Hex } from '../../../../base/bytes.ts';
+import { type Sentence, say } from '../../../../base/sentence.ts';
+
+export function shareError(code: string, what: Sentence, remedy = say`Correct it and try again.`): AppError {
+  return new AppError(code, { what, consequence: 'Nothing was changed.', remedy });
+}
+
+/** Finds a share by its label, or by the beginning of its id. A running share goes before ended ones. @throws AppError `SHARE_UNKNOWN` */
+export function findShare<Item>(
+  all: readonly Item[],
+  typed: string,
+  describe: (item: Item) => { readonly shareId: Hex; readonly label: string; readonly isEnded: boolean },
+): Item {
+  const matching = all.filter((item) => {
+    const { shareId, label } = describe(item);
+    return label === typed || (typed.length > 2 && shareId.startsWith(typed.toLowerCase()));
+  });
+  const running = matching.filter((item) => !describe(item).isEnded);
+  const [found, other] = running.length > 0 ? running : matching;
+  if (found !== undefined && other === undefined) return found;
+  const what = found === undefined ? say`You have no such share.` : say`Several shares have this name, or ids that begin like this.`;
+  throw shareError('SHARE_UNKNOWN', what, say`Look up the id in the list, and try again.`);
+}

@@ -1,0 +1,14 @@
+/** Gives searches the names of each person. */
+
+import type { Member } from '../../work/member.ts';
+import { confirmedNames } from './directory.ts';
+import { privateNames, unconfirmedNames } from './private-names.ts';
+
+/** Returns the text by which a search finds each person: all of its names. */
+export async function searchedNames({ participant }: Member): Promise<Map<string, string>> {
+  const names: Map<string, string> = await privateNames(participant);
+  const confirmed = (await confirmedNames(participant)).map(({ address, name }) => [address, name] as const);
+  for (const [address, name] of [...(await unconfirmedNames(participant)), ...confirmed])
+    names.set(address, `${names.get(address) ?? ''} ${name}`);
+  return names;
+}

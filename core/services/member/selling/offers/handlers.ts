@@ -1,0 +1,93 @@
+/** Handles an owner's operations: finding requests that its data meets, and making offers. Each offer runs as a job of the agenda. */
+import type { Hex } from '../../../../base/bytes.ts';
+import type { OfferView } from '../../../../operations/offers.ts';
+import type { RequestOf } from '../../../../operations/table.ts';
+import { tradeOfferId } from '../../../../proofs/conditions/identifiers.ts';
+import { depositOf } from '../../../../sharing/trade/market.ts';
+import { trialView } from '../../../data/trial-view.ts';
+import { requireUpgraded, tradesByVersion2 } from '../../../network/upgraded.ts';
+import { datasetNamed } from '../../data/datasets/datasets.ts';
+import { tableOfDataset } from '../../data/datasets/tables.ts';
+import { offerGet } from '../../history/trades/offer-views.ts';
+import { otherPreview } from '../../market/previews/previews.ts';
+import { requestNamed } from '../../market/requests/published-requests.ts';
+import { removeCopies } from '../../market/requests/request-copies.ts';
+import type { Handlers, Member } from '../../work/member.ts';
+import { type Caller, watchFor } from '../../work/progress.ts';
+import { offerContents } from './contents.ts';
+import { partForOffer } from './offered-data.ts';
+import { draftSale, saleNamed, standingSale, tryRequest } from './offers.ts';
+import { openRequests, requestMatches, wantedCounts } from './open-requests.ts';
+
+export function offerHandlers(member: Member) {
+  const { participant } = member;
+  return {
+    'requirement.open': async (asked, { isCommand, signal }) => {
+      if (isCommand) {
+        requireUpgraded(participant);
+        // A command fails instead of listing old requests.
+        await participant.trade.timeSeconds();
+        await removeCopies(participant, signal);
+      }
+      return tradesByVersion2(participant) ? openRequests(member, asked) : { items: [], total: 0, open: 0 };
+    },
+    'requirement.matches': (asked) => requestMatches(member, asked),
+    'requirement.wanted': async ({ datasetIds }, { isCommand }) => {
+      if (isCommand) {
+        for (const datasetId of datasetIds) await datasetNamed(participant, datasetId as Hex);
+        await participant.trade.timeSeconds();
+      }
+      return wantedCounts(member, datasetIds);
+    },
+    'offer.dryRun': async ({ requestId, datasetId, columns, part }, caller) => {
+      requireUpgraded(participant);
+      const { requirement } = await requestNamed(participant, requestId as Hex);
+      const table = await tableOfDataset(participant, datasetId as Hex, watchFor(caller, 'check'));
+      const trial = await tryRequest(participant, requestId as Hex, table.datasetId, columns ?? undefined, part);
+      return { ...trialView(trial.slots, trial.columns), words: requirement };
+    },
+    'offer.contents': (asked) => {
+      requireUpgraded(participant);
+      return offerContents(participant, asked);
+    },
+    'offer.make': (asked, caller) => makeOffer(member, asked, caller),
+    'offer.continue': async ({ offerId }, caller) => {
+      await saleNamed(participant, offerId);
+      return continueOffer(member, offerId, caller);
+    },
+  } satisfies Partial<Handlers>;
+}
+
+async function makeOffer(member: Member, asked: RequestOf<'offer.make'>, caller: Caller): Promise<OfferView> {
+  const { participant } = member;
+  const { requestId, datasetId, columns, part, ...accepted } = asked;
+  requireUpgraded(participant);
+  // The prover's process starts on another core while the offer is checked.
+  if (caller.isCommand) participant.prover.engine().catch(() => undefined); // the proof reports a prover that does not start
+  const source = await tableOfDataset(participant, datasetId as Hex, { signal: caller.signal });
+  const choices = { ...accepted, columns: columns ?? undefined };
+  const { work, positions } =
+    part === undefined
+      ? { work: source, positions: choices.columns }
+      : await partForOffer(participant, requestId as Hex, source, { ...choices, part }, watchFor(caller, 'cut'));
+  if (work !== source) member.changed('datasets');
+  // A running job would overwrite a new draft, and send the preview that the owner no longer wants.
+  const known = await standingSale(participant, tradeOfferId(requestId as Hex, work.datasetId).toString());
+  if (known && known.preview !== asked.preview && member.agenda.view({ kind: 'offer', id: known.offerId })?.state === 'running')
+    throw otherPreview(known);
+  // The window has told the user that the offer records the dataset. A script asks for that with `dataset publish` or `--only-asked`.
+  const records = !caller.isCommand || part !== undefined;
+  const { offerId } = await draftSale(participant, requestId as Hex, work.datasetId, { ...choices, columns: positions, records });
+  member.changed('offers', 'datasets');
+  const deposit = String(depositOf((await requestNamed(participant, requestId as Hex)).request));
+  caller.onProgress({ step: 'drafted', fraction: null, note: { drafted: { offerId, deposit } } });
+  return continueOffer(member, offerId, caller);
+}
+
+async function continueOffer(member: Member, offerId: string, caller: Caller): Promise<OfferView> {
+  const attending = member.agenda.attend({ kind: 'offer', id: offerId }, caller);
+  // The offer is in progress from now on, but its first proof can take long.
+  member.changed('offers');
+  await attending;
+  return offerGet(member, offerId, { side: 'owner' }, caller);
+}

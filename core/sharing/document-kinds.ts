@@ -1,0 +1,317 @@
+/**
+ * Lists every kind of document that a home stores, and says what becomes of it. A key is a document's name, or with a final hyphen
+ * the prefix of a family of documents. docs/spec/documents.md is generated from this file and its comments.
+ * Each kind's schema stands beside the code that uses it (see documents.ts), so a command loads only the schemas that it needs.
+ */
+
+interface Decisions {
+  /**
+   * After a restore from the recovery phrase, a document is `rebuilt` by that restore, `made-again` when the program needs it,
+   * or `lost`. Only a backup holds a lost document.
+   */
+  readonly afterPhrase: 'rebuilt' | 'made-again' | 'lost';
+  /**
+   * After a restore of the network, a document is `kept`, `removed`, or `stepped-back` to what the restored chain has.
+   * The reconciliation itself writes the documents that are `rewritten`.
+   */
+  readonly afterNetwork: 'kept' | 'removed' | 'stepped-back' | 'rewritten';
+  /** A finished delivery moves these documents into the archive. The `record` moves last, so it marks an unfinished move. */
+  readonly inArchive?: 'record' | 'detail';
+  /** Feeds add such documents with each period, so only a limited number of them stay in memory. */
+  readonly isNumerous?: true;
+}
+
+interface Dependent {
+  /** The family of the record that has the same id. */
+  readonly belongsTo: 'dataset-' | 'bought-' | 'feed-' | 'listing-';
+  /** What happens when that record is removed. A dataset is unused if it has no offer, part or copy that outlasts it. */
+  readonly whenDeleted: 'removed' | 'removed-if-unused' | 'kept';
+}
+
+export type MemberKind = Decisions & ({ readonly belongsTo: 'home' } | Dependent);
+
+export const memberKinds = {
+  // Membership
+  /** The recovery phrase or a delegate's seed, the application and the pseudonyms. */
+  identity: { belongsTo: 'home', afterPhrase: 'rebuilt', afterNetwork: 'kept' },
+  /** The last known state of the membership, for use offline. */
+  'identity-status': { belongsTo: 'home', afterPhrase: 'made-again', afterNetwork: 'kept' },
+  /** The applicant's details, for authorities that join later. */
+  applicant: { belongsTo: 'home', afterPhrase: 'made-again', afterNetwork: 'kept' },
+  /** An application that has reached no authority yet. */
+  'application-unsent': { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'kept' },
+  /** The admission from an invitation, until its authority has answered. */
+  admission: { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'kept' },
+  /** The request for a second role. */
+  'role-request': { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'kept' },
+  /** When the next enrolment must be renewed. */
+  'next-renewal': { belongsTo: 'home', afterPhrase: 'made-again', afterNetwork: 'removed' },
+  /** How many pseudonyms each authority has been told of. */
+  'pseudonyms-reported': { belongsTo: 'home', afterPhrase: 'made-again', afterNetwork: 'removed' },
+  /** How many delegates each authority has been told of. */
+  'delegates-reported': { belongsTo: 'home', afterPhrase: 'made-again', afterNetwork: 'removed' },
+  /** The member's delegates. */
+  delegates: { belongsTo: 'home', afterPhrase: 'rebuilt', afterNetwork: 'kept' },
+  /** In a delegate's home, the member's earlier accounts. */
+  predecessors: { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'kept' },
+  /** The sum of a series of payments, such as a delegate's top-ups. */
+  'payments-': { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'stepped-back' },
+  /** The confirmed names that the member has asked for. */
+  'own-names': { belongsTo: 'home', afterPhrase: 'rebuilt', afterNetwork: 'stepped-back' },
+  /** The confirmed names of all members. */
+  'confirmed-names': { belongsTo: 'home', afterPhrase: 'made-again', afterNetwork: 'kept' },
+  /** The names that the user has given to other members. */
+  people: { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'kept' },
+  /** The names of the partners that the profile's other home has confirmed. */
+  'partner-names': { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'kept' },
+  /** The names that senders have written into their invitations. */
+  'sender-names': { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'kept' },
+
+  // The network
+  /** The hashes of network files that the home accepts from another signer. */
+  'network-pins': { belongsTo: 'home', afterPhrase: 'made-again', afterNetwork: 'rewritten' },
+  /** What the home has verified of the chain. Operators and services have it too. */
+  'chain-trust': { belongsTo: 'home', afterPhrase: 'made-again', afterNetwork: 'rewritten' },
+  /** The blocks and nonces on which the documents rely, and a loss of blocks. */
+  'chain-memory': { belongsTo: 'home', afterPhrase: 'made-again', afterNetwork: 'rewritten' },
+  /** The chain node that has taken over from a failed one. Operators have it too. */
+  'chain-failover': { belongsTo: 'home', afterPhrase: 'made-again', afterNetwork: 'kept' },
+  /** A signed transaction that has not ended. Authorities have them too. */
+  'outbox-': { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'rewritten' },
+  /** The last steps that the outbox has finished. Authorities have it too. */
+  'finished-steps': { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'rewritten' },
+  /** The most that the member pays for one transaction. */
+  'fee-limit': { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'kept' },
+  /** The member's contribution to a ceremony. */
+  'contribution-': { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'kept' },
+  /** The first keys of a ceremony, which take long to compute. Operators and authorities have them too. */
+  'first-keys-': { belongsTo: 'home', afterPhrase: 'made-again', afterNetwork: 'kept' },
+  /** Marks a market whose keys follow from its ceremony. Operators and authorities have them too. */
+  'keys-checked-': { belongsTo: 'home', afterPhrase: 'made-again', afterNetwork: 'kept' },
+  /** The proving keys for which the datasets were last prepared. */
+  'keys-seen': { belongsTo: 'home', afterPhrase: 'made-again', afterNetwork: 'kept' },
+
+  // Background work
+  /** An unfinished job of the agenda, with the user's decisions. */
+  'job-': { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'stepped-back' },
+  /** The troubles that the user has been told of. */
+  health: { belongsTo: 'home', afterPhrase: 'made-again', afterNetwork: 'kept' },
+  /** The webhook, and the messages that wait for it. Authorities have it too. */
+  webhook: { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'kept' },
+  /** Marks a restore that has left datasets for later. */
+  'restore-backlog': { belongsTo: 'home', afterPhrase: 'made-again', afterNetwork: 'kept' },
+  /** What the last reconciliation has found, and what it must still repeat. */
+  reconciliation: { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'rewritten' },
+
+  // Data
+  /** A dataset's name and keys, and how far it is published. */
+  'dataset-': { belongsTo: 'home', afterPhrase: 'rebuilt', afterNetwork: 'stepped-back', isNumerous: true },
+  /** The file, columns and rows that a dataset comes from. Exclusive sales and watched folders need it after the deletion. */
+  'lineage-': { belongsTo: 'dataset-', whenDeleted: 'removed-if-unused', afterPhrase: 'made-again', afterNetwork: 'kept' },
+  /** A dataset's terms of use. Its parts inherit them. */
+  'terms-of-': { belongsTo: 'dataset-', whenDeleted: 'removed-if-unused', afterPhrase: 'rebuilt', afterNetwork: 'kept' },
+  /** The previews of a dataset that have left the home. Later previews of the same readings count them. */
+  'preview-sent-': { belongsTo: 'dataset-', whenDeleted: 'removed-if-unused', afterPhrase: 'rebuilt', afterNetwork: 'kept' },
+  /** The version 2 copy of a version 1 dataset. */
+  'renewed-': { belongsTo: 'dataset-', whenDeleted: 'removed', afterPhrase: 'made-again', afterNetwork: 'kept' },
+  /** The copies of a dataset that a delegate sells. */
+  'copied-': { belongsTo: 'dataset-', whenDeleted: 'kept', afterPhrase: 'lost', afterNetwork: 'kept' },
+  /** In a delegate's home, the member's dataset from which a copy was made. */
+  'held-copy-': { belongsTo: 'dataset-', whenDeleted: 'kept', afterPhrase: 'lost', afterNetwork: 'kept' },
+  /** A deletion that some storage node has not confirmed. */
+  'deleting-': { belongsTo: 'dataset-', whenDeleted: 'kept', afterPhrase: 'rebuilt', afterNetwork: 'stepped-back' },
+  /** A finished deletion. */
+  'deleted-': { belongsTo: 'dataset-', whenDeleted: 'kept', afterPhrase: 'made-again', afterNetwork: 'stepped-back' },
+  /** Since when each retired storage node has failed to confirm deletions. */
+  'failing-nodes': { belongsTo: 'home', afterPhrase: 'made-again', afterNetwork: 'kept' },
+  /** The earlier files with which an imported file has rows in common. */
+  'shared-rows-': { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'kept' },
+  /** The user's import settings. */
+  'import-presets': { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'kept' },
+  /** The watched folder, and the files that it has seen. */
+  'watched-folder': { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'kept' },
+  /** The sources, with the keys of their journals and their logins. */
+  sources: { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'kept' },
+  /** The certificate and key with which sources appear at OPC UA servers. */
+  'source-certificate': { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'kept' },
+  /** A text of terms of use, by its hash. The storage nodes have it too. */
+  'terms-text-': { belongsTo: 'home', afterPhrase: 'made-again', afterNetwork: 'kept' },
+
+  // Selling
+  /** An offer, and how far it has come. */
+  'sale-': { belongsTo: 'home', afterPhrase: 'rebuilt', afterNetwork: 'stepped-back' },
+  /** A listing's versions, approvals and shares. */
+  'listing-': { belongsTo: 'home', afterPhrase: 'rebuilt', afterNetwork: 'stepped-back' },
+  /** The preview of a listing, until a later version replaces it. */
+  'listed-preview-': { belongsTo: 'listing-', whenDeleted: 'kept', afterPhrase: 'lost', afterNetwork: 'kept' },
+  /** The limit for the deposits of automatic offers. */
+  'deposit-limit': { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'kept' },
+  /** A feed's source, columns and settings. */
+  'feed-': { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'stepped-back' },
+  /** A closed period, until the feed's retention removes it. */
+  'period-': { belongsTo: 'feed-', whenDeleted: 'kept', afterPhrase: 'lost', afterNetwork: 'kept', isNumerous: true },
+  /** The number of a feed's late readings. */
+  'late-': { belongsTo: 'feed-', whenDeleted: 'removed', afterPhrase: 'lost', afterNetwork: 'kept' },
+
+  // Buying
+  /** The withdrawn catalogue entries, which no storage node can bring back. */
+  'catalogue-taken-back': { belongsTo: 'home', afterPhrase: 'made-again', afterNetwork: 'kept' },
+  /** A request, and how far it is published. */
+  'request-': { belongsTo: 'home', afterPhrase: 'rebuilt', afterNetwork: 'stepped-back' },
+  /** A purchase, and how far it has come. */
+  'bought-': { belongsTo: 'home', afterPhrase: 'rebuilt', afterNetwork: 'stepped-back', inArchive: 'record' },
+  /** Which columns of a purchase answer its request. */
+  'answer-': { belongsTo: 'bought-', whenDeleted: 'removed', afterPhrase: 'made-again', afterNetwork: 'kept', inArchive: 'detail' },
+  /** What the offer of a purchase has stated. */
+  'origin-': { belongsTo: 'bought-', whenDeleted: 'removed', afterPhrase: 'rebuilt', afterNetwork: 'kept', inArchive: 'detail' },
+  /** The confirmed name that the owner had at payment. */
+  'owner-name-': { belongsTo: 'bought-', whenDeleted: 'removed', afterPhrase: 'lost', afterNetwork: 'kept', inArchive: 'detail' },
+  /** The name that the buyer demands of the owner. */
+  'demanded-name-': { belongsTo: 'bought-', whenDeleted: 'kept', afterPhrase: 'lost', afterNetwork: 'kept' },
+  /** The hash of an offer as the buyer has read it. It exposes a changed offer with the same id. */
+  'read-offer-': { belongsTo: 'bought-', whenDeleted: 'kept', afterPhrase: 'lost', afterNetwork: 'kept' },
+  /** The terms to which the buyer has agreed, for an offer or a listing. */
+  'terms-agreed-': { belongsTo: 'bought-', whenDeleted: 'kept', afterPhrase: 'lost', afterNetwork: 'kept' },
+  /** A purchase whose payment the network has lost. */
+  'unpaid-': { belongsTo: 'bought-', whenDeleted: 'kept', afterPhrase: 'lost', afterNetwork: 'rewritten' },
+  /** An order of a listed dataset. */
+  'order-': { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'stepped-back' },
+  /** A subscription's listing, limits and table. A restore finds the subscription on the chain, and the user can resume it. */
+  'subscription-': { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'stepped-back' },
+  /** A fleet's template, table and machines. */
+  'fleet-': { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'kept' },
+  /** An accepted invitation to a share. */
+  'invitation-': { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'kept' },
+
+  // Version 1
+  /** A request of version 1. */
+  'requirement-': { belongsTo: 'home', afterPhrase: 'rebuilt', afterNetwork: 'kept' },
+  /** A copy of another buyer's request of version 1. */
+  'seen-requirement-': { belongsTo: 'home', afterPhrase: 'made-again', afterNetwork: 'kept' },
+  /** An offer of version 1. */
+  'offer-': { belongsTo: 'home', afterPhrase: 'rebuilt', afterNetwork: 'kept' },
+  /** A purchase of version 1. */
+  'purchase-': { belongsTo: 'home', afterPhrase: 'rebuilt', afterNetwork: 'kept' },
+
+  // Written only by earlier releases
+  /** All jobs in one document. The first change of a job splits it. */
+  agenda: { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'stepped-back' },
+  /** A copy of a request, until the index has that request. */
+  'seen-request-': { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'kept' },
+  /** A confirmed overlap. It may be older than its offer, so every start removes it. */
+  'overlap-accepted-': { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'removed' },
+} as const satisfies Record<string, MemberKind>;
+
+/** Says which home has each kind. Operators and services have no recovery phrase, and a network's backup restores their homes whole. */
+export const serviceKinds = {
+  /** The operator's keys. */
+  operator: 'operator',
+  /** The proposal for a founding. */
+  founding: 'operator',
+  /** A network file that waits for its signatures. */
+  'network-draft': 'operator',
+  /** The last change of the authorities. */
+  'authorities-change': 'operator',
+  /** An unfinished renewal of the certificates. */
+  'certificate-renewal': 'operator',
+  /** The starting coins that an applicant was promised. */
+  'starting-coins-': 'operator',
+  /** An unfinished transfer from the treasury. */
+  'transfer-': 'operator',
+  /** An unfinished payment by a majority of the authorities. */
+  'payment-': 'operator',
+  /** The statements that are marked as settled. */
+  settlement: 'operator',
+  /** The letterhead of statements. */
+  letterhead: 'operator',
+
+  /** The authority's account, and a sole PKG's master secret. */
+  'pkg-authority': 'authority',
+  /** The authority's keys for messages and requests. */
+  'judge-keys': 'authority',
+  /** The authority's key shares. */
+  'authority-shares': 'authority',
+  /** An application for membership. */
+  'pkg-application-': 'authority',
+  /** The public half of an admission, and its use. */
+  'pkg-admission-': 'authority',
+  /** The names that a member has asked for. */
+  'pkg-names-': 'authority',
+  /** The question which members a change of the authorities keeps. */
+  'members-to-keep': 'authority',
+  /** The starting coins that were announced for an applicant. */
+  'announced-coins-': 'authority',
+  /** The payment of starting coins that the authority has signed. */
+  'signed-starting-coins-': 'authority',
+  /** The first coins that an empty account has got. */
+  'allowance-': 'authority',
+  /** The verdict on a sale. */
+  'verdict-': 'authority',
+  /** The proposals that wait for the operator's approval. */
+  'authority-approvals': 'authority',
+  /** The change of the authorities that this one has proposed. */
+  'authority-change': 'authority',
+  /** The first network file that the authority has signed. */
+  'authority-first-file': 'authority',
+  /** The foundings that the authority has started. */
+  'authority-foundings': 'authority',
+  /** The plan of a founding of nodes. */
+  'authority-founding-plan': 'authority',
+  /** The network file of a founding whose contracts are deployed. */
+  'authority-founding-file': 'authority',
+  /** A plan to change the nodes. */
+  'plan-': 'authority',
+  /** The ceremony that the authority hosts. */
+  'ceremony-hosted': 'authority',
+  /** The keys of ceremonies that the authority has checked. */
+  'ceremony-proposals': 'authority',
+  /** The node's own contributions to ceremonies. */
+  'ceremony-contributions': 'authority',
+  /** The findings that the webhook has been told of. */
+  'announced-findings': 'authority',
+
+  /** The storage node's keys. */
+  'proxy-keys': 'storage node',
+  /** The storage node's account. */
+  'proxy-account': 'storage node',
+  /** The bucket, with its credentials. */
+  'proxy-storage': 'storage node',
+
+  /** The validator's keys, and the id of its vote log. */
+  'validator-keys': 'validator',
+  /** The validators that a new one calls first. */
+  'validator-seeds': 'validator',
+
+  /** The service's TLS certificate and key. */
+  certificate: 'any service',
+  /** The certificate that replaces it in a renewal. */
+  'next-certificate': 'any service',
+  /** The TLS certificates of the node's port. */
+  'node-certificates': 'front of a node',
+} as const;
+
+export type MemberKindName = keyof typeof memberKinds;
+export type KindName = MemberKindName | keyof typeof serviceKinds;
+
+/** The kinds for which `decision` was made. A table with these keys does not compile until it handles a new kind. */
+export type KindsWith<Decision> = { [Name in MemberKindName]: (typeof memberKinds)[Name] extends Decision ? Name : never }[MemberKindName];
+
+/** Returns the kind of a document, or undefined if its name is not declared. */
+export function kindOf(name: string): KindName | undefined {
+  const isDeclared = (key: string): key is KindName => Object.hasOwn(memberKinds, key) || Object.hasOwn(serviceKinds, key);
+  if (isDeclared(name)) return name;
+  for (let end = name.indexOf('-'); end >= 0; end = name.indexOf('-', end + 1)) {
+    const prefix = name.slice(0, end + 1);
+    if (isDeclared(prefix)) return prefix;
+  }
+  return undefined;
+}
+
+/** Returns the decisions about a member's document, or undefined for any other name. */
+export function decisionsFor(name: string): MemberKind | undefined {
+  return memberKinds[kindOf(name) as MemberKindName];
+}
+
+export function memberKindsWhere(isWanted: (kind: MemberKind) => boolean): MemberKindName[] {
+  return (Object.keys(memberKinds) as MemberKindName[]).filter((name) => isWanted(memberKinds[name]));
+}
