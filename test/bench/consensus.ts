@@ -177,8 +177,6 @@ async function transfers(): Promise<void> {
       `12 validators in ${String(processes).padStart(2)} processes  ${spread(rates)} transfers per second (goal ${goal}); at ${goal / 2} per second, time to finality is ` +
         `${(half.p50 / 1_000).toFixed(2)} s (median), ${(half.p99 / 1_000).toFixed(2)} s (p99; goal ${seconds}), ${(half.max / 1_000).toFixed(2)} s (max)`,
     );
-    const result = `${medianOf(rates).toFixed(0)} a second; final after ${(half.p50 / 1_000).toFixed(2)} s at ${goal / 2} a second`;
-    if (perProcess === 'group') figure('Transfers of coins', result);
   }
   const silent = silentRounds === 0 ? '' : `; rounds excluded because anvil stopped answering: ${silentRounds}`;
   print(`anvil, after each round        ${spread(anvil)} transfers per second${silent}`);
