@@ -20,14 +20,16 @@ export function awaitedSteps(documents: Documents): IsAwaited {
       throw error;
     }
   };
+
   return async (name) => {
     const [, series, count] = /^(payments-.+)-(\d+)$/.exec(name) ?? [];
     // A series of payments counts a payment only after it is final (../membership/delegates/payments.ts).
     if (series !== undefined) return isIn(`paying-${count}`, series);
+
     const [, step, id] = /^(publish|record)-([0-9a-f]{64})$/.exec(name) ?? [];
     if (step === undefined) return false;
     if (step === 'record') return isIn('uploaded', datasetDocument(`0x${id}`).name);
-    // The second document is that of a version 1 request.
+    // A request of version 1 has a document with another prefix.
     return (await isIn('proved', requestDocument(`0x${id}`).name)) || isIn('proved', `requirement-${id}`);
   };
 }

@@ -11,14 +11,14 @@ import { type Documents, singleDocument } from '../../../sharing/documents.ts';
 import { hexOfLength } from '../../../sharing/enrolment.ts';
 import { isDamage } from '../../../sharing/finished-steps.ts';
 
-/** Only transactions that follow each other without a reading of the index need more than one block. */
+/** One block is enough, unless several transactions end before the index reads the chain again. */
 const BLOCKS_MAX = 16;
 
 const lossSchema = z.strictObject({
   foundAtMs: z.number(),
   /** The time of the newest block that the home knew before. */
   blockSeconds: z.number(),
-  /** Whether the nonces are used up, and the network file is the right one. */
+  /** Whether the home has used up its old nonces, and has the file of the restored network. */
   isPrepared: z.boolean(),
 });
 export type Loss = z.infer<typeof lossSchema>;
@@ -87,7 +87,7 @@ export class ChainMemory implements ChainDependent {
     if (!isKnown && (accounts === 'all' || accounts.some(this.#isOwn))) await ifWritable(() => this.relyOn(head));
   }
 
-  /** `ended` is a transaction that has ended by this block. */
+  /** Stores a block on which the documents now depend. `ended` is a transaction that has ended by this block. */
   relyOn(block: BlockMark, ended?: { readonly from: Hex; readonly nonce: number }): Promise<void> {
     const unchecked = this.blocks.filter(({ number, hash }) => number > this.#checkedBlock && hash !== block.hash);
     const nonces = { ...this.nonces };
@@ -109,7 +109,7 @@ export class ChainMemory implements ChainDependent {
     if (loss === this.loss) await this.#save({ loss: { ...loss, isPrepared: true } });
   }
 
-  /** The home may work again only once the disk says so. Otherwise the next start would step back its new work. */
+  /** Saves before it lets the home work again. Otherwise a restart would find the loss, and step back the new work. */
   async clearLoss(): Promise<void> {
     await this.#saving(() => this.#documents.save(document, { ...this.#stored, loss: null }));
     this.#stored = { ...this.#stored, loss: null };
@@ -121,7 +121,7 @@ export class ChainMemory implements ChainDependent {
   }
 }
 
-/** With this code, all work waits as it does offline. */
+/** Uses the code of an outage, so all work waits as it does offline. */
 export function networkRestored(): AppError {
   return new AppError('CHAIN_UNREACHABLE', {
     what: 'The network was restored from a backup.',

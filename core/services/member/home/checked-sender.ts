@@ -11,11 +11,12 @@ export function checkedSender(
   checkNetwork: () => Promise<void>,
 ): TransactionSender {
   const { follower } = index.provider;
-  /** A transaction can be the first contact with the chain since a start or an outage. */
+  /** Catches up, because a transaction can be the first contact with the chain since a start or an outage. */
   const requireNoLoss = async () => {
     memory.requireNoLoss();
     if (follower !== null && !index.status().isCurrent && !(await index.isJoining())) await index.catchUp();
   };
+
   return {
     async nextNonce(account, stored) {
       await requireNoLoss();

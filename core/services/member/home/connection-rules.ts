@@ -9,13 +9,13 @@ import type { IndexStatus } from '../../../sharing/chain-index.ts';
 /** A success counts for this long. The chain is polled every 10 seconds, and the services are probed every minute. */
 export const VALID_MS = { chain: 30_000, service: 120_000 };
 
-/** A failure counts until the next success. */
+/** What is known of one host. A failure counts until the next success. */
 export interface Evidence {
   readonly answeredAtMs: number | null;
   readonly failure: AppError | null;
 }
 
-export interface HostEvidence extends Evidence {
+interface HostEvidence extends Evidence {
   readonly url: string;
 }
 
@@ -53,7 +53,7 @@ export function connectionOf(parts: Omit<ConnectionView, 'state'>): ConnectionVi
   return { state: states.includes('unknown') ? 'unknown' : 'working', ...parts };
 }
 
-/** `needed` counts the hosts that must answer for each state. */
+/** Rates the hosts of one service. `needed` counts the hosts that must answer for each state. */
 function servicePart(
   hosts: readonly HostEvidence[],
   needed: { readonly working: number; readonly limited: number },
@@ -67,6 +67,7 @@ function servicePart(
   if (answering >= needed.working) state = 'working';
   else if (possible < needed.limited) state = 'down';
   else if (possible < needed.working && answering >= needed.limited) state = 'limited';
+
   const times = hosts.flatMap(({ answeredAtMs }) => answeredAtMs ?? []);
   const answeredAtMs = times.length === 0 ? null : Math.max(...times);
   const failing = hostsAndPorts(failed.map(({ url }) => url));
@@ -75,6 +76,7 @@ function servicePart(
     const why = state === 'unknown' ? say`Vouchsafe is waiting for an answer from ${places}.` : null;
     return { state, answeredAtMs, failing, why, remedy: null };
   }
+
   const why = silence(failing.join(', '));
   const explained = failed.flatMap(({ failure }) => failure ?? []).find((failure) => !isSilence(failure));
   if (explained === undefined) return { state, answeredAtMs, failing, why, remedy: firewallRemedy };

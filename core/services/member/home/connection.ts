@@ -1,5 +1,5 @@
 /**
- * Keeps the evidence that the network's hosts answer this program, and gets new evidence by probing.
+ * Probes the network's hosts, and notes which of them have answered this program (the evidence).
  * Invariant: evidence is never stored, so each start begins with `unknown`.
  */
 import type { ChainIndex } from '../../../adapters/chain/index/chain-index.ts';
@@ -15,7 +15,7 @@ import { authoritiesPart, chainPart, connectionOf, type Evidence, hasAnswered, s
 import type { MemberAuthorities } from './member-authorities.ts';
 
 /** How long a view waits for new evidence. */
-const PATIENCE_MS = 3000;
+const WAIT_MS = 3000;
 
 interface ConnectionPorts {
   readonly network: Network;
@@ -39,7 +39,7 @@ export class Connection {
     this.#storageNodes = storageNodes;
   }
 
-  /** Asks nobody. */
+  /** Uses only the evidence so far, and sends no request. */
   view(): ConnectionView {
     const { network, clock, index, pkg } = this.#ports;
     const nowMs = clock.nowMs();
@@ -73,14 +73,10 @@ export class Connection {
     await this.#probing;
   }
 
-  /** For a user who waits: gives up on a storage node that is much slower than the others. */
-  async probeQuickly(): Promise<void> {
-    await Promise.all([this.#probeAuthorities(), askAll(this.#storageNodes, (client, signal) => this.#probeStorage(client, signal))]);
-  }
-
-  /** Returns whether each storage node has answered recently. */
-  answeringStorage(): boolean[] {
+  /** Probes for a user who waits, so it gives up on a much slower storage node. Returns whether each storage node has answered recently. */
+  async probeQuickly(): Promise<boolean[]> {
     const { network, clock } = this.#ports;
+    await Promise.all([this.#probeAuthorities(), askAll(this.#storageNodes, (client, signal) => this.#probeStorage(client, signal))]);
     return network.proxies.map(({ url }) => hasAnswered(this.#evidenceOf(`storage ${url}`), clock.nowMs()));
   }
 
@@ -88,11 +84,13 @@ export class Connection {
     this.#closed.abort();
   }
 
-  /** Later callers do not wait again for the same requests. */
+  /** Requests the missing evidence, and resolves after `WAIT_MS` at the latest. The requests go on after that. */
   #waitBriefly({ chain, authorities, storage }: ConnectionView): Promise<unknown> {
     const { promise, resolve, reject } = Promise.withResolvers<void>();
-    const timer = setResponseTimeout(resolve, PATIENCE_MS);
-    const reading = chain.state === 'unknown' ? this.#readChain() : undefined;
+    const timer = setResponseTimeout(resolve, WAIT_MS);
+    // The index's status shows an expected failure, so only a fault is thrown.
+    const ignoreAppError = (error: unknown) => (isAppError(error) ? undefined : Promise.reject(error));
+    const reading = chain.state === 'unknown' ? this.#ports.index.catchUp().catch(ignoreAppError) : undefined;
     const probing = authorities.state === 'unknown' || storage.state === 'unknown' ? this.probe() : undefined;
     Promise.all([reading, probing])
       .finally(() => {
@@ -101,13 +99,6 @@ export class Connection {
       })
       .then(() => resolve(), reject);
     return promise;
-  }
-
-  async #readChain(): Promise<void> {
-    await this.#ports.index.catchUp().catch((error: unknown) => {
-      // The index keeps this failure as its evidence.
-      if (!isAppError(error)) throw error;
-    });
   }
 
   async #probeAuthorities(): Promise<void> {

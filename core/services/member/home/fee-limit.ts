@@ -4,13 +4,9 @@ import { defaultFeeLimit } from '../../../adapters/chain/fees.ts';
 import { type Documents, singleDocument } from '../../../sharing/documents.ts';
 
 const limitSchema = z.strictObject({ version: z.literal(1), wei: z.string().regex(/^\d+$/) });
-const document = singleDocument('fee-limit', limitSchema);
+export const feeLimitDocument = singleDocument('fee-limit', limitSchema);
 
 export async function feeLimitOf(documents: Documents): Promise<bigint> {
-  const stored = await documents.load(document);
+  const stored = await documents.load(feeLimitDocument);
   return stored === undefined ? defaultFeeLimit() : BigInt(stored.wei);
-}
-
-export function saveFeeLimit(documents: Documents, wei: string): Promise<void> {
-  return documents.save(document, { version: 1, wei });
 }

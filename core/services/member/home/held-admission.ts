@@ -44,6 +44,7 @@ export async function presentAdmission(documents: Documents, client: PkgClient, 
   const admission = (await documents.load(document))?.admission;
   if (admission === undefined) return;
   if (!panelOf(network, null).members.some(({ account }) => account === admission.authority)) return settle(documents, 'unknown');
+
   const person = client.account === admission.authority ? await details() : undefined;
   if (person === undefined) return;
   const proof = proveAdmission(admission, { network, applicantKey: applicant.keyId });

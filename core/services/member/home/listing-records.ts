@@ -1,4 +1,4 @@
-/** The documents in which a home keeps its own listings. Only listings/own.ts writes them. */
+/** The documents of a home's own listings. Only selling/listings/own-listings.ts writes them. */
 import { z } from 'zod';
 import { documentFamily } from '../../../sharing/documents.ts';
 import { hexOfLength } from '../../../sharing/enrolment.ts';
@@ -8,7 +8,7 @@ import type { LocalHome } from './ports.ts';
 
 const versionSchema = z.strictObject({ listing: listingSchema, signed: signedListingSchema });
 export type Version = z.infer<typeof versionSchema>;
-export const keptSchema = z.strictObject({
+const storedSchema = z.strictObject({
   version: z.literal(1),
   pseudonymIndex: z.int().min(0),
   /** Oldest first. */
@@ -21,9 +21,9 @@ export const keptSchema = z.strictObject({
   sourceId: hexOfLength(32).exactOptional(),
   shares: z.array(shareSchema).exactOptional(),
 });
-export type KeptListing = z.infer<typeof keptSchema>;
+export type KeptListing = z.infer<typeof storedSchema>;
 
-export const listingDocument = documentFamily('listing-', keptSchema);
+export const listingDocument = documentFamily('listing-', storedSchema);
 
 export function keptListings(participant: LocalHome): Promise<KeptListing[]> {
   return participant.records(listingDocument);

@@ -1,8 +1,4 @@
-/**
- * The client through which a person applies for membership, enrols pseudonyms and gets identity keys from the authorities.
- * If the list of authorities changes, the client switches to the new list.
- */
-
+/** A member's client for the authorities: applications, enrolments, names and identity keys. It follows changes of their list. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { z } from 'zod';
 import { collectEnrolments } from '../../../adapters/http/clients/enrolment-collector.ts';
@@ -33,7 +29,7 @@ import type { TradePkg } from '../../../sharing/trade/ports.ts';
 import { presentAdmission } from './held-admission.ts';
 import type { World } from './world.ts';
 
-interface MemberOptions {
+interface Options {
   readonly network: Network;
   readonly engine: PairingEngine;
   readonly parameters: PublicParameters;
@@ -68,11 +64,11 @@ export async function joinedName(documents: Documents): Promise<string | null> {
 }
 
 export class MemberAuthorities implements TradePkg {
-  readonly #options: MemberOptions;
+  readonly #options: Options;
   readonly #collector: KeyCollector;
   #network: Network;
 
-  constructor(options: MemberOptions) {
+  constructor(options: Options) {
     this.#options = options;
     this.#network = options.network;
     this.#collector = new KeyCollector(options.engine, options.parameters, options.onFaulty ?? (() => undefined));
@@ -134,19 +130,14 @@ export class MemberAuthorities implements TradePkg {
     return admissionAt(this.listed(), this.#statusRequest(applicationId));
   }
 
-  /**
-   * Returns an enrolment for each pseudonym, with the roles that the operators approved.
-   * A majority of the authorities signs each enrolment.
-   * @throws AppError `PKG_NOT_APPROVED`
-   */
+  /** Returns an enrolment with the approved roles for each pseudonym, signed by a majority. @throws AppError `PKG_NOT_APPROVED` */
   enrol(applicationId: Hex, pseudonyms: readonly PseudonymKeys[]): Promise<SignedEnrolment[]> {
     const statusAt = this.#statusRequest(applicationId);
     return this.#withCurrent(async (authorities) => {
       const admission = await admissionAt(authorities, statusAt);
       if (admission.state === 'pending' && admission.needed > 1) throw approvalsNeeded(admission);
       const wanted = pseudonyms.map((keys) => ({ keys, roles: admission.roles }));
-      const idAt = async (client: PkgClient, signal: AbortSignal) => (await statusAt(client, signal)).applicationId;
-      return collectEnrolments(authorities, this.#options.applicant, idAt, wanted);
+      return collectEnrolments(authorities, this.#options.applicant, applicationIdAt(statusAt), wanted);
     });
   }
 
@@ -160,6 +151,7 @@ export class MemberAuthorities implements TradePkg {
       (statuses) => jointRoleStatus(panel, statuses).state === 'approved',
     );
     if (responses.values.size < panel.threshold) throw noMajority(panel, responses);
+
     const joint = jointRoleStatus(panel, [...responses.values.values()]);
     const undecided = panel.members.filter((member) => (responses.values.get(member)?.state ?? 'pending') === 'pending');
     if (joint.state !== 'pending') return { ...joint, undecided: [] };
@@ -177,8 +169,7 @@ export class MemberAuthorities implements TradePkg {
 
   /** Returns the revocation of one of the member's pseudonyms, signed by a majority of the authorities. */
   revocation(applicationId: Hex, keys: PseudonymKeys): Promise<Hex> {
-    const statusAt = this.#statusRequest(applicationId);
-    const idAt = async (client: PkgClient, signal: AbortSignal) => (await statusAt(client, signal)).applicationId;
+    const idAt = applicationIdAt(this.#statusRequest(applicationId));
     return this.#withCurrent((authorities) => collectRevocation(authorities, this.#options.applicant, idAt, keys));
   }
 
@@ -194,6 +185,7 @@ export class MemberAuthorities implements TradePkg {
     const statusAt = this.#statusRequest(applicationId);
     const claim = { pseudonym: keys.account.address, name };
     const digest = nameDigest(this.#network, claim);
+
     const askOne = async (client: PkgClient, { account }: PanelMember, signal: AbortSignal): Promise<NameStatus> => {
       if (account in signatures) return { state: 'confirmed', reason: '', signature: null };
       const { applicationId: id, state, roles } = await statusAt(client, signal);
@@ -205,13 +197,14 @@ export class MemberAuthorities implements TradePkg {
         return ask();
       });
     };
+
     // A majority is not enough, because spare signatures keep the name valid when an authority leaves.
     return { panel: authorities.panel, ...(await authorities.ask(askOne, () => false)) };
   }
 
   /**
    * Sends the member's first `count` pseudonyms to each authority that has not confirmed all of them yet.
-   * If the request to an authority fails, a later call of this method repeats the request. `document` keeps the progress.
+   * If the request to an authority fails, a later call of this method repeats the request. `document` stores the progress.
    */
   async report(
     applicationId: Hex,
@@ -223,15 +216,11 @@ export class MemberAuthorities implements TradePkg {
     const { applicant, documents } = this.#options;
     const authorities = this.listed();
     if (authorities.panel.size === 1) return;
-    const {
-      counts,
-      triedAtMs,
-    }: Omit<z.infer<typeof reportedSchema>, 'version'> = (await documents.load(document)) ?? {
-      counts: {},
-      triedAtMs: 0,
-    };
+    const stored = await documents.load(document);
+    const counts: Record<string, number> = stored?.counts ?? {};
     const isComplete = authorities.panel.members.every(({ account }) => (counts[account] ?? 0) >= count);
-    if (isComplete || Math.abs(nowMs - triedAtMs) < REPORT_INTERVAL_MS) return;
+    if (isComplete || Math.abs(nowMs - (stored?.triedAtMs ?? 0)) < REPORT_INTERVAL_MS) return;
+
     const statusAt = this.#statusRequest(applicationId);
     const signal = responseTimeout(REPORT_MS);
     const ended = new AbortController();
@@ -246,17 +235,19 @@ export class MemberAuthorities implements TradePkg {
         counts[member.account] = first + batch.length;
       }
     };
+
     for (const result of await Promise.allSettled(authorities.panel.members.map(reportTo)).finally(() => ended.abort()))
       if (result.status === 'rejected' && !isAppError(result.reason) && result.reason !== signal.reason) throw result.reason;
     await ifWritable(() => documents.save(document, { version: 1, triedAtMs: nowMs, counts }));
   }
 
-  /** Precedes each request about the application, because the inviting authority may have been down while a majority answered. */
+  /** Runs before each request about the application, because the inviting authority may have missed the first one. */
   #presentAdmission(client: PkgClient, details: () => Promise<Applicant | undefined>, signal: AbortSignal): Promise<void> {
     const { applicant, documents } = this.#options;
     return presentAdmission(documents, client, { network: this.#network, applicant, details, signal });
   }
 
+  /** Returns a request for the application's status. It first applies to an authority that lacks the application. */
   #statusRequest(applicationId: Hex): StatusRequest {
     const { applicant } = this.#options;
     let details: Promise<Applicant | undefined> | undefined;
@@ -289,10 +280,7 @@ export class MemberAuthorities implements TradePkg {
     return person;
   }
 
-  /**
-   * Returns the authorities that the network file lists.
-   * This method does not read the chain, so a person can apply even while the chain is offline.
-   */
+  /** Returns the authorities that the network file lists. It does not read the chain, so a person can apply while that is offline. */
   listed(): PanelClient {
     return this.#options.connect(this.#network, panelOf(this.#network, null));
   }
@@ -308,23 +296,29 @@ export class MemberAuthorities implements TradePkg {
       const contract = this.#network.authorities?.contract;
       const state = contract === undefined ? null : await this.#options.readerAt(contract).state();
       const { members, size } = panelOf(this.#network, state);
-      if (members.length < size) await this.#renew();
+      if (members.length < size) await this.#refreshNetwork();
       try {
         return await work(this.#options.connect(this.#network, panelOf(this.#network, state)));
       } catch (error) {
         if (retries === RETRIES_MAX || !isAppError(error)) throw error;
         if (!error.data.isChanging && !['AUTHORITY_SHARE_MISSING', 'PKG_UPDATE_NEEDED'].includes(error.code)) throw error;
         await delay(RETRY_MS);
-        await this.#renew();
+        await this.#refreshNetwork();
       }
     }
   }
 
-  async #renew(): Promise<void> {
+  async #refreshNetwork(): Promise<void> {
     this.#network = (await this.#options.newerNetwork()) ?? this.#network;
   }
 }
 
+/** Returns a request for the id under which an authority has the application. */
+function applicationIdAt(statusAt: StatusRequest) {
+  return async (client: PkgClient, signal: AbortSignal) => (await statusAt(client, signal)).applicationId;
+}
+
+/** Asks the authorities for their decisions, and combines them. */
 async function admissionAt(authorities: PanelClient, statusAt: StatusRequest): Promise<JointStatus> {
   const { panel } = authorities;
   const responses = await authorities.ask(

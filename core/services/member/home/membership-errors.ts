@@ -4,6 +4,7 @@ import type { Hex } from '../../../base/bytes.ts';
 import { listed, type Sentence, say } from '../../../base/sentence.ts';
 import { enrolmentBatchMax } from '../../../sharing/enrolment.ts';
 
+const DELEGATE_WARNING_SECONDS = 60 * 86_400;
 export const roleWords = { owner: say`owner`, consumer: say`buyer` };
 
 export function notApplied(): AppError {
@@ -14,7 +15,7 @@ export function notApplied(): AppError {
   });
 }
 
-/** Keeps the code of `cause`, on which retries and scripts rely. */
+/** Has the code of `cause`, on which retries and scripts rely. */
 export function applicationUnsent(cause: AppError): AppError {
   const isSilent = cause.code === 'SERVICE_UNREACHABLE';
   const retry = say`The app and "vouchsafe run" send it again by themselves, and so does "vouchsafe identity show".`;
@@ -127,8 +128,6 @@ export function delegateExpiring(expires: number): AppError {
   });
 }
 
-const DELEGATE_WARNING_SECONDS = 60 * 86_400;
-
 /** Returns the warning for a delegate whose only enrolment was revoked, or ends soon. */
 export function delegateWarning([term]: readonly { expires: number; isRevoked: boolean }[], nowMs: number): AppError | undefined {
   if (term?.isRevoked)
@@ -154,14 +153,15 @@ export function notRenewed(cause: AppError, ends: readonly number[], nowMs: numb
     'IDENTITY_NOT_RENEWED',
     {
       what: say`Your membership was not renewed. ${cause.sentences.what}`,
-      consequence: ends.length === 0 ? 'You cannot start trades. Your data and coins stay yours.' : ending(1000 * Math.min(...ends), nowMs),
+      consequence:
+        ends.length === 0 ? 'You cannot start trades. Your data and coins stay yours.' : describeEnd(1000 * Math.min(...ends), nowMs),
       remedy: cause.sentences.remedy,
     },
     { data: { ...cause.data, reason: cause.code }, cause },
   );
 }
 
-function ending(endMs: number, nowMs: number): Sentence {
+function describeEnd(endMs: number, nowMs: number): Sentence {
   const day = new Date(endMs).toISOString().slice(0, 10);
   return endMs < nowMs
     ? say`It ended on ${day}. Until it is renewed, you cannot start trades and your listings are hidden. Your data and coins stay yours.`

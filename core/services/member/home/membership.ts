@@ -43,7 +43,7 @@ import {
 import { type Identity, identityDocument } from './person-home.ts';
 import { renewalSeconds } from './renewal-time.ts';
 
-interface MembershipParts {
+interface MembershipPorts {
   readonly documents: Documents;
   readonly pkg: MemberAuthorities;
   readonly chain: Pick<ChainReader, 'entity'>;
@@ -60,12 +60,12 @@ const unsentDocument = singleDocument('application-unsent', applicantSchema);
 /** Sending the same details again cannot end these errors. */
 const finalRefusals = ['PKG_APPLICATION_EXISTS', 'REQUEST_MALFORMED'];
 
-/** The time of the first renewal among the first `count` pseudonyms. An enrolment's date never moves back, so this time stays safe. */
+/** Caches when the earliest renewal of `count` pseudonyms is due. An enrolment never gets shorter, so this time is never too late. */
 const nextSchema = z.strictObject({ version: z.literal(1), count: z.int(), seconds: z.int() });
 const nextDocument = singleDocument('next-renewal', nextSchema);
 
 /** A pseudonym's enrolment on the chain. */
-export interface Term {
+interface Term {
   readonly index: number;
   readonly address: Hex;
   /** The last valid second, in Unix time. */
@@ -74,7 +74,7 @@ export interface Term {
 }
 
 export class Membership {
-  readonly #parts: MembershipParts;
+  readonly #ports: MembershipPorts;
   /** Enrolments run one at a time, because concurrent enrolments would derive the same keys. */
   readonly #enrolling = createQueue();
   readonly #applying = createQueue();
@@ -83,8 +83,8 @@ export class Membership {
   /** Why the application is not confirmed, or why the last automatic enrolment or renewal failed. A success clears it. */
   problem: { readonly error: AppError; readonly atMs: number } | undefined;
 
-  constructor(parts: MembershipParts, identity: Identity) {
-    this.#parts = parts;
+  constructor(ports: MembershipPorts, identity: Identity) {
+    this.#ports = ports;
     this.#identity = identity;
   }
 
@@ -98,12 +98,12 @@ export class Membership {
     return this.#enrolling(() => this.#add(found));
   }
 
-  /** Makes older programs refuse this home. */
+  /** Marks the home as having shares, so that older programs refuse it. */
   async noteShares(): Promise<void> {
     if (!this.#identity.hasShares) await this.#changeIdentity((identity) => ({ ...identity, hasShares: true }));
   }
 
-  /** Makes older programs refuse this home. */
+  /** Marks the home as having an archive, so that older programs refuse it. */
   async noteArchive(): Promise<void> {
     if (!this.#identity.hasArchive) await this.#changeIdentity((identity) => ({ ...identity, hasArchive: true }));
   }
@@ -122,10 +122,11 @@ export class Membership {
    */
   apply(person: Applicant, onSaved?: () => void, admission?: Admission): Promise<JointStatus> {
     return this.#applying(async () => {
-      const { documents } = this.#parts;
+      const { documents } = this.#ports;
       if (this.#identity.phrase === null) throw delegateCannot();
       if (admission !== undefined) await holdAdmission(documents, admission);
       if (this.#identity.applicationId !== null || !applicantSchema.safeParse(person).success) return this.#send(person);
+
       const earlier = await this.unsent();
       await documents.save(unsentDocument, person);
       onSaved?.();
@@ -140,25 +141,25 @@ export class Membership {
 
   /** Returns the details of a first application that the authorities have not confirmed. */
   async unsent(): Promise<Applicant | undefined> {
-    return this.#identity.applicationId === null ? this.#parts.documents.load(unsentDocument) : undefined;
+    return this.#identity.applicationId === null ? this.#ports.documents.load(unsentDocument) : undefined;
   }
 
   async #send(person: Applicant): Promise<JointStatus> {
-    const status = await this.#parts.pkg.apply(person);
+    const status = await this.#ports.pkg.apply(person);
     await this.#changeIdentity((identity) => ({ ...identity, applicationId: status.applicationId, roles: person.roles }));
-    await this.#parts.documents.remove(unsentDocument);
+    await this.#ports.documents.remove(unsentDocument);
     if (this.problem?.error.data.isApplicationSaved) this.problem = undefined;
     await whileOnline(() => this.readRoles(), undefined);
     return status;
   }
 
-  /** If the authorities already have other details from this home, those count. */
+  /** Sends the saved application again. If the authorities already have other details from this home, it adopts those. */
   async #sendUnsent(): Promise<void> {
     const person = await this.unsent();
     if (person === undefined) return;
     try {
       await this.#send(person).catch(async (error: unknown) => {
-        const known = isAppError(error, 'PKG_APPLICATION_EXISTS') ? await this.#parts.pkg.knownApplicant() : undefined;
+        const known = isAppError(error, 'PKG_APPLICATION_EXISTS') ? await this.#ports.pkg.knownApplicant() : undefined;
         if (known === undefined) throw error;
         await this.#send(known);
       });
@@ -167,10 +168,10 @@ export class Membership {
     }
   }
 
-  /** Keeps the error for the screens, and returns it with the note that the application is saved. */
+  /** Stores the error for the screens, and returns it with the note that the application is saved. */
   #noteUnsent(error: unknown): unknown {
     if (!isAppError(error) || this.#identity.applicationId !== null) return error;
-    this.problem = { error: applicationUnsent(error), atMs: this.#parts.clock.nowMs() };
+    this.problem = { error: applicationUnsent(error), atMs: this.#ports.clock.nowMs() };
     return this.problem.error;
   }
 
@@ -179,7 +180,7 @@ export class Membership {
    * Safe to repeat. @throws AppError `SERVICE_UNREACHABLE`
    */
   async resume(): Promise<Applicant | undefined> {
-    const person = await this.#parts.pkg.knownApplicant();
+    const person = await this.#ports.pkg.knownApplicant();
     if (person === undefined) return undefined;
     await this.apply(person);
     return { ...person, roles: this.#identity.roles };
@@ -187,7 +188,7 @@ export class Membership {
 
   /** Stores the roles that the chain shows for the pseudonyms. A delegate's member or another computer may have added one. */
   async readRoles(): Promise<void> {
-    const { chain, pkg } = this.#parts;
+    const { chain, pkg } = this.#ports;
     const entities = await Promise.all(this.#identity.pseudonyms.map(({ address }) => chain.entity(address)));
     const roles = entities.reduce((bits, entity) => bits | (entity?.roles ?? 0), 0);
     if (roles === 0 || roles === this.#identity.roles) return;
@@ -213,7 +214,7 @@ export class Membership {
    * An enrolled member counts as approved even if the application is still pending at authorities that joined later.
    */
   async application(): Promise<JointStatus> {
-    const admission = await this.#parts.pkg.admission(await this.ownApplication());
+    const admission = await this.#ports.pkg.admission(await this.ownApplication());
     const isMember = this.#identity.pseudonyms.length > 0 && admission.companies.every(({ state }) => state !== 'revoked');
     return admission.state === 'pending' && isMember ? { ...admission, state: 'approved' } : admission;
   }
@@ -229,10 +230,9 @@ export class Membership {
    */
   async reportPseudonyms(): Promise<void> {
     const { applicationId, pseudonyms } = this.#identity;
+    const { pkg, keysOf, clock } = this.#ports;
     if (applicationId !== null && pseudonyms.length > 0)
-      await this.#enrolling(() =>
-        this.#parts.pkg.report(applicationId, pseudonyms.length, (index) => this.#parts.keysOf(index), this.#parts.clock.nowMs()),
-      );
+      await this.#enrolling(() => pkg.report(applicationId, pseudonyms.length, keysOf, clock.nowMs()));
   }
 
   /** Enrols the pseudonyms that a restored chain lacks. Authorities that have lost the application get it again. */
@@ -259,50 +259,46 @@ export class Membership {
   async #enrol(count: number): Promise<void> {
     if (count < 1 || count > enrolmentBatchMax) throw batchInvalid(count);
     const first = (this.#identity.pseudonyms.at(-1)?.index ?? -1) + 1;
-    const keys = Array.from({ length: count }, (_, offset) => this.#parts.keysOf(first + offset));
-    const enrolments = await this.#parts.pkg.enrol(await this.ownApplication(), keys);
+    const keys = Array.from({ length: count }, (_, offset) => this.#ports.keysOf(first + offset));
+    const enrolments = await this.#ports.pkg.enrol(await this.ownApplication(), keys);
+
     for (const [position, pseudonym] of keys.entries()) {
       try {
         await this.#record(pseudonym, enrolments[position] as SignedEnrolment);
       } catch (error) {
         if (!isAppError(error, 'CHAIN_INSUFFICIENT_FUNDS')) throw error;
         // Stop here, because the list of pseudonyms must have no gap.
-        throw enrolmentUnfunded(await this.#poorest(keys.slice(position)), count - position);
+        throw enrolmentUnfunded(await this.#unfundedAddresses(keys.slice(position)), count - position);
       }
       await this.#add([{ index: pseudonym.index, address: pseudonym.account.address }]);
       if (pseudonym.index === 0) this.problem = undefined;
     }
+
     // This stores the time of the first renewal, so that work without a network need not ask for it.
     await this.due();
   }
 
-  /** Returns the first address, and each further one that has no more coins than the first. */
-  async #poorest(pseudonyms: readonly PseudonymKeys[]): Promise<Hex[]> {
+  /** The first pseudonym could not pay its fee. Returns its address, and that of each other one with no more coins. */
+  async #unfundedAddresses(pseudonyms: readonly PseudonymKeys[]): Promise<Hex[]> {
     const addresses = pseudonyms.map(({ account }) => account.address);
-    const coins = (await this.#parts.balances(addresses)).map((held) => held.coins);
+    const coins = (await this.#ports.balances(addresses)).map((held) => held.coins);
     return addresses.filter((_, position) => (coins[position] as bigint) <= (coins[0] as bigint));
   }
 
   /** Sends an enrolment to the chain. The pseudonym pays its own fee, because a payment by another pseudonym would link the two. */
   async #record({ account, index }: PseudonymKeys, { enrolment, signature }: SignedEnrolment): Promise<void> {
-    const { chain, outbox } = this.#parts;
+    const { chain, outbox } = this.#ports;
     // The chain may have the enrolment already, after a crash or a restore from the recovery phrase.
-    await bring(
-      async () => ((await chain.entity(account.address))?.expiry ?? 0n) >= BigInt(enrolment.expiry),
-      () =>
-        outbox.perform(`enrol-${index}-${enrolment.expiry}`, account, {
-          contract: 'entityRegistry',
-          method: 'enrol',
-          arguments: [enrolment, signature],
-        }),
-    );
+    const isRecorded = async () => ((await chain.entity(account.address))?.expiry ?? 0n) >= BigInt(enrolment.expiry);
+    const call = { contract: 'entityRegistry', method: 'enrol', arguments: [enrolment, signature] } as const;
+    await bring(isRecorded, () => outbox.perform(`enrol-${index}-${enrolment.expiry}`, account, call));
   }
 
   /** Returns the enrolment of each pseudonym, as the chain has it. */
   async terms(): Promise<Term[]> {
     const terms = await Promise.all(
       this.#identity.pseudonyms.map(async ({ index, address }) => {
-        const entity = await this.#parts.chain.entity(address);
+        const entity = await this.#ports.chain.entity(address);
         return entity === null ? [] : [{ index, address, expires: Math.min(Number(entity.expiry), secondsMax), isRevoked: entity.revoked }];
       }),
     );
@@ -311,17 +307,18 @@ export class Membership {
 
   /** Returns the enrolments whose time for a renewal has come. Before the first of these times, the chain is not asked again. */
   async due(): Promise<Term[]> {
-    // A delegate's member renews it.
+    // A delegate cannot renew itself. Its member does that.
     if (this.#identity.phrase === null) return [];
-    const { clock, documents, keysOf } = this.#parts;
+    const { clock, documents, keysOf } = this.#ports;
     // An enrolment ends by the chain's time, which may be ahead of every clock.
-    const nowSeconds = Math.max(clock.nowMs() / 1000, this.#parts.index.status().blockSeconds ?? 0);
+    const nowSeconds = Math.max(clock.nowMs() / 1000, this.#ports.index.status().blockSeconds ?? 0);
     const count = this.#identity.pseudonyms.length;
     const next = await documents.load(nextDocument).catch((error: unknown) => {
       // The chain has the same dates, and the document is written again below.
       if (!isDamage(error)) throw error;
     });
     if (count === 0 || (next?.count === count && nowSeconds < next.seconds)) return [];
+
     const timeOf = ({ index, expires }: Term) => renewalSeconds(keysOf(index).account.privateKey, expires);
     const terms = await this.terms();
     const live = terms.filter(({ isRevoked }) => !isRevoked);
@@ -342,38 +339,36 @@ export class Membership {
       if (this.#identity.phrase === null) throw delegateCannot();
       const terms = indices === undefined ? await this.due() : (await this.terms()).filter(({ index }) => indices.includes(index));
       const live = terms.filter(({ isRevoked }) => !isRevoked);
-      const isAsked = ({ index }: Term) => live.some((term) => term.index === index);
+      const isRequested = ({ index }: Term) => live.some((term) => term.index === index);
       try {
         if (live.length === 0 && terms.length > 0) throw membershipRevoked();
         const renewed = await this.#renew(live);
         const due = await this.due();
-        if (due.some(isAsked)) throw clocksDiffer();
+        if (due.some(isRequested)) throw clocksDiffer();
         if (due.length === 0) this.problem = undefined;
         return renewed;
       } catch (error) {
         if (!isAppError(error) || error.code === 'CHAIN_UNREACHABLE') throw error;
-        const ends = (await this.terms()).filter(isAsked).map(({ expires }) => expires);
-        throw notRenewed(error, ends, this.#parts.clock.nowMs());
+        const ends = (await this.terms()).filter(isRequested).map(({ expires }) => expires);
+        throw notRenewed(error, ends, this.#ports.clock.nowMs());
       }
     });
   }
 
-  /** A pseudonym without coins does not hold up the others. */
+  /** Gets and records new enrolments, and returns the renewed indices. A pseudonym without coins does not hold up the others. */
   async #renew(terms: readonly Term[]): Promise<number[]> {
     const renewed: number[] = [];
     const unfunded: Hex[] = [];
     // Full batches keep a member with many pseudonyms within the authorities' rate limits.
     for (let first = 0; first < terms.length; first += enrolmentBatchMax) {
-      const batch = terms.slice(first, first + enrolmentBatchMax).map((term) => ({ ...term, keys: this.#parts.keysOf(term.index) }));
-      const enrolments = await this.#parts.pkg.enrol(
-        await this.ownApplication(),
-        batch.map(({ keys }) => keys),
-      );
-      for (const [position, { keys, index, address, expires }] of batch.entries()) {
+      const batch = terms.slice(first, first + enrolmentBatchMax);
+      const keys = batch.map(({ index }) => this.#ports.keysOf(index));
+      const enrolments = await this.#ports.pkg.enrol(await this.ownApplication(), keys);
+      for (const [position, { index, address, expires }] of batch.entries()) {
         const signed = enrolments[position] as SignedEnrolment;
         if (signed.enrolment.expiry <= expires) continue;
         try {
-          await this.#record(keys, signed);
+          await this.#record(keys[position] as PseudonymKeys, signed);
           renewed.push(index);
         } catch (error) {
           if (!isAppError(error, 'CHAIN_INSUFFICIENT_FUNDS')) throw error;
@@ -391,11 +386,12 @@ export class Membership {
    * @throws AppError `IDENTITY_NOT_LIVE`
    */
   async requireLive(pseudonymIndex: number, role: 'owner' | 'consumer'): Promise<void> {
-    const { chain, keysOf, trade } = this.#parts;
+    const { chain, keysOf, trade } = this.#ports;
     const { address } = keysOf(pseudonymIndex).account;
     const entity = await chain.entity(address);
     if (entity === null || entity.revoked) throw notLive(address, role);
     if ((entity.roles & entityRoles[role]) === 0) throw notLive(address, role, roleMissing(address, role));
+
     if (entity.expiry >= (await trade.timeSeconds())) return;
     if (this.#identity.phrase === null) throw notLive(address, role, delegateExpiring(Number(entity.expiry)));
     const renewed = await this.renew([pseudonymIndex]).catch((error: unknown) => {
@@ -420,7 +416,7 @@ export class Membership {
   #changeIdentity(change: (identity: Identity) => Identity): Promise<void> {
     return this.#saving(async () => {
       const identity = change(this.#identity);
-      await this.#parts.documents.save(identityDocument, identity);
+      await this.#ports.documents.save(identityDocument, identity);
       this.#identity = identity;
     });
   }

@@ -1,33 +1,29 @@
-/** Lets a list remember what it has computed, until one of the things that it was computed from changes. */
-
+/** Caches what a list computes from an open home, until one of its inputs changes. A failed computation is not cached. */
 import type { LocalHome, ReadingHome } from './ports.ts';
 
-/** Returns the last value of this home if all `inputs` are unchanged, and computes a new value otherwise. A failure is not remembered. */
-export type Remembered<Value> = (participant: LocalHome, inputs: readonly unknown[], compute: () => Promise<Value>) => Promise<Value>;
-
-/** Creates the memory for one value of each open home. Inputs are compared by identity, and arrays by their items. */
-export function remembered<Value>(): Remembered<Value> {
-  const kept = new WeakMap<LocalHome, { readonly inputs: readonly unknown[]; readonly value: Promise<Value> }>();
-  return (participant, inputs, compute) => {
-    const last = kept.get(participant);
+/** Creates a cache for one value of each open home. Inputs are compared by identity, and arrays by their items. */
+export function remembered<Value>() {
+  const cache = new WeakMap<LocalHome, { readonly inputs: readonly unknown[]; readonly value: Promise<Value> }>();
+  return (participant: LocalHome, inputs: readonly unknown[], compute: () => Promise<Value>): Promise<Value> => {
+    const last = cache.get(participant);
     if (last !== undefined && isSame(last.inputs, inputs)) return last.value;
     const value = compute();
-    kept.set(participant, { inputs, value });
+    cache.set(participant, { inputs, value });
     value.catch(() => {
-      if (kept.get(participant)?.value === value) kept.delete(participant);
+      if (cache.get(participant)?.value === value) cache.delete(participant);
     });
     return value;
   };
 }
 
-/** Creates the memory for the last `size` values of each open home, by key. A failure is not remembered. */
+/** Creates a cache for the last `size` values of each open home, by key. */
 export function recent<Value>(size: number): (participant: LocalHome, key: string, compute: () => Promise<Value>) => Promise<Value> {
-  const kept = new WeakMap<LocalHome, Map<string, Promise<Value>>>();
+  const cache = new WeakMap<LocalHome, Map<string, Promise<Value>>>();
   return (participant, key, compute) => {
-    const values = kept.get(participant) ?? new Map<string, Promise<Value>>();
+    const values = cache.get(participant) ?? new Map<string, Promise<Value>>();
     const value = values.get(key) ?? compute();
     values.delete(key);
-    kept.set(participant, values.set(key, value));
+    cache.set(participant, values.set(key, value));
     for (const old of [...values.keys()].slice(0, -size)) values.delete(old);
     value.catch(() => values.delete(key));
     return value;
@@ -40,7 +36,7 @@ function isSame(left: unknown, right: unknown): boolean {
 }
 
 /** Counts how often the index has learnt of new requests or offers: `all` for any member's, and `own` for this member's. */
-export interface Revisions {
+interface Revisions {
   all: number;
   own: number;
 }

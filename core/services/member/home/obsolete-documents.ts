@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { ifWritable } from '../../../adapters/system/atomic-file.ts';
 import { type Documents, documentFamily, idsIn } from '../../../sharing/documents.ts';
 
-/** Such a confirmation may be older than its offer, or than a restore of the network, so no draft adopts it (L5). */
+/** The user's consent to an overlap. It may predate its offer or a restore of the network, so it must not count for any draft (L5). */
 export const overlapAcceptedDocument = documentFamily('overlap-accepted-', z.unknown());
 
 export function removeObsoleteDocuments(documents: Documents): Promise<void> {

@@ -1,16 +1,8 @@
-/**
- * Creates and opens a person's home.
- * When this module opens a home, it checks the signer of the network file and the hash of the PKG's public parameters.
- * Both checks happen before the user can encrypt or pay anything.
- */
-
-import { join } from 'node:path';
-import { homeDocuments } from '../../../adapters/home/home-documents.ts';
-import { HomeStore, homeExists } from '../../../adapters/home/home-store.ts';
-import { writeFileAtomically } from '../../../adapters/system/atomic-file.ts';
+/** Creates and opens a person's home. It checks the network file's signer and public parameters before anything is encrypted or paid. */
+import { HomeStore } from '../../../adapters/home/home-store.ts';
 import { systemRandom } from '../../../adapters/system/system-random.ts';
 import { AppError, isAppError } from '../../../base/app-error.ts';
-import { fromHex, toHex, utf8 } from '../../../base/bytes.ts';
+import { fromHex, toHex } from '../../../base/bytes.ts';
 import { once } from '../../../base/once.ts';
 import { createPhrase, parsePhrase, seedOfPhrase, storedSeed } from '../../../crypto/key-derivation.ts';
 import { createMclEngine } from '../../../crypto/mcl-engine.ts';
@@ -19,10 +11,9 @@ import type { PublicParameters } from '../../../crypto/scheme-algebra.ts';
 import { decodePublicParameters } from '../../../crypto/scheme-encodings.ts';
 import { encodedParametersHash } from '../../../crypto/scheme-hashes.ts';
 import { readNetworkFile } from '../../../sharing/network-file.ts';
-import { networkFileName } from '../../network/folders.ts';
 import { recallFailover } from '../../network/stored-failover.ts';
 import { Participant, type ParticipantConfig } from './participant.ts';
-import { type Identity, identityDocument, readHome } from './person-home.ts';
+import { type Identity, initializeHome, readHome } from './person-home.ts';
 
 export interface HomeConfig extends ParticipantConfig {
   /** The home's store, if the caller keeps it open. */
@@ -41,16 +32,20 @@ interface JoiningConfig extends ParticipantConfig {
  */
 export async function openUnfinishedParticipant(config: JoiningConfig): Promise<Participant | undefined> {
   if (!(await HomeStore.exists(config.home))) return undefined;
-  let participant: Participant;
-  try {
-    participant = await openParticipant(config);
-  } catch (error) {
-    if (isAppError(error, 'HOME_NOT_A_PARTICIPANT')) return undefined;
-    throw error;
-  }
-  if (participant.isOf(config)) return participant;
+  const participant = await openParticipant(config).catch((error: unknown) => {
+    if (!isAppError(error, 'HOME_NOT_A_PARTICIPANT')) throw error;
+    return undefined;
+  });
+  if (participant === undefined || isUnfinishedAttempt(participant, config)) return participant;
   await participant.close();
   return undefined;
+}
+
+function isUnfinishedAttempt(participant: Participant, { networkFile, phrase }: JoiningConfig): boolean {
+  const { applicationId, networkSigner } = participant.membership.identity;
+  if (participant.delegate !== undefined) return false;
+  const isSamePerson = phrase === undefined || parsePhrase(phrase) === participant.phrase;
+  return applicationId === null && networkSigner === readNetworkFile(networkFile).signer && isSamePerson;
 }
 
 /**
@@ -63,10 +58,8 @@ export async function createParticipant(config: JoiningConfig): Promise<{ partic
   const phrase = config.phrase === undefined ? createPhrase(systemRandom) : parsePhrase(config.phrase);
   const store = await HomeStore.openOrCreate(config.home, config.lock);
   try {
-    if ((await store.list()).length > 0) throw homeExists(config.home);
     const identity: Identity = { version: 1, phrase, networkSigner: signer, applicationId: null, roles: 0, pseudonyms: [] };
-    await writeFileAtomically(join(config.home, networkFileName), utf8(config.networkFile));
-    await homeDocuments(store).save(identityDocument, identity);
+    await initializeHome(store, config.networkFile, identity);
     return { participant: await assemble(config, store, { isJoining: true }), phrase };
   } catch (error) {
     await store.close();
@@ -77,19 +70,17 @@ export async function createParticipant(config: JoiningConfig): Promise<{ partic
 /** Opens a home made by {@link createParticipant}. */
 export async function openParticipant(config: HomeConfig): Promise<Participant> {
   const store = config.store?.lend() ?? (await HomeStore.open(config.home, config.lock));
-  try {
-    return await assemble(config, store);
-  } catch (error) {
+  return assemble(config, store).catch(async (error: unknown) => {
     await store.close();
     throw error;
-  }
+  });
 }
 
 /**
  * Looks for a newer network file. If the result is true, the caller must reopen the home.
  * An unusable file is only reported, because the user must still be able to withdraw money from the markets of the old file.
  */
-export async function isRenewed(participant: Participant, onUnusable: (error: AppError) => void): Promise<boolean> {
+export async function fetchNewerNetwork(participant: Participant, onUnusable: (error: AppError) => void): Promise<boolean> {
   try {
     return await participant.renewNetwork();
   } catch (error) {
@@ -105,7 +96,7 @@ export async function withLatestNetwork(
   config: HomeConfig,
   onUnusable: (error: AppError) => void,
 ): Promise<Participant> {
-  if (!(await isRenewed(participant, onUnusable))) return participant;
+  if (!(await fetchNewerNetwork(participant, onUnusable))) return participant;
   await participant.close();
   return openParticipant(config);
 }
@@ -120,6 +111,7 @@ async function assemble(config: ParticipantConfig, store: HomeStore, { isJoining
       consequence: 'Nothing was encrypted with them.',
       remedy: 'Ask the operator for a correct file.',
     });
+
   await recallFailover(documents);
   const participant = new Participant({
     config,

@@ -29,8 +29,7 @@ import type { FilesOfCircuit } from '../../../adapters/proving/prover.ts';
 import { writeFileAtomically } from '../../../adapters/system/atomic-file.ts';
 import { responseTimeout } from '../../../adapters/system/timeout.ts';
 import { type AppError, isAppError } from '../../../base/app-error.ts';
-import type { Hex } from '../../../base/bytes.ts';
-import { utf8 } from '../../../base/bytes.ts';
+import { type Hex, utf8 } from '../../../base/bytes.ts';
 import { once } from '../../../base/once.ts';
 import type { Clock, Random } from '../../../base/ports.ts';
 import { createQueue } from '../../../base/task-queue.ts';
@@ -40,7 +39,6 @@ import {
   delegateSeed,
   type PersonSeed,
   type PseudonymKeys,
-  parsePhrase,
   pseudonymKeys,
 } from '../../../crypto/key-derivation.ts';
 import type { PairingEngine } from '../../../crypto/pairing-engine.ts';
@@ -92,7 +90,7 @@ export interface ParticipantConfig extends SealingWatch {
 }
 
 /** The contents of an opened home. */
-interface Parts {
+interface OpenedHome {
   readonly config: ParticipantConfig;
   readonly store: HomeStore;
   readonly documents: Documents;
@@ -103,6 +101,7 @@ interface Parts {
   readonly seed: PersonSeed;
 }
 
+/** How long the search for a newer network file may delay work that does not need it. */
 const RENEWAL_MS = 3000;
 
 /** An open home with everything that the workflows need. Close it when done. */
@@ -133,15 +132,13 @@ export class Participant {
   readonly world: World;
   readonly clock: Clock;
   readonly random: Random;
+  readonly #config: ParticipantConfig;
   readonly #store: HomeStore;
-  readonly #seed: Parts['seed'];
-  readonly #sender: EthersTransactionSender;
+  readonly #seed: PersonSeed;
   readonly #keys = new Map<number, PseudonymKeys>();
   readonly #checkingKeys = createQueue();
   readonly #provider: ChainProvider;
-  readonly #rpcUrl: string | undefined;
   readonly #filesOf: FilesOfCircuit;
-  readonly #sealing: SealingWatch;
   #version1: Promise<Version1 | undefined> | undefined;
   #tables: Promise<TableWorker> | undefined;
   #checked: Promise<void> | undefined;
@@ -152,32 +149,34 @@ export class Participant {
     return { documents, network, engine, parameters, chain, outbox, pkg, proxies, keysOf };
   }
 
-  constructor(parts: Parts) {
-    const { config, network, engine, parameters } = parts;
+  constructor(opened: OpenedHome) {
+    const { config, store, documents, network, engine, parameters } = opened;
     const world = completeWorld(config.world);
+    this.#config = config;
+    this.#store = store;
+    this.#seed = opened.seed;
     this.world = world;
     this.clock = world.clock;
     this.random = world.random;
     this.network = network;
     this.engine = engine;
     this.parameters = parameters;
-    this.documents = parts.documents;
+    this.documents = documents;
     this.transfer = config.transfer ?? {};
-    const { onUnreadable = () => undefined } = config;
-    ({ record: this.record, records: this.records } = recordReader(this.documents, onUnreadable));
-    this.#sealing = { onSealing: config.onSealing, onNotSealed: config.onNotSealed ?? onUnreadable };
-    this.#store = parts.store;
-    this.folders = new HomeFolders(parts.store.folder, parts.store.folderKey);
-    this.#seed = parts.seed;
+    this.folders = new HomeFolders(store.folder, store.folderKey);
+    ({ record: this.record, records: this.records } = recordReader(documents, config.onUnreadable ?? (() => undefined)));
+
     const { confirmations } = network.chain;
-    const provider = world.chain(network, { rpcUrl: config.rpcUrl, trust: trustIn(parts.store.folder), clock: world.clock });
-    this.#sender = new EthersTransactionSender(provider, network.contracts, confirmations, () => feeLimitOf(this.documents));
+    const provider = world.chain(network, { rpcUrl: config.rpcUrl, trust: trustIn(store.folder), clock: world.clock });
     this.#provider = provider;
-    this.#rpcUrl = config.rpcUrl;
-    this.memory = new ChainMemory(this.documents, world.clock, (account) => this.pseudonyms.some(({ address }) => address === account));
-    const hasHistory = () => this.#hasHistory();
-    this.index = new ChainIndex(provider, { network, hasHistory }, parts.store.folder, world.clock, this.memory);
-    const sender = checkedSender(this.#sender, this.index, this.memory, () => this.checkNetwork());
+    this.memory = new ChainMemory(documents, world.clock, (account) => this.pseudonyms.some(({ address }) => address === account));
+    this.index = new ChainIndex(provider, { network, hasHistory: () => this.#hasHistory() }, store.folder, world.clock, this.memory);
+    this.chain = indexedChainReader(this.index);
+    this.trade = indexedMarkets(this.index);
+    this.blockClock = new BlockClock(this.index);
+
+    const unchecked = new EthersTransactionSender(provider, network.contracts, confirmations, () => feeLimitOf(this.documents));
+    const sender = checkedSender(unchecked, this.index, this.memory, () => this.checkNetwork());
     this.outbox = new Outbox(this.documents, sender, {
       isAwaited: awaitedSteps(this.documents),
       keyOf: (account) => {
@@ -185,37 +184,25 @@ export class Participant {
         return pseudonym && this.keysOf(pseudonym.index).account.privateKey;
       },
     });
-    this.chain = indexedChainReader(this.index);
-    this.trade = indexedMarkets(this.index);
-    this.blockClock = new BlockClock(this.index);
-    this.proxies = (keys, listed = network.proxies) => world.storageNodes(network, listed, keys);
+
     const artifacts = new ArtifactStore(config.artifactFolder ?? defaultArtifactFolder(), network, keySources(network));
     this.#filesOf = (circuit, options) => artifacts.filesOf(circuit, { ...this.transfer, ...options });
     this.prover = world.prover(this.#filesOf);
+
+    this.proxies = (keys, listed = network.proxies) => world.storageNodes(network, listed, keys);
     this.pkg = new MemberAuthorities({
       network,
       engine,
       parameters,
-      documents: this.documents,
-      applicant: keySigner(applicantKey(parts.seed)),
+      documents,
+      applicant: keySigner(applicantKey(opened.seed)),
       connect: world.authorities,
       readerAt: (contract) => createAuthoritiesReader(provider, contract, confirmations),
       newerNetwork: async () => ((await this.renewNetwork(false)) ? (await readHome(this.#store)).network : undefined),
       onFaulty: config.onFaultyAuthority,
     });
-    this.membership = new Membership(this, parts.identity);
+    this.membership = new Membership(this, opened.identity);
     this.connection = new Connection(this, world.storageNodes(network, network.proxies));
-  }
-
-  /**
-   * Returns true if this home's user has not applied for membership yet, and the home matches both arguments.
-   * `networkFile` must have the same signer as the home's network file. `phrase`, if given, must be the home's recovery phrase.
-   */
-  isOf({ networkFile, phrase }: { readonly networkFile: string; readonly phrase?: string }): boolean {
-    const { applicationId, networkSigner } = this.membership.identity;
-    if (this.delegate !== undefined) return false;
-    const isSamePerson = phrase === undefined || parsePhrase(phrase) === this.phrase;
-    return applicationId === null && networkSigner === readNetworkFile(networkFile).signer && isSamePerson;
   }
 
   /**
@@ -224,9 +211,9 @@ export class Participant {
    * @throws AppError `NETWORK_CODE_UNKNOWN`, `NETWORK_CHAIN_MISMATCH`
    */
   async renewNetwork(isNeeded = this.network.markets.length === 0): Promise<boolean> {
-    const { known, asking } = await this.#renewal();
+    const { known, options } = await this.#renewal();
     const signal = isNeeded ? undefined : responseTimeout(RENEWAL_MS);
-    const next = await renewNetworkFile(this.home, known, { ...asking, signal });
+    const next = await renewNetworkFile(this.home, known, { ...options, signal });
     return next !== undefined || known.network.serial > this.network.serial;
   }
 
@@ -235,11 +222,12 @@ export class Participant {
    * @throws AppError `NETWORK_*`, `CHAIN_*`
    */
   async adoptNetwork(text: string, signal: AbortSignal): Promise<Network> {
-    const { known, asking } = await this.#renewal();
-    const next = await adoptGivenFile(this.home, known, { ...readNetworkFile(text), text }, { ...asking, signal });
+    const { known, options } = await this.#renewal();
+    const next = await adoptGivenFile(this.home, known, { ...readNetworkFile(text), text }, { ...options, signal });
     return (next ?? known).network;
   }
 
+  /** Returns the stored network file, and the options with which a newer one is accepted. */
   async #renewal() {
     const { documents, identity, network, text } = await readHome(this.#store);
     const onAccepted = async (next: { text: string }) => {
@@ -247,10 +235,10 @@ export class Participant {
       if (anchor !== undefined) await this.memory.relyOn(markOfAnchor(anchor));
       await pinNetworkFiles(documents, [text, next.text]);
     };
-    return { known: { network, text, signer: identity.networkSigner }, asking: { rpcUrl: this.#rpcUrl, onAccepted } };
+    return { known: { network, text, signer: identity.networkSigner }, options: { rpcUrl: this.#config.rpcUrl, onAccepted } };
   }
 
-  /** A member enrols its delegate, so only the delegate's own transactions count. */
+  /** Whether the chain has earlier work of this home. A delegate is enrolled by its member, so only its own transactions count. */
   async #hasHistory(): Promise<boolean> {
     const { address } = this.keysOf(0).account;
     if (this.delegate !== undefined) return (await this.#provider.getTransactionCount(address)) > 0;
@@ -265,19 +253,14 @@ export class Participant {
 
   /** Checks that the chain matches the network file. A successful check is cached. @throws AppError `NETWORK_CHAIN_MISMATCH` */
   async checkNetwork(): Promise<void> {
-    this.#checked ??= checkNetworkOnChain(this.#provider, this.network);
-    try {
-      await this.#checked;
-    } catch (error) {
+    this.#checked ??= checkNetworkOnChain(this.#provider, this.network).catch((error: unknown) => {
       this.#checked = undefined;
       throw error;
-    }
+    });
+    await this.#checked;
   }
 
-  /**
-   * Checks the ceremony's contributions to a market's proving keys. By default, `market` is the newest market.
-   * @throws AppError `CEREMONY_*`
-   */
+  /** Checks the ceremony's contributions to a market's proving keys, by default the newest market's. @throws AppError `CEREMONY_*` */
   checkKeys(watch: CeremonyWatch = {}, market = this.network.markets.at(-1)): Promise<KeysOrigin> {
     return this.#checkingKeys(async () => {
       const { checkContributions } = await import('../../ceremony/checks.ts');
@@ -289,7 +272,8 @@ export class Participant {
   /** Cleans up the dataset folders after a crash, and encrypts the data of earlier releases. */
   readonly prepareFolders = once(async () => {
     await this.world.settleFolders(this.home, await datasetIdsIn(this.documents));
-    await sealFolders(this.home, this.#store.folderKey, this.#sealing, await otherDatasetIds(this.documents));
+    const { onSealing, onUnreadable = () => undefined, onNotSealed = onUnreadable } = this.#config;
+    await sealFolders(this.home, this.#store.folderKey, { onSealing, onNotSealed }, await otherDatasetIds(this.documents));
   });
 
   /** The files of this home's datasets. */
@@ -311,19 +295,18 @@ export class Participant {
 
   /** Returns the files needed to prove with the circuit `readings`. Returns undefined if they are not available within a second. */
   async filesForReadings(): Promise<ProvingFiles | undefined> {
-    const here = { signal: AbortSignal.timeout(1000) };
-    return this.#filesOf('readings', here).catch((error: unknown) => {
+    const signal = AbortSignal.timeout(1000);
+    return this.#filesOf('readings', { signal }).catch((error: unknown) => {
       // Missing files are not an error here. They are downloaded when a dataset is recorded.
-      if (here.signal.aborted || isAppError(error)) return undefined;
+      if (signal.aborted || isAppError(error)) return undefined;
       throw error;
     });
   }
 
   /** Reports which services are reachable. `pkg` is true if a majority of the authorities answer. */
   async reachableServices(): Promise<{ readonly pkg: boolean; readonly proxies: readonly boolean[] }> {
-    const { connection } = this;
-    await connection.probeQuickly();
-    return { pkg: connection.view().authorities.state === 'working', proxies: connection.answeringStorage() };
+    const proxies = await this.connection.probeQuickly();
+    return { pkg: this.connection.view().authorities.state === 'working', proxies };
   }
 
   /** The id and roles of the user's membership application, as stored in the home. */
@@ -377,8 +360,8 @@ export class Participant {
   get delegate(): Omit<Delegation, 'seed'> | undefined {
     const { delegate } = this.membership.identity;
     if (delegate === undefined) return undefined;
-    const { seed: _, ...open } = delegate;
-    return open;
+    const { seed: _, ...withoutSeed } = delegate;
+    return withoutSeed;
   }
 
   /** Returns the keys of one of the member's delegates. @throws AppError `DELEGATE_CANNOT` */
@@ -411,28 +394,20 @@ export class Participant {
     const held = credits.filter(({ wei }) => wei > 0n);
     const payments = [];
     // If there is no balance, call the newest market anyway, so that the contract reports the missing balance to the user.
-    for (const { wei: _, ...market } of held.length > 0 ? held : credits.slice(0, 1))
-      payments.push(
-        await this.outbox.performAgain(`withdraw-${account.address.slice(2)}`, account, {
-          ...market,
-          method: 'withdraw',
-          arguments: [to as Hex],
-        }),
-      );
+    for (const { wei: _, ...market } of held.length > 0 ? held : credits.slice(0, 1)) {
+      const call = { ...market, method: 'withdraw', arguments: [to as Hex] } as const;
+      payments.push(await this.outbox.performAgain(`withdraw-${account.address.slice(2)}`, account, call));
+    }
     return payments.at(-1) as FinalTransaction;
   }
 
-  /**
-   * Returns an account's balance on each market, newest market first.
-   * The version 1 market is included, because it may still hold a balance from before the network's upgrade to version 2.
-   */
+  /** Returns an account's balance on each market, newest first. That of version 1 may still hold a balance from before the upgrade. */
   async #credits(account: Hex): Promise<readonly { contract: 'tradeMarket' | 'sharingMarket'; address?: Hex; wei: bigint }[]> {
-    const { markets } = this.network;
     const credits = [];
-    for (const { address } of markets.toReversed())
+    for (const { address } of this.network.markets.toReversed())
       credits.push({ contract: 'tradeMarket' as const, address, wei: await this.trade.at(address).balanceOf(account) });
-    const first = await this.version1;
-    if (first !== undefined) credits.push({ contract: 'sharingMarket' as const, wei: await first.credit(account) });
+    const version1 = await this.version1;
+    if (version1 !== undefined) credits.push({ contract: 'sharingMarket' as const, wei: await version1.credit(account) });
     return credits;
   }
 
@@ -441,7 +416,7 @@ export class Participant {
     this.connection.close();
     await this.prover.close();
     this.index.close();
-    this.#sender.provider.destroy();
+    this.#provider.destroy();
     await storeFailover(this.documents, this.network).finally(() => this.#store.close());
   }
 }

@@ -1,5 +1,5 @@
 /**
- * The name of a period's document ends with the start of its dataset's id. A home can therefore skip these datasets without reading them.
+ * Lets a home skip its feeds' many datasets unread: the name of a period's document ends with the start of its dataset's id.
  * The ending is only a shortcut: periods of earlier releases lack it, and `ofFeed` marks their datasets.
  */
 import type { Hex } from '../../../base/bytes.ts';
@@ -17,7 +17,7 @@ export function periodId(listingId: Hex, period: number, datasetId: Hex | null):
   return datasetId === null ? id : `${id}-${datasetId.slice(2, 2 + ID_DIGITS)}`;
 }
 
-/** For each list of datasets, the result and the list of periods that it is valid for. */
+/** Caches the result for each list of datasets, with the list of periods from which it was computed. */
 const results = new WeakMap<readonly string[], { readonly periods: readonly string[]; readonly others: readonly string[] }>();
 
 /** Lists the documents of the datasets that no period names. Returns the same array until a dataset or a period changes. */
@@ -27,7 +27,7 @@ export async function otherDatasetDocuments(documents: Documents): Promise<reado
   if (periods.length === 0) return datasets;
   const known = results.get(datasets);
   if (known?.periods === periods) return known.others;
-  // The end of a name without an id has a hyphen, so it matches no dataset.
+  // A name without a dataset's id has a hyphen in these last characters, so it matches no dataset.
   const named = new Set(periods.map((name) => name.slice(-ID_DIGITS)));
   const others = datasets.filter((name) => !named.has(name.slice(DATASET_PREFIX.length, DATASET_PREFIX.length + ID_DIGITS)));
   results.set(datasets, { periods, others });

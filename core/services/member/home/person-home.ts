@@ -7,10 +7,11 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import { archiveOf } from '../../../adapters/home/archive.ts';
 import { homeDocuments } from '../../../adapters/home/home-documents.ts';
-import type { HomeStore } from '../../../adapters/home/home-store.ts';
+import { type HomeStore, homeExists } from '../../../adapters/home/home-store.ts';
+import { writeFileAtomically } from '../../../adapters/system/atomic-file.ts';
 import { textFile } from '../../../adapters/system/text-file.ts';
 import { AppError } from '../../../base/app-error.ts';
-import type { Hex } from '../../../base/bytes.ts';
+import { type Hex, utf8 } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
 import { datasetDocument } from '../../../sharing/dataset-record.ts';
 import { type Documents, hexIdsIn, singleDocument } from '../../../sharing/documents.ts';
@@ -36,7 +37,7 @@ const holderSchema = z.strictObject({
   pseudonyms: z.array(z.strictObject({ index: z.int().min(0), address: hexOfLength(20) })),
 });
 /** A home holds either a member's recovery phrase or a delegate's seed. */
-export const identitySchema = z.union([
+const identitySchema = z.union([
   holderSchema.extend({ phrase: z.string(), delegate: z.never().exactOptional() }),
   holderSchema.extend({ phrase: z.null(), delegate: delegationSchema }),
 ]);
@@ -54,14 +55,19 @@ export function pinNetworkFiles(documents: Documents, texts: readonly string[]):
   return documents.save(pinsDocument, { version: 1, hashes: texts.map(networkFileHash) });
 }
 
+/** Fills an empty home. The identity goes last, so a home that has one is complete. @throws AppError `HOME_EXISTS` */
+export async function initializeHome(store: HomeStore, networkFile: string, identity: Identity): Promise<void> {
+  if ((await store.list()).length > 0) throw homeExists(store.folder);
+  await writeFileAtomically(join(store.folder, networkFileName), utf8(networkFile));
+  await homeDocuments(store).save(identityDocument, identity);
+}
+
 /** @throws AppError `HOME_NOT_A_PARTICIPANT`, `NETWORK_FILE_OTHER_SIGNER` */
 export async function readHome(
   store: HomeStore,
 ): Promise<{ readonly documents: Documents; readonly identity: Identity; readonly network: Network; readonly text: string }> {
   store.keepInMemory();
   const documents = homeDocuments(store);
-  // The identity document is written last when a user joins a network.
-  // If that document is missing, either the attempt to join was interrupted, or the home belongs to a service.
   const identity = await documents.load(identityDocument);
   if (identity === undefined)
     throw new AppError('HOME_NOT_A_PARTICIPANT', {
@@ -70,6 +76,7 @@ export async function readHome(
       remedy: 'Choose the home of a person, or join again in an empty folder.',
     });
   archiveOf(store.folder).setRequired(identity.hasArchive === true);
+
   const text = await networkTextOf({ home: store.folder });
   const { network, signer } = readNetworkFile(text);
   if (signer !== identity.networkSigner && !(await documents.load(pinsDocument))?.hashes.includes(networkFileHash(text)))

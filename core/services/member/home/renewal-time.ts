@@ -8,7 +8,7 @@ const DAY_SECONDS = 86_400;
  * A renewal is due between these numbers of days before the end. The span lies in the enrolment's last calendar quarter.
  * Pseudonyms that end together therefore get the same new date, which they share with all pseudonyms enrolled in that quarter.
  */
-export const renewalDays = { earliest: 85, latest: 45 };
+const renewalDays = { earliest: 85, latest: 45 };
 
 /**
  * Returns the time from which an enrolment is due, in Unix seconds.

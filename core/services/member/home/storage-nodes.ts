@@ -10,6 +10,19 @@ import { requireUpgraded } from '../../network/upgraded.ts';
 import type { TradingHome } from './ports.ts';
 import { tradeTools } from './trade-tools.ts';
 
+export interface CatalogueSources {
+  readonly proxies: readonly CatalogueProxy[];
+  /** Proxies of older markets. They may have entries that the current ones lack, but a reading succeeds without them. */
+  readonly retired?: readonly CatalogueProxy[];
+  /** The number of proxies that must accept each change to the catalogue. */
+  readonly quorum: number;
+  readonly place: CataloguePlace;
+  readonly documents: Documents;
+}
+
+/** Time limit for reading from one proxy, which could be slow on purpose. */
+export const READING_MS = 60_000;
+
 /** @throws AppError `NETWORK_NOT_UPGRADED` */
 export function catalogueSources(participant: TradingHome, pseudonymIndex: number): CatalogueSources {
   requireUpgraded(participant);
@@ -29,19 +42,3 @@ export async function leaveAtProxies(
     if ('failure' in response) failures.push(response.failure);
   return proxies.length - failures.length >= quorum ? undefined : failureToReport(failures);
 }
-
-export interface CatalogueSources {
-  readonly proxies: readonly CatalogueProxy[];
-  /**
-   * Proxies that serve only older markets. They may store entries that the current proxies lack.
-   * The catalogue can be read even if these older proxies are offline.
-   */
-  readonly retired?: readonly CatalogueProxy[];
-  /** The number of proxies that must accept each change to the catalogue. */
-  readonly quorum: number;
-  readonly place: CataloguePlace;
-  readonly documents: Documents;
-}
-
-/** Time limit for reading from one proxy, which could be slow on purpose. */
-export const READING_MS = 60_000;

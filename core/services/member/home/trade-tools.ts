@@ -9,11 +9,7 @@ import type { TradeTools } from '../../../sharing/trade/tools.ts';
 import { transferOf, type Watch } from '../../../sharing/watch.ts';
 import type { TradingHome } from './ports.ts';
 
-/**
- * The names of the contract calls that begin a trade or lock money.
- * Before it sends one of these calls, the client checks the ceremony's contributions to the market's proving keys.
- * The client skips this check for calls that pay money back.
- */
+/** These calls begin a trade or lock money, so the market's proving keys are checked first. Calls that pay money back need no check. */
 const needCheckedKeys = ['publish', 'offer', 'buy'];
 
 /** Returns the workflow dependencies for the market at `address`. Defaults to the newest market. */
@@ -26,14 +22,15 @@ export function tradeTools(participant: TradingHome, watch: Watch = {}, address 
   const trade = participant.trade.at(market.address);
   const proxies: TradeTools['proxies'] = (keys) => participant.proxies(keys, market.proxies);
   const holders: TradeTools['holders'] = (keys) => participant.proxies(keys, holdersOf(network.markets, market.address));
-  const here = async (call: ChainCall): Promise<ChainCall> => {
+
+  const atMarket = async (call: ChainCall): Promise<ChainCall> => {
     if ('to' in call || call.contract !== 'tradeMarket') return call;
     if (needCheckedKeys.includes(call.method)) await participant.checkKeys(keysWatch(watch), market);
     return { ...call, address: market.address };
   };
   const outbox: TradeTools['outbox'] = {
-    perform: async (name, account, call, ...rest) => participant.outbox.perform(name, account, await here(call), ...rest),
-    performAgain: async (name, account, call, ...rest) => participant.outbox.performAgain(name, account, await here(call), ...rest),
+    perform: async (name, account, call, ...rest) => participant.outbox.perform(name, account, await atMarket(call), ...rest),
+    performAgain: async (name, account, call, ...rest) => participant.outbox.performAgain(name, account, await atMarket(call), ...rest),
   };
   return { documents, place, engine, parameters, chain, trade, outbox, pkg, proxies, holders, keysOf, random, transfer };
 }

@@ -7,38 +7,40 @@ import type { Task } from '../../scheduler/task.ts';
 import { hasBacklog } from '../data/datasets/backlog.ts';
 import { unfinishedDeletions } from '../data/datasets/deletion-records.ts';
 import { scheduleNewKeys } from '../data/datasets/outdated-proofs.ts';
-import { keepMembership } from '../membership/identity/renewal.ts';
+import { maintainMembership } from '../membership/identity/renewal.ts';
 import { keepRoles } from '../membership/identity/roles.ts';
 import { watchConnection } from '../membership/network/connection-watch.ts';
 import { fetchRemaining } from '../recovery/restore/remaining.ts';
-import type { Member } from '../work/member.ts';
+import { aboutMembership, type Member } from '../work/member.ts';
 import { watchChain } from './chain-watch.ts';
 
-export { resume } from './job-steps.ts';
-export { underWay } from './unfinished-jobs.ts';
+export { resumeJob } from './job-steps.ts';
+export { unfinishedJobs } from './unfinished-jobs.ts';
 
-/** Returns the task that polls the chain. */
-export async function beginWork(member: Member): Promise<Task> {
+/** Starts the agenda and the tasks that belong to no feature. Returns the task that polls the chain. */
+export async function startBackgroundWork(member: Member): Promise<Task> {
   const { participant, agenda, scheduler } = member;
   // Opening the tables cleans up the dataset folders after a crash. That must finish before any job uses those folders.
   await participant.tables;
   agenda.resume((await unfinishedDeletions(participant.documents)).map((id) => ({ kind: 'deletion', id })));
   agenda.begin();
+
   const fetchNewKeys = async () => {
     await scheduleNewKeys(participant, (id) => agenda.add({ kind: 'dataset', id }));
     return null;
   };
   scheduler.add({ name: 'proving keys', run: fetchNewKeys }).start();
   if (await hasBacklog(participant.documents)) scheduler.add({ name: 'restore', run: (signal) => fetchRemaining(member, signal) }).start();
+
   watchClock(member);
   watchConnection(member);
-  keepMembership(member);
+  maintainMembership(member);
   keepRoles(member);
   return watchChain(member);
 }
 
 function watchClock({ participant, scheduler }: Member): void {
   const watch = new ClockWatch(participant.home, participant.clock);
-  const notice = { about: { kind: 'membership', id: '', side: 'owner' }, title: say`Check this computer's date` } as const;
+  const notice = { about: aboutMembership, title: say`Check this computer's date` };
   scheduler.add({ name: 'clock', run: () => checkClock(watch), notice }).start();
 }

@@ -4,10 +4,10 @@ import type { Topic } from '../../../operations/shapes.ts';
 import type { ChainChanges } from '../../../sharing/chain-index.ts';
 import { type NextRun, RECHECK_MS, type Task } from '../../scheduler/task.ts';
 import type { Participant } from '../home/participant.ts';
-import { isRenewed } from '../home/participant-home.ts';
+import { fetchNewerNetwork } from '../home/participant-home.ts';
 import { type Member, ownTopics } from '../work/member.ts';
 import { Notices } from './trade-notices.ts';
-import { underWay } from './unfinished-jobs.ts';
+import { unfinishedJobs } from './unfinished-jobs.ts';
 
 /** The pause between two polls: `busy` while the agenda has work, and `quiet` otherwise. */
 const POLL_MS = { busy: 2000, quiet: 10_000 };
@@ -15,7 +15,7 @@ const POLL_MS = { busy: 2000, quiet: 10_000 };
 /** A transaction that is pending for this long may belong to a step that was cancelled or has failed. */
 const RESEND_MS = 60_000;
 
-/** Returns the task that polls. That is the only call to the chain for a block that does not concern the member. */
+/** Returns the task that polls. A block that does not concern the member causes no call to the chain besides that poll. */
 export function watchChain(member: Member): Task {
   const { participant, agenda, scheduler, host, changed, closing } = member;
   const { index, clock } = participant;
@@ -30,7 +30,7 @@ export function watchChain(member: Member): Task {
   for (const task of Object.values(tasks)) task.resume();
   const pauseMs = () => (agenda.hasWork ? POLL_MS.busy : POLL_MS.quiet);
   let isOnline: boolean | undefined;
-  /** When the outbox last needed no help. */
+  /** When the outbox was last empty, being sent, or woken. */
   let outboxFineMs = clock.nowMs();
 
   function setOnline(value: boolean): void {
@@ -53,6 +53,7 @@ export function watchChain(member: Member): Task {
     });
     setOnline(true);
     agenda.wakeOverdue(Math.max(seconds, Math.floor(clock.nowMs() / 1000)));
+
     if (tasks.outbox.status.state !== 'waiting' || (await participant.outbox.pending()).length === 0) outboxFineMs = clock.nowMs();
     else if (Math.abs(clock.nowMs() - outboxFineMs) >= RESEND_MS) {
       outboxFineMs = clock.nowMs();
@@ -72,22 +73,24 @@ export function watchChain(member: Member): Task {
       tasks.trades.wake();
     }
     if (isOnline && changes.events.length > 0) tasks.notices.wake();
+
     // Several authorities approve a network file on the chain. A single one can just sign it, and asking that one needs no chain call.
     if (changes.authorities) tasks.network.wake();
     else if ((participant.network.authorities?.members.length ?? 1) === 1) tasks.network.wake(RECHECK_MS);
   });
-  // The poll does not back off, because it tells all other tasks that the chain is back.
+
+  // The poll does not back off, because all other tasks learn from it that the chain is back.
   return scheduler.add({ name: 'chain', run: poll, retryMs: pauseMs, topics: ['network'], isInterruptible: true }).start();
 }
 
-/** A payment can reach the chain after its command has ended. Its trade has no job then. */
+/** Adds a job for each changed trade that has none, because a payment can reach the chain after its command has ended. */
 async function adoptTrades({ participant, agenda }: Member, offers: Set<bigint>): Promise<NextRun> {
   for (const offerId of offers) {
     const id = String(offerId);
     offers.delete(offerId);
     try {
       for (const kind of ['offer', 'purchase'] as const)
-        if (agenda.view({ kind, id }) === undefined) agenda.resume(await underWay(participant, { kind, id }));
+        if (agenda.view({ kind, id }) === undefined) agenda.resume(await unfinishedJobs(participant, { kind, id }));
     } catch (error) {
       offers.add(offerId);
       throw error;
@@ -103,7 +106,7 @@ async function finishOutbox({ participant, agenda, changed, closing }: Member): 
     return null;
   } finally {
     if (!closing.aborted) {
-      agenda.resume(await underWay(participant));
+      agenda.resume(await unfinishedJobs(participant));
       changed('outbox');
     }
   }
@@ -117,7 +120,7 @@ function topicsOfChanges({ everything, accounts, events }: ChainChanges, pseudon
 
 /** Looks for a newer network file. One poll is not enough, because the authorities may need some seconds before they serve the file. */
 async function followNetwork({ participant, host }: Member): Promise<NextRun> {
-  if (await isRenewed(participant, ({ code, text }) => host.log(`the new file of the network is not used: ${code} ${text.what}`)))
+  if (await fetchNewerNetwork(participant, ({ code, text }) => host.log(`the new file of the network is not used: ${code} ${text.what}`)))
     host.notify('renewed', {});
   else await participant.membership.reportPseudonyms();
   return 'recheck';

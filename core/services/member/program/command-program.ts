@@ -12,13 +12,13 @@ import { type MemberProgram, openProgram, prepareForCommand } from './program.ts
 /** A newer network file and the stepping back each need one reopening. */
 const ROUNDS_MAX = 3;
 
-export interface CommandOutput {
+interface CommandOutput {
   readonly warn: (line: string) => void;
   /** Gets the errors that need not stop the command. */
   readonly onError: (error: AppError) => void;
 }
 
-/** Always closes the home. */
+/** Opens the home, runs `work` with the program's `call`, and always closes the home. */
 export async function withCommandProgram<Result>(
   config: HomeConfig,
   { warn, onError }: CommandOutput,
@@ -36,6 +36,7 @@ export async function withCommandProgram<Result>(
   let program: MemberProgram = await open();
   const hasLoss = () => program.member.participant.memory.loss !== null;
 
+  /** Takes the home through a restore of the network, if there was one, and reopens the program when it asks for that. */
   async function reconcile(): Promise<void> {
     for (let round = 0; round < ROUNDS_MAX && (round === 0 || isReplaced); round++) {
       if (isReplaced) {

@@ -1,4 +1,4 @@
-/** The steps of each kind of job. */
+/** Runs the agenda's jobs: it chooses the workflow for each kind, and says whether the job is done or waits. */
 
 import { AppError, isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
@@ -27,7 +27,7 @@ import { type Caller, type CallerWatch, watchFor } from '../work/progress.ts';
 const done: Outcome = { kind: 'done' };
 
 /** Advances a job as far as possible. */
-export async function resume(member: Member, job: Job, caller: Attendant): Promise<Outcome> {
+export async function resumeJob(member: Member, job: Job, caller: Attendant): Promise<Outcome> {
   try {
     return await advanceJob(member, job, caller);
   } catch (error) {
@@ -38,7 +38,7 @@ export async function resume(member: Member, job: Job, caller: Attendant): Promi
 
 /** Whether a job that has failed can never succeed, and has no money locked. */
 async function isObsolete(participant: ReadingHome, { kind, id }: Job, { code }: AppError): Promise<boolean> {
-  // A listing forgets an offer that has ended or that it takes back. Another task may have added its job at that moment.
+  // A listing removes an offer that has ended or that it takes back. Another task may have added the offer's job meanwhile.
   if (kind === 'offer') return code === 'OFFER_UNKNOWN';
   const state = kind === 'purchase' ? (await boughtNamed(participant, id))?.state : undefined;
   if (state !== 'found' && state !== 'bought') return false;
@@ -51,12 +51,13 @@ async function advanceJob(member: Member, job: Job, caller: Attendant): Promise<
   const { kind, id, decided } = job;
   // A deletion needs no live pseudonym, and must not wait for the network before it removes the files.
   if (kind === 'deletion') return advanceDeletion(member, id as Hex, caller);
+
   await renewFirst(member, caller.signal);
   const watch = watchFor(caller, kind);
   const { participant } = member;
   const { documents } = participant;
   if (kind === 'dataset' && (await deletionOf(documents, id as Hex)) !== undefined) return done;
-  if (kind === 'dataset') return publishDataset(participant, id as Hex, watch, caller, decided.prove);
+  if (kind === 'dataset') return publishDataset(participant, job, watch, caller);
   if (kind === 'requirement') {
     // A draft of version 1 has no such document. It is published only when the user asks.
     if (!(await hasDocument(documents, requestDocument(id)))) return done;
@@ -64,9 +65,11 @@ async function advanceJob(member: Member, job: Job, caller: Attendant): Promise<
     await publishRequest(participant, id as Hex, watch);
     return done;
   }
-  const first = await participant.version1;
-  if (first !== undefined && (await first.owns({ offerId: id })))
-    return (await first.advance({ kind, id }, decided, watch)) === 'done' ? done : { kind: 'waits', dueAt: null };
+
+  const version1 = await participant.version1;
+  if (version1 !== undefined && (await version1.owns({ offerId: id })))
+    return (await version1.advance({ kind, id }, decided, watch)) === 'done' ? done : { kind: 'waits', dueAt: null };
+
   const waits = async (): Promise<Outcome> => ({ kind: 'waits', dueAt: caller.isCommand ? null : await deadlineOf(participant, id) });
   const sale = kind === 'offer' ? await documents.load(saleDocument(id)) : undefined;
   if (sale !== undefined && (await deletionOf(documents, sale.datasetId)) !== undefined)
@@ -76,6 +79,7 @@ async function advanceJob(member: Member, job: Job, caller: Attendant): Promise<
     if (sale.listed === undefined) throw offerForShare();
     return hasEnded ? done : waits();
   }
+
   if (sale?.state === 'drafted') await recordFirst(member, sale.datasetId, caller);
   const { state } =
     kind === 'offer'
@@ -106,23 +110,18 @@ async function recordFirst({ participant, agenda }: Member, datasetId: Hex, call
   if (error && !(await isReady())) throw error;
 }
 
-async function publishDataset(
-  participant: Participant,
-  id: Hex,
-  watch: CallerWatch,
-  { isCommand }: Caller,
-  prove = false,
-): Promise<Outcome> {
+async function publishDataset(participant: Participant, job: Job, watch: CallerWatch, { isCommand }: Caller): Promise<Outcome> {
   requireUpgraded(participant);
-  const { datasetId, state } = await tableOfDataset(participant, id, watch);
+  const { datasetId, state } = await tableOfDataset(participant, job.id as Hex, watch);
   watch.begin(state);
   const work = await advanceTable(participant, datasetId, watch);
   const recorded = work.state === 'ready' ? { datasetId, block: work.recordedInBlock, datasetRoot: work.datasetRoot } : undefined;
+
   watch.begin('fetch-proving-keys', recorded && { recorded });
   // These files let the member prove offline later. A command downloads only the files that it needs now.
   if (!isCommand)
     await participant.fetchProvingFiles({ signal: watch.signal, onProgress: (bytes, total) => watch.onTransfer?.(bytes, total) });
-  if (!prove) return done;
+  if (!job.decided.prove) return done;
   watch.begin('prove');
   await proveReadings(participant, datasetId, watch);
   return done;

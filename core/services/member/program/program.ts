@@ -1,5 +1,5 @@
 /**
- * A member's program: it opens a home, handles the table of operations (core/operations), and keeps the agenda going.
+ * A member's program: it opens a home, handles the table of operations (core/operations), and runs the agenda.
  * The app, the command line and the tests all use this program.
  */
 
@@ -25,7 +25,7 @@ import { type Call, type Handlers, type Member, type MemberHost, ownTopics } fro
 import type { Caller } from '../work/progress.ts';
 import { createThrottle } from '../work/throttle.ts';
 import { openRouter } from './router.ts';
-import type { Newer } from './version-1-overlay.ts';
+import type { Version2Handlers } from './version-1-overlay.ts';
 
 /** A window's query does not ask the chain if the index is at most this old. */
 const FRESH_MS = 2000;
@@ -54,10 +54,12 @@ export async function openProgram(
   const { log } = host;
   const changed = (...topics: Topic[]) => host.notify('changed', { topics });
   const fault = (error: unknown) => log(isAppError(error) ? `${error.code} ${error.text.what}` : faultText(error));
-  // This comes first, because every part keeps its documents in memory. After a failure, the home stays offline.
+
+  // This comes first, because every feature caches its documents. After a failure, the home stays offline.
   if (participant.memory.loss?.isPrepared)
     await (await import('../recovery/reconciliation/step-back.ts')).stepBack(participant).catch(fault);
   await removeObsoleteDocuments(participant.documents).catch(fault);
+
   const closing = new AbortController();
   const { clock, timers } = participant.world;
   const scheduler = new Scheduler({
@@ -72,8 +74,8 @@ export async function openProgram(
     documents: participant.documents,
     clock,
     scheduler,
-    run: async (job, caller) => (await background()).resume(member, job, caller),
-    isUnderWay: async (name) => (await (await background()).underWay(participant, name)).length > 0,
+    run: async (job, caller) => (await background()).resumeJob(member, job, caller),
+    isUnderWay: async (name) => (await (await background()).unfinishedJobs(participant, name)).length > 0,
     onChange: jobReporter(participant, host, changed),
     onUnreadable: fault,
     onFault: fault,
@@ -81,6 +83,7 @@ export async function openProgram(
   const health = new HealthMonitor({ documents: participant.documents, clock, scheduler, host, changed, onFault: fault });
   const throttles = { purchases: createThrottle(timers), listings: createThrottle(timers) };
   const member: Member = { participant, agenda, scheduler, throttles, health, host, changed, warnings, closing: closing.signal };
+
   let watched: WatchedFiles | undefined;
   let chainPoll: Task | undefined;
   const openWatched = once(async () => {
@@ -88,14 +91,15 @@ export async function openProgram(
     return watched;
   });
   const router = openRouter(member, openWatched, fault);
+
   return {
     member,
-    call: callOf(member, await ofAllVersions(member, router.handlers), () => chainPoll?.wake()),
+    call: createCall(member, await handlersOfAllVersions(member, router.handlers), () => chainPoll?.wake()),
     journalOf: router.journalOf,
     async begin() {
       const [work] = await Promise.all([background(), openWatched()]);
       if (closing.signal.aborted) return;
-      chainPoll = await work.beginWork(member);
+      chainPoll = await work.startBackgroundWork(member);
       watched?.begin();
       await router.begin();
     },
@@ -122,7 +126,7 @@ export async function prepareForCommand({ participant, host }: Member): Promise<
   await participant.membership.reportPseudonyms();
 }
 
-/** After one of these operations, the windows reload their data, even if the operation failed. */
+/** These operations send a transaction. The windows reload their data afterwards, even after a failure. */
 const sending: readonly OperationName[] = ['requirement.close', 'requirement.reclaim', 'offer.step', 'identity.withdraw', 'identity.enrol'];
 
 /** The handlers of a network that never had version 1. No command calls the other operations of version 1 there. */
@@ -134,28 +138,29 @@ const withoutVersion1: Partial<Handlers> = {
   },
 };
 
-async function ofAllVersions(member: Member, newer: Newer): Promise<Handlers> {
-  const handlers = { ...newer, ...withoutVersion1 } as Handlers;
-  const first = await member.participant.version1;
-  return first === undefined ? handlers : (await import('./version-1-overlay.ts')).withVersion1(member, first, handlers);
+async function handlersOfAllVersions(member: Member, version2: Version2Handlers): Promise<Handlers> {
+  const handlers = { ...version2, ...withoutVersion1 } as Handlers;
+  const version1 = await member.participant.version1;
+  return version1 === undefined ? handlers : (await import('./version-1-overlay.ts')).withVersion1(member, version1, handlers);
 }
 
 /** These operations take a dataset's id only as a filter. */
 const filtering: readonly OperationName[] = ['offer.list', 'activity.list', 'deletion.list', 'listing.mine'];
 
-/** A call for a dataset that a restore has left for later fetches it first. */
+/** Fetches the dataset that a request names, if a restore has left it for later. */
 async function fetchIfPostponed(member: Member, name: OperationName, request: unknown, signal: AbortSignal): Promise<void> {
-  const asked = request as { readonly datasetId?: unknown; readonly subject?: ViewerSubject };
-  const datasetId = asked.subject?.kind === 'dataset' ? asked.subject.id : asked.datasetId;
+  const fields = request as { readonly datasetId?: unknown; readonly subject?: ViewerSubject };
+  const datasetId = fields.subject?.kind === 'dataset' ? fields.subject.id : fields.datasetId;
   if (!isHex(datasetId) || filtering.includes(name) || !(await hasBacklog(member.participant.documents))) return;
   await (await import('../recovery/restore/remaining.ts')).fetchNeeded(member, datasetId, signal);
 }
 
-function callOf(member: Member, handlers: Handlers, onSent: () => void): Call {
+function createCall(member: Member, handlers: Handlers, onSent: () => void): Call {
   return async (name, value, { signal = new AbortController().signal, onProgress = () => undefined, isCommand = false } = {}) => {
     const request = operations[name].request.parse(value);
     if (needsLivePseudonym(name)) await renewFirst(member, signal);
     await fetchIfPostponed(member, name, request, signal);
+
     const handle = () => (handlers[name] as (request: unknown, caller: Caller) => never)(request, { signal, onProgress, isCommand });
     // A window shows old data if the chain is away, and a command fails.
     if (operations[name].kind === 'query')

@@ -1,10 +1,10 @@
-/** Keeps a member's program going on an open home. For a newer network file it reopens the program, and its sources stay connected. */
+/** Holds a long-running member's program. It reopens the program for a newer network file, while the sources stay connected. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { KeptSources } from '../../../adapters/sources/kept-sources.ts';
 import type { AppError } from '../../../base/app-error.ts';
 import { createQueue } from '../../../base/task-queue.ts';
 import type { ParticipantConfig } from '../home/participant.ts';
-import { type HomeConfig, isRenewed, openParticipant } from '../home/participant-home.ts';
+import { fetchNewerNetwork, type HomeConfig, openParticipant } from '../home/participant-home.ts';
 import { type RestoreOptions, type RestoreReport, restoreHome } from '../recovery/restore/restore.ts';
 import type { Member, MemberHost } from '../work/member.ts';
 import { type MemberProgram, openProgram } from './program.ts';
@@ -61,7 +61,8 @@ export class KeptProgram {
 
   /** Looks for a newer network file now, and reopens the program if there is one. */
   async renew(onUnusable: (error: AppError) => void): Promise<void> {
-    const old = await this.use(async (program) => ((await isRenewed(program.member.participant, onUnusable)) ? program : undefined));
+    const hasNewer = ({ member }: MemberProgram) => fetchNewerNetwork(member.participant, onUnusable);
+    const old = await this.use(async (program) => ((await hasNewer(program)) ? program : undefined));
     if (old !== undefined) await this.open(old);
   }
 

@@ -30,7 +30,7 @@ export function openRouter(member: Member, watched: () => Promise<WatchedFiles>,
     features.push(get);
     return get;
   }
-  /** A feature without work of its own. */
+  /** Declares a feature that has handlers, but no background work. */
   const plain = <Some>(open: () => Promise<Some>) => feature(async () => ({ handlers: await open() }));
 
   // The features begin in this order.
@@ -116,7 +116,7 @@ export function openRouter(member: Member, watched: () => Promise<WatchedFiles>,
 
     /** Loads every feature, because an update may replace the program's files later, and starts their work. */
     async begin(): Promise<void> {
-      // All are open before any begins, because a feed tells its source what it still needs, and supplies its listing.
+      // All are open before any begins, because a source and a listing must know their feeds from the start.
       const results = await Promise.allSettled(features.map((get) => get()));
       member.health.begin();
       for (const result of results)

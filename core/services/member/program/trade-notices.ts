@@ -18,7 +18,7 @@ import { bestMatch } from '../selling/offers/open-requests.ts';
 import { isOwn, type Member, type Notice } from '../work/member.ts';
 
 /** The texts of the notifications. Each key is the user's role in the trade (owner or consumer), followed by the trade's state. */
-const words: Readonly<Record<string, readonly [title: Sentence, body: Sentence]>> = {
+const noticeTexts: Readonly<Record<string, readonly [title: Sentence, body: Sentence]>> = {
   'consumer open': [say`An offer arrived`, say`The data meets your request: the proof was checked. You can buy it.`],
   'consumer verified': [say`An offer arrived`, say`The data meets your request: the proof was checked. You can buy it.`],
   'consumer granted': [say`Data can be received`, say`The owner has given you access.`],
@@ -41,9 +41,9 @@ const words: Readonly<Record<string, readonly [title: Sentence, body: Sentence]>
   'owner refunded': [say`A sale ended without payment`, say`The buyer got the price back, because the data was not delivered in time.`],
 };
 
-/** These replace the texts that speak of money. */
-const freeWords: typeof words = {
-  ...words,
+/** For free data, these replace the texts that mention money. */
+const freeTexts: typeof noticeTexts = {
+  ...noticeTexts,
   'owner sold': [say`Your data was accepted`, say`It is free. You need not be online.`],
   'owner paid': [say`Your data was delivered`, say`It was free.`],
   'owner at-fault': [say`A delivery failed`, say`The data did not match its record.`],
@@ -52,18 +52,21 @@ const freeWords: typeof words = {
   'consumer no-verdict': [say`A delivery failed`, say`Nobody confirmed or checked the data in time.`],
 };
 
+/** Loads the module for orders only if the request may be one. */
 async function orderOf({ participant }: Member, requestId: Hex): Promise<Order | null> {
   const words = await participant.trade.requestWords(requestId);
   return words.includes('"for"') ? (await import('../../../sharing/listings/order.ts')).orderIn(words) : null;
 }
 
-/** The owner hears of a listed dataset's payment, and of a sale that went wrong. Orders and subscriptions tell their buyer themselves. */
+/** Orders and subscriptions notify their buyer themselves. Their owner is notified only of a failure, or of a listed dataset's payment. */
 async function isQuiet(member: Member, { requestId, owner, state }: TradeOffer): Promise<boolean> {
   const order = await orderOf(member, requestId);
   if (order === null) return false;
   const isNews = state === 'at-fault' || state === 'no-verdict' || (state === 'paid' && order.subscription === undefined);
   return !isOwn(member, owner) || !isNews;
 }
+
+const version1Trades = async ({ participant }: Member) => (await (await participant.version1)?.views.trades()) ?? [];
 
 /** Finds the notices in the events of new blocks. */
 export class Notices {
@@ -91,8 +94,7 @@ export class Notices {
   }
 
   async #begin(member: Member): Promise<void> {
-    for (const { side, offerId, chainState } of (await (await member.participant.version1)?.views.trades()) ?? [])
-      this.#states.set(`${side} ${offerId}`, chainState);
+    for (const { side, offerId, chainState } of await version1Trades(member)) this.#states.set(`${side} ${offerId}`, chainState);
     await removeCopies(member.participant, member.closing);
   }
 
@@ -100,22 +102,23 @@ export class Notices {
     const { pseudonyms, applied } = member.participant;
     const own = changes.filter(({ accounts }) => pseudonyms.some(({ address }) => accounts.has(address))).flatMap(({ events }) => events);
     if (own.some(({ contract }) => contract === 'sharingMarket'))
-      for (const { side, offerId, chainState } of (await (await member.participant.version1)?.views.trades()) ?? [])
-        this.#noteState(side, offerId, chainState);
+      for (const { side, offerId, chainState } of await version1Trades(member)) this.#noteState(side, offerId, chainState);
+
     for (const offerId of new Set(own.flatMap(({ contract, fields }) => (contract === 'tradeMarket' && fields.offerId) || []))) {
       const offer = await pricedOffer(member.participant, BigInt(offerId));
       if (offer === null || (await isQuiet(member, offer))) continue;
-      const texts = isFree(offer.price) ? freeWords : words;
+      const texts = isFree(offer.price) ? freeTexts : noticeTexts;
       const labelOf = (address: Hex) => privateLabel(member.participant, address);
       if (isOwn(member, offer.owner)) this.#noteState('owner', offerId, offer.state, texts, await labelOf(offer.buyer));
       else if (isOwn(member, offer.buyer)) this.#noteState('consumer', offerId, offer.state, texts, await labelOf(offer.owner));
     }
+
     if (!roleNames(applied.roles).includes('owner')) return;
     for (const { contract, event, fields } of changes.flatMap(({ events }) => events))
       if (contract === 'tradeMarket' && event === 'Published') await this.#noteRequest(member, fields.requestId as Hex);
   }
 
-  #noteState(side: RoleName, offerId: string, state: string, texts = words, other: Sentence | null = null): void {
+  #noteState(side: RoleName, offerId: string, state: string, texts = noticeTexts, other: Sentence | null = null): void {
     const message = this.#states.get(`${side} ${offerId}`) === state ? undefined : texts[`${side} ${state}`];
     this.#states.set(`${side} ${offerId}`, state);
     if (message === undefined) return;

@@ -9,16 +9,17 @@ import type { Participant } from '../home/participant.ts';
 import type { LocalHome, ReadingHome } from '../home/ports.ts';
 import type { JobName } from '../work/agenda/stored-jobs.ts';
 
-interface Records {
+interface TradeKind {
   readonly kind: JobName['kind'];
   readonly family: typeof saleDocument | typeof boughtDocument;
+  /** The states of a record in which money is locked. */
   readonly locked: readonly string[];
   /** The next step of this state locks the money. After a crash, only the chain knows whether it did. */
-  readonly unsure?: { readonly state: string; readonly onChain: readonly string[] };
+  readonly unsure: { readonly state: string; readonly onChain: readonly string[] };
 }
 
 const ends = ['paid', 'at-fault', 'no-verdict'];
-const records: readonly Records[] = [
+const tradeKinds: readonly TradeKind[] = [
   { kind: 'offer', family: saleDocument, locked: ['offered'], unsure: { state: 'granted', onChain: ['open', 'sold', ...ends] } },
   {
     kind: 'purchase',
@@ -28,22 +29,22 @@ const records: readonly Records[] = [
   },
 ];
 
-/** Lists the jobs that are under way. With `only`, looks at that job alone. */
-export async function underWay(participant: Participant, only?: JobName): Promise<JobName[]> {
-  const older = (await (await participant.version1)?.underWay()) ?? [];
-  const found: JobName[] = older.filter(({ kind, id }) => only === undefined || (only.kind === kind && only.id === id));
-  for (const { kind, family, locked, unsure } of records.filter(({ kind }) => only === undefined || only.kind === kind))
+/** With `only`, it checks that job alone. */
+export async function unfinishedJobs(participant: Participant, only?: JobName): Promise<JobName[]> {
+  const hasKind = ({ kind }: Pick<JobName, 'kind'>) => only === undefined || only.kind === kind;
+  const found: JobName[] = [...((await (await participant.version1)?.underWay()) ?? [])];
+  for (const { kind, family, locked, unsure } of tradeKinds.filter(hasKind))
     for (const { offerId, state } of await tradesIn(participant, family, only)) {
-      if (locked.includes(state) || (state === unsure?.state && unsure.onChain.includes(await stateOnChain(participant, offerId))))
+      if (locked.includes(state) || (state === unsure.state && unsure.onChain.includes(await stateOnChain(participant, offerId))))
         found.push({ kind, id: offerId });
     }
-  for (const id of (only?.kind ?? 'deletion') === 'deletion' ? await unfinishedDeletions(participant.documents) : [])
-    if (id === (only?.id ?? id)) found.push({ kind: 'deletion', id });
-  return found;
+  if (hasKind({ kind: 'deletion' }))
+    for (const id of await unfinishedDeletions(participant.documents)) found.push({ kind: 'deletion', id });
+  return found.filter((job) => hasKind(job) && job.id === (only?.id ?? job.id));
 }
 
 /** Leaves out the archive, whose trades have all ended. */
-async function tradesIn(home: LocalHome, family: Records['family'], only?: JobName): Promise<{ offerId: string; state: string }[]> {
+async function tradesIn(home: LocalHome, family: TradeKind['family'], only?: JobName): Promise<{ offerId: string; state: string }[]> {
   if (only === undefined) return home.records<typeof family.schema>(family);
   return (await hasDocument(home.documents, family(only.id))) ? home.records<typeof family.schema>(family, [family(only.id).name]) : [];
 }

@@ -22,125 +22,128 @@ import { requireOwnerName } from '../membership/names/demands.ts';
 import { blockingErrorOf, type Handlers, type Member } from '../work/member.ts';
 import { watchFor } from '../work/progress.ts';
 
-export type Newer = Omit<Handlers, keyof typeof version1Operations | 'requirement.reclaim'>;
+export type Version2Handlers = Omit<Handlers, keyof typeof version1Operations | 'requirement.reclaim'>;
 type Handler = (request: never, context: CallContext) => unknown;
 
-export function withVersion1(member: Member, first: Version1, newer: Handlers): Handlers {
-  const own = ownHandlers(member, first);
-  const byOwner = Object.entries({ ...own, ...changedHandlers(member, first, own, newer) }).map(([name, handler]: [string, Handler]) => [
+export function withVersion1(member: Member, version1: Version1, version2: Handlers): Handlers {
+  const own = ownHandlers(member, version1);
+  const handlers: [string, Handler][] = Object.entries({ ...own, ...changedHandlers(member, version1, own, version2) });
+  const byOwner = handlers.map(([name, handler]) => [
     name,
-    async (asked: never, context: CallContext) =>
-      (name in version1Operations || (await first.owns(asked)) ? handler : newer[name as OperationName])(asked, context),
+    async (request: never, context: CallContext) =>
+      (name in version1Operations || (await version1.owns(request)) ? handler : version2[name as OperationName])(request, context),
   ]);
   return {
-    ...newer,
+    ...version2,
     ...Object.fromEntries(byOwner),
-    ...lookups(member, first, newer),
-    ...longerLists(member, first, newer),
+    ...lookups(member, version1, version2),
+    ...mergedLists(member, version1, version2),
   } satisfies Handlers;
 }
 
-type Own = Pick<Handlers, keyof Version1['handlers']>;
+type OwnHandlers = Pick<Handlers, keyof Version1['handlers']>;
 
 /** Lets the handlers of version 1 use the agenda and report progress. */
-function ownHandlers(member: Member, first: Version1): Own {
+function ownHandlers(member: Member, version1: Version1): OwnHandlers {
   const callOf = (context: CallContext): Parameters<Version1['handlers']['offer.step']>[1] => ({
     attend: (job, decided) => member.agenda.attend(job, context, decided),
     watch: (step) => watchFor(context, step),
     withBlockingError: (view) => withBlockingError(member, view),
   });
-  const handlers = Object.entries(first.handlers).map(([name, handler]) => [
+  const handlers = Object.entries(version1.handlers).map(([name, handler]) => [
     name,
-    (asked: never, context: CallContext) => handler(asked, callOf(context)),
+    (request: never, context: CallContext) => handler(request, callOf(context)),
   ]);
   return Object.fromEntries(handlers);
 }
 
-/** The handlers for a trade of version 1 that also need version 2. */
-function changedHandlers(member: Member, first: Version1, own: Own, newer: Newer): Partial<Handlers> {
+/** Returns the handlers that need both versions for a trade of version 1. */
+function changedHandlers(member: Member, version1: Version1, own: OwnHandlers, version2: Version2Handlers): Partial<Handlers> {
   const { participant } = member;
-  const discard: Own['requirement.discard'] = async (asked, context) => {
-    await own['requirement.discard'](asked, context);
+  const discard: OwnHandlers['requirement.discard'] = async (request, context) => {
+    await own['requirement.discard'](request, context);
     member.changed('requirements');
     return {};
   };
   return {
-    'received.save': async (asked, context) =>
-      withNote(member, asked, { ...(await own['received.save'](asked, context)), path: asked.path }),
-    'purchase.accept': async (asked, context) => {
-      if (asked.ownerName !== undefined) {
-        const trade = await first.views.trade(asked.offerId);
-        if (trade === undefined) throw unknownOffer(asked.offerId);
-        await requireOwnerName(participant, trade.owner as Hex, asked);
+    'received.save': async (request, context) =>
+      withNote(member, request, { ...(await own['received.save'](request, context)), path: request.path }),
+    'purchase.accept': async (request, context) => {
+      if (request.ownerName !== undefined) {
+        const trade = await version1.views.trade(request.offerId);
+        if (trade === undefined) throw unknownOffer(request.offerId);
+        await requireOwnerName(participant, trade.owner as Hex, request);
       }
-      return own['purchase.accept'](asked, context);
+      return own['purchase.accept'](request, context);
     },
     'requirement.discard': discard,
     // A draft of version 1 is published as a request of version 2.
-    'requirement.continue': async (asked, context) => {
+    'requirement.continue': async (request, context) => {
       requireUpgraded(participant);
-      const draft = await first.views.request(asked.requestId as Hex);
+      const draft = await version1.views.request(request.requestId as Hex);
       assert(draft !== undefined, 'version 1 knows its own requests');
       const { state, words, terms, publisher } = draft;
       const pseudonym = participant.pseudonyms.find(({ address }) => address === publisher);
       if (state === 'open' || state === 'closed' || words === null || pseudonym === undefined) return draft;
+
       const { price, deadline } = terms;
       const { requestId } = await askFor(participant, words, { price, deadline, exclusiveUntil: 0, everyReading: true }, pseudonym.index);
-      await discard(asked, context);
-      return newer['requirement.continue']({ requestId }, context);
+      await discard(request, context);
+      return version2['requirement.continue']({ requestId }, context);
     },
   };
 }
 
 /** A link can name a request or an offer of which the home has no record, so these handlers try both versions. */
-function lookups(member: Member, first: Version1, newer: Newer): Partial<Handlers> {
-  const unless = async <View>(code: string, find: () => View | Promise<View>): Promise<View | undefined> => {
+function lookups(member: Member, version1: Version1, version2: Version2Handlers): Partial<Handlers> {
+  const inVersion2 = async <View>(request: Parameters<Version1['owns']>[0], unknownCode: string, find: () => View | Promise<View>) => {
+    if (await version1.owns(request)) return undefined;
     try {
       return await find();
     } catch (error) {
-      if (isAppError(error, code)) return undefined;
+      if (isAppError(error, unknownCode)) return undefined;
       throw error;
     }
   };
+
   return {
-    'version1.owns': (asked) => first.owns(asked),
-    'version1.listed': () => first.views.listed(),
-    'requirement.get': async (asked, context) => {
-      const found = (await first.owns(asked))
-        ? undefined
-        : await unless('REQUIREMENT_UNKNOWN', () => newer['requirement.get'](asked, context));
-      const view = found ?? (await first.views.request(asked.requestId as Hex));
-      if (view === undefined) throw unknownRequirement(asked.requestId as Hex);
+    'version1.owns': (request) => version1.owns(request),
+    'version1.listed': () => version1.views.listed(),
+    'requirement.get': async (request, context) => {
+      const found = await inVersion2(request, 'REQUIREMENT_UNKNOWN', () => version2['requirement.get'](request, context));
+      const view = found ?? (await version1.views.request(request.requestId as Hex));
+      if (view === undefined) throw unknownRequirement(request.requestId as Hex);
       return view;
     },
-    'offer.get': async (asked, context) => {
-      const found = (await first.owns(asked)) ? undefined : await unless('OFFER_UNKNOWN', () => newer['offer.get'](asked, context));
+    'offer.get': async (request, context) => {
+      const found = await inVersion2(request, 'OFFER_UNKNOWN', () => version2['offer.get'](request, context));
       if (found !== undefined) return found;
-      const view = await first.views.trade(asked.offerId);
-      if (view === undefined) throw unknownOffer(asked.offerId);
+      const view = await version1.views.trade(request.offerId);
+      if (view === undefined) throw unknownOffer(request.offerId);
       return withBlockingError(member, view);
     },
   };
 }
 
 /** The lists of version 2, with the entries of version 1. */
-function longerLists(member: Member, { views }: Version1, newer: Newer): Partial<Handlers> {
+function mergedLists(member: Member, { views }: Version1, version2: Version2Handlers): Partial<Handlers> {
   const trades = async () => (await views.trades()).map((view) => withBlockingError(member, view));
   return {
-    'requirement.mine': async (asked, context) => {
-      const page = await newer['requirement.mine'](asked, context);
-      return asked.stored ? page : followedBy(page, await views.requests(), asked);
+    'requirement.mine': async (request, context) => {
+      const page = await version2['requirement.mine'](request, context);
+      return request.stored ? page : followedBy(page, await views.requests(), request);
     },
-    'offer.list': async (asked, context) => listOffers(member, asked, context, asked.records ? [] : await trades()),
-    'offer.payments': async (asked) => listPayments(member, asked, await views.payments()),
-    'offer.earnings': async (asked) => listEarnings(member, asked, await views.payments()),
-    'received.list': async (asked) => listReceived(member, asked, await views.received()),
+    'offer.list': async (request, context) => listOffers(member, request, context, request.records ? [] : await trades()),
+    'offer.payments': async (request) => listPayments(member, request, await views.payments()),
+    'offer.earnings': async (request) => listEarnings(member, request, await views.payments()),
+    'received.list': async (request) => listReceived(member, request, await views.received()),
   };
 }
 
-function followedBy(page: ResponseOf<'requirement.mine'>, all: readonly RequirementView[], asked: RequestOf<'requirement.mine'>) {
-  const found = all.filter((view) => isAskedFor(asked, view, () => requestTexts(view.requestId, view.words)));
-  const rest = { offset: Math.max(0, (asked.offset ?? 0) - page.total), limit: (asked.limit ?? Infinity) - page.items.length };
+/** Appends the requests of version 1 to a page of version 2. */
+function followedBy(page: ResponseOf<'requirement.mine'>, all: readonly RequirementView[], request: RequestOf<'requirement.mine'>) {
+  const found = all.filter((view) => isAskedFor(request, view, () => requestTexts(view.requestId, view.words)));
+  const rest = { offset: Math.max(0, (request.offset ?? 0) - page.total), limit: (request.limit ?? Infinity) - page.items.length };
   return {
     items: [...page.items, ...pageOf(found, rest).items],
     total: page.total + found.length,

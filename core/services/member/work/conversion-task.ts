@@ -1,12 +1,12 @@
 /** Shows the conversion of an earlier release's data as a task, in the app and in the log of `vouchsafe run`. */
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import type { SealingWatch } from '../../../adapters/datasets/folder-sealing.ts';
 import type { AppError } from '../../../base/app-error.ts';
 import { viewOfError } from '../../hosting/link.ts';
 import type { MemberHost } from './member.ts';
 
 export function conversionTask(home: string, host: MemberHost, job: 'encrypt' | 'archive') {
-  const id = createHash('sha256').update(`${job} ${home}`).digest('hex').slice(0, 24);
+  const id = hash('sha256', `${job} ${home}`).slice(0, 24);
   const task = { id, kind: `home.${job}`, subject: '', about: null, progress: null, error: null, cancellable: false };
   const step = job === 'encrypt' ? job : 'copy';
   let shown = -1;

@@ -1,4 +1,4 @@
-/** A feature of a member's program has operations of its own, and may have work that goes on by itself. */
+/** The interface between the router and a feature: its operations, and its background work. */
 import type { Handlers } from './member.ts';
 
 export interface Feature<Subject extends string> {

@@ -1,4 +1,4 @@
-/** The state that all parts of a member's program share, and the types of the functions that handle its operations. */
+/** The state that all features of a member's program share, and the types of the functions that handle its operations. */
 
 import type { KeptSources } from '../../../adapters/sources/kept-sources.ts';
 import type { Hex } from '../../../base/bytes.ts';
@@ -23,6 +23,9 @@ export type { Notice };
 
 /** The topics that an event of the member's own pseudonyms can change. */
 export const ownTopics: readonly Topic[] = ['offers', 'requirements', 'datasets', 'activity', 'people', 'identity', 'outbox'];
+
+/** What a notice about the member itself refers to. */
+export const aboutMembership = { kind: 'membership', id: '', side: 'owner' } as const;
 
 /** The events of a member's program. */
 export interface MemberEvents {
@@ -93,7 +96,7 @@ export interface Member {
   readonly warnings: Map<string, NetworkStatusView['warnings'][number]>;
   /** Aborts when the program stops. */
   readonly closing: AbortSignal;
-  /** Tells the windows which kinds of data (topics) have changed, so that they reload that data. */
+  /** Notifies the windows that these kinds of data (topics) have changed, so they reload them. */
   readonly changed: (...topics: Topic[]) => void;
 }
 

@@ -47,7 +47,7 @@ export function watchFor({ signal, onProgress }: Caller, first: string): CallerW
       onProgress({ step, fraction: null, state });
     },
     onTransfer: (done, total) => onProgress({ step, fraction: fractionOf(done, total) }),
-    onProgress: ({ step: part, done, total }) => onProgress({ step: part, fraction: fractionOf(done, total), count: { done, total } }),
+    onProgress: ({ step: next, done, total }) => onProgress({ step: next, fraction: fractionOf(done, total), count: { done, total } }),
     onFaultyProxy: (faultyProxy) => onProgress({ step, fraction: null, faultyProxy }),
   };
 }

@@ -3,23 +3,24 @@ import type { Timers } from '../../../base/ports.ts';
 import { createQueue } from '../../../base/task-queue.ts';
 
 const AT_ONCE = 4;
-/** A step that takes longer goes on, but frees its place. So a huge or stuck delivery blocks no other. */
-const PLACE_MS = 30_000;
+/** A step that takes longer goes on, but frees its slot. So a huge or stuck delivery blocks no other. */
+const SLOT_MS = 30_000;
 
-/** Runs a step when its turn comes. A step whose signal has aborted by then does not begin. */
+/** Runs a step when a slot is free. A step whose signal has aborted by then does not begin. */
 export type Throttle = <Result>(signal: AbortSignal, step: () => Promise<Result>) => Promise<Result>;
 
 export function createThrottle(timers: Timers): Throttle {
   const queue = createQueue(AT_ONCE);
   return async (signal, step) => {
-    const turn = Promise.withResolvers<void>();
+    const admitted = Promise.withResolvers<void>();
     const freed = Promise.withResolvers<void>();
     void queue(() => {
-      turn.resolve();
+      admitted.resolve();
       return freed.promise;
     });
-    await turn.promise;
-    const cancelTimer = timers.after(PLACE_MS, freed.resolve);
+    await admitted.promise;
+
+    const cancelTimer = timers.after(SLOT_MS, freed.resolve);
     try {
       signal.throwIfAborted();
       return await step();

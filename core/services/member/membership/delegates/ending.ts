@@ -15,8 +15,8 @@ import { type DelegateRecord, saveDelegate } from './records.ts';
 /** While trades are running, the delegate keeps the fees of this many payments. It needs them to settle and to withdraw. */
 const LATER_FEES = 50n;
 
-/** Does all that can be done now. The delegate stays `ending` while one of its trades is running. */
-export async function end(participant: Participant, known: DelegateRecord, signal: AbortSignal): Promise<void> {
+/** Revokes the delegate, ends its trades and returns its coins. The delegate stays `ending` while one of its trades is running. */
+export async function endDelegate(participant: Participant, known: DelegateRecord, signal: AbortSignal): Promise<void> {
   const { documents } = participant;
   const record = known.state === 'ending' ? known : await saveDelegate(documents, { ...known, state: 'ending' });
   const { account } = participant.delegateKeys(record.number);
@@ -27,9 +27,11 @@ export async function end(participant: Participant, known: DelegateRecord, signa
       if (!isAppError(error)) throw error;
       failures.push(error);
     });
+
   await attempt(() => revoke(participant, record, signal));
   await attempt(() => topUpsOf(participant, record.number).settle(participant.keysOf(record.pseudonymIndex).account, signal));
   await attempt(() => endTrades(participant, account, signal));
+
   // Count before the withdrawal, because a trade that ends later leaves a balance.
   const isTrading = (await runningOffers(participant, account)).length > 0;
   await attempt(async () => {
@@ -41,6 +43,7 @@ export async function end(participant: Participant, known: DelegateRecord, signa
     if (value > reserve)
       await participant.outbox.performAgain(`empty-delegate-${record.number}`, account, { method: 'transfer', to: record.payout, value });
   });
+
   if (failures.length > 0) throw failures[0];
   if (!isTrading) await saveDelegate(documents, { ...record, state: 'ended' });
 }
@@ -65,18 +68,19 @@ async function endTrades(participant: TradingHome, account: ChainAccount, signal
   const { index, outbox, trade } = participant;
   if (participant.network.markets.length === 0) return;
   const now = await trade.timeSeconds();
-  const unlessOvertaken = (error: unknown) => {
+  const ignoreRejection = (error: unknown) => {
     // The other party or the deadline came first. The next round reads the new state.
     if (!isAppError(error, 'CHAIN_TRANSACTION_REJECTED')) throw error;
   };
+
   for (const { requestId, market } of (await index.requests({ buyers: [account.address], openAt: now + 1n })).items) {
     const call = { contract: 'tradeMarket', address: market, method: 'close', arguments: [requestId] } as const;
-    await outbox.perform(`close-${requestId.slice(2)}`, account, call, signal).catch(unlessOvertaken);
+    await outbox.perform(`close-${requestId.slice(2)}`, account, call, signal).catch(ignoreRejection);
   }
   for (const { offerId, market, state, dueAt } of await runningOffers(participant, account)) {
     signal.throwIfAborted();
     if (state === 'sold' && now <= dueAt) continue;
     const call = { contract: 'tradeMarket', address: market, method: now > dueAt ? 'settle' : 'takeBack', arguments: [offerId] } as const;
-    await outbox.performAgain(`expire-${offerId}`, account, call).catch(unlessOvertaken);
+    await outbox.performAgain(`expire-${offerId}`, account, call).catch(ignoreRejection);
   }
 }

@@ -1,21 +1,16 @@
 /** Hands a delegate its keys, and makes its home. This file loads none of the modules for the chain. */
-import { join } from 'node:path';
 import { z } from 'zod';
 import { homeDocuments } from '../../../../adapters/home/home-documents.ts';
-import { HomeStore, homeExists } from '../../../../adapters/home/home-store.ts';
-import { writeFileAtomically } from '../../../../adapters/system/atomic-file.ts';
-import { textFile } from '../../../../adapters/system/text-file.ts';
+import { HomeStore } from '../../../../adapters/home/home-store.ts';
 import { assert } from '../../../../base/assert.ts';
-import { toHex, utf8 } from '../../../../base/bytes.ts';
-import { say } from '../../../../base/sentence.ts';
+import { toHex } from '../../../../base/bytes.ts';
 import { delegateSeed, seedOfPhrase } from '../../../../crypto/key-derivation.ts';
 import type { DocumentLock } from '../../../../crypto/sealed-document.ts';
 import type { Documents } from '../../../../sharing/documents.ts';
 import { hexOfLength } from '../../../../sharing/enrolment.ts';
 import { readNetworkFile } from '../../../../sharing/network-file.ts';
-import { networkFileName } from '../../../network/folders.ts';
 import { delegateCannot, delegationSchema } from '../../home/delegation.ts';
-import { identityDocument } from '../../home/person-home.ts';
+import { type Identity, identityDocument, initializeHome, networkTextOf } from '../../home/person-home.ts';
 import { delegateNumbered, delegatesIn, predecessorsDocument, predecessorsSchema } from './records.ts';
 
 /** All that a delegate learns of its member. It is secret, because it holds the delegate's seed. */
@@ -38,7 +33,7 @@ export async function grantOf({ home, documents }: { home: string; documents: Do
   const earlier = (await delegatesIn(documents)).filter((record) => record.number < number);
   const predecessors = [...funder, ...earlier].map((account) => account.address);
   const seed = toHex(delegateSeed(await seedOfPhrase(identity.phrase), number));
-  const networkFile = await textFile(join(home, networkFileName), say`the network file in this home`);
+  const networkFile = await networkTextOf({ home });
   return { seed, number, name, payout, workingBalance, address, roles: identity.roles, networkFile, predecessors };
 }
 
@@ -48,23 +43,14 @@ export async function grantOf({ home, documents }: { home: string; documents: Do
  */
 export async function createDelegateHome(config: { readonly home: string; readonly lock: DocumentLock }, grant: DelegateGrant) {
   const { address, roles, networkFile, predecessors, ...delegate } = delegateGrantSchema.parse(grant);
-  const { signer } = readNetworkFile(networkFile);
+  const networkSigner = readNetworkFile(networkFile).signer;
+  const pseudonyms = [{ index: 0, address }];
+  const identity: Identity = { version: 1, phrase: null, delegate, networkSigner, applicationId: null, roles, pseudonyms };
+
   const store = await HomeStore.openOrCreate(config.home, config.lock);
   try {
     const documents = homeDocuments(store);
-    if ((await documents.load(identityDocument))?.delegate?.seed !== delegate.seed) {
-      if ((await store.list()).length > 0) throw homeExists(config.home);
-      await writeFileAtomically(join(config.home, networkFileName), utf8(networkFile));
-      await documents.save(identityDocument, {
-        version: 1,
-        phrase: null,
-        delegate,
-        networkSigner: signer,
-        applicationId: null,
-        roles,
-        pseudonyms: [{ index: 0, address }],
-      });
-    }
+    if ((await documents.load(identityDocument))?.delegate?.seed !== delegate.seed) await initializeHome(store, networkFile, identity);
     await documents.save(predecessorsDocument, { version: 1, addresses: predecessors });
   } finally {
     await store.close();

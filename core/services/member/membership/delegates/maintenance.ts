@@ -8,7 +8,7 @@ import { AppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import { formatCoins } from '../../../../base/coins.ts';
 import { say } from '../../../../base/sentence.ts';
-import { createQueue } from '../../../../base/task-queue.ts';
+import { createKeyedQueue } from '../../../../base/task-queue.ts';
 import { bring } from '../../../../sharing/workflow.ts';
 import { delegateCannot } from '../../home/delegation.ts';
 import { clocksDiffer } from '../../home/membership-errors.ts';
@@ -18,18 +18,13 @@ import { renewalSeconds } from '../../home/renewal-time.ts';
 import { Payments } from './payments.ts';
 import { DELEGATE_GAP, type DelegateRecord, delegatesIn, findDelegates, saveDelegate } from './records.ts';
 
-const mutexes = new WeakMap<LocalHome, ReturnType<typeof createQueue>>();
-
-export function turnOf(participant: LocalHome): ReturnType<typeof createQueue> {
-  const turn = mutexes.get(participant) ?? createQueue();
-  mutexes.set(participant, turn);
-  return turn;
-}
+/** Orders the changes to a home's delegates, and in a delegate's home its own payments. */
+export const delegateMutex = createKeyedQueue<LocalHome>();
 
 /** All changes to a home's delegates run through this function, one at a time. @throws AppError `DELEGATE_CANNOT` */
 export async function withMutex<Result>(participant: Participant, work: () => Promise<Result>): Promise<Result> {
   if (participant.delegate !== undefined) throw delegateCannot();
-  return turnOf(participant)(work);
+  return delegateMutex(participant, work);
 }
 
 export const topUpsOf = (participant: TradingHome, number: number) => new Payments(participant, `delegate-${number}`);
@@ -49,11 +44,12 @@ export interface NewDelegate {
 }
 
 /** Gives a new delegate its number, and sends nothing. Returns the delegate of this name if it has not been ended. */
-export async function reserve(participant: Participant, wanted: NewDelegate): Promise<DelegateRecord> {
+export async function reserveDelegate(participant: Participant, wanted: NewDelegate): Promise<DelegateRecord> {
   const { documents } = participant;
   const isLive = ({ name, state }: DelegateRecord) => name === wanted.name && (state === 'starting' || state === 'working');
   const same = (await delegatesIn(documents)).find(isLive);
   if (same !== undefined) return same;
+
   // A home from an old backup may not know the newest delegate. A new one must not get that delegate's keys.
   const enrolled = await findDelegates(participant);
   const number = ((await delegatesIn(documents)).at(-1)?.number ?? -1) + 1;
@@ -63,6 +59,7 @@ export async function reserve(participant: Participant, wanted: NewDelegate): Pr
       consequence: 'No delegate was added, because a restore from the recovery phrase would not find it.',
       remedy: 'Finish creating one of them first.',
     });
+
   const funder = await funderFor(participant, wanted);
   return saveDelegate(documents, {
     number,
@@ -88,11 +85,11 @@ async function funderFor(participant: Participant, { coins, pseudonymIndex }: Ne
       consequence: 'No delegate was added.',
       remedy: 'Wait until your application is approved, and enrol a pseudonym.',
     });
-  if (best < coins) throw tooPoor(funder.address, coins, best);
+  if (best < coins) throw insufficientFunds(funder.address, coins, best);
   return funder;
 }
 
-function tooPoor(account: Hex, needed: bigint, held: bigint): AppError {
+function insufficientFunds(account: Hex, needed: bigint, held: bigint): AppError {
   const wanted = { decimal: formatCoins(needed) };
   const had = { decimal: formatCoins(held) };
   return new AppError(
@@ -107,25 +104,31 @@ function tooPoor(account: Hex, needed: bigint, held: bigint): AppError {
 }
 
 /** Enrols and funds a delegate that is starting. */
-export async function start(participant: Participant, record: DelegateRecord, signal: AbortSignal): Promise<DelegateRecord> {
+export async function startDelegate(participant: Participant, record: DelegateRecord, signal: AbortSignal): Promise<DelegateRecord> {
   if (record.state !== 'starting') return record;
-  if ((await participant.chain.entity(record.address)) === null) await enrol(participant, record, signal);
+  if ((await participant.chain.entity(record.address)) === null) await enrolDelegate(participant, record, signal);
   await topUp(participant, record, 'always', signal);
   return saveDelegate(participant.documents, { ...record, state: 'working' });
 }
 
-/** The user's decision: fills the balance to `coins`, and allows top-ups of the same amount again. */
-export async function change(participant: Participant, record: DelegateRecord, coins: bigint, signal: AbortSignal): Promise<void> {
+/** Fills the balance to `coins`, and allows top-ups of the same amount again. Call it only for a decision of the user. */
+export async function changeWorkingBalance(
+  participant: Participant,
+  record: DelegateRecord,
+  coins: bigint,
+  signal: AbortSignal,
+): Promise<void> {
   if (record.state === 'ending' || record.state === 'ended' || (await participant.chain.entity(record.address))?.revoked)
     throw delegateEnded(record.name);
   const funder = participant.keysOf(record.pseudonymIndex).account;
   const paid = await topUpsOf(participant, record.number).settle(funder, signal);
   const missing = most(0n, coins - (await holdings(participant, record.address)));
   const held = await holdings(participant, funder.address);
-  if (held < missing) throw tooPoor(funder.address, missing, held);
+  if (held < missing) throw insufficientFunds(funder.address, missing, held);
+
   const changed = { ...record, workingBalance: String(coins), topUpsMax: String(paid + missing + coins) };
   await saveDelegate(participant.documents, changed);
-  if (record.state === 'starting') await start(participant, changed, signal);
+  if (record.state === 'starting') await startDelegate(participant, changed, signal);
   else await topUp(participant, changed, 'always', signal);
 }
 
@@ -137,7 +140,7 @@ export function delegateEnded(name: string): AppError {
   });
 }
 
-/** Fills the delegate's balance, as far as the limit allows. Returns false if the limit keeps the balance low. */
+/** Fills the delegate's balance, as far as the limit allows. Returns false if the limit is used up. */
 export async function topUp(participant: Participant, record: DelegateRecord, when: 'always' | 'if-low', signal: AbortSignal) {
   const { account } = participant.keysOf(record.pseudonymIndex);
   const payments = topUpsOf(participant, record.number);
@@ -147,9 +150,10 @@ export async function topUp(participant: Participant, record: DelegateRecord, wh
   if (held >= target || (when === 'if-low' && 2n * held >= target)) return true;
   const wei = least(target - held, left);
   if (wei <= 0n) return false;
+
   if ((await participant.coins(account.address)) <= wei) {
     const available = await holdings(participant, account.address);
-    if (available < wei) throw tooPoor(account.address, wei, available);
+    if (available < wei) throw insufficientFunds(account.address, wei, available);
     if ((await participant.credit(account.address)) > 0n) await participant.withdraw(account, account.address);
   }
   await payments.pay(account, record.address, wei, signal);
@@ -165,22 +169,18 @@ export async function renewIfDue(participant: Participant, record: DelegateRecor
   const { privateKey } = participant.keysOf(record.pseudonymIndex).account;
   const nowSeconds = Math.max(participant.clock.nowMs() / 1000, participant.index.status().blockSeconds ?? 0);
   if (nowSeconds < renewalSeconds(privateKey, Number(entity.expiry)) - EARLIER_SECONDS) return;
-  if (BigInt(await enrol(participant, record, signal)) <= entity.expiry) throw clocksDiffer();
+  if (BigInt(await enrolDelegate(participant, record, signal)) <= entity.expiry) throw clocksDiffer();
 }
 
 /** The member's pseudonym sends the enrolment, because only the delegate may use the delegate's nonces. Returns the new expiry. */
-export async function enrol(
-  participant: Participant,
-  { number, address, pseudonymIndex }: DelegateRecord,
-  signal: AbortSignal,
-): Promise<number> {
+export async function enrolDelegate(participant: Participant, record: DelegateRecord, signal: AbortSignal): Promise<number> {
+  const { number, address, pseudonymIndex } = record;
   const { pkg, membership, chain, outbox } = participant;
   const [signed] = await pkg.enrol(await membership.ownApplication(), [participant.delegateKeys(number)]);
   const { enrolment, signature } = signed as NonNullable<typeof signed>;
   const call = { contract: 'entityRegistry', method: 'enrol', arguments: [enrolment, signature] } as const;
-  await bring(
-    async () => ((await chain.entity(address))?.expiry ?? 0n) >= BigInt(enrolment.expiry),
-    () => outbox.perform(`enrol-delegate-${number}-${enrolment.expiry}`, participant.keysOf(pseudonymIndex).account, call, signal),
-  );
+  const isRecorded = async () => ((await chain.entity(address))?.expiry ?? 0n) >= BigInt(enrolment.expiry);
+  const { account } = participant.keysOf(pseudonymIndex);
+  await bring(isRecorded, () => outbox.perform(`enrol-delegate-${number}-${enrolment.expiry}`, account, call, signal));
   return enrolment.expiry;
 }

@@ -1,15 +1,13 @@
-/** What a delegate does for itself: it passes on its earnings, and notices the end of its enrolment. */
+/** Pays what a delegate holds above its working balance to its member's payout address. It runs in the delegate's home. */
 
 import { least, most } from '../../../../adapters/chain/fees.ts';
-import type { AppError } from '../../../../base/app-error.ts';
 import { assert } from '../../../../base/assert.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import { ALLOWANCE_WEI } from '../../../../base/coins.ts';
-import { delegateWarning } from '../../home/membership-errors.ts';
 import type { Participant } from '../../home/participant.ts';
 import type { ReadingHome } from '../../home/ports.ts';
 import type { Member } from '../../work/member.ts';
-import { holdings, turnOf } from './maintenance.ts';
+import { delegateMutex, holdings } from './maintenance.ts';
 import { feeReserve, Payments } from './payments.ts';
 
 /** A payment is made only if it is worth this many times its fee. */
@@ -25,7 +23,7 @@ export function pricesOf({ index }: ReadingHome, side: 'to' | 'from', address: H
  * Coins from the member are never passed on, so the member can raise the working balance without telling the delegate.
  */
 export function passOn(participant: Participant, signal: AbortSignal): Promise<boolean> {
-  return turnOf(participant)(async () => {
+  return delegateMutex(participant, async () => {
     const { account } = participant.keysOf(0);
     const payments = new Payments(participant, 'earnings');
     const passed = await payments.settle(account, signal);
@@ -36,7 +34,7 @@ export function passOn(participant: Participant, signal: AbortSignal): Promise<b
 
 /** Stores a new working balance in a delegate's home, and pays all that it holds above that amount to the payout address. */
 export function keepOnly({ participant, closing, changed }: Member, workingBalance: bigint): Promise<void> {
-  return turnOf(participant)(async () => {
+  return delegateMutex(participant, async () => {
     await participant.membership.setWorkingBalance(workingBalance);
     const { account } = participant.keysOf(0);
     const payments = new Payments(participant, 'surplus');
@@ -51,19 +49,15 @@ async function paySurplus(participant: Participant, payments: Payments, weiMax: 
   const { account } = participant.keysOf(0);
   const reserve = await feeReserve(participant);
   // An account gets the allowance only once, and its free shares need it.
-  const kept = most(BigInt(delegate.workingBalance), ALLOWANCE_WEI) + reserve;
-  const due = async () => least(weiMax, (await holdings(participant, account.address)) - kept);
+  const floor = most(BigInt(delegate.workingBalance), ALLOWANCE_WEI) + reserve;
+  const due = async () => least(weiMax, (await holdings(participant, account.address)) - floor);
   const wanted = await due();
   if (wanted <= FEES_IN_PAYMENT * reserve) return false;
+
   // Only coins outside the markets can pay later fees, so they are refilled before a large payment.
   if ((await participant.coins(account.address)) < 2n * wanted && (await participant.credit(account.address)) > 0n)
     await participant.withdraw(account, account.address);
   const wei = await due();
   if (wei > 0n) await payments.pay(account, delegate.payout, wei, signal);
   return wei > 0n;
-}
-
-/** Returns what the delegate's user must know about its enrolment. */
-export async function ownWarning({ membership, clock }: Participant): Promise<AppError | undefined> {
-  return delegateWarning(await membership.terms(), clock.nowMs());
 }

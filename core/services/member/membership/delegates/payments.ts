@@ -15,7 +15,7 @@ import type { ReadingHome, TradingHome } from '../../home/ports.ts';
 
 const seriesSchema = z.strictObject({
   version: z.literal(1),
-  /** `paying-COUNT` keeps the outbox from forgetting the step (../../home/awaited-steps.ts). */
+  /** `paying-COUNT` keeps the outbox from forgetting the step (see home/awaited-steps.ts). */
   state: z.string(),
   /** The number of payments that were begun. It names the step in the outbox. */
   count: z.int(),
@@ -73,8 +73,8 @@ export class Payments {
 
   async #send(series: Series, from: ChainAccount, signal: AbortSignal): Promise<void> {
     if (series.pending === null) return;
-    const to = series.pending.to;
-    const value = BigInt(series.pending.wei);
+    const { to, wei } = series.pending;
+    const value = BigInt(wei);
     await this.#participant.outbox.perform(`${this.#document.name}-${series.count}`, from, { method: 'transfer', to, value }, signal);
     await this.#save({ ...series, paid: String(BigInt(series.paid) + value), pending: null });
   }

@@ -85,6 +85,7 @@ export async function findDelegates(participant: Participant): Promise<{ record:
     const address = stored?.address ?? participant.delegateKeys(number).account.address;
     const entity = await chain.entity(address);
     if (entity === null) continue;
+
     end = number + 1 + DELEGATE_GAP;
     const record =
       stored ??

@@ -1,7 +1,7 @@
 /** Handles the operations on fees. */
 import { asking } from '../../../../adapters/chain/contract-events.ts';
 import { gasPrices, roundedUp } from '../../../../adapters/chain/fees.ts';
-import { feeLimitOf, saveFeeLimit } from '../../home/fee-limit.ts';
+import { feeLimitDocument, feeLimitOf } from '../../home/fee-limit.ts';
 import { type Handlers, type Member, whileOnline } from '../../work/member.ts';
 
 /** The gas of `publish` in contracts/snapshots, with room for a long description. */
@@ -22,7 +22,7 @@ export function feeHandlers({ participant }: Member): Handlers<'fees.'> {
       return fee === null ? fees : { ...fees, publishing: String(fee) };
     },
     'fees.setLimit': async ({ limit }) => {
-      await saveFeeLimit(documents, limit);
+      await documents.save(feeLimitDocument, { version: 1, wei: limit });
       return view();
     },
   };

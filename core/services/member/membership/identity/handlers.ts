@@ -9,8 +9,7 @@ import { isTransient } from '../../../scheduler/retry-policy.ts';
 import { admissionRefusal, holdAdmission } from '../../home/held-admission.ts';
 import { joinedName } from '../../home/member-authorities.ts';
 import { delegateWarning } from '../../home/membership-errors.ts';
-import type { Handlers, Member } from '../../work/member.ts';
-import { whileOnline } from '../../work/member.ts';
+import { type Handlers, type Member, whileOnline } from '../../work/member.ts';
 import type { Caller } from '../../work/progress.ts';
 import { addRole, openRoleRequest, roleNames } from './roles.ts';
 
@@ -21,19 +20,18 @@ const statusSchema = z.strictObject({
   undecided: z.array(z.string()).exactOptional(),
 });
 const statusDocument = singleDocument('identity-status', statusSchema);
-
 type Status = z.infer<typeof statusSchema>;
-
 const pending: Status = { version: 1, state: 'pending', reason: '' };
 
-/** A window gets what is known while the network is down. A command gets the chain's error, and asks the authorities by itself. */
-async function identityGet(member: Member, { isCommand }: Caller): Promise<IdentityView> {
+/** While the network is down, a window gets the stored state. A command gets the chain's error, and asks the authorities by itself. */
+async function identityView(member: Member, { isCommand }: Caller): Promise<IdentityView> {
   const { participant } = member;
   const { applied, membership } = participant;
   const ask = <Result, Other>(question: () => Promise<Result>, otherwise: Other) =>
     isCommand ? question() : whileOnline(question, otherwise);
   const terms = await ask(() => membership.terms(), []);
   if (participant.delegate !== undefined) await ask(() => membership.readRoles(), undefined);
+
   const isEnrolled = participant.pseudonyms.length > 0;
   const isRevoked = terms.length > 0 && terms.every((term) => term.isRevoked);
   const stored = await participant.documents.load(statusDocument);
@@ -41,12 +39,14 @@ async function identityGet(member: Member, { isCommand }: Caller): Promise<Ident
   const unsent = await membership.unsent();
   const applying = status?.state ?? (participant.applied.applicationId !== null ? 'pending' : unsent ? 'sending' : 'not-applied');
   const state = isRevoked || status?.state === 'revoked' ? 'revoked' : isEnrolled ? 'enrolled' : applying;
+
   // A newcomer's window must not wait for a silent chain, because it would show an old state meanwhile.
   const mayAskChain = !isEnrolled && (isCommand || (await participant.connection.recentView()).chain.state === 'working');
   const isOffline = !isCommand && participant.connection.view().chain.state === 'down';
   const coins = isOffline ? [] : await ask(() => participant.balances(participant.pseudonyms.map(({ address }) => address)), []);
   const problem = participant.delegate === undefined ? membership.problem?.error : delegateWarning(terms, participant.clock.nowMs());
   const roleRequest = await openRoleRequest(member);
+
   return {
     state,
     reason: status?.reason ?? '',
@@ -73,7 +73,7 @@ async function admissionProblemIn({ participant }: Member, state: IdentityView['
   return refusal === undefined ? {} : { admissionProblem: viewOfError(refusal) };
 }
 
-/** An applicant does not wait for the first build of the index. */
+/** Whether the chain knows the phrase's first pseudonym. An applicant does not wait for the first build of the index to learn that. */
 async function wasEnrolled({ participant: { index, chain, keysOf } }: Member): Promise<boolean> {
   const { address } = keysOf(0).account;
   return index.status().checkedAtMs === null ? index.isEnrolled(address) : (await chain.entity(address)) !== null;
@@ -81,11 +81,11 @@ async function wasEnrolled({ participant: { index, chain, keysOf } }: Member): P
 
 /** Returns the status of the membership application. If the PKG is unreachable, returns the last known status. */
 async function applicationStatus({ participant }: Member, known: Status | undefined, isRevoked: boolean): Promise<Status> {
-  // Once a profile is enrolled, the chain shows whether the profile is revoked. So the program needs the PKG only to learn the reason for a
-  // revocation.
+  // The chain shows whether an enrolled member is revoked, so the PKG is asked only for the reason.
   const isSettled = participant.pseudonyms.length > 0 && (!isRevoked || known?.state === 'revoked');
   if (known !== undefined && isSettled) return known;
   if (participant.connection.view().authorities.state === 'down') return known ?? pending;
+
   try {
     const { state, reason, companies } = await participant.membership.application();
     const undecided = companies.filter((company) => (company.state ?? 'pending') === 'pending').map(({ name }) => name);
@@ -101,19 +101,19 @@ async function applicationStatus({ participant }: Member, known: Status | undefi
 export function identityHandlers(member: Member): Handlers<'identity.'> {
   const { participant, changed } = member;
   const { membership } = participant;
-  const viewOf = async (status: AdmissionView) => ({ ...status, ...(await admissionProblemIn(member, status.state)) });
+  const admissionView = async (status: AdmissionView) => ({ ...status, ...(await admissionProblemIn(member, status.state)) });
   return {
-    'identity.get': (_, context) => identityGet(member, context),
+    'identity.get': (_, context) => identityView(member, context),
     'identity.stored': async () => {
       const { applied, pseudonyms, delegate } = participant;
       return { ...applied, realName: await joinedName(participant.documents), pseudonyms, ...(delegate && { delegate }) };
     },
-    'identity.application': async () => viewOf(await membership.application()),
+    'identity.application': async () => admissionView(await membership.application()),
     'identity.startingCoins': () => participant.pkg.startingCoins(),
     'identity.apply': async ({ realName, contact, roles, admission }) => {
       const person = { name: realName, contact, roles: roles.reduce((bits, role) => bits | entityRoles[role], 0) };
       const onChange = () => changed('identity');
-      return viewOf(await membership.apply(person, onChange, admission).finally(onChange));
+      return admissionView(await membership.apply(person, onChange, admission).finally(onChange));
     },
     'identity.addAdmission': async ({ admission }) => {
       if (participant.pseudonyms.length === 0) await holdAdmission(participant.documents, admission);

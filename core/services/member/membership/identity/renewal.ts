@@ -1,4 +1,4 @@
-/** Keeps a membership going without the user: enrols the member after the approval, and renews the pseudonyms. */
+/** Maintains a membership without the user: enrols the member after the approval, and renews the pseudonyms. */
 
 import { aborted } from 'node:util';
 import { type AppError, isAppError } from '../../../../base/app-error.ts';
@@ -6,21 +6,20 @@ import { listed, type Sentence, say } from '../../../../base/sentence.ts';
 import { type OperationName, operations } from '../../../../operations/table.ts';
 import { SLOW_RETRY_MS } from '../../../scheduler/retry-policy.ts';
 import type { NextRun } from '../../../scheduler/task.ts';
-import type { Member } from '../../work/member.ts';
+import { aboutMembership, type Member } from '../../work/member.ts';
 
 const POLL_MS = 5_000;
 /** The pause after a refusal or a failed renewal, and between two polls of the dates. */
 const SLOW_MS = 60_000;
 
-const about = { kind: 'membership', id: '', side: 'owner' } as const;
-
 /** Starts the tasks of the membership. */
-export function keepMembership(member: Member): void {
+export function maintainMembership(member: Member): void {
   const { participant, scheduler } = member;
   const { membership } = participant;
   const apply = participant.pseudonyms.length > 0 ? () => applyToNewAuthorities(member) : admissionPoll(member);
   // A new authority needs a moment before it answers requests.
   scheduler.add({ name: 'application', run: apply, isInterruptible: true }).start(POLL_MS);
+
   const renew = async () => {
     await renewIfDue(member, SLOW_RETRY_MS);
     if (membership.problem !== undefined) throw membership.problem.error;
@@ -42,7 +41,7 @@ export async function renewFirst(member: Member, signal: AbortSignal): Promise<v
 
 /**
  * Renews the pseudonyms that are due, unless an attempt failed within the last `pauseMs`.
- * The user is told of a failure. It is not thrown, because the work that follows may need no live pseudonym.
+ * The user is notified of a failure. It is not thrown, because the work that follows may need no live pseudonym.
  */
 export async function renewIfDue(member: Member, pauseMs: number): Promise<void> {
   const { participant, changed } = member;
@@ -57,21 +56,21 @@ export async function renewIfDue(member: Member, pauseMs: number): Promise<void>
     changed('identity', 'catalogue');
   } catch (error) {
     if (!isAppError(error)) throw error;
-    // Screens and commands report a chain that cannot be read.
+    // Screens and commands report an unreachable chain by themselves.
     if (error.code === 'IDENTITY_NOT_RENEWED') notifyProblem(member, say`Your membership was not renewed`, error);
   }
 }
 
-/** Keeps the error for the screens. Only a new error causes a notification and a line in the log. */
+/** Stores the error for the screens. Only a new error causes a notification and a line in the log. */
 function notifyProblem({ participant: { membership, clock }, host, changed }: Member, title: Sentence, error: AppError): void {
-  // The first sentence may name the time of the attempt.
+  // The key leaves out what happened, because that sentence may name the time of the attempt.
   const keyOf = ({ data, text }: AppError) => `${data?.reason} ${text.consequence} ${text.remedy}`;
   const isNew = membership.problem === undefined || keyOf(membership.problem.error) !== keyOf(error);
   membership.problem = { error, atMs: clock.nowMs() };
   changed('identity');
   if (!isNew) return;
   host.log(`${error.code} ${error.message}`);
-  host.notify('notice', { about, title, body: listed([error.sentences.consequence, error.sentences.remedy], ' ') });
+  host.notify('notice', { about: aboutMembership, title, body: listed([error.sentences.consequence, error.sentences.remedy], ' ') });
 }
 
 /** Enrols the first pseudonyms of an approved member. Returns false if the member already has pseudonyms. */
@@ -88,10 +87,12 @@ function admissionPoll(member: Member): () => Promise<NextRun> {
     if ((await participant.membership.unsent()) !== undefined)
       await participant.membership.ownApplication().finally(() => member.changed('identity'));
     if (participant.applied.applicationId === null) return POLL_MS;
+
     const { state, companies } = await participant.membership.application();
     if (state !== known || companies.length > 1) member.changed('identity');
     known = state;
     if (state !== 'approved') return state === 'pending' ? POLL_MS : SLOW_MS;
+
     const isNew = await enrolFirst(member).catch((error: unknown) => {
       // One pseudonym with coins is enough to trade.
       if (isAppError(error) && participant.pseudonyms.length > 0) return true;
@@ -99,12 +100,8 @@ function admissionPoll(member: Member): () => Promise<NextRun> {
       notifyProblem(member, say`Your pseudonyms need coins`, error);
       return false;
     });
-    if (isNew)
-      host.notify('notice', {
-        about,
-        title: say`You are a member`,
-        body: say`Your application to ${participant.network.name} is approved.`,
-      });
+    const body = say`Your application to ${participant.network.name} is approved.`;
+    if (isNew) host.notify('notice', { about: aboutMembership, title: say`You are a member`, body });
     return POLL_MS;
   };
 }

@@ -12,12 +12,11 @@ import { SLOW_RETRY_MS } from '../../../scheduler/retry-policy.ts';
 import type { NextRun, Task } from '../../../scheduler/task.ts';
 import { membershipRevoked, roleMissing, roleWords } from '../../home/membership-errors.ts';
 import type { Participant } from '../../home/participant.ts';
-import type { Member } from '../../work/member.ts';
-import { enrol, withMutex } from '../delegates/maintenance.ts';
+import { aboutMembership, type Member } from '../../work/member.ts';
+import { enrolDelegate, withMutex } from '../delegates/maintenance.ts';
 import { delegatesIn } from '../delegates/records.ts';
 
 const POLL_MS = 5000;
-const about = { kind: 'membership', id: '', side: 'owner' } as const;
 
 const requestSchema = z.strictObject({ version: z.literal(1), request: roleRequestView });
 const requestDocument = singleDocument('role-request', requestSchema);
@@ -30,7 +29,7 @@ export function roleNames(roles: number): RoleName[] {
   return roleName.options.filter((role) => (roles & entityRoles[role]) !== 0);
 }
 
-/** Starts the task that finishes a request. It also restores the role if a renewal had to do without it. */
+/** Starts the task that finishes a request for a role. It also adds the role again if a renewal has dropped it. */
 export function keepRoles(member: Member): void {
   const { participant, scheduler, host } = member;
   const run = async (): Promise<NextRun> => {
@@ -39,11 +38,12 @@ export function keepRoles(member: Member): void {
       await publishRoles(member);
       return null;
     }
+
     const { role, state } = await advance(member, before.role, false);
     if (state === 'pending') return POLL_MS;
     const body =
       state === 'added' ? say`You can now trade as ${roleWords[role]}.` : say`Your request to trade as ${roleWords[role]} was refused.`;
-    if (state !== before.state) host.notify('notice', { about, title: say`Your request for a role was decided`, body });
+    if (state !== before.state) host.notify('notice', { about: aboutMembership, title: say`Your request for a role was decided`, body });
     return SLOW_RETRY_MS;
   };
   tasks.set(member, scheduler.add({ name: 'roles', run, topics: ['identity'], isInterruptible: true }).start());
@@ -61,6 +61,7 @@ export async function openRoleRequest(member: Member): Promise<IdentityView['rol
   return { ...request, problem: tasks.get(member)?.blockingError ?? null };
 }
 
+/** Takes a request one step further: asks the authorities, and enrols the role once they approve. */
 function advance(member: Member, role: RoleName, again: boolean): Promise<RoleRequestView> {
   const { participant } = member;
   const { membership, pkg } = participant;
@@ -69,13 +70,14 @@ function advance(member: Member, role: RoleName, again: boolean): Promise<RoleRe
     if (terms.length > 0 && terms.every(({ isRevoked }) => isRevoked)) throw membershipRevoked();
     if (terms.length === 0 || (await accountsWithout(participant, role)).all.length > 0) {
       const { state, reason, undecided } = await pkg.askRole(await membership.ownApplication(), { role, again });
-      const request = await store(member, { role, state: state === 'refused' ? state : 'pending', reason, undecided });
+      const request = await saveRequest(member, { role, state: state === 'refused' ? state : 'pending', reason, undecided });
       if (state !== 'approved' || terms.length === 0) return request;
       await enrolAll(member, role);
     } else await publishRoles(member);
+
     const added: RoleRequestView = { role, state: 'added', reason: '', undecided: [] };
     // Asking for the present role must not replace the request for the other one.
-    return (await storedRequest(participant))?.role === role ? store(member, added) : added;
+    return (await storedRequest(participant))?.role === role ? saveRequest(member, added) : added;
   });
 }
 
@@ -86,9 +88,10 @@ async function enrolAll(member: Member, role: RoleName): Promise<void> {
   // An account without coins for its fee must not hold up the others.
   const defer = (error: unknown) => failures.push(error);
   await participant.membership.enrolAgain(pseudonyms.map(({ index }) => index)).catch(defer);
-  for (const delegate of delegates) await enrol(participant, delegate, closing).catch(defer);
+  for (const delegate of delegates) await enrolDelegate(participant, delegate, closing).catch(defer);
   await publishRoles(member);
   changed('identity', 'people', 'delegates');
+
   if (failures.length > 0) throw failures[0];
   // An authority of the majority may have gone away after its answer.
   const [left] = (await accountsWithout(participant, role)).all;
@@ -116,7 +119,7 @@ async function publishRoles({ participant, host }: Member): Promise<void> {
   host.notify('roles', roleNames(participant.applied.roles));
 }
 
-async function store({ participant, changed }: Member, request: RoleRequestView): Promise<RoleRequestView> {
+async function saveRequest({ participant, changed }: Member, request: RoleRequestView): Promise<RoleRequestView> {
   if (isDeepStrictEqual(request, await storedRequest(participant))) return request;
   await participant.documents.save(requestDocument, { version: 1, request });
   changed('identity');

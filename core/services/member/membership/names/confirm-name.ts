@@ -9,7 +9,7 @@ import { hasMajority, type NameRecord, saveRecord, signersOf } from './own-name-
 
 const refusalCodes = ['NAME_TAKEN', 'NAME_FIXED'];
 
-/** Stores a new record only once a majority has accepted the request. */
+/** Takes a name as far as the authorities allow. A new record is stored only once a majority has accepted the request. */
 export async function advanceName(participant: Participant, start: NameRecord, step: 'request' | 'poll'): Promise<NameRecord> {
   let record = await askAuthorities(participant, start, step);
   const confirming = Object.keys(record.decisions).filter((account) => record.decisions[account] === 'confirmed');
@@ -23,16 +23,18 @@ async function askAuthorities(participant: Participant, record: NameRecord, step
   const { pkg, membership } = participant;
   const { panel, values, failures } = await pkg.askName(await membership.ownApplication(), keysOf(participant, record), record, step);
   const statuses = new Map(values);
-  // The user who asks gets the error itself, with its remedy.
+  // A failed request throws the error itself, so the user sees its remedy. Otherwise these errors count as refusals.
   if (step !== 'request' || values.size >= panel.threshold)
     for (const [member, { code, text }] of failures)
       if (refusalCodes.includes(code)) statuses.set(member, { state: 'refused', reason: text.what.slice(0, 500), signature: null });
   if (statuses.size < panel.threshold) throw noMajority(panel, { values, failures });
+
   const next: NameRecord = { ...record, decisions: {}, signatures: { ...record.signatures }, reason: '' };
   for (const [{ account }, { state, signature }] of statuses) {
     next.decisions[account] = state;
     if (signature !== null) next.signatures[account] = signature;
   }
+
   const refusals = [...statuses.values()].filter(({ state }) => state === 'refused');
   if (refusals.length > panel.size - panel.threshold) {
     next.state = 'refused';
@@ -41,7 +43,7 @@ async function askAuthorities(participant: Participant, record: NameRecord, step
   return saveRecord(participant, next);
 }
 
-/** The consent is signed only here, so nobody else can publish the name first. */
+/** Sends the entry to the storage nodes. The pseudonym signs its consent only here, so nobody else can publish the name first. */
 async function publish(participant: Participant, record: NameRecord, isRepeated: boolean): Promise<NameRecord> {
   const { network } = participant;
   const signers = signersOf(participant, record);

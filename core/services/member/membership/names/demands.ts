@@ -5,7 +5,7 @@ import { companyName } from '../../../../base/company-name.ts';
 import { say } from '../../../../base/sentence.ts';
 import type { NameEntry } from '../../../../sharing/confirmed-name.ts';
 import type { TradingHome } from '../../home/ports.ts';
-import { confirmedNames, readDirectory, standingEntries } from './directory.ts';
+import { confirmedNames, readDirectory, validEntries } from './directory.ts';
 import { namesUnreachable } from './read-names.ts';
 
 interface Demand {
@@ -21,11 +21,12 @@ interface Demand {
 export async function requireOwnerName(participant: TradingHome, owner: Hex, { named, ownerName }: Demand): Promise<NameEntry | undefined> {
   const demanded = ownerName === undefined ? undefined : companyName(ownerName);
   const passes = (entry: NameEntry | undefined) => (demanded === undefined ? !named || entry !== undefined : entry?.name === demanded);
-  const [known] = await standingEntries(participant, await readDirectory(participant, false), [owner]);
+  const [known] = await validEntries(participant, await readDirectory(participant, false), [owner]);
   if (passes(known)) return known;
   const directory = await readDirectory(participant, true);
-  const [entry] = await standingEntries(participant, directory, [owner]);
+  const [entry] = await validEntries(participant, directory, [owner]);
   if (passes(entry)) return entry;
+
   if (entry === undefined && !directory.isComplete) throw namesUnreachable();
   if (demanded === undefined)
     throw new AppError('OWNER_NOT_NAMED', {

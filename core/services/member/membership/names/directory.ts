@@ -1,6 +1,6 @@
 /**
  * The confirmed names that a home knows (docs/spec/names.md).
- * Invariant: each stored entry is valid under the stored signers (N5). No storage node can remove one.
+ * Invariant: each stored entry is signed by its pseudonym and a majority of the stored signers (N5). No storage node can remove one.
  */
 import { hash } from 'node:crypto';
 import { z } from 'zod';
@@ -20,7 +20,7 @@ import { readNodes } from './read-names.ts';
 const FRESH_MS = 10 * 60_000;
 /** The pause after a reading that too few nodes answered. */
 const RETRY_MS = 60_000;
-/** A list waits for the names. The next reading goes on where a slow one has stopped. */
+/** Short, because a list waits for the names. The next reading skips the entries that a slow one has checked. */
 const TIMEOUT_MS = 10_000;
 
 const directorySchema = z.strictObject({
@@ -30,7 +30,7 @@ const directorySchema = z.strictObject({
   readAtMs: z.number(),
   isComplete: z.boolean(),
   entries: z.array(nameEntrySchema),
-  /** The hashes of the copies that the last reading met. They need no second check. */
+  /** The hashes of the entries that the nodes sent in the last reading. They need no second check. */
   checked: z.array(z.string()),
 });
 const directoryDocument = singleDocument('confirmed-names', directorySchema);
@@ -45,7 +45,7 @@ export async function confirmedNames(
 ): Promise<ConfirmedNameView[]> {
   if (addresses?.length === 0) return [];
   const directory = await readDirectory(participant, refresh);
-  const read = () => participant.index.reading(() => standingEntries(participant, directory, addresses), { orOld: true });
+  const read = () => participant.index.reading(() => validEntries(participant, directory, addresses), { orOld: true });
   return (await whileOnline(read, [])).map((entry) => nameViewOf(entry, authorityCount(participant)));
 }
 
@@ -57,15 +57,15 @@ export function nameViewOf({ pseudonym, name, signatures }: NameEntry, authoriti
   return { address: pseudonym, name, confirmedBy: signatures.length, authorities };
 }
 
-/** N7: leaves out the pseudonyms that are revoked or have two names. @throws AppError `CHAIN_UNREACHABLE` */
-export async function standingEntries({ chain }: ReadingHome, { entries }: Directory, addresses?: readonly string[]): Promise<NameEntry[]> {
+/** Leaves out the pseudonyms that are revoked or have two names (N7). @throws AppError `CHAIN_UNREACHABLE` */
+export async function validEntries({ chain }: ReadingHome, { entries }: Directory, addresses?: readonly string[]): Promise<NameEntry[]> {
   const byPseudonym = Map.groupBy(entries, ({ pseudonym }): string => pseudonym);
-  const standing: NameEntry[] = [];
+  const valid: NameEntry[] = [];
   for (const address of new Set(addresses ?? byPseudonym.keys())) {
     const own = byPseudonym.get(address);
-    if (own?.length === 1 && (await chain.entity(address as Hex))?.revoked === false) standing.push(...own);
+    if (own?.length === 1 && (await chain.entity(address as Hex))?.revoked === false) valid.push(...own);
   }
-  return standing;
+  return valid;
 }
 
 /** Asks the storage nodes if the stored names are old, or with `refresh`. */
@@ -76,6 +76,7 @@ export function readDirectory(participant: TradingHome, refresh: boolean): Promi
     if (network.authorities === undefined || participant.pseudonyms.length === 0) return stored;
     const isFresh = Math.abs(clock.nowMs() - stored.readAtMs) < (stored.isComplete ? FRESH_MS : RETRY_MS);
     if (isFresh && !refresh) return stored;
+
     const entries = [...stored.entries];
     const checkedBefore = new Set(stored.checked);
     const checked = new Set<string>();

@@ -36,6 +36,7 @@ export function newRecord(holder: Holder, name: string): NameRecord {
   return { holder, name, state: 'pending', reason: '', decisions: {}, signatures: {}, published: '' };
 }
 
+/** Whether the name can no longer change, because it is signed or published. */
 export const isFixed = ({ signatures, published }: NameRecord) => published !== '' || Object.keys(signatures).length > 0;
 
 /** Returns the accounts of the current authorities that have signed. */
@@ -75,10 +76,8 @@ export async function saveRecord(home: LocalHome, record: NameRecord): Promise<N
 export async function restoreNames(participant: Participant): Promise<void> {
   const holders = await holdersIn(participant);
   if (participant.network.authorities === undefined || holders.length === 0) return;
-  const entries = await publishedEntries(
-    participant,
-    holders.map(({ address }) => address),
-  );
+  const addresses = holders.map(({ address }) => address);
+  const entries = await publishedEntries(participant, addresses);
   for (const holder of holders)
     for (const entry of entries.filter(({ pseudonym }) => pseudonym === holder.address).slice(0, proxiesMax))
       await adopt(participant, holder, entry);
@@ -89,8 +88,9 @@ async function adopt(home: LocalHome, holder: Holder, entry: NameEntry): Promise
   const found: NameRecord = { ...newRecord(holder, entry.name), state: 'confirmed', published: 'elsewhere' };
   const record = known !== undefined && isFixed(known) ? known : found;
   if (record.name !== entry.name) return;
-  // The thief of a delegate's key can give its consent.
+  // A thief of a delegate's key can sign its consent, so such an entry also needs a majority.
   if (record === found && holder.kind === 'delegate' && validEntry(home.network, entry) === null) return;
+
   const signatures = { ...record.signatures };
   const added = entry.signatures.filter((signature) => !Object.values(signatures).includes(signature));
   for (const signature of currentSignatures(home.network, { ...entry, signatures: added }))

@@ -7,7 +7,7 @@ import type { LocalHome } from '../../home/ports.ts';
 import { delegatesIn } from '../delegates/records.ts';
 import { type Holder, hasMajority, isFixed, type NameRecord } from './own-name-records.ts';
 
-export async function viewOfName(home: LocalHome, record: NameRecord, blockingError: ErrorView | null): Promise<NamingView> {
+export async function namingView(home: LocalHome, record: NameRecord, blockingError: ErrorView | null): Promise<NamingView> {
   const { holder, name, reason, decisions, signatures } = record;
   const { members, threshold } = panelOf(home.network, null);
   const state = record.state === 'confirmed' && !hasMajority(home, record) ? 'pending' : record.state;
@@ -26,21 +26,21 @@ export async function viewOfName(home: LocalHome, record: NameRecord, blockingEr
   };
 }
 
-/** Payments on the chain link a delegate to its funder, and so to that funder's other delegates. */
+/** Lists what a name makes public. Payments on the chain link a delegate to its funder, and so to that funder's other delegates. */
 async function revealedBy({ documents, keysOf, pseudonyms }: LocalHome, { address, number }: Holder): Promise<Sentence[]> {
   const delegates = await delegatesIn(documents);
   const named = delegates.find((delegate) => delegate.address === address);
   const funderIndex = named?.pseudonymIndex ?? number;
   const funder = keysOf(funderIndex).account.address;
-  const words = [say`All past and future trades, requests and subscriptions of ${address}, including those of unlisted listings.`];
+  const revealed = [say`All past and future trades, requests and subscriptions of ${address}, including those of unlisted listings.`];
   if (named !== undefined)
-    words.push(say`The pseudonym ${funder} that funds this delegate, its trades, and the payout address ${named.payout}.`);
+    revealed.push(say`The pseudonym ${funder} that funds this delegate, its trades, and the payout address ${named.payout}.`);
   const linked = delegates.filter(
     (other) => other !== named && (other.pseudonymIndex === funderIndex || other.payout === (named?.payout ?? address)),
   );
   for (const { name } of linked)
-    words.push(say`The trades and subscriptions of the delegate ${name}, because payments link it to this name.`);
+    revealed.push(say`The trades and subscriptions of the delegate ${name}, because payments link it to this name.`);
   if (pseudonyms.length > 1)
-    words.push(say`Probably your other pseudonyms and their trades, because the times of their enrolments can link them.`);
-  return words;
+    revealed.push(say`Probably your other pseudonyms and their trades, because the times of their enrolments can link them.`);
+  return revealed;
 }

@@ -1,4 +1,4 @@
-/** The part of a member's program that gets confirmed names for its pseudonyms and delegates, and keeps them valid (docs/spec/names.md). */
+/** Gets confirmed names for a member's pseudonyms and delegates, and keeps them valid (docs/spec/names.md). */
 import { isDeepStrictEqual } from 'node:util';
 import { AppError } from '../../../../base/app-error.ts';
 import { companyName } from '../../../../base/company-name.ts';
@@ -11,7 +11,7 @@ import type { NextRun } from '../../../scheduler/task.ts';
 import { delegateCannot } from '../../home/delegation.ts';
 import type { Participant } from '../../home/participant.ts';
 import type { Feature } from '../../work/feature.ts';
-import { type Member, whileOnline } from '../../work/member.ts';
+import { aboutMembership, type Member, whileOnline } from '../../work/member.ts';
 import { advanceName } from './confirm-name.ts';
 import {
   type Holder,
@@ -26,12 +26,10 @@ import {
   saveRecord,
   signersOf,
 } from './own-name-records.ts';
-import { viewOfName } from './own-name-views.ts';
+import { namingView } from './own-name-views.ts';
 import { requireNameNodes } from './read-names.ts';
 
 const POLL_MS = 15_000;
-
-const about = { kind: 'membership', id: '', side: 'owner' } as const;
 /** The notice for each new state. `run` logs its notices, so they must not contain the name (N9). */
 const notices = {
   confirmed: { title: say`Your name is confirmed`, body: say`Other members see it from now on.` },
@@ -44,7 +42,7 @@ const notices = {
 
 export function openNaming(member: Member): Feature<'naming.'> {
   const { participant, scheduler, changed } = member;
-  const notice = { about, title: say`Your name could not be published` };
+  const notice = { about: aboutMembership, title: say`Your name could not be published` };
   const task = scheduler.add({ name: 'own names', run: () => reconcile(member), notice, topics: ['identity'], isInterruptible: true });
   const restore = async () => {
     await task.mutex(() => restoreNames(participant));
@@ -54,11 +52,12 @@ export function openNaming(member: Member): Feature<'naming.'> {
       participant.delegate !== undefined && (await nameRecords(participant)).some((record) => !hasMajority(participant, record));
     return isWaiting ? SLOW_RETRY_MS : null;
   };
+
   const views = (records: readonly NameRecord[]) =>
-    Promise.all(records.map((record) => viewOfName(participant, record, task.blockingError)));
+    Promise.all(records.map((record) => namingView(participant, record, task.blockingError)));
   return {
     handlers: {
-      'naming.list': async () => views(await liveRecords(participant)),
+      'naming.list': async () => views(await activeRecords(participant)),
       'naming.plan': async (request) => views(await planNames(participant, request)),
       'naming.request': async (request) => {
         const records = await task
@@ -110,14 +109,16 @@ async function requestNames(participant: Participant, request: RequestOf<'naming
 
 /** Advances all names, also if one fails. A new network file restarts the program, so a complete name needs no timer. */
 async function reconcile({ participant, host, changed }: Member): Promise<NextRun> {
-  const before = await liveRecords(participant);
+  const before = await activeRecords(participant);
   const failures: unknown[] = [];
   for (const record of before.filter(isWanted)) await reconcileName(participant, record).catch((error: unknown) => failures.push(error));
-  const after = await liveRecords(participant);
+
+  const after = await activeRecords(participant);
   if (!isDeepStrictEqual(before, after)) changed('identity', 'people');
   const moved = after.filter(({ holder, state }) => before.some((old) => old.holder.address === holder.address && old.state !== state));
-  for (const state of new Set(moved.map((record) => record.state))) host.notify('notice', { about, ...notices[state] });
+  for (const state of new Set(moved.map((record) => record.state))) host.notify('notice', { about: aboutMembership, ...notices[state] });
   if (failures.length > 0) throw failures[0];
+
   if (after.some(({ state }) => state === 'pending')) return POLL_MS;
   const isComplete = (record: NameRecord) => signersOf(participant, record).length === participant.network.authorities?.members.length;
   return after.filter(isWanted).every(isComplete) ? null : SLOW_RETRY_MS;
@@ -134,7 +135,7 @@ async function reconcileName(participant: Participant, record: NameRecord): Prom
 /** After a refusal, the user may rely on staying unnamed. Only a new request continues such a name. */
 const isWanted = (record: NameRecord) => record.state !== 'refused' || isFixed(record);
 
-async function liveRecords(participant: Participant): Promise<NameRecord[]> {
+async function activeRecords(participant: Participant): Promise<NameRecord[]> {
   const live = [];
   for (const record of await nameRecords(participant)) if (!(await isRevoked(participant, record.holder))) live.push(record);
   return live;

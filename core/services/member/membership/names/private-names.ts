@@ -31,8 +31,7 @@ const mutex = createKeyedQueue<LocalHome>();
 
 /** A damaged document is reported, and holds up no delivery. */
 async function load(participant: LocalHome, origin: Origin): Promise<Map<Hex, string>> {
-  const stored = await participant.record(documentOf[origin]);
-  return new Map(stored?.names);
+  return new Map((await participant.record(documentOf[origin]))?.names);
 }
 
 function save({ documents }: LocalHome, origin: Origin, names: Map<Hex, string>): Promise<void> {
@@ -79,7 +78,7 @@ export function saveTypedName(participant: LocalHome, address: Hex, name: string
 
 /** Stores the name of a confirmed partner for another of its addresses. Returns whether that address had none. */
 export function rememberPartner(participant: LocalHome, address: Hex, name: string): Promise<boolean> {
-  return remember(participant, 'partner', address, name);
+  return saveIfUnnamed(participant, 'partner', address, name);
 }
 
 /** Gives a buyer the partner's name, if the confirmed partner has signed for it. Returns whether that name is new. */
@@ -88,13 +87,13 @@ export async function nameDelegate(participant: LocalHome, buyer: Hex, claimed: 
   return rememberPartner(participant, buyer, (await load(participant, 'typed')).get(claimed.claimant) ?? claimed.share.with);
 }
 
-/** Anybody can write an invitation, so a later one cannot rename a sender. */
+/** Stores what a sender calls itself. Anybody can write an invitation, so a later one cannot rename the sender. */
 export function rememberSender(participant: LocalHome, address: Hex, from: string): Promise<boolean> {
-  return remember(participant, 'sender', address, claimedName(from));
+  return saveIfUnnamed(participant, 'sender', address, claimedName(from));
 }
 
-/** A full disk must not hold up a delivery for the sake of a name. */
-function remember(participant: LocalHome, origin: Origin, address: Hex, name: string): Promise<boolean> {
+/** Returns whether the address has got the name. A full disk is ignored, because a name must not hold up a delivery. */
+function saveIfUnnamed(participant: LocalHome, origin: Origin, address: Hex, name: string): Promise<boolean> {
   return mutex(participant, async () => {
     const names = await load(participant, origin);
     if (name === '' || names.has(address)) return false;

@@ -11,15 +11,15 @@ import { NAME_RULE } from '../../../../sharing/trade/rules.ts';
 import type { TradingHome } from '../../home/ports.ts';
 import { catalogueSources, READING_MS } from '../../home/storage-nodes.ts';
 
-/** A page repeats the entries of a pseudonym that the page before has cut off. */
+/** Twice the least number of pages, because a page repeats the entries of a pseudonym that the page before has cut off. */
 const PAGES_MAX = (2 * NAMES_MAX) / PAGE_NAMES;
 
-/** Passes the unchecked entries of all nodes to `take`. Returns whether so many nodes answered that no published name can be missing. */
-export async function readNodes(participant: TradingHome, timeoutMs: number, take: (entry: NameEntry) => void): Promise<boolean> {
+/** Passes the unchecked entries of all nodes to `onEntry`. Returns whether so many nodes answered that no published name can be missing. */
+export async function readNodes(participant: TradingHome, timeoutMs: number, onEntry: (entry: NameEntry) => void): Promise<boolean> {
   const { proxies, retired = [], quorum } = catalogueSources(participant, 0);
   const timeout = responseTimeout(timeoutMs);
   const inTime = (node: CatalogueProxy) =>
-    readNode(node, timeout, take).catch((error: unknown) => (timeout.aborted ? false : Promise.reject(error)));
+    readNode(node, timeout, onEntry).catch((error: unknown) => (timeout.aborted ? false : Promise.reject(error)));
   let answered = 0;
   const hasQuorum = () => answered > proxies.length - quorum;
   for await (const response of resultsOf([...proxies, ...retired], inTime, hasQuorum))
@@ -27,12 +27,12 @@ export async function readNodes(participant: TradingHome, timeoutMs: number, tak
   return hasQuorum();
 }
 
-async function readNode(node: CatalogueProxy, signal: AbortSignal, take: (entry: NameEntry) => void): Promise<boolean> {
+async function readNode(node: CatalogueProxy, signal: AbortSignal, onEntry: (entry: NameEntry) => void): Promise<boolean> {
   let from: Hex | null = `0x${'00'.repeat(20)}`;
   for (let page = 0; from !== null && page < PAGES_MAX; page++) {
     const { entries, next } = await node.namePage(from, signal);
     for (const entry of entries) {
-      take(entry);
+      onEntry(entry);
       // Checking signatures is slow. One node's forgeries must not hold up the other nodes.
       await pause();
       signal.throwIfAborted();
@@ -52,7 +52,7 @@ export async function publishedEntries(participant: TradingHome, addresses: read
   return found;
 }
 
-/** Checks that enough nodes keep names. @throws AppError `NAMES_UNSUPPORTED`, or the error of a node that does not answer */
+/** Checks that enough nodes can store names. @throws AppError `NAMES_UNSUPPORTED`, or the error of a node that does not answer */
 export async function requireNameNodes(participant: TradingHome): Promise<void> {
   const { quorum } = catalogueSources(participant, 0);
   const failures: AppError[] = [];

@@ -37,7 +37,7 @@ const ownSchema = z.object({
 });
 const contributionDocument = documentFamily('contribution-', ownSchema);
 
-export interface CeremonyState {
+interface CeremonyState {
   readonly open: OpenCeremony | null;
   /** The codes of the member's contributions. */
   readonly mine: string[];
@@ -56,9 +56,8 @@ export async function ceremonyState(participant: Participant): Promise<CeremonyS
 
 /** Looks for this member's contribution in the host's list for the open phase. If it is listed, marks it as accepted and returns it. */
 async function confirmListed(participant: Participant, open: Hosted): Promise<Contributor | undefined> {
-  // Accept only a contribution that was made for this phase of this ceremony.
-  // A dishonest host could list the member's code from another phase or ceremony.
-  // The member would then skip this phase in the belief of having contributed, and the phase would lack the member's secret.
+  // A dishonest host could list the member's code from another phase or ceremony. The member would then skip this phase,
+  // which would lack the member's secret. So only a contribution made for this phase of this ceremony counts.
   const own = (await participant.records(contributionDocument)).find(
     ({ phase, replaces, isRehearsal, code }) =>
       phase === open.phase && replaces === open.replaces && isRehearsal === open.isRehearsal && listsInOpenPhase(open, code),
@@ -75,10 +74,7 @@ function storeOwn({ documents }: Participant, own: z.infer<typeof ownSchema>): P
   return documents.save(contributionDocument(own.code.toLowerCase()), own);
 }
 
-/**
- * Whether a contribution of this member was dropped from the ceremony that made the network's newest proving keys.
- * A contribution is dropped if the host accepted it, but the keys do not include it. This function works offline.
- */
+/** Whether the network's newest proving keys lack a contribution of this member that their host had accepted. Works offline. */
 export async function isDroppedFromKeys(participant: Participant): Promise<boolean> {
   const { network } = participant;
   const ceremony = network.markets.at(-1)?.ceremony;
@@ -87,15 +83,13 @@ export async function isDroppedFromKeys(participant: Participant): Promise<boole
 }
 
 async function isMissingFrom(participant: Participant, ceremony: Pick<Hosted, 'replaces' | 'contributors' | 'phase'>): Promise<boolean> {
-  const own = (await participant.records(contributionDocument)).filter(
-    ({ replaces, isRehearsal }) => replaces === ceremony.replaces && !isRehearsal,
-  );
+  const all = await participant.records(contributionDocument);
+  const own = all.filter(({ replaces, isRehearsal }) => replaces === ceremony.replaces && !isRehearsal);
+  const isListed = ({ code }: Contributor) => ceremony.contributors.some((listed) => listed.code === code);
   const phases = ceremony.phase === 2 && usesPublicFile(ceremony) ? [2] : [1, 2];
   return phases.some((phase) => {
     const made = own.filter((contribution) => contribution.phase === phase);
-    return (
-      made.some(({ isAccepted }) => isAccepted) && !made.some(({ code }) => ceremony.contributors.some((listed) => listed.code === code))
-    );
+    return made.some(({ isAccepted }) => isAccepted) && !made.some(isListed);
   });
 }
 
@@ -119,6 +113,7 @@ export async function contribute(
   };
   const found = await poll(whenIdle, { everyMs: 1000, signal: watch.signal });
   if (found === null) throw ceremonyNotOpen();
+
   const { open, client } = found;
   const { replaces, isRehearsal } = open;
   const space = workspaceOf(participant);

@@ -3,7 +3,7 @@ import { english } from '../../../../base/sentence.ts';
 import { explainParts, troubledParts } from '../../../../operations/connection.ts';
 import type { Member } from '../../work/member.ts';
 
-/** The pause between two probes. The shorter one finds the end of a trouble. */
+/** The pause between two probes. It is shorter during a trouble, to notice its end soon. */
 const PROBE_MS = { working: 60_000, troubled: 10_000 };
 
 export function watchConnection({ participant: { connection }, scheduler, host, changed }: Member): void {

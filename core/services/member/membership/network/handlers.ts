@@ -1,4 +1,4 @@
-/** Handles the operations on the network and the ceremony, and keeps the warnings about authorities. */
+/** Handles the operations on the network and the ceremony, and stores the warnings about authorities. */
 
 import { requireValidators } from '../../../../adapters/chain/epoch-reader.ts';
 import { textFile } from '../../../../adapters/system/text-file.ts';
@@ -11,7 +11,7 @@ import { verificationOf } from '../../../network/verification-view.ts';
 import { loadBacklog } from '../../data/datasets/backlog.ts';
 import type { Handlers, Member, MemberHost } from '../../work/member.ts';
 import { ceremonyState, checkOpenCeremony, contribute } from './ceremony-contribution.ts';
-import { freshnessOf, hasChainAnswered, networkStatusOf } from './status.ts';
+import { freshnessOf, hasChainAnswered, networkStatusHandler } from './status.ts';
 
 /** Returns a callback that stores a warning about a company's authority and notifies the windows. */
 export function warnOfAuthority(warnings: Member['warnings'], host: MemberHost) {
@@ -25,13 +25,11 @@ export function networkHandlers(member: Member): Handlers<'network.' | 'ceremony
   const { participant, warnings, host, changed, closing } = member;
   let keysProgress: ProgressView | null = null;
   return {
-    'network.status': networkStatusOf(member),
+    'network.status': networkStatusHandler(member),
     'network.freshness': async (_, caller) => {
       const backlog = await loadBacklog(participant.documents);
-      return {
-        ...freshnessOf(participant.index.status(), hasChainAnswered(participant, caller)),
-        ...(backlog && { restoredPercent: backlog.percent }),
-      };
+      const freshness = freshnessOf(participant.index.status(), hasChainAnswered(participant, caller));
+      return backlog ? { ...freshness, restoredPercent: backlog.percent } : freshness;
     },
     'network.connection': () => participant.connection.recentView(),
     'network.verification': async (_, caller) => {
@@ -58,16 +56,12 @@ export function networkHandlers(member: Member): Handlers<'network.' | 'ceremony
       return {};
     },
     'network.checkKeys': async () => {
-      try {
-        await participant.checkKeys({
-          signal: closing,
-          onProgress: (detail, fraction) => {
-            keysProgress = { step: 'ceremony', fraction, detail };
-          },
-        });
-      } finally {
+      const onProgress = (detail: Sentence, fraction: number) => {
+        keysProgress = { step: 'ceremony', fraction, detail };
+      };
+      await participant.checkKeys({ signal: closing, onProgress }).finally(() => {
         keysProgress = null;
-      }
+      });
       return {};
     },
     'network.keysProgress': () => keysProgress,

@@ -6,7 +6,7 @@ import type { IndexStatus } from '../../../../sharing/chain-index.ts';
 import { trustOf } from '../../../network/trust-view.ts';
 import { networkMakesBlocks } from '../../../network/validator-survey.ts';
 import { hasAnswered, VALID_MS } from '../../home/connection-rules.ts';
-import type { Participant } from '../../home/participant.ts';
+import type { ReadingHome } from '../../home/ports.ts';
 import { type Handlers, type Member, whileOnline } from '../../work/member.ts';
 import type { Caller } from '../../work/progress.ts';
 
@@ -15,11 +15,8 @@ const CLOCK_MS = 10 * 60_000;
 /** A block of at most this age shows that the chain makes blocks. */
 const BLOCK_SECONDS = 3;
 
-/** A command has read the chain for its own output, however long it has worked since. */
-export function hasChainAnswered(
-  { index, clock }: Pick<Participant, 'index' | 'clock'>,
-  { isCommand }: Pick<Caller, 'isCommand'>,
-): boolean {
+/** For a command, an answer of any age counts, because the command has read the chain for its own output. */
+export function hasChainAnswered({ index, clock }: ReadingHome, { isCommand }: Caller): boolean {
   return hasAnswered(index.status(), clock.nowMs(), isCommand ? Number.POSITIVE_INFINITY : VALID_MS.chain);
 }
 
@@ -31,12 +28,13 @@ export function freshnessOf({ isCurrent, trouble, reading, checkedAtMs }: IndexS
   return { state: isCurrent ? 'current' : (trouble ?? (checkedAtMs === null ? 'reading' : 'busy')), checkedAtMs, fraction };
 }
 
-/** Returns the response to `network.status`. A window asks often, so a new block makes it call the chain no more than before. */
-export function networkStatusOf({ participant, warnings }: Member): Handlers<'network.status'>['network.status'] {
+/** Returns the handler of `network.status`. A window asks often, so new blocks must cause no further calls to the chain. */
+export function networkStatusHandler({ participant, warnings }: Member): Handlers<'network.status'>['network.status'] {
   const { network, clock, index, connection } = participant;
   let chainClock: { readonly seconds: number; readonly atMs: number; readonly aheadSeconds: number } | undefined;
   let reportedBlock: number | null | undefined;
 
+  /** Returns by how many seconds this machine's clock is ahead of the chain's. */
   const clockAhead = async (): Promise<number> => {
     const sinceMs = performance.now() - (chainClock?.atMs ?? 0);
     // If the difference has changed, this machine slept or its clock was set.
@@ -51,7 +49,7 @@ export function networkStatusOf({ participant, warnings }: Member): Handlers<'ne
     return chainClock.aheadSeconds;
   };
 
-  /** A block that was just made answers once. Every other call asks the validators. */
+  /** A new block of the last seconds shows that the chain makes blocks. Without one, the validators are asked. */
   const makesBlocks = async (block: number | null, blockSeconds: number | null): Promise<boolean | null> => {
     const isNew = reportedBlock !== undefined && reportedBlock !== block;
     reportedBlock = block;

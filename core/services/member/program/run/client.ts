@@ -43,6 +43,7 @@ export async function reachRunning(home: string, lock: DocumentLock, onWarning: 
     await store.close();
     throw channel === 'silent' ? runEnded() : notTrusted(home);
   }
+
   const link = linkOver(channel, {}, (error) => onWarning(String(error)));
   link.listen('warning', (sent) => onWarning(typeof sent === 'string' ? sent : (receivedError(sent as SentError) as AppError)));
   const ask = async <Value, Progress>(method: string, value?: unknown, { signal, onProgress }: Watch<Progress> = {}): Promise<Value> => {
@@ -50,6 +51,7 @@ export async function reachRunning(home: string, lock: DocumentLock, onWarning: 
     if ('value' in reply) return reply.value as Value;
     throw signal?.aborted ? signal.reason : receivedError(reply.error);
   };
+
   return {
     prepare: () => ask('prepare'),
     call: (name, request, caller) => ask('call', { name, request }, caller),

@@ -1,4 +1,4 @@
-/** What a command and `vouchsafe run` send to each other. Both sides have the home's key, so errors travel whole. */
+/** What a command and `vouchsafe run` send to each other. Both sides have the home's key, so errors are sent with all details. */
 import type { Channel } from '../../../../adapters/home/sealed-channel.ts';
 import { AppError, type ErrorData, type ErrorText } from '../../../../base/app-error.ts';
 import { type Handlers, Link } from '../../../hosting/link.ts';

@@ -10,7 +10,7 @@ import { verificationGauges } from '../../../network/verification-view.ts';
 import type { Call } from '../../work/member.ts';
 
 /** Prometheus gives up after 10 seconds, and a silent chain holds a call for much longer. */
-const OFFLINE_PATIENCE_MS = 4000;
+const OFFLINE_TIMEOUT_MS = 4000;
 
 const helps = {
   member_unreadable: 'Whether the metrics of this part could not be read.',
@@ -43,16 +43,15 @@ type Put = (name: keyof typeof helps | `chain_${string}`, value: number | boolea
 
 const coins = (wei: string | bigint) => Number(wei) / 1e18;
 
-const parts: Readonly<Record<string, (call: Call, put: Put) => Promise<void>>> = {
+/** Each key is a value of the label `part`. */
+const collectors: Readonly<Record<string, (call: Call, put: Put) => Promise<void>>> = {
   async identity(call, put) {
     const { pseudonyms } = await call('identity.get', {});
     // Without the chain, these values are unknown. A zero would raise a false alarm.
     if (pseudonyms.some(({ balance, expires }) => balance === null || expires === null))
       return put('member_unreadable', true, { part: 'identity' });
-    put(
-      'member_balance_coins',
-      coins(pseudonyms.reduce((sum, { balance, credit }) => sum + BigInt(balance ?? 0) + BigInt(credit ?? 0), 0n)),
-    );
+    const wei = pseudonyms.reduce((sum, { balance, credit }) => sum + BigInt(balance ?? 0) + BigInt(credit ?? 0), 0n);
+    put('member_balance_coins', coins(wei));
     const ends = pseudonyms.flatMap(({ expires, isRevoked }) => (isRevoked ? [] : (expires ?? [])));
     put('member_expiry_timestamp_seconds', ends.length === 0 ? 0 : Math.min(...ends));
   },
@@ -73,11 +72,8 @@ const parts: Readonly<Record<string, (call: Call, put: Put) => Promise<void>>> =
       put('member_source_readings', readings, { source });
       if (lastMs !== null) put('member_source_last_reading_timestamp_seconds', lastMs / 1000, { source });
       if (lastArrivalMs !== null) put('member_source_last_arrival_timestamp_seconds', lastArrivalMs / 1000, { source });
-      put(
-        'member_source_set_aside',
-        setAside.reduce((sum, { count }) => sum + count, 0),
-        { source },
-      );
+      const setAsideCount = setAside.reduce((sum, { count }) => sum + count, 0);
+      put('member_source_set_aside', setAsideCount, { source });
       put('member_source_blocked', state === 'full' || state === 'failed', { source });
     }
   },
@@ -86,11 +82,8 @@ const parts: Readonly<Record<string, (call: Call, put: Put) => Promise<void>>> =
       if (state === 'ended') continue;
       for (const state of ['open', 'no-data', 'outside', 'waiting', 'sold', 'overdue', 'off-hours'])
         put('member_feed_periods', recent.filter((period) => period.state === state).length, { feed, state });
-      put(
-        'member_feed_deliveries',
-        subscribers.reduce((sum, { paid }) => sum + paid, 0),
-        { feed },
-      );
+      const deliveries = subscribers.reduce((sum, { paid }) => sum + paid, 0);
+      put('member_feed_deliveries', deliveries, { feed });
       put('member_feed_earned_coins', coins(earned), { feed });
       put('member_feed_blocked', obstacle !== null, { feed });
     }
@@ -115,7 +108,7 @@ const parts: Readonly<Record<string, (call: Call, put: Put) => Promise<void>>> =
   },
 };
 
-/** Returns the page. A part that cannot be read is marked, and does not hide the others. */
+/** Returns the metrics as text. A part that cannot be read is marked, and does not hide the others. */
 export async function memberMetrics(home: string, call: Call): Promise<string> {
   const registry = new Registry();
   const labelNames = ['home', 'part', 'source', 'feed', 'subscription', 'delegate', 'kind', 'name', 'state'];
@@ -126,15 +119,17 @@ export async function memberMetrics(home: string, call: Call): Promise<string> {
     ]),
   );
   const put: Put = (name, value, labels) => gauges.get(name)?.set({ home: basename(home), ...labels }, Number(value));
+
   const connection = await call('network.connection', {});
   for (const part of connectionParts) {
     const { state: present, answeredAtMs } = connection[part];
     for (const state of connectionPartView.shape.state.options) put('member_connection', state === present, { part, state });
     if (answeredAtMs !== null) put('member_connection_last_answer_timestamp_seconds', answeredAtMs / 1000, { part });
   }
+
   const late = Promise.withResolvers<false>();
-  const timer = connection.chain.state === 'working' ? undefined : setResponseTimeout(() => late.resolve(false), OFFLINE_PATIENCE_MS);
-  const readings = Object.entries(parts).map(async ([part, read]) => {
+  const timer = connection.chain.state === 'working' ? undefined : setResponseTimeout(() => late.resolve(false), OFFLINE_TIMEOUT_MS);
+  const readings = Object.entries(collectors).map(async ([part, read]) => {
     put('member_unreadable', false, { part });
     const reading = read(call, put).then(
       () => true,
@@ -143,6 +138,7 @@ export async function memberMetrics(home: string, call: Call): Promise<string> {
     if (!(await Promise.race([reading, late.promise]))) put('member_unreadable', true, { part });
   });
   await Promise.all(readings).finally(() => clearTimeout(timer));
+
   const { bavail, bsize } = await statfs(home);
   put('disk_free_bytes', bavail * bsize);
   return registry.metrics();

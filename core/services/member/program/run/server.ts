@@ -1,4 +1,4 @@
-/** `vouchsafe run`: holds a member's home, keeps the member's program going, and answers the commands of that home. */
+/** `vouchsafe run`: holds a member's home, runs the member's program, and answers the commands of that home. */
 
 import { AsyncLocalStorage } from 'node:async_hooks';
 import type { Socket } from 'node:net';
@@ -45,53 +45,52 @@ export async function runMember(
 
   // The store stays open while the program is reopened, so no other process can take the home in between.
   const store = await HomeStore.open(home, lock);
-  const kept = new KeptProgram(
-    { home, lock, store, onUnreadable: warn, onFaultyAuthority, ...sealingTask(home, host) },
-    host,
-    warnings,
-    onFailure,
-  );
+  const config = { home, lock, store, onUnreadable: warn, onFaultyAuthority, ...sealingTask(home, host) };
+  const holder = new KeptProgram(config, host, warnings, onFailure);
   const onFault = (error: unknown) => logWarning(faultText(error));
+
   const serve = async (socket: Socket) => {
     const channel = await openChannel(socket, 'server', store.accessForChild().key);
     if (channel === 'stranger') log('connection-refused', {});
     if (typeof channel === 'string') return;
-    const replying = (step: Step) => async (value: never, context: CallContext) => {
+    const replying = (method: Method) => async (value: never, context: CallContext) => {
       const caller: { warn: Warn | undefined } = {
         warn: (warning) => link.notify('warning', typeof warning === 'string' ? warning : sentError(warning)),
       };
-      const reply = await callers.run(caller, () => replyOf(() => step(value, context), onFault));
+      const reply = await callers.run(caller, () => replyOf(() => method(value, context), onFault));
       caller.warn = undefined;
       return reply;
     };
-    const steps = Object.entries(stepsOf(kept, store, warn, log));
-    const link = linkOver(channel, Object.fromEntries(steps.map(([name, step]) => [name, replying(step)])), onFault);
+    const methods = Object.entries(socketMethods(holder, store, warn, log));
+    const link = linkOver(channel, Object.fromEntries(methods.map(([name, method]) => [name, replying(method)])), onFault);
   };
+
   const socket = await listenInHome(home, (connected) => void serve(connected).catch(onFault)).catch(async (error: unknown) => {
     await store.close();
     throw error;
   });
-  await kept.open();
-  const call: Call = (...asked) => kept.use((program) => program.call(...asked));
-  return { address: socket.address, call, stop: () => kept.stop(socket.close).finally(() => store.close()) };
+  await holder.open();
+  const call: Call = (...values) => holder.use((program) => program.call(...values));
+  return { address: socket.address, call, stop: () => holder.stop(socket.close).finally(() => store.close()) };
 }
 
-type Step = (value: never, context: CallContext) => Promise<unknown>;
+type Method = (value: never, context: CallContext) => Promise<unknown>;
 
-function stepsOf(kept: KeptProgram, store: HomeStore, warn: Warn, log: Log): Record<string, Step> {
+/** Returns the methods that a command can call over the socket. */
+function socketMethods(holder: KeptProgram, store: HomeStore, warn: Warn, log: Log): Record<string, Method> {
   return {
     async prepare() {
-      await kept.renew(warn);
-      await kept.use(({ member }) => prepareForCommand(member));
+      await holder.renew(warn);
+      await holder.use(({ member }) => prepareForCommand(member));
     },
     async call({ name, request }: { name: OperationName; request: never }, context) {
       if (!Object.hasOwn(operations, name)) throw otherVersion();
       if (operations[name].kind === 'action') log('command', { operation: name });
-      return kept.use(({ call }) => call(name, request, { ...context, isCommand: true }));
+      return holder.use(({ call }) => call(name, request, { ...context, isCommand: true }));
     },
     write: ({ name, value }: { name: string; value: unknown }) => store.write(name, value),
     remove: (name: string) => store.remove(name),
-    restore: (inBackground: unknown, { signal, onProgress }) => kept.restore({ inBackground: inBackground === true, signal, onProgress }),
+    restore: (inBackground: unknown, { signal, onProgress }) => holder.restore({ inBackground: inBackground === true, signal, onProgress }),
   };
 }
 

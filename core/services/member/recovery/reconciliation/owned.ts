@@ -8,15 +8,17 @@ import { feedDocument } from '../../selling/feeds/records.ts';
 import { markListingsUnsent } from '../../selling/listings/own-listings.ts';
 import { sales } from '../../selling/offers/offers.ts';
 import { isDraft } from '../../selling/offers/withdrawal.ts';
-import type { Comparison } from './comparison.ts';
+import type { Comparison } from './report.ts';
 
 export async function compareOwned(comparison: Comparison): Promise<void> {
   const { home, chain, loss, report, writes } = comparison;
   await compareDatasets(comparison);
   for (const sale of await sales(home)) await compareSale(comparison, sale);
-  // The home has sent nothing since the loss. A later offer is a replay, perhaps for a request with another price.
+
+  // The home has sent nothing since the loss, so a later offer is somebody's replay, perhaps for a request with another price.
   const open = chain.offers({ owners: home.pseudonyms.map(({ address }) => address), states: ['open'] }).items;
   for (const { offerId, atSeconds } of open) if (atSeconds > loss.blockSeconds) report.unwanted.push(String(offerId));
+
   for (const deletion of await allDeletions(home))
     writes.push(() => saveDeletion(home.documents, { ...deletion, state: 'deleting', isUnlisted: deletion.ofFeed === true, nodes: [] }));
   writes.push(() => markListingsUnsent(home));
@@ -24,20 +26,21 @@ export async function compareOwned(comparison: Comparison): Promise<void> {
 
 async function compareDatasets({ home, chain, report, writes }: Comparison): Promise<void> {
   const { documents } = home;
-  let lastKept = 0;
+  let lastSurvivingBlock = 0;
   for (const work of await home.records(datasetDocument)) {
     if (work.version === 1 || !('header' in work) || work.state === 'encrypted') continue;
     const { recordedInBlock, identityKey: _, ...encrypted } = { recordedInBlock: null, identityKey: null, ...work };
     if (chain.recordedSeconds(work.datasetId) !== null) {
-      lastKept = Math.max(lastKept, recordedInBlock ?? 0);
+      lastSurvivingBlock = Math.max(lastSurvivingBlock, recordedInBlock ?? 0);
       continue;
     }
     const earlier: DatasetWork = { ...encrypted, state: 'encrypted' };
     report.datasets.push(work.datasetId);
     writes.push(() => documents.save(datasetDocument(work.datasetId), earlier));
   }
-  // The numbers of the lost blocks are used again, and a feed must adopt their records (O8).
-  const checkedBlock = Math.min(lastKept, report.block);
+
+  // The chain uses the numbers of the lost blocks again, so each feed must search those blocks for its records again (O8).
+  const checkedBlock = Math.min(lastSurvivingBlock, report.block);
   for (const feed of await home.records(feedDocument))
     if (feed.checkedBlock > checkedBlock) writes.push(() => documents.save(feedDocument(feed.listingId), { ...feed, checkedBlock }));
 }
@@ -48,13 +51,14 @@ async function compareSale({ home, chain, report, writes }: Comparison, sale: Sa
   const known = sale.state === 'ended' ? sale.outcome : undefined;
   if (state !== undefined && state === known) return;
   if (state === undefined || state === 'unsold') {
-    // L5: a request with this id may return with other terms, so not even a draft goes on.
+    // A request with this id may return with other terms, so even a draft is removed (L5).
     writes.push(() => home.documents.remove(saleDocument(offerId)));
     if (sale.listed !== undefined || known === 'unsold') return;
     const dataset = await home.record(datasetDocument(datasetId));
     if (dataset !== undefined) report.offers.push({ requestId, datasetId, name: dataset.name });
     return;
   }
+
   // A draft without a grant was meant to replace an offer that the user had taken back.
   const wasTakenBack = known === 'unsold' || (isDraft(sale) && sale.state !== 'granted');
   if (state === 'open' && wasTakenBack) report.unwanted.push(offerId);

@@ -1,5 +1,7 @@
-/** The steps before a home is stepped back: it uses up its nonces (L4), and gets the file of the restored network (L9). */
-
+/**
+ * Prepares a home for being stepped back. It uses up its nonces, so nobody can replay a lost transaction (L4).
+ * It then gets the file of the restored network. An older file needs the user's consent (L9).
+ */
 import { providerOf } from '../../../../adapters/chain/connect.ts';
 import { asking } from '../../../../adapters/chain/contract-events.ts';
 import { createAuthoritiesReader } from '../../../../adapters/chain/ethers-authorities.ts';
@@ -26,6 +28,7 @@ export async function prepare(participant: Participant, signal: AbortSignal): Pr
   const { loss } = memory;
   // The reading above may have found a second loss.
   await fillAllNonces(participant, provider, signal);
+
   const held = await networkIn(home);
   const trust = trustIn(home);
   const current = await fileInForce({ ...held, signer: participant.membership.identity.networkSigner }, { trust, signal });
@@ -36,6 +39,7 @@ export async function prepare(participant: Participant, signal: AbortSignal): Pr
     await participant.replaceNetworkFile(current.text);
     return undefined;
   }
+
   await requireOnChain(held.network, trust);
   await outbox.keepFinished(async ({ hash }) => (await (provider.follower as Follower).locate(hash)) !== null);
   if (loss !== null) await memory.notePrepared(loss);
@@ -43,7 +47,7 @@ export async function prepare(participant: Participant, signal: AbortSignal): Pr
 }
 
 /** Goes back to a file that the user has chosen. The program must be reopened afterwards. @throws AppError `CHAIN_*`, `NETWORK_*` */
-export async function useFile(participant: Participant, file: HeldNetwork, signal: AbortSignal): Promise<void> {
+export async function revertToFile(participant: Participant, file: HeldNetwork, signal: AbortSignal): Promise<void> {
   const { index, memory, membership, clock } = participant;
   const held = await networkIn(participant.home);
   requireSameNetwork(held, file);
@@ -58,9 +62,11 @@ export async function useFile(participant: Participant, file: HeldNetwork, signa
     const isInForce = named ? named === networkFileHash(file.text) : file.signer === membership.identity.networkSigner;
     if (!isInForce || !(await isOnChain(file.network.checkpoint))) throw olderFileRefused(say`The network does not use this file.`);
     await requireOnChain(network, undefined);
+
     await fillAllNonces(participant, provider, signal);
     if (await dropsPurchases(participant, provider, network))
       throw olderFileRefused(say`The file lacks a market on which you have bought data.`);
+
     const own = index.provider.follower as Follower;
     await own.status();
     const dropCheckpoint = !(await isOnChain(held.network.checkpoint));
@@ -73,7 +79,7 @@ export async function useFile(participant: Participant, file: HeldNetwork, signa
   }
 }
 
-/** The outbox later finds that its pending transactions were replaced, and their steps decide again. */
+/** Uses up every nonce that the home has signed. The outbox then finds its pending transactions replaced, so their steps decide again. */
 async function fillAllNonces(participant: Participant, provider: ChainProvider, signal: AbortSignal): Promise<void> {
   const { memory, outbox, pseudonyms, documents, keysOf, delegateKeys } = participant;
   const pending = await outbox.pendingTransactions();
@@ -86,7 +92,7 @@ async function fillAllNonces(participant: Participant, provider: ChainProvider, 
   }
 }
 
-/** L5: the address of a lost market can hold other code now, so no market counts as known. */
+/** Checks the code of every market again, because the address of a lost market can hold other code now (L5). */
 function requireOnChain(network: Network, trust: ReturnType<typeof trustIn>): Promise<void> {
   return requireKnownContracts(network, { ...network, markets: [] }, { trust });
 }
@@ -100,7 +106,7 @@ export function lostMarkets(held: Network, older: Network): Hex[] {
   return held.markets.map(({ address }) => address).filter((address) => !older.markets.some((market) => market.address === address));
 }
 
-/** The rules would not see a purchase on a dropped market, and would pay for it again. */
+/** Whether the older file lacks a market on which the member has bought. The home would miss that purchase, and pay again. */
 const dropsPurchases = asking(async ({ network, pseudonyms }: Participant, provider: ChainProvider, older: Network): Promise<boolean> => {
   const markets = lostMarkets(network, older);
   const codes = await Promise.all(markets.map((address) => provider.getCode(address)));

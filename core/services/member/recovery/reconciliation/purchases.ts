@@ -15,17 +15,18 @@ import { storedOrigin } from '../../buying/received/origin.ts';
 import { subscriptionDocument } from '../../buying/subscriptions/record.ts';
 import type { LocalHome } from '../../home/ports.ts';
 import { jobDocument, loadJobs, saveJob, splitJobList } from '../../work/agenda/stored-jobs.ts';
-import type { Comparison } from './comparison.ts';
+import type { Comparison } from './report.ts';
 
 export async function comparePurchases(comparison: Comparison): Promise<void> {
   const { home, chain, writes } = comparison;
   const { documents } = home;
   writes.push(() => splitJobList(documents));
-  // L5: a stored decision could buy another offer with the same id. The agenda reports unreadable jobs when it opens.
+  // A stored decision could buy another offer with the same id (L5). The agenda reports unreadable jobs when it opens.
   for (const job of await loadJobs(documents, () => undefined))
     if (job.kind === 'purchase' && !['sold', 'paid'].includes(chain.offer(BigInt(job.id))?.state ?? 'none'))
       writes.push(() => documents.remove(jobDocument(job)));
-  // A payment that is made again has another time, even if the record of its purchase stays as it is.
+
+  // The archive stores the time of each payment. A repeated payment has another time, even if its record stays the same.
   const archive = archiveOf(home.home);
   const outdated = archive.newest({}).filter(({ offerId, seconds }) => {
     const offer = chain.offer(BigInt(offerId));
@@ -44,6 +45,7 @@ async function comparePurchase({ home, chain, loss, report, writes }: Comparison
   const known = work.state === 'ended' ? work.outcome : undefined;
   const isBought = state === 'sold' || state === 'paid';
   if (state === known || (isBought && (work.state === 'received' || work.state === 'refused'))) return;
+
   const hasData = hasReceived(home, offerId);
   const isOwed = known === 'paid' ? hasPassed(work) : hasData && !isBought && (work.state === 'opened' || work.state === 'received');
   if (isOwed) {
@@ -51,21 +53,18 @@ async function comparePurchase({ home, chain, loss, report, writes }: Comparison
     report.purchases.push(offerId);
     writes.push(() => saveLostPayment(home, payment));
   }
+
   // Only the confirmation is missing, and the reconciliation repeats that.
   if (state === 'sold' && isOwed) return;
   if (state === 'sold' || (state === 'paid' && !hasPassed(work))) {
     // The stored header may belong to another record with the same id, so the purchase starts again.
-    const job = {
-      kind: 'purchase',
-      id: offerId,
-      paused: false,
-      decided: { accept: false, confirm: false },
-      sinceMs: Math.floor(loss.foundAtMs),
-    } as const;
+    const decided = { accept: false, confirm: false };
+    const job = { kind: 'purchase', id: offerId, paused: false, decided, sinceMs: Math.floor(loss.foundAtMs) } as const;
     if (!(await hasDocument(documents, jobDocument(job)))) writes.push(() => saveJob(documents, job));
     save({ ...facts, state: 'found' });
     return;
   }
+
   // An offer that has ended unsold can be bought again.
   const outcome = marketOutcomes.find((each) => each === state) ?? 'unsold';
   const received = hasPassed(work) || isOwed;
@@ -73,16 +72,13 @@ async function comparePurchase({ home, chain, loss, report, writes }: Comparison
   else writes.push(() => removeRecord(documents, boughtDocument(offerId)));
 }
 
-async function lostPaymentOf(
-  home: LocalHome,
-  { offerId, requestId, datasetId, pseudonymIndex }: BoughtWork,
-  hasData: boolean,
-): Promise<LostPayment> {
+async function lostPaymentOf(home: LocalHome, work: BoughtWork, hasData: boolean): Promise<LostPayment> {
+  const { offerId, requestId, datasetId, pseudonymIndex } = work;
   const origin = await storedOrigin(home, offerId);
   const request = await home.record(requestDocument(requestId));
   const listingId = origin?.delivery?.listing ?? orderIn(request?.words ?? '')?.listing ?? null;
   const accepted = [...(await home.records(subscriptionDocument)), ...(await home.records(orderDocument))];
-  const asked = request && requirementOf(request);
+  const requirement = request && requirementOf(request);
   const listed = accepted.find(({ listing }) => listing.listingId === listingId);
   return {
     version: 1,
@@ -90,7 +86,7 @@ async function lostPaymentOf(
     datasetId,
     pseudonymIndex,
     listingId,
-    title: listed?.listing.title ?? asked?.title ?? asked?.slots.map(({ asks }) => asks).join(', ') ?? '',
+    title: listed?.listing.title ?? requirement?.title ?? requirement?.slots.map(({ asks }) => asks).join(', ') ?? '',
     owner: origin?.owner ?? null,
     price: request?.terms.price ?? null,
     delivery: origin?.delivery ?? null,

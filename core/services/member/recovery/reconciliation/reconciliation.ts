@@ -1,4 +1,4 @@
-/** The part of a member's program that takes a home through the stages of a reconciliation (docs/spec/reconciliation.md). */
+/** Takes a home through the stages of a reconciliation (docs/spec/reconciliation.md). */
 
 import { requireValidators } from '../../../../adapters/chain/epoch-reader.ts';
 import { textFile } from '../../../../adapters/system/text-file.ts';
@@ -12,15 +12,14 @@ import { type HeldNetwork, networkIn } from '../../../network/renewal.ts';
 import { trustOf } from '../../../network/trust-view.ts';
 import type { NextRun, Task } from '../../../scheduler/task.ts';
 import type { Feature } from '../../work/feature.ts';
-import { type Handlers, type Member, ownTopics } from '../../work/member.ts';
+import { aboutMembership, type Handlers, type Member, ownTopics } from '../../work/member.ts';
 import type { Caller } from '../../work/progress.ts';
-import { lostMarkets, olderFileRefused, prepare, useFile } from './preparation.ts';
-import { repeat } from './repeating.ts';
+import { lostMarkets, olderFileRefused, prepare, revertToFile } from './preparation.ts';
+import { repeaters } from './repeating.ts';
 import { type Report, saveReport, storedReport } from './report.ts';
 import { clearRepaid, unpaidViews } from './unpaid.ts';
 
 const POLL_MS = 60_000;
-const about = { kind: 'membership', id: '', side: 'owner' } as const;
 
 export class Reconciliation implements Feature<'reconciliation.'> {
   readonly #member: Member;
@@ -36,7 +35,7 @@ export class Reconciliation implements Feature<'reconciliation.'> {
       name: 'reconciliation',
       run: (signal) => this.#advance({ signal, onProgress: () => undefined }),
       topics: ['network'],
-      notice: { about, title: say`The restored network needs you` },
+      notice: { about: aboutMembership, title: say`The restored network needs you` },
     });
   }
 
@@ -55,7 +54,7 @@ export class Reconciliation implements Feature<'reconciliation.'> {
       requireValidators(participant.network);
       const text = await textFile(path, say`the file of the restored network`);
       await this.#task.mutex(async () => {
-        await useFile(participant, { ...readNetworkFile(text), text }, signal);
+        await revertToFile(participant, { ...readNetworkFile(text), text }, signal);
         this.#reopen();
       });
       return {};
@@ -83,6 +82,7 @@ export class Reconciliation implements Feature<'reconciliation.'> {
       await this.#prepare(caller.signal);
       return POLL_MS;
     }
+
     const report = await storedReport(participant);
     if (report === undefined) return null;
     if (report.notice === 'due') {
@@ -101,7 +101,7 @@ export class Reconciliation implements Feature<'reconciliation.'> {
       this.#notify(say`Trading waits until you accept its older network file, in the app or with "vouchsafe network reconcile".`);
   }
 
-  /** Repeating the consent changes nothing. */
+  /** Accepts the older network file that has this code. Safe to repeat. */
   async #accept(code: string, signal: AbortSignal): Promise<void> {
     const { participant } = this.#member;
     if (participant.memory.loss !== null && !this.#isReplaced) await this.#prepare(signal);
@@ -112,12 +112,12 @@ export class Reconciliation implements Feature<'reconciliation.'> {
     this.#reopen();
   }
 
-  /** A step that fails holds up no other, apart from the enrolments, which all later steps need. */
+  /** Runs the steps that are left. A failure holds up no other step, except in the enrolments, which all later steps need. */
   async #repeat(report: Report, caller: Caller): Promise<void> {
     const failures: unknown[] = [];
     for (const step of report.stepsLeft) {
       try {
-        await repeat[step](this.#member, report, caller);
+        await repeaters[step](this.#member, report, caller);
         await this.#change((stored) => ({ ...stored, stepsLeft: stored.stepsLeft.filter((left) => left !== step) }));
       } catch (error) {
         if (!isAppError(error) || error.code === 'CHAIN_UNREACHABLE' || step === 'enrolments') throw error;
@@ -146,7 +146,7 @@ export class Reconciliation implements Feature<'reconciliation.'> {
     const { host, changed } = this.#member;
     const title = say`The network was restored from a backup`;
     host.log(`${english(title)}. ${english(body)}`);
-    host.notify('notice', { about, title, body });
+    host.notify('notice', { about: aboutMembership, title, body });
     changed('network');
   }
 

@@ -19,7 +19,7 @@ import { deletionOf, newDeletion, saveDeletion, unfinishedDeletions } from '../.
 import { deletionFinder } from '../../data/datasets/node-deletion.ts';
 import type { Participant } from '../../home/participant.ts';
 import { tradeTools } from '../../home/trade-tools.ts';
-import { enrol, withMutex } from '../../membership/delegates/maintenance.ts';
+import { enrolDelegate, withMutex } from '../../membership/delegates/maintenance.ts';
 import { delegatesIn } from '../../membership/delegates/records.ts';
 import { feedDocument } from '../../selling/feeds/records.ts';
 import { periodOfSalt } from '../../selling/feeds/salts.ts';
@@ -31,7 +31,7 @@ import type { RepeatStep, Report } from './report.ts';
 
 type Step = (member: Member, report: Report, caller: Caller) => Promise<void>;
 
-export const repeat: Readonly<Record<RepeatStep, Step>> = {
+export const repeaters: Readonly<Record<RepeatStep, Step>> = {
   async stops({ participant }, report) {
     for (const { offer, pseudonymIndex } of await earlierOffers(participant, report))
       if (report.unwanted.includes(String(offer.offerId))) await withdrawOffer(participant, offer, pseudonymIndex);
@@ -69,7 +69,7 @@ export const repeat: Readonly<Record<RepeatStep, Step>> = {
     if (participant.delegate !== undefined) return;
     await withMutex(participant, async () => {
       for (const record of await delegatesIn(documents))
-        if (record.state === 'working' && (await chain.entity(record.address)) === null) await enrol(participant, record, signal);
+        if (record.state === 'working' && (await chain.entity(record.address)) === null) await enrolDelegate(participant, record, signal);
     });
   },
 
@@ -78,7 +78,7 @@ export const repeat: Readonly<Record<RepeatStep, Step>> = {
     for (const id of report.datasets) if (await hasDataset(member.participant, id)) await runJob(member, { kind: 'dataset', id }, caller);
   },
 
-  /** The home keeps no record of a period that the retention has deleted, so the chain has to name it. */
+  /** Deletes again the periods that a feed's retention had deleted. The home has no record of them, so they are found on the chain. */
   async retention(member, _, caller) {
     const { participant } = member;
     const { documents, chain, clock } = participant;
@@ -91,6 +91,7 @@ export const repeat: Readonly<Record<RepeatStep, Step>> = {
         caller.signal.throwIfAborted();
         if ((await hasDataset(participant, datasetId)) || (await deletionOf(documents, datasetId)) || (await isDeleted(keys, datasetId)))
           continue;
+
         const salt = await history.saltIn(transactionHash, (words) => datasetIdOf(keys.account.address, words) === datasetId);
         const feed = salt && own.find(({ listingId, goneBefore }) => (periodOfSalt(listingId, salt) ?? Infinity) < goneBefore);
         const record = await chain.dataRecord(datasetId);
@@ -127,7 +128,10 @@ async function earlierOffers({ index, pseudonyms }: Participant, { block }: Repo
   return found;
 }
 
-/** A buyer gets the dataset's key even without a grant. If the judges then lack the file, it gets its money back too. */
+/**
+ * Takes back an offer whose grant the storage nodes have lost, or uploads its files again if it is sold.
+ * Otherwise a buyer could get the dataset's key, and its money back too, because the judges lack the file.
+ */
 async function secureOffer(participant: Participant, offer: IndexedOffer, pseudonymIndex: number, signal: AbortSignal): Promise<void> {
   const tools = tradeTools(participant, { signal }, offer.market);
   const nodes = tools.proxies(participant.keysOf(pseudonymIndex));
@@ -135,6 +139,7 @@ async function secureOffer(participant: Participant, offer: IndexedOffer, pseudo
   for await (const response of resultsOf(nodes, (node, _, ended) => node.saleGrant(offer.offerId, ended)))
     if ('failure' in response) failures.set(nodes[response.position] as SaleProxy, response.failure);
   if (nodes.length - failures.size >= tools.place.market.threshold) return;
+
   const lacking = nodes.filter((node) => failures.get(node)?.code === 'PROXY_GRANT_UNKNOWN');
   if (lacking.length === 0) throw failureToReport([...failures.values()]);
   if ((await withdrawOffer(participant, offer, pseudonymIndex)) !== undefined) return;

@@ -11,7 +11,7 @@ import { requests, unarchivedPurchases } from '../../buying/purchases/purchases.
 import { subscriptionDocument } from '../../buying/subscriptions/record.ts';
 import type { LocalHome } from '../../home/ports.ts';
 import { marketOfRequest } from '../../market/requests/published-requests.ts';
-import type { Comparison } from './comparison.ts';
+import type { Comparison } from './report.ts';
 
 export async function compareRequests(comparison: Comparison): Promise<void> {
   const all = await requests(comparison.home);
@@ -26,7 +26,7 @@ function factsOf({ version, requestId, salt, pseudonymIndex, buyer, words, terms
   return { version, requestId, salt, pseudonymIndex, buyer, words, terms };
 }
 
-/** Without its market, a request moves to the newest one. It keeps its salt, so every copy of the home makes the same request. */
+/** Returns a lost request as a draft, on the newest market if its own is lost. With the same salt, every copy of the home gets one id. */
 function draftOf(home: LocalHome, work: RequestWork): RequestWork {
   const { chain, contracts } = home.network;
   const market = marketOfRequest(home, work) ?? (contracts.tradeMarket as Hex);
@@ -46,6 +46,7 @@ function compareRequest(comparison: Comparison, work: RequestWork): void {
     if (work.state !== 'published') saveRequest(comparison, work);
     return;
   }
+
   if (orderIn(work.words) !== null || isClosed(work) || work.terms.deadline <= nowSeconds) return;
   const draft = draftOf(home, work);
   saveRequest(comparison, draft);
@@ -69,6 +70,7 @@ async function compareOrders(comparison: Comparison, works: ReadonlyMap<Hex, Req
       save({ ...order, isCancelled: true });
       continue;
     }
+
     const newest = works.get(ids.at(-1) as Hex);
     if (newest === undefined || chain.request(newest.requestId) !== undefined) continue;
     const draft = draftOf(home, newest);
@@ -77,7 +79,7 @@ async function compareOrders(comparison: Comparison, works: ReadonlyMap<Hex, Req
   }
 }
 
-/** A subscription publishes its requests again by itself. Only a stop that its record lacks could be lost. */
+/** Stops a subscription whose request was closed, or that a lost one had replaced. The others publish their requests again themselves. */
 async function compareSubscriptions({ home, chain, writes }: Comparison, works: readonly RequestWork[]): Promise<void> {
   const idsIn = (some: readonly { readonly words: string }[]) => new Set(some.map(({ words }) => orderIn(words)?.subscription?.id));
   const onChain = idsIn(chain.requests({ buyers: home.pseudonyms.map(({ address }) => address) }).items);

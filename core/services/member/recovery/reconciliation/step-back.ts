@@ -8,10 +8,9 @@ import type { Participant } from '../../home/participant.ts';
 import type { LocalHome } from '../../home/ports.ts';
 import { Payments } from '../../membership/delegates/payments.ts';
 import { nameRecords, saveRecord } from '../../membership/names/own-name-records.ts';
-import type { Comparison } from './comparison.ts';
 import { compareOwned } from './owned.ts';
 import { comparePurchases } from './purchases.ts';
-import { type Report, repeatSteps, saveReport, storedReport } from './report.ts';
+import { type Comparison, type Report, repeatSteps, saveReport, storedReport } from './report.ts';
 import { compareRequests } from './requests.ts';
 
 type SteppedBack = KindsWith<{ afterNetwork: 'stepped-back' }>;
@@ -32,7 +31,7 @@ const comparisons = {
   'bought-': comparePurchases,
 } satisfies Partial<Record<SteppedBack, (comparison: Comparison) => Promise<void>>>;
 
-/** The other kinds need no entry in the report. */
+/** These kinds are stepped back directly, because they add nothing to the report. */
 const resets: Record<Exclude<SteppedBack, keyof typeof comparisons>, (participant: Participant, chain: IndexTables) => Promise<void>> = {
   async 'own-names'(participant) {
     for (const record of await nameRecords(participant))
@@ -76,7 +75,7 @@ export async function stepBackTrades(home: LocalHome, chain: Comparison['chain']
   for (const write of comparison.writes) await write();
 }
 
-/** An unfinished report goes on, because the documents that it has changed show no loss any more. */
+/** Continues an unfinished report, because the documents that were stepped back for it no longer show their loss. */
 function startReport(earlier: Report | undefined, { foundAtMs }: Loss, block: number): Report {
   const empty = { datasets: [], requests: [], offers: [], purchases: [], unwanted: [] };
   const found = earlier?.stepsLeft.length ? structuredClone(earlier) : empty;

@@ -1,4 +1,4 @@
-/** Follows the lost payments: the chain says which of them have been made again. */
+/** Finds out which of the payments that a restored network has lost were made again, and lists the others. */
 
 import type { Hex } from '../../../../base/bytes.ts';
 import type { UnpaidView } from '../../../../operations/reconciliation.ts';
@@ -14,7 +14,7 @@ import type { ReadingHome } from '../../home/ports.ts';
 
 const lastRepayments = remembered<(IndexedOffer | undefined)[]>();
 
-/** Windows ask often, and the search reads all requests. */
+/** Caches {@link findRepayments}, because windows ask often, and the search reads all requests. */
 async function repayments(participant: ReadingHome, lost: readonly LostPayment[]): Promise<(IndexedOffer | undefined)[]> {
   if (lost.length === 0) return [];
   await participant.trade.blockSeconds();
@@ -27,6 +27,7 @@ function findRepayments({ index, pseudonyms }: ReadingHome, lost: readonly LostP
   const keyOf = (owner: string | null, delivery: LostPayment['delivery']) => `${owner} ${delivery?.listing} ${delivery?.period}`;
   const buyers = pseudonyms.map(({ address }) => address);
   const byListing = Map.groupBy(lost, ({ delivery }) => delivery?.listing);
+
   return index.read((tables) => {
     // A subscriber has many paid offers, so only the requests that have paid for a lost period are read.
     for (const { requestId, words } of tables.requests({ buyers }).items.reverse()) {
@@ -38,6 +39,7 @@ function findRepayments({ index, pseudonyms }: ReadingHome, lost: readonly LostP
       for (const offer of tables.offers({ requestId, states: ['paid'] }).items.reverse())
         paid.set(keyOf(offer.owner, deliveryIn(offer.words)), offer);
     }
+
     const sameDataset = (datasetId: Hex) =>
       tables.offers({ datasetId, states: ['paid'] }).items.find(({ buyer }) => buyers.includes(buyer));
     return lost.map(({ datasetId, owner, delivery }) => (delivery && paid.get(keyOf(owner, delivery))) ?? sameDataset(datasetId));
@@ -50,21 +52,15 @@ export async function unpaidViews(participant: ReadingHome): Promise<UnpaidView[
   const repaid = await whileOnline(() => participant.index.reading(() => repayments(participant, lost), { orOld: true }), []);
   const views = new Map<string, UnpaidView>();
   // After two restores, one dataset can have two lost payments.
-  for (const { offerId, datasetId, listingId, title, owner, price, delivery } of lost.filter((_, place) => repaid[place] === undefined))
-    views.set(datasetId, {
-      offerId,
-      datasetId,
-      listingId,
-      title,
-      owner,
-      price,
-      startMs: delivery?.from ?? null,
-      endMs: delivery?.to ?? null,
-    });
+  for (const { offerId, datasetId, listingId, title, owner, price, delivery } of lost.filter((_, place) => repaid[place] === undefined)) {
+    const startMs = delivery?.from ?? null;
+    const endMs = delivery?.to ?? null;
+    views.set(datasetId, { offerId, datasetId, listingId, title, owner, price, startMs, endMs });
+  }
   return [...views.values()].sort((left, right) => (left.startMs ?? 0) - (right.startMs ?? 0));
 }
 
-/** Forgets the payments that were made again. A deleted period has arrived with its payment, and is deleted again. Returns how many are left. */
+/** Removes the repaid entries, and returns how many are left. Paying again delivers a deleted period, so it is deleted once more. */
 export async function clearRepaid(participant: ReadingHome): Promise<number> {
   const lost = await lostPayments(participant);
   const repaid = await repayments(participant, lost);

@@ -29,7 +29,7 @@ export function isOutage(error: unknown): boolean {
   return isTransient(error) || (isAppError(error) && isTransient(error.cause));
 }
 
-/** The home is in use, so a dataset could be offered as soon as it appears. Its terms of use must be there first. */
+/** Returns a fetcher for a home in use. It restores a dataset's terms of use first, because the dataset can be offered at once. */
 export function lateFetcher(participant: Participant, signal: AbortSignal | undefined): DatasetFetcher['fetch'] {
   const fetcher = new DatasetFetcher(participant, { signal, prepare: (work) => restoreTermsOf(participant, work) });
   return (keyed) => participant.index.reading(() => fetcher.fetch(keyed), { freshMs: Infinity });
@@ -40,6 +40,7 @@ export async function fetchBacklog(participant: Participant, options: BacklogOpt
   const backlog = await loadBacklog(participant.documents);
   if (backlog === undefined) return;
   const { remaining, total } = await remainingUpTo(participant, backlog.lastBlock);
+
   let done = total - remaining.length;
   let shown = -1;
   for (let start = 0; start < remaining.length; start += BATCH_SIZE) {
@@ -71,6 +72,7 @@ async function fetchBatch(participant: Participant, batch: readonly Keyed<Record
       await options.onFailed(datasetId, error);
     }
   };
+
   await Promise.all(batch.map((keyed) => queue(() => attempt(keyed).catch((error: unknown) => failures.push(error)))));
   signal?.throwIfAborted();
   if (failures.length > 0) throw failures[0];

@@ -27,6 +27,7 @@ export async function fetchNeeded(member: Member, datasetId: Hex, signal: AbortS
   };
   const keyed = await index.reading(find, { orOld: true, freshMs: Infinity });
   if (keyed === undefined) return;
+
   const result = await lateFetcher(member.participant, signal)(keyed);
   resumeDeletion(member, datasetId, result);
   if (!result.known) member.changed('datasets');
@@ -42,6 +43,7 @@ export async function fetchRemaining(member: Member, signal: AbortSignal): Promi
     host.notify('work', { id, kind: 'home.restore', subject: '', about: null, progress: null, error: null, cancellable: false, ...change });
     changed('datasets');
   };
+
   try {
     const lost = await fetchAll(member, signal, (fraction) =>
       report({ state: 'running', progress: { step: 'rebuild-datasets', fraction } }),

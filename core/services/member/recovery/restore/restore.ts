@@ -5,10 +5,10 @@
  * So an interrupted restore is safe to repeat.
  */
 
-import { type ChainHistory, createChainHistory } from '../../../../adapters/chain/chain-history.ts';
+import { createChainHistory } from '../../../../adapters/chain/chain-history.ts';
 import { AppError, isAppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
-import type { Keyed } from '../../../../sharing/restored.ts';
+import type { Keyed, Restored } from '../../../../sharing/restored.ts';
 import { foundViews } from '../../buying/subscriptions/orphaned.ts';
 import { backlogDocument, saveBacklog } from '../../data/datasets/backlog.ts';
 import { DatasetFetcher } from '../../data/datasets/fetch-own.ts';
@@ -25,37 +25,28 @@ import { restoreBought, restoreRequest, restoreSale } from './trades.ts';
 /** If this many consecutive pseudonym indices have no enrolment on the chain, the search for pseudonyms stops. */
 const PSEUDONYM_GAP = 20;
 
-/** The steps of a restore. */
-type RestoreStep = 'pseudonyms' | 'requirements' | 'datasets' | 'offers' | 'purchases' | 'older-datasets' | 'older-offers';
+/** The steps that restore items one by one, with the kind of their items. */
+const itemKinds = {
+  requirements: 'requirement',
+  datasets: 'dataset',
+  offers: 'offer',
+  purchases: 'purchase',
+  'older-offers': 'offer',
+} as const;
 type RestoredKind = 'pseudonym' | 'requirement' | 'dataset' | 'offer' | 'purchase' | 'delegate' | 'subscription';
 
-/** An item that is now in the home, with its state. */
-interface RestoredItem {
-  readonly kind: RestoredKind;
-  readonly id: string;
-  readonly state: string;
-  /** Whether the home already had the item before the restore. */
-  readonly known: boolean;
-}
-
-/** An item on the chain that could not be fully restored. */
-interface MissingItem {
-  readonly kind: RestoredKind;
-  readonly id: string;
-  readonly what: string;
-  readonly why: string;
-}
-
 export interface RestoreReport {
-  readonly restored: RestoredItem[];
-  readonly missing: MissingItem[];
+  /** The items that are now in the home. `known` is true if the home had the item before the restore. */
+  readonly restored: Readonly<{ kind: RestoredKind; id: string; state: string; known: boolean }>[];
+  /** The items on the chain that could not be fully restored. */
+  readonly missing: Readonly<{ kind: RestoredKind; id: string; what: string; why: string }>[];
   /** The number of datasets that are left to the background work, if there are any. */
   pending?: number;
 }
 
 /** In the step `pseudonyms`, `total` grows as the search finds pseudonyms. The home is usable during the two `older` steps. */
 export interface RestoreProgress {
-  readonly step: RestoreStep;
+  readonly step: keyof typeof itemKinds | 'pseudonyms' | 'older-datasets';
   readonly done: number;
   readonly total: number;
 }
@@ -69,10 +60,15 @@ export interface RestoreOptions {
   readonly onProgress?: (progress: RestoreProgress) => void;
 }
 
-/**
- * Opens a home, rebuilds its history, and returns the open home.
- * @throws the errors of {@link restoreParticipant} and {@link openParticipant}
- */
+/** What the steps of one restore share. */
+interface Restoration {
+  readonly participant: Participant;
+  readonly options: RestoreOptions;
+  readonly report: RestoreReport;
+  readonly miss: (kind: RestoredKind, id: string, what: string, why: string) => void;
+}
+
+/** Opens a home, rebuilds its history, and returns the open home. @throws the errors of {@link restoreParticipant} and of opening */
 export async function restoreHome(
   config: ParticipantConfig,
   options: RestoreOptions = {},
@@ -99,32 +95,36 @@ export async function restoreHome(
  */
 export async function restoreParticipant(participant: Participant, options: RestoreOptions = {}): Promise<RestoreReport> {
   const report: RestoreReport = { restored: [], missing: [] };
+  const miss: Restoration['miss'] = (kind, id, what, why) => report.missing.push({ kind, id, what, why });
+  const restoration = { participant, options, report, miss };
   const { index } = participant;
   await participant.checkNetwork();
-  await index.reading(() => findPseudonyms(participant, report, options));
+
+  await index.reading(() => findPseudonyms(restoration));
   for (const { record, isKnown } of await index.reading(() => findDelegates(participant)))
     report.restored.push({ kind: 'delegate', id: record.address, state: record.state, known: isKnown });
+
   if (participant.network.markets.length > 0)
     await restoreListings(participant).catch((error: unknown) => {
       if (!isAppError(error, 'CATALOGUE_UNREACHABLE')) throw error;
-      report.missing.push({ kind: 'dataset', id: 'listings', what: 'Your listings', why: error.text.what });
+      miss('dataset', 'listings', 'Your listings', error.text.what);
     });
-  const restoration = new Restoration(participant, report, options);
-  await restoration.restoreFirst();
+  await restoreEssentials(restoration);
   await restoreNames(participant).catch((error: unknown) => {
     if (!isAppError(error, 'NAMES_UNREACHABLE')) throw error;
-    report.missing.push({ kind: 'pseudonym', id: 'names', what: 'Your confirmed names', why: error.text.what });
+    miss('pseudonym', 'names', 'Your confirmed names', error.text.what);
   });
-  await index.reading(() => restoreTerms(participant, (kind, id, what, why) => report.missing.push({ kind, id, what, why })));
+  await index.reading(() => restoreTerms(participant, miss));
   for (const { subscriptionId } of await foundViews(participant))
     report.restored.push({ kind: 'subscription', id: subscriptionId, state: 'found', known: false });
-  if (!options.inBackground) await restoration.restoreRest();
+
+  if (!options.inBackground) await restoreOlder(restoration);
   if (report.pending === undefined) await participant.documents.remove(backlogDocument);
   return report;
 }
 
 /** Searches the chain for the pseudonyms that derive from the recovery phrase, and saves them in the home. Does not need the PKG. */
-async function findPseudonyms(participant: Participant, report: RestoreReport, options: RestoreOptions): Promise<void> {
+async function findPseudonyms({ participant, report, options }: Restoration): Promise<void> {
   const known = new Set(participant.pseudonyms.map(({ index }) => index));
   const found: { index: number; address: Hex }[] = [];
   let end = PSEUDONYM_GAP;
@@ -142,148 +142,94 @@ async function findPseudonyms(participant: Participant, report: RestoreReport, o
   if (found.length > 0) await participant.membership.add(found);
 }
 
-/** Restores the requests, datasets, offers and purchases of all the user's pseudonyms. */
-class Restoration {
-  readonly #participant: Participant;
-  readonly #history: ChainHistory;
-  readonly #report: RestoreReport;
-  readonly #options: RestoreOptions;
+/** Restores the requests, datasets, offers and purchases that a usable home needs. */
+async function restoreEssentials(restoration: Restoration): Promise<void> {
+  const { participant, options, report, miss } = restoration;
+  const { signal, newest = shortHistory } = options;
+  const history = createChainHistory(participant.index);
+  const fetcher = new DatasetFetcher(participant, { signal });
+  const version1 = (await participant.version1)?.restore;
 
-  constructor(participant: Participant, report: RestoreReport, options: RestoreOptions) {
-    this.#participant = participant;
-    this.#history = createChainHistory(participant.index);
-    this.#report = report;
-    this.#options = options;
+  let lastBlock = 0;
+  const findDatasets = async (address: Hex) => {
+    const { now, later } = await firstDatasets(participant, address, newest);
+    if (later.length === 0) return now;
+    lastBlock = Math.max(lastBlock, later.at(-1)?.blockNumber ?? 0);
+    await saveBacklog(participant.documents, lastBlock, 0);
+    report.pending = (report.pending ?? 0) + later.length;
+    return now;
+  };
+  const findSales = (address: Hex) => firstSales(participant, address);
+
+  if (version1) await restoreEach(restoration, 'requirements', history.publications, version1.requirement);
+  await restoreEach(restoration, 'datasets', findDatasets, (keyed) => fetcher.fetch(keyed));
+  if (version1) {
+    await restoreEach(restoration, 'offers', history.offersMade, (keyed) => version1.offer(keyed, miss));
+    await restoreEach(restoration, 'purchases', history.acceptances, (keyed) => version1.purchase(keyed, miss, signal));
   }
+  await restoreEach(restoration, 'requirements', history.requests, (keyed) => restoreRequest(participant, history, keyed));
+  await restoreEach(restoration, 'offers', findSales, (keyed) => restoreSale(participant, keyed, miss));
+  await restoreEach(restoration, 'purchases', history.bought, (keyed) => restoreBought(participant, keyed, signal));
+}
 
-  /** Restores what a usable home needs. */
-  async restoreFirst(): Promise<void> {
-    const history = this.#history;
-    const { participant, miss } = { participant: this.#participant, miss: this.#miss.bind(this) };
-    const { signal, newest = shortHistory } = this.#options;
-    const fetcher = new DatasetFetcher(participant, { signal });
-    const first = (await participant.version1)?.restore;
-    let lastBlock = 0;
-    if (first)
-      await this.#each(
-        'requirements',
-        'requirement',
-        (address) => history.publications(address),
-        ({ requestId }) => requestId,
-        first.requirement,
-      );
-    await this.#each(
-      'datasets',
-      'dataset',
-      async (address) => {
-        const { now, later } = await firstDatasets(participant, address, newest);
-        if (later.length === 0) return now;
-        lastBlock = Math.max(lastBlock, later.at(-1)?.blockNumber ?? 0);
-        await saveBacklog(participant.documents, lastBlock, 0);
-        this.#report.pending = (this.#report.pending ?? 0) + later.length;
-        return now;
-      },
-      ({ datasetId }) => datasetId,
-      (keyed) => fetcher.fetch(keyed),
-    );
-    if (first) {
-      await this.#each(
-        'offers',
-        'offer',
-        (address) => history.offersMade(address),
-        String,
-        (keyed) => first.offer(keyed, miss),
-      );
-      await this.#each(
-        'purchases',
-        'purchase',
-        (address) => history.acceptances(address),
-        String,
-        (keyed) => first.purchase(keyed, miss, signal),
-      );
-    }
-    await this.#each(
-      'requirements',
-      'requirement',
-      (address) => history.requests(address),
-      ({ requestId }) => requestId,
-      (keyed) => restoreRequest(participant, history, keyed),
-    );
-    await this.#each(
-      'offers',
-      'offer',
-      (address) => firstSales(participant, address),
-      String,
-      (keyed) => restoreSale(participant, keyed, miss),
-    );
-    await this.#each(
-      'purchases',
-      'purchase',
-      (address) => history.bought(address),
-      String,
-      (keyed) => restoreBought(participant, keyed, signal),
-    );
-  }
+/** Restores the older datasets and deliveries. The background work takes over after an interruption, or if a service is away. */
+async function restoreOlder(restoration: Restoration): Promise<void> {
+  const { participant, options, report, miss } = restoration;
+  let pending = 0;
+  await fetchBacklog(participant, {
+    signal: options.signal,
+    except: new Set(report.missing.map(({ id }) => id)),
+    onProgress: (done, total) => options.onProgress?.({ step: 'older-datasets', done, total }),
+    onRestored: (id, result) => report.restored.push({ kind: 'dataset', id, ...result }),
+    onFailed: (id, error) => {
+      miss('dataset', id, `The dataset ${id}`, error.text.what);
+      if (isOutage(error)) pending++;
+    },
+  });
+  if (pending > 0) report.pending = pending;
+  else delete report.pending;
 
-  /** The background work takes over if this method is interrupted, or if a service is away. */
-  async restoreRest(): Promise<void> {
-    const participant = this.#participant;
-    const report = this.#report;
-    const { signal, onProgress } = this.#options;
-    let pending = 0;
-    await fetchBacklog(participant, {
-      signal,
-      except: new Set(report.missing.map(({ id }) => id)),
-      onProgress: (done, total) => onProgress?.({ step: 'older-datasets', done, total }),
-      onRestored: (id, result) => report.restored.push({ kind: 'dataset', id, ...result }),
-      onFailed: (id, error) => {
-        this.#miss('dataset', id, `The dataset ${id}`, error.text.what);
-        if (isOutage(error)) pending++;
-      },
-    });
-    if (pending > 0) report.pending = pending;
-    else delete report.pending;
-    // A sale may have ended since the first part.
-    const reported = new Set(report.restored.filter(({ kind }) => kind === 'offer').map(({ id }) => id));
-    const find = async (address: Hex) => (await endedDeliveries(participant, address)).filter((id) => !reported.has(String(id)));
-    await this.#each('older-offers', 'offer', find, String, (keyed) => restoreSale(participant, keyed, this.#miss.bind(this)));
-  }
+  // A sale that was restored as running may have ended since, and must not be reported twice.
+  const reported = new Set(report.restored.filter(({ kind }) => kind === 'offer').map(({ id }) => id));
+  const find = async (address: Hex) => (await endedDeliveries(participant, address)).filter((id) => !reported.has(String(id)));
+  await restoreEach(restoration, 'older-offers', find, (keyed) => restoreSale(participant, keyed, miss));
+}
 
-  /** Restores all items of one kind. If an item fails, the method adds it to the report and continues with the next item. */
-  async #each<Item>(
-    step: RestoreStep,
-    kind: RestoredKind,
-    find: (address: Hex) => Promise<Item[]>,
-    idOf: (item: Item) => string,
-    restore: (keyed: Keyed<Item>) => Promise<{ state: string; known: boolean }>,
-  ): Promise<void> {
-    const { signal, onProgress } = this.#options;
-    const found: Keyed<Item>[] = [];
-    const { index: chainIndex, pseudonyms, keysOf } = this.#participant;
-    await chainIndex.reading(async () => {
-      for (const { index, address } of pseudonyms) for (const item of await find(address)) found.push({ keys: keysOf(index), item });
-    });
-    for (const [done, keyed] of found.entries()) {
+/** An offer's id, a request or a dataset. */
+type ChainItem = bigint | { readonly requestId: Hex } | { readonly datasetId: Hex };
+
+function idOf(item: ChainItem): string {
+  if (typeof item === 'bigint') return String(item);
+  return 'requestId' in item ? item.requestId : item.datasetId;
+}
+
+/** Restores the items that `find` lists for each pseudonym. An item that fails goes into the report, and holds up no other. */
+async function restoreEach<Item extends ChainItem>(
+  { participant, options: { signal, onProgress }, report, miss }: Restoration,
+  step: keyof typeof itemKinds,
+  find: (address: Hex) => Promise<Item[]>,
+  restore: (keyed: Keyed<Item>) => Restored,
+): Promise<void> {
+  const kind = itemKinds[step];
+  const found: Keyed<Item>[] = [];
+  const { index: chainIndex, pseudonyms, keysOf } = participant;
+  await chainIndex.reading(async () => {
+    for (const { index, address } of pseudonyms) for (const item of await find(address)) found.push({ keys: keysOf(index), item });
+  });
+
+  for (const [done, keyed] of found.entries()) {
+    signal?.throwIfAborted();
+    onProgress?.({ step, done, total: found.length });
+    const id = idOf(keyed.item);
+    try {
+      const result = await chainIndex.reading(() => restore(keyed), { freshMs: step === 'older-offers' ? Infinity : 0 });
+      report.restored.push({ kind, id, ...result });
+    } catch (error) {
       signal?.throwIfAborted();
-      onProgress?.({ step, done, total: found.length });
-      const id = idOf(keyed.item);
-      try {
-        this.#report.restored.push({
-          kind,
-          id,
-          ...(await chainIndex.reading(() => restore(keyed), { freshMs: step === 'older-offers' ? Infinity : 0 })),
-        });
-      } catch (error) {
-        signal?.throwIfAborted();
-        // Without the chain, no further item can be restored. Other AppErrors affect only this item.
-        if (!(error instanceof AppError) || error.code === 'CHAIN_UNREACHABLE') throw error;
-        this.#miss(kind, id, `The ${kind} ${id}`, error.text.what);
-      }
+      // Without the chain, no further item can be restored. Other AppErrors affect only this item.
+      if (!(error instanceof AppError) || error.code === 'CHAIN_UNREACHABLE') throw error;
+      miss(kind, id, `The ${kind} ${id}`, error.text.what);
     }
-    onProgress?.({ step, done: found.length, total: found.length });
   }
-
-  #miss(kind: RestoredKind, id: string, what: string, why: string): void {
-    this.#report.missing.push({ kind, id, what, why });
-  }
+  onProgress?.({ step, done: found.length, total: found.length });
 }

@@ -35,8 +35,8 @@ export async function lackingAmong({ documents }: TradingHome, records: readonly
 }
 
 /**
- * Background work can need these datasets at any moment, and each new offer is compared with the exclusive sales.
- * The index does not know which offers of version 1 have ended.
+ * Returns the datasets of listings, running offers and exclusive sales, which background work and new offers can need at once.
+ * All offers of version 1 count, because the index does not know which of them have ended.
  */
 async function datasetsInUse(home: TradingHome, owner: Hex): Promise<Set<unknown>> {
   const { index } = home;
@@ -56,7 +56,7 @@ export function firstSales({ index }: TradingHome, owner: Hex): Promise<bigint[]
   ]);
 }
 
-/** A running program keeps no documents of these sales, so only the command restores them. */
+/** A running program stores no documents of these sales, so only the command restores them. */
 export function endedDeliveries({ index }: TradingHome, owner: Hex): Promise<bigint[]> {
   return index.read((tables) => tables.offerIds({ owners: [owner], isDelivery: true, states: marketOutcomes }));
 }

@@ -1,8 +1,4 @@
-/**
- * Restores version 2 requests, offers and purchases from the chain. Never publishes, buys or pays.
- * Documents that already exist in the home are kept.
- */
-
+/** Restores version 2 requests, offers and purchases from the chain. It never publishes, buys or pays, and replaces no document. */
 import type { ChainHistory, PublishedRequest } from '../../../../adapters/chain/chain-history.ts';
 import { loadPoseidon } from '../../../../adapters/proving/poseidon.ts';
 import { say } from '../../../../base/sentence.ts';
@@ -31,11 +27,13 @@ export async function restoreRequest(participant: TradingHome, history: ChainHis
   const name = requestDocument(requestId);
   const known = await documents.load(name);
   if (known !== undefined) return { state: known.state, known: true };
+
   const { request } = await requestNamed(participant, requestId);
   const { chainId, market } = tradeTools(participant, {}, request.market).place;
   const buyer = keys.account.address;
   const salt = await history.saltIn(transactionHash, (words) => tradeRequestId(chainId, market.address, buyer, words) === requestId);
   if (salt === null) throw notRestorable(say`The salt of the request was not found on the chain.`);
+
   const { price, deadline, exclusiveUntil, everyReading } = request;
   await documents.save(name, {
     version: 2,
@@ -56,6 +54,7 @@ export async function restoreSale(participant: ReadingHome, { keys, item }: Keye
   const offerId = String(item);
   const known = await documents.load(saleDocument(offerId));
   if (known !== undefined) return { state: known.state, known: true };
+
   const offer = await trade.offer(item);
   if (offer === null) throw notRestorable(say`The chain node lists this offer but returns no details for it. Use another chain node.`);
   const { requestId, datasetId, state } = offer;
@@ -64,6 +63,7 @@ export async function restoreSale(participant: ReadingHome, { keys, item }: Keye
   const read = readPublishedMapping(words, requirement, answer, await loadPoseidon());
   const preview = bindingClaimIn(words)?.level;
   await notePreviewSent(participant, datasetId, words);
+
   const listingId = orderIn(await trade.requestWords(requestId))?.listing;
   const delivery = deliveryIn(words);
   const listed = listingId && { listingId, terms: statedIn(words).terms, ...(delivery && { delivery }) };
@@ -73,6 +73,7 @@ export async function restoreSale(participant: ReadingHome, { keys, item }: Keye
   const outcome = marketOutcomes.find((ended) => ended === state);
   const work = { ...facts, positions, ...(outcome === undefined ? { state: 'offered' as const } : { state: 'ended' as const, outcome }) };
   await documents.save(saleDocument(offerId), work);
+
   const dataset = (await documents.load(datasetDocument(datasetId))) ?? (await deletionOf(documents, datasetId));
   if (outcome === undefined && dataset === undefined)
     miss('offer', offerId, `The next steps of offer ${offerId}`, 'Its dataset could not be restored.');

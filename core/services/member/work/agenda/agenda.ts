@@ -1,7 +1,7 @@
 /**
  * The agenda holds a member's unfinished work on datasets, requests, offers and purchases. Its jobs survive a restart or an outage.
  * A run is one attempt to advance a job. Invariants: a job has at most one run at a time, and only decisions of the user reach a run.
- * A standing rule buys only while it attends the job. That permission is never stored, so a job that resumes buys nothing.
+ * An order or a subscription buys only while it attends the job. That permission is never stored, so a job that resumes buys nothing.
  */
 import { type AppError, cancelled, isAppError, isCancelled } from '../../../../base/app-error.ts';
 import type { Clock } from '../../../../base/ports.ts';
@@ -32,7 +32,7 @@ export interface JobView {
   readonly attended: boolean;
 }
 
-/** A caller. An order or a subscription brings the rule by which it buys. */
+/** A caller that waits for a job. An order or a subscription brings the rule by which it buys. */
 export type Attendant = Caller & { readonly rule?: BuyingRule | undefined };
 
 export interface AgendaPorts {
@@ -58,7 +58,7 @@ interface Item {
   rest: { readonly state: JobState; readonly sinceMs: number; readonly againMs: number | null; readonly dueAt: number | null };
   progress: Progress | null;
   error: unknown;
-  /** Is paused while a caller attends the job. */
+  /** Runs the job in the background. It is paused while a caller attends the job. */
   readonly task: Task;
   /** Cancels the current run. */
   run: AbortController | undefined;
@@ -108,11 +108,11 @@ export class Agenda {
 
   view(name: JobName): JobView | undefined {
     const item = this.#items.get(jobKey(name));
-    return item && viewOf(item);
+    return item && jobView(item);
   }
 
   views(): JobView[] {
-    return [...this.#items.values()].map(viewOf);
+    return [...this.#items.values()].map(jobView);
   }
 
   /** Adds or resumes a job, and runs it in the background. */
@@ -142,17 +142,19 @@ export class Agenda {
     item.callers.add(caller);
     if (decided.accept) item.buyer = caller;
     item.task.pause();
+
     let isRunning = false;
     const cancel = () => {
       // The active run may belong to another caller.
       if (isRunning || item.callers.size === 1) item.run?.abort(cancelled());
     };
     signal.addEventListener('abort', cancel, { once: true });
+
     let end: RunEnd = { kind: 'done' };
     try {
       // A command that runs alone is cancelled by ending its process. So its job is on the disk only after the run.
       await this.#store(item, !isCommand || this.#phase === 'begun');
-      // An active run may have read the chain too early, or may lack a decision.
+      // This is always a new run, because an active one may have read the chain too early, or may lack a decision.
       await item.task.runNow(async () => {
         isRunning = !signal.aborted && !item.job.paused;
         end = isRunning ? await this.#run(item, caller.rule) : { kind: 'error', error: cancelled() };
@@ -165,6 +167,7 @@ export class Agenda {
       if (!isAppError(error) && !isCancelled(error) && !isCommand) this.#ports.onFault(error);
       end = { kind: 'error', error };
     }
+
     signal.removeEventListener('abort', cancel);
     await this.#leave(item, end, caller).catch(this.#ports.onFault);
     if (end.kind === 'error' && (isCommand || verdictOf(end, 0).state !== 'waiting-for-network')) throw end.error;
@@ -236,7 +239,7 @@ export class Agenda {
     return item;
   }
 
-  /** Decides what stays of a job when its caller leaves. */
+  /** Drops, pauses or resumes a job when a caller stops waiting for it. */
   async #leave(item: Item, end: RunEnd, caller: Caller): Promise<void> {
     const { state } = verdictOf(end, 0);
     // A script that sees its purchase fail may buy elsewhere. So even a network error ends a command's decision to buy.
@@ -244,6 +247,7 @@ export class Agenda {
     const isGivenUp = caller.isCommand === true && this.#phase !== 'closed' && hasFailed;
     // A trade with locked money must come to its end, even if the command was refused or cancelled.
     const isDropped = state === 'gone' || (isGivenUp && !(await this.#isLocked(item)));
+
     item.callers.delete(caller);
     if (this.#phase === 'closed' || item.callers.size > 0 || this.#items.get(jobKey(item.job)) !== item) return;
     if (isDropped || (item.isDone && !item.task.isDue)) return this.#drop(item);
@@ -273,6 +277,7 @@ export class Agenda {
       this.#notify(item);
     };
     const isCommand = [...item.callers].some((caller) => caller.isCommand);
+
     item.run = controller;
     let end: RunEnd;
     try {
@@ -284,6 +289,7 @@ export class Agenda {
     return this.#settle(item, job, end);
   }
 
+  /** Records how a run has ended. `ran` is the job as that run saw it. */
   async #settle(item: Item, ran: Job, end: RunEnd): Promise<RunEnd> {
     const { state, againMs } = verdictOf(end, item.task.failures);
     const dueAt = 'dueAt' in end ? end.dueAt : null;
@@ -293,10 +299,12 @@ export class Agenda {
     item.error = end.kind === 'error' && !isCancelled(end.error) ? end.error : null;
     item.progress = null;
     if (this.#phase === 'closed') return end;
+
     if (state === 'failed' && againMs === null) void this.#retryIfLocked(item);
     // A refusal ends the decision to buy. Otherwise a restart could buy an offer that has changed since.
     if (state === 'failed' && againMs === null && item.job === ran) item.job = { ...ran, decided: { ...ran.decided, accept: false } };
     if (item.callers.size > 0) return end;
+
     const isGone = item.isDone && !item.task.isDue;
     if (!isGone) this.#notify(item);
     // A failed write is harmless for a finished job. After a restart, the job finds nothing left to do.
@@ -304,7 +312,7 @@ export class Agenda {
     return end;
   }
 
-  /** Without another run, nothing would end the trade after its deadline and bring the money back. */
+  /** Retries a failed job whose trade holds money. Otherwise nothing would end the trade after its deadline, and bring the money back. */
   async #retryIfLocked(item: Item): Promise<void> {
     const { rest } = item;
     if (!(await this.#isLocked(item)) || item.rest !== rest) return;
@@ -326,20 +334,20 @@ export class Agenda {
   }
 
   /** Writes a job to the disk, or erases it there. Does nothing if the disk has that state already. */
-  async #store(item: Item, isKept = true): Promise<void> {
+  async #store(item: Item, isStored = true): Promise<void> {
     const { documents } = this.#ports;
     const { job } = item;
-    const text = isKept ? JSON.stringify(job) : undefined;
+    const text = isStored ? JSON.stringify(job) : undefined;
     await this.#storing(async () => {
       if (text === item.stored) return;
       await splitJobList(documents);
-      await (isKept ? saveJob(documents, job) : documents.remove(jobDocument(job)));
+      await (isStored ? saveJob(documents, job) : documents.remove(jobDocument(job)));
       item.stored = text;
     });
   }
 
   #notify(item: Item): void {
-    if (this.#items.get(jobKey(item.job)) === item) this.#ports.onChange(item.job, viewOf(item));
+    if (this.#items.get(jobKey(item.job)) === item) this.#ports.onChange(item.job, jobView(item));
   }
 }
 
@@ -348,14 +356,8 @@ function nextRunOf({ rest }: Item, end: RunEnd): NextRun {
   return rest.againMs;
 }
 
-function viewOf({ job, rest, run, task, progress, error, callers }: Item): JobView {
+function jobView({ job, rest, run, task, progress, error, callers }: Item): JobView {
   const idle = job.paused ? 'paused' : task.isDue ? 'running' : rest.state;
-  return {
-    entry: job,
-    state: run === undefined ? idle : 'running',
-    progress,
-    error,
-    restingSinceMs: rest.sinceMs,
-    attended: callers.size > 0,
-  };
+  const state = run === undefined ? idle : 'running';
+  return { entry: job, state, progress, error, restingSinceMs: rest.sinceMs, attended: callers.size > 0 };
 }

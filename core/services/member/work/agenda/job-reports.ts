@@ -1,6 +1,6 @@
 /** Describes the agenda's jobs for the windows: as tasks, and as the topics that a job changes. */
 
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import type { AboutView, Topic } from '../../../../operations/shapes.ts';
 import { viewOfError } from '../../../hosting/link.ts';
 import type { LocalHome } from '../../home/ports.ts';
@@ -26,8 +26,9 @@ export function jobReporter(participant: LocalHome, host: MemberHost, changed: M
   const unusual = new Set<string>();
   return (name, view) => {
     const id = workId(participant, name);
-    const work = workOf(id, name, view, shown);
+    const work = workView(id, name, view, shown);
     if (work !== undefined) host.notify('work', work);
+
     if (view?.state === 'running' && view.progress?.state === undefined) return;
     const wasUnusual = unusual.delete(id);
     if (view !== null && view.state !== 'waiting-for-other') unusual.add(id);
@@ -35,16 +36,14 @@ export function jobReporter(participant: LocalHome, host: MemberHost, changed: M
   };
 }
 
-/**
- * Builds a report about a job for the tasks drawer, or returns undefined if there is nothing to show.
- * There is nothing to show for a running step that has reported no progress yet, or for finished work that was never shown.
- * If a window started the work, there is no report either, because the main process already lists that work as a task.
- */
-function workOf(id: string, name: JobName, view: JobView | null, shown: Set<string>): Work | undefined {
+/** Returns a job's entry for the tasks drawer, or undefined if there is nothing to show. `shown` holds the unfinished entries. */
+function workView(id: string, name: JobName, view: JobView | null, shown: Set<string>): Work | undefined {
+  // The main process already lists the work that a window has started.
   if (view?.attended === true) return undefined;
   const state = workState(view);
   const isQuiet = view?.state === 'running' && view.progress === null;
   if (isQuiet || (!shown.has(id) && (state === 'done' || state === 'cancelled'))) return undefined;
+
   if (state === 'running' || state === 'waiting-for-network') shown.add(id);
   else shown.delete(id);
   return {
@@ -74,10 +73,7 @@ function workState(view: JobView | null): Work['state'] {
 
 /** Returns the task id of a job. The id stays the same after a restart. */
 export function workId({ home }: LocalHome, { kind, id }: JobName): string {
-  return createHash('sha256')
-    .update(JSON.stringify([home, kind, id]))
-    .digest('hex')
-    .slice(0, 24);
+  return hash('sha256', JSON.stringify([home, kind, id])).slice(0, 24);
 }
 
 function aboutOf({ kind, id }: JobName): AboutView {

@@ -15,7 +15,7 @@ export type Job = z.infer<typeof jobSchema>;
 export type JobName = Pick<Job, 'kind' | 'id'>;
 
 const jobDocuments = documentFamily('job-', z.strictObject({ version: z.literal(1), job: jobSchema }));
-/** Earlier releases keep all jobs in this one document. */
+/** Earlier releases store all jobs in this one document. */
 const listDocument = singleDocument('agenda', z.strictObject({ version: z.literal(1), entries: z.array(jobSchema) }));
 
 export const jobKey = ({ kind, id }: JobName): string => `${kind}-${id}`;

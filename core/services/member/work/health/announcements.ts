@@ -8,7 +8,7 @@ import type { Notice } from '../../../scheduler/task.ts';
 const MINUTE_MS = 60_000;
 const NAMES_SHOWN = 3;
 
-export type Condition = Pick<HealthView, 'state' | 'cause'>;
+type Condition = Pick<HealthView, 'state' | 'cause'>;
 
 export interface Change extends HealthEntryView {
   readonly before: Condition | undefined;
@@ -20,14 +20,14 @@ export function needsAttention({ cause }: Condition): boolean {
   return !['flowing', 'off-hours', 'waiting', 'paused', 'ended', 'unknown'].includes(cause);
 }
 
-/** A question has a notification of its own. */
+/** Returns 0 for no trouble, 1 for late and 2 for stopped. A question counts as 0, because it has a notification of its own. */
 export function severityOf(condition: Condition | undefined): number {
   if (condition === undefined || !needsAttention(condition) || condition.cause === 'question') return 0;
   return condition.state === 'late' ? 1 : 2;
 }
 
 /** Returns how long a condition must last before it is announced. `isRepeat`: it has returned soon after its last announcement. */
-export function patienceMs(before: Condition | undefined, now: Condition, isRepeat: boolean): number {
+export function announceAfterMs(before: Condition | undefined, now: Condition, isRepeat: boolean): number {
   const rise = severityOf(now) - severityOf(before);
   if (severityOf(before) > 0 && rise <= 0 && isRepeat) return 30 * MINUTE_MS;
   // The machines behind a source come back one by one.
@@ -37,7 +37,7 @@ export function patienceMs(before: Condition | undefined, now: Condition, isRepe
   return now.cause === 'error' || (now.cause === 'source' && now.state === 'stopped') ? MINUTE_MS / 2 : 0;
 }
 
-/** The notification of a source also speaks for its feeds. A missed deadline has a notification of its own. */
+/** Whether to notify the user. A source's notification covers its feeds, and a missed deadline has a notification of its own. */
 export function isNews({ about, before, health }: Change): boolean {
   if (about.kind === 'feed' && health.cause === 'overdue') return false;
   if (health.cause === 'off-hours') return false;
@@ -45,7 +45,7 @@ export function isNews({ about, before, health }: Change): boolean {
   return severityOf(health) > 0 && health.cause !== 'source';
 }
 
-/** The webhook hears of each trouble and of its end. Here too, a source speaks for its feeds. */
+/** Returns what the webhook gets: each trouble and its end. A source's message covers its feeds. */
 export function postedChanges(changes: readonly Change[]): HealthChange[] {
   const isTrouble = (condition: Condition | undefined) =>
     condition !== undefined && needsAttention(condition) && condition.cause !== 'source';

@@ -13,7 +13,7 @@ import { Webhook } from '../../../health/webhook.ts';
 import { viewOfError } from '../../../hosting/link.ts';
 import type { Scheduler } from '../../../scheduler/scheduler.ts';
 import type { Notice, Task } from '../../../scheduler/task.ts';
-import { type Change, isNews, keyOf, needsAttention, noticeOf, patienceMs, postedChanges, severityOf } from './announcements.ts';
+import { announceAfterMs, type Change, isNews, keyOf, needsAttention, noticeOf, postedChanges, severityOf } from './announcements.ts';
 import { type Demand, errorFinding, type Finding, notRunning } from './rules.ts';
 
 const CHECK_MS = 10_000;
@@ -25,6 +25,7 @@ const announcedShape = healthView.pick({ state: true, cause: true, sinceMs: true
 const documentShape = z.strictObject({ version: z.literal(1), announced: z.array(z.tuple([z.string(), announcedShape])) });
 const healthDocument = singleDocument('health', documentShape);
 
+/** A source, feed or subscription whose health is watched. */
 export interface Subject extends Omit<HealthEntryView, 'health'> {
   /** Stays the same when the name changes. */
   readonly key: string;
@@ -32,9 +33,9 @@ export interface Subject extends Omit<HealthEntryView, 'health'> {
   examine(nowMs: number): Promise<Finding>;
 }
 
-type Subjects = () => readonly Subject[] | Promise<readonly Subject[]>;
+type SubjectProvider = () => readonly Subject[] | Promise<readonly Subject[]>;
 
-export interface HealthPorts {
+interface HealthPorts {
   readonly documents: Documents;
   readonly clock: Clock;
   readonly scheduler: Scheduler;
@@ -63,8 +64,8 @@ export class HealthMonitor {
   readonly webhook: Webhook;
   readonly #ports: HealthPorts;
   readonly #task: Task;
-  readonly #parts: Subjects[] = [];
-  readonly #unreadable = new Set<Subjects>();
+  readonly #providers: SubjectProvider[] = [];
+  readonly #unreadable = new Set<SubjectProvider>();
   readonly #tracked = new Map<string, Tracked>();
   #checkedMs = 0;
   #quietFromMs = 0;
@@ -76,11 +77,11 @@ export class HealthMonitor {
     this.#task = ports.scheduler.add({ name: 'health', run: (signal) => this.#check(signal), retryMs: () => CHECK_MS });
   }
 
-  watch(subjects: Subjects): void {
-    this.#parts.push(subjects);
+  watch(provider: SubjectProvider): void {
+    this.#providers.push(provider);
   }
 
-  /** Call this after all parts have called {@link watch}. */
+  /** Call this after all features have called {@link watch}. */
   begin(): void {
     this.#checkedMs = this.#ports.clock.nowMs();
     this.#quietFromMs = this.#checkedMs;
@@ -124,15 +125,15 @@ export class HealthMonitor {
     return new Map(stored?.announced);
   });
 
-  /** A part that cannot be read is logged once, and does not hide the others. */
+  /** A provider that fails is logged once, and does not hide the others. */
   async #subjects(): Promise<Subject[]> {
     const subjects: Subject[] = [];
-    for (const part of this.#parts)
+    for (const provider of this.#providers)
       try {
-        subjects.push(...(await part()));
+        subjects.push(...(await provider()));
       } catch (error) {
-        if (!this.#unreadable.has(part)) this.#ports.onFault(error);
-        this.#unreadable.add(part);
+        if (!this.#unreadable.has(provider)) this.#ports.onFault(error);
+        this.#unreadable.add(provider);
       }
     return subjects;
   }
@@ -143,13 +144,14 @@ export class HealthMonitor {
     const finding = await examine(nowMs).catch((error: unknown) => errorFinding(viewOfError(error)));
     if (!this.isActive) {
       const isLasting = ['paused', 'ended', 'used-up', 'failed-check'].includes(finding.cause);
-      return { about, name, health: viewOf(isLasting ? finding : notRunning, null) };
+      return { about, name, health: findingView(isLasting ? finding : notRunning, null) };
     }
+
     const tracked = this.#tracked.get(key);
-    // A trouble outlasts a restart, but nothing was working meanwhile.
+    // After a restart, a trouble keeps its start time. `working` starts again, because nothing ran meanwhile.
     const before = tracked?.entry.health ?? (finding.state === 'working' ? undefined : announced);
     const firstSeenMs = before?.state === finding.state ? before.sinceMs : null;
-    const entry = { about, name, health: viewOf(finding, Math.floor(finding.sinceMs ?? Math.min(firstSeenMs ?? nowMs, nowMs))) };
+    const entry = { about, name, health: findingView(finding, Math.floor(finding.sinceMs ?? Math.min(firstSeenMs ?? nowMs, nowMs))) };
     if (tracked !== undefined) tracked.examinedMs = nowMs;
     if (JSON.stringify(entry) === JSON.stringify(tracked?.entry)) return entry;
     if (tracked === undefined) this.#tracked.set(key, { entry, examinedMs: nowMs, pending: undefined, returnedMs: new Map() });
@@ -165,11 +167,13 @@ export class HealthMonitor {
     const subjects = await this.#subjects();
     await Promise.all(subjects.map((subject) => this.#examine(subject)));
     closing.throwIfAborted();
+
     for (const { key } of subjects) gone.delete(key);
     for (const key of gone) {
       if (this.#tracked.delete(key)) changed('health');
       if (announced.delete(key)) this.#isSaved = false;
     }
+
     const nowMs = clock.nowMs();
     // Two quiet times never follow each other, so even a very slow computer announces.
     if (Math.abs(nowMs - this.#checkedMs) > QUIET_MS && Math.abs(this.#checkedMs - this.#quietFromMs) >= QUIET_MS)
@@ -178,6 +182,7 @@ export class HealthMonitor {
     const due = [...this.#tracked].filter(([key, tracked]) => trackChange(tracked, announced.get(key), nowMs));
     const changes = Math.abs(nowMs - this.#quietFromMs) >= QUIET_MS ? this.#announce(due, announced, nowMs) : [];
     await this.webhook.post(postedChanges(changes));
+
     // Saving comes last, because a full disk is one of the things to announce.
     if (!this.#isSaved) await documents.save(healthDocument, { version: 1, announced: [...announced] });
     this.#isSaved = true;
@@ -199,6 +204,7 @@ export class HealthMonitor {
       if (host.logHealth === undefined) host.log(`${entry.about.kind} ${entry.about.id}: ${state} (${cause})`);
       else host.logHealth(entry);
     }
+
     const news = changes.filter(isNews);
     // Scripts take a `notice` for a trouble of the one thing that it names. A person gets one for all changes.
     const troubles = news.filter(({ health }) => severityOf(health) > 0);
@@ -211,7 +217,7 @@ export class HealthMonitor {
   }
 }
 
-function viewOf(finding: Finding, sinceMs: number | null): HealthView {
+function findingView(finding: Finding, sinceMs: number | null): HealthView {
   const { state, cause, why, remedy = null } = finding;
   return { state, sinceMs, cause, why, remedy, needsAttention: needsAttention(finding) };
 }
@@ -230,5 +236,5 @@ function trackChange(tracked: Tracked, before: Change['before'], nowMs: number):
   if (tracked.pending?.key !== key) tracked.pending = { key, sinceMs: nowMs };
   const isRepeat = Math.abs(nowMs - (tracked.returnedMs.get(keyOf(health)) ?? -Infinity)) < REPEAT_MS;
   if (isRepeat) tracked.returnedMs.set(keyOf(health), nowMs);
-  return Math.abs(nowMs - tracked.pending.sinceMs) >= patienceMs(before, health, isRepeat);
+  return Math.abs(nowMs - tracked.pending.sinceMs) >= announceAfterMs(before, health, isRepeat);
 }

@@ -36,8 +36,8 @@ const offline: Finding = {
   remedy: say`Check this computer's connection, or ask the operator. Deliveries catch up by themselves.`,
 };
 
-/** Work waits as it does offline, but may need the user's consent to go on. */
-const restored: Finding = {
+/** After a restore of the network, work waits as it does offline. It may need the user's consent to go on. */
+const networkRestored: Finding = {
   ...offline,
   why: say`The network was restored from a backup.`,
   remedy: say`Follow the notice in the app, or run "vouchsafe network reconcile".`,
@@ -94,12 +94,13 @@ export function sourceHealth(facts: SourceFacts, nowMs: number): Finding {
   const { error, question, demands = [] } = facts;
   if (facts.isPaused)
     return { state: 'stopped', cause: 'paused', why: say`The source pauses while you test or browse the broker with its client id.` };
-  if (isSwitchedOff(facts) && demands.length > 0 && demands.every((demand) => mayRest(facts, demand, nowMs))) return offHours;
+  if (isSwitchedOff(facts) && demands.length > 0 && demands.every((demand) => isOffDuty(facts, demand, nowMs))) return offHours;
   if (error !== null && facts.hasFailed) return errorFinding(error);
+
   const flow = sourceFlow(facts, nowMs);
-  const obstacle = error ?? question;
-  if (obstacle === null) return flow ?? { state: 'working', cause: 'flowing', why: say`Readings are arriving.` };
-  const { what, remedy } = obstacle;
+  const problem = error ?? question;
+  if (problem === null) return flow ?? { state: 'working', cause: 'flowing', why: say`Readings are arriving.` };
+  const { what, remedy } = problem;
   if (flow?.cause === 'silent') return { ...flow, why: listed([sentenceOf(flow.why), sentenceOf(what)], ' '), remedy };
   return error === null ? { state: flow?.state ?? 'working', cause: 'question', why: what, remedy } : errorFinding(error, 'late');
 }
@@ -107,13 +108,13 @@ export function sourceHealth(facts: SourceFacts, nowMs: number): Finding {
 const isSwitchedOff = ({ error }: SourceFacts) => error !== null && switchedOff.includes(error.code);
 const worstOf = (findings: readonly Finding[]) => findings.find(({ state }) => state === 'stopped') ?? findings[0];
 
-/** Whether the working hours excuse a source that brings nothing. They do at the start of a shift too, until a reading is overdue. */
-function mayRest(facts: SourceFacts, demand: Demand, nowMs: number): boolean {
+/** Whether the working hours explain why no readings arrive. At the start of a shift they do so until the first reading is overdue. */
+function isOffDuty(facts: SourceFacts, demand: Demand, nowMs: number): boolean {
   const cause = flowFinding(facts, demand, nowMs)?.cause;
   return cause === 'off-hours' || (cause !== 'silent' && isOffAt(demand.calendar, nowMs));
 }
 
-/** Once one of its feeds has working hours, a source is silent only if a feed misses its readings. */
+/** Returns null while readings arrive. If any of its feeds has working hours, a source is silent only while a feed misses readings. */
 function sourceFlow(facts: SourceFacts, nowMs: number): Finding | null {
   const { series, demands = [] } = facts;
   const flow = flowFinding(facts, { series: [...series.keys()], createdMs: 0, calendar: [] }, nowMs);
@@ -175,7 +176,7 @@ export function feedHealth(facts: FeedFacts, nowMs: number): Finding {
   const mayWait = facts.unsold.length < UNSOLD_MAX && isOffAt(facts.calendar, nowMs);
   const findings = [
     flow === offHours ? null : flow,
-    facts.isRestored ? restored : null,
+    facts.isRestored ? networkRestored : null,
     outageOf(facts.connection),
     error && errorFinding(error),
     offerError && errorFinding(offerError, 'late'),
@@ -191,7 +192,7 @@ export function feedHealth(facts: FeedFacts, nowMs: number): Finding {
 function sourceTrouble(feed: FeedFacts, nowMs: number): Finding | null {
   const { name, facts, finding } = feed.source;
   if (!facts.hasFailed && finding.cause !== 'silent') return null;
-  if ((!facts.hasFailed || isSwitchedOff(facts)) && mayRest(facts, feed, nowMs)) return offHours;
+  if ((!facts.hasFailed || isSwitchedOff(facts)) && isOffDuty(facts, feed, nowMs)) return offHours;
   return { ...finding, cause: 'source', why: say`The source "${name}" brings no readings. ${sentenceOf(finding.why)}` };
 }
 
@@ -263,10 +264,11 @@ export const endedSubscription: Finding = { state: 'stopped', cause: 'ended', wh
 
 export function subscriptionHealth(facts: SubscriptionFacts, nowMs: number): Finding {
   const { state, timetable, startMs, deliveredMs } = facts;
-  const troubles = [facts.isRestored ? restored : null, outageOf(facts.connection), facts.error && errorFinding(facts.error)];
+  const troubles = [facts.isRestored ? networkRestored : null, outageOf(facts.connection), facts.error && errorFinding(facts.error)];
   const trouble = worstOf(troubles.filter((finding) => finding !== null)) ?? null;
   // The last periods of an ended subscription must still reach the table.
   if (trouble?.state === 'stopped') return trouble;
+
   if (state === 'stopped' || state === 'ended') return endedSubscription;
   if (facts.confirmation === 'other') return { state: 'stopped', cause: 'error', ...otherPartner };
   if (state === 'paused') {
@@ -277,6 +279,7 @@ export function subscriptionHealth(facts: SubscriptionFacts, nowMs: number): Fin
     return { state: 'stopped', cause: 'feed-ended', why: say`The owner has ended this feed.`, remedy: say`Stop the subscription.` };
   if (state === 'used-up')
     return { state: 'stopped', cause: 'used-up', why: say`The budget is used up.`, remedy: say`Raise it, or stop the subscription.` };
+
   const sinceMs = Math.max(startMs, deliveredMs ?? 0);
   const periods = expectedPeriods(timetable, sinceMs, nowMs + MARGIN_MS, OVERDUE_PERIODS.stopped);
   if (periods >= OVERDUE_PERIODS.late) {
@@ -292,6 +295,7 @@ export function subscriptionHealth(facts: SubscriptionFacts, nowMs: number): Fin
       remedy: trouble?.remedy ?? remedy,
     };
   }
+
   if (trouble !== null) return trouble;
   if (facts.confirmation === 'none')
     return { state: 'late', cause: 'waiting', why: say`Only the partner whom the owner confirms gets deliveries.` };

@@ -25,7 +25,7 @@ export interface SeriesFlow {
   readonly limitMs: number;
 }
 
-export interface Silence {
+interface Silence {
   readonly state: 'late' | 'stopped';
   readonly sinceMs: number;
 }
@@ -74,7 +74,7 @@ export function expectedPeriods(timetable: Timetable, sinceMs: number, nowMs: nu
   for (const time of workingTimes(calendar, { fromMs: periodRange(cadence, next).fromMs, toMs: nowMs }))
     for (next = Math.max(next, periodAt(cadence, time.fromMs)); next <= periodAt(cadence, time.toMs - 1); next++) {
       const { fromMs, toMs } = periodRange(cadence, next);
-      // The count rests with the machine. A missing day shows only at night, because the next delivery arrives before the morning.
+      // Short periods stop counting outside the working hours. Daily ones go on, because the next delivery would hide a gap by morning.
       const untilMs = periodMs < DAY_MS && isOff(calendar, { fromMs: time.toMs, toMs: nowMs }) ? time.toMs : nowMs;
       if (isExpected(timetable, next)) count += Math.max(0, Math.min(toMs, untilMs) - Math.max(fromMs, sinceMs)) / periodMs;
       if (count >= most) return count;

@@ -6,7 +6,7 @@ import type { Member } from '../../../../../../core/services/member/work/member.
 import type { DocumentFamily } from '../../../../../../core/sharing/documents.ts';
 import { testScheduler } from '../../../../../kit/runner/scheduler.ts';
 
-vi.mock('../../../../../../core/services/member/home/participant-home.ts', () => ({ isRenewed: async () => false }));
+vi.mock('../../../../../../core/services/member/home/participant-home.ts', () => ({ fetchNewerNetwork: async () => false }));
 vi.mock('../../../../../../core/services/member/program/trade-notices.ts', () => ({
   Notices: class {
     poll = async () => undefined;

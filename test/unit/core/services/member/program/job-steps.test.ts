@@ -1,6 +1,6 @@
 /** Tests what becomes of the jobs of an offer and its dataset when the offer is taken back. */
 import { expect, test, vi } from 'vitest';
-import { resume } from '../../../../../../core/services/member/program/job-steps.ts';
+import { resumeJob } from '../../../../../../core/services/member/program/job-steps.ts';
 import { Agenda } from '../../../../../../core/services/member/work/agenda/agenda.ts';
 import type { Member } from '../../../../../../core/services/member/work/member.ts';
 import { datasetDocument } from '../../../../../../core/sharing/dataset-record.ts';
@@ -28,7 +28,7 @@ test.each([
     scheduler: testScheduler({ onFault }),
     clock,
     run: (job, caller) => {
-      if (job.kind === 'offer') return resume(member, job, caller);
+      if (job.kind === 'offer') return resumeJob(member, job, caller);
       recording.resolve();
       return new Promise((_, reject) => caller.signal.addEventListener('abort', () => reject(caller.signal.reason)));
     },
@@ -57,7 +57,7 @@ test('the job of a forgotten offer ends, unless a user has asked for it', async 
   const job = { ...offer, paused: false, decided: { accept: false, confirm: false }, sinceMs: 0 };
   const caller = { signal: new AbortController().signal, onProgress: () => undefined };
   const participant = { clock: { nowMs: () => 0 }, membership: {}, documents: new MemoryDocuments() };
-  const run = (attended: boolean) => resume({ participant, agenda: { view: () => ({ attended }) } } as unknown as Member, job, caller);
+  const run = (attended: boolean) => resumeJob({ participant, agenda: { view: () => ({ attended }) } } as unknown as Member, job, caller);
   expect(await run(false)).toEqual({ kind: 'done' });
   await expect(run(true)).rejects.toMatchObject({ code: 'OFFER_UNKNOWN' });
 });

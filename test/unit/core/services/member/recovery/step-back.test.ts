@@ -8,7 +8,7 @@ import { archiveOf } from '../../../../../../core/adapters/home/archive.ts';
 import type { Hex } from '../../../../../../core/base/bytes.ts';
 import { tradeRequestId } from '../../../../../../core/proofs/conditions/identifiers.ts';
 import type { LocalHome } from '../../../../../../core/services/member/home/ports.ts';
-import type { Comparison } from '../../../../../../core/services/member/recovery/reconciliation/comparison.ts';
+import type { Comparison } from '../../../../../../core/services/member/recovery/reconciliation/report.ts';
 import { stepBackTrades } from '../../../../../../core/services/member/recovery/reconciliation/step-back.ts';
 import { type Documents, recordReader } from '../../../../../../core/sharing/documents.ts';
 import { MemoryDocuments } from '../../../../../kit/services/services-scene.ts';
