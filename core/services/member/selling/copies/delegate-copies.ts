@@ -24,19 +24,20 @@ const copyDocument = documentFamily('held-copy-', copySchema);
 const mutexOf = createKeyedQueue<LocalHome>();
 
 /** A copy of the member's dataset `sourceId`, or a part of that copy. */
-export interface Held {
+export interface HeldCopy {
   readonly datasetId: Hex;
   readonly sourceId: Hex;
   readonly isPart: boolean;
   readonly isDeleted: boolean;
 }
 
-export async function heldCopies(participant: LocalHome): Promise<Held[]> {
+export async function heldCopies(participant: LocalHome): Promise<HeldCopy[]> {
   const copies = await participant.records(copyDocument);
   if (copies.length === 0) return [];
   const existing = new Set((await datasets(participant)).map(({ datasetId }) => datasetId));
   const parts = Map.groupBy(await knownParts(participant), ([, part]) => part.sourceId);
-  const held: Held[] = [];
+
+  const held: HeldCopy[] = [];
   for (const { copyId, sourceId } of copies)
     for (const datasetId of [copyId, ...(parts.get(copyId) ?? []).map(([partId]) => partId)]) {
       const isDeleted = (await deletionOf(participant.documents, datasetId)) !== undefined;
@@ -51,7 +52,7 @@ export async function copyOf(participant: LocalHome, datasetId: string): Promise
     ?.datasetId;
 }
 
-/** Makes the copy unless it exists, and gives it the current terms and the owner's word on its units. */
+/** Copies the granted dataset unless its copy exists. Then applies the current terms, and the owner's confirmation of the units. */
 export function takeCopy(participant: LocalHome, grant: CopyGrant): Promise<Hex> {
   return mutexOf(participant, async () => {
     const copyId = (await copyOf(participant, grant.lineage.datasetId)) ?? (await makeCopy(participant, grant));
@@ -77,20 +78,20 @@ export async function reportCopies(participant: LocalHome): Promise<CopyReport[]
   const reports: CopyReport[] = [];
   for (const [sourceId, held] of Map.groupBy(await heldCopies(participant), (copy) => copy.sourceId)) {
     const isHeld = (datasetId: Hex | null) => held.some((copy) => copy.datasetId === datasetId);
-    const listings = (await keptListings(participant)).filter((kept) => isHeld(newestOf(kept).datasetId));
+    const listings = (await keptListings(participant)).filter((stored) => isHeld(newestOf(stored).datasetId));
     const hasOffer = (await sales(participant)).some(({ datasetId, state }) => isHeld(datasetId) && state !== 'ended');
     reports.push({
       sourceId,
       lineages: await Promise.all(held.map(({ datasetId }) => lineageOf(participant, datasetId))),
       previews: listings.flatMap(({ versions }) => versions.flatMap(({ listing }) => listing.preview ?? [])),
-      isOnSale: hasOffer || listings.some((kept) => !newestOf(kept).ended),
+      isOnSale: hasOffer || listings.some((stored) => !newestOf(stored).ended),
       isDeleted: held.every(({ isDeleted }) => isDeleted),
     });
   }
   return reports;
 }
 
-/** The prices of the running listings and shares of datasets. */
+/** Returns the prices of the active listings and shares of datasets. */
 export async function salePrices(participant: LocalHome): Promise<string[]> {
   return (await keptListings(participant)).map(newestOf).flatMap(({ ended, datasetId, price }) => (ended || !datasetId ? [] : price));
 }

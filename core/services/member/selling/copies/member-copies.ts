@@ -35,13 +35,15 @@ export async function grantCopy(participant: TradingHome, datasetId: Hex): Promi
  */
 export async function noteCopies(participant: LocalHome, reports: readonly CopyReport[], starting: readonly Hex[]): Promise<Hex[]> {
   const bySource = new Map(reports.map((report) => [report.sourceId, report]));
-  const noted = (await copiedDatasets(participant)).map(({ datasetId }) => datasetId);
+  const markedIds = (await copiedDatasets(participant)).map(({ datasetId }) => datasetId);
   const known = await lineages(participant);
   const orphans: Hex[] = [];
-  for (const datasetId of new Set([...noted, ...bySource.keys()])) {
+
+  for (const datasetId of new Set([...markedIds, ...bySource.keys()])) {
     const { lineages: made = [], previews = [], isOnSale = false, isDeleted = true } = bySource.get(datasetId) ?? {};
     for (const lineage of made) if (!known.has(lineage.datasetId)) await saveLineage(participant, { ...lineage, file: null, part: null });
     for (const preview of previews) await notePreviewSent(participant, datasetId, JSON.stringify({ preview }));
+
     const before = await copiedOf(participant, datasetId);
     const copyIds = [...new Set([...before.copyIds, ...made.map((lineage) => lineage.datasetId)])];
     const copied = { ...before, copyIds, isOnSale: isOnSale || (before.isOnSale && starting.includes(datasetId)) };

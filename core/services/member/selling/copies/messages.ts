@@ -1,4 +1,4 @@
-/** What a member and its delegate tell each other about copies (docs/spec/app.md, "Selling while locked"). */
+/** The messages about copies between a member and its delegate (docs/spec/app.md, "Selling while locked"). */
 import { z } from 'zod';
 import { path } from '../../../../operations/shapes.ts';
 import { hexOfLength } from '../../../../sharing/enrolment.ts';
@@ -20,7 +20,7 @@ export type CopyGrant = z.infer<typeof copyGrant>;
 /** What the delegate has made of one of its member's datasets. */
 export const copyReport = z.strictObject({
   sourceId: hexOfLength(32),
-  /** Those of the copies and of their parts, also of deleted ones. */
+  /** Covers the copies and their parts, including deleted ones. */
   lineages: z.array(lineageSchema),
   previews: z.array(listingSchema.shape.preview),
   /** Whether a listing runs, or an offer has not ended. */

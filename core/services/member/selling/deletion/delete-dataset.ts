@@ -1,7 +1,7 @@
 /**
  * Deletes an owner's dataset: first on this computer, then its offers and its catalogue entry, then at the storage nodes.
  * Invariants: the deletion's record is saved first, and from then on nothing can use the dataset. Every step is safe to repeat.
- * The nodes are asked only when no offer can open any more, because the owner would lose by an offer that nobody can deliver.
+ * The nodes are asked only when no offer can open any more, because an offer that nobody can deliver costs the owner its deposit.
  */
 
 import { setTimeout as delay } from 'node:timers/promises';
@@ -20,7 +20,7 @@ import { type Deletion, deletionOf, newDeletion, saveDeletion } from '../../data
 import { keepLineage } from '../../data/datasets/lineage.ts';
 import { askNodes } from '../../data/datasets/node-deletion.ts';
 import type { Participant } from '../../home/participant.ts';
-import type { LocalHome, TradingHome } from '../../home/ports.ts';
+import type { TradingHome } from '../../home/ports.ts';
 import { withdrawEntry } from '../../market/catalogue/entries.ts';
 import type { Outcome } from '../../work/agenda/schedule.ts';
 import { type Member, whileOnline } from '../../work/member.ts';
@@ -33,6 +33,9 @@ const PAUSE_SECONDS = { least: 30, most: 6 * 3600 };
 /** A storage node may see a block this much later. Until then it names the deadline of an offer that was just taken back. */
 const LAG_MS = 1500;
 
+/** Loads on demand. The deletion of a feed's period never needs this module. */
+const ownListings = () => import('../listings/own-listings.ts');
+
 /**
  * Saves the owner's decision. The agenda's job `deletion` does the rest.
  * @throws AppError `DATASET_UNKNOWN`, `DATASET_IN_TRADE`
@@ -42,10 +45,11 @@ export async function beginDeletion(participant: Participant, datasetId: Hex): P
   const known = await deletionOf(documents, datasetId);
   if (known?.state === 'deleting') return;
   if (known !== undefined) return void (await saveDeletion(documents, { ...known, state: 'deleting', asksAll: true }));
+
   const work = await datasetNamed(participant, datasetId);
-  if (work.version === 1) await requireNoFirstTrade(participant, work);
+  if (work.version === 1) await requireNoVersion1Trade(participant, work);
   const { name, pseudonymIndex } = work;
-  // A period's dataset does not name its feed, and a user rarely deletes one.
+  // A period's dataset does not name its feed, so the viewer's summaries of all feeds go. Users rarely delete a period by hand.
   if (work.ofFeed) for (const folder of participant.folders.ownPeriodSummaries()) deleteSummaries(folder, 0, Infinity);
   // A buyer's exclusive right outlasts the dataset, and a watched folder must recognise its file.
   await keepLineage(participant, datasetId);
@@ -69,7 +73,8 @@ export async function advanceDeletion(member: Member, datasetId: Hex, { signal }
   const { documents, chain, clock, trade } = participant;
   const begun = await deletionOf(documents, datasetId);
   if (begun?.state !== 'deleting') return { kind: 'done' };
-  let deletion = await deleteHere(member, begun);
+  let deletion = await deleteLocally(member, begun);
+
   // A home from an old backup may not know that the dataset was recorded.
   const record = deletion.sent === null ? await whileOnline(() => chain.dataRecord(datasetId), null) : null;
   const sent = deletion.sent ?? (record && { headerHash: record.headerHash, ciphertextHash: record.ciphertextHash });
@@ -83,31 +88,38 @@ export async function advanceDeletion(member: Member, datasetId: Hex, { signal }
       await delay(LAG_MS, undefined, { signal });
       deletion = { ...deletion, nodes: await askNodes(participant, deletion, sent, signal) };
     }
-  } else if (!deletion.isUnlisted && (await hasListing(participant, datasetId))) await unlist(participant, deletion);
-  const left = await awaitedNodes(participant, begun, deletion.nodes, new ClockWatch(participant.home, clock).trustedMs());
-  const next: Deletion = { ...deletion, state: left.length === 0 ? 'deleted' : 'deleting' };
+  } else if (!deletion.isUnlisted) {
+    // A dataset that was never recorded has a listing if its copy without the original file is for sale.
+    const listings = await (await ownListings()).listingsOf(participant, datasetId);
+    if (listings.length > 0) await unlist(participant, deletion);
+  }
+
+  const awaited = await awaitedNodes(participant, begun, deletion.nodes, new ClockWatch(participant.home, clock).trustedMs());
+  const next: Deletion = { ...deletion, state: awaited.length === 0 ? 'deleted' : 'deleting' };
   if (!isDeepStrictEqual(next, begun)) {
     await saveDeletion(documents, next);
     member.changed('datasets', 'catalogue');
   }
-  if (left.length === 0) return { kind: 'done' };
+  if (awaited.length === 0) return { kind: 'done' };
+
   const now = Number(await trade.timeSeconds());
   const ageMs = clock.nowMs() - deletion.askedAtMs;
   const pause = Math.min(Math.max(Math.floor(ageMs / 1000), PAUSE_SECONDS.least), PAUSE_SECONDS.most);
-  const ends = left.flatMap(({ until }) => (until !== null && until > now ? until : []));
-  // A feed has hundreds of such deletions, and nobody waits for them. So it does not ask whether a node lets go early.
-  if (deletion.ofFeed && ends.length === left.length) return { kind: 'sleeps', dueAt: Math.min(...ends) };
+  const ends = awaited.flatMap(({ until }) => (until !== null && until > now ? until : []));
+  // A feed has hundreds of deletions that nobody waits for, so they sleep until a node's stated deadline instead of polling.
+  if (deletion.ofFeed && ends.length === awaited.length) return { kind: 'sleeps', dueAt: Math.min(...ends) };
   return { kind: 'waits', dueAt: Math.min(now + pause, ...ends) };
 }
 
 /** Stops the work on the dataset, and removes its files and documents. Works offline. */
-async function deleteHere({ participant, agenda, changed }: Member, deletion: Deletion): Promise<Deletion> {
+async function deleteLocally({ participant, agenda, changed }: Member, deletion: Deletion): Promise<Deletion> {
   const { documents } = participant;
   const { datasetId } = deletion;
   const load = () => documents.load(datasetDocument(datasetId));
   if ((await load()) === undefined) return deletion;
   // A share sells a part, which outlasts this dataset. Its end must not wait for the network.
-  if (!deletion.ofFeed) await (await import('../listings/own-listings.ts')).storeEndsOf(participant, datasetId);
+  if (!deletion.ofFeed) await (await ownListings()).storeEndsOf(participant, datasetId);
+
   // Offers stop first, because the job of an offer can start the job of its dataset.
   for (const { offerId } of (await unendedSales(participant, datasetId)).filter(isDraft))
     await agenda.remove({ kind: 'offer', id: offerId });
@@ -115,7 +127,8 @@ async function deleteHere({ participant, agenda, changed }: Member, deletion: De
   // Only the chain knows whether a draft with a grant has become an offer.
   for (const { offerId, state } of await unendedSales(participant, datasetId))
     if (state === 'drafted' || state === 'proved') await documents.remove(saleDocument(offerId));
-  // Only now is it certain how far the dataset has come.
+
+  // The dataset's job has stopped, so its record now shows whether a storage node may hold the ciphertext.
   const work = await load();
   const sent = work && 'headerHash' in work ? { headerHash: work.headerHash, ciphertextHash: work.ciphertextHash } : deletion.sent;
   const saved = await saveDeletion(documents, { ...deletion, sent });
@@ -125,17 +138,12 @@ async function deleteHere({ participant, agenda, changed }: Member, deletion: De
   return saved;
 }
 
-/** A dataset that was never recorded has a listing if its copy without the original file is for sale. */
-async function hasListing(participant: LocalHome, datasetId: Hex): Promise<boolean> {
-  return (await (await import('../listings/own-listings.ts')).listingsOf(participant, datasetId)).length > 0;
-}
-
-/** Returns whether the catalogue has no entry any more. */
+/** Ends the dataset's listings, and withdraws its catalogue entry. Returns false if too few storage nodes have confirmed that. */
 async function unlist(participant: TradingHome, { datasetId, pseudonymIndex }: Deletion): Promise<boolean> {
   const owner = participant.keysOf(pseudonymIndex).account.address;
   try {
     if (!tradesByVersion2(participant)) return true;
-    await (await import('../listings/own-listings.ts')).endListingOf(participant, datasetId);
+    await (await ownListings()).endListingOf(participant, datasetId);
     await withdrawEntry(participant, { datasetId, pseudonymIndex, owner });
     return true;
   } catch (error) {
@@ -145,8 +153,8 @@ async function unlist(participant: TradingHome, { datasetId, pseudonymIndex }: D
   }
 }
 
-/** In version 1, the owner's program takes part in the delivery. */
-async function requireNoFirstTrade(participant: Participant, { datasetId, name }: DatasetWork): Promise<void> {
+/** Refuses while a version 1 trade needs the dataset, because the owner's program takes part in that delivery. */
+async function requireNoVersion1Trade(participant: Participant, { datasetId, name }: DatasetWork): Promise<void> {
   const first = await participant.version1;
   const locked = ((await first?.underWay()) ?? []).filter(({ kind }) => kind === 'offer').map(({ id }) => id);
   const trades = ((await first?.views.trades()) ?? []).filter((trade) => trade.datasetId === datasetId && locked.includes(trade.offerId));

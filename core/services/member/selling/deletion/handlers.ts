@@ -31,8 +31,8 @@ export function deletionHandlers(member: Member): Handlers<keyof typeof deletion
       return {};
     },
     'deletion.plan': ({ datasetId, withParts = false }) => planDeletion(member, datasetId as Hex, withParts),
-    'dataset.delete': (asked, caller) => deleteDataset(member, asked, caller),
-    'deletion.list': (asked) => listDeletions(participant, asked, (id) => blockingErrorOf(member, { kind: 'deletion', id })),
+    'dataset.delete': (request, caller) => deleteDataset(member, request, caller),
+    'deletion.list': (request) => listDeletions(participant, request, (id) => blockingErrorOf(member, { kind: 'deletion', id })),
     'received.delete': async ({ offerId }) => {
       const first = await participant.version1;
       const older = (await first?.owns({ offerId })) ? await first?.views.trade(offerId) : undefined;
@@ -46,9 +46,9 @@ export function deletionHandlers(member: Member): Handlers<keyof typeof deletion
 
 async function planDeletion({ participant }: Member, datasetId: Hex, withParts: boolean): Promise<ResponseOf<'deletion.plan'>> {
   const ids = new Set(await partsOf(participant, datasetId));
-  const parts = (await datasets(participant)).flatMap((work) =>
-    ids.has(work.datasetId) ? { datasetId: work.datasetId, name: work.name } : [],
-  );
+  const works = (await datasets(participant)).filter((work) => ids.has(work.datasetId));
+  const parts = works.map((work) => ({ datasetId: work.datasetId, name: work.name }));
+
   const readOffers = async () => {
     const offers = [];
     for (const ownId of [datasetId, ...(withParts ? ids : [])])
@@ -63,23 +63,24 @@ async function planDeletion({ participant }: Member, datasetId: Hex, withParts: 
 
 async function deleteDataset(
   member: Member,
-  { withParts = false, ...asked }: RequestOf<'dataset.delete'>,
+  { withParts = false, ...request }: RequestOf<'dataset.delete'>,
   caller: Caller,
 ): Promise<ResponseOf<'dataset.delete'>> {
   const { participant, agenda } = member;
-  const datasetId = asked.datasetId as Hex;
+  const datasetId = request.datasetId as Hex;
   const parts = withParts ? await partsOf(participant, datasetId) : [];
   // All decisions are saved before any slow step, so an interruption loses none of them.
   for (const id of [datasetId, ...parts]) await beginDeletion(participant, id);
-  const carryOut = async (id: Hex): Promise<DeletionView> => {
+
+  const runDeletion = async (id: Hex): Promise<DeletionView> => {
     const job = { kind: 'deletion', id } as const;
-    // The deletion has begun and goes on, so a blocking error is part of the answer.
+    // The deletion has begun and continues, so a blocking error is part of the response.
     const blockingError = await agenda.attend(job, caller).then(
       () => blockingErrorOf(member, job),
       (error: unknown) => (isAppError(error) ? viewOfError(error) : Promise.reject(error)),
     );
     return viewOfDeletion((await deletionOf(participant.documents, id)) as Deletion, blockingError);
   };
-  const view = await carryOut(datasetId);
-  return { ...view, parts: await mapConcurrently(parts, 1, carryOut) };
+  const view = await runDeletion(datasetId);
+  return { ...view, parts: await mapConcurrently(parts, 1, runDeletion) };
 }

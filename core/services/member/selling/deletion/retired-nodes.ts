@@ -5,7 +5,7 @@ import { singleDocument } from '../../../../sharing/documents.ts';
 import type { Deletion } from '../../data/datasets/deletion-records.ts';
 import type { LocalHome } from '../../home/ports.ts';
 
-const PATIENCE_MS = 30 * 24 * 3_600_000;
+const GIVE_UP_MS = 30 * 24 * 3_600_000;
 
 /** For each signing key, since when that retired node has accepted no deletion. */
 const failingSchema = z.strictObject({ version: z.literal(1), sinceMs: z.record(z.string(), z.int()) });
@@ -17,8 +17,8 @@ const hasAccepted = ({ state }: Nodes[number]) => state === 'deleted' || state =
 const hasFailed = (node: Nodes[number]) => node.retired && !hasAccepted(node);
 
 /**
- * Returns the nodes that a deletion must ask again. All deletions of a home share the patience for a node.
- * Otherwise each period of a feed would wait for it anew, even years after its company has left.
+ * Returns the nodes that a deletion must ask again. All deletions of a home share one timeout for each retired node.
+ * Otherwise each period of a feed would wait 30 days for that node, even years after its company has left.
  */
 export async function awaitedNodes(
   { documents, clock }: Pick<LocalHome, 'documents' | 'clock'>,
@@ -37,7 +37,8 @@ export async function awaitedNodes(
     if (hasFailed(node)) sinceMs[node.signingKey] ??= clock.nowMs();
     else delete sinceMs[node.signingKey];
   if (!isDeepStrictEqual(sinceMs, known)) await documents.save(failingDocument, { version: 1, sinceMs });
+
   const isGivenUp = (node: Nodes[number]) =>
-    hasFailed(node) && trustedMs - Math.min(before.askedAtMs, sinceMs[node.signingKey] ?? Infinity) >= PATIENCE_MS;
+    hasFailed(node) && trustedMs - Math.min(before.askedAtMs, sinceMs[node.signingKey] ?? Infinity) >= GIVE_UP_MS;
   return nodes.filter((node) => node.state !== 'deleted' && !isGivenUp(node));
 }

@@ -1,6 +1,6 @@
 /**
- * Finds the datasets of a feed that its documents do not name (rule O8). A crash can leave one in the home.
- * After a restored backup, the chain has the records that the lost home made later. Their periods must not close again.
+ * Adopts the datasets of a feed that its documents do not name, before the feed closes or offers a period (rule O8). A crash can leave one.
+ * After a restored backup, the chain has the records that the original home made later. Their periods must not close again.
  */
 import { createChainHistory, type RecordedDataset } from '../../../../adapters/chain/chain-history.ts';
 import { isAppError } from '../../../../base/app-error.ts';
@@ -17,22 +17,24 @@ import { type ClosedPeriods, periodName } from './closed-periods.ts';
 import type { ClosedPeriod, StoredFeed } from './records.ts';
 import { periodOfSalt } from './salts.ts';
 
-interface Adopting {
+interface AdoptionContext {
   readonly member: Member;
   readonly feed: StoredFeed;
   readonly closed: ClosedPeriods;
-  /** Called before a record is fetched that a lost home has made. */
+  /** Called before the feed fetches a record that was made after this home's backup. */
   readonly onRestored: () => Promise<void>;
 }
 
 /** Returns false if the data of a record could not be fetched. Its period is closed then, and not for sale. @throws AppError `CHAIN_*` */
-export async function adoptPeriods(adopting: Adopting): Promise<boolean> {
-  const { member, feed, closed } = adopting;
+export async function adoptPeriods(context: AdoptionContext): Promise<boolean> {
+  const { member, feed, closed } = context;
   const { documents, index, keysOf } = member.participant;
   const owner = keysOf(feed.pseudonymIndex).account.address;
   const history = createChainHistory(index);
   const load = (datasetId: Hex) => documents.load(datasetDocument(datasetId));
   let isComplete = true;
+
+  // Fetch the periods that the chain has recorded, and that this home lacks.
   for (const record of await history.records(owner, feed.checkedBlock)) {
     const { datasetId, transactionHash } = record;
     if ((await deletionOf(documents, datasetId)) !== undefined) continue;
@@ -43,9 +45,11 @@ export async function adoptPeriods(adopting: Adopting): Promise<boolean> {
     const period = salt === null ? null : periodOfSalt(feed.listingId, salt);
     if (period === null || (!closed.has(period) && period < feed.goneBefore)) continue;
     if (work && 'headerHash' in work && work.headerHash === (await member.participant.chain.dataRecord(datasetId))?.headerHash) continue;
-    await adopting.onRestored();
-    if (!(await fetchRecorded(adopting, period, record))) isComplete = false;
+    await context.onRestored();
+    if (!(await fetchRecorded(context, period, record))) isComplete = false;
   }
+
+  // Attach or delete the home's datasets that no period names.
   for (const datasetId of await otherDatasetIds(documents)) {
     const work = (await deletionOf(documents, datasetId)) !== undefined ? undefined : await load(datasetId);
     const period = work === undefined ? null : periodOfSalt(feed.listingId, work.salt);
@@ -55,28 +59,29 @@ export async function adoptPeriods(adopting: Adopting): Promise<boolean> {
     if (known?.datasetId === datasetId) continue;
     // A crash has interrupted the closing. The journal still has the readings, and the dataset has never left the home.
     if (work?.state === 'imported') await deletePeriodDataset(member, datasetId);
-    else await adopt(adopting, period, datasetId);
+    else await adopt(context, period, datasetId);
   }
   return isComplete;
 }
 
-async function fetchRecorded(adopting: Adopting, period: number, record: RecordedDataset): Promise<boolean> {
-  const { member, feed, closed } = adopting;
+async function fetchRecorded(context: AdoptionContext, period: number, record: RecordedDataset): Promise<boolean> {
+  const { member, feed, closed } = context;
   const { participant, agenda, closing } = member;
   const { datasetId } = record;
   const reason = say`This period was recorded before the home was restored, and its data could not be fetched.`;
   const earlier = await closed.get(period);
   // The period is off sale until its data is here. An older copy in the home must not be encrypted a second time.
-  if ((earlier?.datasetId ?? datasetId) === datasetId) await closed.save({ ...blank(member, period), ...earlier, datasetId, reason });
-  // The lost home has taken late readings after its backup, and buyers may have that table.
-  else await closed.replace({ ...blank(member, period), datasetId, reason });
+  if ((earlier?.datasetId ?? datasetId) === datasetId) await closed.save({ ...emptyPeriod(member, period), ...earlier, datasetId, reason });
+  // The original home has added late readings after its backup, and buyers may have that table.
+  else await closed.replace({ ...emptyPeriod(member, period), datasetId, reason });
   await agenda.remove({ kind: 'dataset', id: datasetId });
   await eraseDataset(participant, datasetId, { isUnused: false });
+
   const { DatasetFetcher } = await import('../../data/datasets/fetch-own.ts');
   const fetcher = new DatasetFetcher(participant, { signal: closing });
   try {
     const { state } = await fetcher.fetch({ keys: participant.keysOf(feed.pseudonymIndex), item: record });
-    if (state !== 'deleted') await adopt(adopting, period, datasetId);
+    if (state !== 'deleted') await adopt(context, period, datasetId);
     return true;
   } catch (error) {
     if (!isAppError(error) || error.code === 'CHAIN_UNREACHABLE') throw error;
@@ -85,8 +90,8 @@ async function fetchRecorded(adopting: Adopting, period: number, record: Recorde
   }
 }
 
-/** Makes a dataset of the home the one of its period. If the period has another one, the dataset is deleted. */
-async function adopt({ member, feed, closed }: Adopting, period: number, datasetId: Hex): Promise<void> {
+/** Makes a stored dataset the dataset of its period. Deletes it instead if the period already has another one. */
+async function adopt({ member, feed, closed }: AdoptionContext, period: number, datasetId: Hex): Promise<void> {
   const { participant } = member;
   const earlier = await closed.get(period);
   if ((earlier?.datasetId ?? datasetId) !== datasetId) return deletePeriodDataset(member, datasetId);
@@ -94,19 +99,10 @@ async function adopt({ member, feed, closed }: Adopting, period: number, dataset
   await participant.documents.save(datasetDocument(datasetId), work);
   const tables = await participant.tables;
   const { columns, rows } = await tables.document(datasetId);
-  await closed.save({ ...blank(member, period), ...earlier, datasetId, rows, series: columns.length - 1, reason: null });
+  await closed.save({ ...emptyPeriod(member, period), ...earlier, datasetId, rows, series: columns.length - 1, reason: null });
 }
 
-function blank({ participant }: Member, period: number): ClosedPeriod {
-  return {
-    version: 1,
-    period,
-    closedAtMs: participant.clock.nowMs(),
-    datasetId: null,
-    rows: 0,
-    series: 0,
-    reason: null,
-    late: 0,
-    cursor: 0,
-  };
+function emptyPeriod({ participant }: Member, period: number): ClosedPeriod {
+  const closedAtMs = participant.clock.nowMs();
+  return { version: 1, period, closedAtMs, datasetId: null, rows: 0, series: 0, reason: null, late: 0, cursor: 0 };
 }

@@ -7,7 +7,7 @@ import type { FeedPlanView } from '../../../../operations/feeds.ts';
 import type { KnownColumn } from '../../../../proofs/conditions/trial.ts';
 import { expectedValues, type FeedPromise, rowInterval } from '../../../../sharing/listings/coverage.ts';
 import { isRowLength, shortestPeriodMs } from '../../../../sharing/listings/periods.ts';
-import { countedColumns, type Layout, onlyChanges, unknownRate } from './conditions.ts';
+import { countedColumns, type Layout, onlyChanges, unknownRateReason } from './conditions.ts';
 import { cellInterval, type Rate } from './rates.ts';
 
 const COVERAGES = [95, 90, 80, 70, 50];
@@ -15,15 +15,15 @@ const GAP_MINUTES = [1, 2, 5, 10, 15, 30, 60, 120, 240];
 /** A suggested gap lets two readings in a row get lost. */
 const GAP_INTERVALS = 3;
 const ROW_LENGTHS_MS = [1, 2, 5, 10, 20, 25, 50, 100, 200, 250, 500, ...Array.from({ length: 3600 }, (_, place) => 1000 * (place + 1))];
-/** With this many rows for each reading of the fastest series, the rows count as split. */
-const SPLIT = 1.1;
+/** The series count as having different times if there are more rows than this for each reading of the fastest one. */
+const SPLIT_RATIO = 1.1;
 /** Allows for the error of a measured rate. */
 const TOLERANCE = 0.98;
 const NAMES_SHOWN = 5;
 
 const factOf = (column: KnownColumn | undefined, fact: string) => Number(column?.facts[placeOfFact('time', fact) as number] ?? 0);
 
-/** Returns round bounds that most past periods meet. The others are the outages that the promise is for. */
+/** Returns round bounds that most past periods meet. The other periods are outages, which the promise should exclude. */
 export function suggestedPromise(
   promise: FeedPromise,
   layout: Layout,
@@ -33,6 +33,7 @@ export function suggestedPromise(
   const intervalsMs = rates.map((rate) => cellInterval(rate, cadence));
   const rowMs = rowInterval(intervalsMs);
   if (rowMs === null) return { coverage: null, maxGapSeconds: null };
+
   const lengthMs = shortestPeriodMs(layout);
   const positions = [0, ...countedColumns(promise, columns).map((column) => columns.indexOf(column) + 1)];
   const mostMeet = (test: (known: readonly KnownColumn[]) => boolean) =>
@@ -43,7 +44,8 @@ export function suggestedPromise(
     const stepMs = 1000 / 10 ** (time?.decimals ?? 0);
     return Math.max(stepMs * factOf(time, 'longestGap'), lengthMs - stepMs * factOf(time, 'span'));
   };
-  const coverages = unknownRate(promise, layout) === null ? COVERAGES : [];
+
+  const coverages = unknownRateReason(promise, layout) === null ? COVERAGES : [];
   const gapsMs = GAP_MINUTES.map((minutes) => 60_000 * minutes).filter((ms) => ms >= GAP_INTERVALS * rowMs && ms <= lengthMs / 2);
   const gapMs = gapsMs.find((ms) => mostMeet((known) => longestGapMs(known) <= ms));
   return {
@@ -57,6 +59,7 @@ export function suggestedEvery(layout: Layout): FeedPlanView['suggestedEvery'] {
   const fastest = layout.rates.reduce((best, rate) => (readingsPerMs(rate) > readingsPerMs(best) ? rate : best));
   const why = untidyRows(layout, fastest);
   if (why === null) return null;
+
   const cycleMs = fastest.intervalMs ?? 1000;
   const longestMs = 1000 * periodSeconds + (zone === null ? 0 : 3_600_000);
   const leastMs = Math.max(TOLERANCE * cycleMs, (longestMs * (layout.columns.length + 1)) / CELLS_MAX);
@@ -67,6 +70,7 @@ export function suggestedEvery(layout: Layout): FeedPlanView['suggestedEvery'] {
   return { ms, take: TOLERANCE * ms <= cycleMs ? 'last' : 'mean', why };
 }
 
+/** Says why the owner should choose an interval for the rows, or returns null. */
 function untidyRows({ columns, cadence: { periodSeconds, every }, rates }: Layout, fastest: Rate): LocalizedText | null {
   const periodMs = 1000 * periodSeconds;
   const cycles = Math.round(periodMs * readingsPerMs(fastest));
@@ -74,10 +78,11 @@ function untidyRows({ columns, cadence: { periodSeconds, every }, rates }: Layou
   const changing = columns.find((_, place) => rates[place]?.reportsChanges);
   const rows = every === null ? rawRows : Math.min(changing === undefined ? rawRows : Infinity, periodMs / every.ms);
   const cells = rows * (columns.length + 1);
+
   if (cells > CELLS_MAX) return say`A period would have about ${cells} cells, and can be sold with at most ${CELLS_MAX}.`;
   if (every !== null) return null;
   if (changing !== undefined) return onlyChanges(changing);
-  if (fastest.intervalMs === null || rows <= SPLIT * cycles) return null;
+  if (fastest.intervalMs === null || rows <= SPLIT_RATIO * cycles) return null;
   return say`The series have different times, so a period would have about ${rows} rows for ${cycles} cycles, with many empty cells.`;
 }
 
@@ -111,10 +116,12 @@ export function planWarnings(promise: FeedPromise, layout: Layout, price: string
     warnings.push(say`The feed promises no completeness, so a period with a single row is sold at the full price.`);
   if (isPromised && shortestPeriodMs(layout) < periodMs)
     warnings.push(say`The promise fits the short day on which the clocks go forward. Other days may lack their further hours too.`);
+
   const counted = promise.coverage === null ? columns : countedColumns(promise, columns);
   const others = columns.filter((column) => !counted.includes(column)).map(({ title }) => `"${title}"`);
   const names = [...others.slice(0, NAMES_SHOWN), ...(others.length > NAMES_SHOWN ? ['…'] : [])].join(', ');
   if (others.length > 0) warnings.push(say`Coverage can be promised for seven columns of numbers. It is only shown for ${names}.`);
+
   const readings = Math.round(rates.reduce((sum, rate) => sum + periodMs * readingsPerMs(rate), 0));
   if (readings > READINGS_MAX)
     warnings.push(

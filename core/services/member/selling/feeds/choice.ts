@@ -20,8 +20,12 @@ import type { FeedColumn } from './records.ts';
 const TITLE_BYTES_MAX = 300;
 const UNIT_BYTES_MAX = 100;
 
+export function feedError(code: string, what: LocalizedText, remedy: LocalizedText): AppError {
+  return new AppError(code, { what, consequence: 'Nothing was changed.', remedy });
+}
+
 export function invalidChoice(what: LocalizedText, remedy: LocalizedText = say`Correct it and try again.`): AppError {
-  return new AppError('FEED_INVALID', { what, consequence: 'Nothing was changed.', remedy });
+  return feedError('FEED_INVALID', what, remedy);
 }
 
 const isStorable = (text: string, bytesMax: number) =>
@@ -40,13 +44,14 @@ export function columnsOf(
     throw invalidChoice(say`A table can have at most ${COLUMNS_MAX - 1} series.`, say`Choose fewer series.`);
   const byName = new Map(known.map((series) => [series.name, series]));
   const columns = [...earlier];
-  for (const { series, ...given } of chosen) {
+  for (const { series, take, ...given } of chosen) {
     const found = byName.get(series);
     if (found === undefined && known.length > 0 && given.unit === undefined)
       throw invalidChoice(
         say`The source has no series "${series}".`,
         say`Look up the name in the source's list of series. To add a series that has no readings yet, give its unit.`,
       );
+
     const title = (given.title ?? series).normalize('NFC').trim();
     const kind = found?.kind ?? 'number';
     if (kind === 'text' && given.unit) throw invalidChoice(say`The series "${series}" holds texts, so it has no unit.`);
@@ -57,7 +62,7 @@ export function columnsOf(
     if ([TIME_TITLE, ...columns.map((column) => plain(column.title))].includes(plain(title)))
       throw invalidChoice(say`The table would have two columns with the title "${title}".`, say`Give the series another title.`);
     if (columns.some((column) => column.series === series)) throw invalidChoice(say`The series "${series}" is chosen twice.`);
-    const { take } = given;
+
     if (kind === 'text' && take !== undefined && take !== 'last')
       throw invalidChoice(say`The series "${series}" holds texts, so an interval keeps its last one.`);
     columns.push({ series, title, unit, kind, ...(take && { take }) });
@@ -91,7 +96,7 @@ export function firstPeriodOf(cadence: Cadence, fromMs: number | undefined, chos
   return firstMs - periodRange(cadence, period).fromMs < 60_000 ? period : period + 1;
 }
 
-/** Refuses a deadline that the feed could not keep even without an outage. */
+/** Refuses a deadline that the feed could not meet even without an outage. */
 export function checkDeadline(choice: FeedChoice, cadence: Cadence, firstPeriod: number, nowMs: number): void {
   const { recordWithinSeconds } = choice;
   if (recordWithinSeconds === undefined) return;

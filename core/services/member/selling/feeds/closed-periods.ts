@@ -1,4 +1,4 @@
-/** The closed periods of one feed, and their datasets. Invariant: a period's document is saved after its dataset, and removed after it. */
+/** Manages a feed's closed periods and their datasets. Invariant: a period's document is saved after its dataset, and removed after it. */
 
 import { createHash } from 'node:crypto';
 import { deleteSummaries } from '../../../../adapters/viewer/summaries.ts';
@@ -57,12 +57,12 @@ export type Timing = 'in-time' | 'pending' | 'overdue';
 export class ClosedPeriods extends PeriodDocuments {
   readonly #member: Member;
   readonly #listingId: Hex;
-  /** For each version, the periods that it cannot sell. They stay due, so every round would read them again. */
+  /** For each version, the periods that it cannot sell. They stay due, so without this cache every round would read them again. */
   readonly #unfit = new Map<string, Set<number>>();
   /** For each subscriber, what it had not bought when the periods last changed. A round then need not walk the whole retention. */
   readonly #unbought = new WeakMap<Wanted['bought'], { readonly of: readonly number[]; readonly periods: readonly number[] }>();
   /** Views and offers store verdicts while the feed counts late readings and removes periods. */
-  readonly #writing = createQueue();
+  readonly #mutex = createQueue();
 
   constructor(member: Member, listingId: Hex) {
     super(member.participant, listingId);
@@ -89,10 +89,11 @@ export class ClosedPeriods extends PeriodDocuments {
     const known = verdicts?.[key];
     if (reason !== null) return { ...summaryOf([]), ...known, reason };
     if (known !== undefined) return known;
+
     const check = await this.check(period, promised);
     const verdict = verdictOf(check);
     if (check.columns.length > 0)
-      await this.#writing(async () => {
+      await this.#mutex(async () => {
         const closed = await this.get(period);
         if (closed !== undefined && closed.datasetId === datasetId)
           await super.save({ ...closed, verdicts: { ...closed.verdicts, [key]: verdict } });
@@ -100,21 +101,20 @@ export class ClosedPeriods extends PeriodDocuments {
     return verdict;
   }
 
-  /** Compares the periods' records with their deadlines, as far as the index knows the chain. Is empty for a feed without a deadline. */
+  /** Compares the periods' records with their deadlines, as far as the index knows the chain. Returns no entries without a deadline. */
   async timings(feed: DeadlinePromise, periods: readonly number[]): Promise<Map<number, Timing>> {
     const timings = new Map<number, Timing>();
     if (feed.recordWithinSeconds === undefined) return timings;
     const { index } = this.#member.participant;
+    const readTiming = (period: number, datasetId: Hex) =>
+      index.read((tables, newest): Timing => {
+        if (isInTime(feed, period, tables.recordedSeconds(datasetId))) return 'in-time';
+        return isInTime(feed, period, newest.seconds) ? 'pending' : 'overdue';
+      });
     const readAll = async () => {
       for (const period of periods) {
         const datasetId = (await this.get(period))?.datasetId;
-        if (!datasetId) continue;
-        const read = () =>
-          index.read((tables, newest): Timing => {
-            if (isInTime(feed, period, tables.recordedSeconds(datasetId))) return 'in-time';
-            return isInTime(feed, period, newest.seconds) ? 'pending' : 'overdue';
-          });
-        timings.set(period, await whileOnline(read, 'pending' as const));
+        if (datasetId) timings.set(period, await whileOnline(() => readTiming(period, datasetId), 'pending' as const));
       }
     };
     await index.reading(readAll, { orOld: true, freshMs: Infinity });
@@ -122,7 +122,7 @@ export class ClosedPeriods extends PeriodDocuments {
   }
 
   override save(closed: ClosedPeriod): Promise<void> {
-    return this.#writing(async () => {
+    return this.#mutex(async () => {
       const earlier = await this.get(closed.period);
       await super.save(closed);
       if (earlier?.reason || (earlier && earlier.datasetId !== closed.datasetId)) this.#unfit.clear();
@@ -158,17 +158,18 @@ export class ClosedPeriods extends PeriodDocuments {
     return addFeedDataset(participant, feed, periodName(feed, period), periodSalt(feed.listingId, period, participant.random), table);
   }
 
-  /** Returns the periods to offer to one subscriber, oldest first. They meet the conditions of its own version (O9), and the deadline (O11). */
+  /** Returns the periods to offer to a subscriber, oldest first. Each meets its version's conditions (O9) and the deadline (O11). */
   async onSale(feed: StoredFeed, { listing, first, last, bought, isDue, count }: Wanted): Promise<StockItem[]> {
     const { cadence, columns } = feed;
     const series = listing.columns.filter(({ kind }) => kind !== 'time').length;
     // After a restored backup, the listing may name a column that this home does not know.
     if (columnsHash(columns.slice(0, series)) !== columnsHash(listing.columns)) return [];
+
     const items: StockItem[] = [];
     const key = verdictKey({ ...listing, cadence });
     const unfit = this.#unfit.get(`${series} ${key}`) ?? new Set();
     this.#unfit.set(`${series} ${key}`, unfit);
-    for (const period of this.#without(bought)) {
+    for (const period of this.#unboughtPeriods(bought)) {
       if (period > last || items.length >= count) break;
       const closed = period >= first && !unfit.has(period) && isDue(period) ? await this.get(period) : undefined;
       if (closed === undefined) continue;
@@ -177,6 +178,7 @@ export class ClosedPeriods extends PeriodDocuments {
         unfit.add(period);
         continue;
       }
+
       const { datasetId } = closed;
       if (datasetId === null || (await deletionOf(this.#member.participant.documents, datasetId)) !== undefined) continue;
       if ((await this.verdict(period, { ...listing, cadence })).reason !== null) continue;
@@ -190,7 +192,7 @@ export class ClosedPeriods extends PeriodDocuments {
     return items;
   }
 
-  #without(bought: Wanted['bought']): readonly number[] {
+  #unboughtPeriods(bought: Wanted['bought']): readonly number[] {
     const known = this.#unbought.get(bought);
     if (known?.of === this.numbers) return known.periods;
     const periods = this.numbers.filter((period) => !bought.has(period));
@@ -202,7 +204,7 @@ export class ClosedPeriods extends PeriodDocuments {
     const datasetId = (await this.get(period))?.datasetId;
     if (datasetId) await deletePeriodDataset(this.#member, datasetId);
     deleteSummaries(this.#member.participant.folders.periodSummaries('own', this.#listingId), period, period);
-    await this.#writing(() => super.remove(period));
+    await this.#mutex(() => super.remove(period));
     for (const unfit of this.#unfit.values()) unfit.delete(period);
   }
 }

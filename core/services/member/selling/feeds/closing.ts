@@ -12,7 +12,7 @@ import { type ClosedPeriods, verdictKey, verdictOf } from './closed-periods.ts';
 import { type PeriodTable, periodTable } from './period-table.ts';
 import type { ClosedPeriod, StoredFeed } from './records.ts';
 
-interface Closing {
+interface ClosingContext {
   readonly member: Member;
   readonly selling: Selling;
   readonly closed: ClosedPeriods;
@@ -24,33 +24,34 @@ interface Closing {
 }
 
 /** Returns the period's new table, or null if the period stays as it is. After an error, a dataset may be left over. */
-export async function closePeriod(closing: Closing, period: number): Promise<PeriodTable | null> {
-  const { closed, journal, feed, promised, cursor } = closing;
-  if (closed.has(period)) return closeAgain(closing, period);
+export async function closePeriod(context: ClosingContext, period: number): Promise<PeriodTable | null> {
+  const { closed, journal, feed, promised, cursor } = context;
+  if (closed.has(period)) return closeAgain(context, period);
   const made = await periodTable(journal, feed, promised, period, cursor);
-  if (made !== null) await closed.save(await withDataset(closing, period, made));
+  if (made !== null) await closed.save(await withDataset(context, period, made));
   return made;
 }
 
-async function closeAgain(closing: Closing, period: number): Promise<PeriodTable | null> {
-  const { member, selling, closed, journal, feed, promised, cursor } = closing;
+async function closeAgain(context: ClosingContext, period: number): Promise<PeriodTable | null> {
+  const { member, selling, closed, journal, feed, promised, cursor } = context;
   const earlier = await closed.get(period);
   if (earlier === undefined || !(await closed.takesLateReadings(feed, period))) return null;
   const before = await periodTable(journal, feed, promised, period, earlier.tableCursor ?? earlier.cursor);
   const { columns } = await closed.check(period, promised);
-  // The journal lacks the earlier readings after its retention, a reset of a series, or a restored backup.
+  // The journal must still have the earlier readings. Its retention, the reset of a series or a restored backup can remove them.
   if (!before?.table || columns.some(({ values }, position) => values > (before.check.columns[position]?.values ?? 0))) return null;
+
   const made = await periodTable(journal, feed, promised, period, cursor);
   if (!made?.table || (earlier.late === 0 && isDeepStrictEqual(made.table, before.table))) return null;
   // The retention counts from the first closing.
-  const next = { ...(await withDataset(closing, period, made)), closedAtMs: earlier.closedAtMs };
+  const next = { ...(await withDataset(context, period, made)), closedAtMs: earlier.closedAtMs };
   if (await selling.betweenRounds(() => closed.replace(next))) return made;
   if (next.datasetId !== null) await deletePeriodDataset(member, next.datasetId);
   return null;
 }
 
-async function withDataset({ member, closed, feed, promised, cursor }: Closing, period: number, made: PeriodTable): Promise<ClosedPeriod> {
-  const { table, check, reason } = made;
+async function withDataset(context: ClosingContext, period: number, { table, check, reason }: PeriodTable): Promise<ClosedPeriod> {
+  const { member, closed, feed, promised, cursor } = context;
   return {
     version: 1,
     period,

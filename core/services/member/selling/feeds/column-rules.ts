@@ -1,4 +1,4 @@
-/** Chooses which value of an interval each column takes, and warns of a mean that has no meaning (docs/spec/feeds.md#a-rule-for-each-column). */
+/** Chooses which value of an interval each column takes, and warns of a useless mean (docs/spec/feeds.md#a-rule-for-each-column). */
 import { type LocalizedText, listed, say } from '../../../../base/sentence.ts';
 import { type ColumnRole, roleByName, roleByValues, roleOf } from '../../../../dataset/column-role.ts';
 import { type JournalReader, type SeriesReadings, textOfReading } from '../../../../dataset/readings/readings.ts';
@@ -7,35 +7,37 @@ import { invalidChoice } from './choice.ts';
 import { readIfPossible } from './rates.ts';
 import type { FeedColumn } from './records.ts';
 
-/** A series is read further back while its role is open, because a meter rests at night and an error is rare. */
+/** A series is read further back while its role is undecided, because a meter rests at night and an error is rare. */
 const WINDOW_MINUTES = [3, 30, 300, 3000];
 /** The next window is ten times as long, so it is read only after fewer readings than this. */
 const READINGS_MAX = 50_000;
 /** Only a very slow series needs more than two days. */
 const SLOW = { minutes: 30_000, readings: 20 };
 
-/** Returns one entry for each column. */
+/** Infers the role of each column from its name and its newest readings. */
 export async function observeRoles(journal: JournalReader, columns: readonly FeedColumn[]): Promise<ColumnRole[]> {
   const numbers = new Map(columns.filter(({ kind }) => kind === 'number').map((column) => [column.series, column]));
   const roles = new Map([...numbers].map(([name, column]) => [name, roleOf(column)]));
   let wanted = (await journal.series()).filter(({ name }) => numbers.has(name));
   const toMs = 1 + Math.max(0, ...wanted.map(({ lastMs }) => lastMs));
   const counts = new Map<string, number>();
+
   for (const minutes of [...WINDOW_MINUTES, SLOW.minutes]) {
     const countMax = minutes === SLOW.minutes ? SLOW.readings : READINGS_MAX / wanted.length;
     const names = wanted.map(({ name }) => name).filter((name) => (counts.get(name) ?? 0) < countMax);
     const fromMs = toMs - 60_000 * minutes;
     const read = names.length === 0 ? null : await readIfPossible(journal, names, fromMs, toMs);
     if (read === null) break;
-    const open = new Set<string>();
+
+    const undecided = new Set<string>();
     for (const readings of read) {
       const { name, held } = readings;
       const values = numbersOf(readings);
       roles.set(name, roleOf(numbers.get(name) as FeedColumn, values, held !== undefined));
       counts.set(name, values.length);
-      if (roleByValues(values) !== 'measurement') open.add(name);
+      if (roleByValues(values) !== 'measurement') undecided.add(name);
     }
-    wanted = wanted.filter(({ name, firstMs }) => open.has(name) && firstMs < fromMs);
+    wanted = wanted.filter(({ name, firstMs }) => undecided.has(name) && firstMs < fromMs);
   }
   return columns.map(({ series }) => roles.get(series) ?? 'measurement');
 }
@@ -62,6 +64,7 @@ export function withRules(chosen: readonly FeedColumn[], every: Cadence['every']
     if (take !== undefined && every === null)
       throw invalidChoice(say`The column "${title}" has a rule for intervals, but the rows are the readings themselves.`);
     if (every === null || column.kind === 'text') return column;
+
     const ruled = { ...column, take: take ?? every.take };
     if (role === 'measurement' || ruled.take !== 'mean') return ruled;
     if (take !== undefined || roleByName(column) !== role) {

@@ -28,6 +28,7 @@ export function conditionsOf(promise: FeedPromise, layout: Layout): Pick<Listing
   if (minRows > rowsMax) throw invalidChoice(say`A period has at most ${rowsMax} rows, so none could be sold.`);
   const ranges = rangesOf(between, columns);
   const gap = maxGapSeconds === null ? [] : gapClaims(maxGapSeconds, layout);
+
   const requirement = (rows: number, slots: RequirementSlot[]): Listing['conditions'] => ({
     version: 2,
     slots: [{ asks: TIME_TITLE, kind: 'time', claims: [countClaim(rows), ...gap] }, ...slots],
@@ -37,7 +38,8 @@ export function conditionsOf(promise: FeedPromise, layout: Layout): Pick<Listing
     const slots = [...ranges].map(([column, claims]) => slotOf(column, claims));
     return { conditions: requirement(minRows, slots) };
   }
-  const unknown = unknownRate(promise, layout);
+
+  const unknown = unknownRateReason(promise, layout);
   if (unknown !== null) throw needsInterval(unknown);
   const intervalsMs = rates.map((rate) => cellInterval(rate, cadence));
   const lengthMs = shortestPeriodMs(layout);
@@ -58,7 +60,7 @@ export function countedColumns({ between }: Pick<FeedPromise, 'between'>, column
 }
 
 /** Says why no coverage can be promised, or returns null. */
-export function unknownRate(promise: Pick<FeedPromise, 'between'>, { columns, cadence, rates }: Layout): LocalizedText | null {
+export function unknownRateReason(promise: Pick<FeedPromise, 'between'>, { columns, cadence, rates }: Layout): LocalizedText | null {
   const rateOf = (column: FeedColumn) => rates[columns.indexOf(column)] as Rate;
   const isUnknown = (column: FeedColumn) => cellInterval(rateOf(column), cadence) === null;
   const column = countedColumns(promise, columns).find(isUnknown) ?? (columns.every(isUnknown) ? columns[0] : undefined);
@@ -99,6 +101,7 @@ function rangesOf(between: FeedPromise['between'], columns: readonly FeedColumn[
     const column = columns.find((each) => each.kind === 'number' && plain(each.title) === plain(title));
     if (column === undefined) throw invalidChoice(say`The feed has no column of numbers with the title "${title}".`);
     if (ranges.has(column)) throw invalidChoice(say`The column "${title}" has two ranges.`);
+
     const claims = [
       { fact: 'least', atLeast: low },
       { fact: 'greatest', atMost: high },

@@ -1,5 +1,5 @@
 /**
- * Keeps one feed going: closes its periods when they are due, supplies its listing, and deletes old periods.
+ * Runs one feed: closes its periods when they are due, supplies its listing, and deletes old periods.
  * Invariants: a period closes only after the feed has adopted what the chain has. All changes run one at a time.
  */
 
@@ -14,12 +14,12 @@ import type { Sources } from '../../data/sources/sources.ts';
 import { type KeptListing, newestOf } from '../../home/listing-records.ts';
 import type { Member } from '../../work/member.ts';
 import type { Selling } from '../listings/listings.ts';
-import { keptListing } from '../listings/own-listings.ts';
+import { loadListing } from '../listings/own-listings.ts';
 import type { StockItem, Wanted } from '../listings/stock.ts';
 import { adoptPeriods } from './adoption.ts';
 import { ClosedPeriods } from './closed-periods.ts';
 import { closePeriod } from './closing.ts';
-import { addChart, givesChart } from './later-chart.ts';
+import { addChart, isChartable } from './later-chart.ts';
 import { OpenPeriods } from './open-periods.ts';
 import { Recorder } from './recorder.ts';
 import { feedDocument, type StoredFeed } from './records.ts';
@@ -36,7 +36,8 @@ const SLOW_MS = 10 * 60_000;
 const POLL_MS = 10_000;
 /** The pause while a period is being recorded, because its offers wait for that. */
 const RECORDING_POLL_MS = 1000;
-const KEEP_ALL_MS = 7 * 86_400_000;
+/** After a restored backup, the retention deletes nothing for this long. */
+const RETENTION_PAUSE_MS = 7 * 86_400_000;
 
 export class Feed {
   readonly task: Task;
@@ -47,18 +48,18 @@ export class Feed {
   readonly #clockWatch: ClockWatch;
   readonly #ports: FeedPorts;
   #stored: StoredFeed;
-  #kept: KeptListing;
+  #listing: KeptListing;
   #calendar: Calendar;
   #begunAtMs: number | undefined;
   #adoption: { readonly atMs: number; readonly isComplete: boolean } | undefined;
-  #placeSavedAtMs: number | undefined;
+  #positionSavedAtMs: number | undefined;
 
-  private constructor(ports: FeedPorts, stored: StoredFeed, kept: KeptListing, closed: ClosedPeriods) {
+  private constructor(ports: FeedPorts, stored: StoredFeed, listing: KeptListing, closed: ClosedPeriods) {
     this.#ports = ports;
     this.#clockWatch = new ClockWatch(ports.member.participant.home, ports.member.participant.clock);
     this.#stored = stored;
-    this.#kept = kept;
-    this.#calendar = this.#calendarOf(kept);
+    this.#listing = listing;
+    this.#calendar = this.#calendarOf(listing);
     this.closed = closed;
     this.open = new OpenPeriods(closed);
     this.recorder = stored.recordWithinSeconds === undefined ? undefined : new Recorder(ports.member, ports.selling, closed);
@@ -72,8 +73,8 @@ export class Feed {
     });
   }
 
-  static async load(ports: FeedPorts, stored: StoredFeed, kept: KeptListing): Promise<Feed> {
-    const feed = new Feed(ports, stored, kept, await new ClosedPeriods(ports.member, stored.listingId).open());
+  static async load(ports: FeedPorts, stored: StoredFeed, listing: KeptListing): Promise<Feed> {
+    const feed = new Feed(ports, stored, listing, await new ClosedPeriods(ports.member, stored.listingId).open());
     ports.selling.supply(stored.listingId, { next: (wanted) => feed.#onSale(wanted) });
     return feed;
   }
@@ -84,7 +85,7 @@ export class Feed {
 
   /** What the newest version promises. */
   get promised(): PeriodPromise {
-    return { ...newestOf(this.#kept), cadence: this.#stored.cadence };
+    return { ...newestOf(this.#listing), cadence: this.#stored.cadence };
   }
 
   get calendar(): Calendar {
@@ -96,7 +97,7 @@ export class Feed {
     this.task.start();
   }
 
-  /** Learns which periods are open. The background work does that by itself. */
+  /** Finds the open periods for a view, unless the background task runs and does so. */
   async refresh(): Promise<void> {
     if (this.#begunAtMs === undefined && this.#stored.state !== 'ended') await this.task.mutex(() => this.#poll());
   }
@@ -107,11 +108,11 @@ export class Feed {
       await this.task.mutex(async () => {
         await this.#save(await edit(this.#stored));
         await this.#followListing();
-        await this.#savePlace();
+        await this.#savePosition();
       });
     } finally {
       this.#ports.member.changed('feeds');
-      this.#ports.selling.wake(this.#stored.listingId);
+      this.#ports.selling.wake();
       this.task.wake();
     }
   }
@@ -122,7 +123,7 @@ export class Feed {
     return this.closed.onSale(this.#stored, { ...wanted, isDue: (period) => !this.open.has(period) && wanted.isDue(period) });
   }
 
-  /** An ended feed without periods has nothing to do, unless it adopts some. */
+  /** An ended feed without periods has nothing to do, apart from a slow retry of its adoption. */
   #longestPauseMs(): number {
     if (this.#stored.state === 'ended' && this.closed.numbers.length === 0) return SLOW_MS;
     return this.recorder?.isBusy ? RECORDING_POLL_MS : POLL_MS;
@@ -131,12 +132,13 @@ export class Feed {
   /** Returns the pause before the next step. */
   async #step(): Promise<number> {
     const { clock } = this.#ports.member.participant;
-    if (this.#adoption !== undefined) await this.#retain();
-    if (await this.#followListing()) await this.#savePlace();
+    if (this.#adoption !== undefined) await this.#removeExpired();
+    if (await this.#followListing()) await this.#savePosition();
     if (this.#stored.state !== 'ended') await this.#poll();
-    if (this.#placeSavedAtMs === undefined || Math.abs(clock.nowMs() - this.#placeSavedAtMs) > SLOW_MS) await this.#savePlace();
+    if (this.#positionSavedAtMs === undefined || Math.abs(clock.nowMs() - this.#positionSavedAtMs) > SLOW_MS) await this.#savePosition();
     await this.#adopt();
     await this.#recordInTime();
+
     const next = this.#stored.state === 'running' ? this.open.next(this.#stored, clock.nowMs()) : undefined;
     if (next === undefined || next.atMs > clock.nowMs()) return (next?.atMs ?? Infinity) - clock.nowMs();
     await this.#closePeriod(next.period);
@@ -147,11 +149,11 @@ export class Feed {
   async #followListing(): Promise<boolean> {
     const { member } = this.#ports;
     const stored = this.#stored;
-    const kept = stored.state === 'ended' ? undefined : await keptListing(member.participant, stored.listingId);
-    if (kept === undefined) return false;
-    if (kept !== this.#kept) this.#calendar = this.#calendarOf(kept);
-    this.#kept = kept;
-    const { title: name, conditions, ended } = newestOf(kept);
+    const listing = stored.state === 'ended' ? undefined : await loadListing(member.participant, stored.listingId);
+    if (listing === undefined) return false;
+    if (listing !== this.#listing) this.#calendar = this.#calendarOf(listing);
+    this.#listing = listing;
+    const { title: name, conditions, ended } = newestOf(listing);
     if (!ended && name === stored.name && isDeepStrictEqual(conditions, stored.conditions)) return false;
     await this.#save({ ...stored, name, conditions, state: ended ? 'ended' : stored.state });
     member.changed('feeds');
@@ -176,10 +178,10 @@ export class Feed {
     const { member, selling } = this.#ports;
     const atMs = member.participant.clock.nowMs();
     if (this.#adoption !== undefined && (this.#adoption.isComplete || Math.abs(atMs - this.#adoption.atMs) < SLOW_MS)) return;
-    const adopting = { member, feed: this.#stored, closed: this.closed, onRestored: () => this.#keepAll() };
-    this.#adoption = { atMs, isComplete: await adoptPeriods(adopting) };
-    await this.#retain();
-    selling.wake(this.#stored.listingId);
+    const context = { member, feed: this.#stored, closed: this.closed, onRestored: () => this.#suspendRetention() };
+    this.#adoption = { atMs, isComplete: await adoptPeriods(context) };
+    await this.#removeExpired();
+    selling.wake();
     member.changed('feeds');
   }
 
@@ -187,19 +189,21 @@ export class Feed {
     const { member, sources, selling } = this.#ports;
     const feed = this.#stored;
     const journal = await sources.journalOf(feed.source);
-    const closing = { member, selling, journal, feed, closed: this.closed, promised: this.promised, cursor: this.open.seen };
-    const made = await closePeriod(closing, period).catch((error: unknown) => {
+    const context = { member, selling, journal, feed, closed: this.closed, promised: this.promised, cursor: this.open.seen };
+    const made = await closePeriod(context, period).catch((error: unknown) => {
       // This attempt may have left a dataset, which the next one removes.
       this.#adoption = { atMs: 0, isComplete: false };
       throw error;
     });
+
     if (made !== null) this.recorder?.add(period);
     this.open.delete(period);
-    selling.wake(feed.listingId);
+    selling.wake();
     member.changed('feeds');
-    await this.#savePlace();
+    await this.#savePosition();
+
     if (this.recorder === undefined && made !== null) await this.#recordForAbsent(period);
-    if (!feed.chartLater || !made?.table || made.reason !== null || !givesChart(made.check)) return;
+    if (!feed.chartLater || !made?.table || made.reason !== null || !isChartable(made.check)) return;
     const { chartLater: _, ...charted } = this.#stored;
     if (await addChart(member, selling, feed, made.table)) await this.#save(charted);
   }
@@ -207,8 +211,8 @@ export class Feed {
   async #recordInTime(): Promise<void> {
     const stored = this.#stored;
     if (this.recorder === undefined || stored.state === 'ended') return;
-    const kept = await keptListing(this.#ports.member.participant, stored.listingId);
-    const recording = await this.recorder.reconcile(stored, kept?.versions.map(({ listing }) => listing) ?? []);
+    const listing = await loadListing(this.#ports.member.participant, stored.listingId);
+    const recording = await this.recorder.reconcile(stored, listing?.versions.map((version) => version.listing) ?? []);
     if (!isDeepStrictEqual(recording, stored.recording)) await this.#save({ ...stored, recording });
   }
 
@@ -221,20 +225,20 @@ export class Feed {
     const { listingId, cadence, graceMs, waitMs } = this.#stored;
     const datasetId = (await this.closed.get(period))?.datasetId;
     const { reason } = await this.closed.verdict(period, this.promised);
-    if (!datasetId || reason !== null || periodRange(cadence, period + 1).toMs + graceMs + waitMs < member.participant.clock.nowMs())
-      return;
+    const isOld = periodRange(cadence, period + 1).toMs + graceMs + waitMs < member.participant.clock.nowMs();
+    if (!datasetId || reason !== null || isOld) return;
     const subscribers = (await selling.buyersOf(listingId)).filter(({ isActive, state }) => isActive && state === 'admitted');
     if (subscribers.length > 0 && subscribers.every(({ openOffers }) => openOffers > 0))
       await member.agenda.add({ kind: 'dataset', id: datasetId });
   }
 
-  /** The lost home may have raised the retention after its backup, so the owner gets time to do that again. */
-  async #keepAll(): Promise<void> {
+  /** Suspends the retention. The owner may have raised it after the backup, and needs time to do that again. */
+  async #suspendRetention(): Promise<void> {
     const { participant, host } = this.#ports.member;
     const { name, keepDays, keepAllUntilMs = 0 } = this.#stored;
     const nowMs = participant.clock.nowMs();
     if (this.#adoption !== undefined || nowMs < keepAllUntilMs) return;
-    const untilMs = nowMs + KEEP_ALL_MS;
+    const untilMs = nowMs + RETENTION_PAUSE_MS;
     await this.#save({ ...this.#stored, keepAllUntilMs: untilMs });
     host.notify('notice', {
       about: { kind: 'feed', id: name, side: 'owner' },
@@ -243,11 +247,11 @@ export class Feed {
     });
   }
 
-  async #retain(): Promise<void> {
+  async #removeExpired(): Promise<void> {
     const { member } = this.#ports;
     const trustedMs = this.#clockWatch.trustedMs();
     if (trustedMs < (this.#stored.keepAllUntilMs ?? 0)) return;
-    // The watch cannot see every jump, so the chain's time has to agree too.
+    // The clock watch cannot see every jump of the clock, so the chain's time has to agree too.
     const chainMs = 1000 * (member.participant.index.status().blockSeconds ?? 0);
     const expired = await this.closed.expired(this.#stored, Math.min(trustedMs, chainMs));
     const newest = expired.at(-1);
@@ -257,8 +261,8 @@ export class Feed {
     member.changed('feeds');
   }
 
-  /** Stores how far the feed has come in the journal and on the chain, and lets the source drop what lies before. */
-  async #savePlace(): Promise<void> {
+  /** Stores the feed's position in the journal and on the chain, and lets the source drop earlier readings. */
+  async #savePosition(): Promise<void> {
     const { member, sources } = this.#ports;
     const { clock, index } = member.participant;
     const { source, listingId, state, columns, cursor: before, checkedBlock: checked } = this.#stored;
@@ -267,7 +271,7 @@ export class Feed {
     if (cursor !== before || checkedBlock !== checked) await this.#save({ ...this.#stored, cursor, checkedBlock });
     if (state !== 'ended') await sources.use(source, listingId, cursor, columns, this.#stored.name);
     else await sources.release(source, listingId);
-    this.#placeSavedAtMs = clock.nowMs();
+    this.#positionSavedAtMs = clock.nowMs();
   }
 
   async #save(stored: StoredFeed): Promise<void> {

@@ -1,5 +1,4 @@
-/** A member's feeds: series of one source, sold period by period (docs/spec/feeds.md). */
-import { AppError } from '../../../../base/app-error.ts';
+/** Handles the operations on a member's feeds. A feed sells series of one source, period by period (docs/spec/feeds.md). */
 import { type Hex, toHex } from '../../../../base/bytes.ts';
 import { mapFeedSettings } from '../../../../base/feed-settings.ts';
 import { type LocalizedText, say } from '../../../../base/sentence.ts';
@@ -15,95 +14,87 @@ import { newestOf } from '../../home/listing-records.ts';
 import type { Feature } from '../../work/feature.ts';
 import type { Handlers, Member } from '../../work/member.ts';
 import type { Selling } from '../listings/listings.ts';
-import { currentListing, keptListing } from '../listings/own-listings.ts';
-import { invalidChoice, requireTimeToRecord } from './choice.ts';
+import { currentListing, loadListing } from '../listings/own-listings.ts';
+import { feedError, invalidChoice, requireTimeToRecord } from './choice.ts';
 import { Feed, type FeedPorts } from './feed.ts';
 import { demandOf, feedSubject } from './health.ts';
 import { addStretch, tableOfStretch } from './importing.ts';
-import { lostColumn, type Promised, publishFeed, removeExample } from './listing.ts';
-import { type Plan, planFeed, requireRoom } from './plan.ts';
+import { type ListingContent, lostColumnError, publishFeed, removeExample } from './listing.ts';
+import { type Plan, planFeed, requireFitInOffers } from './plan.ts';
 import { feedDocument, type StoredFeed, settingsOf, storedSettings } from './records.ts';
 import { revisedColumns, revisedConditions, revisedHours } from './revision.ts';
-import { askForLimits, checkRoom, type FeedSize, type Sized, sizeOf } from './storage-limits.ts';
-import { feedViewOf, periodViews } from './views.ts';
+import { checkRoom, type FeedSize, fetchLimits, type Sized, sizeOf } from './storage-limits.ts';
+import { feedView, periodViews } from './views.ts';
 
 type Operation = keyof typeof feedOperations;
-
-export interface OpenFeeds extends Feature<Operation> {
-  /** @throws AppError `FEED_UNKNOWN` */
-  find(name: string): [FeedPorts, Feed];
-  /** The feeds that have not ended. */
-  running(): StoredFeed[];
-  plan(choice: FeedChoice): Promise<Plan>;
-  /** Adds a feed that only shares give access to. Returns the id of its listing. */
-  addForPartners(choice: FeedChoice, terms: Hex | null): Promise<Hex>;
-}
 
 /** Each feed reads every arrival of its source. So an arrival wakes a feed this much later for each other feed of that source. */
 const SHARED_SOURCE_MS = 200;
 
 export async function openFeeds(member: Member, sources: Sources, selling: Selling): Promise<OpenFeeds> {
-  const feeds = new Feeds({ member, sources, selling });
+  const feeds = new OpenFeeds({ member, sources, selling });
   for (const stored of await member.participant.records(feedDocument)) await feeds.resume(stored);
   return feeds;
 }
 
-class Feeds implements OpenFeeds {
+export class OpenFeeds implements Feature<Operation> {
   readonly #ports: FeedPorts;
   /** Oldest first. */
   readonly #all: Feed[] = [];
   /** Feeds share their names and the room at the storage nodes, so they are added and changed one at a time. */
-  readonly #adding = createQueue();
+  readonly #mutex = createQueue();
   #stopListening: (() => void) | undefined;
 
   constructor(ports: FeedPorts) {
     this.#ports = ports;
     ports.member.health.watch(() => this.#all.map((feed) => feedSubject(ports, feed)));
-    ports.member.health.demandsOn = (source) =>
-      this.#all.filter(({ stored }) => stored.source === source && stored.state !== 'ended').map(demandOf);
+    ports.member.health.demandsOn = (source) => this.#readersOf(source).map(demandOf);
   }
 
   readonly handlers: Handlers<Operation> = {
-    'feed.plan': async ({ isChange, ...choice }) => (await (isChange ? this.#try(choice) : this.plan(choice))).view,
-    'feed.add': async (choice) => feedViewOf(this.#ports, await this.#adding(() => this.#add(choice))),
-    'feed.change': (asked) => this.#adding(() => this.#change(asked.name, (stored) => this.#revised(stored, asked))),
-    'feed.list': () => mapConcurrently(this.#all, 1, (feed) => feedViewOf(this.#ports, feed)),
-    'feed.get': ({ name }) => feedViewOf(this.#ports, this.#named(name)),
-    'feed.periods': ({ name, ...page }) => periodViews(this.#ports, this.#named(name), page),
-    'feed.pause': ({ name }) => this.#change(name, (stored) => ({ ...unended(stored), state: 'paused' })),
-    'feed.resume': ({ name }) => this.#change(name, (stored) => ({ ...unended(stored), state: 'running' })),
+    'feed.plan': async ({ isChange, ...choice }) => (await (isChange ? this.#planUnchecked(choice) : this.plan(choice))).view,
+    'feed.add': async (choice) => feedView(this.#ports, await this.#mutex(() => this.#add(choice))),
+    'feed.change': (request) => this.#mutex(() => this.#change(request.name, (stored) => this.#publishRevision(stored, request))),
+    'feed.list': () => mapConcurrently(this.#all, 1, (feed) => feedView(this.#ports, feed)),
+    'feed.get': ({ name }) => feedView(this.#ports, this.#requireFeed(name)),
+    'feed.periods': ({ name, ...page }) => periodViews(this.#ports, this.#requireFeed(name), page),
+    'feed.pause': ({ name }) => this.#change(name, (stored) => ({ ...requireUnended(stored), state: 'paused' })),
+    'feed.resume': ({ name }) => this.#change(name, (stored) => ({ ...requireUnended(stored), state: 'running' })),
     'feed.end': ({ name }) =>
       this.#change(name, async (stored) => {
         await this.#ports.selling.end(stored.listingId);
         return { ...stored, state: 'ended' };
       }),
     'feed.approve': async ({ name, buyer, approved }) => {
-      const feed = this.#named(name);
-      await this.#ports.selling.approve(unended(feed.stored).listingId, buyer as Hex, approved);
-      return feedViewOf(this.#ports, feed);
+      const feed = this.#requireFeed(name);
+      await this.#ports.selling.approve(requireUnended(feed.stored).listingId, buyer as Hex, approved);
+      return feedView(this.#ports, feed);
     },
-    'source.import': async (asked, { signal }) => {
+    'source.import': async (request, { signal }) => {
       const { member, sources } = this.#ports;
-      return addStretch(member, asked, await tableOfStretch(await sources.journalOf(asked.name), asked), signal);
+      return addStretch(member, request, await tableOfStretch(await sources.journalOf(request.name), request), signal);
     },
   };
 
+  /** @throws AppError `FEED_UNKNOWN` */
   find(name: string): [FeedPorts, Feed] {
-    return [this.#ports, this.#named(name)];
+    return [this.#ports, this.#requireFeed(name)];
   }
 
+  /** Returns the feeds that have not ended. */
   running(): StoredFeed[] {
     return this.#all.map(({ stored }) => stored).filter(({ state }) => state !== 'ended');
   }
 
+  /** Adds a feed that only shares give access to. Returns the id of its listing. */
   async addForPartners(choice: FeedChoice, terms: Hex | null): Promise<Hex> {
-    return (await this.#adding(() => this.#add(choice, { partnersOnly: true, terms }))).stored.listingId;
+    return (await this.#mutex(() => this.#add(choice, { partnersOnly: true, terms }))).stored.listingId;
   }
 
   begin(): void {
     this.#stopListening = this.#ports.sources.onArrival((source) => {
-      const readers = this.#all.filter(({ stored }) => stored.source === source && stored.state !== 'ended');
-      // A feed that is held up tries again by its own timer.
+      const readers = this.#readersOf(source);
+      // A blocked feed retries by its own timer.
       for (const { task } of readers) if (task.blockingError === null) task.wake(SHARED_SOURCE_MS * (readers.length - 1));
     });
     for (const feed of this.#all) feed.begin();
@@ -111,72 +102,66 @@ class Feeds implements OpenFeeds {
 
   async close(): Promise<void> {
     this.#stopListening?.();
-    await this.#adding.idle();
+    await this.#mutex.idle();
   }
 
-  /** A feed exists once its listing is stored. What a refused or interrupted `feed.add` has left is removed. */
+  /** Loads a stored feed. Without its listing, the feed is left from a refused or interrupted `feed.add`, and is removed. */
   async resume(stored: StoredFeed): Promise<void> {
     const { member, sources } = this.#ports;
     await removeExample(member.participant, stored);
-    const kept = await keptListing(member.participant, stored.listingId);
-    if (kept === undefined) {
+    const listing = await loadListing(member.participant, stored.listingId);
+    if (listing === undefined) {
       await sources.release(stored.source, stored.listingId);
       return removeRecord(member.participant.documents, feedDocument(stored.listingId));
     }
-    const feed = await Feed.load(this.#ports, stored, kept);
+    const feed = await Feed.load(this.#ports, stored, listing);
     this.#all.push(feed);
     this.#all.sort((left, right) => left.stored.createdAtMs - right.stored.createdAtMs);
     if (this.#stopListening !== undefined) feed.begin();
   }
 
+  #readersOf(source: string): Feed[] {
+    return this.#all.filter(({ stored }) => stored.source === source && stored.state !== 'ended');
+  }
+
   /** The name of an ended feed can be used again. The id of its listing still names it. */
-  #named(name: string): Feed {
+  #requireFeed(name: string): Feed {
     const found = this.#all.filter(({ stored }) => stored.name === name || stored.listingId === name);
     const feed = found.find(({ stored }) => stored.state !== 'ended') ?? found.at(-1);
     if (feed !== undefined) return feed;
-    throw new AppError('FEED_UNKNOWN', {
-      what: say`There is no feed "${name}".`,
-      consequence: 'Nothing was changed.',
-      remedy: 'Look up the name in the list of feeds, and try again.',
-    });
+    throw feedError('FEED_UNKNOWN', say`There is no feed "${name}".`, say`Look up the name in the list of feeds, and try again.`);
   }
 
-  async #try(choice: FeedChoice): Promise<Plan> {
+  async #planUnchecked(choice: FeedChoice): Promise<Plan> {
     const { member, sources } = this.#ports;
     return planFeed(await sources.journalOf(choice.source), choice, member.participant.clock.nowMs());
   }
 
   async plan(choice: FeedChoice): Promise<Plan> {
     this.#requireFreeName(choice.name);
-    const plan = await this.#try(choice);
-    const warnings = await this.#checkRoom(
-      { ...plan, pseudonymIndex: choice.pseudonymIndex, ...feedSettings.parse(choice) },
-      plan.typicalRows,
-    );
+    const plan = await this.#planUnchecked(choice);
+    const size = { ...plan, pseudonymIndex: choice.pseudonymIndex, ...feedSettings.parse(choice) };
+    const warnings = await this.#checkRoom(size, plan.typicalRows);
     return { ...plan, view: { ...plan.view, warnings: [...plan.view.warnings, ...warnings] } };
   }
 
   #requireFreeName(name: string): void {
-    if (this.#all.some(({ stored }) => stored.name === name && stored.state !== 'ended'))
-      throw new AppError('FEED_EXISTS', {
-        what: say`A feed with the name "${name}" exists already.`,
-        consequence: 'Nothing was changed.',
-        remedy: 'Choose another name, or change that feed.',
-      });
+    if (this.running().some((feed) => feed.name === name))
+      throw feedError('FEED_EXISTS', say`A feed with the name "${name}" exists already.`, say`Choose another name, or change that feed.`);
   }
 
   async #checkRoom(feed: Sized & Pick<StoredFeed, 'pseudonymIndex'>, rows: number, replaced?: Hex): Promise<LocalizedText[]> {
     const { participant } = this.#ports.member;
     const others: FeedSize[] = [];
     for (const { stored, closed } of this.#all) {
-      const kept = await keptListing(participant, stored.listingId);
-      if (kept === undefined || stored.pseudonymIndex !== feed.pseudonymIndex || stored.listingId === replaced) continue;
-      others.push({ ...sizeOf(stored, newestOf(kept).rows), closed: closed.numbers.length, hasEnded: stored.state === 'ended' });
+      const listing = await loadListing(participant, stored.listingId);
+      if (listing === undefined || stored.pseudonymIndex !== feed.pseudonymIndex || stored.listingId === replaced) continue;
+      others.push({ ...sizeOf(stored, newestOf(listing).rows), closed: closed.numbers.length, hasEnded: stored.state === 'ended' });
     }
-    return checkRoom(await askForLimits(participant, feed.pseudonymIndex), sizeOf(feed, rows), others);
+    return checkRoom(await fetchLimits(participant, feed.pseudonymIndex), sizeOf(feed, rows), others);
   }
 
-  async #add(choice: FeedChoice, shared?: Pick<Promised, 'partnersOnly' | 'terms'>): Promise<Feed> {
+  async #add(choice: FeedChoice, shared?: Pick<ListingContent, 'partnersOnly' | 'terms'>): Promise<Feed> {
     const { member, sources, selling } = this.#ports;
     const { participant } = member;
     const { name, source, pseudonymIndex, price, admits, needsApproval, description = '', keywords = [], recordWithinSeconds } = choice;
@@ -187,6 +172,7 @@ class Feeds implements OpenFeeds {
         say`The pseudonym ${pseudonymIndex} is not enrolled.`,
         say`Finish joining the network, or choose another pseudonym.`,
       );
+
     const { columns, cadence, promised, firstPeriod, typicalRows: rows, example, chartLater } = await this.plan(choice);
     const terms = await keepTerms(participant, choice.terms ?? null);
     const salt = toHex(participant.random.bytes(32));
@@ -211,6 +197,7 @@ class Feeds implements OpenFeeds {
       goneBefore: 0,
       checkedBlock: participant.index.status().block ?? 0,
     };
+
     await participant.documents.save(feedDocument(stored.listingId), stored);
     try {
       await sources.use(source, stored.listingId, 0, columns, name);
@@ -220,61 +207,46 @@ class Feeds implements OpenFeeds {
       await this.resume(stored);
       member.changed('feeds', 'sources');
     }
-    return this.#named(stored.listingId);
+    return this.#requireFeed(stored.listingId);
   }
 
   async #change(name: string, edit: Parameters<Feed['change']>[0]): Promise<FeedView> {
-    const feed = this.#named(name);
+    const feed = this.#requireFeed(name);
     await feed.change(edit);
-    return feedViewOf(this.#ports, feed);
+    return feedView(this.#ports, feed);
   }
 
   /** Publishes the next version. The feed's document follows, so a change that was interrupted can be repeated. */
-  async #revised(stored: StoredFeed, asked: RequestOf<'feed.change'>): Promise<StoredFeed> {
+  async #publishRevision(stored: StoredFeed, request: RequestOf<'feed.change'>): Promise<StoredFeed> {
     const { member, sources, selling } = this.#ports;
-    const before = await currentListing(member.participant, unended(stored).listingId);
-    const { price = before.price, description = before.description, keywords = before.keywords, addColumns = [] } = asked;
-    const { newName: name = before.title } = asked;
-    const settings = mapFeedSettings((_, setting) => asked[setting] ?? settingsOf(stored)[setting]);
+    const before = await currentListing(member.participant, requireUnended(stored).listingId);
+    const { price = before.price, description = before.description, keywords = before.keywords, addColumns = [] } = request;
+    const { newName: name = before.title } = request;
+    const settings = mapFeedSettings((_, setting) => request[setting] ?? settingsOf(stored)[setting]);
     const { keepDays } = settings;
     requireTimeToRecord(stored.recordWithinSeconds, settings, say`Choose a shorter grace or wait.`);
-    if (asked.newName !== undefined && name !== stored.name) this.#requireFreeName(name);
+    if (request.newName !== undefined && name !== stored.name) this.#requireFreeName(name);
     if (keepDays > stored.keepDays) await this.#checkRoom({ ...stored, keepDays }, before.rows, stored.listingId);
+
     const journal = await sources.journalOf(stored.source);
-    const revised = {
-      ...stored,
-      ...storedSettings(settings),
-      name,
-      columns: requireRoom(await revisedColumns(journal, stored, before, addColumns)),
-    };
-    const lost = lostColumn(revised, before);
+    const columns = requireFitInOffers(await revisedColumns(journal, stored, before, addColumns));
+    const revised = { ...stored, ...storedSettings(settings), name, columns };
+    const lost = lostColumnError(revised, before);
     if (lost !== null) throw lost;
-    const promised = await revisedConditions(journal, revised, before, asked);
-    const terms = asked.terms === undefined ? before.terms : await keepTerms(member.participant, asked.terms);
+
+    const promised = await revisedConditions(journal, revised, before, request);
+    const terms = request.terms === undefined ? before.terms : await keepTerms(member.participant, request.terms);
     // Offline, the version would get this computer's time, and a clock that is behind would excuse past periods.
-    if (asked.hours !== undefined) await member.participant.trade.timeSeconds();
+    if (request.hours !== undefined) await member.participant.trade.timeSeconds();
     const { admits, everyReading, rows } = before;
-    await publishFeed(member.participant, selling, revised, {
-      ...promised,
-      price,
-      description,
-      keywords,
-      terms,
-      admits,
-      everyReading,
-      rows,
-      hours: revisedHours(before, asked.hours),
-    });
+    const hours = revisedHours(before, request.hours);
+    const content = { ...promised, price, description, keywords, terms, admits, everyReading, rows, hours };
+    await publishFeed(member.participant, selling, revised, content);
     return revised;
   }
 }
 
-/** @throws AppError `FEED_ENDED` */
-export function unended(stored: StoredFeed): StoredFeed {
+export function requireUnended(stored: StoredFeed): StoredFeed {
   if (stored.state !== 'ended') return stored;
-  throw new AppError('FEED_ENDED', {
-    what: say`The feed "${stored.name}" has ended.`,
-    consequence: 'Nothing was changed.',
-    remedy: 'To sell these series again, add a new feed.',
-  });
+  throw feedError('FEED_ENDED', say`The feed "${stored.name}" has ended.`, say`To sell these series again, add a new feed.`);
 }

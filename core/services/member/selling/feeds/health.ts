@@ -14,7 +14,7 @@ import type { Subject } from '../../work/health/monitor.ts';
 import { type Demand, type FeedFacts, feedHealth, idleFeed, UNSOLD_MAX } from '../../work/health/rules.ts';
 import type { SeriesFlow } from '../../work/health/silence.ts';
 import type { Feed, FeedPorts } from './feed.ts';
-import { lostColumn } from './listing.ts';
+import { lostColumnError } from './listing.ts';
 
 /** A machine on standby can fill the periods of a whole weekend. */
 const PERIODS_SEARCHED = 300;
@@ -25,7 +25,7 @@ export function feedSubject(ports: FeedPorts, feed: Feed): Subject {
     key: listingId,
     about: { kind: 'feed', id: name, side: 'owner' },
     name,
-    examine: async (nowMs) => (state === 'running' ? feedHealth(await factsOf(ports, feed, nowMs), nowMs) : idleFeed[state]),
+    examine: async (nowMs) => (state === 'running' ? feedHealth(await healthFacts(ports, feed, nowMs), nowMs) : idleFeed[state]),
   };
 }
 
@@ -33,7 +33,7 @@ export function demandOf({ stored, calendar }: Feed): Demand {
   return { series: stored.columns.map(({ series }) => series), createdMs: stored.createdAtMs, calendar };
 }
 
-async function factsOf(ports: FeedPorts, feed: Feed, nowMs: number): Promise<FeedFacts> {
+async function healthFacts(ports: FeedPorts, feed: Feed, nowMs: number): Promise<FeedFacts> {
   const source = await ports.sources.reportOf(feed.stored.source, nowMs);
   const demand = demandOf(feed);
   const flows = demand.series.flatMap((name) => source.facts.series.get(name) ?? []);
@@ -55,7 +55,7 @@ async function offerErrorOf({ member, selling }: FeedPorts, { stored, recorder }
   if (recorder?.error) return viewOfError(recorder.error);
   const own = await selling.own(stored.listingId);
   if (own?.obstacle) return own.obstacle;
-  const lost = own && lostColumn(stored, own.listing);
+  const lost = own && lostColumnError(stored, own.listing);
   if (lost) return viewOfError(lost);
   // The listing knows only the offers that have failed, and not those that wait for a service.
   for (const { entry, error } of member.agenda.views()) {

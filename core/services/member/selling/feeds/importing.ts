@@ -39,7 +39,7 @@ export async function tableOfStretch(
   });
 }
 
-/** Returns `table` if another process can take it. A cell counts as 8 bytes, and a character as 2. @throws AppError `READINGS_TOO_MANY` */
+/** Returns `table` if it fits into one message. A cell counts as 8 bytes, and a character as 2. @throws AppError `READINGS_TOO_MANY` */
 export function fitForMessage(table: MadeTable): MadeTable {
   let bytes = 8 * table.rows * table.cells.length;
   for (const cells of table.cells) if (!(cells instanceof BigInt64Array)) for (const text of cells) bytes += 2 * text.length;
@@ -64,14 +64,12 @@ export async function addStretch(
   await (await participant.tables).writeTable(datasetId, table, { signal });
   await addDataset(participant, work, lineageOfTable(datasetId, { columns: [...table.columns], original: null }));
   member.changed('datasets');
+
   const columns = table.columns.slice(1).map(({ title, unit, kind }, place): FeedColumn => {
     const { series = title, take } = chosen?.[place] ?? {};
     return { series, title, unit, take, kind: kind === 'number' ? kind : 'text' };
   });
   const { warnings } = withRules(columns, every ?? null, rolesByName(columns));
-  return {
-    ...(await datasetGet(member, datasetId)),
-    warnings,
-    rounded: table.columns.flatMap(({ rounded, title }) => (rounded ? title : [])),
-  };
+  const rounded = table.columns.filter((column) => column.rounded).map(({ title }) => title);
+  return { ...(await datasetGet(member, datasetId)), warnings, rounded };
 }

@@ -7,13 +7,13 @@ import type { PeriodCheck } from '../../../../sharing/listings/period-check.ts';
 import type { Member } from '../../work/member.ts';
 import type { Selling } from '../listings/listings.ts';
 import { currentListing } from '../listings/own-listings.ts';
-import { lostColumn, publishFeed } from './listing.ts';
+import { lostColumnError, publishFeed } from './listing.ts';
 import type { StoredFeed } from './records.ts';
 
-/** A feed often starts in the middle of a period, whose few rows would stay in the listing. */
+/** The least coverage in percent. A feed often starts in the middle of a period, whose few rows would stay in the listing's chart. */
 const COVERAGE_MIN = 50;
 
-export function givesChart({ miss, columns: [rows] }: PeriodCheck): boolean {
+export function isChartable({ miss, columns: [rows] }: PeriodCheck): boolean {
   return miss === null && rows !== undefined && rows.values >= RUN_VALUES_MIN && (rows.coverage ?? 100) >= COVERAGE_MIN;
 }
 
@@ -21,15 +21,10 @@ export function givesChart({ miss, columns: [rows] }: PeriodCheck): boolean {
 export async function addChart({ participant, host }: Member, selling: Selling, feed: StoredFeed, table: MadeTable): Promise<boolean> {
   const listing = await currentListing(participant, feed.listingId);
   if (listing.preview !== null || listing.ended) return true;
-  if (lostColumn(feed, listing) !== null) return false;
+  if (lostColumnError(feed, listing) !== null) return false;
   try {
-    await publishFeed(
-      participant,
-      selling,
-      { ...feed, name: listing.title },
-      { ...listing, rows: table.rows, hours: listing.feed?.hours },
-      table,
-    );
+    const content = { ...listing, rows: table.rows, hours: listing.feed?.hours };
+    await publishFeed(participant, selling, { ...feed, name: listing.title }, content, table);
   } catch (error) {
     if (!isAppError(error, 'LISTING_INVALID')) throw error;
     host.notify('notice', {

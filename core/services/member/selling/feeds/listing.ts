@@ -14,7 +14,7 @@ import type { Selling } from '../listings/listings.ts';
 import { addFeedDataset } from './closed-periods.ts';
 import type { StoredFeed } from './records.ts';
 
-export type Promised = Pick<
+export type ListingContent = Pick<
   Listing,
   'price' | 'description' | 'keywords' | 'terms' | 'admits' | 'everyReading' | 'rows' | 'conditions' | 'sampling' | 'partnersOnly'
 > & { readonly hours: ListedFeed['hours']; readonly needsApproval?: boolean | undefined };
@@ -34,12 +34,13 @@ export async function publishFeed(
   participant: LocalHome,
   selling: Selling,
   feed: StoredFeed,
-  promised: Promised,
+  content: ListingContent,
   example: MadeTable | null = null,
 ): Promise<void> {
   const { salt, pseudonymIndex, name: title, cadence, firstPeriod, recordWithinSeconds } = feed;
-  const { price, description, keywords, terms, admits, everyReading, rows, conditions, sampling, hours } = promised;
+  const { price, description, keywords, terms, admits, everyReading, rows, conditions, sampling, hours } = content;
   const columns = listedColumns(feed);
+
   try {
     const datasetId = example && (await addFeedDataset(participant, feed, title, salt, example));
     await selling.publish({
@@ -54,8 +55,8 @@ export async function publishFeed(
       keywords,
       terms,
       admits,
-      needsApproval: promised.needsApproval,
-      ...(promised.partnersOnly && { partnersOnly: true }),
+      needsApproval: content.needsApproval,
+      ...(content.partnersOnly && { partnersOnly: true }),
       everyReading,
       rows,
       period: null,
@@ -76,7 +77,7 @@ export async function publishFeed(
 }
 
 /** Returns an error if the listing has a column that the feed lacks. A backup from before that column was added causes this. */
-export function lostColumn({ columns }: StoredFeed, listing: Listing): AppError | null {
+export function lostColumnError({ columns }: StoredFeed, listing: Listing): AppError | null {
   const lost = listing.columns.slice(1).find(({ title, unit }, place) => columns[place]?.title !== title || columns[place].unit !== unit);
   if (lost === undefined) return null;
   return new AppError('FEED_COLUMN_LOST', {

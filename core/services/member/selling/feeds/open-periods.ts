@@ -13,7 +13,7 @@ export class OpenPeriods {
   readonly #open = new Map<number, { quietSinceMs: number; readonly firstCursor: Cursor; readonly hasHeld: boolean }>();
   /** The open periods that have closed before, and now take late readings. */
   readonly #reopened = new Set<number>();
-  /** Repeated times open a period again only once, or a stuck series would keep it off sale. */
+  /** Readings with repeated times reopen a period only once. Otherwise a stuck series would keep it off sale. */
   readonly #corrected = new Set<number>();
   #newest = -1;
   #seen: Cursor | undefined;
@@ -59,7 +59,8 @@ export class OpenPeriods {
     let found = await arrivals(since);
     // A backup does not hold the journal, so a restored home has a new one.
     if (found.cursor < since) found = await arrivals(0);
-    const late = this.#note(feed, found.minutes, nowMs);
+
+    const late = this.#sortArrivals(feed, found.minutes, nowMs);
     for (const [period, minutes] of late) {
       const closed = await this.#closed.get(period);
       if (closed === undefined || closed.cursor >= found.cursor) continue;
@@ -81,6 +82,7 @@ export class OpenPeriods {
         this.delete(period);
         continue;
       }
+
       // A source that is back after an outage fills the gap from history, so the grace begins again with the first later reading.
       if (open.hasHeld && period >= this.#newest && period < newest) open.quietSinceMs = nowMs;
       // The clock may have been set back.
@@ -102,7 +104,7 @@ export class OpenPeriods {
 
   /** Finds the periods that were open when the program stopped. The late readings among these arrivals are counted already. */
   async #resume(feed: StoredFeed, arrivals: readonly MinuteArrivals[], nowMs: number): Promise<void> {
-    for (const [period, minutes] of this.#note(feed, arrivals, nowMs)) {
+    for (const [period, minutes] of this.#sortArrivals(feed, arrivals, nowMs)) {
       const { late = 0, closedAtMs = Infinity, replacedAtMs = closedAtMs } = (await this.#closed.get(period)) ?? {};
       if (late > 0 || minutes.some(({ lastArrivalMs }) => lastArrivalMs > replacedAtMs)) await this.#reopen(feed, period, minutes, nowMs);
     }
@@ -117,8 +119,8 @@ export class OpenPeriods {
     for (const minute of minutes) this.#add(period, minute, nowMs);
   }
 
-  /** Returns the arrivals for periods that have closed. */
-  #note({ cadence, goneBefore }: StoredFeed, arrivals: readonly MinuteArrivals[], nowMs: number): Map<number, MinuteArrivals[]> {
+  /** Adds the arrivals to their open periods. Returns those that belong to closed periods. */
+  #sortArrivals({ cadence, goneBefore }: StoredFeed, arrivals: readonly MinuteArrivals[], nowMs: number): Map<number, MinuteArrivals[]> {
     const late = new Map<number, MinuteArrivals[]>();
     for (const [period, minutes] of Map.groupBy(arrivals, ({ minuteMs }) => periodAt(cadence, minuteMs)))
       if (this.#closed.has(period)) late.set(period, minutes);

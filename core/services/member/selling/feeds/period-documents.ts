@@ -1,4 +1,4 @@
-/** The documents of one feed's closed periods. A feed keeps thousands, so opening it reads only their names and a summary. */
+/** Stores the documents of one feed's closed periods. A feed has thousands, so opening it reads only their names and a summary. */
 import { z } from 'zod';
 import type { Hex } from '../../../../base/bytes.ts';
 import { DAY_MS } from '../../../../dataset/table/intervals.ts';
@@ -6,12 +6,12 @@ import { documentFamily } from '../../../../sharing/documents.ts';
 import { periodAt } from '../../../../sharing/listings/periods.ts';
 import { periodId } from '../../home/period-names.ts';
 import type { LocalHome } from '../../home/ports.ts';
-import { type ClosedPeriod, periodDocument, periodsKept, type StoredFeed } from './records.ts';
+import { type ClosedPeriod, maxPeriods, periodDocument, type StoredFeed } from './records.ts';
 
 type Home = Pick<LocalHome, 'documents' | 'record'>;
 
 /**
- * The summary is saved before a period changes, and leaves that period out.
+ * The summary sums up all periods but one. It is saved before a period changes, and leaves that period out.
  * Together with that period's document it is exact, whether or not a crash has prevented the change.
  */
 const summarySchema = z.strictObject({ version: z.literal(1), except: z.int(), late: z.int(), cursor: z.int() });
@@ -39,12 +39,13 @@ export class PeriodDocuments {
     for (const name of await this.#home.documents.list(prefix))
       this.#documents.set(Number.parseInt(name.slice(prefix.length), 10), { name, schema: periodDocument.schema });
     this.#sort();
+
     const summary = await this.#home.record(summaryDocument(this.#listingId));
-    const parts: (Pick<ClosedPeriod, 'late' | 'cursor'> | undefined)[] = [summary];
-    for (const period of summary ? [summary.except] : this.#numbers) parts.push(await this.get(period));
-    for (const part of parts) {
-      this.#late += part?.late ?? 0;
-      this.#cursor = Math.max(this.#cursor, part?.cursor ?? 0);
+    const counts: (Pick<ClosedPeriod, 'late' | 'cursor'> | undefined)[] = [summary];
+    for (const period of summary ? [summary.except] : this.#numbers) counts.push(await this.get(period));
+    for (const count of counts) {
+      this.#late += count?.late ?? 0;
+      this.#cursor = Math.max(this.#cursor, count?.cursor ?? 0);
     }
     return this;
   }
@@ -107,7 +108,7 @@ export class PeriodDocuments {
   async expired(feed: Pick<StoredFeed, 'keepDays' | 'cadence'>, nowMs: number): Promise<number[]> {
     const numbers = this.#numbers;
     const limitMs = nowMs - feed.keepDays * DAY_MS;
-    const expired = numbers.slice(0, Math.max(0, numbers.length - periodsKept(feed)));
+    const expired = numbers.slice(0, Math.max(0, numbers.length - maxPeriods(feed)));
     // A period closes after its end, so later ones need not be read.
     const last = periodAt(feed.cadence, Math.max(0, limitMs));
     for (const period of numbers.slice(expired.length)) {
@@ -119,7 +120,7 @@ export class PeriodDocuments {
     return expired;
   }
 
-  /** Returns the number of late readings in the other periods. */
+  /** Saves the summary of all other periods, and returns their number of late readings. */
   async #summariseWithout(except: number): Promise<number> {
     const late = this.#late - ((await this.get(except))?.late ?? 0);
     await this.#home.documents.save(summaryDocument(this.#listingId), { version: 1, except, late, cursor: this.#cursor });

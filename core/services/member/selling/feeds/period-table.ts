@@ -1,5 +1,5 @@
 /** Makes the table of a period, and checks it against the conditions that its feed promises. */
-import { isAppError } from '../../../../base/app-error.ts';
+import { type AppError, isAppError } from '../../../../base/app-error.ts';
 import { type LocalizedText, listed, say } from '../../../../base/sentence.ts';
 import { type Cursor, type JournalReader, NS_PER_MS, type SeriesReadings, textOfReading } from '../../../../dataset/readings/readings.ts';
 import { type MadeTable, readableTable, tableOfReadings } from '../../../../dataset/readings/table-of-readings.ts';
@@ -14,14 +14,10 @@ export type PeriodTable =
   | { readonly table: MadeTable; readonly check: PeriodCheck; readonly reason: LocalizedText | null }
   | { readonly table: null; readonly check: null; readonly reason: LocalizedText };
 
+const unreadableCodes = ['READINGS_TOO_MANY', 'READINGS_TOO_LARGE', 'READINGS_NOT_NUMBERS', 'JOURNAL_STRETCH_TOO_LARGE', 'JOURNAL_DAMAGED'];
+
 /** These errors would repeat at every attempt, so the period closes without a table. */
-export const unreadable = [
-  'READINGS_TOO_MANY',
-  'READINGS_TOO_LARGE',
-  'READINGS_NOT_NUMBERS',
-  'JOURNAL_STRETCH_TOO_LARGE',
-  'JOURNAL_DAMAGED',
-];
+export const isUnreadable = (error: unknown): error is AppError => isAppError(error) && unreadableCodes.includes(error.code);
 
 /** Returns null if the period has no readings. */
 export async function periodTable(
@@ -39,7 +35,7 @@ export async function periodTable(
     if (table === null) return null;
     return { table, check: await checkPeriod(readableTable(table), promised, period), reason: grossRounding(table, readings) };
   } catch (error) {
-    if (isAppError(error) && unreadable.includes(error.code)) return { table: null, check: null, reason: error.sentences.what };
+    if (isUnreadable(error)) return { table: null, check: null, reason: error.sentences.what };
     throw error;
   }
 }
@@ -47,7 +43,7 @@ export async function periodTable(
 /** A rounded column must keep this many digits after the first one of a typical value. */
 const DIGITS_KEPT = 3;
 
-/** One extreme value, such as a device's error code, can force steps that ruin all other values of its column. */
+/** Returns a reason if one extreme value, such as a device's error code, forces a rounding that ruins the other values of its column. */
 function grossRounding({ columns }: MadeTable, readings: readonly SeriesReadings[]): LocalizedText | null {
   for (const [place, { title, decimals, rounded }] of columns.slice(1).entries()) {
     if (!rounded) continue;
@@ -58,6 +54,7 @@ function grossRounding({ columns }: MadeTable, readings: readonly SeriesReadings
     // Each size counts once, because a broken sensor repeats its error code.
     const sizes = Float64Array.from(new Set(values.filter((size) => size > 0))).sort();
     if ((sizes[(sizes.length - 1) >> 1] ?? Infinity) >= Number(`1e${DIGITS_KEPT - decimals}`)) continue;
+
     const extreme = values.indexOf(sizes.at(-1) as number);
     const at = new Date(Number((timesNs[extreme] ?? held[extreme - read.length]?.fromNs ?? 0n) / NS_PER_MS));
     const what = say`The values of "${title}" lie so far apart that they would be rounded to the nearest ${{ decimal: decimalText(1n, decimals) }}.`;

@@ -1,4 +1,4 @@
-/** Tells an owner what a feed would do, from the past periods in its source's journal. It changes nothing. */
+/** Shows an owner what a feed would do, from the past periods in its source's journal. It changes nothing. */
 import { type LocalizedText, say } from '../../../../base/sentence.ts';
 import type { JournalReader } from '../../../../dataset/readings/readings.ts';
 import type { MadeTable } from '../../../../dataset/readings/table-of-readings.ts';
@@ -18,7 +18,7 @@ import { planWarnings, suggestedEvery, suggestedPromise } from './advice.ts';
 import { cadenceOf, checkDeadline, columnsOf, firstPeriodOf, invalidChoice } from './choice.ts';
 import { observeRoles, withRules } from './column-rules.ts';
 import { conditionsOf } from './conditions.ts';
-import { givesChart } from './later-chart.ts';
+import { isChartable } from './later-chart.ts';
 import { listedColumns } from './listing.ts';
 import { periodTable } from './period-table.ts';
 import { measureRates } from './rates.ts';
@@ -52,32 +52,35 @@ export interface Plan extends Shape {
 export async function planFeed(journal: JournalReader, choice: FeedChoice, nowMs: number): Promise<Plan> {
   const known = await journal.series();
   const { template } = choice;
-  const unruled = requireRoom(template ? templatedColumns(template, choice.columns, known) : columnsOf(choice.columns, known));
+  const unruled = requireFitInOffers(template ? templatedColumns(template, choice.columns, known) : columnsOf(choice.columns, known));
   const roles = await observeRoles(journal, unruled);
   const { columns, ...rules } = withRules(unruled, choice.every ?? null, roles);
   const names = new Set(columns.map(({ series }) => series));
   const chosen = known.filter(({ name }) => names.has(name));
+
   const cadence = cadenceOf(choice);
   const hasDeadline = choice.recordWithinSeconds !== undefined;
   const fromMs = choice.fromMs ?? (hasDeadline ? nowMs : undefined);
   const shape = { columns, cadence, firstPeriod: firstPeriodOf(cadence, fromMs, chosen, nowMs) };
   checkDeadline(choice, cadence, shape.firstPeriod, nowMs);
+
   const measured = { ...shape, rates: await measureRates(journal, columns, known) };
   const layout = template ? templatedLayout(template, measured) : measured;
   const { between, minRows = 1, coverage = null, maxGapSeconds = null } = choice;
   const promise = { between, minRows, coverage, maxGapSeconds };
   const promised = { ...conditionsOf(promise, layout), columns: listedColumns(shape), cadence, everyReading: !choice.checkOnDelivery };
   if (template) requireFit(template, layout, promised, choice.recordWithinSeconds);
-  const { conditions } = promised;
+
   const newest = Math.min(periodAt(cadence, nowMs) - 1, periodAt(cadence, Math.max(0, ...chosen.map(({ lastMs }) => lastMs))));
   const { periods, facts, example } = await pastPeriods(journal, shape, promised, newest, choice);
   const chartLater = choice.chartLater === true && choice.chart !== false && example === null;
   const counts = periods.flatMap(({ rows }) => (rows === 0 ? [] : rows)).sort((left, right) => left - right);
   const typicalRows = counts[counts.length >> 1] ?? (cadence.every ? (1000 * cadence.periodSeconds) / cadence.every.ms : 1);
-  const proved = choice.checkOnDelivery ? 0 : conditions.slots.length;
+  const proved = choice.checkOnDelivery ? 0 : promised.conditions.slots.length;
+
   const shifts = shiftAdvice(choice.hours, cadence, promise, nowMs);
   const view = {
-    conditions,
+    conditions: promised.conditions,
     periods,
     // A counter leaves every range, and a new code or state is what buyers want to see.
     suggested: columns.flatMap(({ title }, place) => (roles[place] === 'measurement' ? suggestedRange(title, facts, place + 1) : [])),
@@ -99,7 +102,7 @@ export async function planFeed(journal: JournalReader, choice: FeedChoice, nowMs
 }
 
 /** @throws AppError `FEED_INVALID` */
-export function requireRoom(columns: FeedColumn[]): FeedColumn[] {
+export function requireFitInOffers(columns: FeedColumn[]): FeedColumn[] {
   if (fitsInOffers(columns)) return columns;
   throw invalidChoice('An offer has no room for the units of so many columns.', say`Choose fewer series.`);
 }
@@ -119,7 +122,7 @@ async function pastPeriods(journal: JournalReader, shape: Shape, promised: Perio
     periods.unshift({ startMs, endMs, state, rows, sales: 0, late: 0, reason, ...summaryOf(made?.check?.columns ?? []) });
     cells += made?.table === null ? CELLS_READ / 4 : rows * shape.columns.length;
     if (made?.table) facts.push(made.check.known);
-    if (state === 'waiting' && made?.table && (!choice.chartLater || givesChart(made.check))) example ??= made.table;
+    if (state === 'waiting' && made?.table && (!choice.chartLater || isChartable(made.check))) example ??= made.table;
   }
   return { periods, facts, example };
 }
@@ -133,7 +136,7 @@ function suggestedRange(title: string, periods: readonly (readonly KnownColumn[]
     columns.map((column) => (column.facts[placeOfFact('number', fact) as number] as bigint) * powerOfTen(decimals - column.decimals));
   const least = all('least').reduce((a, b) => lesser(a, b));
   const greatest = all('greatest').reduce((a, b) => greater(a, b));
-  // The periods are sorted, newest first. This also finds a meter that is named like a measurement.
+  // Values that only rise come from a meter, even if it is named like a measurement. The periods are sorted newest first.
   const earlierHighs = all('greatest').slice(1);
   const onlyRises = columns.length >= RISING_PERIODS && all('least').every((low, place) => low >= (earlierHighs[place] ?? low));
   if (least === greatest || onlyRises) return [];

@@ -1,10 +1,9 @@
 /** Measures how often each series of a feed has a reading, from the newest readings in the journal. */
-import { isAppError } from '../../../../base/app-error.ts';
 import { type JournalReader, NS_PER_MS, type SeriesSummary } from '../../../../dataset/readings/readings.ts';
 import { steadyInterval } from '../../../../dataset/readings/steady-interval.ts';
 import { DAY_MS } from '../../../../dataset/table/intervals.ts';
 import type { Cadence } from '../../../../sharing/listings/periods.ts';
-import { unreadable } from './period-table.ts';
+import { isUnreadable } from './period-table.ts';
 import type { FeedColumn } from './records.ts';
 
 export interface Rate {
@@ -20,7 +19,7 @@ const READINGS_WANTED = 200;
 const WINDOW_MINUTES = [1, 10, 100, 1000, 10_000];
 const unknown: Rate = { timesMs: new Float64Array(), intervalMs: null, reportsChanges: false };
 
-/** Returns one entry for each column. */
+/** Returns the rate of each column. */
 export async function measureRates(
   journal: JournalReader,
   columns: readonly FeedColumn[],
@@ -30,6 +29,7 @@ export async function measureRates(
   let wanted = known.filter(({ name }) => rates.has(name));
   const toMs = 1 + Math.max(0, ...wanted.map(({ lastMs }) => lastMs));
   const originNs = BigInt(toMs - (toMs % DAY_MS)) * NS_PER_MS;
+
   for (const minutes of WINDOW_MINUTES) {
     if (wanted.length === 0) break;
     const fromMs = toMs - 60_000 * minutes;
@@ -48,10 +48,10 @@ export async function measureRates(
   return [...rates.values()];
 }
 
-/** Returns null for a stretch that cannot be read. The plan names its periods. */
+/** Returns null for a stretch that cannot be read. The plan reports the error with the affected periods. */
 export function readIfPossible(journal: JournalReader, names: readonly string[], fromMs: number, toMs: number) {
   return journal.read(names, fromMs, toMs).catch((error: unknown) => {
-    if (isAppError(error) && unreadable.includes(error.code)) return null;
+    if (isUnreadable(error)) return null;
     throw error;
   });
 }

@@ -1,5 +1,5 @@
 /**
- * Records the periods of a feed that has a deadline (rule O10), and finds those that have missed it.
+ * Records each period of a feed before the feed's deadline (rule O10), and finds the periods that have missed it.
  * The chain alone says which periods are in time, so neither a restored backup nor a wrong clock changes that.
  */
 import type { Hex } from '../../../../base/bytes.ts';
@@ -50,7 +50,7 @@ export class Recorder {
     this.#pending.set(period, null);
   }
 
-  /** Returns the progress for the feed to store. Call it only after the adoption (O8). */
+  /** Returns the progress for the feed to store. Call it only after the adoption (O8), or a period could be recorded twice. */
   async reconcile(feed: StoredFeed, versions: readonly Listing[]): Promise<StoredFeed['recording']> {
     const { participant, agenda, changed } = this.#member;
     const { cadence, recordWithinSeconds = 0, recording } = feed;
@@ -58,6 +58,7 @@ export class Recorder {
     // After a start, and under new conditions, each period that may still have time is checked.
     if (versions.length !== this.#versions.length) for (const period of this.#closed.numbers) if (period >= dueFrom) this.add(period);
     this.#versions = versions.toReversed();
+
     const blockSeconds = participant.index.status().blockSeconds ?? 0;
     const periods = [...this.#pending.keys()].sort((left, right) => left - right);
     const timings = await this.#closed.timings(feed, periods);
@@ -69,6 +70,7 @@ export class Recorder {
         await this.#record(period, datasetId);
         continue;
       }
+
       this.#pending.delete(period);
       if (datasetId === null) continue;
       if (timing === 'overdue') {
@@ -76,13 +78,13 @@ export class Recorder {
         if (!isOverdue) this.#notify(feed, period);
       }
       isOverdue = timing === 'overdue';
-      this.#selling.wake(feed.listingId);
+      this.#selling.wake();
       changed('feeds');
     }
     return { dueFrom: Math.max(dueFrom, periodAt(cadence, 1000 * (blockSeconds - recordWithinSeconds) - 1)), isOverdue };
   }
 
-  /** A subscriber may keep any version, so the conditions of one are enough. */
+  /** Returns the period's dataset if it meets the conditions of any version, because a subscriber may stay on each of them. */
   async #datasetForSale({ cadence }: StoredFeed, period: number): Promise<Hex | null> {
     const { datasetId, series = 0 } = (await this.#closed.get(period)) ?? {};
     if (!datasetId || (await deletionOf(this.#member.participant.documents, datasetId)) !== undefined) return null;

@@ -9,7 +9,7 @@ import { hexOfLength } from '../../../../sharing/enrolment.ts';
 import { cadenceSchema, DAY_SECONDS } from '../../../../sharing/listings/periods.ts';
 import { templateSchema } from '../../../../sharing/listings/template.ts';
 
-export const feedSchema = z.strictObject({
+const feedSchema = z.strictObject({
   version: z.literal(1),
   listingId: hexOfLength(32),
   /** The listing's id follows from it. */
@@ -70,7 +70,7 @@ const verdictSchema = z.strictObject({
 });
 export type Verdict = z.infer<typeof verdictSchema>;
 
-export const periodSchema = z.strictObject({
+const periodSchema = z.strictObject({
   version: z.literal(1),
   period: z.int(),
   closedAtMs: z.int(),
@@ -81,7 +81,7 @@ export const periodSchema = z.strictObject({
   series: z.int(),
   /** Why the period is not for sale under any version. */
   reason: localizedText.nullable(),
-  /** By the hash of the conditions. This is a cache, and the table gives a missing entry. */
+  /** A cache by the hash of the conditions. A missing entry is computed from the table. */
   verdicts: z.record(z.string(), verdictSchema).optional(),
   /** The readings that have arrived for the period, and are not in its table. */
   late: z.int(),
@@ -99,6 +99,6 @@ export type ClosedPeriod = z.infer<typeof periodSchema>;
 export const feedDocument = documentFamily('feed-', feedSchema);
 
 /** Returns the number of closed periods that a feed keeps at most. */
-export function periodsKept({ keepDays, cadence }: Pick<StoredFeed, 'keepDays' | 'cadence'>): number {
+export function maxPeriods({ keepDays, cadence }: Pick<StoredFeed, 'keepDays' | 'cadence'>): number {
   return (keepDays * DAY_SECONDS) / cadence.periodSeconds;
 }

@@ -20,18 +20,19 @@ export async function revisedConditions(
   journal: JournalReader,
   feed: Omit<Layout, 'rates'>,
   before: Conditions,
-  asked: Correction,
+  change: Correction,
 ): Promise<Conditions> {
   const { conditions, sampling } = before;
   const old = promiseOf(before);
-  const { between = [], dropRanges = [], minRows = old.minRows, coverage = old.coverage, maxGapSeconds = old.maxGapSeconds } = asked;
-  if ([between[0], dropRanges[0], asked.minRows, asked.coverage, asked.maxGapSeconds].every((value) => value === undefined))
+  const { between = [], dropRanges = [], minRows = old.minRows, coverage = old.coverage, maxGapSeconds = old.maxGapSeconds } = change;
+  if ([between[0], dropRanges[0], change.minRows, change.coverage, change.maxGapSeconds].every((value) => value === undefined))
     return { conditions, ...(sampling && { sampling }) };
+
   const measured = await measureRates(journal, feed.columns, await journal.series());
-  // A machine that is slow today must not weaken the promise unasked. A restored home has no readings to measure.
+  // The promised rate stays unless the owner changes the coverage, because the machine may be slow today. A restored home has no readings.
   const rates = measured.map((rate, place) => {
     const intervalMs = sampling?.intervalsMs[place] ?? null;
-    const keepsRate = intervalMs !== null && (asked.coverage === undefined || rate.intervalMs === null);
+    const keepsRate = intervalMs !== null && (change.coverage === undefined || rate.intervalMs === null);
     return keepsRate ? { ...rate, intervalMs, reportsChanges: false } : rate;
   });
   return conditionsOf({ between: revisedRanges(old.between, between, dropRanges), minRows, coverage, maxGapSeconds }, { ...feed, rates });
@@ -39,11 +40,11 @@ export async function revisedConditions(
 
 /** A range keeps its place, so naming the present one again makes no new version. */
 function revisedRanges(old: FeedPromise['between'], given: FeedPromise['between'], dropped: readonly string[]): FeedPromise['between'] {
-  const named = (ranges: FeedPromise['between'], title: string) => ranges.filter((range) => plain(range.title) === plain(title));
-  const unknown = dropped.find((title) => named(old, title).length === 0);
+  const rangesFor = (ranges: FeedPromise['between'], title: string) => ranges.filter((range) => plain(range.title) === plain(title));
+  const unknown = dropped.find((title) => rangesFor(old, title).length === 0);
   if (unknown !== undefined) throw invalidChoice(say`The feed promises no range for "${unknown}".`);
-  const kept = old.filter(({ title }) => !dropped.map(plain).includes(plain(title)));
-  const replaced = kept.flatMap((range) => (named(given, range.title).length > 0 ? named(given, range.title) : range));
+  const remaining = old.filter(({ title }) => !dropped.map(plain).includes(plain(title)));
+  const replaced = remaining.flatMap((range) => (rangesFor(given, range.title).length > 0 ? rangesFor(given, range.title) : range));
   return [...replaced, ...given.filter((range) => !replaced.includes(range))];
 }
 
@@ -67,6 +68,6 @@ export async function revisedColumns(
 }
 
 /** A listing that never had hours gets no field for them, so buyers need not read its earlier versions. */
-export function revisedHours({ feed }: Listing, asked: FeedChoice['hours']): FeedChoice['hours'] {
-  return asked === undefined || (asked === null && feed?.hours === undefined) ? feed?.hours : asked;
+export function revisedHours({ feed }: Listing, change: FeedChoice['hours']): FeedChoice['hours'] {
+  return change === undefined || (change === null && feed?.hours === undefined) ? feed?.hours : change;
 }

@@ -1,5 +1,5 @@
 /**
- * The salt of a period's dataset (rule O8). Its first 16 bytes name the feed and the period, so a home finds its records on the chain.
+ * Makes and reads the salt of a period's dataset. Its first 16 bytes name the feed and the period, so a home finds its records (rule O8).
  * The other 16 are random, so a period that a restored backup closes again gets a new id, and no id is encrypted twice.
  */
 import { concatBytes, fromBigEndian, fromHex, type Hex, toBigEndian, toHex } from '../../../../base/bytes.ts';

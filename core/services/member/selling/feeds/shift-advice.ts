@@ -1,4 +1,4 @@
-/** Tells an owner whether a feed's periods fit its shifts. The proved conditions are the same for all periods, also for a half one. */
+/** Checks whether a feed's periods fit the owner's shifts. The proved conditions are the same for all periods, even for a half one. */
 import { type LocalizedText, listed, say } from '../../../../base/sentence.ts';
 import { DAY_MS } from '../../../../dataset/table/intervals.ts';
 import type { WorkingHours } from '../../../../dataset/working-hours.ts';
@@ -27,6 +27,7 @@ export function shiftAdvice(
   const fits = (tried: Timetable['cadence']) =>
     edgesMs.every((ms) => canComplete({ calendar, cadence: tried, promise }, periodAt(tried, ms)));
   if (fits(cadence)) return { warnings: [], periodSeconds: null };
+
   const fitting = PERIODS_SECONDS.filter(
     (seconds) =>
       seconds > (promise.maxGapSeconds ?? 0) &&

@@ -1,17 +1,17 @@
 /** Compares what the feeds of one pseudonym will keep with the limits of the storage nodes (docs/spec/feeds.md, "Retention"). */
 import { askAll } from '../../../../adapters/http/connection/several-hosts.ts';
 import { responseTimeout } from '../../../../adapters/system/timeout.ts';
-import { AppError } from '../../../../base/app-error.ts';
 import { type LocalizedText, say } from '../../../../base/sentence.ts';
 import type { NodeLimits } from '../../../../sharing/trade/messages.ts';
 import type { Participant } from '../../home/participant.ts';
-import { periodsKept, type StoredFeed } from './records.ts';
+import { feedError } from './choice.ts';
+import { maxPeriods, type StoredFeed } from './records.ts';
 
 /** A node that announces no limits holds 10,000 datasets for a pseudonym. The rest is for other datasets, and for deletions under way. */
 const OUTDATED_PERIODS_MAX = 9000;
 /** An estimate for compressed, noisy readings. */
 const CELL_BYTES = 4;
-const PATIENCE_MS = 5000;
+const TIMEOUT_MS = 5000;
 
 export interface FeedSize extends Pick<StoredFeed, 'cadence' | 'keepDays'> {
   /** The cells of a typical period. */
@@ -35,9 +35,9 @@ export interface Nodes {
 }
 
 /** A feed can be added offline, so a node that fails counts as unknown. It checks each upload anyway. */
-export async function askForLimits({ world, network, keysOf }: Participant, pseudonymIndex: number): Promise<Nodes> {
+export async function fetchLimits({ world, network, keysOf }: Participant, pseudonymIndex: number): Promise<Nodes> {
   const clients = world.storageNodes(network, network.proxies, keysOf(pseudonymIndex));
-  const timeout = responseTimeout(PATIENCE_MS);
+  const timeout = responseTimeout(TIMEOUT_MS);
   const results = await askAll(clients, (node, late) => node.limits(AbortSignal.any([late, timeout])));
   return {
     limits: results.map((result) => (result.status === 'fulfilled' ? (result.value ?? 'outdated') : 'unknown')),
@@ -45,7 +45,7 @@ export async function askForLimits({ world, network, keysOf }: Participant, pseu
   };
 }
 
-const periodsOf = (feed: FeedSize) => (feed.hasEnded ? feed.closed : periodsKept(feed));
+const periodsOf = (feed: FeedSize) => (feed.hasEnded ? feed.closed : maxPeriods(feed));
 const megabytes = (bytes: number) => Math.round(bytes / 1e6);
 
 /** Returns warnings, because the bytes are only an estimate. @throws AppError `FEED_TOO_MANY_PERIODS` */
@@ -82,13 +82,12 @@ function requireRoomAtOutdated({ limits, spare }: Nodes, feed: FeedSize, others:
   const taken = others.reduce((sum, other) => sum + periodsOf(other), 0);
   const total = taken + periodsOf(feed);
   if (outdated.length <= spare || total <= OUTDATED_PERIODS_MAX) return;
-  const days = Math.floor((OUTDATED_PERIODS_MAX - taken) / periodsKept({ ...feed, keepDays: 1 }));
-  throw new AppError('FEED_TOO_MANY_PERIODS', {
-    what: say`Your feeds would keep ${total} periods together. These storage nodes run an older version, which has room for ${OUTDATED_PERIODS_MAX}: ${outdated.join(', ')}.`,
-    consequence: 'Nothing was changed.',
-    remedy:
-      days > 0
-        ? say`Ask the operator to update them. Until then, choose longer periods, or set the days to keep them to at most ${days}.`
-        : say`Ask the operator to update them. Until then, keep the periods of your other feeds for fewer days.`,
-  });
+  const days = Math.floor((OUTDATED_PERIODS_MAX - taken) / maxPeriods({ ...feed, keepDays: 1 }));
+  throw feedError(
+    'FEED_TOO_MANY_PERIODS',
+    say`Your feeds would keep ${total} periods together. These storage nodes run an older version, which has room for ${OUTDATED_PERIODS_MAX}: ${outdated.join(', ')}.`,
+    days > 0
+      ? say`Ask the operator to update them. Until then, choose longer periods, or set the days to keep them to at most ${days}.`
+      : say`Ask the operator to update them. Until then, keep the periods of your other feeds for fewer days.`,
+  );
 }

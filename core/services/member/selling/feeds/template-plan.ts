@@ -1,4 +1,4 @@
-/** The steps in which the plan of a feed follows a template (docs/spec/fleets.md). */
+/** Makes the plan of a feed follow a buyer's template (docs/spec/fleets.md). */
 import { type Sentence, say } from '../../../../base/sentence.ts';
 import type { SeriesSummary } from '../../../../dataset/readings/readings.ts';
 import { canMean } from '../../../../dataset/readings/series-units.ts';
@@ -25,11 +25,10 @@ export function templatedColumns(template: Template, chosen: FeedChoice['columns
     const fit = seriesFit(wanted, series);
     const confirmed = chosen[place]?.unit;
     if (fit === 'differs') throw invalidChoice(seriesDiffers(wanted, series), noConversion);
-    if (confirmed === undefined && fit === 'unsure')
-      throw invalidChoice(
-        say`The source does not show that "${series.name}" has ${contentOf(wanted)}.`,
-        say`Check the unit, and confirm it.`,
-      );
+    if (confirmed === undefined && fit === 'unsure') {
+      const what = say`The source does not show that "${series.name}" has ${contentOf(wanted)}.`;
+      throw invalidChoice(what, say`Check the unit, and confirm it.`);
+    }
     if (confirmed !== undefined && confirmed !== unit && !canMean(confirmed, wanted))
       throw invalidChoice(seriesDiffers(wanted, { ...series, unit: confirmed }), noConversion);
     const take = takeOf(wanted, template.cadence);
@@ -63,7 +62,7 @@ export function requireFit(template: Template, layout: Layout, promised: PeriodP
   if (misfit !== null) throw invalidChoice(misfit);
 }
 
-/** Drops the suggestions, which the owner could not follow, and says which readings leave. */
+/** Drops the suggestions, because the template fixes those choices. Adds the time from which subscribers get readings. */
 export function templatedView(view: FeedPlanView, { cadence, firstPeriod }: Layout): FeedPlanView {
   const from = new Date(periodRange(cadence, firstPeriod).fromMs);
   return {
@@ -78,7 +77,7 @@ export function templatedView(view: FeedPlanView, { cadence, firstPeriod }: Layo
   };
 }
 
-/** The owner may change a feed until it misses its template. */
+/** Warns if a change by the owner has made the feed miss its template. */
 export function misfitWarnings(template: Template | undefined, listing: Shaped): Sentence[] {
   const misfit = template && misfitOf(template, listing);
   return misfit ? [say`The feed does not fit the template "${template.name}". ${misfit}`] : [];

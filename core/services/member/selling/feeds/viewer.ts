@@ -1,4 +1,4 @@
-/** Shows a feed: its closed periods as they are sold, and the others from the journal. */
+/** Supplies a feed to the viewer: its closed periods as they are sold, and the others from the journal. */
 import { type JournalReading, journalChunks } from '../../../../adapters/viewer/journals.ts';
 import { type Chunk, overlaps, type Range, type Series } from '../../../../adapters/viewer/subject.ts';
 import { periodBlocks } from '../../../../adapters/viewer/tables.ts';
@@ -11,7 +11,7 @@ import { periodAt } from '../../../../sharing/listings/periods.ts';
 import { joinPeriods, listedSeries, timeOfPeriod } from '../../data/viewer/periods.ts';
 import { verdictKey } from './closed-periods.ts';
 import type { Feed, FeedPorts } from './feed.ts';
-import { keptPeriods, periodState, periodViews } from './views.ts';
+import { periodState, periodViews, retainedPeriods } from './views.ts';
 
 export async function feedViewer({ member, sources }: FeedPorts, feed: Feed): Promise<Viewer> {
   await feed.refresh();
@@ -22,12 +22,13 @@ export async function feedViewer({ member, sources }: FeedPorts, feed: Feed): Pr
   const nameOf = ({ id }: Series) => columns[Number(id) - 1]?.series ?? '';
   const takeOf = ({ id }: Series) => columns[Number(id) - 1]?.take;
   const reading = journal && { ...cadence, journal, layout: await journal.layout(), nameOf, takeOf };
+
   const chunks: Chunk[] = [];
   for (const number of [...new Set([...feed.closed.numbers, ...feed.open.numbers()])].sort((left, right) => left - right)) {
     const time = timeOfPeriod(cadence, number);
     const datasetId = (await feed.closed.get(number))?.datasetId;
     if (datasetId)
-      chunks.push({ number, ...time, stamp: datasetId, blocks: (...asked) => periodBlocks(folders.ownFiles(datasetId), ...asked) });
+      chunks.push({ number, ...time, stamp: datasetId, blocks: (...query) => periodBlocks(folders.ownFiles(datasetId), ...query) });
     else if (reading !== null) chunks.push(...openChunks(reading, number, time));
   }
   const summaries = folders.periodSummaries('own', listingId);
@@ -44,16 +45,17 @@ function openChunks(reading: JournalReading, period: number, { from, to }: Range
   return chunks.map((chunk) => ({ ...chunk, isTransient: true }));
 }
 
-/** After a change of the conditions, each unsold period's table is read once. Those for which the time runs out are left out. */
-export async function feedPeriods(ports: FeedPorts, feed: Feed, range: Range, patienceMs: number): Promise<ResponseOf<'viewer.periods'>> {
+/** After a change of the conditions, each unsold period's table is read once. Periods that are unread after `timeoutMs` are left out. */
+export async function feedPeriods(ports: FeedPorts, feed: Feed, range: Range, timeoutMs: number): Promise<ResponseOf<'viewer.periods'>> {
   await feed.refresh();
   const { stored, closed, promised } = feed;
   const nowMs = ports.member.participant.clock.nowMs();
   const sold = await ports.selling.salesOf(stored.listingId);
   const key = verdictKey(promised);
-  const within = keptPeriods(feed, nowMs).filter((period) => overlaps(timeOfPeriod(stored.cadence, period), range));
+  const within = retainedPeriods(feed, nowMs).filter((period) => overlaps(timeOfPeriod(stored.cadence, period), range));
   const unsold = within.filter((period) => sold(period) === 0);
   const timings = await closed.timings(stored, unsold);
+
   const periods = [];
   let deadlineMs: number | undefined;
   for (const period of within) {
@@ -61,7 +63,7 @@ export async function feedPeriods(ports: FeedPorts, feed: Feed, range: Range, pa
     const sales = sold(period);
     let reason = known?.reason ?? known?.verdicts?.[key]?.reason;
     if (known !== undefined && reason === undefined && sales === 0) {
-      deadlineMs ??= performance.now() + patienceMs;
+      deadlineMs ??= performance.now() + timeoutMs;
       if (performance.now() > deadlineMs) continue;
       reason = (await closed.verdict(period, promised)).reason;
     }

@@ -17,22 +17,23 @@ import type { Timing } from './closed-periods.ts';
 import { meanWarnings } from './column-rules.ts';
 import type { Feed, FeedPorts } from './feed.ts';
 import { feedSubject } from './health.ts';
-import { lostColumn } from './listing.ts';
+import { lostColumnError } from './listing.ts';
 import { PERIODS_SHOWN } from './plan.ts';
-import { periodsKept, settingsOf } from './records.ts';
+import { maxPeriods, settingsOf } from './records.ts';
 import { shiftAdvice } from './shift-advice.ts';
 import { misfitWarnings } from './template-plan.ts';
 
-export async function feedViewOf(ports: FeedPorts, feed: Feed): Promise<FeedView> {
+export async function feedView(ports: FeedPorts, feed: Feed): Promise<FeedView> {
   const recent = (await periodViews(ports, feed, { limit: PERIODS_SHOWN })).items.toReversed();
   const { name, source, state, listingId, cadence, firstPeriod, columns, template } = feed.stored;
   const own = await ports.selling.own(listingId);
   if (own === undefined) throw unknownListing();
   const { version, price, admits, everyReading, description, terms, conditions } = own.listing;
   const subscribers = await ports.selling.buyersOf(listingId);
-  const lost = state === 'ended' ? null : lostColumn(feed.stored, own.listing);
+  const lost = state === 'ended' ? null : lostColumnError(feed.stored, own.listing);
   const promise = promiseOf(own.listing);
   const shifts = shiftAdvice(own.listing.feed?.hours, cadence, promise, ports.member.participant.clock.nowMs());
+
   return {
     name,
     source,
@@ -75,13 +76,13 @@ export async function periodViews(
   const { stored, closed, promised } = feed;
   const { cadence } = stored;
   const nowMs = member.participant.clock.nowMs();
-  const kept = keptPeriods(feed, nowMs);
   const only = page.atMs === undefined ? undefined : periodAt(cadence, page.atMs);
-  const all = only === undefined ? kept : kept.filter((period) => period === only);
+  const all = retainedPeriods(feed, nowMs).filter((period) => only === undefined || period === only);
   const { offset = 0, limit = all.length } = page;
   const sold = await selling.salesOf(stored.listingId);
   const shown = all.slice(offset, offset + limit);
   const timings = await closed.timings(stored, shown);
+
   const items = await mapConcurrently(shown, 1, async (period): Promise<FeedPeriodView> => {
     const { fromMs: startMs, toMs: endMs } = periodRange(cadence, period);
     const known = await closed.get(period);
@@ -89,36 +90,22 @@ export async function periodViews(
     const { rows, late } = known ?? { rows: 0, late: 0 };
     const { reason: miss, coverage, longestGapMs } = await closed.verdict(period, promised);
     const columns = page.withColumns ? (await closed.check(period, promised)).columns : [];
-    const state = periodState(feed, period, nowMs, {
-      sales,
-      isClosed: known !== undefined,
-      isOutside: miss !== null,
-      timing: timings.get(period),
-    });
-    const reason =
+    const facts = { sales, isClosed: known !== undefined, isOutside: miss !== null, timing: timings.get(period) };
+    const state = periodState(feed, period, nowMs, facts);
+    const why =
       state === 'overdue' ? say`This period was not recorded by ${new Date(deadlineMs(stored, period))}, so it is not for sale.` : miss;
-    return {
-      startMs,
-      endMs,
-      state,
-      rows,
-      sales,
-      late,
-      reason: state === 'open' ? null : reason,
-      coverage,
-      longestGapMs,
-      ...(columns.length > 0 && { columns }),
-    };
+    const reason = state === 'open' ? null : why;
+    return { startMs, endMs, state, rows, sales, late, reason, coverage, longestGapMs, ...(columns.length > 0 && { columns }) };
   });
   return { items, total: all.length };
 }
 
 /** Lists the periods within the retention, newest first. Before the retention's span, only those with readings are listed. */
-export function keptPeriods({ stored, closed, open }: Feed, nowMs: number): number[] {
+export function retainedPeriods({ stored, closed, open }: Feed, nowMs: number): number[] {
   const { cadence, firstPeriod, goneBefore, state: feedState } = stored;
   const current = periodAt(cadence, nowMs);
   const newest = feedState === 'ended' ? (closed.numbers.at(-1) ?? -1) : current;
-  const oldest = Math.max(firstPeriod, goneBefore, newest - periodsKept(stored));
+  const oldest = Math.max(firstPeriod, goneBefore, newest - maxPeriods(stored));
   const recent = Array.from({ length: Math.max(0, newest - oldest + 1) }, (_, place) => newest - place);
   const older = [...closed.numbers, ...open.numbers()].filter((period) => period < oldest);
   return [...recent, ...new Set(older.sort((left, right) => right - left))];

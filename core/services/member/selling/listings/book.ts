@@ -1,5 +1,5 @@
 /**
- * What the chain says about an owner's listings: who asks, what is on offer, and what was bought.
+ * The book holds what the chain says about an owner's listings: the buyers' requests, the open offers, and the sales.
  * The book reads the index once, and then only what a new block names. So a delivery costs the same however many came before.
  */
 
@@ -15,8 +15,8 @@ import type { ReadingHome } from '../../home/ports.ts';
 
 export type BookedRequest = Asking & Pick<IndexedRequest, 'market' | 'blockNumber'>;
 
-/** The periods of a feed, or for a dataset the requests under which it was bought. */
-class Goods {
+/** The items of a listing that a buyer has. An item is the number of a feed's period, or the request under which a dataset was bought. */
+class ItemSet {
   readonly #periods = new PeriodSet();
   readonly #requests = new Set<Hex>();
 
@@ -35,42 +35,42 @@ class Goods {
 }
 
 /** One buyer's dealings with one listing. */
-export interface Account {
+export interface BuyerAccount {
   /** Oldest first. Requests that have lapsed are dropped from the front. */
   requests: BookedRequest[];
   /** All requests of each subscription for each version, also those that have lapsed. The key is {@link historyKey}. */
   readonly history: Map<string, Map<Hex, Asking>>;
-  readonly bought: Goods;
-  readonly paidFor: Goods;
+  readonly bought: ItemSet;
+  readonly paidFor: ItemSet;
   paid: number;
   earned: bigint;
 }
 
 /** An offer for a listing that holds a deposit, or will hold one. */
-export interface Running {
+export interface RunningOffer {
   readonly offerId: string;
   readonly listingId: Hex;
   readonly buyer: Hex;
   readonly requestId: Hex;
-  /** The share that its request claims. Only the book sets it. */
+  /** The share that the offer's request claims. It is unset for a draft. */
   readonly shareId?: Hex | undefined;
   readonly datasetId: Hex;
   readonly period: number | null;
   readonly deposit: bigint;
   readonly isSold: boolean;
-  /** The time of its block, or when this round saw its draft. */
+  /** The time of its block. For a draft, the time of the round that found it. */
   readonly atSeconds: number;
 }
 
-interface ListingPage {
-  readonly accounts: Map<Hex, Account>;
-  /** What was bought under each share, with the items of {@link Goods}. */
+interface ListingState {
+  readonly accounts: Map<Hex, BuyerAccount>;
+  /** What was bought under each share, with the items of {@link ItemSet}. */
   readonly shared: Map<Hex, Set<number | Hex>>;
 }
 
-export interface Pages {
-  readonly listings: ReadonlyMap<Hex, ListingPage>;
-  readonly running: Map<string, Running>;
+export interface BookState {
+  readonly listings: ReadonlyMap<Hex, ListingState>;
+  readonly running: Map<string, RunningOffer>;
   /** The highest price that each buyer has paid this owner, for anything. */
   readonly highestPaid: Map<Hex, bigint>;
   /** For each buyer, the offers that ended unsold within the last day, and when. */
@@ -88,16 +88,16 @@ export class Book {
   readonly #participant: ReadingHome;
   readonly #requests = new Set<Hex>();
   readonly #offers = new Set<bigint>();
-  #read: { readonly of: string; readonly pages: Pages } | undefined;
+  #cached: { readonly of: string; readonly book: BookState } | undefined;
   readonly close: () => void;
 
-  /** `onChange` is called after the index has moved. `isNews` says whether that may concern a listing. */
-  constructor(participant: ReadingHome, onChange: (isNews: boolean) => void) {
+  /** `onChange` is called after the index has moved. `isRelevant` says whether the change may concern a listing. */
+  constructor(participant: ReadingHome, onChange: (isRelevant: boolean) => void) {
     this.#participant = participant;
     this.close = participant.index.onChange(({ everything, requests, offers, accounts }) => {
-      if (everything) this.#read = undefined;
+      if (everything) this.#cached = undefined;
       const isOwn = participant.pseudonyms.some(({ address }) => accounts.has(address));
-      if (this.#read !== undefined) {
+      if (this.#cached !== undefined) {
         for (const requestId of requests) this.#requests.add(requestId);
         if (isOwn) for (const offerId of offers) this.#offers.add(offerId);
       }
@@ -106,50 +106,52 @@ export class Book {
   }
 
   /** Brings the book up to date. `listingIds` are all of the owner's listings. @throws AppError `CHAIN_UNREACHABLE` */
-  read(listingIds: readonly Hex[]): Promise<Pages> {
+  read(listingIds: readonly Hex[]): Promise<BookState> {
     const owners = this.#participant.pseudonyms.map(({ address }) => address);
     const of = [...owners, ...listingIds].join();
     return this.#participant.index.read((tables, { seconds }) => {
-      const known = this.#read?.of === of ? this.#read.pages : undefined;
-      const pages = known ?? emptyPages(listingIds);
+      const known = this.#cached?.of === of ? this.#cached.book : undefined;
+      const book = known ?? emptyBook(listingIds);
       // After a failure below, the next call starts again.
-      this.#read = undefined;
-      const requests = known ? [...this.#requests].map((id) => tables.request(id)) : all((page) => tables.requests({}, page));
+      this.#cached = undefined;
+
+      const requests = known ? [...this.#requests].map((id) => tables.request(id)) : allItems((page) => tables.requests({}, page));
       const notSummarised = { owners, states: ['open', 'sold', 'unsold'] } as const;
-      const offers = known ? [...this.#offers].map((id) => tables.offer(id)) : all((page) => tables.offers(notSummarised, page));
-      for (const request of requests) if (request !== undefined) noteRequest(pages, request);
-      for (const owner of known ? [] : owners) for (const sales of tables.endedSales(owner)) noteSales(pages, sales);
-      for (const offer of offers) if (offer !== undefined && owners.includes(offer.owner)) noteOffer(pages, tables, offer);
-      forgetOld(pages, BigInt(seconds));
+      const offers = known ? [...this.#offers].map((id) => tables.offer(id)) : allItems((page) => tables.offers(notSummarised, page));
+      for (const request of requests) if (request !== undefined) noteRequest(book, request);
+      for (const owner of known ? [] : owners) for (const sales of tables.endedSales(owner)) noteSales(book, sales);
+      for (const offer of offers) if (offer !== undefined && owners.includes(offer.owner)) noteOffer(book, tables, offer);
+
+      forgetOld(book, BigInt(seconds));
       this.#requests.clear();
       this.#offers.clear();
-      this.#read = { of, pages };
-      return pages;
+      this.#cached = { of, book };
+      return book;
     });
   }
 }
 
-function emptyPages(listingIds: readonly Hex[]): Pages {
+function emptyBook(listingIds: readonly Hex[]): BookState {
   const listings = new Map(listingIds.map((listingId) => [listingId, { accounts: new Map(), shared: new Map() }]));
   return { listings, running: new Map(), highestPaid: new Map(), unsold: new Map(), hasExclusive: false };
 }
 
 /** Yields all items, oldest first, with one page in memory. */
-function* all<Item>(read: (page: { offset: number; limit: number }) => { items: Item[]; total: number }): Generator<Item> {
+function* allItems<Item>(read: (page: { offset: number; limit: number }) => { items: Item[]; total: number }): Generator<Item> {
   for (let end = read({ offset: 0, limit: 0 }).total; end > 0; end -= PAGE)
     yield* read({ offset: Math.max(0, end - PAGE), limit: Math.min(end, PAGE) }).items.reverse();
 }
 
-function accountOf({ listings }: Pages, listingId: Hex, buyer: Hex): Account | undefined {
+function ensureAccount({ listings }: BookState, listingId: Hex, buyer: Hex): BuyerAccount | undefined {
   const accounts = listings.get(listingId)?.accounts;
   if (accounts?.has(buyer) === false)
-    accounts.set(buyer, { requests: [], history: new Map(), bought: new Goods(), paidFor: new Goods(), paid: 0, earned: 0n });
+    accounts.set(buyer, { requests: [], history: new Map(), bought: new ItemSet(), paidFor: new ItemSet(), paid: 0, earned: 0n });
   return accounts?.get(buyer);
 }
 
-function noteRequest(pages: Pages, { words, ...request }: IndexedRequest): void {
+function noteRequest(book: BookState, { words, ...request }: IndexedRequest): void {
   const order = orderIn(words);
-  const account = order && accountOf(pages, order.listing, request.buyer);
+  const account = order && ensureAccount(book, order.listing, request.buyer);
   if (!order || !account) return;
   const at = account.requests.findIndex(({ requestId }) => requestId === request.requestId);
   account.requests[at === -1 ? account.requests.length : at] = { ...request, order };
@@ -159,53 +161,46 @@ function noteRequest(pages: Pages, { words, ...request }: IndexedRequest): void 
   account.history.set(key, (account.history.get(key) ?? new Map()).set(request.requestId, { ...request, order }));
 }
 
-function noteOffer(pages: Pages, tables: IndexTables, offer: IndexedOffer): void {
+function noteOffer(book: BookState, tables: IndexTables, offer: IndexedOffer): void {
   const { buyer, requestId, datasetId, state } = offer;
   const request = tables.request(requestId);
   if (request === undefined) return;
   const period = deliveryIn(offer.words)?.period ?? null;
-  if (state === 'open') pages.hasExclusive ||= request.exclusiveUntil !== 0n;
-  else if (state !== 'unsold') noteSales(pages, { request, state, periods: [period] });
+  if (state === 'open') book.hasExclusive ||= request.exclusiveUntil !== 0n;
+  else if (state !== 'unsold') noteSales(book, { request, state, periods: [period] });
+
   const { listing: listingId, share } = orderIn(request.words) ?? {};
-  const account = listingId && accountOf(pages, listingId, buyer);
+  const account = listingId && ensureAccount(book, listingId, buyer);
   if (!listingId || !account) return;
   const offerId = String(offer.offerId);
-  if (state === 'open' || state === 'sold')
-    pages.running.set(offerId, {
-      offerId,
-      listingId,
-      buyer,
-      requestId,
-      shareId: share?.id,
-      datasetId,
-      period,
-      deposit: depositOf(offer),
-      isSold: state === 'sold',
-      atSeconds: offer.atSeconds,
-    });
-  else pages.running.delete(offerId);
-  if (state === 'unsold') pages.unsold.set(buyer, (pages.unsold.get(buyer) ?? new Map()).set(`${offerId} ${offer.dueAt}`, offer.dueAt));
+  const isSold = state === 'sold';
+  if (state === 'open' || isSold) {
+    const item = { offerId, listingId, buyer, requestId, datasetId, period };
+    book.running.set(offerId, { ...item, shareId: share?.id, deposit: depositOf(offer), isSold, atSeconds: offer.atSeconds });
+  } else book.running.delete(offerId);
+  if (state === 'unsold') book.unsold.set(buyer, (book.unsold.get(buyer) ?? new Map()).set(`${offerId} ${offer.dueAt}`, offer.dueAt));
 }
 
-function noteSales(pages: Pages, { request, state, periods }: SaleGroup): void {
+function noteSales(book: BookState, { request, state, periods }: SaleGroup): void {
   const { buyer, requestId, price } = request;
-  if (state === 'paid' && price > (pages.highestPaid.get(buyer) ?? 0n)) pages.highestPaid.set(buyer, price);
-  pages.hasExclusive ||= request.exclusiveUntil !== 0n;
+  if (state === 'paid' && price > (book.highestPaid.get(buyer) ?? 0n)) book.highestPaid.set(buyer, price);
+  book.hasExclusive ||= request.exclusiveUntil !== 0n;
+
   const { listing: listingId, share } = orderIn(request.words) ?? {};
-  const account = listingId && accountOf(pages, listingId, buyer);
+  const account = listingId && ensureAccount(book, listingId, buyer);
   if (!listingId || !account) return;
-  const { shared } = pages.listings.get(listingId) ?? {};
-  for (const period of periods) {
-    if (share) shared?.set(share.id, (shared.get(share.id) ?? new Set<number | Hex>()).add(period ?? requestId));
-    account.bought.add(period ?? requestId);
-    if (state !== 'paid' || account.paidFor.has(period ?? requestId)) continue;
-    account.paidFor.add(period ?? requestId);
+  const { shared } = book.listings.get(listingId) ?? {};
+  for (const item of periods.map((period) => period ?? requestId)) {
+    if (share) shared?.set(share.id, (shared.get(share.id) ?? new Set<number | Hex>()).add(item));
+    account.bought.add(item);
+    if (state !== 'paid' || account.paidFor.has(item)) continue;
+    account.paidFor.add(item);
     account.paid++;
     account.earned += price;
   }
 }
 
-function forgetOld({ listings, unsold }: Pages, seconds: bigint): void {
+function forgetOld({ listings, unsold }: BookState, seconds: bigint): void {
   for (const { accounts } of listings.values())
     for (const { requests } of accounts.values()) while (requests.length > 1 && (requests[0]?.deadline ?? 0n) < seconds) requests.shift();
   for (const [buyer, offers] of unsold) {

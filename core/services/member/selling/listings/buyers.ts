@@ -9,16 +9,16 @@ import { type Listing, needsApproval } from '../../../../sharing/listings/listin
 import { answeredRequest, brokenRule, firstAskedAt } from '../../../../sharing/listings/owner-rules.ts';
 import { brokenShareRule, type Claimed, hasShareEnded } from '../../../../sharing/listings/share-rules.ts';
 import type { KeptListing } from '../../home/listing-records.ts';
-import type { LocalHome } from '../../home/ports.ts';
-import { type Account, type BookedRequest, historyKey, type Pages } from './book.ts';
+import type { LocalHome, ReadingHome } from '../../home/ports.ts';
+import { type BookedRequest, type BookState, type BuyerAccount, historyKey } from './book.ts';
 import { knownOf } from './own-listings.ts';
-import { claimedBy, epochOf } from './partners.ts';
+import { loadEpoch, validClaim } from './partners.ts';
 
 export interface Buyer {
   readonly buyer: Hex;
-  readonly account: Account;
+  readonly account: BuyerAccount;
   readonly state: 'asking' | 'admitted' | 'refused';
-  /** The open request that keeps the rules, and the version of the listing that it names. */
+  /** The open request that follows the owner's rules, and the version of the listing that it names. */
   readonly asks: { readonly request: BookedRequest; readonly listing: Listing } | undefined;
   /** Set if that request, or otherwise the last one, has a valid claim to a share. */
   readonly claimed: Claimed | undefined;
@@ -26,17 +26,18 @@ export interface Buyer {
 
 const hashes = new WeakMap<Listing, bigint>();
 
-export async function buyersIn(participant: LocalHome, kept: KeptListing, pages: Pages, now: bigint): Promise<Buyer[]> {
-  const { listing: newest, secret } = knownOf(participant, kept);
-  const accounts = [...(pages.listings.get(newest.listingId)?.accounts ?? [])];
+export async function listBuyers(participant: LocalHome, stored: KeptListing, book: BookState, now: bigint): Promise<Buyer[]> {
+  const { listing: newest, secret } = knownOf(participant, stored);
+  const accounts = [...(book.listings.get(newest.listingId)?.accounts ?? [])];
   if (accounts.length === 0) return [];
-  const epoch = newest.partnersOnly ? await epochOf(participant) : null;
+
+  const epoch = newest.partnersOnly ? await loadEpoch(participant) : null;
   const poseidon = await loadPoseidon();
-  const versions = kept.versions.map(({ listing }) => listing);
+  const versions = stored.versions.map(({ listing }) => listing);
   const versionOf = ({ order }: BookedRequest) => versions.find(({ version }) => version === order.version);
   /** Many requests of one subscription cause only one search of its history. */
   const firstAsked = new Map<object, number>();
-  const keepsRules = (request: BookedRequest, { history }: Account) => {
+  const followsRules = (request: BookedRequest, { history }: BuyerAccount) => {
     const listing = versionOf(request);
     if (listing === undefined || isEarlierMarket(participant.network, request.market)) return false;
     if (!hashes.has(listing)) hashes.set(listing, requirementHash(encodeSlots(listing.conditions), poseidon));
@@ -53,17 +54,22 @@ export async function buyersIn(participant: LocalHome, kept: KeptListing, pages:
       firstAsked.set(requests, firstAskedAt(requests instanceof Map ? requests.values() : [request], promised, listing.sinceSeconds));
     return brokenRule(request, { ...promised, firstAskedAtSeconds: firstAsked.get(requests) as number }) === null;
   };
+
   return accounts.map(([buyer, account]) => {
-    // Each order of a dataset stands for itself, so one that is cancelled or bought does not hide the one before.
+    // The orders of a dataset are independent, so one that is cancelled or bought does not hide an earlier one.
     const isWaiting = ({ deadline, requestId }: BookedRequest) => now <= deadline && !account.bought.has(requestId);
     const requests = newest.feed === null ? account.requests.filter(isWaiting) : account.requests;
-    const request = newest.ended ? undefined : answeredRequest(requests, now, (one) => keepsRules(one, account));
+    const request = newest.ended ? undefined : answeredRequest(requests, now, (one) => followsRules(one, account));
     const latest = request ?? account.requests.at(-1);
-    const claimed = latest && claimedBy(participant, kept, latest);
-    const state = newest.partnersOnly ? partnerState(claimed, newest, epoch) : buyerState(kept.buyers[buyer], newest);
+    const claimed = latest && validClaim(participant, stored, latest);
+    const state = newest.partnersOnly ? partnerState(claimed, newest, epoch) : buyerState(stored.buyers[buyer], newest);
     return { buyer, account, state, claimed, asks: request && { request, listing: versionOf(request) as Listing } };
   });
 }
+
+/** Returns the later of the clock's time and that of the newest known block. Works offline. */
+export const latestSeconds = ({ index, clock }: ReadingHome): bigint =>
+  BigInt(Math.max(index.status().blockSeconds ?? 0, Math.floor(clock.nowMs() / 1000)));
 
 function buyerState(isApproved: boolean | undefined, newest: Listing): Buyer['state'] {
   if (isApproved === undefined) return needsApproval(newest) ? 'asking' : 'admitted';
@@ -74,5 +80,6 @@ function partnerState(claimed: Claimed | undefined, newest: Listing, epoch: stri
   const broken = brokenShareRule(claimed, newest, epoch);
   if (broken === null) return 'admitted';
   if (claimed === undefined || hasShareEnded(newest, claimed.share.shareId)) return 'refused';
+  // S3: after a restore of the home, the owner must confirm the partner again.
   return claimed.share.confirmed === null || broken === 'S3' ? 'asking' : 'refused';
 }

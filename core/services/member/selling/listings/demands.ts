@@ -6,7 +6,7 @@ import { orderIn } from '../../../../sharing/listings/order.ts';
 import type { Demand } from '../../../../sharing/listings/track-record.ts';
 
 /** Only those who have bought from the feed count. Otherwise a request that its owner must refuse would spoil the record. */
-export function demandsFor(tables: IndexTables, listingId: Hex, owner: Hex, sales: readonly SaleGroup[]): Demand[] {
+export function subscriberDemands(tables: IndexTables, listingId: Hex, owner: Hex, sales: readonly SaleGroup[]): Demand[] {
   const buyers = new Set(sales.flatMap(({ request }) => (orderIn(request.words)?.listing === listingId ? request.buyer : [])));
   return tables.requests({ buyers: [...buyers] }).items.flatMap(({ requestId, words, deadline }) => {
     const order = orderIn(words);

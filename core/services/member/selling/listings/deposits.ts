@@ -15,11 +15,11 @@ export async function depositLimit({ documents }: LocalHome): Promise<bigint> {
   return BigInt((await documents.load(limitDocument))?.limit ?? DEFAULT_LIMIT);
 }
 
-export function limitDeposits({ documents }: LocalHome, limit: string): Promise<void> {
+export function saveDepositLimit({ documents }: LocalHome, limit: string): Promise<void> {
   return documents.save(limitDocument, { version: 1, limit });
 }
 
-export function limitReached(): AppError {
+export function depositLimitError(): AppError {
   return new AppError('LISTING_DEPOSIT_LIMIT', {
     what: 'The deposit of the next offer would exceed your limit of deposits.',
     consequence: 'Buyers get no offer until there is room for its deposit.',

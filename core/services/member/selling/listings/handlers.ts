@@ -4,30 +4,27 @@ import type { Hex } from '../../../../base/bytes.ts';
 import { listingTexts } from '../../../../operations/catalogue.ts';
 import type { ListingBuyerView, OwnListingView } from '../../../../operations/listings.ts';
 import { matches, pageOf } from '../../../../operations/page.ts';
-import type { ErrorView } from '../../../../operations/shapes.ts';
 import { trackRecord } from '../../../../sharing/listings/track-record.ts';
 import { requireUpgraded } from '../../../network/upgraded.ts';
 import { keptListings, newestOf } from '../../home/listing-records.ts';
 import { readCalendar } from '../../market/catalogue/past-hours.ts';
-import { entryViewOf, type KnownListing, readListing, readListingPreview } from '../../market/catalogue/read-listings.ts';
+import { entryViewOf, readListing, readListingPreview } from '../../market/catalogue/read-listings.ts';
 import { catalogueSearch } from '../../market/catalogue/search.ts';
 import { thumbnailOf } from '../../market/catalogue/thumbnails.ts';
 import { viewOf } from '../../market/previews/views.ts';
 import { renewFirst } from '../../membership/identity/renewal.ts';
 import type { Handlers, Member } from '../../work/member.ts';
-import { draftOfDataset, suggestFor } from './dataset-draft.ts';
-import { demandsFor } from './demands.ts';
-import { depositLimit, limitDeposits } from './deposits.ts';
-import { type ListingDraft, listingsOf } from './own-listings.ts';
+import { draftOfDataset, suggestListing } from './dataset-draft.ts';
+import { subscriberDemands } from './demands.ts';
+import { depositLimit, saveDepositLimit } from './deposits.ts';
+import { type ListingDraft, listingsOf, type OwnListing } from './own-listings.ts';
 
-type Own = KnownListing & { readonly obstacle: ErrorView | null };
-
-/** The part of `Selling` that the answers use. */
+/** The methods of `Selling` that the handlers use. Importing that class would make a cycle. */
 interface Seller {
-  publish(draft: ListingDraft): Promise<Own>;
+  publish(draft: ListingDraft): Promise<OwnListing>;
   end(listingId: Hex): Promise<unknown>;
   approve(listingId: Hex, buyer: Hex, approved: boolean): Promise<void>;
-  own(listingId: Hex): Promise<Own | undefined>;
+  own(listingId: Hex): Promise<OwnListing | undefined>;
   unsent(listingId: Hex): Error | undefined;
   buyersOf(listingId: Hex): Promise<ListingBuyerView[]>;
   locked(): Promise<bigint>;
@@ -36,21 +33,18 @@ interface Seller {
 
 export function listingHandlers(member: Member, seller: Seller): Handlers<'listing.'> {
   const { participant } = member;
-  const ownView = async (own: Own): Promise<OwnListingView> => {
+  const ownView = async (own: OwnListing): Promise<OwnListingView> => {
     const buyers = await seller.buyersOf(own.listing.listingId);
-    return {
-      ...entryViewOf(own),
-      buyers,
-      earned: String(buyers.reduce((sum, { earned }) => sum + BigInt(earned), 0n)),
-      obstacle: own.obstacle,
-    };
+    const earned = String(buyers.reduce((sum, buyer) => sum + BigInt(buyer.earned), 0n));
+    return { ...entryViewOf(own), buyers, earned, obstacle: own.obstacle };
   };
-  /** A window shows the blocking error, and its program tries again. */
+  /** Only a command fails if the listing is unsent. A window shows the blocking error, and its program tries again. */
   const requireSent = (listingId: Hex, isCommand = false) => {
     const failure = seller.unsent(listingId);
     if (isCommand && failure !== undefined) throw failure;
   };
   const deposits = async () => ({ limit: String(await depositLimit(participant)), locked: String(await seller.locked()) });
+
   return {
     'listing.search': catalogueSearch(member),
     'listing.get': async ({ listing }) => entryViewOf(await readListing(participant, listing)),
@@ -58,23 +52,23 @@ export function listingHandlers(member: Member, seller: Seller): Handlers<'listi
       const preview = await readListingPreview(participant, await readListing(participant, listing));
       return preview && viewOf(preview);
     },
-    'listing.thumbnail': (asked) => thumbnailOf(participant, asked),
-    'listing.trackRecord': async (asked) => {
-      const known = await readListing(participant, asked.listing);
+    'listing.thumbnail': (request) => thumbnailOf(participant, request),
+    'listing.trackRecord': async (request) => {
+      const known = await readListing(participant, request.listing);
       const { listingId, feed } = known.listing;
       const calendar = await readCalendar(participant, known);
       const nowMs = participant.clock.nowMs();
       if (feed === null) return null;
       return participant.index.read((tables) => {
         const sales = [...tables.endedSales(known.owner)];
-        return trackRecord(listingId, feed, sales, nowMs, calendar, demandsFor(tables, listingId, known.owner, sales));
+        return trackRecord(listingId, feed, sales, nowMs, calendar, subscriberDemands(tables, listingId, known.owner, sales));
       });
     },
-    'listing.suggest': ({ datasetId }) => suggestFor(participant, datasetId as Hex),
-    'listing.add': async (asked, caller) => {
+    'listing.suggest': ({ datasetId }) => suggestListing(participant, datasetId as Hex),
+    'listing.add': async (request, caller) => {
       requireUpgraded(participant);
       await renewFirst(member, caller.signal);
-      const own = await seller.publish(await draftOfDataset(member, asked, caller));
+      const own = await seller.publish(await draftOfDataset(member, request, caller));
       requireSent(own.listing.listingId, caller.isCommand);
       return ownView(own);
     },
@@ -90,7 +84,7 @@ export function listingHandlers(member: Member, seller: Seller): Handlers<'listi
         .filter((listing) => matches(search, ...listingTexts(listing), listing.description))
         .sort((left, right) => left.title.localeCompare(right.title));
       const { items, total } = pageOf(found, page);
-      return { items: await Promise.all(items.map(async ({ listingId }) => ownView((await seller.own(listingId)) as Own))), total };
+      return { items: await Promise.all(items.map(async ({ listingId }) => ownView((await seller.own(listingId)) as OwnListing))), total };
     },
     'listing.approve': async ({ listingId, buyer, approved }) => {
       await seller.approve(listingId as Hex, buyer as Hex, approved);
@@ -98,7 +92,7 @@ export function listingHandlers(member: Member, seller: Seller): Handlers<'listi
     },
     'listing.deposits': deposits,
     'listing.limitDeposits': async ({ limit }) => {
-      await limitDeposits(participant, limit);
+      await saveDepositLimit(participant, limit);
       member.changed('listings', 'feeds');
       seller.wake();
       return deposits();

@@ -1,4 +1,4 @@
-/** Tells an owner of a buyer who asks, and gets no offer. */
+/** Words the notice about a buyer who has a request for a listing, and is not admitted. */
 import { say } from '../../../../base/sentence.ts';
 import type { AboutView } from '../../../../operations/shapes.ts';
 import type { Listing } from '../../../../sharing/listings/listing.ts';
@@ -6,7 +6,7 @@ import { hasShareEnded } from '../../../../sharing/listings/share-rules.ts';
 import type { Notice } from '../../work/member.ts';
 import type { Buyer } from './buyers.ts';
 
-export function noticeOfUnadmitted(listing: Listing, { state, claimed }: Buyer, aboutListing: AboutView): Notice | null {
+export function unadmittedNotice(listing: Listing, { state, claimed }: Buyer, aboutListing: AboutView): Notice | null {
   const { title } = listing;
   if (claimed === undefined)
     return state === 'asking'

@@ -1,6 +1,6 @@
 /**
  * Answers the requests for an owner's listings (docs/spec/listings.md). Each offer is an ordinary job of the agenda.
- * A round keeps no progress of its own. It compares the chain and the stored offers with the rules, so it is safe to repeat.
+ * A round stores no progress of its own. It compares the chain and the stored offers with the rules, so it is safe to repeat.
  */
 
 import { type AppError, isAppError } from '../../../../base/app-error.ts';
@@ -26,16 +26,17 @@ import { requestNamed } from '../../market/requests/published-requests.ts';
 import { fundShare } from '../../market/shares/coins.ts';
 import { nameDelegate } from '../../membership/names/private-names.ts';
 import type { Member } from '../../work/member.ts';
-import { draftSale, notMet, sales } from '../offers/offers.ts';
+import { draftSale, notMetError, sales } from '../offers/offers.ts';
 import { isDraft, withdrawSale } from '../offers/withdrawal.ts';
-import { type Book, DAY_SECONDS, type Pages, type Running } from './book.ts';
-import { type Buyer, buyersIn } from './buyers.ts';
-import { depositLimit, limitReached } from './deposits.ts';
+import { type Book, type BookState, DAY_SECONDS, type RunningOffer } from './book.ts';
+import { type Buyer, listBuyers } from './buyers.ts';
+import { depositLimit, depositLimitError } from './deposits.ts';
 import type { Stock, StockItem } from './stock.ts';
 
 /** What one round has found out about a listing. */
 export interface Findings {
-  obstacle: AppError | undefined;
+  /** The first error that kept a buyer from getting an offer. */
+  error: AppError | undefined;
   /** The buyers who ask, and are not admitted. */
   readonly unadmitted: Buyer[];
   /** Changes whenever the listing's buyers look different in a view. */
@@ -46,107 +47,112 @@ interface Round {
   readonly listings: readonly KeptListing[];
   /** The buyers whose offers this round took back to make room. The book does not know that yet. */
   readonly displaced: Set<Hex>;
-  readonly pages: Pages;
+  readonly book: BookState;
   /** The offers on the chain, and those that are being made. */
-  readonly running: Map<string, Running>;
-  readonly works: ReadonlyMap<string, SaleWork>;
+  readonly running: Map<string, RunningOffer>;
+  /** The stored offers, by id. */
+  readonly storedSales: ReadonlyMap<string, SaleWork>;
   readonly limit: bigint;
   readonly now: bigint;
 }
 
 const jobOf = (id: string) => ({ kind: 'offer', id }) as const;
-const isAutomaticIn = ({ works }: Round, { offerId }: Running) => !works.has(offerId) || works.get(offerId)?.listed !== undefined;
+const isAutomaticIn = ({ storedSales }: Round, { offerId }: RunningOffer) =>
+  !storedSales.has(offerId) || storedSales.get(offerId)?.listed !== undefined;
 const lockedIn = ({ running }: Round) => [...running.values()].reduce((sum, { deposit }) => sum + deposit, 0n);
-const hasPaidIn = ({ pages }: Round, { buyer, asks }: Buyer) =>
-  asks !== undefined && hasPaidFor(asks.request.price, pages.highestPaid.get(buyer));
+const hasPaidIn = ({ book }: Round, { buyer, asks }: Buyer) =>
+  asks !== undefined && hasPaidFor(asks.request.price, book.highestPaid.get(buyer));
 
 export class Responder {
   readonly stocks = new Map<Hex, Stock>();
   readonly #member: Member;
   readonly #book: Book;
-  readonly #again: () => void;
+  readonly #requestRound: () => void;
   /** The recent failures, by request and period. */
   readonly #failed = new Map<string, { readonly atMs: number; readonly error: unknown }>();
 
-  /** `again` asks for another round. */
-  constructor(member: Member, book: Book, again: () => void) {
-    this.#again = again;
+  constructor(member: Member, book: Book, requestRound: () => void) {
     this.#member = member;
     this.#book = book;
+    this.#requestRound = requestRound;
   }
 
   /** A listing for which `mayOffer` is false only has its stale offers taken back. @throws AppError `CHAIN_UNREACHABLE` */
-  async round(listings: readonly KeptListing[], mayOffer: (kept: KeptListing) => boolean): Promise<Map<Hex, Findings>> {
+  async round(listings: readonly KeptListing[], mayOffer: (stored: KeptListing) => boolean): Promise<Map<Hex, Findings>> {
     const { participant, closing } = this.#member;
-    const round = await participant.index.reading(() => this.#poll(listings));
+    const round = await participant.index.reading(() => this.#readRound(listings));
     const all = new Map<Hex, Findings>();
-    for (const kept of listings) {
-      const findings: Findings = { obstacle: undefined, unadmitted: [], state: '' };
-      all.set(newestOf(kept).listingId, findings);
-      const buyers = await buyersIn(participant, kept, round.pages, round.now);
+    for (const stored of listings) {
+      const findings: Findings = { error: undefined, unadmitted: [], state: '' };
+      all.set(newestOf(stored).listingId, findings);
+      const buyers = await listBuyers(participant, stored, round.book, round.now);
       // Those who have paid get the room below the limit of deposits first.
       for (const buyer of buyers.sort((left, right) => Number(hasPaidIn(round, right)) - Number(hasPaidIn(round, left)))) {
         closing.throwIfAborted();
-        const open = [...round.pages.running.values()].filter((offer) => offer.buyer === buyer.buyer && !offer.isSold);
+        const open = [...round.book.running.values()].filter((offer) => offer.buyer === buyer.buyer && !offer.isSold);
         findings.state += `${buyer.asks?.request.requestId} ${buyer.account.paid} ${open.length} `;
         if (buyer.state !== 'admitted' && buyer.asks !== undefined) findings.unadmitted.push(buyer);
         if (await nameDelegate(participant, buyer.buyer, buyer.claimed)) this.#member.changed('people');
         // Trouble with one buyer must not keep the others waiting.
-        await this.#serve(round, kept, buyer, mayOffer(kept)).catch((error: unknown) => {
+        await this.#serve(round, stored, buyer, mayOffer(stored)).catch((error: unknown) => {
           if (!isAppError(error) || error.code === 'CHAIN_UNREACHABLE') throw error;
-          findings.obstacle ??= error;
+          findings.error ??= error;
         });
       }
     }
     return all;
   }
 
-  async #poll(listings: readonly KeptListing[]): Promise<Round> {
+  async #readRound(listings: readonly KeptListing[]): Promise<Round> {
     const { participant, agenda } = this.#member;
     const nowMs = participant.clock.nowMs();
     for (const [name, { atMs }] of this.#failed) if (Math.abs(nowMs - atMs) >= 2 * SLOW_RETRY_MS) this.#failed.delete(name);
+
     // The documents come first. An offer that moves on meanwhile is then in the book.
-    const works = new Map((await sales(participant)).map((work) => [work.offerId, work]));
-    const pages = await this.#book.read(listings.map((kept) => newestOf(kept).listingId));
-    const running = new Map(pages.running);
+    const storedSales = new Map((await sales(participant)).map((work) => [work.offerId, work]));
+    const book = await this.#book.read(listings.map((stored) => newestOf(stored).listingId));
+    const running = new Map(book.running);
     const now = await participant.trade.timeSeconds();
-    for (const work of works.values()) {
+
+    for (const work of storedSales.values()) {
       const { offerId, requestId, datasetId, listed } = work;
       if (listed === undefined) continue;
-      if (work.state === 'ended' && agenda.view(jobOf(offerId)) === undefined) await this.#forget(work);
+      if (work.state === 'ended' && agenda.view(jobOf(offerId)) === undefined) await this.#removeEndedSale(work);
       if (!isDraft(work) || running.has(offerId)) continue;
       const { request } = await requestNamed(participant, requestId);
       const made = { offerId, requestId, datasetId, listingId: listed.listingId, period: listed.delivery?.period ?? null };
       running.set(offerId, { ...made, buyer: request.buyer, deposit: depositOf(request), isSold: false, atSeconds: Number(now) });
     }
-    return { listings, displaced: new Set(), pages, running, works, limit: await depositLimit(participant), now };
+    return { listings, displaced: new Set(), book, running, storedSales, limit: await depositLimit(participant), now };
   }
 
-  /** The chain tells the story of a delivery, and of an offer that nobody bought. A sold dataset keeps its document like any sale. */
-  async #forget(work: SaleWork): Promise<void> {
+  /** Removes the document of a delivery or an unsold offer, because the chain has its history. A sold dataset keeps its document. */
+  async #removeEndedSale(work: SaleWork): Promise<void> {
     const isUnsold = work.state === 'ended' && work.outcome === 'unsold';
     if (isUnsold || work.listed?.delivery) await this.#member.participant.documents.remove(saleDocument(work.offerId));
   }
 
-  async #serve(round: Round, kept: KeptListing, buyer: Buyer, mayOffer: boolean): Promise<void> {
+  async #serve(round: Round, stored: KeptListing, buyer: Buyer, mayOffer: boolean): Promise<void> {
     if (round.displaced.has(buyer.buyer)) return;
-    const { listingId, partnersOnly } = newestOf(kept);
+    const { listingId, partnersOnly } = newestOf(stored);
     const asks = buyer.state === 'admitted' ? buyer.asks : undefined;
-    // An offer that was restored from the recovery phrase looks like one by hand, which a share never has.
-    const isAutomatic = (offer: Running) => partnersOnly || isAutomaticIn(round, offer);
+    // An offer that was restored from the recovery phrase looks manual, but all offers of a share are automatic.
+    const isAutomatic = (offer: RunningOffer) => partnersOnly || isAutomaticIn(round, offer);
     const open = () => [...round.running.values()].filter((offer) => offer.buyer === buyer.buyer && !offer.isSold);
     const own = () => open().filter((offer) => offer.listingId === listingId);
     const stale = staleOffers(own().filter(isAutomatic), asks?.request.requestId);
-    for (const offer of stale) await this.#takeBack(round, kept, offer);
+    for (const offer of stale) await this.#takeBack(round, stored, offer);
     // The buyer may have bought a stale offer at the last moment. The next round knows that.
     if (stale.length > 0 || asks === undefined || !mayOffer) return;
+
     const errors: unknown[] = [];
-    for (const offer of own().filter(isAutomatic)) errors.push(await this.#keepGoing(round, offer));
-    const { unsold } = round.pages;
+    for (const offer of own().filter(isAutomatic)) errors.push(await this.#resumeJob(round, offer));
+    const { unsold } = round.book;
     const unsoldToday = [...(unsold.get(buyer.buyer)?.values() ?? [])].filter((at) => at + DAY_SECONDS >= round.now).length;
     const counted = asks.listing.feed === null ? open().length : countedOffers(open().length, own().length);
     const room = roomForOffers(counted, hasPaidIn(round, buyer), ownerLimits, unsoldToday);
     const deposit = depositOf(asks.request);
+
     const nameOf = (period: number | null) => `${asks.request.requestId} ${period}`;
     const isPaused = (period: number | null) => {
       const failure = this.#recentFailure(nameOf(period));
@@ -156,13 +162,14 @@ export class Responder {
     const items = room === 0 ? [] : await this.#dueItems(asks, buyer, own(), room, isPaused);
     for (const item of items.length > 0 && (await this.#isLive(buyer, round.now)) ? items : []) {
       await this.#makeRoom(round, buyer, deposit);
-      if (partnersOnly && item === items[0]) await fundShare(this.#member.participant, kept, buyer.buyer, asks.listing.price);
+      if (partnersOnly && item === items[0]) await fundShare(this.#member.participant, stored, buyer.buyer, asks.listing.price);
       await this.#offer(round, asks, item).catch((error: unknown) => {
         if (!isAppError(error) || error.code === 'CHAIN_UNREACHABLE') throw error;
         this.#failed.set(nameOf(item.delivery?.period ?? null), { atMs: this.#member.participant.clock.nowMs(), error });
         errors.push(error);
       });
     }
+
     // The retention may delete a period while its offer is being made. The owner need not hear of that.
     const error = errors.find((each) => isAppError(each) && (each.code !== 'DATASET_DELETED' || asks.listing.feed === null));
     if (error !== undefined) throw error;
@@ -173,18 +180,19 @@ export class Responder {
     const fits = () => roomForDeposits(deposit, lockedIn(round), round.limit) > 0;
     if (fits()) return;
     const open = [...round.running.values()].filter(({ isSold }) => !isSold);
-    const unsoldAt = [...(round.pages.unsold.get(buyer.buyer)?.values() ?? [])].map(Number);
+    const unsoldAt = [...(round.book.unsold.get(buyer.buyer)?.values() ?? [])].map(Number);
     const waiting = {
       open: open.filter((offer) => offer.buyer === buyer.buyer).length,
       hasPaid: hasPaidIn(round, buyer),
       lastUnsoldAtSeconds: unsoldAt.length === 0 ? null : Math.max(...unsoldAt),
     };
+
     const automatic = open.filter((offer) => isAutomaticIn(round, offer));
     for (const offer of displacedOffers(automatic, lockedIn(round) + deposit - round.limit, waiting, Number(round.now))) {
       round.displaced.add(offer.buyer);
-      await this.#takeBack(round, round.listings.find((kept) => newestOf(kept).listingId === offer.listingId) as KeptListing, offer);
+      await this.#takeBack(round, round.listings.find((stored) => newestOf(stored).listingId === offer.listingId) as KeptListing, offer);
     }
-    if (!fits()) throw limitReached();
+    if (!fits()) throw depositLimitError();
   }
 
   #recentFailure(name: string): { readonly error: unknown } | undefined {
@@ -195,7 +203,7 @@ export class Responder {
   async #dueItems(
     { request, listing }: NonNullable<Buyer['asks']>,
     { account, claimed }: Buyer,
-    open: readonly Running[],
+    open: readonly RunningOffer[],
     count: number,
     isPaused: (period: number | null) => boolean,
   ): Promise<readonly StockItem[]> {
@@ -209,7 +217,7 @@ export class Responder {
     return items.filter(({ delivery }) => delivery !== null && isDue(delivery.period)).slice(0, count);
   }
 
-  /** S7: the mandate of a revoked partner is void. */
+  /** Whether the buyer and its claimant are still enrolled. A revoked partner's mandate for its delegate is void (S7). */
   async #isLive({ buyer, claimed }: Buyer, now: bigint): Promise<boolean> {
     const addresses = new Set([buyer, claimed?.claimant ?? buyer]);
     const entities = await Promise.all([...addresses].map((address) => this.#member.participant.chain.entity(address)));
@@ -220,10 +228,11 @@ export class Responder {
     const { participant, agenda } = this.#member;
     const { listingId, terms } = listing;
     const { requestId, buyer } = request;
-    const listed = { listingId, terms, ...(delivery && { delivery, skipsOverlaps: !round.pages.hasExclusive }) };
+    const listed = { listingId, terms, ...(delivery && { delivery, skipsOverlaps: !round.book.hasExclusive }) };
     await requireTable(participant, datasetId);
     const columns = promisedColumns(listing, (await (await participant.tables).document(datasetId)).columns);
-    if (columns === null) throw notMet();
+    if (columns === null) throw notMetError();
+
     // The owner has promised these conditions, so their units are not in doubt.
     const choices = { listed, columns, records: true, acceptUnits: true, preview: delivery === null ? listing.preview?.level : undefined };
     const { offerId } = await draftSale(participant, requestId, datasetId, choices);
@@ -234,38 +243,31 @@ export class Responder {
   }
 
   /** Gives an offer a job if a crash has left it without one, and retries a job that has failed. Returns the job's error. */
-  async #keepGoing({ works }: Round, { offerId }: Running): Promise<unknown> {
+  async #resumeJob({ storedSales }: Round, { offerId }: RunningOffer): Promise<unknown> {
     const { agenda, participant } = this.#member;
-    const work = works.get(offerId);
+    const work = storedSales.get(offerId);
     const job = agenda.view(jobOf(offerId));
     if (work === undefined || (job !== undefined && job.state !== 'failed' && job.state !== 'paused')) return undefined;
     if (Math.abs(participant.clock.nowMs() - (job?.restingSinceMs ?? 0)) >= SLOW_RETRY_MS) await agenda.add(jobOf(offerId));
     return job?.error;
   }
 
-  async #takeBack(round: Round, { pseudonymIndex }: KeptListing, { offerId, requestId, datasetId, listingId }: Running): Promise<void> {
+  async #takeBack(round: Round, { pseudonymIndex }: KeptListing, offer: RunningOffer): Promise<void> {
+    const { offerId, requestId, datasetId, listingId } = offer;
     const { participant, agenda, closing, changed } = this.#member;
     const load = () => participant.documents.load(saleDocument(offerId));
     await agenda.remove(jobOf(offerId));
     // A home from a backup may have no document of the offer.
-    const facts = {
-      version: 2 as const,
-      offerId,
-      requestId,
-      datasetId,
-      pseudonymIndex,
-      positions: [0],
-      listed: { listingId, terms: null },
-    };
-    const work: SaleWork = (await load()) ?? { ...facts, state: 'offered' };
+    const facts = { offerId, requestId, datasetId, pseudonymIndex, positions: [0], listed: { listingId, terms: null } };
+    const work: SaleWork = (await load()) ?? { version: 2, state: 'offered', ...facts };
     try {
       if (await withdrawSale(participant, work, closing)) round.running.delete(offerId);
     } finally {
       const left = await load();
-      if (left?.state === 'ended') await this.#forget({ ...left, ...(work.listed && { listed: work.listed }) });
+      if (left?.state === 'ended') await this.#removeEndedSale({ ...left, ...(work.listed && { listed: work.listed }) });
       else if (left?.state === 'offered') await agenda.add(jobOf(offerId));
     }
     changed('offers');
-    this.#again();
+    this.#requestRound();
   }
 }

@@ -11,7 +11,7 @@ export interface StockItem {
 }
 
 export interface Wanted {
-  /** The version that the subscriber keeps. `delivery` must fit it. */
+  /** The version that the subscriber has accepted. `delivery` must fit it. */
   readonly listing: Listing;
   /** The first and last period of the subscription. */
   readonly first: number;

@@ -10,7 +10,16 @@ import { encodeSlots } from '../../../../proofs/conditions/encoding.ts';
 import { type Match, matchOf } from '../../../../proofs/conditions/matching.ts';
 import { claimTest, type KnownColumn } from '../../../../proofs/conditions/trial.ts';
 import type { Requirement } from '../../../../proofs/conditions/words.ts';
+import type { DatasetWork } from '../../../../sharing/dataset-record.ts';
 import type { LocalHome } from '../../home/ports.ts';
+
+/** Returns the columns of a whole dataset, each with the statistics (facts) that can be proved about it. */
+export async function readKnownColumns(participant: LocalHome, work: DatasetWork): Promise<KnownColumn[]> {
+  const tables = await participant.tables;
+  const { columns } = await tables.document(work.datasetId);
+  const facts = await tables.facts(work);
+  return columns.map((column, position) => ({ ...column, facts: facts[position] ?? [] }));
+}
 
 /** Returns the cut for an offer. `asked` has the positions of the columns that answer the request. */
 export function askedCut(requirement: Requirement, columns: readonly Column[], asked: readonly number[], part: PartChoice): CutChoice {
@@ -46,7 +55,7 @@ export async function askedFacts(
   return columns.map((column, position) => cut.find(({ source }) => source === position) ?? { ...column, facts: [] });
 }
 
-/** Matches the rows within the requested time range. Reads only the columns that could answer the request. Errors: see {@link askedFacts}. */
+/** Matches the rows within the requested time range, reading only the columns that could fit. Throws like {@link askedFacts}. */
 export async function matchOfPart(
   participant: LocalHome,
   datasetId: Hex,

@@ -1,4 +1,4 @@
-/** Tells an owner what a part would hold, and what the buyer of an offer would get. */
+/** Shows an owner what a part would hold, and what the buyer of an offer would get. */
 
 import type { CutContents } from '../../../../adapters/datasets/table-cut.ts';
 import type { Hex } from '../../../../base/bytes.ts';
@@ -23,7 +23,7 @@ import { requestNamed } from '../../market/requests/published-requests.ts';
 import { whileOnline } from '../../work/member.ts';
 import { blockerAmong, overlapping } from './exclusive-offers.ts';
 import { offeredData } from './offered-data.ts';
-import { standingSale } from './offers.ts';
+import { loadActiveSale } from './offers.ts';
 import { provingSecondsFor } from './readings-needed.ts';
 
 export function contentsView({ plan, columns, rows, firstRows, blankRows }: CutContents): ContentsView {
@@ -54,17 +54,19 @@ export function lossesOf({ losses, every }: CutPlan, columns: readonly Column[],
 }
 
 /** Works offline for a request that this home has seen. */
-export async function offerContents(participant: Participant, asked: RequestOf<'offer.contents'>): Promise<OfferContentsView> {
-  const requestId = asked.requestId as Hex;
-  const source = await tableOfDataset(participant, asked.datasetId as Hex);
-  const data = await offeredData(participant, requestId, source, { columns: asked.columns ?? undefined, part: asked.part });
+export async function offerContents(participant: Participant, query: RequestOf<'offer.contents'>): Promise<OfferContentsView> {
+  const requestId = query.requestId as Hex;
+  const source = await tableOfDataset(participant, query.datasetId as Hex);
+  const data = await offeredData(participant, requestId, source, { columns: query.columns ?? undefined, part: query.part });
   const { planned, existing, positions } = data;
   const contents = await (await participant.tables).cutContents(source.datasetId, planned.cut);
+
   const { request } = await requestNamed(participant, requestId);
-  const isMade = existing && (await standingSale(participant, tradeOfferId(requestId, existing.datasetId).toString()));
+  const isMade = existing && (await loadActiveSale(participant, tradeOfferId(requestId, existing.datasetId).toString()));
   const { yes, unknown } = await overlapping(participant, planned.footprint, request);
   const among = { yes: existing === undefined ? yes : [existing.datasetId, ...yes], unknown };
   const blocker = isMade ? null : await whileOnline(() => blockerAmong(participant, request, among), null);
+
   const titles = positions.map((position) => contents.columns[position]?.title ?? '');
   const hasTerms = (await termsOfDataset(participant, (existing ?? source).datasetId)) !== null;
   return {
@@ -94,7 +96,7 @@ export async function originalOf(participant: LocalHome, { source, plan, footpri
   const { original, columns, rows } = await (await participant.tables).document(source.datasetId);
   if (original === null) return null;
   const { beyond } = await lineageOf(participant, source.datasetId);
-  const left = columns.filter((_, position) => plan.columns.every((kept) => kept.source !== position)).map(({ title }) => title);
+  const left = columns.filter((_, position) => plan.columns.every((column) => column.source !== position)).map(({ title }) => title);
   const known = beyond ?? { sheets: [], columns: [], lines: 0, isExcerpt: false };
   const otherRows = rows - (plan.endRow - plan.firstRow);
   const isCoarser = plan.every !== null || plan.columns.some(({ source: at, column }) => column.decimals !== columns[at]?.decimals);

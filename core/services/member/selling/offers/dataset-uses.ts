@@ -23,26 +23,26 @@ import { whileOnline } from '../../work/member.ts';
 import type { DatasetMatch } from './matcher.ts';
 import { sales } from './offers.ts';
 
-export interface Uses {
+export interface DatasetUses {
   /** Returns whether the user has an offer for the request, of any dataset or of this one. An offer that ended unsold does not count. */
   hasOffer(requestId: Hex, datasetId?: Hex): boolean;
   /**
-   * Returns the matcher's verdict, unless an earlier offer stands in the way at the time `now`.
+   * Returns the matcher's verdict, unless an earlier offer conflicts at the time `now`.
    * The verdict is `answered` if the dataset is offered or sold for the request, or if it lacks a unit and its copy is.
    */
   verdictOf(known: KnownRequest, datasetId: Hex, match: DatasetMatch, now: bigint): Pick<MatchView, 'verdict' | 'onlyAsPart'>;
 }
 
-const uses = remembered<Uses>();
+const uses = remembered<DatasetUses>();
 
 /** Returns the same object until the user's offers or datasets change. Works offline. */
-export async function usesOf(participant: ReadingHome): Promise<Uses> {
+export async function loadDatasetUses(participant: ReadingHome): Promise<DatasetUses> {
   const all = await sales(participant);
   const inputs = [all, await datasets(participant), await copiedDatasets(participant), revisionsOf(participant).own];
   return uses(participant, inputs, () => readUses(participant, all));
 }
 
-async function readUses(participant: ReadingHome, all: readonly SaleWork[]): Promise<Uses> {
+async function readUses(participant: ReadingHome, all: readonly SaleWork[]): Promise<DatasetUses> {
   const made = Map.groupBy(
     all.filter((sale) => sale.state !== 'ended' || sale.outcome !== 'unsold'),
     ({ requestId }) => requestId,
@@ -53,6 +53,7 @@ async function readUses(participant: ReadingHome, all: readonly SaleWork[]): Pro
   const jointUseOf = await jointUseFinder(participant, offeredIds);
   const sourcesOf = ({ datasetId }: SaleWork) => [datasetId, origins.get(datasetId)?.part?.sourceId ?? datasetId];
   const wholeUses = new Map<Hex, DatasetUse>();
+
   return {
     hasOffer: (requestId, datasetId) =>
       made.get(requestId)?.some((sale) => datasetId === undefined || sourcesOf(sale).includes(datasetId)) ?? false,
@@ -63,6 +64,7 @@ async function readUses(participant: ReadingHome, all: readonly SaleWork[]): Pro
       const isSame = (offered: Hex) => offered === datasetId || (file !== undefined && origins.get(offered)?.file?.sha256 === file);
       if (offers.some((sale) => (sale.state === 'offered' || sale.state === 'ended') && sourcesOf(sale).some(isSame)))
         return { verdict: 'answered' };
+
       // An offer that is being prepared does not conflict with itself.
       if (own === undefined || !matchingVerdicts.includes(match.verdict) || offers.some((sale) => sourcesOf(sale).includes(datasetId)))
         return match;

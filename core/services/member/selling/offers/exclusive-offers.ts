@@ -24,8 +24,8 @@ import { delegatesIn } from '../../membership/delegates/records.ts';
 
 type Terms = Pick<RequestTerms, 'exclusiveUntil'>;
 
-/** The trade that stands in the way of an offer. `isSure` is false if it is unknown whether its dataset overlaps the offered one. */
-export interface Blocker {
+/** The trade that prevents an offer. `isSure` is false if it is unknown whether its dataset overlaps the offered one. */
+interface Blocker {
   /** `listed`: the delegate has a copy on sale. */
   readonly conflict: ExclusiveConflict | 'listed';
   readonly datasetId: Hex;
@@ -48,13 +48,13 @@ export async function overlapping(participant: ReadingHome, footprint: Footprint
   return (await overlapFinder(participant, [...(await lineages(participant)).keys(), ...offered]))(footprint);
 }
 
-/** A restored home may not know which copies its delegates have sold. The periods of feeds are no copies. */
+/** Lists the delegates' offers, because a restored home may not know which copies they have sold. Leaves out the periods of feeds. */
 async function offersOfDelegates({ documents, index }: ReadingHome) {
   const owners = (await delegatesIn(documents)).map(({ address }) => address);
   return (await index.offers({ owners, isDelivery: false })).items;
 }
 
-/** Returns the gravest blocker, or null. Changes nothing, so an expired offer counts as open. @throws AppError `CHAIN_UNREACHABLE` */
+/** Returns the most serious blocker, or null. Changes nothing, so an expired offer counts as open. @throws AppError `CHAIN_UNREACHABLE` */
 export async function blockerAmong(participant: ReadingHome, request: Terms, { yes, unknown }: Overlapping): Promise<Blocker | null> {
   const { trade } = participant;
   const now = await trade.timeSeconds();
@@ -65,10 +65,11 @@ export async function blockerAmong(participant: ReadingHome, request: Terms, { y
       const conflict = exclusiveConflict(use, request, now);
       if (conflict !== null) found.push({ conflict, datasetId, exclusiveUntil: use.exclusiveUntil, isSure: datasetIds === yes });
     }
-    const [gravest] = ['reserved', 'sold', 'offered'].flatMap((kind) => found.filter(({ conflict }) => conflict === kind));
+
+    const [worst] = ['reserved', 'sold', 'offered'].flatMap((kind) => found.filter(({ conflict }) => conflict === kind));
     const ofCopy = await copyOnSale(participant, request, datasetIds, datasetIds === yes);
     // The owner takes a copy's open offers back by ending its sale.
-    const blocker = gravest?.conflict === 'offered' ? (ofCopy ?? gravest) : (gravest ?? ofCopy);
+    const blocker = worst?.conflict === 'offered' ? (ofCopy ?? worst) : (worst ?? ofCopy);
     if (blocker !== null) return blocker;
   }
   return null;
@@ -98,7 +99,7 @@ export async function requireFree(
 
 const mutexOf = createKeyedQueue<TradingHome>();
 
-/** Returns an outbox that sends the offer only if no other dataset stands in the way. The market checks the offered dataset itself. */
+/** Returns an outbox that sends the offer only if no other dataset's trade conflicts. The market checks the offered dataset itself. */
 export function guardedOutbox(
   participant: TradingHome,
   outbox: TradeTools['outbox'],
@@ -124,7 +125,7 @@ export function guardedOutbox(
   };
 }
 
-/** An interrupted offer is signed, but not on the chain yet. It would be sent after a check that has not seen it. */
+/** Sends the offers that are signed but not on the chain yet. Otherwise they would arrive after a check that has not seen them. */
 async function finishOffers({ outbox }: TradingHome, except?: string): Promise<void> {
   if ((await outbox.pending()).some((step) => step !== except && step.startsWith('offer-'))) await outbox.finish();
 }
@@ -142,7 +143,7 @@ export function reserveForCopy(participant: TradingHome, datasetId: Hex): Promis
     const { yes, unknown } = await overlapping(participant, await lineageOf(participant, datasetId), request);
     const blocker = await settledBlocker(participant, request, { yes: [datasetId, ...yes], unknown });
     if (blocker === null) return saveCopied(participant, { ...copied, isOnSale: true });
-    const name = await nameOf(participant, blocker.datasetId);
+    const name = await datasetName(participant, blocker.datasetId);
     throw new AppError('LISTING_EXCLUSIVE', {
       what: blocker.isSure ? say`You have offered or sold readings of this data exclusively, in the dataset "${name}".` : doubtAbout(name),
       consequence: 'Nothing was published.',
@@ -162,7 +163,7 @@ async function settledBlocker(participant: TradingHome, request: Terms, among: O
   return blockerAmong(participant, request, among);
 }
 
-async function nameOf(participant: LocalHome, datasetId: Hex): Promise<string> {
+async function datasetName(participant: LocalHome, datasetId: Hex): Promise<string> {
   const ownId = await sourceOfCopy(participant, datasetId);
   return (await participant.documents.load(datasetDocument(ownId)))?.name ?? ownId;
 }
@@ -177,29 +178,23 @@ async function requireNoBlocker(participant: TradingHome, request: Terms, datase
   const found = await settledBlocker(participant, request, among);
   const blocker = found?.isSure ? found : (ofOwnCopy ?? found);
   if (blocker === null) return;
+
   const other = blocker.datasetId;
-  const name = await nameOf(participant, other);
+  const name = await datasetName(participant, other);
   const consequence = 'Nothing was offered and no deposit was locked.';
   const data = { datasetId, overlaps: other };
-  if (!blocker.isSure)
-    throw new AppError(
-      'OFFER_OVERLAP_UNKNOWN',
-      {
-        what: doubtAbout(name),
-        consequence,
-        remedy: 'If they have no readings in common, confirm that and offer again. On the command line, add --accept-overlap.',
-      },
-      { data },
-    );
-  const { what, remedy } = wordsOf(blocker);
-  const cause =
-    (await sourceOfCopy(participant, other)) === datasetId
-      ? []
-      : [say`This comes from the dataset "${name}", which has some of the same readings.`];
+  if (!blocker.isSure) {
+    const remedy = 'If they have no readings in common, confirm that and offer again. On the command line, add --accept-overlap.';
+    throw new AppError('OFFER_OVERLAP_UNKNOWN', { what: doubtAbout(name), consequence, remedy }, { data });
+  }
+
+  const { what, remedy } = describeBlocker(blocker);
+  const isOwnCopy = (await sourceOfCopy(participant, other)) === datasetId;
+  const cause = isOwnCopy ? [] : [say`This comes from the dataset "${name}", which has some of the same readings.`];
   throw new AppError('OFFER_EXCLUSIVE', { what: listed([what, ...cause], ' '), consequence, remedy }, { data });
 }
 
-function wordsOf({ conflict, exclusiveUntil }: Blocker): { readonly what: Sentence; readonly remedy: Sentence } {
+function describeBlocker({ conflict, exclusiveUntil }: Blocker): { readonly what: Sentence; readonly remedy: Sentence } {
   const remedy = say`Offer another dataset, or answer another request.`;
   if (conflict === 'sold') return { what: say`This request is exclusive, but the dataset has already been sold.`, remedy };
   if (conflict === 'listed')

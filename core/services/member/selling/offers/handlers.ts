@@ -16,22 +16,22 @@ import type { Handlers, Member } from '../../work/member.ts';
 import { type Caller, watchFor } from '../../work/progress.ts';
 import { offerContents } from './contents.ts';
 import { partForOffer } from './offered-data.ts';
-import { draftSale, saleNamed, standingSale, tryRequest } from './offers.ts';
+import { draftSale, loadActiveSale, saleNamed, tryRequest } from './offers.ts';
 import { openRequests, requestMatches, wantedCounts } from './open-requests.ts';
 
 export function offerHandlers(member: Member) {
   const { participant } = member;
   return {
-    'requirement.open': async (asked, { isCommand, signal }) => {
+    'requirement.open': async (query, { isCommand, signal }) => {
       if (isCommand) {
         requireUpgraded(participant);
         // A command fails instead of listing old requests.
         await participant.trade.timeSeconds();
         await removeCopies(participant, signal);
       }
-      return tradesByVersion2(participant) ? openRequests(member, asked) : { items: [], total: 0, open: 0 };
+      return tradesByVersion2(participant) ? openRequests(member, query) : { items: [], total: 0, open: 0 };
     },
-    'requirement.matches': (asked) => requestMatches(member, asked),
+    'requirement.matches': (query) => requestMatches(member, query),
     'requirement.wanted': async ({ datasetIds }, { isCommand }) => {
       if (isCommand) {
         for (const datasetId of datasetIds) await datasetNamed(participant, datasetId as Hex);
@@ -46,11 +46,11 @@ export function offerHandlers(member: Member) {
       const trial = await tryRequest(participant, requestId as Hex, table.datasetId, columns ?? undefined, part);
       return { ...trialView(trial.slots, trial.columns), words: requirement };
     },
-    'offer.contents': (asked) => {
+    'offer.contents': (query) => {
       requireUpgraded(participant);
-      return offerContents(participant, asked);
+      return offerContents(participant, query);
     },
-    'offer.make': (asked, caller) => makeOffer(member, asked, caller),
+    'offer.make': (query, caller) => makeOffer(member, query, caller),
     'offer.continue': async ({ offerId }, caller) => {
       await saleNamed(participant, offerId);
       return continueOffer(member, offerId, caller);
@@ -58,9 +58,9 @@ export function offerHandlers(member: Member) {
   } satisfies Partial<Handlers>;
 }
 
-async function makeOffer(member: Member, asked: RequestOf<'offer.make'>, caller: Caller): Promise<OfferView> {
+async function makeOffer(member: Member, query: RequestOf<'offer.make'>, caller: Caller): Promise<OfferView> {
   const { participant } = member;
-  const { requestId, datasetId, columns, part, ...accepted } = asked;
+  const { requestId, datasetId, columns, part, ...accepted } = query;
   requireUpgraded(participant);
   // The prover's process starts on another core while the offer is checked.
   if (caller.isCommand) participant.prover.engine().catch(() => undefined); // the proof reports a prover that does not start
@@ -71,11 +71,13 @@ async function makeOffer(member: Member, asked: RequestOf<'offer.make'>, caller:
       ? { work: source, positions: choices.columns }
       : await partForOffer(participant, requestId as Hex, source, { ...choices, part }, watchFor(caller, 'cut'));
   if (work !== source) member.changed('datasets');
+
   // A running job would overwrite a new draft, and send the preview that the owner no longer wants.
-  const known = await standingSale(participant, tradeOfferId(requestId as Hex, work.datasetId).toString());
-  if (known && known.preview !== asked.preview && member.agenda.view({ kind: 'offer', id: known.offerId })?.state === 'running')
+  const known = await loadActiveSale(participant, tradeOfferId(requestId as Hex, work.datasetId).toString());
+  if (known && known.preview !== query.preview && member.agenda.view({ kind: 'offer', id: known.offerId })?.state === 'running')
     throw otherPreview(known);
-  // The window has told the user that the offer records the dataset. A script asks for that with `dataset publish` or `--only-asked`.
+
+  // A window's user has seen that the offer records the dataset. A script asks for that with `dataset publish` or `--only-asked`.
   const records = !caller.isCommand || part !== undefined;
   const { offerId } = await draftSale(participant, requestId as Hex, work.datasetId, { ...choices, columns: positions, records });
   member.changed('offers', 'datasets');

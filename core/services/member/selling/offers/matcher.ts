@@ -20,7 +20,7 @@ import { renewedDocument } from '../../data/datasets/tables.ts';
 import { remembered } from '../../home/memo.ts';
 import type { LocalHome } from '../../home/ports.ts';
 import type { KnownRequest } from '../../market/requests/published-requests.ts';
-import { matchOfPart } from './asked-part.ts';
+import { matchOfPart, readKnownColumns } from './asked-part.ts';
 
 /** The result of matching one dataset against a request. A version 1 dataset is `unchecked` until it is recorded again as version 2. */
 export interface DatasetMatch {
@@ -30,7 +30,7 @@ export interface DatasetMatch {
   readonly onlyAsPart?: true;
 }
 
-/** One of the user's datasets. `table` is its place among the matcher's tables, or the reason why it has none. */
+/** One of the user's datasets. `table` is its index in the matcher's tables, or the reason why it has none. */
 export interface Candidate {
   readonly datasetId: Hex;
   readonly datasetName: string;
@@ -47,8 +47,8 @@ export class Matcher {
   readonly #columns = new Map<Hex, Promise<KnownColumn[]>>();
   /** The tables that were read. The list only grows. Tables with equal `headings` differ only in their values. */
   readonly #tables: { readonly datasetId: Hex; readonly headings: string; readonly columns: readonly KnownColumn[] }[] = [];
-  readonly #places = new Map<Hex, number>();
-  /** For each request, the matches of the first so many tables, and the queue in which their parts are tried. */
+  readonly #indexes = new Map<Hex, number>();
+  /** For each request, the matches of the tables so far, by index, and the mutex under which their parts are tried. */
   readonly #matches = new Map<Hex, { readonly matches: DatasetMatch[]; readonly mutex: TaskQueue }>();
   readonly #candidates = remembered<readonly Candidate[]>();
 
@@ -73,15 +73,16 @@ export class Matcher {
     const parts = await knownParts(this.#participant);
     const ids = new Set(parts.size === 0 ? [] : works.map(({ datasetId }) => datasetId));
     const isSkipped = (datasetId: Hex, part = parts.get(datasetId)) => part?.forOffer === true && ids.has(part.sourceId);
-    const unread = works.filter(({ datasetId, archived }) => !archived && !this.#places.has(datasetId) && !isSkipped(datasetId));
+    const unread = works.filter(({ datasetId, archived }) => !archived && !this.#indexes.has(datasetId) && !isSkipped(datasetId));
     const reasons = await mapConcurrently(unread, READS_AT_ONCE, (work) => this.#read(work));
     const left = unread.flatMap(({ datasetId }, at) => (reasons[at] ? [[datasetId, reasons[at]] as const] : []));
-    return this.#candidates(this.#participant, [works, left, this.#places.size], async () => {
+
+    return this.#candidates(this.#participant, [works, left, this.#indexes.size], async () => {
       const reasonOf = new Map(left);
       return works
         .filter(({ archived }) => !archived)
         .flatMap(({ datasetId, name, state }) => {
-          const table = this.#places.get(datasetId) ?? reasonOf.get(datasetId);
+          const table = this.#indexes.get(datasetId) ?? reasonOf.get(datasetId);
           return table === undefined ? [] : [{ datasetId, datasetName: name, ready: state === 'ready' && table !== 'unchecked', table }];
         })
         .sort((one, other) => Number(other.ready) - Number(one.ready) || byName(one.datasetName, other.datasetName));
@@ -92,8 +93,9 @@ export class Matcher {
   async matches({ request, requirement }: KnownRequest): Promise<(candidate: Candidate) => DatasetMatch> {
     const { matches, mutex } = this.#matches.get(request.requestId) ?? { matches: [], mutex: createQueue() };
     this.#matches.set(request.requestId, { matches, mutex });
-    // The first pass matches all pairs, which takes seconds in a large home. Other calls must get their turn meanwhile.
+    // The first pass matches all pairs, which takes seconds in a large home. Other calls must be able to run meanwhile.
     if (matches.length < this.#tables.length) await pause();
+
     const matchers = new Map<string, ReturnType<typeof matcherOf>>();
     const period = matches.length < this.#tables.length ? askedPeriod(requirement) : {};
     const tries: Promise<void>[] = [];
@@ -116,19 +118,13 @@ export class Matcher {
   }
 
   /** Forgets the matches of all other requests. */
-  keepOnly(requestIds: ReadonlySet<Hex>): void {
+  retainOnly(requestIds: ReadonlySet<Hex>): void {
     for (const requestId of this.#matches.keys()) if (!requestIds.has(requestId)) this.#matches.delete(requestId);
   }
 
-  /** Returns the columns of a dataset, each with the statistics (facts) that can be proved about it. Failures are not cached. */
+  /** Caches {@link readKnownColumns}. Failures are not cached. */
   columnsOf(work: DatasetWork): Promise<KnownColumn[]> {
-    const read = async () => {
-      const tables = await this.#participant.tables;
-      const { columns } = await tables.document(work.datasetId);
-      const facts = await tables.facts(work);
-      return columns.map((column, position) => ({ ...column, facts: facts[position] ?? [] }));
-    };
-    const known = this.#columns.get(work.datasetId) ?? read();
+    const known = this.#columns.get(work.datasetId) ?? readKnownColumns(this.#participant, work);
     this.#columns.set(work.datasetId, known);
     known.catch(() => this.#columns.delete(work.datasetId));
     return known;
@@ -140,12 +136,11 @@ export class Matcher {
     const { tables, documents } = this.#participant;
     if (!holdsTable((await tables).ownFolder(datasetId)))
       return version !== 2 && !(await hasDocument(documents, renewedDocument(datasetId))) ? 'unchecked' : undefined;
-    // Do not throw, because one damaged dataset would then hide all requests from the user.
-    // The user still sees the error when checking that one dataset against a request (a dry run).
+    // One damaged dataset must not hide all requests, so this does not throw. A dry run of that dataset shows the error.
     const [read] = await Promise.allSettled([this.columnsOf(work)]);
     if (read.status === 'rejected') return 'unreadable';
     const headings = JSON.stringify(read.value.map(({ kind, title, unit, decimals }) => [kind, title, unit, decimals]));
-    if (!this.#places.has(datasetId)) this.#places.set(datasetId, this.#tables.push({ datasetId, headings, columns: read.value }) - 1);
+    if (!this.#indexes.has(datasetId)) this.#indexes.set(datasetId, this.#tables.push({ datasetId, headings, columns: read.value }) - 1);
     return undefined;
   }
 }

@@ -10,15 +10,15 @@ import type { Participant } from '../../home/participant.ts';
 import type { ReadingHome } from '../../home/ports.ts';
 import { requestNamed } from '../../market/requests/published-requests.ts';
 import { askedCut } from './asked-part.ts';
-import { notMet, type OfferChoices, requireOfferable } from './offers.ts';
+import { notMetError, type OfferChoices, requireOfferable } from './offers.ts';
 
 /** Without `part`, the whole dataset is offered. `columns` has positions of that dataset. */
-export interface OfferedChoice {
+interface OfferedChoice {
   readonly columns?: readonly number[] | undefined;
   readonly part?: PartChoice | undefined;
 }
 
-export interface OfferedData {
+interface OfferedData {
   readonly planned: PlannedPart;
   /** The dataset that holds the data, if it exists. */
   readonly existing: DatasetWork | undefined;
@@ -39,7 +39,7 @@ export async function offeredData(
   const { columns } = await (await participant.tables).document(source.datasetId);
   const found = chosen ?? columnsAsked(requirement, columns);
   const asked = requirement.slots.map((_, slot) => found[slot] ?? columns.length);
-  if (asked.some((position) => position >= columns.length)) throw notMet();
+  if (asked.some((position) => position >= columns.length)) throw notMetError();
   const cut = part === undefined ? {} : askedCut(requirement, columns, asked, part);
   const planned = await planPart(participant, source, cut, part === undefined || part.original);
   return {
@@ -62,10 +62,7 @@ export async function partForOffer(
   watch: Watch,
 ): Promise<{ readonly work: DatasetWork; readonly positions: readonly number[] }> {
   const { planned, existing, positions } = await offeredData(participant, requestId, source, choices);
-  if (existing?.state !== 'ready')
-    await requireOfferable(participant, requestId, source, choices, {
-      datasetId: existing?.datasetId ?? null,
-      footprint: planned.footprint,
-    });
+  const offered = { datasetId: existing?.datasetId ?? null, footprint: planned.footprint };
+  if (existing?.state !== 'ready') await requireOfferable(participant, requestId, source, choices, offered);
   return { work: existing ?? (await makePart(participant, planned, { forOffer: true }, watch)).work, positions };
 }

@@ -1,7 +1,4 @@
-/**
- * Implements an owner's actions in a version 2 network: offer a dataset, and take the offer back.
- * Every action is safe to repeat.
- */
+/** Checks, drafts, sends and takes back an owner's offers in a version 2 network. Every action is safe to repeat. */
 
 import { loadPoseidon } from '../../../../adapters/proving/poseidon.ts';
 import { proveStatement } from '../../../../adapters/proving/prove-statement.ts';
@@ -39,7 +36,7 @@ import { provingKeyOf, tradeTools } from '../../home/trade-tools.ts';
 import { claimOf, keepsDraft, leavePreview, requirePreviewNodes } from '../../market/previews/previews.ts';
 import { requestNamed } from '../../market/requests/published-requests.ts';
 import { requireOwnName } from '../../membership/names/demands.ts';
-import { askedFacts } from './asked-part.ts';
+import { askedFacts, readKnownColumns } from './asked-part.ts';
 import { guardedOutbox, requireFree } from './exclusive-offers.ts';
 
 /** The result of checking a dataset against a requirement. */
@@ -52,8 +49,8 @@ export interface Trial {
 
 /**
  * Checks on this machine whether the owner's dataset meets a request.
- * `chosen` has one entry for each column that the request asks for. The entry is the position of the dataset's column to use.
- * Without `chosen`, the function matches the columns by their titles. With `part`, it checks the part that the request asks for.
+ * `chosen` has the position of the dataset's column for each requested column. By default, columns are matched by their titles.
+ * With `part`, it checks the part that the request asks for.
  */
 export async function tryRequest(
   participant: ReadingHome,
@@ -64,11 +61,9 @@ export async function tryRequest(
 ): Promise<Trial> {
   const { requirement } = await requestNamed(participant, requestId);
   const dataset = await datasetNamed(participant, datasetId);
-  const tables = await participant.tables;
-  const { columns } = await tables.document(datasetId);
+  const { columns } = await (await participant.tables).document(datasetId);
   const positions = chosen ?? columnsAsked(requirement, columns);
-  const whole = async () => (await tables.facts(dataset)).map((facts, position) => ({ ...(columns[position] as Column), facts }));
-  const known = await (part === undefined ? whole() : askedFacts(participant, datasetId, requirement, positions, part));
+  const known = await (part ? askedFacts(participant, datasetId, requirement, positions, part) : readKnownColumns(participant, dataset));
   const slots = tryColumns(requirement, known, positions);
   return { holds: isMet(slots), slots, columns };
 }
@@ -104,18 +99,18 @@ export async function requireOfferable(
   requireCurrentJudges(participant.network, request.market);
   // An order has chosen its owner, and must not put an error on that owner's listing.
   if (requirement.named && choices.listed === undefined) await requireOwnName(participant, owner);
-  // If the chain is unreachable, skip two checks: whether the owner's enrolment is valid, and whether an exclusive offer conflicts.
-  // Both are checked again when the offer is sent.
+
+  // Offline, the checks of the enrolment and of exclusive trades are skipped. Both are repeated when the offer is sent.
   await whileOnline(() => participant.membership.requireLive(pseudonymIndex, 'owner'), undefined);
   const { slots } = await tryRequest(participant, requestId, datasetId, columns, part);
-  if (!isMet(slots, acceptUnits)) throw notMet(slots.find(({ doubt }) => doubt !== null && !acceptUnits)?.doubt);
+  if (!isMet(slots, acceptUnits)) throw notMetError(slots.find(({ doubt }) => doubt !== null && !acceptUnits)?.doubt);
   if (!breaksExclusive && !choices.listed?.skipsOverlaps)
     await whileOnline(() => requireFree(participant, request, offered, acceptOverlap), undefined);
   if (choices.preview !== undefined) await requirePreviewNodes(participant, request.market);
   return slots.map(({ position }) => position as number);
 }
 
-export function notMet(doubt?: Sentence | null): AppError {
+export function notMetError(doubt?: Sentence | null): AppError {
   return new AppError('OFFER_NOT_MET', {
     what: doubt ?? say`The data does not meet the request.`,
     consequence: 'Nothing was proved, offered or sent.',
@@ -124,7 +119,7 @@ export function notMet(doubt?: Sentence | null): AppError {
 }
 
 /** Loads the record of an offer. Returns undefined if there is none, or if the offer ended unsold and can be made again. */
-export async function standingSale({ documents }: LocalHome, offerId: string): Promise<SaleWork | undefined> {
+export async function loadActiveSale({ documents }: LocalHome, offerId: string): Promise<SaleWork | undefined> {
   const known = await documents.load(saleDocument(offerId));
   return known?.state === 'ended' && known.outcome === 'unsold' ? undefined : known;
 }
@@ -135,25 +130,25 @@ export async function draftSale(participant: Participant, requestId: Hex, datase
   const dataset = await (choices.records ? datasetNamed : readyTable)(participant, datasetId);
   const offerId = tradeOfferId(requestId, datasetId).toString();
   const { preview, listed, acceptOverlap } = choices;
-  const known = await standingSale(participant, offerId);
+  const known = await loadActiveSale(participant, offerId);
   if (known !== undefined && (await keepsDraft(participant, known, preview))) {
     if (!acceptOverlap || known.state === 'offered' || known.state === 'ended') return known;
     const confirmed: SaleWork = { ...known, acceptsOverlap: true };
     await documents.save(saleDocument(offerId), confirmed);
     return confirmed;
   }
+
   const { requirement } = await requestNamed(participant, requestId);
   const footprint = await lineageOf(participant, datasetId);
   const positions = await requireOfferable(participant, requestId, dataset, choices, { datasetId, footprint });
-  // A proof compares texts by their short hashes, and two different texts can have the same hash.
-  // Suppose that a text in the data differs from a requested text, but has the same hash.
-  // The proof would then be valid, but the judge would find the owner at fault.
+  // A proof compares texts by their short hashes. After a collision, the proof would be valid, but the judge would blame the owner.
   if (await (await participant.tables).hasTextOfSameNumber(datasetId, requirement, positions))
     throw new AppError('OFFER_NOT_MET', {
       what: 'Your data contains a text with the same hash as a requested text. A proof cannot distinguish the two texts.',
       consequence: 'Nothing was offered. You would have lost your deposit.',
       remedy: 'Do not answer this request. Report it to the operator of the network.',
     });
+
   const work: SaleWork = {
     version: 2,
     state: 'drafted',
@@ -170,14 +165,17 @@ export async function draftSale(participant: Participant, requestId: Hex, datase
   return work;
 }
 
-/** Lists the user's offers. */
 export function sales(participant: LocalHome): Promise<SaleWork[]> {
   return participant.records(saleDocument);
 }
 
-/** Loads one of the user's offers. @throws AppError `OFFER_UNKNOWN` */
+/** @throws AppError `OFFER_UNKNOWN` */
 export async function saleNamed({ documents }: LocalHome, offerId: string): Promise<SaleWork> {
-  return (await documents.load(saleDocument(offerId))) ?? unknownHere(offerId);
+  const sale = await documents.load(saleDocument(offerId));
+  if (sale !== undefined) return sale;
+  const what = say`There is no ${say`offer`} ${offerId}.`;
+  const remedy = 'Look up the id in the list, and try again.';
+  throw new AppError('OFFER_UNKNOWN', { what, consequence: 'Nothing was changed.', remedy }, { data: { id: offerId } });
 }
 
 /**
@@ -218,6 +216,7 @@ export async function sendSale(
   const tables = await participant.tables;
   const { columns } = await tables.document(datasetId);
   const words = JSON.stringify(columnMappingOf(columns, positions));
+
   const { pseudonymIndex } = dataset;
   const offerId = tradeOfferId(requestId, datasetId).toString();
   const work: SaleWork = { version: 2, state: 'drafted', offerId, requestId, datasetId, pseudonymIndex, positions: [...positions] };
@@ -245,6 +244,7 @@ async function proveMapping(
   const { columns } = await (await participant.tables).document(datasetId);
   const hash = await loadPoseidon();
   const statement = requirementStatement(commitment, encodeSlots(requirement), positions, tradeBinding(BigInt(offerId)), hash);
+
   const stated = {
     ...statedPrice(request),
     terms: listed ? listed.terms : await termsOfDataset(participant, datasetId),
@@ -276,22 +276,7 @@ export async function takeBack(
   // After a crash, the offer may be on the chain although the home has not recorded that. Update the offer's stored state first.
   // Otherwise the final `resume` below would publish the offer again.
   if (work.state === 'granted' && (await participant.trade.offer(BigInt(offerId)))?.state === 'open') await resume();
-  await tradeTools(participant, {}, request.market).outbox.performAgain(`take-back-${offerId}`, account, {
-    contract: 'tradeMarket',
-    method: 'takeBack',
-    arguments: [offerId],
-  });
+  const call = { contract: 'tradeMarket', method: 'takeBack', arguments: [offerId] } as const;
+  await tradeTools(participant, {}, request.market).outbox.performAgain(`take-back-${offerId}`, account, call);
   await resume();
-}
-
-function unknownHere(id: string): never {
-  throw new AppError(
-    'OFFER_UNKNOWN',
-    {
-      what: say`There is no ${say`offer`} ${id}.`,
-      consequence: 'Nothing was changed.',
-      remedy: 'Look up the id in the list, and try again.',
-    },
-    { data: { id } },
-  );
 }

@@ -18,14 +18,15 @@ import { joinPreviews, type PlacedPreview, viewOfOwn } from '../../market/previe
 
 type Plan = ResponseOf<'offer.planPreview'>;
 
-/** Each earlier preview costs a reading of its table. */
+/** Each earlier preview costs one read of its table. */
 const EARLIER_MAX = 10;
 
 export async function planPreview(participant: Participant, { datasetId, cut, level }: RequestOf<'offer.planPreview'>): Promise<Plan> {
   const source = await tableOfDataset(participant, datasetId as Hex);
   const { footprint } = await planPart(participant, source, cut);
   const preview = viewOfOwn(await plannedPreview(participant, source.datasetId, cut, level));
-  const sent = await sentOver(participant, footprint);
+
+  const sent = await overlappingPreviews(participant, footprint);
   const names = new Map((await datasetOverview(participant)).newestFirst.map((work) => [work.datasetId, work.name]));
   const existing = [...names.keys()].flatMap((id) => sent.filter((each) => each.datasetId === id)).slice(0, EARLIER_MAX);
   const others: (PlacedPreview & { readonly name: string })[] = [];
@@ -33,6 +34,7 @@ export async function planPreview(participant: Participant, { datasetId, cut, le
     const other = viewOfOwn(await ownPreview(participant, each.datasetId, each.level));
     if (!isSame(other, preview)) others.push({ preview: other, sources: each.sources, name: names.get(each.datasetId) ?? '' });
   }
+
   const leftOut = sent.length - existing.length;
   if (others.length + leftOut === 0) return { preview, together: null };
   const earlier = others.map((other) => ({ name: other.name, level: other.preview.level }));
@@ -43,17 +45,17 @@ function isSame(left: PreviewView, right: PreviewView): boolean {
   return JSON.stringify(left) === JSON.stringify(right);
 }
 
-interface Sent extends Pick<PlacedPreview, 'sources'> {
+interface SentPreview extends Pick<PlacedPreview, 'sources'> {
   readonly datasetId: Hex;
   readonly level: PreviewLevel;
 }
 
 /** Lists the sent previews that share a column with these readings, and may share a moment. Those of deleted datasets count too. */
-async function sentOver(participant: LocalHome, footprint: Footprint): Promise<Sent[]> {
+async function overlappingPreviews(participant: LocalHome, footprint: Footprint): Promise<SentPreview[]> {
   const { yes, unknown } = (await overlapFinder(participant, await datasetsPreviewed(participant)))(footprint);
   const known = await lineages(participant);
   const isRestoring = await hasBacklog(participant.documents);
-  const sent: Sent[] = [];
+  const sent: SentPreview[] = [];
   for (const datasetId of [...yes, ...unknown]) {
     const sources = known.get(datasetId)?.columns ?? [];
     const isPending = isRestoring && !known.has(datasetId);

@@ -1,4 +1,4 @@
-/** Ends the offers of a deleted dataset. An offer that is sold runs to its end, because the storage nodes deliver it without the owner. */
+/** Withdraws an owner's offers and drafts. A sold offer runs to its end, because the storage nodes deliver it without the owner. */
 
 import type { Hex } from '../../../../base/bytes.ts';
 import type { MarketOutcome, TradeOffer } from '../../../../sharing/trade/market.ts';
@@ -23,7 +23,7 @@ export async function withdrawOffers(participant: TradingHome, datasetId: Hex, p
     await withdrawOffer(participant, offer, pseudonymIndex);
 }
 
-/** Brings the record of one offer up to date. Returns whether the offer has ended. */
+/** Takes one offer back or discards its draft, and updates its record. Returns whether the offer has ended. */
 export async function withdrawSale(participant: TradingHome, sale: SaleWork, signal: AbortSignal): Promise<boolean> {
   const { documents, trade } = participant;
   const { offerId, pseudonymIndex } = sale;
@@ -40,7 +40,7 @@ export async function withdrawSale(participant: TradingHome, sale: SaleWork, sig
   return outcome !== undefined;
 }
 
-/** A signed transaction cannot be recalled. If it were still on its way, it could take effect after the deletion. */
+/** Waits for a pending step of the outbox. A signed transaction cannot be recalled, and could otherwise take effect after a deletion. */
 export async function finishSending({ outbox }: TradingHome, step: string, signal: AbortSignal): Promise<void> {
   if ((await outbox.pending()).includes(step)) await outbox.finish(signal);
 }
@@ -57,7 +57,7 @@ export async function withdrawOffer(
   const outcome = await endOf(tools, offerId, account);
   if (outcome !== undefined || (await isClosed())) return outcome;
   const call = { contract: 'tradeMarket', method: 'takeBack', arguments: [offerId] } as const;
-  // The buyer may be faster.
+  // The buyer may buy the offer before this transaction arrives.
   await bring(isClosed, () => tools.outbox.performAgain(`take-back-${offerId}`, account, call));
   return endOf(tools, offerId, account);
 }

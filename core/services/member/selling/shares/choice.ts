@@ -1,3 +1,4 @@
+/** The types and texts that the shares of datasets and of feeds have in common. */
 import type { Hex } from '../../../../base/bytes.ts';
 import { say } from '../../../../base/sentence.ts';
 import type { SharePlanView } from '../../../../operations/shares.ts';
@@ -6,7 +7,7 @@ import type { KeptListing } from '../../home/listing-records.ts';
 import type { Caller } from '../../work/progress.ts';
 
 export interface OwnShare {
-  readonly kept: KeptListing;
+  readonly stored: KeptListing;
   readonly share: Share;
 }
 

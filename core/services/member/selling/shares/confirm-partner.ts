@@ -1,4 +1,4 @@
-/** S2: finds the claimant whom the owner means. */
+/** Finds the claimant whom the owner confirms as the partner of a share, by its code or its confirmed name (rule S2). */
 
 import type { Hex } from '../../../../base/bytes.ts';
 import { companyName } from '../../../../base/company-name.ts';
@@ -9,31 +9,31 @@ import { isSameCode } from '../../../../sharing/signer-code.ts';
 import type { TradingHome } from '../../home/ports.ts';
 import { shareError } from '../../market/shares/lookup.ts';
 import { confirmedNames } from '../../membership/names/directory.ts';
-import type { Pages } from '../listings/book.ts';
+import type { BookState } from '../listings/book.ts';
 import { keyOfShare } from '../listings/partners.ts';
 import type { OwnShare } from './choice.ts';
-import { askersOf } from './views.ts';
+import { listAskers } from './views.ts';
 
 /** @throws AppError `SHARE_INVALID`, `SHARE_PARTNER_UNKNOWN` */
 export async function identifyPartner(
   participant: TradingHome,
   own: OwnShare,
-  pages: Pages | undefined,
+  book: BookState | undefined,
   { code, name, again }: RequestOf<'share.confirm'>,
 ): Promise<Hex> {
-  const { kept, share } = own;
+  const { stored, share } = own;
   if ([code, name, again].filter(Boolean).length !== 1 || (again && share.confirmed === null))
     throw shareError('SHARE_INVALID', say`Confirming needs either the partner's code or its confirmed name.`);
   if (again && share.confirmed !== null) return share.confirmed.partner;
-  const addresses = askersOf(participant, own, pages).flatMap(({ address, canBeConfirmed }) => (canBeConfirmed ? address : []));
-  if (addresses.length === 0)
-    throw shareError(
-      'SHARE_PARTNER_UNKNOWN',
-      say`Nobody has accepted this invitation yet.`,
-      say`Wait until your partner has accepted it, and sees its code.`,
-    );
+
+  const addresses = listAskers(participant, own, book).flatMap(({ address, canBeConfirmed }) => (canBeConfirmed ? address : []));
+  if (addresses.length === 0) {
+    const what = say`Nobody has accepted this invitation yet.`;
+    throw shareError('SHARE_PARTNER_UNKNOWN', what, say`Wait until your partner has accepted it, and sees its code.`);
+  }
+
   if (name) return namedPartner(participant, addresses, companyName(name));
-  const key = keyOfShare(participant, kept, share.shareId);
+  const key = keyOfShare(participant, stored, share.shareId);
   const partner = addresses.find((address) => isSameCode(code ?? '', partnerCode(key, address)));
   if (partner !== undefined) return partner;
   throw shareError('SHARE_PARTNER_UNKNOWN', say`Nobody who has accepted this invitation has this code.`, askForCode);

@@ -24,6 +24,7 @@ export async function planDatasetShare(member: Member, selling: Selling, choice:
   const { fromMs = null, untilMs = null, price = '0', original = false, ranges = false } = choice;
   if (original && (fromMs ?? untilMs ?? choice.columns) !== undefined)
     throw shareError('SHARE_INVALID', say`The original file holds all readings, so it cannot go with chosen times or columns.`);
+
   const sourceId = choice.datasetId as Hex;
   const source = await datasetNamed(participant, sourceId);
   await requireTable(participant, sourceId);
@@ -31,6 +32,7 @@ export async function planDatasetShare(member: Member, selling: Selling, choice:
   const columns = planned.plan.columns.map(({ column }) => column);
   const conditions = ranges ? undefined : leastConditions(columns);
   const title = source.name.slice(0, TITLE_LENGTH_MAX).toWellFormed();
+
   const warnings = original ? [...((await originalOf(participant, planned))?.beyond ?? [])] : [];
   if (warnings.length > 0) warnings.unshift(say`Your partner also gets the original file, which holds more than the table:`);
   if ((await runningListing(participant, sourceId)) !== undefined)
@@ -52,9 +54,10 @@ export async function planDatasetShare(member: Member, selling: Selling, choice:
       const part = planned.isWhole ? undefined : await makePart(participant, planned, { forOffer: true }, watchFor(caller, 'cut'));
       const datasetId = part?.work.datasetId ?? sourceId;
       member.changed('datasets');
-      const asked = { datasetId, title, price, conditions, keywords: [], checkOnDelivery: true };
-      const draft = await draftOfDataset(member, { ...asked, admits: 'link' }, caller, { partnersOnly: true });
-      const same = (await listingsOf(participant, datasetId)).find((kept) => isSameShare(kept, draft, partner));
+      const request = { datasetId, title, price, conditions, keywords: [], checkOnDelivery: true };
+      const draft = await draftOfDataset(member, { ...request, admits: 'link' }, caller, { partnersOnly: true });
+
+      const same = (await listingsOf(participant, datasetId)).find((stored) => isSameShare(stored, draft, partner));
       if (same !== undefined) return firstShareOf(newestOf(same)).shareId;
       const { listing } = await selling.publish({ ...draft, sourceId: part && sourceId });
       const share = { ...firstShareOf(listing), with: partner, createdAtMs: participant.clock.nowMs(), fromMs, untilMs };
@@ -64,10 +67,10 @@ export async function planDatasetShare(member: Member, selling: Selling, choice:
   };
 }
 
-function isSameShare(kept: KeptListing, draft: ListingDraft, partner: string): boolean {
-  const listing = newestOf(kept);
+function isSameShare(stored: KeptListing, draft: ListingDraft, partner: string): boolean {
+  const listing = newestOf(stored);
   const isSame = (['datasetId', 'price', 'terms', 'conditions'] as const).every((field) => isDeepStrictEqual(listing[field], draft[field]));
-  return isSame && !listing.ended && sharesOf(kept)[0]?.with === partner;
+  return isSame && !listing.ended && sharesOf(stored)[0]?.with === partner;
 }
 
 /** `onlyColumn` is the one column that the conditions name, unless they promise ranges. */

@@ -14,29 +14,29 @@ import { misfitOf } from '../../../../sharing/listings/template.ts';
 import type { Sources } from '../../data/sources/sources.ts';
 import { type KeptListing, newestOf } from '../../home/listing-records.ts';
 import type { LocalHome } from '../../home/ports.ts';
-import { unknownListing } from '../../market/catalogue/read-listings.ts';
 import { shareError } from '../../market/shares/lookup.ts';
 import type { Member } from '../../work/member.ts';
 import { cadenceOf } from '../feeds/choice.ts';
-import { type OpenFeeds, unended } from '../feeds/feeds.ts';
+import { type OpenFeeds, requireUnended } from '../feeds/feeds.ts';
 import { type FeedColumn, type StoredFeed, settingsOf } from '../feeds/records.ts';
 import { misfitWarnings } from '../feeds/template-plan.ts';
-import { keptListing, storeShare } from '../listings/own-listings.ts';
+import { requireListing, storeShare } from '../listings/own-listings.ts';
 import { sharesOf } from '../listings/partners.ts';
 import { publicTrade, type SharePlan, seenWithInvitation } from './choice.ts';
 
-/** The feed that a share needs. */
+/** The settings of the feed that a share needs. */
 interface Wanted extends Omit<FeedChoice, 'price' | 'between' | 'checkOnDelivery' | 'admits' | 'terms'> {
   readonly fromMs: number;
 }
 
 export async function planFeedShare({ participant }: Member, feeds: OpenFeeds, sources: Sources, choice: ShareChoice): Promise<SharePlan> {
-  const feed = choice.feed === undefined ? undefined : unended(feeds.find(choice.feed)[1].stored);
-  const listed = feed && newestOf(await keptOf(participant, feed.listingId));
+  const feed = choice.feed === undefined ? undefined : requireUnended(feeds.find(choice.feed)[1].stored);
+  const listed = feed && newestOf(await requireListing(participant, feed.listingId));
   const wanted = feed && listed ? twinOf(feed, listed) : await feedOfSource(sources, choice);
   const terms = listed?.terms ?? null;
   const existing = listed?.partnersOnly ? listed : await partnerFeed(participant, feeds, wanted, terms);
   const price = priceOf(choice, existing);
+
   const { template } = wanted;
   const hasDeadline = Boolean(template?.recordWithinSeconds);
   // A new feed cannot record past periods in time.
@@ -45,6 +45,7 @@ export async function planFeedShare({ participant }: Member, feeds: OpenFeeds, s
   const name = existing?.title ?? freeName(feeds, wanted.name);
   const promised = template ? templateChoice(template) : { between: [], checkOnDelivery: true };
   const fresh: FeedChoice = { ...wanted, ...promised, fromMs, name, price, chart: false, admits: 'link' };
+
   const { warnings, conditions } =
     existing === undefined ? await planOf(feeds, fresh) : { warnings: misfitWarnings(template, existing), conditions: existing.conditions };
   if (listed !== undefined && !listed.partnersOnly)
@@ -55,6 +56,7 @@ export async function planFeedShare({ participant }: Member, feeds: OpenFeeds, s
     );
   if (feeds.running().some(({ listingId, state }) => listingId === existing?.listingId && state === 'paused'))
     warnings.push(say`The feed "${name}" is paused. Your partner gets nothing until you resume it.`);
+
   return {
     view: {
       kind: 'feed',
@@ -76,7 +78,7 @@ export async function planFeedShare({ participant }: Member, feeds: OpenFeeds, s
     },
     async add(partner) {
       const listingId = existing?.listingId ?? (await feeds.addForPartners(fresh, terms));
-      return addShare(participant, await keptOf(participant, listingId), partner, bounds);
+      return addShare(participant, await requireListing(participant, listingId), partner, bounds);
     },
   };
 }
@@ -86,12 +88,7 @@ async function planOf(feeds: OpenFeeds, choice: FeedChoice) {
   return { conditions, warnings: suggestedEvery === null ? [...warnings] : [...warnings, suggestedEvery.why] };
 }
 
-async function keptOf(participant: LocalHome, listingId: Hex): Promise<KeptListing> {
-  const kept = await keptListing(participant, listingId);
-  if (kept === undefined) throw unknownListing();
-  return kept;
-}
-
+/** Describes a feed with the same series and periods as `feed`. */
 function twinOf(feed: StoredFeed, listing: Listing): Wanted {
   const { name, source, cadence, pseudonymIndex, template } = feed;
   return {
@@ -112,12 +109,10 @@ function twinOf(feed: StoredFeed, listing: Listing): Wanted {
 async function feedOfSource(sources: Sources, choice: ShareChoice): Promise<Wanted> {
   const { source = '', periodSeconds = feedSuggestions.periodSeconds, every } = choice;
   const known = await (await sources.journalOf(source)).series();
-  if (known.length === 0)
-    throw shareError(
-      'SHARE_INVALID',
-      say`The source "${source}" has no readings yet.`,
-      say`Share it when its first readings have arrived.`,
-    );
+  if (known.length === 0) {
+    const what = say`The source "${source}" has no readings yet.`;
+    throw shareError('SHARE_INVALID', what, say`Share it when its first readings have arrived.`);
+  }
   const columns = choice.series ?? known.map(({ name }) => ({ series: name }));
   const firstMs = known.reduce((least, series) => Math.min(least, series.firstMs), Infinity);
   return { name: source, source, columns, periodSeconds, every, fromMs: Math.max(0, firstMs), pseudonymIndex: 0 };
@@ -131,7 +126,7 @@ async function partnerFeed(participant: LocalHome, feeds: OpenFeeds, wanted: Wan
       columns.some((own) => own.series === series && own.title === title && own.unit === (unit ?? own.unit) && hasTake(own, take, cadence));
     if (source !== wanted.source || pseudonymIndex !== wanted.pseudonymIndex || !isDeepStrictEqual(cadence, cadenceOf(wanted))) continue;
     if (columns.length !== wanted.columns.length || !wanted.columns.every(hasColumn)) continue;
-    const listing = newestOf(await keptOf(participant, listingId));
+    const listing = newestOf(await requireListing(participant, listingId));
     if (template && misfitOf(template, listing) !== null) continue;
     if (listing.partnersOnly && !listing.ended && listing.terms === terms) return listing;
   }
@@ -146,7 +141,7 @@ function hasTake(column: FeedColumn, chosen: FeedColumn['take'], { every }: Cade
   return take === (chosen ?? every.take) || (chosen === undefined && every.take === 'mean' && take === 'last' && !isMeasurement);
 }
 
-/** The name adds no words, so it suits every language. */
+/** Appends a number to a name that is taken. Unlike a word, a number suits every language. */
 function freeName(feeds: OpenFeeds, wanted: string): string {
   const taken = new Set(feeds.running().map(({ name }) => name));
   let name = wanted;
@@ -174,9 +169,9 @@ function boundsOf(wanted: Wanted, existing: Listing | undefined, choice: ShareCh
   return { fromMs: periodRange(cadence, first).fromMs, untilMs: untilMs === null ? null : periodRange(cadence, last).toMs };
 }
 
-async function addShare(participant: LocalHome, kept: KeptListing, partner: string, bounds: Bounds): Promise<Hex> {
-  const listing = newestOf(kept);
-  const running = sharesOf(kept).filter(({ shareId }) => !hasShareEnded(listing, shareId));
+async function addShare(participant: LocalHome, stored: KeptListing, partner: string, bounds: Bounds): Promise<Hex> {
+  const listing = newestOf(stored);
+  const running = sharesOf(stored).filter(({ shareId }) => !hasShareEnded(listing, shareId));
   const same = running.find((share) => share.with === partner && share.fromMs === bounds.fromMs && share.untilMs === bounds.untilMs);
   if (same !== undefined) return same.shareId;
   if (running.length + (listing.endedShares?.length ?? 0) >= SHARES_MAX)

@@ -1,3 +1,4 @@
+/** Writes the invitation to a share, and words the mail that goes with it. */
 import { writeFileAtomically } from '../../../../adapters/system/atomic-file.ts';
 import { assert } from '../../../../base/assert.ts';
 import { utf8 } from '../../../../base/bytes.ts';
@@ -26,21 +27,18 @@ export function requireAdmissionFits({ network }: LocalHome, { admission }: Invi
   );
 }
 
-export async function writeInvitation(participant: LocalHome, { kept, share }: OwnShare, { path, ...extras }: InvitationFile) {
-  const { listing, owner, secret } = knownOf(participant, kept);
+export async function writeInvitation(participant: LocalHome, { stored, share }: OwnShare, { path, ...extras }: InvitationFile) {
+  const { listing, owner, secret } = knownOf(participant, stored);
   assert(secret !== null, 'the listing of a share is unlisted');
   const { listingId, title, price, terms } = listing;
   const { shareId, fromMs, untilMs } = share;
-  const key = keyOfShare(participant, kept, shareId);
+  const key = keyOfShare(participant, stored, shareId);
   const kind = listing.feed === null ? 'dataset' : 'feed';
   const periodSeconds = listing.feed?.cadence.periodSeconds ?? null;
+  const invitation = { shareId, key, listingId, secret, owner, kind, title, price, periodSeconds, terms, fromMs, untilMs } as const;
   const network = await networkTextOf(participant);
-  const text = invitationText(
-    { shareId, key, listingId, secret, owner, kind, title, price, periodSeconds, terms, fromMs, untilMs },
-    network,
-    extras,
-  );
-  await writeFileAtomically(path, utf8(text));
+  await writeFileAtomically(path, utf8(invitationText(invitation, network, extras)));
+
   // The mail leaves out the network's code, because somebody who can replace the file can also edit the mail.
   const body = [
     say`We would like to share "${title}" with you. Please open the attached file with the app Vouchsafe.`,

@@ -1,5 +1,4 @@
 /** Gathers what the chain says about the delivery of a confirmed share. */
-import type { Hex } from '../../../../base/bytes.ts';
 import type { ShareView } from '../../../../operations/shares.ts';
 import { calendarOf } from '../../../../sharing/listings/calendar.ts';
 import { promiseOf } from '../../../../sharing/listings/coverage.ts';
@@ -11,32 +10,33 @@ import type { Participant } from '../../home/participant.ts';
 import { shortageOf } from '../../market/shares/coins.ts';
 import { ownerDelivery, unknown } from '../../market/shares/delivery.ts';
 import { expectedPeriods } from '../../work/health/silence.ts';
-import type { Account, Pages } from '../listings/book.ts';
-import { type Buyer, buyersIn } from '../listings/buyers.ts';
+import type { BookState, BuyerAccount } from '../listings/book.ts';
+import { type Buyer, latestSeconds, listBuyers } from '../listings/buyers.ts';
 import { knownOf } from '../listings/own-listings.ts';
 import type { OwnShare } from './choice.ts';
 
 /** A delivery is overdue after this many periods, as it is for the subscriber. */
 const OVERDUE_PERIODS = 2;
 
-export function deliveryOf(participant: Participant, own: OwnShare, pages: Pages, view: Pick<ShareView, 'price' | 'obstacle'>) {
+export function deliveryOf(participant: Participant, own: OwnShare, book: BookState, view: Pick<ShareView, 'price' | 'obstacle'>) {
   const { index } = participant;
-  return whileOnline(() => index.reading(() => readDelivery(participant, own, pages, view), { orOld: true }), unknown);
+  return whileOnline(() => index.reading(() => readDelivery(participant, own, book, view), { orOld: true }), unknown);
 }
 
-async function readDelivery(participant: Participant, own: OwnShare, pages: Pages, view: Pick<ShareView, 'price' | 'obstacle'>) {
-  const { kept, share } = own;
-  const { index, chain, clock } = participant;
-  const { listing, owner } = knownOf(participant, kept);
-  const now = BigInt(Math.max(index.status().blockSeconds ?? 0, Math.floor(clock.nowMs() / 1000)));
-  // The partner can ask itself, and through its delegates.
-  const buyers = (await buyersIn(participant, kept, pages, now)).filter(
+async function readDelivery(participant: Participant, own: OwnShare, book: BookState, view: Pick<ShareView, 'price' | 'obstacle'>) {
+  const { stored, share } = own;
+  const { chain } = participant;
+  const { listing, owner } = knownOf(participant, stored);
+  const now = latestSeconds(participant);
+  // The partner can order with its own pseudonym, or through its delegates.
+  const buyers = (await listBuyers(participant, stored, book, now)).filter(
     ({ claimed }) => claimed?.share.shareId === share.shareId && claimed.claimant === share.confirmed?.partner,
   );
   const asking = buyers.findLast(({ asks }) => asks !== undefined);
   const addresses = [share.confirmed?.partner, asking?.buyer].filter((address) => address !== undefined);
   const entities = await Promise.all(addresses.map((address) => chain.entity(address)));
-  const offers = [...pages.running.values()].filter(({ shareId }) => shareId === share.shareId);
+
+  const offers = [...book.running.values()].filter(({ shareId }) => shareId === share.shareId);
   const sold = offers.length > 0 ? 'sold' : null;
   const facts = {
     isFeed: listing.feed !== null,
@@ -46,7 +46,7 @@ async function readDelivery(participant: Participant, own: OwnShare, pages: Page
     offer: offers.some(({ isSold }) => !isSold) ? ('open' as const) : sold,
     isFree: view.price === '0',
     obstacle: view.obstacle,
-    ...(await progressOf(participant, own, pages, buyers)),
+    ...(await progressOf(participant, own, book, buyers)),
   } as const;
   return ownerDelivery(facts, {
     owner: () => shortageOf(participant, 'owner', owner, view.price),
@@ -54,34 +54,35 @@ async function readDelivery(participant: Participant, own: OwnShare, pages: Page
   });
 }
 
-async function progressOf(participant: Participant, { kept, share }: OwnShare, pages: Pages, buyers: readonly Buyer[]) {
-  const listing = newestOf(kept);
-  const sold = [...(pages.listings.get(listing.listingId)?.shared.get(share.shareId) ?? [])];
-  const accounts = [...(pages.listings.get(listing.listingId)?.accounts.values() ?? [])];
+async function progressOf(participant: Participant, { stored, share }: OwnShare, book: BookState, buyers: readonly Buyer[]) {
+  const listing = newestOf(stored);
+  const sold = [...(book.listings.get(listing.listingId)?.shared.get(share.shareId) ?? [])];
+  const accounts = [...(book.listings.get(listing.listingId)?.accounts.values() ?? [])];
   if (listing.feed === null) {
     const isComplete = sold.some((requestId) => accounts.some(({ paidFor }) => paidFor.has(requestId)));
     return { isComplete, hasDelivered: isComplete, overdueSinceMs: null };
   }
+
   const { cadence } = listing.feed;
   const paid = sold.filter((period) => typeof period === 'number' && buyers.some(({ account }) => account.paidFor.has(period))) as number[];
   const latest = paid.reduce((left, right) => Math.max(left, right), -1);
   const { last } = sharedPeriods(cadence, share, { first: 0, last: Number.POSITIVE_INFINITY });
+
   const times = await Promise.all(buyers.map(({ account }) => lastProgressMs(participant, account)));
   const sinceMs = Math.max(share.fromMs ?? 0, share.createdAtMs, latest < 0 ? 0 : periodRange(cadence, latest).toMs, ...times);
   const nowMs = participant.clock.nowMs();
-  const versions = kept.versions.map((version) => version.listing);
+  const versions = stored.versions.map((version) => version.listing);
   const timetable = { cadence, calendar: calendarOf(versions, nowMs), promise: promiseOf(listing) };
   const isOverdue = expectedPeriods(timetable, sinceMs, nowMs, OVERDUE_PERIODS) >= OVERDUE_PERIODS;
   return { isComplete: paid.includes(last), hasDelivered: paid.length > 0, overdueSinceMs: isOverdue ? sinceMs : null };
 }
 
 /** Returns when the buyer's latest paid period was offered. Before the first one, returns when the buyer first asked. */
-function lastProgressMs({ index }: Participant, { history }: Account): Promise<number> {
+function lastProgressMs({ index }: Participant, { history }: BuyerAccount): Promise<number> {
   const requests = [...history.values()].flatMap((each) => [...each]).sort(([, left], [, right]) => right.atSeconds - left.atSeconds);
   return index.read((tables) => {
-    const lastPaid = (requestId: Hex) => tables.offers({ requestId, states: ['paid'] }, { limit: 1 }).items[0];
     for (const [requestId] of requests) {
-      const offer = lastPaid(requestId);
+      const [offer] = tables.offers({ requestId, states: ['paid'] }, { limit: 1 }).items;
       if (offer !== undefined) return 1000 * offer.atSeconds;
     }
     return 1000 * (requests.at(-1)?.[1].atSeconds ?? 0);

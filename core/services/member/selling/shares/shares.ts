@@ -21,71 +21,74 @@ import { identifyPartner } from './confirm-partner.ts';
 import { planDatasetShare } from './dataset-share.ts';
 import { planFeedShare } from './feed-share.ts';
 import { type InvitationFile, requireAdmissionFits, writeInvitation } from './invitation-file.ts';
-import { shareViewOf } from './views.ts';
+import { shareView } from './views.ts';
 
-interface LazyParts {
+interface LazyFeatures {
   feeds(): Promise<OpenFeeds>;
   sources(): Promise<Sources>;
 }
 
-export function openShares(member: Member, selling: Selling, parts: LazyParts): Feature<'share.'> {
+export function openShares(member: Member, selling: Selling, features: LazyFeatures): Feature<'share.'> {
   const { participant } = member;
   // Recording a large dataset must not hold up a confirmation or an end.
   const adding = createQueue();
   const confirming = createQueue();
-  const viewOf = async (shareId: string) => shareViewOf(member, selling, await shareNamed(participant, shareId));
+
+  const currentView = async (shareId: string) => shareView(member, selling, await requireShare(participant, shareId));
   const plan = async (choice: ShareChoice): Promise<SharePlan> => {
     requireUpgraded(participant);
     requireConsistent(choice);
     if (choice.datasetId !== undefined) return planDatasetShare(member, selling, choice);
-    return planFeedShare(member, await parts.feeds(), await parts.sources(), choice);
+    return planFeedShare(member, await features.feeds(), await features.sources(), choice);
   };
+
   const save = async (shareId: string, file: InvitationFile) => {
-    const own = await runningShare(participant, shareId);
+    const own = await requireActiveShare(participant, shareId);
     // An invitation is useless while the storage nodes lack its listing.
-    if (!isSent(participant, own.kept)) await sendListing(participant, newestOf(own.kept).listingId);
-    return { ...(await writeInvitation(participant, own, file)), ...(await viewOf(own.share.shareId)) };
+    if (!isSent(participant, own.stored)) await sendListing(participant, newestOf(own.stored).listingId);
+    return { ...(await writeInvitation(participant, own, file)), ...(await currentView(own.share.shareId)) };
   };
-  const confirm = async (asked: RequestOf<'share.confirm'>) => {
+
+  const confirm = async (request: RequestOf<'share.confirm'>) => {
     // A home from a backup learns here that the share has ended since.
-    const { listingId } = await currentListing(participant, newestOf((await shareNamed(participant, asked.shareId)).kept).listingId);
-    const own = await runningShare(participant, asked.shareId);
+    const { listingId } = await currentListing(participant, newestOf((await requireShare(participant, request.shareId)).stored).listingId);
+    const own = await requireActiveShare(participant, request.shareId);
     const { shareId, confirmed } = own.share;
-    const partner = await participant.index.reading(async () => identifyPartner(participant, own, await selling.pages(), asked));
+    const partner = await participant.index.reading(async () => identifyPartner(participant, own, await selling.readBook(), request));
     if (confirmed !== null && confirmed.partner !== partner)
       throw shareError('SHARE_CONFIRMED', say`This share has another partner already.`, say`End the share, and share the data again.`);
     await storeShare(participant, listingId, { ...own.share, confirmed: { partner, epoch: await ensureEpoch(participant) } });
     member.changed('feeds');
     await selling.announcePartners(listingId);
-    return viewOf(shareId);
+    return currentView(shareId);
   };
+
   return {
     handlers: {
       'share.plan': async (choice) => (await plan(choice)).view,
-      'share.add': async (asked, caller) => {
-        requireAdmissionFits(participant, asked);
+      'share.add': async (request, caller) => {
+        requireAdmissionFits(participant, request);
         await renewFirst(member, caller.signal);
-        const shareId = await adding(async () => (await plan(asked)).add(asked.with, caller));
+        const shareId = await adding(async () => (await plan(request)).add(request.with, caller));
         member.changed('shares');
-        return save(shareId, asked);
+        return save(shareId, request);
       },
-      'share.save': async (asked) => {
-        requireAdmissionFits(participant, asked);
-        return save(asked.shareId, asked);
+      'share.save': async (request) => {
+        requireAdmissionFits(participant, request);
+        return save(request.shareId, request);
       },
-      'share.list': async () => mapConcurrently(await ownShares(participant), 1, (own) => shareViewOf(member, selling, own)),
-      'share.confirm': (asked) => confirming(() => confirm(asked)),
+      'share.list': async () => mapConcurrently(await ownShares(participant), 1, (own) => shareView(member, selling, own)),
+      'share.confirm': (request) => confirming(() => confirm(request)),
       'share.end': async ({ shareId }) => {
-        const { kept, share } = await shareNamed(participant, shareId);
-        await selling.endShare(newestOf(kept).listingId, share.shareId);
-        return viewOf(share.shareId);
+        const { stored, share } = await requireShare(participant, shareId);
+        await selling.endShare(newestOf(stored).listingId, share.shareId);
+        return currentView(share.shareId);
       },
     },
-    begin: () => undefined,
   };
 }
 
-/** An option that had no effect could share more than the owner means. */
+/** Refuses options that do not fit the kind of share. An ignored option could share more than the owner means. */
 function requireConsistent(choice: ShareChoice): void {
   const count = (...values: unknown[]) => values.filter((value) => value !== undefined && value !== false).length;
   if (count(choice.datasetId, choice.feed, choice.source) !== 1)
@@ -97,22 +100,19 @@ function requireConsistent(choice: ShareChoice): void {
 }
 
 async function ownShares(participant: LocalHome): Promise<OwnShare[]> {
-  const all = (await keptListings(participant)).flatMap((kept) => sharesOf(kept).map((share) => ({ kept, share })));
+  const all = (await keptListings(participant)).flatMap((stored) => sharesOf(stored).map((share) => ({ stored, share })));
   return all.sort((left, right) => right.share.createdAtMs - left.share.createdAtMs);
 }
 
-const isEnded = ({ kept, share }: OwnShare) => hasShareEnded(newestOf(kept), share.shareId);
+const isEnded = ({ stored, share }: OwnShare) => hasShareEnded(newestOf(stored), share.shareId);
 
-async function shareNamed(participant: LocalHome, typed: string): Promise<OwnShare> {
-  return findShare(await ownShares(participant), typed, (own) => ({
-    shareId: own.share.shareId,
-    label: own.share.with,
-    isEnded: isEnded(own),
-  }));
+async function requireShare(participant: LocalHome, typed: string): Promise<OwnShare> {
+  const describe = (own: OwnShare) => ({ shareId: own.share.shareId, label: own.share.with, isEnded: isEnded(own) });
+  return findShare(await ownShares(participant), typed, describe);
 }
 
-async function runningShare(participant: LocalHome, typed: string): Promise<OwnShare> {
-  const own = await shareNamed(participant, typed);
+async function requireActiveShare(participant: LocalHome, typed: string): Promise<OwnShare> {
+  const own = await requireShare(participant, typed);
   if (isEnded(own)) throw shareError('SHARE_ENDED', say`This share has ended.`, say`Share the data again.`);
   return own;
 }

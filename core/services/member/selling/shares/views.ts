@@ -8,10 +8,10 @@ import type { LocalHome, ReadingHome } from '../../home/ports.ts';
 import { unknown } from '../../market/shares/delivery.ts';
 import { confirmedNames } from '../../membership/names/directory.ts';
 import type { Member } from '../../work/member.ts';
-import type { Pages } from '../listings/book.ts';
+import type { BookState } from '../listings/book.ts';
 import type { Selling } from '../listings/listings.ts';
 import { isSent } from '../listings/own-listings.ts';
-import { claimedBy, epochOf, orderedBy } from '../listings/partners.ts';
+import { loadEpoch, orderOfSale, validClaim } from '../listings/partners.ts';
 import { sales } from '../offers/offers.ts';
 import type { OwnShare } from './choice.ts';
 import { deliveryOf } from './owner-facts.ts';
@@ -23,11 +23,11 @@ interface Asker {
 }
 
 /** Returns the claimants of a share, and those who have asked for its listing without a valid claim. Newest first. */
-export function askersOf(participant: LocalHome, { kept, share }: OwnShare, pages: Pages | undefined): Asker[] {
+export function listAskers(participant: LocalHome, { stored, share }: OwnShare, book: BookState | undefined): Asker[] {
   const askers = new Map<Hex, Asker>();
-  for (const { requests } of pages?.listings.get(newestOf(kept).listingId)?.accounts.values() ?? [])
+  for (const { requests } of book?.listings.get(newestOf(stored).listingId)?.accounts.values() ?? [])
     for (const request of requests) {
-      const claimed = claimedBy(participant, kept, request);
+      const claimed = validClaim(participant, stored, request);
       if (claimed !== undefined && claimed.share.shareId !== share.shareId) continue;
       const address = claimed?.claimant ?? request.buyer;
       const canBeConfirmed = claimed !== undefined || askers.get(address)?.canBeConfirmed === true;
@@ -36,27 +36,29 @@ export function askersOf(participant: LocalHome, { kept, share }: OwnShare, page
   return [...askers.values()].sort((left, right) => right.atMs - left.atMs);
 }
 
-export async function shareViewOf({ participant }: Member, selling: Selling, own: OwnShare): Promise<ShareView> {
-  const { kept, share } = own;
+export async function shareView({ participant }: Member, selling: Selling, own: OwnShare): Promise<ShareView> {
+  const { stored, share } = own;
   const { shareId, confirmed } = share;
-  const listing = newestOf(kept);
+  const listing = newestOf(stored);
   const { listingId, title, feed } = listing;
-  const pages = await selling.pages();
-  const askers = askersOf(participant, own, pages).filter(({ address }) => address !== confirmed?.partner);
+  const book = await selling.readBook();
+  const askers = listAskers(participant, own, book).filter(({ address }) => address !== confirmed?.partner);
   const addresses = [...askers.map(({ address }) => address), ...(confirmed ? [confirmed.partner] : [])];
   const names = await confirmedNames(participant, { addresses });
   const nameOf = (address: Hex) => names.find((name) => name.address === address) ?? null;
-  const delivered = pages?.listings.get(listingId)?.shared.get(shareId) ?? new Set();
-  const openOffers = pages === undefined ? 0 : await countOpenOffers(participant, own, pages, delivered);
+
+  const delivered = book?.listings.get(listingId)?.shared.get(shareId) ?? new Set();
+  const openOffers = book === undefined ? 0 : await countOpenOffers(participant, own, book, delivered);
   const stateOf = (epoch: string | null): ShareView['state'] => {
-    if (hasShareEnded(listing, shareId)) return pages !== undefined && openOffers === 0 && isSent(participant, kept) ? 'ended' : 'ending';
+    if (hasShareEnded(listing, shareId)) return book !== undefined && openOffers === 0 && isSent(participant, stored) ? 'ended' : 'ending';
     if (confirmed !== null) return confirmed.epoch === epoch ? 'active' : 'restored';
     return askers.some(({ canBeConfirmed }) => canBeConfirmed) ? 'asking' : 'invited';
   };
-  const state = stateOf(await epochOf(participant));
-  const price = acceptedPrice(own, pages, participant);
+  const state = stateOf(await loadEpoch(participant));
+  const price = acceptedPrice(own, book, participant);
   const obstacle = state === 'ended' ? null : ((await selling.own(listingId))?.obstacle ?? null);
-  const readDelivery = () => (pages === undefined ? unknown : deliveryOf(participant, own, pages, { price, obstacle }));
+  const readDelivery = () => (book === undefined ? unknown : deliveryOf(participant, own, book, { price, obstacle }));
+
   return {
     shareId,
     inDelegate: participant.delegate !== undefined,
@@ -68,7 +70,7 @@ export async function shareViewOf({ participant }: Member, selling: Selling, own
     periodSeconds: feed?.cadence.periodSeconds ?? null,
     fromMs: share.fromMs,
     untilMs: share.untilMs,
-    datasetId: kept.sourceId ?? listing.datasetId,
+    datasetId: stored.sourceId ?? listing.datasetId,
     feed: feed && title,
     state,
     partner: confirmed && { address: confirmed.partner, name: nameOf(confirmed.partner) },
@@ -81,26 +83,27 @@ export async function shareViewOf({ participant }: Member, selling: Selling, own
   };
 }
 
-/** A partner keeps its price until it accepts a new one. */
-function acceptedPrice({ kept, share }: OwnShare, pages: Pages | undefined, participant: LocalHome): string {
-  const newest = newestOf(kept);
-  const versions = [...(pages?.listings.get(newest.listingId)?.accounts.values() ?? [])]
+/** Returns the price that the partner has accepted. It stays in force until the partner accepts a new one. */
+function acceptedPrice({ stored, share }: OwnShare, book: BookState | undefined, participant: LocalHome): string {
+  const newest = newestOf(stored);
+  const versions = [...(book?.listings.get(newest.listingId)?.accounts.values() ?? [])]
     .flatMap(({ requests }) => requests.slice(-1))
-    .flatMap((request) => claimedBy(participant, kept, request) ?? [])
+    .flatMap((request) => validClaim(participant, stored, request) ?? [])
     .filter((claimed) => claimed.share.shareId === share.shareId && claimed.claimant === share.confirmed?.partner)
     .map(({ version }) => version);
-  return (kept.versions.findLast(({ listing }) => versions.includes(listing.version))?.listing ?? newest).price;
+  return (stored.versions.findLast(({ listing }) => versions.includes(listing.version))?.listing ?? newest).price;
 }
 
 /** Includes the offers that are being made, or that the index has not seen yet. */
-async function countOpenOffers(participant: ReadingHome, { kept, share }: OwnShare, pages: Pages, delivered: ReadonlySet<number | Hex>) {
-  const { listingId } = newestOf(kept);
-  const running = [...pages.running.values()].filter((offer) => offer.listingId === listingId);
+async function countOpenOffers(participant: ReadingHome, own: OwnShare, book: BookState, delivered: ReadonlySet<number | Hex>) {
+  const { stored, share } = own;
+  const { listingId } = newestOf(stored);
+  const running = [...book.running.values()].filter((offer) => offer.listingId === listingId);
   let count = running.filter(({ shareId, isSold }) => shareId === share.shareId && !isSold).length;
   for (const sale of await sales(participant)) {
-    if (sale.listed?.listingId !== listingId || sale.state === 'ended' || pages.running.has(sale.offerId)) continue;
+    if (sale.listed?.listingId !== listingId || sale.state === 'ended' || book.running.has(sale.offerId)) continue;
     if (delivered.has(sale.listed.delivery?.period ?? sale.requestId)) continue;
-    if ((await orderedBy(participant, sale))?.order.share?.id === share.shareId) count++;
+    if ((await orderOfSale(participant, sale))?.order.share?.id === share.shareId) count++;
   }
   return count;
 }
