@@ -18,7 +18,7 @@ import type { LocalHome, TradingHome } from '../home/ports.ts';
 import { catalogueSources, leaveAtProxies } from '../home/storage-nodes.ts';
 import { datasetNamed } from './datasets/datasets.ts';
 
-export const termsChoiceSchema = z.strictObject({ version: z.literal(1), terms: hexOfLength(32).nullable() });
+const termsChoiceSchema = z.strictObject({ version: z.literal(1), terms: hexOfLength(32).nullable() });
 export const attachedDocument = documentFamily('terms-of-', termsChoiceSchema);
 const agreedDocument = documentFamily('terms-agreed-', termsChoiceSchema);
 const textDocument = documentFamily('terms-text-', termsSchema);
@@ -44,12 +44,11 @@ export async function keepTerms(participant: LocalHome, typed: string | null): P
       consequence: 'Nothing was changed.',
       remedy: 'Correct it and try again.',
     });
-  return text === undefined ? null : keepTermsText(participant, text);
+  return text === undefined ? null : saveTermsText(participant, text);
 }
 
 /**
- * Refuses a version 1 dataset. An offer uses a version 2 copy of such a dataset, and the copy has another id.
- * Terms that are attached to the original would therefore not apply to the offer.
+ * Refuses a version 1 dataset. An offer uses a version 2 copy with another id, so the terms of the original would not apply to it.
  * @throws AppError `DATASET_OF_VERSION_1`
  */
 export async function requireTable(participant: LocalHome, datasetId: Hex): Promise<void> {
@@ -78,7 +77,7 @@ export async function inheritTerms({ documents }: LocalHome, datasetId: Hex, pre
   }
 }
 
-async function keepTermsText({ documents }: LocalHome, text: string): Promise<Hex> {
+async function saveTermsText({ documents }: LocalHome, text: string): Promise<Hex> {
   const hash = termsHash(text);
   await documents.save(textDocument(hash), { version: 2, text });
   return hash;
@@ -91,8 +90,8 @@ async function keepTermsText({ documents }: LocalHome, text: string): Promise<He
 export async function termsText(participant: TradingHome, hash: Hex, pseudonymIndex = 0): Promise<string> {
   const licence = licenceOf(hash);
   if (licence !== null) return licences[licence];
-  const kept = await participant.documents.load(textDocument(hash));
-  if (kept !== undefined) return kept.text;
+  const stored = await participant.documents.load(textDocument(hash));
+  if (stored !== undefined) return stored.text;
   const { proxies, retired = [] } = catalogueSources(participant, pseudonymIndex);
   for await (const response of resultsOf([...proxies, ...retired], (proxy, _, signal) => proxy.terms(hash, signal)))
     if ('value' in response && termsHash(response.value) === hash) return response.value;
@@ -116,27 +115,20 @@ export async function leaveTerms(participant: TradingHome, pseudonymIndex: numbe
 
 /** Records that the buyer agrees to these terms for an offer, and stores their text. @throws AppError `TERMS_OF_USE_MISSING` */
 export async function agreeToTerms(participant: TradingHome, offerId: string, terms: Hex): Promise<void> {
-  await keepTermsText(participant, await termsText(participant, terms));
+  await saveTermsText(participant, await termsText(participant, terms));
   await participant.documents.save(agreedDocument(offerId), { version: 1, terms });
 }
 
 /**
- * Checks that the buyer has agreed to the offer's current terms.
- * Call this function just before paying, because the owner can change the terms by replacing the offer.
+ * Checks that the buyer has agreed to the offer's terms. Call it just before paying, because the owner can replace the offer.
  * @throws AppError `TERMS_OF_USE_NOT_AGREED`
  */
 export async function requireAgreed(participant: LocalHome, offerId: string, words: string): Promise<void> {
   const { terms } = statedIn(words);
   if (terms === null || terms === (await participant.documents.load(agreedDocument(offerId)))?.terms) return;
-  throw new AppError(
-    'TERMS_OF_USE_NOT_AGREED',
-    {
-      what: 'This offer has terms of use that you have not agreed to.',
-      consequence: 'Nothing was paid.',
-      remedy: 'Read its current terms. If you agree to them, buy again.',
-    },
-    { data: { terms } },
-  );
+  const what = 'This offer has terms of use that you have not agreed to.';
+  const remedy = 'Read its current terms. If you agree to them, buy again.';
+  throw new AppError('TERMS_OF_USE_NOT_AGREED', { what, consequence: 'Nothing was paid.', remedy }, { data: { terms } });
 }
 
 export function termsView(hash: Hex | null): TermsOfUseView {

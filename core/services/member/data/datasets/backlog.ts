@@ -1,11 +1,10 @@
-/** Remembers that a restore has left datasets for later (docs/spec/restore.md). The chain lists them, up to the block `lastBlock`. */
+/** The marker of a restore that has left older datasets for later (docs/spec/restore.md). The chain lists them, up to `lastBlock`. */
 import { z } from 'zod';
 import { AppError } from '../../../../base/app-error.ts';
 import { type Documents, hasDocument, singleDocument } from '../../../../sharing/documents.ts';
 
 const backlogSchema = z.strictObject({ version: z.literal(1), lastBlock: z.int().min(0), percent: z.int().min(0).max(100) });
 export const backlogDocument = singleDocument('restore-backlog', backlogSchema);
-type Backlog = z.infer<typeof backlogSchema>;
 
 export const backlogWarning =
   'The restore has not finished, so lists and backups lack older datasets. To fetch them, use `vouchsafe run` or `vouchsafe identity restore`.';
@@ -14,7 +13,7 @@ export function hasBacklog(documents: Pick<Documents, 'list'>): Promise<boolean>
   return hasDocument(documents, backlogDocument);
 }
 
-export function loadBacklog(documents: Documents): Promise<Backlog | undefined> {
+export function loadBacklog(documents: Documents): Promise<z.infer<typeof backlogSchema> | undefined> {
   return documents.load(backlogDocument);
 }
 

@@ -1,4 +1,4 @@
-/** A member's record of a dataset that its delegate has copied. It outlasts the dataset, as the lineage does. */
+/** Stores which datasets a delegate has copied in order to sell them. Exclusive offers need this even after a dataset is deleted. */
 import { z } from 'zod';
 import type { Hex } from '../../../../base/bytes.ts';
 import { documentFamily } from '../../../../sharing/documents.ts';
@@ -21,6 +21,7 @@ export function copiedDatasets(participant: LocalHome): Promise<Copied[]> {
   return participant.records(copiedDocument);
 }
 
+/** Returns an empty record if the dataset was never copied. */
 export async function copiedOf({ documents }: LocalHome, datasetId: Hex): Promise<Copied> {
   return (await documents.load(copiedDocument(datasetId))) ?? { version: 1, datasetId, isOnSale: false, copyIds: [] };
 }

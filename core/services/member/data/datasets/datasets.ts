@@ -23,7 +23,8 @@ export async function datasets(participant: LocalHome): Promise<DatasetWork[]> {
   const last = lastListed.get(participant);
   if (last?.all === all) return last.own;
   const found = all.filter(({ ofFeed }) => ofFeed !== true);
-  const own = last?.own.length === found.length && found.every((work, place) => work === last.own[place]) ? last.own : found;
+  const isUnchanged = last?.own.length === found.length && found.every((work, place) => work === last.own[place]);
+  const own = isUnchanged ? last.own : found;
   lastListed.set(participant, { all, own });
   return own;
 }
@@ -49,20 +50,21 @@ export async function datasetOverview(participant: LocalHome): Promise<Overview>
 /** Loads a dataset by its id. @throws AppError `DATASET_UNKNOWN`, `DATASET_DELETED` */
 export async function datasetNamed({ documents }: LocalHome, datasetId: Hex): Promise<DatasetWork> {
   await requireUndeleted(documents, datasetId);
-  return (await documents.load(datasetDocument(datasetId))) ?? unknown(datasetId);
+  const work = await documents.load(datasetDocument(datasetId));
+  if (work !== undefined) return work;
+  const what = say`There is no dataset ${datasetId} here.`;
+  const remedy = 'Look up the id in the list, and try again.';
+  throw new AppError('DATASET_UNKNOWN', { what, consequence: 'Nothing was changed.', remedy }, { data: { id: datasetId } });
 }
 
 /**
  * Deletes a dataset that is not recorded on the chain. `stop` must cancel any background work on the dataset.
  * @throws AppError `DATASET_UNKNOWN`, `DATASET_ON_CHAIN`
  */
-export async function removeDataset(
-  participant: TradingHome,
-  datasetId: Hex,
-  stop: () => Promise<void> = async () => undefined,
-): Promise<void> {
+export async function removeDataset(participant: TradingHome, datasetId: Hex, stop?: () => Promise<void>): Promise<void> {
   await requireUnrecorded(participant, datasetId);
-  await stop();
+  await stop?.();
+  // The background work may have begun to record the dataset before it stopped.
   await requireUnrecorded(participant, datasetId);
   // No offer names the dataset, so only its parts and a delegate's copies can still need its lineage and terms.
   const isUsed = (await hasParts(participant, datasetId)) || (await hasDocument(participant.documents, copiedDocument(datasetId)));
@@ -79,10 +81,7 @@ export async function eraseDataset(participant: LocalHome, datasetId: Hex, { isU
   await removeRecord(participant.documents, datasetDocument(datasetId), { isUnused });
 }
 
-/**
- * Returns whether a dataset can be deleted.
- * Deletion is refused if the dataset is recorded on the chain, or if a pending transaction or an offer is about to record it.
- */
+/** A dataset cannot be removed if it is recorded on the chain, or if a pending transaction or an offer is about to record it. */
 export async function isRemovable(participant: TradingHome, { state, datasetId }: DatasetWork): Promise<boolean> {
   if (state === 'recorded' || state === 'ready' || (await participant.outbox.has(`record-${datasetId.slice(2)}`))) return false;
   return (await participant.records(saleDocument)).every((sale) => sale.datasetId !== datasetId);
@@ -91,30 +90,13 @@ export async function isRemovable(participant: TradingHome, { state, datasetId }
 async function requireUnrecorded(participant: TradingHome, datasetId: Hex): Promise<void> {
   const work = await datasetNamed(participant, datasetId);
   if (await isRemovable(participant, work)) return;
-  throw new AppError(
-    'DATASET_ON_CHAIN',
-    {
-      what: say`The dataset "${work.name}" is recorded on the chain, or is being recorded.`,
-      consequence: 'Nothing was removed. Without its files you could neither prove nor deliver it, and you could lose a deposit.',
-      remedy: 'To take its offers back and delete it at the storage nodes too, use: vouchsafe dataset delete DATASET.',
-    },
-    { data: { datasetId } },
-  );
+  const what = say`The dataset "${work.name}" is recorded on the chain, or is being recorded.`;
+  const consequence = 'Nothing was removed. Without its files you could neither prove nor deliver it, and you could lose a deposit.';
+  const remedy = 'To take its offers back and delete it at the storage nodes too, use: vouchsafe dataset delete DATASET.';
+  throw new AppError('DATASET_ON_CHAIN', { what, consequence, remedy }, { data: { datasetId } });
 }
 
-function unknown(datasetId: Hex): never {
-  throw new AppError(
-    'DATASET_UNKNOWN',
-    {
-      what: say`There is no dataset ${datasetId} here.`,
-      consequence: 'Nothing was changed.',
-      remedy: 'Look up the id in the list, and try again.',
-    },
-    { data: { id: datasetId } },
-  );
-}
-
-/** Records the owner's word that the units of a dataset are right. @throws AppError `DATASET_UNKNOWN` */
+/** Stores the owner's confirmation that the doubtful units of a dataset are right. @throws AppError `DATASET_UNKNOWN` */
 export async function confirmUnits(participant: LocalHome, datasetId: Hex): Promise<void> {
   await datasetNamed(participant, datasetId);
   const tables = await participant.tables;

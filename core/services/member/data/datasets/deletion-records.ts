@@ -12,7 +12,7 @@ import type { RequestOf, ResponseOf } from '../../../../operations/table.ts';
 import { type Documents, documentFamily, hexIdsIn, type RecordReader } from '../../../../sharing/documents.ts';
 import { hexOfLength } from '../../../../sharing/enrolment.ts';
 
-export const deletionSchema = z.strictObject({
+const deletionSchema = z.strictObject({
   version: z.literal(1),
   datasetId: hexOfLength(32),
   name: z.string(),
@@ -23,7 +23,7 @@ export const deletionSchema = z.strictObject({
   sent: z.strictObject({ headerHash: hexOfLength(32), ciphertextHash: hexOfLength(32) }).nullable(),
   /** Whether the catalogue is known to have no entry. */
   isUnlisted: z.boolean(),
-  /** Whether to ask the nodes that have confirmed too. A node may have been restored from its own backup since. */
+  /** Whether to repeat the order at the nodes that have already confirmed it. A node may have restored its own backup. */
   asksAll: z.boolean(),
   /** Set if a feed's retention deletes one of its periods. Lists leave such a deletion out, and no record stays when it is finished. */
   ofFeed: z.literal(true).exactOptional(),
@@ -46,7 +46,7 @@ export async function deletionOf(documents: Documents, datasetId: Hex): Promise<
   return (await load('deleting')) ?? load('deleted');
 }
 
-/** A crash can leave both documents. The unfinished one counts then. */
+/** Saves a deletion under the prefix of its state. If a crash leaves both documents, readers take the unfinished one. */
 export async function saveDeletion(documents: Documents, deletion: Deletion): Promise<Deletion> {
   const { state, datasetId } = deletion;
   if (state === 'deleting' || !deletion.ofFeed) await documents.save(deletionDocuments[state](datasetId), deletion);
@@ -70,13 +70,13 @@ export async function allDeletions(home: RecordReader, unfinishedOnly = false): 
 
 export async function listDeletions(
   home: RecordReader,
-  asked: RequestOf<'deletion.list'>,
+  query: RequestOf<'deletion.list'>,
   blockingErrorOf: (datasetId: Hex) => DeletionView['obstacle'] = () => null,
 ): Promise<ResponseOf<'deletion.list'>> {
-  const found = (await allDeletions(home, asked.unfinished)).filter(
-    ({ datasetId, name, ofFeed }) => !ofFeed && datasetId === (asked.datasetId ?? datasetId) && matches(asked.search, name),
+  const found = (await allDeletions(home, query.unfinished)).filter(
+    ({ datasetId, name, ofFeed }) => !ofFeed && datasetId === (query.datasetId ?? datasetId) && matches(query.search, name),
   );
-  const { items, total } = pageOf(found, asked);
+  const { items, total } = pageOf(found, query);
   return { items: items.map((deletion) => viewOfDeletion(deletion, blockingErrorOf(deletion.datasetId))), total };
 }
 
@@ -84,15 +84,9 @@ export async function listDeletions(
 export async function requireUndeleted(documents: Documents, datasetId: Hex): Promise<void> {
   const deletion = await deletionOf(documents, datasetId);
   if (deletion === undefined) return;
-  throw new AppError(
-    'DATASET_DELETED',
-    {
-      what: say`You have deleted the dataset "${deletion.name}".`,
-      consequence: 'Nothing was changed.',
-      remedy: 'To use the data again, import its file as a new dataset.',
-    },
-    { data: { datasetId } },
-  );
+  const what = say`You have deleted the dataset "${deletion.name}".`;
+  const remedy = 'To use the data again, import its file as a new dataset.';
+  throw new AppError('DATASET_DELETED', { what, consequence: 'Nothing was changed.', remedy }, { data: { datasetId } });
 }
 
 export function viewOfDeletion({ datasetId, name, askedAtMs, state, nodes }: Deletion, obstacle: DeletionView['obstacle']): DeletionView {

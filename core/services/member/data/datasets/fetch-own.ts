@@ -23,7 +23,7 @@ import type { Participant } from '../../home/participant.ts';
 import { deletionOf, newDeletion, saveDeletion } from './deletion-records.ts';
 import { deletionFinder } from './node-deletion.ts';
 
-interface OwnFolder {
+interface FolderDescription {
   readonly version: 1 | 2;
   readonly seed: Hex | null;
   readonly fileName: string;
@@ -36,7 +36,7 @@ interface FetchOptions {
   readonly prepare?: (work: ReadyDataset) => Promise<void>;
 }
 
-/** The background work, a call and a feed can want the same dataset. */
+/** The background work, an operation and a feed can all fetch the same dataset at once. */
 const mutexOf = createKeyedQueue<string>();
 
 export class DatasetFetcher {
@@ -63,28 +63,32 @@ export class DatasetFetcher {
     const owner = keys.account.address;
     if ((await deletionOf(documents, datasetId)) !== undefined) return { state: 'deleted', known: true };
     const known = await documents.load(datasetDocument(datasetId));
-    const folder = await this.#ownFolder(datasetId);
+    const folder = await this.#describeFolder(datasetId);
     if (known !== undefined && folder !== undefined) return { state: known.state, known: true };
+
     const record = await chain.dataRecord(datasetId);
-    // Some nodes may still have the data, for a buyer or because they were away. The agenda goes on asking them.
+    // Some nodes may still have the data, for a buyer or because they were offline. The agenda repeats the deletion there.
     if (record !== null && (await this.#isDeleted(keys, datasetId))) {
       const facts = { datasetId, name: known?.name ?? datasetId.slice(0, 10), pseudonymIndex: keys.index };
       const sent = { headerHash: record.headerHash, ciphertextHash: record.ciphertextHash };
       await saveDeletion(documents, newDeletion({ ...facts, sent, askedAtMs: this.#participant.clock.nowMs() }));
       return { state: 'deleted', known: false };
     }
+
     const salt = await this.#history.saltIn(transactionHash, (words) => datasetIdOf(owner, words) === datasetId);
     if (record === null || salt === null) throw notRestorable(say`The salt of the dataset was not found on the chain.`);
-    const { header, context } = await this.#header(keys, record);
+    const { header, context } = await this.#fetchHeader(keys, record);
     const sourceContext = decodeSourceContext(context);
     const identityKey = await pkg.identityKey(keys, datasetIdentity(network, record));
     const key = decapsulate(engine, parameters, identityKey, decodeHeader(engine, header), sourceContext);
     const belongs = sourceContext.datasetId === datasetId && BigInt(sourceContext.datasetRoot) === record.datasetRoot;
     if (key === null || !belongs) throw notRestorable(say`The recorded header cannot be decrypted with the dataset's key.`);
-    if (folder === undefined) await this.#fetchDataset(keys, record, key, context);
-    const found = folder ?? (await this.#ownFolder(datasetId));
+
+    if (folder === undefined) await this.#fetchTable(keys, record, key, context);
+    const found = folder ?? (await this.#describeFolder(datasetId));
     if (found?.seed == null)
       throw notRestorable(say`The import of this dataset was interrupted, so its folder lacks a secret that proofs need.`);
+
     const work: ReadyDataset = {
       version: found.version,
       state: 'ready',
@@ -113,7 +117,7 @@ export class DatasetFetcher {
   }
 
   /** Reads the description of a dataset (version 1 or 2) from the dataset's folder. Returns undefined if there is no description. */
-  async #ownFolder(datasetId: Hex): Promise<OwnFolder | undefined> {
+  async #describeFolder(datasetId: Hex): Promise<FolderDescription | undefined> {
     const tables = await this.#participant.tables;
     if (holdsTable(tables.ownFolder(datasetId))) {
       const { seed, original } = await tables.document(datasetId);
@@ -126,7 +130,7 @@ export class DatasetFetcher {
   }
 
   /** Fetches the header whose hash is recorded on the chain. Asks one proxy after another, until a proxy returns that header. */
-  async #header(keys: PseudonymKeys, { headerHash: recorded }: ChainDataRecord): Promise<{ header: Uint8Array; context: Uint8Array }> {
+  async #fetchHeader(keys: PseudonymKeys, { headerHash: recorded }: ChainDataRecord): Promise<{ header: Uint8Array; context: Uint8Array }> {
     const { engine } = this.#participant;
     return this.#fromProxies(keys, async (proxy, number) => {
       const stored = await proxy.getHeader(recorded);
@@ -140,20 +144,21 @@ export class DatasetFetcher {
   }
 
   /** Downloads, unpacks and checks one of the user's own datasets, in the same way as bought data. */
-  async #fetchDataset(keys: PseudonymKeys, record: ChainDataRecord, key: Uint8Array, context: Uint8Array): Promise<void> {
+  async #fetchTable(keys: PseudonymKeys, record: ChainDataRecord, key: Uint8Array, context: Uint8Array): Promise<void> {
     const { datasetId, owner, datasetRoot, ciphertextHash, ciphertextSize } = record;
     const tables = await this.#participant.tables;
     const { signal } = this.#options;
     const transfer = signal ? { signal } : {};
     const file = { ...transfer, sha256: ciphertextHash, bytes: Number(ciphertextSize), destination: tables.ciphertextPath(datasetId) };
     await this.#fromProxies(keys, (proxy) => proxy.downloadCiphertext(file));
+
     const label = fileLabelOf(decodeSourceContext(context));
     const verdict = await tables.bringBack(datasetId, key, label, datasetRoot, transfer);
     if (verdict.ok) return;
-    const first = await (await this.#participant.version1)?.restore.files();
-    if (first === undefined) throw notRestorable(say`The data at the storage nodes is not what was recorded: ${verbatim(verdict.reason)}.`);
+    const version1 = await (await this.#participant.version1)?.restore.files();
+    if (!version1) throw notRestorable(say`The data at the storage nodes is not what was recorded: ${verbatim(verdict.reason)}.`);
     // The data is not a version 2 table, so unpack it as version 1.
-    await first.unpack({ kind: 'own', datasetId }, key, label, { datasetRoot, owner, datasetId }, transfer);
+    await version1.unpack({ kind: 'own', datasetId }, key, label, { datasetRoot, owner, datasetId }, transfer);
   }
 
   /** Returns the result of the first proxy that succeeds. If all fail, the error lists their reasons, and its cause is any outage. */

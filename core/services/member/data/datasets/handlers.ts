@@ -9,13 +9,11 @@ import type { RequestOf, ResponseOf } from '../../../../operations/table.ts';
 import { askedPeriod, crossesPeriod } from '../../../../proofs/conditions/asked-period.ts';
 import { underSources } from '../../../../sharing/lineage.ts';
 import { saleDocument } from '../../../../sharing/trade/offer-workflow.ts';
-import type { CallContext } from '../../../hosting/link.ts';
 import { requireUpgraded } from '../../../network/upgraded.ts';
 import { requestNamed } from '../../market/requests/published-requests.ts';
 import { contentsView, lossesOf } from '../../selling/offers/contents.ts';
 import { Matcher } from '../../selling/offers/matcher.ts';
-import type { Handlers } from '../../work/member.ts';
-import { type Member, progressOf } from '../../work/member.ts';
+import { type Handlers, type Member, progressOf } from '../../work/member.ts';
 import { type Caller, watchFor } from '../../work/progress.ts';
 import type { WatchedFolder } from '../watched-folder/watched-folder.ts';
 import { confirmUnits, datasetOverview, datasets, READS_AT_ONCE, removeDataset } from './datasets.ts';
@@ -37,8 +35,8 @@ export function datasetHandlers(
   const stored = storedHandlers(participant.folders, participant.documents, () => datasets(participant));
   return {
     ...stored,
-    'dataset.list': (request) => datasetList(member, request),
-    'dataset.summary': () => datasetSummary(member),
+    'dataset.list': (request) => listDatasets(member, request),
+    'dataset.summary': () => summarizeDatasets(member),
     'dataset.get': ({ datasetId }) => datasetGet(member, datasetId as Hex),
     'dataset.current': async ({ datasetId }, { signal }) => {
       requireUpgraded(participant);
@@ -47,21 +45,21 @@ export function datasetHandlers(
       return { datasetId: work.datasetId, state: work.state, name: work.name, misreadUnits };
     },
     'dataset.import': async (request, { signal, onProgress }) => {
-      const asked = request.requestId === undefined ? undefined : await requestNamed(participant, request.requestId as Hex);
+      const published = request.requestId === undefined ? undefined : await requestNamed(participant, request.requestId as Hex);
       const watch = { signal, onTransfer: progressOf('import', onProgress) };
-      const { work, report } = await importDataset(participant, request, watch, asked?.requirement);
+      const { work, report } = await importDataset(participant, request, watch, published?.requirement);
       member.changed('datasets');
       for (const file of [request.path, ...(request.morePaths ?? [])])
         if (typeof file === 'string') await watched.note(file, work.datasetId);
       return { ...(await datasetView(member, work, 0)), report };
     },
-    'dataset.cut': (request, context) => datasetCut(member, request, context),
+    'dataset.cut': (request, caller) => cutDataset(member, request, caller),
     'dataset.contents': async ({ datasetId, cut }, { signal }) => {
       const source = await tableOfDataset(participant, datasetId as Hex, { signal });
       return contentsView(await (await participant.tables).cutContents(source.datasetId, cut));
     },
-    'dataset.copyWithUnits': ({ datasetId, requestId, columns }) => datasetCopy(member, datasetId as Hex, requestId as Hex, columns),
-    'dataset.publish': ({ datasetId, prove = false }, context) => datasetPublish(member, datasetId as Hex, prove, context),
+    'dataset.copyWithUnits': ({ datasetId, requestId, columns }) => copyForRequest(member, datasetId as Hex, requestId as Hex, columns),
+    'dataset.publish': ({ datasetId, prove = false }, caller) => publishDataset(member, datasetId as Hex, prove, caller),
     'dataset.pause': async ({ datasetId }) => {
       await member.agenda.pause(jobOf(datasetId as Hex));
       return datasetGet(member, datasetId as Hex);
@@ -84,7 +82,7 @@ export function datasetHandlers(
   };
 }
 
-async function datasetList(
+async function listDatasets(
   member: Member,
   { search, partsOf, archived = false, withoutOfferParts = false, ...page }: RequestOf<'dataset.list'>,
 ): Promise<Page<DatasetView>> {
@@ -93,59 +91,54 @@ async function datasetList(
   const parts = await knownParts(participant);
   const { newestFirst } = await datasetOverview(participant);
   const names = new Map(search ? newestFirst.map(({ datasetId, name }) => [datasetId, name]) : []);
-  const shelf = newestFirst.filter((work) => partsOf !== undefined || archived === (work.archived === true));
-  const listed = underSources(shelf, (datasetId) => parts.get(datasetId)?.sourceId, partsOf as Hex | undefined).map(({ item }) => item);
-  const onShelf = new Set(shelf.map(({ datasetId }) => datasetId));
+
+  const candidates = newestFirst.filter((work) => partsOf !== undefined || archived === (work.archived === true));
+  const listed = underSources(candidates, (id) => parts.get(id)?.sourceId, partsOf as Hex | undefined).map(({ item }) => item);
+  const candidateIds = new Set(candidates.map(({ datasetId }) => datasetId));
   const isLeftOut = (datasetId: Hex) => {
     const part = parts.get(datasetId);
-    return withoutOfferParts && part?.forOffer && onShelf.has(part.sourceId);
+    return withoutOfferParts && part?.forOffer && candidateIds.has(part.sourceId);
   };
   const found = listed.filter(({ datasetId, name }) => {
     const { file, root, part, columns = [] } = known?.get(datasetId) ?? {};
     const sources = part ? [names.get(part.sourceId), root && names.get(root)] : [];
     return !isLeftOut(datasetId) && matches(search, name, ...sources, file?.name, ...columns.filter((title) => title !== null));
   });
+
   const { items, total } = pageOf(found, page);
-  const offered = Map.groupBy(await member.participant.records(saleDocument), ({ datasetId }) => datasetId);
-  return {
-    items: await mapConcurrently(items, READS_AT_ONCE, (work) => datasetView(member, work, offered.get(work.datasetId)?.length ?? 0)),
-    total,
-  };
+  const offered = Map.groupBy(await participant.records(saleDocument), ({ datasetId }) => datasetId);
+  const views = await mapConcurrently(items, READS_AT_ONCE, (work) => datasetView(member, work, offered.get(work.datasetId)?.length ?? 0));
+  return { items: views, total };
 }
 
-async function datasetSummary(member: Member): Promise<ResponseOf<'dataset.summary'>> {
+async function summarizeDatasets(member: Member): Promise<ResponseOf<'dataset.summary'>> {
   const { participant, agenda } = member;
   const { newestFirst, halfDone } = await datasetOverview(participant);
   // Only a dataset whose publishing has begun can have stopped. If its first step failed, only the agenda knows that.
   const failed = new Set(agenda.views().flatMap(({ entry, error }) => (entry.kind === 'dataset' && error !== null ? [entry.id] : [])));
   const atStart = failed.size === 0 ? [] : newestFirst.filter(({ datasetId, state }) => state === 'imported' && failed.has(datasetId));
   const views = await mapConcurrently([...atStart, ...halfDone], READS_AT_ONCE, (work) => datasetView(member, work, 0));
-  return {
-    total: newestFirst.length,
-    stopped: views
-      .filter((view) => view.obstacle !== null && !resumesAutomatically(view))
-      .map(({ datasetId, name }) => ({ datasetId, name })),
-  };
+  const stopped = views.filter((view) => view.obstacle !== null && !resumesAutomatically(view));
+  return { total: newestFirst.length, stopped: stopped.map(({ datasetId, name }) => ({ datasetId, name })) };
 }
 
-async function datasetCut(
-  member: Member,
-  { datasetId, cut, name }: RequestOf<'dataset.cut'>,
-  caller: Caller,
-): Promise<ResponseOf<'dataset.cut'>> {
+async function cutDataset(member: Member, request: RequestOf<'dataset.cut'>, caller: Caller): Promise<ResponseOf<'dataset.cut'>> {
   const { participant } = member;
+  const { datasetId, cut, name } = request;
   const watch = watchFor(caller, 'cut');
   const planned = await planPart(participant, await tableOfDataset(participant, datasetId as Hex, watch), cut);
   const { work, isNew } = await makePart(participant, planned, { name }, watch);
   member.changed('datasets');
-  const columns = (await (await participant.tables).document(work.datasetId)).columns.map(({ zone: _, ...column }) => column);
-  const blankRows = await (await participant.tables).cutBlankRows(planned.source.datasetId, cut);
+
+  const tables = await participant.tables;
+  const columns = (await tables.document(work.datasetId)).columns.map(({ zone: _, ...column }) => column);
+  const blankRows = await tables.cutBlankRows(planned.source.datasetId, cut);
   const report = { decisions: [], questions: [], losses: lossesOf(planned.plan, columns, blankRows), beyond: [], columns };
   return { ...(await datasetGet(member, work.datasetId)), report, isNew };
 }
 
 /** Copies a dataset. In the copy, columns without a unit get the unit that the request asks for. */
-async function datasetCopy(member: Member, datasetId: Hex, requestId: Hex, chosen?: readonly number[]): Promise<DatasetView> {
+async function copyForRequest(member: Member, datasetId: Hex, requestId: Hex, chosen?: readonly number[]): Promise<DatasetView> {
   const { participant } = member;
   requireUpgraded(participant);
   const { requirement } = await requestNamed(participant, requestId);
@@ -163,15 +156,10 @@ async function datasetCopy(member: Member, datasetId: Hex, requestId: Hex, chose
 }
 
 /** Hands a dataset to the agenda, which takes the steps that are left. Even a ready dataset may still lack proofs. */
-async function datasetPublish(
-  member: Member,
-  datasetId: Hex,
-  prove: boolean,
-  context: CallContext,
-): Promise<ResponseOf<'dataset.publish'>> {
+async function publishDataset(member: Member, datasetId: Hex, prove: boolean, caller: Caller): Promise<ResponseOf<'dataset.publish'>> {
   const { participant, agenda } = member;
   requireUpgraded(participant);
-  const work = await tableOfDataset(participant, datasetId, { signal: context.signal });
-  await agenda.attend(jobOf(work.datasetId), context, prove ? { prove } : {});
+  const work = await tableOfDataset(participant, datasetId, { signal: caller.signal });
+  await agenda.attend(jobOf(work.datasetId), caller, prove ? { prove } : {});
   return { ...(await datasetGet(member, work.datasetId)), ...(prove ? { engine: await participant.prover.engine() } : {}) };
 }

@@ -9,7 +9,7 @@ import { type Documents, singleDocument } from '../../../../sharing/documents.ts
 
 const presetName = z.string().min(1).max(200);
 
-const presetShape = z.strictObject({
+const presetSchema = z.strictObject({
   name: presetName,
   header: z.array(z.string()),
   answers: importOptionsSchema,
@@ -17,8 +17,7 @@ const presetShape = z.strictObject({
   columns: z.array(z.string()).nullable(),
   accepted: z.array(z.string()).exactOptional(),
 }) satisfies z.ZodType<Preset>;
-const documentShape = z.strictObject({ version: z.literal(1), presets: z.array(presetShape) });
-const presetsDocument = singleDocument('import-presets', documentShape);
+const presetsDocument = singleDocument('import-presets', z.strictObject({ version: z.literal(1), presets: z.array(presetSchema) }));
 
 export function isPresetName(text: string): boolean {
   return presetName.safeParse(text).success;
@@ -33,32 +32,23 @@ export async function importPresets(documents: Documents): Promise<readonly Pres
 export function presetNamed(presets: readonly Preset[], name: string): Preset {
   const found = presets.find((preset) => preset.name === name);
   if (found !== undefined) return found;
-  throw new AppError(
-    'PRESET_UNKNOWN',
-    {
-      what: say`There is no preset "${name}" in this home.`,
-      consequence: 'Nothing was done.',
-      remedy: 'Look at the list of presets, and check the name.',
-    },
-    { data: { name } },
-  );
+  const what = say`There is no preset "${name}" in this home.`;
+  const remedy = 'Look at the list of presets, and check the name.';
+  throw new AppError('PRESET_UNKNOWN', { what, consequence: 'Nothing was done.', remedy }, { data: { name } });
 }
 
 /** Saves a preset, replacing any preset with the same name. */
-export async function savePreset(documents: Documents, preset: Preset): Promise<void> {
-  await save(documents, [...(await others(documents, preset.name)), preset]);
+export function savePreset(documents: Documents, preset: Preset): Promise<void> {
+  return replacePreset(documents, preset.name, [preset]);
 }
 
 /** @throws AppError `PRESET_UNKNOWN` */
 export async function removePreset(documents: Documents, name: string): Promise<void> {
   presetNamed(await importPresets(documents), name);
-  await save(documents, await others(documents, name));
+  await replacePreset(documents, name, []);
 }
 
-async function others(documents: Documents, name: string): Promise<readonly Preset[]> {
-  return (await importPresets(documents)).filter((preset) => preset.name !== name);
-}
-
-function save(documents: Documents, presets: readonly Preset[]): Promise<void> {
-  return documents.save(presetsDocument, { version: 1, presets: [...presets] as z.infer<typeof presetShape>[] });
+async function replacePreset(documents: Documents, name: string, added: readonly Preset[]): Promise<void> {
+  const others = (await importPresets(documents)).filter((preset) => preset.name !== name);
+  await documents.save(presetsDocument, { version: 1, presets: [...others, ...added] as z.infer<typeof presetSchema>[] });
 }

@@ -1,4 +1,4 @@
-/** Imports the files that an owner has chosen, in the app or with a command, and keeps the settings as a preset if asked. */
+/** Imports the files that an owner has chosen, in the app or with a command. It can also save the settings as a preset. */
 
 import { beyondSentences, withoutOriginal } from '../../../../dataset/import/beyond-table.ts';
 import { acceptedBy, topicsOf } from '../../../../dataset/import/doubts.ts';
@@ -12,18 +12,19 @@ import type { LocalHome } from '../../home/ports.ts';
 import { importPresets, savePreset } from './import-presets.ts';
 import { importWithReport } from './tables.ts';
 
-/** Works offline. Columns without a unit get the one that `asked` has for their title. @throws AppError `DATASET_*` */
+/** Works offline. Columns without a unit get the one that `requirement` has for their title. @throws AppError `DATASET_*` */
 export async function importDataset(
   participant: LocalHome,
   request: ImportRequest,
   watch: Watch,
-  asked?: Requirement,
+  requirement?: Requirement,
 ): Promise<{ readonly work: DatasetWork; readonly report: ResponseOf<'dataset.import'>['report'] }> {
   const { path, morePaths = [], name, columns, answers = {}, original = true, pseudonymIndex } = request;
   const files = [path, ...morePaths];
-  const units = expectedUnits(request, asked);
+  const units = expectedUnits(request, requirement);
   const choice = { ...(name === undefined ? {} : { name }), pseudonymIndex, answers, units, original, ...chosenColumns(columns) };
   const { work, report } = await importWithReport(participant, files, choice, watch);
+
   const tables = await participant.tables;
   if (request.savePreset !== undefined) {
     const { name, accepted } = request.savePreset;
@@ -37,17 +38,18 @@ export async function importDataset(
       accepted: accepted ?? [...new Set([...acceptedBy(earlier ?? {}), ...topicsOf(report)])],
     });
   }
+
   const questions = report.questions.map(({ topic: _, ...question }) => question);
   const losses = report.losses.map(({ topic: _, ...loss }) => loss);
   const decisions = original ? report.decisions : report.decisions.map(withoutOriginal);
-  const made = (await tables.document(work.datasetId)).columns.map(({ zone: _, ...column }) => column);
+  const tableColumns = (await tables.document(work.datasetId)).columns.map(({ zone: _, ...column }) => column);
   const beyond = original ? beyondSentences(report.source.beyond) : [];
-  return { work, report: { decisions, questions, losses, beyond, columns: made } };
+  return { work, report: { decisions, questions, losses, beyond, columns: tableColumns } };
 }
 
-function expectedUnits({ units = {} }: ImportRequest, asked?: Requirement): ReadonlyMap<string, string> {
+function expectedUnits({ units = {} }: ImportRequest, requirement?: Requirement): ReadonlyMap<string, string> {
   const expected = new Map(Object.entries(units));
-  for (const slot of asked?.slots ?? []) if (slot.kind === 'number') expected.set(slot.asks, sureSpelling(slot.unit));
+  for (const slot of requirement?.slots ?? []) if (slot.kind === 'number') expected.set(slot.asks, sureSpelling(slot.unit));
   return expected;
 }
 

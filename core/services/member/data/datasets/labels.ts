@@ -17,18 +17,17 @@ export async function renameDataset(member: Member, datasetId: Hex, typed: strin
       consequence: 'Nothing was changed.',
       remedy: 'Correct it and try again.',
     });
-  await change(member, [datasetId], (work) => ({ ...work, name }));
+  await editDatasets(member, [datasetId], (work) => ({ ...work, name }));
 }
 
-/** The parts go with their source, because lists show them under it. @throws AppError `DATASET_BUSY`, `DATASET_UNKNOWN` */
+/** Also archives the dataset's parts, because lists show them under it. @throws AppError `DATASET_BUSY`, `DATASET_UNKNOWN` */
 export async function archiveDataset(member: Member, datasetId: Hex, isArchived: boolean): Promise<void> {
-  await change(member, [datasetId, ...(await partsOf(member.participant, datasetId))], ({ archived: _, ...work }) =>
-    isArchived ? { ...work, archived: true } : work,
-  );
+  const ids = [datasetId, ...(await partsOf(member.participant, datasetId))];
+  await editDatasets(member, ids, ({ archived: _, ...work }) => (isArchived ? { ...work, archived: true } : work));
 }
 
-async function change({ participant, agenda }: Member, ids: readonly Hex[], edit: (work: DatasetWork) => DatasetWork): Promise<void> {
-  const editable = async (datasetId: Hex) => {
+async function editDatasets({ participant, agenda }: Member, ids: readonly Hex[], edit: (work: DatasetWork) => DatasetWork) {
+  const requireEditable = async (datasetId: Hex) => {
     const work = await datasetNamed(participant, datasetId);
     // A running step would save its own copy of the record over the change. A ready dataset has no such step left.
     if (work.state === 'ready' || agenda.view({ kind: 'dataset', id: datasetId })?.state !== 'running') return work;
@@ -38,7 +37,7 @@ async function change({ participant, agenda }: Member, ids: readonly Hex[], edit
       remedy: 'Wait until it is recorded, or pause it. Then try again.',
     });
   };
-  for (const id of ids) await editable(id);
+  for (const id of ids) await requireEditable(id);
   // Each record is read again right before it is saved, because a deletion may have begun meanwhile.
-  for (const id of ids) await participant.documents.save(datasetDocument(id), edit(await editable(id)));
+  for (const id of ids) await participant.documents.save(datasetDocument(id), edit(await requireEditable(id)));
 }

@@ -1,4 +1,4 @@
-/** Reads and writes the lineage of a home's datasets (core/sharing/lineage.ts). */
+/** Reads and writes the lineage of datasets: the file, columns and rows that each comes from (core/sharing/lineage.ts). */
 
 import type { TableDocument } from '../../../../adapters/datasets/table-folder.ts';
 import type { Hex } from '../../../../base/bytes.ts';
@@ -7,14 +7,14 @@ import { datasetDocument } from '../../../../sharing/dataset-record.ts';
 import { type Lineage, lineageDocument, underSources } from '../../../../sharing/lineage.ts';
 import { remembered } from '../../home/memo.ts';
 import type { LocalHome } from '../../home/ports.ts';
-import { datasetOverview, datasets, READS_AT_ONCE } from './datasets.ts';
+import { datasets, READS_AT_ONCE } from './datasets.ts';
 
 /** Save a lineage before the document of its dataset. A crash then leaves no dataset without one. */
 export function saveLineage({ documents }: LocalHome, lineage: Lineage): Promise<void> {
   return documents.save(lineageDocument(lineage.datasetId), lineage);
 }
 
-/** Returns what a table tells about its own lineage. Restored datasets, and those of earlier versions, have no other. */
+/** Derives a lineage from a table alone. Restored datasets, and those of earlier releases, have no stored lineage. */
 export function lineageOfTable(datasetId: Hex, { columns, original }: Pick<TableDocument, 'columns' | 'original'>): Lineage {
   return {
     version: 1,
@@ -32,7 +32,7 @@ export function lineageOfTable(datasetId: Hex, { columns, original }: Pick<Table
   };
 }
 
-/** A table never changes, so each open home reads it only once. The periods of feeds are too many to keep. */
+/** Caches the lineages that were derived from tables, which never change. The periods of feeds are too many to cache. */
 const derived = new WeakMap<LocalHome, Map<Hex, Lineage>>();
 
 /** @throws AppError if the dataset has neither a stored lineage nor a readable table */
@@ -53,13 +53,13 @@ export async function keepLineage(participant: LocalHome, datasetId: Hex): Promi
   if (lineage !== undefined) await saveLineage(participant, lineage);
 }
 
-const all = remembered<ReadonlyMap<Hex, Lineage>>();
+const memoizedLineages = remembered<ReadonlyMap<Hex, Lineage>>();
 
 /** Returns the lineage of all datasets, also of deleted ones. Returns the same map until a dataset changes. */
 export async function lineages(participant: LocalHome): Promise<ReadonlyMap<Hex, Lineage>> {
   const works = await datasets(participant);
-  const stored = await storedLineages(participant);
-  return all(participant, [works, stored], async () => {
+  const stored = await participant.records(lineageDocument);
+  return memoizedLineages(participant, [works, stored], async () => {
     const found = new Map(stored.map((lineage) => [lineage.datasetId, lineage]));
     const lacking = works.filter(({ version, datasetId }) => version === 2 && !found.has(datasetId));
     await mapConcurrently(lacking, READS_AT_ONCE, async ({ datasetId }) => {
@@ -71,27 +71,22 @@ export async function lineages(participant: LocalHome): Promise<ReadonlyMap<Hex,
   });
 }
 
-function storedLineages(participant: LocalHome): Promise<Lineage[]> {
-  return participant.records(lineageDocument);
-}
-
 type Parts = ReadonlyMap<Hex, NonNullable<Lineage['part']>>;
-const parts = new WeakMap<readonly Lineage[], Parts>();
+const partsCache = new WeakMap<readonly Lineage[], Parts>();
 
 /** Maps the id of each part, also of a deleted one, to how it was made. Reads no table. */
 export async function knownParts(participant: LocalHome): Promise<Parts> {
-  const stored = await storedLineages(participant);
-  const found = parts.get(stored) ?? new Map(stored.flatMap(({ datasetId, part }) => (part === null ? [] : [[datasetId, part] as const])));
-  parts.set(stored, found);
+  const stored = await participant.records(lineageDocument);
+  const found = partsCache.get(stored) ?? new Map(stored.flatMap(({ datasetId, part }) => (part ? [[datasetId, part] as const] : [])));
+  partsCache.set(stored, found);
   return found;
 }
 
 /** Lists the parts of a dataset, and their parts. A part in between may have been deleted. */
 export async function partsOf(participant: LocalHome, datasetId: Hex): Promise<Hex[]> {
-  const made = await knownParts(participant);
-  const existing = new Set((await datasetOverview(participant)).newestFirst.map((work) => work.datasetId));
-  const ids = [...made.keys()].map((id) => ({ datasetId: id }));
-  return underSources(ids, (id) => made.get(id)?.sourceId, datasetId).flatMap(({ item }) =>
-    existing.has(item.datasetId) ? item.datasetId : [],
-  );
+  const parts = await knownParts(participant);
+  const existing = new Set((await datasets(participant)).map((work) => work.datasetId));
+  const ids = [...parts.keys()].map((id) => ({ datasetId: id }));
+  const descendants = underSources(ids, (id) => parts.get(id)?.sourceId, datasetId);
+  return descendants.map(({ item }) => item.datasetId).filter((id) => existing.has(id));
 }

@@ -1,4 +1,4 @@
-/** Asks the storage nodes to delete a dataset, and whether the owner has done so before. */
+/** Sends the owner's order to delete a dataset to the storage nodes, and finds such orders there after a restore. */
 import { isAppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import type { PseudonymKeys } from '../../../../crypto/key-derivation.ts';
@@ -14,7 +14,7 @@ import type { Deletion } from './deletion-records.ts';
 type Client = ReturnType<typeof proxyClients>[number];
 type NodeResponse = Pick<NodeDeletionView, 'state' | 'until' | 'error'>;
 
-/** Asks the nodes that have not confirmed, also the retired ones. Returns what is known of every node. */
+/** Sends the order to the nodes that have not confirmed it, also to retired ones. Returns the state of every node. */
 export function askNodes(
   participant: Participant,
   { datasetId, pseudonymIndex, nodes, asksAll }: Deletion,
@@ -30,13 +30,13 @@ export function askNodes(
       const node = { number, url, signingKey, retired: place >= network.proxies.length };
       const confirmed = nodes.find((known) => known.signingKey === signingKey && known.state === 'deleted');
       if (confirmed !== undefined && !asksAll) return confirmed;
-      const response = await ask(world.storageNodes(network, [proxy], keys)[0] as Client, datasetId, order, signal);
+      const response = await deleteAtNode(world.storageNodes(network, [proxy], keys)[0] as Client, datasetId, order, signal);
       return confirmed !== undefined && response.state === 'away' ? confirmed : { ...node, ...response };
     }),
   );
 }
 
-async function ask(client: Client, datasetId: Hex, order: DeletionOrder, signal: AbortSignal): Promise<NodeResponse> {
+async function deleteAtNode(client: Client, datasetId: Hex, order: DeletionOrder, signal: AbortSignal): Promise<NodeResponse> {
   try {
     const until = await client.deleteDataset(datasetId, order, signal);
     return { state: until === null ? 'deleted' : 'kept', until, error: null };
@@ -47,7 +47,7 @@ async function ask(client: Client, datasetId: Hex, order: DeletionOrder, signal:
   }
 }
 
-/** A node of an earlier release can delete the encrypted file, once no receipt binds it. */
+/** A node of an earlier release knows no deletion order. It can still delete the encrypted file, once no receipt promises its delivery. */
 async function deleteFileOnly(client: Client, { ciphertextHash }: DeletionOrder, signal: AbortSignal): Promise<NodeResponse['state']> {
   try {
     await client.deleteCiphertext(ciphertextHash, signal);
@@ -63,16 +63,15 @@ async function deleteFileOnly(client: Client, { ciphertextHash }: DeletionOrder,
  * A node that does not answer is not asked again, so it delays a restore only once.
  */
 export function deletionFinder({ network, world }: Participant): (keys: PseudonymKeys, datasetId: Hex) => Promise<boolean> {
-  const asked = new Set(everyProxy(network));
+  const reachable = new Set(everyProxy(network));
   return async (keys, datasetId) => {
-    const proxies = [...asked];
+    const proxies = [...reachable];
+    const nodes = world.storageNodes(network, proxies, keys);
     const mark = deletionMark(keys, network.chain.chainId, datasetId);
-    for await (const response of resultsOf(world.storageNodes(network, proxies, keys), (node, _, signal) =>
-      node.deletionMark(datasetId, signal),
-    )) {
+    for await (const response of resultsOf(nodes, (node, _, signal) => node.deletionMark(datasetId, signal))) {
       if ('value' in response && response.value === mark) return true;
       if ('failure' in response && response.failure.code === 'SERVICE_UNREACHABLE')
-        asked.delete(proxies[response.position] as (typeof proxies)[0]);
+        reachable.delete(proxies[response.position] as (typeof proxies)[0]);
     }
     return false;
   };

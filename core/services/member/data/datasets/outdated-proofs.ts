@@ -6,8 +6,7 @@ import { singleDocument } from '../../../../sharing/documents.ts';
 import type { Participant } from '../../home/participant.ts';
 import { datasets } from './datasets.ts';
 
-const seenSchema = z.object({ version: z.literal(1), keys: z.string() });
-const seenDocument = singleDocument('keys-seen', seenSchema);
+const seenDocument = singleDocument('keys-seen', z.object({ version: z.literal(1), keys: z.string() }));
 
 /** After each ceremony, calls `schedule` once for every recorded dataset. Its job fetches the new keys, so offers work offline. */
 export async function scheduleNewKeys(participant: Participant, schedule: (datasetId: Hex) => Promise<void>): Promise<void> {

@@ -14,13 +14,15 @@ export async function overlapFinder(participant: LocalHome, among?: Iterable<Hex
   const known = await lineages(participant);
   const linkedTo = await linkedFilesFinder(participant);
   const ids = [...new Set(among ?? known.keys())];
+  // A dataset whose files are unknown could overlap any other.
   const untraced = ids.filter((datasetId) => !known.get(datasetId)?.files.length);
-  const marks = ids.flatMap((datasetId) => (known.get(datasetId)?.files ?? []).map((file) => ({ file, datasetId })));
-  const ofFile = Map.groupBy(marks, ({ file }) => file);
+  const uses = ids.flatMap((datasetId) => (known.get(datasetId)?.files ?? []).map((file) => ({ file, datasetId })));
+  const usesByFile = Map.groupBy(uses, ({ file }) => file);
+
   return (footprint) => {
-    const related = footprint.files.flatMap((file) => [file, ...linkedTo(file)]).flatMap((file) => ofFile.get(file) ?? []);
-    const suspects = footprint.files.length === 0 ? ids : new Set([...related.map(({ datasetId }) => datasetId), ...untraced]);
-    const { yes = [], unknown = [] } = Object.groupBy(suspects, (datasetId): Overlap => {
+    const related = footprint.files.flatMap((file) => [file, ...linkedTo(file)]).flatMap((file) => usesByFile.get(file) ?? []);
+    const candidates = footprint.files.length === 0 ? ids : new Set([...related.map(({ datasetId }) => datasetId), ...untraced]);
+    const { yes = [], unknown = [] } = Object.groupBy(candidates, (datasetId): Overlap => {
       const other = known.get(datasetId);
       return other === undefined ? 'unknown' : overlapOf(footprint, other, (one, another) => linkedTo(one).includes(another));
     });

@@ -42,6 +42,7 @@ export async function planPart(participant: LocalHome, source: DatasetWork, cut:
   const plan = await tables.cutPlan(source.datasetId, cut);
   const { root, files, reading, ...from } = await lineageOf(participant, source.datasetId);
   const hasOriginal = withOriginal && table.original !== null;
+
   // A row of a thinned table stands for the readings of its whole interval.
   const zone = zoneOf(table.columns);
   const period = plan.period && {
@@ -51,6 +52,7 @@ export async function planPart(participant: LocalHome, source: DatasetWork, cut:
       from.period?.lastMs ?? Infinity,
     ),
   };
+
   const columns = plan.columns.map(({ source: position }) => from.columns[position] ?? null);
   const described = plan.columns.map(({ source: position, column }) => [position, column.title, column.decimals]);
   return {
@@ -86,11 +88,12 @@ export function makePart(
 ): Promise<{ readonly work: DatasetWork; readonly isNew: boolean }> {
   return mutexOf(participant, async () => {
     const { source, cut, footprint, thinned, hash } = planned;
-    const work = newDataset(participant, source.pseudonymIndex, name ?? nameOf(planned.plan));
+    const work = newDataset(participant, source.pseudonymIndex, name ?? defaultPartName(planned.plan));
     const existing = await existingPart(participant, planned);
     if (existing !== undefined) return { work: existing, isNew: false };
+
     const { datasetId } = work;
-    const outliers = await countedOutliers(participant, planned);
+    const outliers = await countOutliers(participant, planned);
     await (await participant.tables).cut(source.datasetId, datasetId, cut, footprint.hasOriginal, transferOf(participant, watch));
     const part = { sourceId: source.datasetId, cut: hash, forOffer };
     const lineage: Lineage = { version: 1, datasetId, ...footprint, file: null, beyond: null, thinned, part };
@@ -100,7 +103,7 @@ export function makePart(
 }
 
 /** A plan only estimates its outliers, because counting them reads the table. */
-async function countedOutliers(participant: LocalHome, { source, cut, plan, outliers }: PlannedPart): Promise<ColumnOutliers[]> {
+async function countOutliers(participant: LocalHome, { source, cut, plan, outliers }: PlannedPart): Promise<ColumnOutliers[]> {
   const { datasetId } = source;
   const lineage = await lineageOf(participant, datasetId);
   if (lineage.thinned.length > 0 || outliers.every(({ isExact }) => isExact)) return outliers;
@@ -118,17 +121,16 @@ async function countedOutliers(participant: LocalHome, { source, cut, plan, outl
 const TITLES_IN_NAME = 3;
 
 /** Names a part by its columns and days. The name has no words, so it suits every language. */
-function nameOf({ columns, period, every }: CutPlan): string {
+function defaultPartName({ columns, period, every }: CutPlan): string {
   const all = columns.map(({ column }) => column);
   const titles = all.filter(({ kind }) => kind !== 'time' || all.length === 1).map(({ title }) => title);
   const more = titles.length > TITLES_IN_NAME ? ` +${titles.length - TITLES_IN_NAME}` : '';
+
   const zone = zoneOf(all);
   const dayOf = (ms: number) => new Date(ms + 1000 * (zone?.offsetAt(Math.floor(ms / 1000)) ?? 0)).toJSON().slice(0, 10);
   const days = period === null ? [] : [[...new Set([dayOf(period.firstMs), dayOf(period.lastMs)])].join(' – ')];
   const details = [...days, ...(every === null ? [] : [`${intervalText(every.ms)} ${every.take}`])];
   const end = `${more}${details.length === 0 ? '' : ` (${details.join(', ')})`}`;
-  return `${titles
-    .slice(0, TITLES_IN_NAME)
-    .join(', ')
-    .slice(0, DATASET_NAME_LENGTH_MAX - end.length)}${end}`.toWellFormed();
+  const start = titles.slice(0, TITLES_IN_NAME).join(', ');
+  return `${start.slice(0, DATASET_NAME_LENGTH_MAX - end.length)}${end}`.toWellFormed();
 }

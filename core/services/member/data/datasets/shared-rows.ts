@@ -1,4 +1,4 @@
-/** Lists the datasets that were imported from files, and keeps the links between different files that have rows in common. */
+/** Lists the datasets that were imported from files, and stores which files have rows in common. Exclusive sales treat those as one. */
 
 import { z } from 'zod';
 import type { Hex } from '../../../../base/bytes.ts';
@@ -11,8 +11,8 @@ import { datasetOverview } from './datasets.ts';
 import { lineages } from './lineage.ts';
 
 /** Files are identified by their SHA-256. */
-const linksShape = z.strictObject({ version: z.literal(1), file: hexOfLength(32), earlier: z.array(hexOfLength(32)) });
-const linksDocument = documentFamily('shared-rows-', linksShape);
+const linksSchema = z.strictObject({ version: z.literal(1), file: hexOfLength(32), earlier: z.array(hexOfLength(32)) });
+const linksDocument = documentFamily('shared-rows-', linksSchema);
 
 /** A dataset with the titles of its columns, except for the time, and the file that it was imported from. */
 export type FileDataset = DatasetWork & { readonly titles: readonly string[]; readonly file: NonNullable<Lineage['file']> };
@@ -26,7 +26,7 @@ export async function fileDatasets(participant: LocalHome): Promise<FileDataset[
   });
 }
 
-export function noteSharedRows({ documents }: LocalHome, { file }: FileDataset, earlier: readonly FileDataset[]): Promise<void> {
+export function saveSharedRows({ documents }: LocalHome, { file }: FileDataset, earlier: readonly FileDataset[]): Promise<void> {
   const links = { version: 1 as const, file: file.sha256, earlier: earlier.map((dataset) => dataset.file.sha256) };
   return documents.save(linksDocument(file.sha256), links);
 }

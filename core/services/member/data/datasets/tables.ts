@@ -29,7 +29,7 @@ import { provingKeyOf, tradeTools } from '../../home/trade-tools.ts';
 import { datasetNamed } from './datasets.ts';
 import { lineageOfTable, saveLineage } from './lineage.ts';
 
-export interface TableChoice extends ImportChoices {
+interface TableChoice extends ImportChoices {
   readonly name?: string;
   readonly pseudonymIndex: number;
 }
@@ -50,11 +50,8 @@ export async function importWithReport(
   watch: Watch,
 ): Promise<{ readonly work: DatasetWork; readonly report: ImportReport }> {
   const [first] = [files].flat() as [string | InputFile];
-  const {
-    name = (typeof first === 'string' ? basename(first) : first.name).slice(0, DATASET_NAME_LENGTH_MAX).toWellFormed(),
-    pseudonymIndex,
-    ...choices
-  } = choice;
+  const fileName = typeof first === 'string' ? basename(first) : first.name;
+  const { name = fileName.slice(0, DATASET_NAME_LENGTH_MAX).toWellFormed(), pseudonymIndex, ...choices } = choice;
   const work = newDataset(participant, pseudonymIndex, name);
   const { datasetId } = work;
   const { report, ...table } = await (await participant.tables).importTable(files, datasetId, choices, transferOf(participant, watch));
@@ -75,6 +72,7 @@ export function newDataset(
       consequence: 'Nothing was imported.',
       remedy: say`Choose a name of at most ${DATASET_NAME_LENGTH_MAX} characters.`,
     });
+
   const owner = keysOf(pseudonymIndex).account.address;
   return {
     version: 2,
@@ -101,19 +99,20 @@ export async function addDataset(participant: LocalHome, work: DatasetWork, line
 export const renewedDocument = documentFamily('renewed-', z.strictObject({ version: z.literal(1), datasetId: hexOfLength(32) }));
 
 /**
- * Returns a dataset in version 2 format.
- * For a version 1 dataset, the first call makes a version 2 copy by importing the stored original file again.
+ * Returns a dataset in version 2 format. For a version 1 dataset, the first call makes a copy by importing the original file again.
  * Earlier trades keep using the version 1 dataset.
  */
 export async function tableOfDataset(participant: Participant, datasetId: Hex, watch: Watch = {}): Promise<DatasetWork> {
   const work = await datasetNamed(participant, datasetId);
   if (work.version === 2) return work;
+
   const { documents } = participant;
   const document = renewedDocument(datasetId);
   const renewed = await documents.load(document);
   // The owner may have deleted the copy, and kept the original.
   if (renewed !== undefined && (await hasDocument(documents, datasetDocument(renewed.datasetId))))
     return datasetNamed(participant, renewed.datasetId);
+
   const file = (await (await participant.version1)?.views.dataset(datasetId))?.file;
   if (file === undefined) return work;
   const units = new Map(file.columns.map((column) => [column.name, column.type === 'number' ? column.unit : ''] as const));
@@ -156,13 +155,13 @@ export async function proveReadings(
   positions?: readonly number[],
   market?: Hex,
 ): Promise<void> {
-  const { prover } = participant;
   const tools = tradeTools(participant, watch, market);
   const key = provingKeyOf(tools, 'readings');
   const dataset = await readyTable(participant, datasetId);
   const tables = await participant.tables;
   const commitment = await tables.commitment(dataset, transferOf(participant, watch));
   const hash = await loadPoseidon();
+
   let offline: AppError | undefined;
   const unlessOffline = async <T>(work: () => Promise<T>, otherwise: T): Promise<T> => {
     if (offline !== undefined) return otherwise;
@@ -172,6 +171,7 @@ export async function proveReadings(
       return otherwise;
     });
   };
+
   // The proofs hold the cells of a column. They are built when needed, so that only one column is in memory at a time.
   const proofsOf = async (column: ColumnCommitment, position: number) =>
     readingsProofs(column, await tables.cells(datasetId, position), hash);
@@ -181,9 +181,12 @@ export async function proveReadings(
     const first = await unlessOffline(() => acceptedSegments(tools, dataset, column, () => proofsOf(column, position)), 0);
     if (first < column.segments.length) columns.push({ column, position, first });
   }
+
   const total = columns.reduce((sum, { column, first }) => sum + column.segments.length - first, 0);
   let done = 0;
+  const countProof = () => watch.onProgress?.({ step: 'prove', done: ++done, total });
   watch.onProgress?.({ step: 'prove', done, total });
+
   // The next proofs are made while a transaction becomes final.
   let sending: Promise<void> | undefined;
   try {
@@ -192,9 +195,7 @@ export async function proveReadings(
       for (let from = first; from < column.segments.length; from += PROOFS_PER_TRANSACTION) {
         const until = Math.min(from + PROOFS_PER_TRANSACTION, column.segments.length);
         const range = { datasetId, position, proofs, from, until };
-        const proved = await proveSegments({ tables, prover, key }, range, watch.signal, () =>
-          watch.onProgress?.({ step: 'prove', done: ++done, total }),
-        );
+        const proved = await proveSegments({ tables, prover: participant.prover, key }, range, watch.signal, countProof);
         await sending;
         sending = unlessOffline(() => sendReadings(tools, dataset, column, range, proved), undefined);
         sending.catch(() => undefined); // the error is thrown where `sending` is awaited
@@ -219,10 +220,10 @@ async function acceptedSegments(
   return state === 0n ? 0 : (await proofs()).states.indexOf(state);
 }
 
-/** Its scope is a home's `documents`, which hold the outbox. */
+/** Concurrent callers share one transaction for each step. A home's `documents` identify the home. */
 const sendOnce = createSharedTasks<void>();
 
-/** Submits the proofs of a range, unless the market has them. Another offer may have sent them long ago, and the outbox forgets. */
+/** Submits the proofs of a range, unless the market has them. The outbox cannot tell, because it remembers only recent steps. */
 function sendReadings(
   tools: TradeTools,
   dataset: ReadyDataset,

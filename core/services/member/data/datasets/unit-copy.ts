@@ -35,6 +35,7 @@ export async function copyWithUnits(
       consequence: 'Nothing was changed.',
       remedy: 'Import the file again and enter the units yourself.',
     });
+
   const added = new Set(columns.filter(({ unit }, position) => unit !== known[position]?.unit).map(({ unit }) => unitForPeople(unit)));
   const name = `${source.name} (${[...added].join(', ')})`.slice(0, DATASET_NAME_LENGTH_MAX).toWellFormed();
   const work = { ...newDataset(participant, source.pseudonymIndex, name), keywords: source.keywords };

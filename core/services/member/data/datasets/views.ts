@@ -14,20 +14,20 @@ import { knownParts } from './lineage.ts';
 /** @throws AppError `DATASET_UNKNOWN` */
 export async function datasetGet(member: Member, datasetId: Hex): Promise<DatasetView> {
   const work = await datasetNamed(member.participant, datasetId);
-  return datasetView(
-    member,
-    work,
-    (await member.participant.records(saleDocument)).filter((offer) => offer.datasetId === datasetId).length,
-  );
+  const sales = await member.participant.records(saleDocument);
+  return datasetView(member, work, sales.filter((sale) => sale.datasetId === datasetId).length);
 }
 
-export async function datasetView(member: Member, work: DatasetWork, offered: number): Promise<DatasetView> {
+export async function datasetView(member: Member, work: DatasetWork, offerCount: number): Promise<DatasetView> {
   const { datasetId } = work;
-  const entry = member.agenda.view({ kind: 'dataset', id: datasetId });
+  const job = member.agenda.view({ kind: 'dataset', id: datasetId });
   const older = work.version === 2 ? undefined : await (await member.participant.version1)?.views.dataset(datasetId);
   const file = work.version === 2 ? await fileOfTable(member, datasetId) : older?.file;
   const committed = work.state === 'imported' ? null : work;
   const encrypted = committed === null || committed.state === 'committed' ? null : committed;
+  // The job of a ready dataset downloads the proving keys. A failure blocks nothing, because an offer retries the download.
+  const jobError = () => (work.state === 'ready' ? null : blockingErrorOf(member, { kind: 'dataset', id: datasetId }));
+
   return {
     datasetId,
     name: work.name,
@@ -36,12 +36,8 @@ export async function datasetView(member: Member, work: DatasetWork, offered: nu
     ...file,
     part: await partView(member, datasetId),
     state: work.state,
-    publishing: entry !== undefined && entry.state !== 'paused',
-    // Once a dataset is ready, the program downloads the proving keys.
-    // Report no blocking error for a ready dataset, even if that download failed.
-    // The program retries the download when the owner makes an offer. The task list still shows the failed download.
-    obstacle:
-      file === undefined ? filesMissing : work.state === 'ready' ? null : blockingErrorOf(member, { kind: 'dataset', id: datasetId }),
+    publishing: job !== undefined && job.state !== 'paused',
+    obstacle: file === undefined ? filesMissing : jobError(),
     removable: await isRemovable(member.participant, work),
     archived: work.archived === true,
     owner: work.owner,
@@ -50,7 +46,7 @@ export async function datasetView(member: Member, work: DatasetWork, offered: nu
     headerHash: encrypted?.headerHash ?? null,
     ciphertextHash: encrypted?.ciphertextHash ?? null,
     recordedInBlock: work.state === 'recorded' || work.state === 'ready' ? work.recordedInBlock : null,
-    offers: older?.offers ?? offered,
+    offers: older?.offers ?? offerCount,
   };
 }
 
@@ -82,18 +78,15 @@ async function fileOfTable({ participant }: Member, datasetId: Hex): Promise<Fil
   const tables = await participant.tables;
   if (!existsSync(tables.ownFolder(datasetId))) return undefined;
   const { columns, rows, original } = await tables.document(datasetId);
-  const { name: fileName, size: fileBytes, sha256: fileSha256 } = original ?? { name: '', size: 0, sha256: noFile.fileSha256 };
-  const misreadUnits = (await tables.misreadUnits(datasetId)).map(misreadWords);
-  const zone = zoneOf(columns)?.name ?? null;
   return {
     hasOriginal: original !== null,
-    zone,
-    fileName,
-    fileBytes,
-    fileSha256,
+    zone: zoneOf(columns)?.name ?? null,
+    fileName: original?.name ?? '',
+    fileBytes: original?.size ?? 0,
+    fileSha256: original?.sha256 ?? noFile.fileSha256,
     rows,
     columns: columns.map(tableColumnView),
-    misreadUnits,
+    misreadUnits: (await tables.misreadUnits(datasetId)).map(misreadWords),
   };
 }
 

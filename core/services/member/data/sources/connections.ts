@@ -1,5 +1,5 @@
 /**
- * The open connections with which a user tests a machine and looks around in it. They are in memory only.
+ * Holds the connections with which a user tests and browses a machine. They are in memory only.
  * Invariant: a login goes only to the address for which it was given.
  */
 
@@ -17,7 +17,7 @@ import type { Documents } from '../../../../sharing/documents.ts';
 import { viewOfError } from '../../../hosting/link.ts';
 import type { Handlers } from '../../work/member.ts';
 import { accessAt } from './machine-access.ts';
-import { ownCertificate, ownViewOf, saveCertificate } from './own-certificate.ts';
+import { ownCertificate, ownCertificateView, saveCertificate } from './own-certificate.ts';
 import { type StoredAccess, type StoredSource, sourceNamed } from './stored-sources.ts';
 
 const IDLE_MS = 10 * 60_000;
@@ -44,10 +44,10 @@ export class Connections {
   readonly #freeClientId: () => Promise<unknown>;
   /** In the order of their last use. */
   readonly #open = new Map<string, Connection>();
-  /** Grows when all connections end, so that one which is just being prepared does not open afterwards. */
-  #round = 0;
+  /** Increases when all connections end. A connection that was still being prepared then does not open. */
+  #generation = 0;
 
-  /** `freeClientId` pauses the sources that have {@link rivalsOf rivals}. */
+  /** `freeClientId` pauses the sources whose client id a connection uses (see {@link rivalsOf}). */
   constructor(documents: Documents, freeClientId: () => Promise<unknown>) {
     this.#freeClientId = freeClientId;
     this.#documents = documents;
@@ -56,9 +56,9 @@ export class Connections {
 
   readonly handlers: Handlers<keyof typeof machineOperations> = {
     'source.connect': (request, { signal }) => this.#connect(request, signal),
-    'source.browse': async ({ connectionId, parent, ...asked }) => this.#working(connectionId).child.ask('browse', parent, asked),
-    'source.watch': async ({ connectionId, ids }) => this.#working(connectionId).child.ask('watch', ids),
-    'source.preview': async ({ connectionId, id, rules }) => this.#working(connectionId).child.ask('preview', id, rules),
+    'source.browse': async ({ connectionId, parent, ...query }) => this.#requireWorking(connectionId).child.ask('browse', parent, query),
+    'source.watch': async ({ connectionId, ids }) => this.#requireWorking(connectionId).child.ask('watch', ids),
+    'source.preview': async ({ connectionId, id, rules }) => this.#requireWorking(connectionId).child.ask('preview', id, rules),
     'source.disconnect': async ({ connectionId }) => {
       await (connectionId === undefined ? this.endAll() : this.#end(connectionId));
       return {};
@@ -66,20 +66,20 @@ export class Connections {
     'source.certificate': async ({ path = null }) => {
       const own = await this.ownCertificate();
       if (path !== null) await saveCertificate(own, path);
-      return { ...ownViewOf(own), path };
+      return { ...ownCertificateView(own), path };
     },
   };
 
-  /** Returns what a source at `address` takes over. @throws AppError `CONNECTION_ENDED`, or the error with which the connection failed */
+  /** Returns the tested settings for a source at `address`. @throws AppError `CONNECTION_ENDED`, or the connection's own error */
   tested(connectionId: string, address: string): Machine {
-    const connection = this.#working(connectionId);
+    const connection = this.#requireWorking(connectionId);
     if (connection.address === address) return connection;
     throw addressInvalid(say`The tested connection has another address.`, say`Test this address first.`);
   }
 
   /** Returns one pin for each id, or none if the kind has no pins. */
   async pin(connectionId: string, ids: readonly string[]): Promise<Pin[]> {
-    return ids.length === 0 ? [] : this.#working(connectionId).child.ask('pin', ids);
+    return ids.length === 0 ? [] : this.#requireWorking(connectionId).child.ask('pin', ids);
   }
 
   async certificateFor(kind: SourceKindName, child?: ExplorerChild): Promise<KeyPair | undefined> {
@@ -88,9 +88,7 @@ export class Connections {
 
   /** Returns the connections with the source's client id. A broker allows only one client for each id. */
   rivalsOf(source: StoredSource): string[] {
-    return [...this.#open]
-      .filter(([, connection]) => connection.failure === undefined && isSameClient(source, connection))
-      .map(([id]) => id);
+    return [...this.#open].filter(([, open]) => open.failure === undefined && isSameClient(source, open)).map(([id]) => id);
   }
 
   async endRivalsOf(source: StoredSource): Promise<void> {
@@ -98,20 +96,22 @@ export class Connections {
   }
 
   async endAll(): Promise<void> {
-    this.#round++;
+    this.#generation++;
     await Promise.all([...this.#open.keys()].map((id) => this.#end(id)));
   }
 
   async #connect({ to, access: given, timeField, rules }: RequestOf<'source.connect'>, signal?: AbortSignal): Promise<ConnectionView> {
-    const round = this.#round;
+    const generation = this.#generation;
     const before = await this.#machineAt(to);
     const { kind } = before;
     const address = 'source' in to && to.url !== undefined ? await newAddress(kind, { address: to.url }) : before.address;
     const access = await accessAt(address, before, given);
+
     if ('connectionId' in to) await this.#end(to.connectionId);
     while (this.#open.size >= CONNECTIONS_MAX) await this.#end(this.#open.keys().next().value as string);
-    if (round !== this.#round) throw ended();
+    if (generation !== this.#generation) throw connectionEnded();
     signal?.throwIfAborted();
+
     const connectionId = randomBytes(12).toString('hex');
     const end = () => void this.#end(connectionId);
     const connection: Connection = {
@@ -124,6 +124,7 @@ export class Connections {
       rules: rules ?? before.rules,
     };
     this.#open.set(connectionId, connection);
+
     signal?.addEventListener('abort', end);
     try {
       if (access.clientId !== undefined) await this.#freeClientId();
@@ -132,7 +133,7 @@ export class Connections {
       const wasEnded = !this.#open.has(connectionId);
       await this.#end(connectionId);
       signal?.throwIfAborted();
-      throw wasEnded ? ended() : error;
+      throw wasEnded ? connectionEnded() : error;
     } finally {
       signal?.removeEventListener('abort', end);
     }
@@ -141,7 +142,7 @@ export class Connections {
   async #test(connection: Connection): Promise<Omit<ConnectionView, 'connectionId' | 'kind' | 'address'>> {
     const { kind, address, access, timeField, rules, child } = connection;
     const pair = await this.certificateFor(kind, child);
-    const own = pair === undefined ? null : ownViewOf(pair);
+    const own = pair === undefined ? null : ownCertificateView(pair);
     try {
       const { isEncrypted } = await child.ask('open', kind, { address, ...access, timeField, rules, own: pair });
       return { failure: null, toConfirm: null, isEncrypted, own };
@@ -156,28 +157,25 @@ export class Connections {
   }
 
   async #machineAt(to: RequestOf<'source.connect'>['to']): Promise<Machine> {
-    if ('connectionId' in to) return this.#used(to.connectionId);
+    if ('connectionId' in to) return this.#touch(to.connectionId);
     if ('source' in to) return machineOf(await sourceNamed(this.#documents, to.source));
     const kind = await kindAt(to.url);
-    if (kind?.explore === undefined)
-      throw addressInvalid(
-        say`This kind of address is not known.`,
-        say`Give an address that begins with opc.tcp://, mqtts://, mqtt:// or wss://.`,
-      );
-    return { kind: kind.name, address: await kind.check({ address: to.url }), access: {} };
+    if (kind?.explore !== undefined) return { kind: kind.name, address: await kind.check({ address: to.url }), access: {} };
+    const remedy = say`Give an address that begins with opc.tcp://, mqtts://, mqtt:// or wss://.`;
+    throw addressInvalid(say`This kind of address is not known.`, remedy);
   }
 
-  #used(id: string): Connection {
+  #touch(id: string): Connection {
     const connection = this.#open.get(id);
-    if (connection === undefined) throw ended();
+    if (connection === undefined) throw connectionEnded();
     this.#open.delete(id);
     this.#open.set(id, connection);
     connection.idle.refresh();
     return connection;
   }
 
-  #working(id: string): Connection {
-    const connection = this.#used(id);
+  #requireWorking(id: string): Connection {
+    const connection = this.#touch(id);
     if (connection.failure !== undefined) throw connection.failure;
     return connection;
   }
@@ -209,7 +207,7 @@ export async function newAddress(kind: SourceKindName, given: SourceAddress): Pr
   throw choiceInvalid(say`The new address is of another kind than the source.`, say`Check the address, or add a new source for it.`);
 }
 
-function ended(): AppError {
+function connectionEnded(): AppError {
   return new AppError('CONNECTION_ENDED', {
     what: 'The connection to the machine has ended.',
     consequence: 'Nothing was changed.',

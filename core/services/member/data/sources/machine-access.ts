@@ -12,7 +12,7 @@ import type { StoredAccess } from './stored-sources.ts';
 const FILE_BYTES_MAX = 500_000;
 
 /**
- * Adds `given` to the access so far. A password never passes to another user, and a new authority replaces a confirmed certificate.
+ * Merges `given` into a stored login. A new user does not inherit the password, and a new authority replaces a confirmed certificate.
  * @throws AppError `MACHINE_ACCESS_INVALID`
  */
 export async function accessWith(kind: SourceKindName, before: StoredAccess, given: MachineAccess = {}): Promise<StoredAccess> {
@@ -20,12 +20,12 @@ export async function accessWith(kind: SourceKindName, before: StoredAccess, giv
   if (singleLogin && given.identity !== undefined && given.user !== undefined) throw invalid(singleLogin, say`Give only one of them.`);
   const user = given.user ?? (singleLogin && given.identity !== undefined ? undefined : before.user);
   if (given.password !== undefined && user === undefined) throw invalid(say`A password needs a user's name.`, say`Give the name too.`);
-  const keptIdentity = singleLogin && given.user !== undefined ? undefined : before.identity;
+  const earlierIdentity = singleLogin && given.user !== undefined ? undefined : before.identity;
   return {
     user,
     password: (given.password ?? (user === before.user ? before.password : undefined)) || undefined,
-    identity: given.identity === undefined ? keptIdentity : await identityIn(given.identity),
-    authority: given.authority === undefined ? before.authority : await certificatesIn(given.authority),
+    identity: given.identity === undefined ? earlierIdentity : await readIdentity(given.identity),
+    authority: given.authority === undefined ? before.authority : await readCertificates(given.authority),
     fingerprint: given.fingerprint ?? (given.authority === undefined ? before.fingerprint : undefined),
     unencrypted: given.unencrypted ?? before.unencrypted,
     clientId: (given.clientId ?? before.clientId) || undefined,
@@ -35,7 +35,7 @@ export async function accessWith(kind: SourceKindName, before: StoredAccess, giv
 
 /**
  * Like {@link accessWith}, for a machine that may have a new address. The stored password goes only to the same server, or to TLS on
- * the same host. The consent to an unencrypted connection stays with its host.
+ * the same host. The consent to an unencrypted connection holds only for the host for which it was given.
  * @throws AppError `MACHINE_PASSWORD_NEEDED`, `MACHINE_ACCESS_INVALID`
  */
 export async function accessAt(
@@ -45,6 +45,7 @@ export async function accessAt(
 ): Promise<StoredAccess> {
   const access = await accessWith(before.kind, before.access, given);
   if (address === before.address) return access;
+
   const from = new URL(before.address);
   const to = new URL(address);
   const isSameHost = from.hostname === to.hostname;
@@ -61,17 +62,17 @@ export async function accessAt(
 
 const hasTls = ({ protocol }: URL) => protocol === 'mqtts:' || protocol === 'wss:';
 
-async function identityIn(files: KeyPair): Promise<KeyPair> {
-  const certificate = await certificatesIn(files.certificate);
-  const key = await keyIn(files.key);
+async function readIdentity(files: KeyPair): Promise<KeyPair> {
+  const certificate = await readCertificates(files.certificate);
+  const key = await readPrivateKey(files.key);
   if (!new X509Certificate(certificate).checkPrivateKey(key))
     throw invalid(say`The key in ${files.key} does not belong to this certificate.`, say`Choose the key that came with the certificate.`);
   return { certificate, key: key.export({ type: 'pkcs8', format: 'pem' }) as string };
 }
 
 /** Returns the file's certificates in PEM, without anything else that the file holds. */
-async function certificatesIn(path: string): Promise<string> {
-  const bytes = await smallFile(path);
+async function readCertificates(path: string): Promise<string> {
+  const bytes = await readSmallFile(path);
   const blocks = bytes.toString('latin1').match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? [bytes];
   try {
     return blocks.map((block) => new X509Certificate(block).toString()).join('');
@@ -80,19 +81,17 @@ async function certificatesIn(path: string): Promise<string> {
   }
 }
 
-async function keyIn(path: string): Promise<KeyObject> {
-  const key = await smallFile(path);
+async function readPrivateKey(path: string): Promise<KeyObject> {
+  const key = await readSmallFile(path);
   try {
     return createPrivateKey(key.includes('-----BEGIN') ? key : { key, format: 'der', type: 'pkcs8' });
   } catch {
-    throw invalid(
-      say`${path} is not a private key, or it has a passphrase.`,
-      say`Ask the plant's administrator for the key in PEM, without a passphrase.`,
-    );
+    const what = say`${path} is not a private key, or it has a passphrase.`;
+    throw invalid(what, say`Ask the plant's administrator for the key in PEM, without a passphrase.`);
   }
 }
 
-async function smallFile(path: string): Promise<Buffer> {
+async function readSmallFile(path: string): Promise<Buffer> {
   const unreadable = ({ code }: NodeJS.ErrnoException) => {
     throw invalid(say`The file ${path} cannot be read (${code ?? say`unknown reason`}).`, 'Check the path and that you may read the file.');
   };

@@ -1,4 +1,4 @@
-/** The certificate with which this home's sources appear at OPC UA servers. It is made at first need, and its key stays sealed. */
+/** The certificate that identifies this home's sources to OPC UA servers. It is made at first use, and its key is stored encrypted. */
 
 import { X509Certificate } from 'node:crypto';
 import { ExplorerChild } from '../../../../adapters/sources/explorer-child.ts';
@@ -29,7 +29,7 @@ export function ownCertificate(documents: Documents): (child?: ExplorerChild) =>
     });
 }
 
-export function ownViewOf({ certificate }: KeyPair) {
+export function ownCertificateView({ certificate }: KeyPair) {
   return { ...certificateViewOf(certificate), pem: certificate };
 }
 

@@ -1,4 +1,4 @@
-/** Decides which problems of a journal are open questions, and which step mends each (docs/spec/sources.md). */
+/** Decides which problems in a journal are open questions for the owner, and which step solves each (docs/spec/sources.md). */
 
 import type { JournalContents } from '../../../../adapters/journal/journal-reader.ts';
 import type { Problem } from '../../../../adapters/journal/problems.ts';
@@ -13,43 +13,44 @@ import { type StoredSource, soldOf } from './stored-sources.ts';
 /** A question ends if its problem has not come again for a day, or while its series had readings for ten minutes. */
 const QUESTION_MS = 24 * 3_600_000;
 const HEALED_MS = 10 * 60_000;
+/** Unreadable messages become a question after this long without any reading. */
 const UNREAD_MS = 45_000;
 const FEEDS_NAMED = 10;
 
-/** Returns the open questions first. Their order is steady, so a list does not jump while readings arrive. */
+/** Returns the open questions first. Their order is stable, so a list does not jump while readings arrive. */
 export function problemsOf(source: StoredSource, contents: JournalContents, nowMs: number): ProblemView[] {
   const newestMs = new Map(contents.series.map(({ name, lastMs }) => [name, lastMs]));
   const sold = new Set(soldOf(source).map(({ series }) => series));
   const views = contents.problems
     .filter(({ count }) => count > 0)
-    // A file that has been read after all has lost nothing.
+    // A file that waited and was read later has lost nothing.
     .filter(({ code, isResolved, isStored }) => !holdsFileBack(code) || isStored || !isResolved)
     .map((problem) => {
       const { isResolved, affects: _, ...shown } = problem;
       const { why } = reasons[problem.code];
+
       const name = problem.series ?? '';
       // A new unit casts doubt on the earlier readings, which later ones do not remove.
       const isHealed =
         problem.code !== 'new-unit' && !holdsFileBack(problem.code) && (newestMs.get(name) ?? 0) - problem.lastMs >= HEALED_MS;
       // Files may come days apart, so the doubts about them last until the answer.
       const isLasting = source.kind === 'folder' && problem.isStored;
-      const hasGone = isResolved || (!isLasting && (isHealed || nowMs - problem.lastMs >= QUESTION_MS));
-      const isOpen = isQuestion(problem, contents) && !hasGone && !isAnswered(source, problem);
-      const { step, action } = stepOf(
-        source,
-        problem,
-        (problem.affects ?? [name]).some((each) => sold.has(each)),
-      );
-      const feeds = feedsWith(source, problem);
+      const isOver = isResolved || (!isLasting && (isHealed || nowMs - problem.lastMs >= QUESTION_MS));
+      const isOpen = isQuestion(problem, contents) && !isOver && !isAnswered(source, problem);
+
+      const isSold = (problem.affects ?? [name]).some((each) => sold.has(each));
+      const { step, action } = remedyFor(source, problem, isSold);
+      const feeds = affectedFeeds(source, problem);
       if (!isOpen || feeds.length === 0) return { ...shown, why, isOpen, feeds, step, action };
       const named = feeds.slice(0, FEEDS_NAMED).join(', ') + (feeds.length > FEEDS_NAMED ? ', …' : '');
       return { ...shown, why, isOpen, feeds, step: listed([sentenceOf(step), say`Affected feeds: ${named}.`], ' '), action };
     });
+
   const keyOf = ({ isOpen, series, code }: ProblemView) => `${isOpen ? 0 : 1} ${series} ${code}`;
   return views.sort((left, right) => (keyOf(left) < keyOf(right) ? -1 : 1));
 }
 
-function feedsWith({ uses }: StoredSource, { code, series: subject, affects }: Problem): string[] {
+function affectedFeeds({ uses }: StoredSource, { code, series: subject, affects }: Problem): string[] {
   const isInTopic = (series: string) => code === 'long-list' && listsAbove(series).some((list) => `${list}.`.startsWith(`${subject}.`));
   const isAffected = (series: string) => series === subject || affects?.includes(series) || isInTopic(series);
   return uses.filter(({ sold }) => sold?.some(({ series }) => isAffected(series))).map(({ feed, name = feed }) => name);
@@ -68,11 +69,9 @@ function isAnswered({ answers = [], repairs = [] }: StoredSource, { code, series
   return repairs.some((repair) => (repair.series === null || repair.series === series) && repair.atMs >= lastMs);
 }
 
-function stepOf(
-  { kind, address, machine }: StoredSource,
-  { code, isStored }: Problem,
-  isSold: boolean,
-): Pick<ProblemView, 'step' | 'action'> {
+type Remedy = Pick<ProblemView, 'step' | 'action'>;
+
+function remedyFor({ kind, address, machine }: StoredSource, { code, isStored }: Problem, isSold: boolean): Remedy {
   const { step, isQuiet, action = null } = reasons[code];
   if (isStored && code === 'unclear-sensor') {
     const split = isSold
@@ -83,6 +82,7 @@ function stepOf(
   if (isStored && isSold && holdsFileBack(code))
     return { step: listed([step, say`A split ends the mixed series. Continue each sold one from the right sensor.`], ' '), action };
   if (isStored && isQuiet) return { step: say`Keep the series as it is, or split it to read it as a new source would.`, action: 'answer' };
+
   if (code === 'unclear-quality' && kind === 'folder')
     return { step: say`Import one of the files by hand, say which codes are good, and save a preset.`, action: null };
   if (action === 'reset' && isSold) {
@@ -91,11 +91,10 @@ function stepOf(
       : say`A feed sells this series as it was. Undo the change at the machine, or end the feed and reset the series.`;
     return { step: check, action: null };
   }
-  if (action === 'rebirth' && machine?.rebirth)
-    return {
-      step: say`Ask the plant's administrator for a rebirth of the node, and whether this account may publish its NCMD topic.`,
-      action: null,
-    };
+  if (action === 'rebirth' && machine?.rebirth) {
+    const ask = say`Ask the plant's administrator for a rebirth of the node, and whether this account may publish its NCMD topic.`;
+    return { step: ask, action: null };
+  }
   const takesRules = machine === undefined ? code === 'unclear-quality' : !address.includes('/spBv1.0/');
   return { step, action: action === 'rule' && !takesRules ? null : action };
 }
@@ -104,15 +103,12 @@ export function questionError({ code, series, why, example, isStored, step }: Pr
   const unstored = holdsFileBack(code)
     ? say`The file waits. All others are read.`
     : say`These readings are set aside. All others are stored.`;
-  const sentences = {
-    what: series === null ? why : say`Check "${series}". ${sentenceOf(why)}`,
-    consequence: isStored ? say`The readings are stored, but may be wrong or incomplete.` : unstored,
-    remedy: step,
-  };
-  return new AppError('SOURCE_QUESTION', sentences, { data: { problem: code, series, example } });
+  const what = series === null ? why : say`Check "${series}". ${sentenceOf(why)}`;
+  const consequence = isStored ? say`The readings are stored, but may be wrong or incomplete.` : unstored;
+  return new AppError('SOURCE_QUESTION', { what, consequence, remedy: step }, { data: { problem: code, series, example } });
 }
 
-/** Ends the questions so far about these series. Null stands for all. A problem that comes again is a new question. */
+/** Closes the open questions about these series. Null stands for all series. A problem that comes again is a new question. */
 export function withRepairs(source: StoredSource, names: readonly (string | null)[], atMs: number): StoredSource {
   const others = (source.repairs ?? []).filter((repair) => !names.includes(repair.series) && atMs - repair.atMs < QUESTION_MS);
   return { ...source, repairs: [...others, ...names.map((series) => ({ series, atMs }))] };

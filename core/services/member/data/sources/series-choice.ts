@@ -16,7 +16,7 @@ import { type StoredSource, soldOf } from './stored-sources.ts';
 
 export type SoldColumn = Omit<SoldSeries, 'statedUnit' | 'isLegacy' | 'origin'>;
 
-/** Returns `source` itself if nothing changes. A column keeps the first unit that the journal had for it. */
+/** Notes which series a feed sells. A column keeps the journal's first unit for it. Returns `source` itself if nothing changes. */
 export function withUse(
   source: StoredSource,
   contents: JournalContents,
@@ -39,18 +39,17 @@ export function withUse(
   return isDeepStrictEqual(use, before) ? source : { ...source, uses: [...source.uses.filter((each) => each !== before), use] };
 }
 
-/** A named series that was kept can still be split. @throws AppError `SOURCE_CHOICE_INVALID` */
+/** Applies an answer to each question that it fits. A named series can be split after `keep`. @throws AppError `SOURCE_CHOICE_INVALID` */
 export function answersTo(problems: readonly ProblemView[], { series, code, answer }: RequestOf<'source.answer'>): Answer[] {
-  const meant = problems
+  const fitting = problems
     .filter((problem) => (series === undefined ? problem.isOpen : problem.series === series))
-    .filter(
-      (problem) => (code === undefined || problem.code === code) && (answer === 'keep' ? problem.isOpen : problem.action === 'answer'),
-    )
+    .filter((problem) => code === undefined || problem.code === code)
+    .filter((problem) => (answer === 'keep' ? problem.isOpen : problem.action === 'answer'))
     .filter((problem) => answer !== 'replace' || problem.code === 'same-stretch');
-  const open = meant.filter(({ isOpen }) => isOpen);
-  if (meant.length === 0)
+  const open = fitting.filter(({ isOpen }) => isOpen);
+  if (fitting.length === 0)
     throw choiceInvalid(say`The source has no question that this answer fits.`, say`Look at the source's problems and their steps.`);
-  return [...Map.groupBy(open.length > 0 ? open : meant, (problem) => problem.code)].flatMap(([code, group]) =>
+  return [...Map.groupBy(open.length > 0 ? open : fitting, (problem) => problem.code)].flatMap(([code, group]) =>
     // A full list stands for more series than it shows. A split of all would rename the right ones too.
     answer === 'keep' && group.length >= PROBLEMS_PER_REASON_MAX
       ? [{ code, series: null, answer }]
@@ -58,23 +57,19 @@ export function answersTo(problems: readonly ProblemView[], { series, code, answ
   );
 }
 
-/** A split of files remembers their series, and so leaves files of another kind alone. */
-export function withAnswers(
-  source: StoredSource,
-  answers: readonly Answer[],
-  { problems }: Pick<JournalContents, 'problems'>,
-): StoredSource {
+/** Replaces earlier answers to the same questions. A split stores the series that it affects, so it leaves other files alone. */
+export function withAnswers(source: StoredSource, answers: readonly Answer[], contents: Pick<JournalContents, 'problems'>): StoredSource {
   const earlier = source.answers ?? [];
   const others = earlier.filter((old) => !answers.some(({ code, series }) => code === old.code && series === old.series));
   const added = answers.map((answer) => {
-    const alike = [...earlier, ...problems].filter(({ code, series }) => code === answer.code && series === answer.series);
+    const alike = [...earlier, ...contents.problems].filter(({ code, series }) => code === answer.code && series === answer.series);
     const affects = [...new Set(alike.flatMap((each) => each.affects ?? []))];
     return answer.answer === 'split' && affects.length > 0 ? { ...answer, affects } : answer;
   });
   return { ...source, answers: [...others, ...added] };
 }
 
-/** @throws AppError `SERIES_IN_USE`, `SOURCE_CHOICE_INVALID` */
+/** Starts a series again, so it can get another type or unit. @throws AppError `SERIES_IN_USE`, `SOURCE_CHOICE_INVALID` */
 export function withReset(source: StoredSource, contents: JournalContents, series: string): StoredSource {
   requireUnsold(source, series);
   if (!contents.series.some(({ name }) => name === series)) throw unknownSeries(series);
@@ -82,7 +77,7 @@ export function withReset(source: StoredSource, contents: JournalContents, serie
   return { ...source, resets: [...without(source.resets, series), { series, epoch }], answers: without(source.answers, series) };
 }
 
-/** @throws AppError `SERIES_IN_USE`, `SOURCE_CHOICE_INVALID` */
+/** Continues `series` with the readings of `from`. Null undoes that. @throws AppError `SERIES_IN_USE`, `SOURCE_CHOICE_INVALID` */
 export async function withContinuation(
   source: StoredSource,
   contents: JournalContents,
@@ -94,6 +89,7 @@ export async function withContinuation(
   if (target === undefined && ![...soldOf(source), ...(source.continued ?? [])].some((each) => each.series === series))
     throw unknownSeries(series);
   if (from === null) return { ...source, continued: others };
+
   requireUnsold(source, from);
   if (from === series || others.some((other) => other.from === from || other.from === series || other.series === from))
     throw choiceInvalid(
@@ -102,6 +98,7 @@ export async function withContinuation(
     );
   if (target && sender && (target.kind !== sender.kind || (target.unit !== null && !isOneUnit(target.unit, sender.unit))))
     throw choiceInvalid(say`"${from}" has another type or unit than "${series}".`, say`Choose a series with the same type and unit.`);
+
   const changed = { ...source, continued: [...others, { series, from }] };
   const { machine } = source;
   // A broker's picks are names of series. The journal cannot know one that is not picked yet.
@@ -131,8 +128,6 @@ function requireUnsold(source: StoredSource, series: string): void {
 }
 
 function unknownSeries(series: string): AppError {
-  return choiceInvalid(
-    say`The source has no series "${series}".`,
-    say`Check the name in the source's list of series. A new value appears there with its first reading.`,
-  );
+  const remedy = say`Check the name in the source's list of series. A new value appears there with its first reading.`;
+  return choiceInvalid(say`The source has no series "${series}".`, remedy);
 }

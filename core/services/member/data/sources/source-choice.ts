@@ -30,6 +30,7 @@ export async function newSource(documents: Documents, request: RequestOf<'source
       consequence: 'Nothing was done.',
       remedy: 'Choose another name. If the token is lost, make a new one for that source.',
     });
+
   const found = await kindAt(url);
   if (found === undefined)
     throw addressInvalid(
@@ -42,30 +43,21 @@ export async function newSource(documents: Documents, request: RequestOf<'source
   if (!found.explore && Object.values(choice).some((value) => value !== undefined))
     throw choiceInvalid(say`A login or a choice of values applies only to a broker or an OPC UA server.`, say`Leave it out.`);
   if (preset !== undefined) presetNamed(await importPresets(documents), preset);
+
   const address = await found.check({ address: url, tls });
   const machine = found.explore ? await machineWith({ kind, address, access: {} }, address, choice, connections) : undefined;
   const { token, tokenHash } = await newToken(kind);
   const id = randomBytes(8).toString('hex');
-  const chosen = { ...(tls && { tls }), ...(machine && { machine }), ...(preset !== undefined && { preset }) };
-  const source: StoredSource = {
-    name,
-    id,
-    key: randomKey(),
-    kind,
-    address,
-    tokenHash,
-    keepDays,
-    keepBytes,
-    uses: [],
-    revision: 1,
-    ...chosen,
-  };
-  requireNoTwin(source, others);
+  const source: StoredSource = { name, id, key: randomKey(), kind, address, tokenHash, keepDays, keepBytes, uses: [], revision: 1 };
+  if (tls) source.tls = tls;
+  if (machine) source.machine = machine;
+  if (preset !== undefined) source.preset = preset;
+  requireNoDuplicate(source, others);
   return { source, token };
 }
 
 /** Several sources may take different values from one machine, but not under one client id. */
-function requireNoTwin(source: StoredSource, all: readonly StoredSource[]): void {
+function requireNoDuplicate(source: StoredSource, all: readonly StoredSource[]): void {
   for (const other of all.filter(({ id }) => id !== source.id)) {
     if (source.machine === undefined && other.address === source.address && other.preset === source.preset)
       throw addressInvalid(say`The source "${other.name}" already has this address.`, 'Use that source, or choose another address.');
@@ -75,7 +67,6 @@ function requireNoTwin(source: StoredSource, all: readonly StoredSource[]): void
 }
 
 export type SourceChange = Omit<RequestOf<'source.change'>, 'name'>;
-type MachineChange = Omit<SourceChange, 'url' | 'tls'>;
 
 /** A listener must be stopped first, because the check needs its port. @throws AppError `SOURCE_*`, `MACHINE_*` */
 export async function changedSource(
@@ -89,6 +80,7 @@ export async function changedSource(
     throw choiceInvalid(say`A preset or a listener's certificate does not apply to this address.`, say`Leave it out.`);
   const address = await newAddress(before.kind, { address: url ?? before.address, tls });
   const after: StoredSource = { ...before, address, tls };
+
   const { access = {}, ...settings } = choice;
   const { checkChoice } = await loadKind(before.kind);
   if (before.machine === undefined && checkChoice !== undefined && settings.rules !== undefined) {
@@ -96,9 +88,10 @@ export async function changedSource(
     after.rules = settings.rules;
     settings.rules = undefined;
   }
+
   const isForMachine = [...Object.values(access), ...Object.values(settings)].some((value) => value !== undefined);
   if (before.machine !== undefined || isForMachine) after.machine = await machineWith(machineOf(before), address, choice, connections);
-  requireNoTwin(after, await storedSources(documents));
+  requireNoDuplicate(after, await storedSources(documents));
   return after;
 }
 
@@ -106,12 +99,13 @@ export async function changedSource(
 async function machineWith(
   before: Machine & Partial<StoredMachine>,
   address: string,
-  change: MachineChange,
+  change: Omit<SourceChange, 'url' | 'tls'>,
   connections: Connections,
 ): Promise<StoredMachine> {
   const { connectionId, access: given, historyFromMs = before.historyFromMs, rebirth = before.rebirth } = change;
   if (connectionId !== undefined && given !== undefined)
     throw choiceInvalid(say`A tested connection brings its own login.`, say`Give only one of them.`);
+
   const from = connectionId === undefined ? before : connections.tested(connectionId, address);
   const timeField = change.timeField === null ? undefined : (change.timeField ?? from.timeField);
   const picks = [...new Set(change.picks ?? before.picks)];
@@ -121,6 +115,7 @@ async function machineWith(
   (await loadKind(before.kind)).checkChoice?.({ ...choice, clientId: access.clientId, alpn: access.alpn });
   if ((change.historyFromMs ?? 0) > Date.now())
     throw choiceInvalid(say`The start of the history lies in the future.`, say`Choose an earlier time.`);
+
   // An earlier pick keeps its pin, because its id may name another variable by now.
   const earlier = new Set(before.picks);
   const added = picks.filter((pick) => !earlier.has(pick));

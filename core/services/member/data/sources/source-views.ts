@@ -21,7 +21,7 @@ const gapReasons = {
   overflow: reasons.overflow.why,
 };
 
-export function sourceViewOf(
+export function sourceView(
   source: StoredSource,
   contents: JournalContents,
   child: SourceChild | undefined,
@@ -59,14 +59,12 @@ export function sourceViewOf(
     rules: source.machine?.rules ?? source.rules ?? [],
     continued: source.continued ?? [],
     obstacle: blockingError && viewOfError(blockingError),
-    machine: source.machine === undefined ? null : machineViewOf(source.machine, failure),
+    machine: source.machine === undefined ? null : machineView(source.machine, failure),
   };
 }
 
-function machineViewOf(
-  { access, picks, timeField, historyFromMs, rules = [], rebirth = false }: StoredMachine,
-  failure: unknown,
-): SourceView['machine'] {
+function machineView(machine: StoredMachine, failure: unknown): SourceView['machine'] {
+  const { access, picks, timeField, historyFromMs, rules = [], rebirth = false } = machine;
   return {
     user: access.user ?? null,
     hasPassword: access.password !== undefined,

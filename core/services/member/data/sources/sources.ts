@@ -1,4 +1,4 @@
-/** Keeps a member's sources going, and gives feeds their journals (docs/spec/sources.md). */
+/** Runs a process for each source, handles the operations on sources, and gives feeds their journals (docs/spec/sources.md). */
 
 import { rm } from 'node:fs/promises';
 import { Journal, type JournalContents } from '../../../../adapters/journal/journal-reader.ts';
@@ -9,9 +9,9 @@ import type { MachineSettings } from '../../../../adapters/sources/source-kind.t
 import type { SourceOrder } from '../../../../adapters/sources/source-process.ts';
 import { forgetSummaries } from '../../../../adapters/viewer/summaries.ts';
 import { AppError } from '../../../../base/app-error.ts';
-import { type LocalizedText, say } from '../../../../base/sentence.ts';
+import { say } from '../../../../base/sentence.ts';
 import { createQueue } from '../../../../base/task-queue.ts';
-import type { Cursor, JournalReader } from '../../../../dataset/readings/readings.ts';
+import type { Cursor } from '../../../../dataset/readings/readings.ts';
 import type { machineOperations } from '../../../../operations/machines.ts';
 import { matches, pageOf } from '../../../../operations/page.ts';
 import type { SourceView, sourceOperations } from '../../../../operations/sources.ts';
@@ -26,26 +26,8 @@ import { Connections } from './connections.ts';
 import { problemsOf, questionError, withRepairs } from './questions.ts';
 import { answersTo, type SoldColumn, withAnswers, withContinuation, withReset, withUse } from './series-choice.ts';
 import { changedSource, newSource, newToken, type SourceChange } from './source-choice.ts';
-import { healthFactsOf, sourceViewOf } from './source-views.ts';
+import { healthFactsOf, sourceView } from './source-views.ts';
 import { placeOf, type StoredSource, saveSources, soldOf, sourceNamed, storedSources } from './stored-sources.ts';
-
-export type { JournalReader };
-
-export interface Sources extends Feature<keyof typeof sourceOperations | keyof typeof machineOperations> {
-  /** @throws AppError `SOURCE_UNKNOWN` */
-  journalOf(name: string): Promise<Journal>;
-  /** Says whether the source's readings arrive. @throws AppError `SOURCE_UNKNOWN` */
-  reportOf(name: string, nowMs: number): Promise<SourceReport>;
-  /** Calls `listener` after readings have reached the disk, at most once a second for each source. Returns a function that ends this. */
-  onArrival(listener: (name: string) => void): () => void;
-  /**
-   * Stores that `feed` needs all that lies at or after `cursor`. The journal keeps it, and the source cannot be removed.
-   * The series of `columns` keep their type and unit.
-   */
-  use(name: string, feed: string, cursor: Cursor, columns?: readonly SoldColumn[], feedName?: string): Promise<void>;
-  release(name: string, feed: string): Promise<void>;
-  close(): Promise<void>;
-}
 
 const WATCH_MS = 5000;
 /** All feeds of a source share its report for this long. */
@@ -55,25 +37,26 @@ const NOTICE_MS = 6 * 3_600_000;
 
 interface Running {
   readonly child: SourceChild;
+  /** The last order that the process got, as JSON. */
   order: string;
   readonly startedMs: number;
   hasNewProblems: boolean;
-  /** What the process wants remembered, until it is saved. */
+  /** The pins that the process has found, until they are saved. */
   pinned?: unknown;
-  readonly noticedMs: Map<string, number>;
+  readonly notifiedMs: Map<string, number>;
 }
 
-export interface SourcePorts extends Pick<Member, 'scheduler' | 'changed' | 'health'> {
+interface SourcePorts extends Pick<Member, 'scheduler' | 'changed' | 'health'> {
   readonly participant: Pick<Participant, 'home' | 'documents' | 'clock'>;
   readonly host: Pick<Member['host'], 'log' | 'notify' | 'keptSources'>;
 }
 
-export function openSources(member: SourcePorts): Sources {
-  return new HomeSources(member);
-}
+type OperationNames = keyof typeof sourceOperations | keyof typeof machineOperations;
 
-class HomeSources implements Sources {
-  readonly handlers: Sources['handlers'];
+export const openSources = (member: SourcePorts) => new Sources(member);
+
+export class Sources implements Feature<OperationNames> {
+  readonly handlers: Handlers<OperationNames>;
   readonly #member: SourcePorts;
   readonly #watching: Task;
   readonly #connections: Connections;
@@ -89,7 +72,7 @@ class HomeSources implements Sources {
     this.#watching = member.scheduler.add({ name: 'sources', run: () => this.#mutex(() => this.#watch()) });
     this.#connections = new Connections(member.participant.documents, () => this.#runAll());
     this.handlers = { ...this.#handlers, ...this.#connections.handlers };
-    member.health.watch(async () => (await storedSources(this.#documents)).map((source) => this.#subject(source)));
+    member.health.watch(async () => (await storedSources(this.#documents)).map((source) => this.#healthSubject(source)));
   }
 
   readonly #handlers: Handlers<keyof typeof sourceOperations> = {
@@ -107,10 +90,8 @@ class HomeSources implements Sources {
     'source.answer': (request) =>
       this.#repair(request.name, async (source, contents) => {
         const answers = answersTo(problemsOf(source, contents, this.#nowMs), request);
-        return {
-          source: withAnswers(source, answers, contents),
-          repaired: request.answer !== 'keep' ? answers.map(({ series }) => series) : [],
-        };
+        const repaired = request.answer === 'keep' ? [] : answers.map(({ series }) => series);
+        return { source: withAnswers(source, answers, contents), repaired };
       }),
     'source.resetSeries': ({ name, series }) =>
       this.#repair(name, async (source, contents) => ({ source: withReset(source, contents, series), repaired: [series] })),
@@ -133,10 +114,12 @@ class HomeSources implements Sources {
     'source.remove': ({ name }) => this.#mutex(() => this.#remove(name)),
   };
 
+  /** @throws AppError `SOURCE_UNKNOWN` */
   async journalOf(name: string): Promise<Journal> {
     return this.#journal(await sourceNamed(this.#documents, name));
   }
 
+  /** Says whether the source's readings arrive. @throws AppError `SOURCE_UNKNOWN` */
   async reportOf(name: string, nowMs: number): Promise<SourceReport> {
     const source = await sourceNamed(this.#documents, name);
     const known = this.#reports.get(source.id);
@@ -144,11 +127,16 @@ class HomeSources implements Sources {
     return this.#renewReport(source, this.#journal(source).contents(), nowMs);
   }
 
+  /** Calls `listener` after readings have reached the disk, at most once a second for each source. Returns a function that ends this. */
   onArrival(listener: (name: string) => void): () => void {
     this.#listeners.add(listener);
     return () => void this.#listeners.delete(listener);
   }
 
+  /**
+   * Stores that `feed` needs all readings from `cursor` on. The journal keeps them, and the source cannot be removed.
+   * The series of `columns` keep their type and unit.
+   */
   async use(name: string, feed: string, cursor: Cursor, columns: readonly SoldColumn[] = [], feedName?: string): Promise<void> {
     await this.#change(name, async (source) => withUse(source, await this.#journal(source).contents(), feed, cursor, columns, feedName));
   }
@@ -193,7 +181,7 @@ class HomeSources implements Sources {
     return journal;
   }
 
-  #subject({ id, name }: StoredSource): Subject {
+  #healthSubject({ id, name }: StoredSource): Subject {
     const examine = async (nowMs: number) => (await this.reportOf(name, nowMs)).finding;
     return { key: id, about: { kind: 'source', id: name, side: 'owner' }, name, examine };
   }
@@ -216,8 +204,8 @@ class HomeSources implements Sources {
   async #view(source: StoredSource): Promise<SourceView> {
     const contents = this.#journal(source).contents();
     await this.#renewReport(source, contents, this.#nowMs);
-    const health = await this.#member.health.of(this.#subject(source));
-    const view = sourceViewOf(source, await contents, this.#running.get(source.id)?.child, health, this.#nowMs);
+    const health = await this.#member.health.of(this.#healthSubject(source));
+    const view = sourceView(source, await contents, this.#running.get(source.id)?.child, health, this.#nowMs);
     if (this.#connections.rivalsOf(source).length === 0) return view;
     return { ...view, facts: [say`The source pauses while you test or browse the broker with its client id.`] };
   }
@@ -227,13 +215,13 @@ class HomeSources implements Sources {
       const before = await sourceNamed(this.#documents, name);
       const after = await change(before);
       if (after === before) return after;
-      await this.#replace(after);
+      await this.#save(after);
       await this.#run(after);
       return after;
     });
   }
 
-  /** The source's process starts again, so it tries a new login at once. */
+  /** Saves new settings and restarts the source's process, which then tries a new login at once. */
   async #changeSettings(name: string, change: SourceChange): Promise<StoredSource> {
     let source = await sourceNamed(this.#documents, name);
     try {
@@ -241,7 +229,7 @@ class HomeSources implements Sources {
       const changed = await changedSource(this.#documents, source, change, this.#connections);
       await this.#stop(source);
       const repaired = withRepairs(changed, [null], this.#nowMs);
-      await this.#replace(repaired);
+      await this.#save(repaired);
       source = repaired;
       await this.#connections.endRivalsOf(source);
     } finally {
@@ -258,19 +246,19 @@ class HomeSources implements Sources {
     return this.#mutex(async () => {
       const before = await sourceNamed(this.#documents, name);
       const { source, repaired } = await repair(before, await this.#journal(before).contents());
-      await this.#replace(source);
-      // A decoder remembers whose series a name is. `keep` repairs nothing, and needs no new start.
+      await this.#save(source);
+      // The process caches which sensor each name belongs to, so a repair restarts it. The answer `keep` repairs nothing.
       if (source.machine !== undefined && repaired.length > 0) await this.#stop(source);
       await this.#run(source);
       // The process raises the old questions until it has the new order, so they end only now.
       const after = withRepairs(source, repaired, this.#nowMs);
-      await this.#replace(after);
+      await this.#save(after);
       this.#member.changed('sources');
       return this.#view(after);
     });
   }
 
-  async #replace(changed: StoredSource): Promise<void> {
+  async #save(changed: StoredSource): Promise<void> {
     const all = (await storedSources(this.#documents)).map((source) => (source.id === changed.id ? changed : source));
     await saveSources(this.#documents, all);
   }
@@ -288,6 +276,7 @@ class HomeSources implements Sources {
         consequence: 'Nothing was removed.',
         remedy: 'End the feeds of this source first.',
       });
+
     await this.#stop(source);
     this.#journals.delete(source.id);
     // The journal goes first. After a crash between the two steps, the source is still listed and can be removed again.
@@ -302,27 +291,23 @@ class HomeSources implements Sources {
     return {};
   }
 
-  /** Starts the source's process, or tells it what has changed. Does nothing before {@link begin}. */
+  /** Starts the source's process, or sends it the changed order. Does nothing before {@link begin}. */
   async #run(source: StoredSource): Promise<void> {
     if (!this.#hasBegun) return;
     if (this.#connections.rivalsOf(source).length > 0) return this.#stop(source);
+
     const { kind, address, tls, tokenHash, preset, keepDays, keepBytes, uses, resets, continued, answers } = source;
     const machine = await this.#machineSettings(source);
     const presets = (await loadKind(kind)).usesPresets ? await importPresets(this.#documents) : [];
+    const series = { isMachine: machine !== undefined, isOlder: !source.revision, sold: soldOf(source), resets, continued, answers };
     const order: SourceOrder = {
       kind,
       place: placeOf(this.#member.participant.home, source),
       retention: { keepDays, keepBytes, neededFrom: uses.length === 0 ? null : Math.min(...uses.map(({ cursor }) => cursor)) },
-      series: {
-        isMachine: machine !== undefined,
-        isOlder: source.revision === undefined,
-        sold: soldOf(source),
-        resets,
-        continued,
-        answers,
-      },
+      series,
       settings: { address, tls, tokenHash, preset, machine, presets, rules: source.rules },
     };
+
     const running = this.#running.get(source.id) ?? this.#start(source, order);
     if (running === undefined || running.order === JSON.stringify(order)) return;
     running.order = JSON.stringify(order);
@@ -352,14 +337,9 @@ class HomeSources implements Sources {
       },
       onChange: () => this.#member.changed('sources'),
     };
+
     const child = this.#member.host.keptSources?.adopt(source.id, watch) ?? new SourceChild(order, watch);
-    const running: Running = {
-      child,
-      order: '',
-      startedMs: this.#nowMs,
-      hasNewProblems: false,
-      noticedMs: new Map(),
-    };
+    const running: Running = { child, order: '', startedMs: this.#nowMs, hasNewProblems: false, notifiedMs: new Map() };
     this.#running.set(source.id, running);
     this.#watching.start();
     return running;
@@ -370,7 +350,7 @@ class HomeSources implements Sources {
     const pinned = running?.pinned;
     if (running === undefined || pinned === undefined) return;
     const source = await sourceNamed(this.#documents, name);
-    await this.#replace({ ...source, machine: source.machine && { ...source.machine, ...pinnedChoice.parse(pinned) } });
+    await this.#save({ ...source, machine: source.machine && { ...source.machine, ...pinnedChoice.parse(pinned) } });
     if (running.pinned === pinned) running.pinned = undefined;
     this.#member.changed('sources');
   }
@@ -380,23 +360,22 @@ class HomeSources implements Sources {
     for (const source of await storedSources(this.#documents)) {
       await this.#run(source);
       const running = this.#running.get(source.id);
-      if (running?.hasNewProblems) await this.#noticeQuestions(source, running);
+      if (running?.hasNewProblems) await this.#notifyQuestions(source, running);
     }
     for (const source of await storedSources(this.#documents)) await this.#savePins(source);
     return WATCH_MS;
   }
 
-  async #noticeQuestions(source: StoredSource, running: Running): Promise<void> {
+  async #notifyQuestions(source: StoredSource, running: Running): Promise<void> {
+    const { host } = this.#member;
+    const { name } = source;
     running.hasNewProblems = false;
-    for (const problem of problemsOf(source, await this.#journal(source).contents(), this.#nowMs))
-      if (problem.isOpen) this.#notice(source, running, problem.code, questionError(problem).sentences.what);
-  }
-
-  #notice({ name }: StoredSource, { noticedMs }: Running, topic: string, body: LocalizedText): void {
-    if (performance.now() - (noticedMs.get(topic) ?? -Infinity) < NOTICE_MS) return;
-    noticedMs.set(topic, performance.now());
-    this.#member.host.log(`source ${name}: ${topic}`);
-    const title = say`The source "${name}" needs attention`;
-    this.#member.host.notify('notice', { about: { kind: 'source', id: name, side: 'owner' }, title, body });
+    for (const problem of problemsOf(source, await this.#journal(source).contents(), this.#nowMs)) {
+      if (!problem.isOpen || performance.now() - (running.notifiedMs.get(problem.code) ?? -Infinity) < NOTICE_MS) continue;
+      running.notifiedMs.set(problem.code, performance.now());
+      host.log(`source ${name}: ${problem.code}`);
+      const title = say`The source "${name}" needs attention`;
+      host.notify('notice', { about: { kind: 'source', id: name, side: 'owner' }, title, body: questionError(problem).sentences.what });
+    }
   }
 }

@@ -1,4 +1,4 @@
-/** The sealed document that lists a home's sources, with the keys of their journals and their logins at machines. */
+/** Stores a home's sources in one encrypted document, with the keys of their journals and their logins at machines. */
 
 import { join } from 'node:path';
 import { z } from 'zod';
@@ -84,8 +84,7 @@ const storedSource = z.strictObject({
   repairs: z.array(z.strictObject({ series: z.string().nullable(), atMs: z.number() })).optional(),
 });
 export type StoredSource = z.infer<typeof storedSource>;
-const documentShape = z.strictObject({ version: z.literal(1), sources: z.array(storedSource) });
-const sourcesDocument = singleDocument('sources', documentShape);
+const sourcesDocument = singleDocument('sources', z.strictObject({ version: z.literal(1), sources: z.array(storedSource) }));
 
 export async function storedSources(documents: Documents): Promise<readonly StoredSource[]> {
   return (await documents.load(sourcesDocument))?.sources ?? [];
@@ -99,15 +98,9 @@ export function saveSources(documents: Documents, sources: readonly StoredSource
 export async function sourceNamed(documents: Documents, name: string): Promise<StoredSource> {
   const found = (await storedSources(documents)).find((source) => source.name === name);
   if (found !== undefined) return found;
-  throw new AppError(
-    'SOURCE_UNKNOWN',
-    {
-      what: say`There is no source "${name}".`,
-      consequence: 'Nothing was done.',
-      remedy: 'Look at the list of sources, and check the name.',
-    },
-    { data: { name } },
-  );
+  const what = say`There is no source "${name}".`;
+  const remedy = 'Look at the list of sources, and check the name.';
+  throw new AppError('SOURCE_UNKNOWN', { what, consequence: 'Nothing was done.', remedy }, { data: { name } });
 }
 
 export const soldOf = ({ uses }: StoredSource) => uses.flatMap(({ sold = [] }) => sold);

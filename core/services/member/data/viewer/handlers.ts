@@ -25,7 +25,7 @@ import type { Caller } from '../../work/progress.ts';
 import { datasetNamed } from '../datasets/datasets.ts';
 import type { Sources } from '../sources/sources.ts';
 
-interface Parts {
+interface Features {
   sources(): Promise<Sources>;
   feeds(): Promise<OpenFeeds>;
   subscriptions(): Promise<OpenSubscriptions>;
@@ -33,23 +33,25 @@ interface Parts {
 
 const PREPARE_MS = { first: 60_000, every: 6 * 3_600_000 };
 
-export function openViewer(member: Member, parts: Parts): Feature<'viewer.'> {
+export function openViewer(member: Member, features: Features): Feature<'viewer.'> {
   const { participant } = member;
-  const offline = <Result>(work: () => Promise<Result>) => participant.index.reading(work, { orOld: true });
+  const orOffline = <Result>(work: () => Promise<Result>) => participant.index.reading(work, { orOld: true });
   const patienceOf = ({ isCommand }: Caller) => (isCommand ? Infinity : PATIENCE_MS);
-  /** A zoom must not wait for a chain that is silent. */
+  /** Prefers the cached snapshot, because zooming must not wait for a chain that does not answer. */
   const lastSnapshot = async (subscription: Subscription) => subscription.lastSnapshot ?? subscription.snapshot();
 
   async function viewerOf(subject: ViewerSubject, isFresh: boolean): Promise<Viewer> {
     const { kind, id } = subject;
-    if (kind === 'source') return new Viewer(await journalSubject(await (await parts.sources()).journalOf(id)));
-    if (kind === 'feed') return feedViewer(...(await parts.feeds()).find(id));
-    const subscriptions = await parts.subscriptions();
+    if (kind === 'source') return new Viewer(await journalSubject(await (await features.sources()).journalOf(id)));
+    if (kind === 'feed') return feedViewer(...(await features.feeds()).find(id));
+
+    const subscriptions = await features.subscriptions();
     if (subject.kind !== 'fleet') {
       const subscription = subscriptions.find(id);
       const viewed = { subscription, snapshot: await (isFresh ? subscription.snapshot() : lastSnapshot(subscription)) };
       return cachedViewer(participant, subscription, [viewed], () => subscriptionViewer(participant, viewed));
     }
+
     const fleet = fleetNamed(subscriptions, id);
     if (subject.machine === undefined) return machineViewer(participant, fleet, []);
     const machine = machineNamed(fleet, subject.machine);
@@ -64,7 +66,7 @@ export function openViewer(member: Member, parts: Parts): Feature<'viewer.'> {
   const handlerOf =
     <Method extends ViewerMethod>(method: Method) =>
     (request: RequestOf<`viewer.${ViewerMethod}`>, caller: Caller) =>
-      offline(async () => {
+      orOffline(async () => {
         const { subject } = request;
         const options = { signal: caller.signal, onProgress: progressOf('copy', caller.onProgress) };
         await participant.prepareFolders();
@@ -74,10 +76,10 @@ export function openViewer(member: Member, parts: Parts): Feature<'viewer.'> {
         return viewer[method](request as never, { ...options, patienceMs: patienceOf(caller) });
       }) as Promise<ResponseOf<`viewer.${Method}`>>;
 
-  /** A subscription grows without limit, so its summaries are made before anybody looks. */
+  /** A subscription grows without limit, so this background task makes its summaries in advance. */
   async function prepare(signal: AbortSignal): Promise<number> {
-    for (const subscription of (await parts.subscriptions()).all) {
-      const snapshot = await offline(() => lastSnapshot(subscription));
+    for (const subscription of (await features.subscriptions()).all) {
+      const snapshot = await orOffline(() => lastSnapshot(subscription));
       if (snapshot.books.paidCount() >= FAN_OUT) await subscriptionViewer(participant, { subscription, snapshot }).prepare(signal);
     }
     return PREPARE_MS.every;
@@ -89,20 +91,20 @@ export function openViewer(member: Member, parts: Parts): Feature<'viewer.'> {
       'viewer.read': handlerOf('read'),
       'viewer.rows': handlerOf('rows'),
       'viewer.export': async (request, caller) => {
-        requireOutsideTables((await parts.subscriptions()).tables(), request.path);
+        requireOutsideTables((await features.subscriptions()).tables(), request.path);
         return handlerOf('export')(request, caller);
       },
       'viewer.periods': ({ subject: { kind, id }, ...range }, caller) =>
-        offline(async () => {
-          if (kind === 'feed') return feedPeriods(...(await parts.feeds()).find(id), rangeOf(range), patienceOf(caller));
+        orOffline(async () => {
+          if (kind === 'feed') return feedPeriods(...(await features.feeds()).find(id), rangeOf(range), patienceOf(caller));
           if (kind !== 'subscription') return { items: [], isComplete: true };
-          const subscription = (await parts.subscriptions()).find(id);
+          const subscription = (await features.subscriptions()).find(id);
           return { items: subscriptionPeriods(subscription, await lastSnapshot(subscription), rangeOf(range)), isComplete: true };
         }),
       'viewer.period': ({ subject: { kind, id }, atMs }) =>
-        offline(async () => {
-          if (kind === 'feed') return feedPeriod(...(await parts.feeds()).find(id), atMs);
-          return kind === 'subscription' ? subscriptionPeriod(member, (await parts.subscriptions()).find(id), atMs) : null;
+        orOffline(async () => {
+          if (kind === 'feed') return feedPeriod(...(await features.feeds()).find(id), atMs);
+          return kind === 'subscription' ? subscriptionPeriod(member, (await features.subscriptions()).find(id), atMs) : null;
         }),
     },
     begin() {

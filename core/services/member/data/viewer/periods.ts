@@ -1,10 +1,10 @@
-/** What the viewer shows alike for a feed and a subscription: the series of a listing, and the states of periods. */
+/** Describes the series and the periods of a listing for the viewer. Feeds and subscriptions share this code. */
 import type { Range, Series } from '../../../../adapters/viewer/subject.ts';
 import type { ViewerPeriods } from '../../../../operations/viewer.ts';
 import { type FeedPromise, type PeriodPromise, promiseOf } from '../../../../sharing/listings/coverage.ts';
 import { type Cadence, periodAt, periodRange } from '../../../../sharing/listings/periods.ts';
 
-/** More periods than this are too narrow to tell apart. */
+/** A chart cannot show more single periods than this. */
 const SINGLE_MAX = 400;
 /** Five years of the shortest periods. */
 const PERIODS_MAX = 175_000;
@@ -41,7 +41,7 @@ export function periodsWithin(cadence: Cadence, first: number, last: number, { f
   return Array.from({ length: from < to ? newest - oldest + 1 : 0 }, (_, place) => oldest + place);
 }
 
-/** `periods` must be ascending. */
+/** If there are too many periods to show singly, joins neighbours with the same state. `periods` must be ascending. */
 export function joinPeriods(cadence: Cadence, periods: readonly { period: number; state: ViewerPeriods['state'] }[]): ViewerPeriods[] {
   const runs: ViewerPeriods[] = [];
   for (const { period, state } of periods) {

@@ -10,8 +10,8 @@ import { lineages } from '../datasets/lineage.ts';
 import type { FileDataset } from '../datasets/shared-rows.ts';
 
 /**
- * A file of the same name counts even if its content differs, because the deleted rows are not there to compare with.
- * That ends when the owner imports such a file by hand. `names` are the names of the folder's files.
+ * Refuses a file that begins with the file of a deleted dataset. It also refuses any file of the same name, because the deleted rows
+ * cannot be compared, until the owner imports one by hand. `names` are the names of the folder's files.
  * @throws AppError `IMPORT_WAS_DELETED`
  */
 export async function requireNoDeletedRows(
@@ -26,6 +26,7 @@ export async function requireNoDeletedRows(
     return file && part === null && names.has(file.name) ? { ...deletion, file } : [];
   });
   if (deleted.length === 0) return;
+
   const name = basename(path);
   const importedAtMs = datasets.find(({ file }) => file.name === name)?.createdAtMs ?? 0;
   const sizes = deleted.map(({ file }) => file.size);

@@ -1,24 +1,23 @@
 /** Watches a folder of the user's choice, and automatically imports and publishes its new files. Each import appears as a task. */
-import { createHash } from 'node:crypto';
-import { isAppError } from '../../../../base/app-error.ts';
+import { hash } from 'node:crypto';
+import { isCancelled } from '../../../../base/app-error.ts';
 import type { WatchedFolderView } from '../../../../operations/datasets.ts';
-import type { TaskView } from '../../../../operations/shapes.ts';
 import { viewOfError } from '../../../hosting/link.ts';
 import { tradesByVersion2 } from '../../../network/upgraded.ts';
-import type { Handlers, Member } from '../../work/member.ts';
+import type { Handlers, Member, MemberEvents } from '../../work/member.ts';
 import { POLL_MS, type WatchedFile, WatchedFolder } from './watched-folder.ts';
 
 const FILES_SHOWN = 500;
 
 export interface WatchedFiles extends Pick<WatchedFolder, 'note' | 'close'> {
-  /** Starts to look at the folder. */
+  /** Starts to poll the folder. */
   begin(): void;
   readonly handlers: Handlers<'watch.'>;
   /** Cancels an import from the watched folder. Does nothing if `id` is the id of another kind of task. */
   cancelTask(id: string): void;
 }
 
-/** If the user has chosen a folder for automatic imports, starts watching that folder. */
+/** Loads the user's choice of a folder. Nothing is imported before `begin`. */
 export async function openWatched(member: Member, onFault: (error: unknown) => void): Promise<WatchedFiles> {
   const { participant, agenda, host } = member;
   const { home } = participant;
@@ -29,7 +28,7 @@ export async function openWatched(member: Member, onFault: (error: unknown) => v
       if (tradesByVersion2(participant)) await agenda.add({ kind: 'dataset', id });
     },
     onChange: (file) => {
-      if (file.state !== 'changing') host.notify('work', taskOf(home, file));
+      if (file.state !== 'changing') host.notify('work', taskView(home, file));
       if (states.get(file.name) !== file.state) member.changed('datasets');
       states.set(file.name, file.state);
     },
@@ -39,6 +38,7 @@ export async function openWatched(member: Member, onFault: (error: unknown) => v
     },
     onFault,
   });
+
   const scan = async () => {
     await watched.poll();
     if (watched.folder?.error) throw watched.folder.error;
@@ -49,8 +49,9 @@ export async function openWatched(member: Member, onFault: (error: unknown) => v
     host.notify('watching', watched.folder !== null);
     member.changed('datasets');
     task.wake();
-    return viewOf(watched);
+    return watchedFolderView(watched);
   };
+
   return {
     begin() {
       changed();
@@ -62,7 +63,7 @@ export async function openWatched(member: Member, onFault: (error: unknown) => v
       for (const { name } of watched.files) if (taskId(home, name) === id) watched.cancel(name);
     },
     handlers: {
-      'watch.get': () => viewOf(watched),
+      'watch.get': () => watchedFolderView(watched),
       'watch.begin': async ({ path }) => {
         await watched.watch(path);
         return changed();
@@ -79,7 +80,7 @@ export async function openWatched(member: Member, onFault: (error: unknown) => v
   };
 }
 
-function viewOf({ folder, files }: WatchedFolder): WatchedFolderView {
+function watchedFolderView({ folder, files }: WatchedFolder): WatchedFolderView {
   return {
     folder: folder === null ? null : { ...folder, error: folder.error && viewOfError(folder.error) },
     files: files.slice(0, FILES_SHOWN).map(({ name, state, cameUnwatched, datasetId, repeats, error }) => ({
@@ -93,26 +94,22 @@ function viewOf({ folder, files }: WatchedFolder): WatchedFolderView {
   };
 }
 
-/** Returns the task id of a file's import. */
 function taskId(home: string, file: string): string {
-  return createHash('sha256')
-    .update(JSON.stringify([home, 'watched', file]))
-    .digest('hex')
-    .slice(0, 24);
+  return hash('sha256', JSON.stringify([home, 'watched', file])).slice(0, 24);
 }
 
 const taskStates = { importing: 'running', imported: 'done', waiting: 'failed', failed: 'failed' } as const;
 
-function taskOf(home: string, { name, state, datasetId, error, progress }: WatchedFile): Omit<TaskView, 'startedAtMs' | 'endedAtMs'> {
-  const isCancelled = state === 'failed' && !isAppError(error) && error instanceof Error && error.name === 'AbortError';
+function taskView(home: string, { name, state, datasetId, error, progress }: WatchedFile): MemberEvents['work'] {
+  const wasCancelled = state === 'failed' && isCancelled(error);
   return {
     id: taskId(home, name),
     kind: 'watch.import',
     subject: name,
     about: datasetId === null ? null : { kind: 'dataset', id: datasetId, side: 'owner' },
-    state: isCancelled || state === 'changing' ? 'cancelled' : taskStates[state],
+    state: wasCancelled || state === 'changing' ? 'cancelled' : taskStates[state],
     progress: state === 'importing' ? { step: 'import', fraction: progress } : null,
-    error: error === null || isCancelled ? null : viewOfError(error),
+    error: error === null || wasCancelled ? null : viewOfError(error),
     cancellable: state === 'importing',
   };
 }

@@ -22,7 +22,7 @@ import { importPresets } from '../datasets/import-presets.ts';
 import { type FileDataset, fileDatasets } from '../datasets/shared-rows.ts';
 import { adoptWatched, type FolderFile, importWatched, resumeWatched, waitingCodes } from './watched-imports.ts';
 
-const knownShape = z.strictObject({
+const knownSchema = z.strictObject({
   name: z.string(),
   /** Null for a file that was already in the folder when watching began. */
   datasetId: hexOfLength(32).nullable(),
@@ -33,13 +33,13 @@ const knownShape = z.strictObject({
   /** The file's size and times when it last had that content. */
   stamp: z.string().exactOptional(),
 });
-const documentShape = z.strictObject({
+const storedSchema = z.strictObject({
   version: z.literal(1),
   folder: z.string().nullable(),
   /** How long a file must stay unchanged before it is imported. */
   quietSeconds: z.int().min(1),
   /** The files that the watcher skips until their content changes, oldest first. */
-  known: z.array(knownShape),
+  known: z.array(knownSchema),
   /** Missing in the record of a release that ignored archives, and so did not list them in `known`. */
   knowsArchives: z.literal(true).exactOptional(),
   /** Missing in the record of a release that ignored links to files. */
@@ -47,9 +47,9 @@ const documentShape = z.strictObject({
   /** The import that is in progress. Its result is not in `known` yet. */
   begun: z.strictObject({ name: z.string(), atMs: z.int() }).nullable(),
 });
-const watchDocument = singleDocument('watched-folder', documentShape);
-type Known = z.infer<typeof knownShape>;
-type Kept = z.infer<typeof documentShape>;
+const watchDocument = singleDocument('watched-folder', storedSchema);
+type Known = z.infer<typeof knownSchema>;
+type Stored = z.infer<typeof storedSchema>;
 
 export const POLL_MS = 5000;
 
@@ -77,7 +77,7 @@ export interface WatchedFile {
   readonly progress: number | null;
 }
 
-interface Status {
+interface FileStatus {
   readonly name: string;
   readonly bytes: number;
   readonly modifiedMs: number;
@@ -99,7 +99,7 @@ export class WatchedFolder {
   readonly #closing = new AbortController();
   readonly #pending = new Map<string, Pending>();
   readonly #cameUnwatched = new Set<string>();
-  #kept: Kept;
+  #stored: Stored;
   #error: AppError | null = null;
   #hasPolled = false;
   readonly #polling = createQueue();
@@ -108,37 +108,37 @@ export class WatchedFolder {
   #watching = new AbortController();
   #running: { readonly name: string; readonly controller: AbortController } | undefined;
 
-  private constructor(ports: WatchPorts, kept: Kept) {
+  private constructor(ports: WatchPorts, stored: Stored) {
     this.#ports = ports;
-    this.#kept = kept;
+    this.#stored = stored;
   }
 
   /** An unreadable record is reported, and no folder is watched. It must not keep the member from trading. */
   static async open(ports: WatchPorts): Promise<WatchedFolder> {
-    return new WatchedFolder(ports, (await ports.participant.record(watchDocument)) ?? off);
+    return new WatchedFolder(ports, (await ports.participant.record(watchDocument)) ?? unwatched);
   }
 
   /** Null while no folder is watched. */
   get folder(): { readonly path: string; readonly quietSeconds: number; readonly error: AppError | null } | null {
-    const { folder, quietSeconds } = this.#kept;
+    const { folder, quietSeconds } = this.#stored;
     return folder === null ? null : { path: folder, quietSeconds, error: this.#error };
   }
 
   /** The files that are not imported, then the imported files, each newest first. */
   get files(): readonly WatchedFile[] {
-    const imported = this.#kept.known.filter(({ name, datasetId }) => datasetId !== null && !this.#pending.has(name));
-    return [...imported.map((known) => this.#imported(known)), ...this.#pending.values()].toReversed();
+    const imported = this.#stored.known.filter(({ name, datasetId }) => datasetId !== null && !this.#pending.has(name));
+    return [...imported.map((known) => this.#importedFile(known)), ...this.#pending.values()].toReversed();
   }
 
   /** Sets the folder to watch, or null to stop. Its present files are ignored until they change. @throws AppError `FOLDER_UNREADABLE` */
   async watch(folder: string | null): Promise<void> {
     const known = folder === null ? [] : (await filesIn(folder)).map(({ name, stamp }) => ({ name, datasetId: null, stamp }));
     // Choosing the same folder again must not make the watcher skip the files that have arrived meanwhile.
-    if (folder === this.#kept.folder) return;
+    if (folder === this.#stored.folder) return;
     this.#watching.abort(cancelled());
     try {
       await this.#polling.idle();
-      await this.#keep(({ quietSeconds }) => ({ ...off, folder, quietSeconds, known }));
+      await this.#save(({ quietSeconds }) => ({ ...unwatched, folder, quietSeconds, known }));
     } finally {
       this.#watching = new AbortController();
     }
@@ -150,15 +150,15 @@ export class WatchedFolder {
 
   /** Sets how long a file must stay unchanged before it is imported. */
   async setQuiet(quietSeconds: number): Promise<void> {
-    await this.#keep((kept) => ({ ...kept, quietSeconds }));
+    await this.#save((stored) => ({ ...stored, quietSeconds }));
   }
 
   /** Records that the user has imported a file by hand, so the watcher skips that file until it changes. */
   async note(path: string, datasetId: Hex): Promise<void> {
-    if (dirname(path) !== this.#kept.folder) return;
+    if (dirname(path) !== this.#stored.folder) return;
     const name = basename(path);
     const repeats = await adoptWatched(this.#ports.participant, this.#folderFile(dirname(path), name), datasetId);
-    await this.#know({ name, datasetId, ...(repeats === undefined ? {} : { repeats }) });
+    await this.#saveKnown({ name, datasetId, ...(repeats === undefined ? {} : { repeats }) });
   }
 
   /** Cancels the import of a file. The import is retried only if the file changes. */
@@ -175,16 +175,16 @@ export class WatchedFolder {
   /** Imports the new and changed files that have stopped changing, one at a time. */
   poll(): Promise<void> {
     return this.#polling(async () => {
-      const { folder } = this.#kept;
+      const { folder } = this.#stored;
       const signal = AbortSignal.any([this.#watching.signal, this.#closing.signal]);
       if (folder === null || signal.aborted) return;
       try {
         await requireNoBacklog(this.#ports.participant.documents);
         await this.#resume(folder);
-        if (!this.#kept.knowsLinks) await this.#skipIgnored(folder);
+        if (!this.#stored.knowsLinks) await this.#skipIgnored(folder);
         const ready = this.#filesReady(await this.#filesChanged(folder, signal));
         this.#error = null;
-        for (const file of ready) if (!signal.aborted) await this.#take(folder, file, signal);
+        for (const file of ready) if (!signal.aborted) await this.#importFile(folder, file, signal);
       } catch (error) {
         if (isAppError(error)) this.#error = error;
         else if (!signal.aborted) this.#ports.onFault(error);
@@ -192,35 +192,35 @@ export class WatchedFolder {
     });
   }
 
-  /** An update must not publish the archives and links that already lie in the folder. */
+  /** Earlier releases ignored archives and links. After an update, those that are already in the folder must not be published. */
   async #skipIgnored(folder: string): Promise<void> {
-    const names = new Set(this.#kept.known.map(({ name }) => name));
+    const names = new Set(this.#stored.known.map(({ name }) => name));
     const ignored: Known[] = [];
     for (const { name, stamp } of await filesIn(folder)) {
       if (names.has(name)) continue;
-      const wasIgnored = (!this.#kept.knowsArchives && !isNamedAsData(name)) || (await lstat(join(folder, name))).isSymbolicLink();
+      const wasIgnored = (!this.#stored.knowsArchives && !isNamedAsData(name)) || (await lstat(join(folder, name))).isSymbolicLink();
       if (wasIgnored) ignored.push({ name, datasetId: null, stamp });
     }
-    await this.#keep((kept) => ({ ...kept, known: [...kept.known, ...ignored], knowsArchives: true, knowsLinks: true }));
+    await this.#save((stored) => ({ ...stored, known: [...stored.known, ...ignored], knowsArchives: true, knowsLinks: true }));
   }
 
   async #resume(folder: string): Promise<void> {
-    const { begun } = this.#kept;
+    const { begun } = this.#stored;
     if (begun === null) return;
     const { participant, publish } = this.#ports;
     try {
       const datasetId = await resumeWatched(participant, this.#folderFile(folder, begun.name), begun.atMs, publish);
-      if (datasetId !== undefined) await this.#know({ name: begun.name, datasetId });
+      if (datasetId !== undefined) await this.#saveKnown({ name: begun.name, datasetId });
     } finally {
-      await this.#keep((kept) => ({ ...kept, begun: null }));
+      await this.#save((stored) => ({ ...stored, begun: null }));
     }
   }
 
   /** Returns the files that are new, or whose content is not the known one. */
-  async #filesChanged(folder: string, signal: AbortSignal): Promise<readonly Status[]> {
-    const entries = new Map(this.#kept.known.map((known) => [known.name, known]));
+  async #filesChanged(folder: string, signal: AbortSignal): Promise<readonly FileStatus[]> {
+    const entries = new Map(this.#stored.known.map((known) => [known.name, known]));
     const updated = new Map<Known, Known>();
-    const changed: Status[] = [];
+    const changed: FileStatus[] = [];
     let datasets: readonly FileDataset[] | undefined;
     for (const status of await filesIn(folder)) {
       // Hashing a large folder takes long, so keep the hashes made so far.
@@ -233,23 +233,26 @@ export class WatchedFolder {
         changed.push(status);
         continue;
       }
+
       datasets ??= await fileDatasets(this.#ports.participant);
       const imported = datasets.find(({ datasetId, file }) => datasetId === known.datasetId && file.name === name)?.file.sha256;
-      const now = await contentOf(join(folder, name), signal);
+      const now = await hashOfContent(join(folder, name), signal);
       const isUnchanged = (known.stamp ?? stamp) === stamp;
       if (now === undefined && isUnchanged) continue;
       const sha256 = known.sha256 ?? imported ?? (isUnchanged ? now : undefined);
       if (sha256 !== undefined) updated.set(known, { ...known, sha256, ...(sha256 === now ? { stamp } : {}) });
       if (now === undefined || sha256 !== now) changed.push(status);
     }
-    if (updated.size > 0) await this.#keep((kept) => ({ ...kept, known: kept.known.map((known) => updated.get(known) ?? known) }));
+
+    if (updated.size > 0) await this.#save((stored) => ({ ...stored, known: stored.known.map((known) => updated.get(known) ?? known) }));
     signal.throwIfAborted();
     return changed;
   }
 
-  #filesReady(changed: readonly Status[]): readonly Pending[] {
+  #filesReady(changed: readonly FileStatus[]): readonly Pending[] {
     const names = new Set(changed.map(({ name }) => name));
     for (const name of this.#pending.keys()) if (!names.has(name) && this.#pending.delete(name)) this.#ports.onGone(name);
+
     const nowMs = this.#ports.participant.clock.nowMs();
     const ready: Pending[] = [];
     for (const { name, bytes, modifiedMs, stamp } of changed) {
@@ -258,87 +261,87 @@ export class WatchedFolder {
         // A file that is still being copied may show an old modification time, and may therefore look complete.
         // So import a file only after a second scan has found it unchanged.
         const quietSinceMs = Math.min(nowMs, modifiedMs);
-        this.#set({ ...fresh, name, stamp, quietSinceMs, cameUnwatched: before?.cameUnwatched ?? !this.#hasPolled });
-      } else if (before.state !== 'failed' && bytes > 0 && nowMs - before.quietSinceMs >= this.#kept.quietSeconds * 1000)
+        this.#setPending({ ...newFile, name, stamp, quietSinceMs, cameUnwatched: before?.cameUnwatched ?? !this.#hasPolled });
+      } else if (before.state !== 'failed' && bytes > 0 && nowMs - before.quietSinceMs >= this.#stored.quietSeconds * 1000)
         ready.push(before);
     }
     this.#hasPolled = true;
     return ready;
   }
 
-  async #take(folder: string, file: Pending, stopped: AbortSignal): Promise<void> {
+  async #importFile(folder: string, file: Pending, stopped: AbortSignal): Promise<void> {
     const { participant, publish } = this.#ports;
     const { name } = file;
     const triedWith = JSON.stringify(await importPresets(participant.documents));
     if (file.triedWith === triedWith || !this.#pending.has(name)) return;
+
     const controller = new AbortController();
     const signal = AbortSignal.any([controller.signal, stopped]);
     this.#running = { name, controller };
     try {
-      const known = this.#kept.known.find((each) => each.name === name);
-      if (known?.sha256 !== undefined && known.sha256 === (await contentOf(join(folder, name), signal)))
-        return await this.#know({ ...known, stamp: file.stamp });
-      await this.#keep((kept) => ({ ...kept, begun: { name, atMs: participant.clock.nowMs() } }));
+      const known = this.#stored.known.find((each) => each.name === name);
+      if (known?.sha256 !== undefined && known.sha256 === (await hashOfContent(join(folder, name), signal)))
+        return await this.#saveKnown({ ...known, stamp: file.stamp });
+
+      await this.#save((stored) => ({ ...stored, begun: { name, atMs: participant.clock.nowMs() } }));
       const importing: Pending = { ...file, state: 'importing', error: null };
-      this.#set(importing);
+      this.#setPending(importing);
       const onProgress = (done: number, total: number) =>
-        this.#set({ ...importing, progress: total === 0 ? null : Math.min(1, done / total) });
-      await this.#know({
-        name,
-        datasetId: await importWatched(participant, this.#folderFile(folder, name), publish, { signal, onProgress }),
-      });
+        this.#setPending({ ...importing, progress: total === 0 ? null : Math.min(1, done / total) });
+      const datasetId = await importWatched(participant, this.#folderFile(folder, name), publish, { signal, onProgress });
+      await this.#saveKnown({ name, datasetId });
     } catch (error) {
       // If `close` aborted the import, the import does not count as failed. It runs again at the next start.
       if (this.#closing.signal.aborted) return;
-      await this.#keep((kept) => ({ ...kept, begun: null }));
-      this.#set({ ...file, triedWith, state: isAppError(error) && waitingCodes.includes(error.code) ? 'waiting' : 'failed', error });
+      await this.#save((stored) => ({ ...stored, begun: null }));
+      this.#setPending({ ...file, triedWith, state: isAppError(error) && waitingCodes.includes(error.code) ? 'waiting' : 'failed', error });
     } finally {
       this.#running = undefined;
     }
   }
 
   #folderFile(folder: string, name: string): FolderFile {
-    return { path: join(folder, name), names: new Set([name, ...this.#kept.known.map((known) => known.name)]) };
+    return { path: join(folder, name), names: new Set([name, ...this.#stored.known.map((known) => known.name)]) };
   }
 
-  async #know(known: Known): Promise<void> {
+  async #saveKnown(known: Known): Promise<void> {
     const { name } = known;
-    await this.#keep((kept) => ({
-      ...kept,
-      known: [...kept.known.filter((each) => each.name !== name), known],
-      begun: kept.begun?.name === name ? null : kept.begun,
+    await this.#save((stored) => ({
+      ...stored,
+      known: [...stored.known.filter((each) => each.name !== name), known],
+      begun: stored.begun?.name === name ? null : stored.begun,
     }));
     if (this.#pending.get(name)?.cameUnwatched) this.#cameUnwatched.add(name);
     else this.#cameUnwatched.delete(name);
     this.#pending.delete(name);
     if (known.datasetId === null) this.#ports.onGone(name);
-    else this.#ports.onChange(this.#imported(known));
+    else this.#ports.onChange(this.#importedFile(known));
   }
 
-  #imported({ name, datasetId, repeats }: Known): WatchedFile {
-    return { ...fresh, name, state: 'imported', datasetId, repeats: repeats ?? null, cameUnwatched: this.#cameUnwatched.has(name) };
+  #importedFile({ name, datasetId, repeats }: Known): WatchedFile {
+    return { ...newFile, name, state: 'imported', datasetId, repeats: repeats ?? null, cameUnwatched: this.#cameUnwatched.has(name) };
   }
 
-  #set(file: Pending): void {
+  #setPending(file: Pending): void {
     this.#pending.set(file.name, file);
     this.#ports.onChange(file);
   }
 
   /** Saves changes one at a time. */
-  #keep(change: (kept: Kept) => Kept): Promise<void> {
+  #save(change: (stored: Stored) => Stored): Promise<void> {
     return this.#saving(async () => {
-      const next = change(this.#kept);
+      const next = change(this.#stored);
       await this.#ports.participant.documents.save(watchDocument, next);
-      this.#kept = next;
+      this.#stored = next;
     });
   }
 }
 
-const off: Kept = { version: 1, folder: null, quietSeconds: 60, known: [], knowsArchives: true, knowsLinks: true, begun: null };
-const fresh = { state: 'changing', datasetId: null, repeats: null, error: null, progress: null } as const;
+const unwatched: Stored = { version: 1, folder: null, quietSeconds: 60, known: [], knowsArchives: true, knowsLinks: true, begun: null };
+const newFile = { state: 'changing', datasetId: null, repeats: null, error: null, progress: null } as const;
 
 /** Returns a file's SHA-256, or undefined if `signal` aborts or the file cannot be read. A logger may have locked the file. */
-async function contentOf(path: string, signal: AbortSignal): Promise<Hex | undefined> {
+async function hashOfContent(path: string, signal: AbortSignal): Promise<Hex | undefined> {
   try {
     return (await hashesOfFile(path, [], signal)).sha256;
   } catch (error) {
@@ -348,17 +351,11 @@ async function contentOf(path: string, signal: AbortSignal): Promise<Hex | undef
 }
 
 /** @throws AppError `FOLDER_UNREADABLE` */
-async function filesIn(folder: string): Promise<readonly Status[]> {
+async function filesIn(folder: string): Promise<readonly FileStatus[]> {
   const names = await dataNamesIn(folder).catch((cause: NodeJS.ErrnoException) => {
-    throw new AppError(
-      'FOLDER_UNREADABLE',
-      {
-        what: say`The folder ${folder} cannot be read (${cause.code ?? say`unknown reason`}).`,
-        consequence: 'New files in it are not imported.',
-        remedy: 'Check that it exists and that its disk is connected.',
-      },
-      { cause },
-    );
+    const what = say`The folder ${folder} cannot be read (${cause.code ?? say`unknown reason`}).`;
+    const remedy = 'Check that it exists and that its disk is connected.';
+    throw new AppError('FOLDER_UNREADABLE', { what, consequence: 'New files in it are not imported.', remedy }, { cause });
   });
   return (await filesNamed(folder, names)).map(({ name, stats: { size, mtimeMs, ctimeMs } }) => ({
     name,

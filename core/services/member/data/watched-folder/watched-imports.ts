@@ -19,13 +19,15 @@ import { removeDataset } from '../datasets/datasets.ts';
 import { importPresets } from '../datasets/import-presets.ts';
 import { lineageOf } from '../datasets/lineage.ts';
 import { overlapFinder } from '../datasets/overlaps.ts';
-import { type FileDataset, fileDatasets, noteSharedRows } from '../datasets/shared-rows.ts';
+import { type FileDataset, fileDatasets, saveSharedRows } from '../datasets/shared-rows.ts';
 import { importTable } from '../datasets/tables.ts';
 import { inheritTerms } from '../terms-of-use.ts';
 import { requireNoDeletedRows } from './deleted-rows.ts';
 
 /** The codes of the errors that make a file wait for the owner. */
 export const waitingCodes: readonly string[] = ['PRESET_MISSING', 'IMPORT_NEEDS_OWNER', 'IMPORT_REPEATS_ROWS', 'IMPORT_WAS_DELETED'];
+
+type Publish = (datasetId: Hex) => Promise<void>;
 
 export interface FolderFile {
   readonly path: string;
@@ -40,17 +42,24 @@ export interface FolderFile {
 export async function importWatched(
   participant: TradingHome,
   file: FolderFile,
-  publish: (datasetId: Hex) => Promise<void>,
+  publish: Publish,
   { signal, onProgress }: TransferOptions,
 ): Promise<Hex> {
   const { path } = file;
   const { sha256, contained } = await containedIn(file, await fileDatasets(participant), signal);
   const same = contained.find((dataset) => dataset.file.sha256 === sha256 && dataset.file.name === basename(path));
   if (same !== undefined) return same.datasetId;
-  if (contained[0] !== undefined) throw repeats(contained[0]);
+  if (contained[0] !== undefined) throw repeatedRowsError(contained[0]);
   await requireNoDeletedRows(participant, file, await fileDatasets(participant), signal);
+
   const preset = presetFor(await importPresets(participant.documents), await (await participant.tables).header(path, {}));
-  if (preset === undefined) throw noPreset(basename(path));
+  if (preset === undefined)
+    throw new AppError('PRESET_MISSING', {
+      what: say`There is no preset for the columns of ${basename(path)}.`,
+      consequence: 'The file is not imported yet.',
+      remedy: 'Import one such file by hand, and choose to keep the settings for files with the same columns.',
+    });
+
   const choice = {
     name: parse(path).name.slice(0, DATASET_NAME_LENGTH_MAX).toWellFormed(),
     pseudonymIndex: 0,
@@ -61,12 +70,17 @@ export async function importWatched(
   };
   const watch = { ...(signal ? { signal } : {}), ...(onProgress ? { onTransfer: onProgress } : {}) };
   const { datasetId } = await importTable(participant, path, choice, watch);
+
   // An import reads its file several times. If the file grew meanwhile, the table may lack rows that the stored file has.
   if ((await (await participant.tables).document(datasetId)).original?.sha256 !== sha256) {
     await removeDataset(participant, datasetId);
-    throw changedMeanwhile();
+    throw new AppError('DATASET_FILE_CHANGED', {
+      what: 'The file changed while it was being imported.',
+      consequence: 'Nothing was imported.',
+      remedy: 'The import starts again when the file has stopped changing.',
+    });
   }
-  await finish(participant, file, datasetId, publish);
+  await checkAndPublish(participant, file, datasetId, publish);
   return datasetId;
 }
 
@@ -75,46 +89,46 @@ export async function resumeWatched(
   participant: TradingHome,
   file: FolderFile,
   sinceMs: number,
-  publish: (datasetId: Hex) => Promise<void>,
+  publish: Publish,
 ): Promise<Hex | undefined> {
-  const made = sameNamed(file, await fileDatasets(participant));
+  const made = newestWithSameName(file, await fileDatasets(participant));
   if (made === undefined || made.createdAtMs < sinceMs) return undefined;
-  if (made.state === 'imported') await finish(participant, file, made.datasetId, publish);
+  if (made.state === 'imported') await checkAndPublish(participant, file, made.datasetId, publish);
   return made.datasetId;
 }
 
 /** Treats a dataset that the owner imported by hand as one of the folder. Returns the name of the dataset whose rows it repeats, if any. */
 export async function adoptWatched(participant: LocalHome, file: FolderFile, datasetId: Hex): Promise<string | undefined> {
-  const { made, others } = await among(participant, datasetId);
+  const { made, others } = await splitDatasets(participant, datasetId);
   await inheritTerms(participant, datasetId, predecessorsOf(made, file, others));
-  const earlier = (await containedIn(file, others)).contained[0] ?? (await repeatedBy(participant, made, sameNamed(file, others)));
+  const earlier = (await containedIn(file, others)).contained[0] ?? (await repeatedBy(participant, made, newestWithSameName(file, others)));
   if (earlier === undefined) return undefined;
   const related = (await overlapFinder(participant))(await lineageOf(participant, earlier.datasetId)).yes;
   const shared = [earlier];
   for (const other of others)
     if (other !== earlier && related.includes(other.datasetId) && (await repeatedBy(participant, made, other))) shared.push(other);
-  await noteSharedRows(participant, made, shared);
+  await saveSharedRows(participant, made, shared);
   return earlier.name;
 }
 
-async function finish(participant: TradingHome, file: FolderFile, datasetId: Hex, publish: (datasetId: Hex) => Promise<void>) {
-  const { made, others } = await among(participant, datasetId);
-  const earlier = await repeatedBy(participant, made, sameNamed(file, others));
+async function checkAndPublish(participant: TradingHome, file: FolderFile, datasetId: Hex, publish: Publish) {
+  const { made, others } = await splitDatasets(participant, datasetId);
+  const earlier = await repeatedBy(participant, made, newestWithSameName(file, others));
   if (earlier !== undefined) {
     await removeDataset(participant, datasetId);
-    throw repeats(earlier);
+    throw repeatedRowsError(earlier);
   }
   await inheritTerms(participant, datasetId, predecessorsOf(made, file, others));
   await publish(datasetId);
 }
 
-async function among(participant: LocalHome, datasetId: Hex): Promise<{ made: FileDataset; others: FileDataset[] }> {
+async function splitDatasets(participant: LocalHome, datasetId: Hex): Promise<{ made: FileDataset; others: FileDataset[] }> {
   const all = await fileDatasets(participant);
   const made = all.find((dataset) => dataset.datasetId === datasetId) as FileDataset;
   return { made, others: all.filter((dataset) => dataset !== made) };
 }
 
-function sameNamed({ path }: FolderFile, datasets: readonly FileDataset[]): FileDataset | undefined {
+function newestWithSameName({ path }: FolderFile, datasets: readonly FileDataset[]): FileDataset | undefined {
   return datasets.find(({ file }) => file.name === basename(path));
 }
 
@@ -147,26 +161,10 @@ function predecessorsOf(made: FileDataset, { path, names }: FolderFile, others: 
   ].map(({ datasetId }) => datasetId);
 }
 
-function noPreset(file: string): AppError {
-  return new AppError('PRESET_MISSING', {
-    what: say`There is no preset for the columns of ${file}.`,
-    consequence: 'The file is not imported yet.',
-    remedy: 'Import one such file by hand, and choose to keep the settings for files with the same columns.',
-  });
-}
-
-function repeats({ name }: FileDataset): AppError {
+function repeatedRowsError({ name }: FileDataset): AppError {
   return new AppError('IMPORT_REPEATS_ROWS', {
     what: say`This file has rows that the dataset "${name}" has too.`,
     consequence: 'Its new rows, if any, are not imported yet.',
     remedy: 'When the file is complete, import it by hand. In an exclusive sale, both datasets then count as one.',
-  });
-}
-
-function changedMeanwhile(): AppError {
-  return new AppError('DATASET_FILE_CHANGED', {
-    what: 'The file changed while it was being imported.',
-    consequence: 'Nothing was imported.',
-    remedy: 'The import starts again when the file has stopped changing.',
   });
 }
