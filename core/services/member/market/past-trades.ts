@@ -3,7 +3,7 @@ import type { Hex } from '../../../base/bytes.ts';
 import type { TradingHome } from '../home/ports.ts';
 import { confirmedNames } from '../membership/names/directory.ts';
 
-export interface PastTrades {
+interface PastTrades {
   readonly paid: number;
   /** The number of distinct pseudonyms that paid. One person may have several pseudonyms. */
   readonly buyers: number;

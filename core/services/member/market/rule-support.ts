@@ -1,4 +1,4 @@
-/** Asks storage nodes and judges which rules they know, to tell the user who still needs an update. */
+/** Asks storage nodes and judges which rules they support, so the user learns which of them need an update. */
 
 import type { PanelClient } from '../../../adapters/http/clients/panel.ts';
 import { responseTimeout } from '../../../adapters/system/timeout.ts';
@@ -12,7 +12,7 @@ import { tradeTools } from '../home/trade-tools.ts';
 const RESPONSE_TIMEOUT_MS = 4000;
 
 /** Which of some services know a set of rules. */
-export interface Knowing<Name> {
+interface RuleSupport<Name> {
   readonly knowing: Name[];
   /** These services need an update. */
   readonly outdated: Name[];
@@ -20,63 +20,55 @@ export interface Knowing<Name> {
   readonly silent: Name[];
 }
 
-interface Publisher {
+interface Service {
   rules(signal: AbortSignal): Promise<readonly string[]>;
   giveUpIfSilent?(signal: AbortSignal): void;
 }
 
-/** Stops waiting for silent services once `needed` know the rules. */
-async function whoKnows<Name>(
+/** Groups services by whether they know `rules`. Stops waiting for silent ones once `needed` do. */
+async function ruleSupportOf<Name>(
   rules: readonly string[],
-  services: readonly (readonly [Name, Publisher])[],
+  services: readonly (readonly [Name, Service])[],
   needed: number,
-): Promise<Knowing<Name>> {
+): Promise<RuleSupport<Name>> {
   const signal = responseTimeout(RESPONSE_TIMEOUT_MS);
-  const sort = (service: Publisher): Promise<keyof Knowing<Name>> =>
-    service.rules(signal).then(
-      (known) => (rules.every((rule) => known.includes(rule)) ? 'knowing' : 'outdated'),
-      (error: unknown) => {
-        if (isAppError(error) || error === signal.reason) return 'silent';
-        throw error;
-      },
-    );
   const ended = new AbortController();
-  const asked = services.map(([, service]) => sort(service));
   let knowing = 0;
-  const count = (group: keyof Knowing<Name>) => {
-    if (group === 'knowing' && ++knowing === needed) for (const [, service] of services) service.giveUpIfSilent?.(ended.signal);
-    return group;
+  const classify = async (service: Service): Promise<keyof RuleSupport<Name>> => {
+    try {
+      const known = await service.rules(signal);
+      if (!rules.every((rule) => known.includes(rule))) return 'outdated';
+    } catch (error) {
+      if (isAppError(error) || error === signal.reason) return 'silent';
+      throw error;
+    }
+    if (++knowing === needed) for (const [, other] of services) other.giveUpIfSilent?.(ended.signal);
+    return 'knowing';
   };
-  const sorted = await Promise.all(asked.map((group) => group.then(count))).finally(() => ended.abort());
-  const named = (group: keyof Knowing<Name>) => services.flatMap(([name], position) => (sorted[position] === group ? [name] : []));
+
+  const groups = await Promise.all(services.map(([, service]) => classify(service))).finally(() => ended.abort());
+  const named = (group: keyof RuleSupport<Name>) => services.flatMap(([name], position) => (groups[position] === group ? [name] : []));
   return { knowing: named('knowing'), outdated: named('outdated'), silent: named('silent') };
 }
 
-/** Sorts the storage nodes of a market by their numbers, which start at 1. The default is the newest market. */
-export function nodesKnowing(participant: TradingHome, rules: readonly string[], market?: Hex): Promise<Knowing<number>> {
+/** Names the storage nodes of a market by their numbers, which start at 1. The default is the newest market. */
+export function nodesKnowing(participant: TradingHome, rules: readonly string[], market?: Hex): Promise<RuleSupport<number>> {
   const { proxies, place } = tradeTools(participant, {}, market);
-  const nodes = proxies(participant.keysOf(0));
-  return whoKnows(
-    rules,
-    nodes.map((node, position) => [position + 1, node]),
-    2 * place.market.threshold - 1,
-  );
+  const nodes = proxies(participant.keysOf(0)).map((node, position) => [position + 1, node] as const);
+  return ruleSupportOf(rules, nodes, 2 * place.market.threshold - 1);
 }
 
-/** Sorts the judges of a market by their companies. `isMajority` says whether those who know the rules can decide a sale. */
+/** Names the judges of a market by their companies. `isMajority` says whether those who know the rules can decide a sale. */
 export async function judgesKnowing(
   authorities: PanelClient,
   rules: readonly string[],
   market: Hex,
-): Promise<Knowing<string> & { readonly isMajority: boolean }> {
+): Promise<RuleSupport<string> & { readonly isMajority: boolean }> {
   const { network, panel } = authorities;
   const sole = soleJudgeOf(network, market);
   const judges = panel.members.filter(({ account }) => account === (sole ?? account));
   const needed = sole === null ? panel.threshold : 1;
-  const sorted = await whoKnows(
-    rules,
-    judges.map((judge) => [judge.name, authorities.clientOf(judge)]),
-    needed,
-  );
-  return { ...sorted, isMajority: sorted.knowing.length >= needed };
+  const clients = judges.map((judge) => [judge.name, authorities.clientOf(judge)] as const);
+  const support = await ruleSupportOf(rules, clients, needed);
+  return { ...support, isMajority: support.knowing.length >= needed };
 }

@@ -21,30 +21,25 @@ export interface ListedDataset extends Listing {
   readonly owner: Hex;
 }
 
-/**
- * Returns the datasets in the catalogue, sorted by title. Leaves out owners whose enrolment has expired or was revoked.
- * @throws AppError `CATALOGUE_UNREACHABLE`, `CHAIN_UNREACHABLE`
- */
+/** Returns the catalogue's datasets of active owners, sorted by title. @throws AppError `CATALOGUE_UNREACHABLE`, `CHAIN_UNREACHABLE` */
 export async function readCatalogue(participant: TradingHome): Promise<ListedDataset[]> {
   const entries = await readEntries(catalogueSources(participant, 0));
   const listed = [...entries.values()].flatMap(({ datasetId, owner, words }) => {
     const listing = listingIn(words);
     return listing === null ? [] : { ...listing, datasetId, owner };
   });
-  return (await ofLiveOwners(participant, listed)).sort((left, right) => left.title.localeCompare(right.title));
+  return (await ofActiveOwners(participant, listed)).sort((left, right) => left.title.localeCompare(right.title));
 }
 
-export async function ofLiveOwners<Item extends { readonly owner: Hex }>(
-  participant: ReadingHome,
-  items: readonly Item[],
-): Promise<Item[]> {
+/** Leaves out the items of owners whose enrolment has expired or was revoked. */
+export async function ofActiveOwners<Item extends { owner: Hex }>(participant: ReadingHome, items: readonly Item[]): Promise<Item[]> {
   const now = await participant.trade.timeSeconds();
-  const live = new Set<Hex>();
+  const active = new Set<Hex>();
   for (const owner of new Set(items.map((each) => each.owner))) {
     const entity = await participant.chain.entity(owner);
-    if (entity !== null && !entity.revoked && entity.expiry >= now) live.add(owner);
+    if (entity !== null && !entity.revoked && entity.expiry >= now) active.add(owner);
   }
-  return items.filter(({ owner }) => live.has(owner));
+  return items.filter(({ owner }) => active.has(owner));
 }
 
 /** Returns the catalogue entry of one of the user's datasets, or null if the dataset is not listed. */
@@ -66,13 +61,10 @@ export async function proposedListing(participant: LocalHome, datasetId: Hex): P
 /** Returns what an entry says about a dataset, which need not be recorded yet. */
 export async function describeDataset(participant: LocalHome, { datasetId, name }: DatasetWork): Promise<Listing> {
   const tables = await participant.tables;
+  const { columns } = await tables.document(datasetId);
   return {
     title: name.slice(0, TITLE_LENGTH_MAX).toWellFormed(),
-    columns: (await tables.document(datasetId)).columns.map(({ kind, title, unit }) => ({
-      kind,
-      title,
-      unit: kind === 'number' ? unit : '',
-    })),
+    columns: columns.map(({ kind, title, unit }) => ({ kind, title, unit: kind === 'number' ? unit : '' })),
     moreColumns: 0,
     ...(await tables.extent(datasetId)),
     keywords: [],
@@ -122,11 +114,11 @@ async function ownEntry(participant: TradingHome, dataset: Owned): Promise<Entry
 async function replaceEntry(participant: TradingHome, dataset: Owned, words: string): Promise<void> {
   const { datasetId, pseudonymIndex } = dataset;
   const sources = catalogueSources(participant, pseudonymIndex);
-  // The entry with the highest serial number wins.
-  // After an interrupted change, an offline proxy may hold a higher number than the proxies that answer.
+  // The highest serial number wins. After an interrupted change, an offline proxy may hold a higher one than the proxies that answer.
   // Adding 1 to the highest known number is then not enough, so the new number is at least the current time.
   const serial = Math.max(Math.floor(participant.clock.nowMs()), ((await ownEntry(participant, dataset))?.serial ?? 0) + 1);
   const entry = signEntry(participant.keysOf(pseudonymIndex).account, sources.place, { datasetId, serial, words });
+
   const failure = await leaveAtProxies(sources, (proxy) => proxy.putEntry(entry));
   if (failure !== undefined)
     throw new AppError('STORAGE_NODES_TOO_FEW', {

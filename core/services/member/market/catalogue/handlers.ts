@@ -19,7 +19,7 @@ import { type ListedDataset, listDataset, ownListing, proposedListing, readCatal
  * Storage nodes do not announce changes, and send a long catalogue page by page.
  * So a window gets such a catalogue from memory for this long, which is less than the pause between its reloads.
  */
-const KEPT_MS = 50_000;
+const CACHE_MS = 50_000;
 
 export function catalogueHandlers(
   member: Member,
@@ -27,21 +27,22 @@ export function catalogueHandlers(
   const { participant } = member;
   /** A window also shows these screens on a network of version 1. */
   const refuseCommandOnVersion1 = ({ isCommand }: CallContext) => isCommand && requireUpgraded(participant);
-  let kept: { readonly entries: readonly ListedDataset[]; readonly untilMs: number } | undefined;
+  let cached: { readonly entries: readonly ListedDataset[]; readonly untilMs: number } | undefined;
   const catalogue = async ({ isCommand }: CallContext) => {
-    if (!isCommand && kept !== undefined && participant.clock.nowMs() < kept.untilMs) return kept.entries;
+    if (!isCommand && cached !== undefined && participant.clock.nowMs() < cached.untilMs) return cached.entries;
     const entries = await readCatalogue(participant);
-    kept = entries.length > PAGE_ENTRIES ? { entries, untilMs: participant.clock.nowMs() + KEPT_MS } : undefined;
+    cached = entries.length > PAGE_ENTRIES ? { entries, untilMs: participant.clock.nowMs() + CACHE_MS } : undefined;
     return entries;
   };
   const changing = <Result>(context: CallContext, work: () => Promise<Result>) => {
     refuseCommandOnVersion1(context);
-    // Tell the windows to reload the catalogue even after a failure, because the change may have reached some storage nodes.
+    // Notify the windows even after a failure, because the change may have reached some storage nodes.
     return work().finally(() => {
-      kept = undefined;
+      cached = undefined;
       member.changed('catalogue');
     });
   };
+
   return {
     'catalogue.list': async ({ search, datasetId, owner, ...page }, context) => {
       const names = search ? await searchedNames(member) : undefined;
@@ -77,7 +78,7 @@ export function catalogueHandlers(
     'terms.attach': async ({ datasetId, text }, context) =>
       termsView(await changing(context, () => attachTerms(participant, datasetId as Hex, text))),
     'terms.text': async ({ hash }) => ({ text: await termsText(participant, hash as Hex) }),
-    'market.requests': (asked) => pastRequests(participant, asked),
+    'market.requests': (query) => pastRequests(participant, query),
     'market.prices': ({ words }) => pastPrices(participant, words),
     'market.pastTrades': ({ owner }) => pastTrades(participant, owner as Hex),
   };

@@ -9,18 +9,19 @@ import { type KnownListing, readListing } from './read-listings.ts';
 
 type Version = Pick<Listing, 'version' | 'sinceSeconds' | 'feed'>;
 
-const VERSIONS_KEPT = 10_000;
+const VERSIONS_CACHED = 10_000;
 const READS_AT_ONCE = 4;
 /** A version never changes, so each open home reads it once. */
-const versionsIn = new WeakMap<TradingHome, Map<string, Version>>();
+const versionCaches = new WeakMap<TradingHome, Map<string, Version>>();
 
 /** @throws AppError `CATALOGUE_UNREACHABLE` */
 export async function readCalendar(participant: TradingHome, { listing: newest, secret }: KnownListing): Promise<Calendar> {
   if (newest.feed?.hours === undefined) return [];
   const { listingId } = newest;
-  const known = versionsIn.get(participant) ?? new Map<string, Version>();
-  versionsIn.set(participant, known);
-  if (known.size > VERSIONS_KEPT) known.clear();
+  const known = versionCaches.get(participant) ?? new Map<string, Version>();
+  versionCaches.set(participant, known);
+  if (known.size > VERSIONS_CACHED) known.clear();
+
   const numbers = Array.from({ length: newest.version - 1 }, (_, place) => place + 1);
   const earlier = await mapConcurrently(numbers, READS_AT_ONCE, async (version) => {
     const key = `${listingId} ${version}`;
@@ -31,7 +32,7 @@ export async function readCalendar(participant: TradingHome, { listing: newest, 
   return calendarOf([...earlier, newest], participant.clock.nowMs());
 }
 
-/** A version that its owner has left out or garbled excuses no period. */
+/** A missing or invalid version states no working hours, so it excuses no missing period. */
 async function readVersion(participant: TradingHome, link: string, version: number): Promise<Version> {
   try {
     const { sinceSeconds, feed } = (await readListing(participant, link, version)).listing;

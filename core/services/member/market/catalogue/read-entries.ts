@@ -22,9 +22,7 @@ import {
 import type { CatalogueProxy } from '../../../../sharing/trade/ports.ts';
 import { type CatalogueSources, READING_MS } from '../../home/storage-nodes.ts';
 
-const firstId: Hex = `0x${'00'.repeat(32)}`;
-const takenBackSchema = z.strictObject({ version: z.literal(1), entries: z.array(entrySchema) });
-const takenBackDocument = singleDocument('catalogue-taken-back', takenBackSchema);
+const takenBackDocument = singleDocument('catalogue-taken-back', z.strictObject({ version: z.literal(1), entries: z.array(entrySchema) }));
 /** For each open home, the entries whose signatures the last reading has checked. */
 const verifiedIn = new WeakMap<Documents, ReadonlySet<string>>();
 
@@ -32,52 +30,55 @@ const verifiedIn = new WeakMap<Documents, ReadonlySet<string>>();
  * Returns the newest valid entries, keyed by `entryName`. If `only` is set, returns only the entries of that dataset.
  * @throws AppError `CATALOGUE_UNREACHABLE`
  */
-export async function readEntries(
-  { proxies, retired = [], quorum, place, documents }: CatalogueSources,
-  only?: Hex,
-): Promise<ReadonlyMap<string, Entry>> {
+export async function readEntries(sources: CatalogueSources, only?: Hex): Promise<ReadonlyMap<string, Entry>> {
+  const { place, documents } = sources;
   const timeout = responseTimeout(READING_MS);
   const verifiedBefore = verifiedIn.get(documents);
   const verified = new Set(only === undefined ? [] : verifiedBefore);
-  const isSigned = (entry: Entry) => {
-    const text = JSON.stringify(entry);
-    if (!verified.has(text) && (verifiedBefore?.has(text) || isEntrySigned(entry, place))) verified.add(text);
-    return verified.has(text);
-  };
-  const held = new Map<CatalogueProxy, readonly Entry[]>();
-  let cause: AppError | undefined;
-  const asked = [...proxies, ...retired];
-  const answered = () => proxies.filter((proxy) => held.has(proxy)).length;
-  // A change of the catalogue may have reached only `quorum` proxies.
-  // So if `quorum` or more proxies fail to answer, this function could miss a change.
-  const hasQuorum = () => answered() > proxies.length - quorum;
-  for await (const response of resultsOf(asked, (proxy) => entriesAt(proxy, only, isSigned, timeout), hasQuorum)) {
-    if ('failure' in response) cause = response.failure;
-    else if (response.value !== null) held.set(asked[response.position] as CatalogueProxy, response.value);
-  }
+  const isSigned = cachingVerifier((entry: Entry) => isEntrySigned(entry, place), verified, verifiedBefore);
+  const held = await readFromQuorum(sources, (proxy) => entriesAt(proxy, only, isSigned, timeout));
   verifiedIn.set(documents, verified);
-  if (!hasQuorum()) throw tooFewCopies(answered(), proxies.length, cause);
-  const remembered = (await documents.load(takenBackDocument))?.entries ?? [];
-  const newest = newestEntries([...remembered, ...[...held.values()].flat()]);
+
+  const stored = (await documents.load(takenBackDocument))?.entries ?? [];
+  const newest = newestEntries([...stored, ...[...held.values()].flat()]);
   const takenBack = [...newest.values()].filter(({ words }) => words === '').slice(-ENTRIES_MAX);
-  if (JSON.stringify(takenBack) !== JSON.stringify(remembered))
+  if (JSON.stringify(takenBack) !== JSON.stringify(stored))
     await ifWritable(() => documents.save(takenBackDocument, { version: 1, entries: takenBack }));
-  // Send each proxy the withdrawals that it has missed, and ignore failures.
-  // If a proxy refuses a withdrawal, the next member who reads the catalogue sends that withdrawal again.
+
+  // Failures are ignored, because the next member who reads the catalogue sends the withdrawals again.
   await Promise.allSettled([...held].map(([proxy, entries]) => forwardTakenBack(proxy, entries, newest, timeout)));
   return newest;
 }
 
-export function tooFewCopies(answered: number, asked: number, cause?: AppError): AppError {
-  return new AppError(
-    'CATALOGUE_UNREACHABLE',
-    {
-      what: say`Too few storage nodes sent their copy of the catalogue: ${answered} of ${asked}.`,
-      consequence: 'Nothing was changed.',
-      remedy: cause?.sentences.remedy ?? say`Try again later. If the problem persists, tell the operator of the network.`,
-    },
-    { cause },
-  );
+/** Returns a signature check that skips the items in `verified` or `before`. It adds each valid item to `verified`. */
+export function cachingVerifier<Item>(verify: (item: Item) => boolean, verified: Set<string>, before?: ReadonlySet<string>) {
+  return (item: Item): boolean => {
+    const text = JSON.stringify(item);
+    if (!verified.has(text) && (before?.has(text) || verify(item))) verified.add(text);
+    return verified.has(text);
+  };
+}
+
+/** Returns each proxy's items. `read` returns null for a proxy that lies or is too slow. @throws AppError `CATALOGUE_UNREACHABLE` */
+export async function readFromQuorum<Item>(
+  { proxies, retired = [], quorum }: CatalogueSources,
+  read: (proxy: CatalogueProxy) => Promise<Item[] | null>,
+): Promise<Map<CatalogueProxy, Item[]>> {
+  const all = [...proxies, ...retired];
+  const held = new Map<CatalogueProxy, Item[]>();
+  const answered = () => proxies.filter((proxy) => held.has(proxy)).length;
+  // A change may have reached only `quorum` proxies. If that many fail to answer, the reader could miss it.
+  const hasQuorum = () => answered() > proxies.length - quorum;
+  let cause: AppError | undefined;
+  for await (const response of resultsOf(all, read, hasQuorum)) {
+    if ('failure' in response) cause = response.failure;
+    else if (response.value !== null) held.set(all[response.position] as CatalogueProxy, response.value);
+  }
+  if (hasQuorum()) return held;
+
+  const what = say`Too few storage nodes sent their copy of the catalogue: ${answered()} of ${proxies.length}.`;
+  const remedy = cause?.sentences.remedy ?? say`Try again later. If the problem persists, tell the operator of the network.`;
+  throw new AppError('CATALOGUE_UNREACHABLE', { what, consequence: 'Nothing was changed.', remedy }, { cause });
 }
 
 /** Reads the entries of one proxy. Returns null if an entry is forged, or if the proxy sends too many pages or is too slow. */
@@ -88,7 +89,7 @@ async function entriesAt(
   timeout: AbortSignal,
 ): Promise<Entry[] | null> {
   const found: Entry[] = [];
-  let from = only ?? firstId;
+  let from: Hex = only ?? `0x${'00'.repeat(32)}`;
   for (let page = 0; page < ENTRIES_MAX / PAGE_ENTRIES && !timeout.aborted; page++) {
     const { entries, next } = await proxy.cataloguePage(from);
     const wanted = entries.filter(({ datasetId }) => only === undefined || datasetId === only);

@@ -26,7 +26,7 @@ import { outlierNotes } from '../../../../sharing/trade/stated-outliers.ts';
 import { licenceOf } from '../../../../sharing/trade/terms-of-use.ts';
 import type { TradingHome } from '../../home/ports.ts';
 import { type CatalogueSources, catalogueSources, READING_MS } from '../../home/storage-nodes.ts';
-import { tooFewCopies } from './read-entries.ts';
+import { cachingVerifier, readFromQuorum } from './read-entries.ts';
 
 export interface KnownListing {
   readonly listing: Listing;
@@ -43,6 +43,7 @@ export async function readListing(participant: TradingHome, idOrLink: string, ve
   const name = listingNameIn(idOrLink);
   const [signed, ...others] = name === null ? [] : await newestCopies(catalogueSources(participant, 0), name.listingId, version);
   if (name === null || signed === undefined) throw unknownListing();
+
   const listing = await openListing(signed, name.secret);
   if (listing === null && signed.sealed)
     throw new AppError('LISTING_NEEDS_LINK', {
@@ -71,15 +72,12 @@ export function unknownListing(): AppError {
 /** Returns each node's copy of one version, by default of the newest. @throws AppError `CATALOGUE_UNREACHABLE` */
 export async function newestCopies(sources: CatalogueSources, listingId: Hex, version?: number): Promise<SignedListing[]> {
   // The nodes usually have the same copy, whose signature is checked once.
-  const verified = new Set<string>();
+  const isSigned = cachingVerifier((signed: SignedListing) => isListingSigned(signed, sources.place), new Set());
   const copies = await fromNodes(sources, async (node, signal) => {
     const signed = await node.listing(listingId, version, signal);
     if (signed === null) return [];
     if (signed.listingId !== listingId || signed.version !== (version ?? signed.version)) return null;
-    const text = JSON.stringify(signed);
-    if (!verified.has(text) && !isListingSigned(signed, sources.place)) return null;
-    verified.add(text);
-    return [signed];
+    return isSigned(signed) ? [signed] : null;
   });
   const newest = Math.max(...copies.map((copy) => copy.version));
   return copies.filter((copy) => copy.version === newest);
@@ -92,11 +90,7 @@ const verifiedIn = new WeakMap<object, ReadonlySet<string>>();
 export async function newestListings(sources: CatalogueSources, whose: 'all' | 'own'): Promise<SignedListing[]> {
   const before = verifiedIn.get(sources.documents);
   const verified = new Set<string>();
-  const isSigned = (signed: SignedListing) => {
-    const text = JSON.stringify(signed);
-    if (!verified.has(text) && (before?.has(text) || isListingSigned(signed, sources.place))) verified.add(text);
-    return verified.has(text);
-  };
+  const isSigned = cachingVerifier((signed: SignedListing) => isListingSigned(signed, sources.place), verified, before);
   const copies = await fromNodes(sources, async (node, signal) => {
     const found: SignedListing[] = [];
     let from: Hex | null = `0x${'00'.repeat(32)}`;
@@ -115,23 +109,12 @@ export async function newestListings(sources: CatalogueSources, whose: 'all' | '
 
 /** Joins the answers of all nodes. `ask` returns null for a node that lies. A node that is too slow counts as silent. */
 async function fromNodes(
-  { proxies, retired = [], quorum }: CatalogueSources,
+  sources: CatalogueSources,
   ask: (node: CatalogueProxy, signal: AbortSignal) => Promise<SignedListing[] | null>,
 ): Promise<SignedListing[]> {
   const timeout = responseTimeout(READING_MS);
   const inTime = (node: CatalogueProxy) => ask(node, timeout).catch((error: unknown) => (timeout.aborted ? null : Promise.reject(error)));
-  const found: SignedListing[] = [];
-  let answered = 0;
-  let cause: AppError | undefined;
-  // A version may have reached only `quorum` nodes.
-  const hasQuorum = () => answered > proxies.length - quorum;
-  for await (const response of resultsOf([...proxies, ...retired], inTime, hasQuorum)) {
-    if ('failure' in response) cause = response.failure;
-    else found.push(...(response.value ?? []));
-    if ('value' in response && response.value !== null && response.position < proxies.length) answered++;
-  }
-  if (!hasQuorum()) throw tooFewCopies(answered, proxies.length, cause);
-  return found;
+  return [...(await readFromQuorum(sources, inTime)).values()].flat();
 }
 
 /** Fetches the preview that a listing names. Returns null if it names none. @throws AppError `PREVIEW_MISSING` */
@@ -184,6 +167,7 @@ export function entryViewOf({ listing, owner, secret }: KnownListing): EntryView
   };
 }
 
+/** Returns a feed's working hours, and the columns that are thinned by another rule than the feed's own. */
 export function rulesAndHours({ feed, columns }: Listing): Pick<CadenceView, 'takes' | 'hours'> {
   const every = feed?.cadence.every;
   const takes = columns.slice(1).flatMap(({ title, kind }, place) => {
@@ -193,7 +177,7 @@ export function rulesAndHours({ feed, columns }: Listing): Pick<CadenceView, 'ta
   return { takes, hours: feed?.hours ?? null };
 }
 
-/** A feed that started without a past period states one row, because its usual number was unknown. */
+/** Estimates the time between a feed's rows. A feed that started without a past period states one row, which says nothing. */
 function sampleInterval({ feed, sampling, rows }: Listing): number | null {
   if (feed === null) return null;
   const { periodSeconds, every } = feed.cadence;

@@ -14,33 +14,34 @@ import type { TradingHome } from '../../home/ports.ts';
 import { catalogueSources } from '../../home/storage-nodes.ts';
 import { searchedNames } from '../../membership/names/searched-names.ts';
 import type { Handlers, Member } from '../../work/member.ts';
-import { ofLiveOwners, readCatalogue } from './entries.ts';
+import { ofActiveOwners, readCatalogue } from './entries.ts';
 import { entryViewOf, type KnownListing, newestListings } from './read-listings.ts';
 
 /** A window gets a long catalogue from memory for this long, so that typing a search does not read all nodes for each letter. */
-const KEPT_MS = 50_000;
+const CACHE_MS = 50_000;
 
 export function catalogueSearch(member: Member): Handlers['listing.search'] {
   const { participant } = member;
-  let kept: { readonly entries: readonly EntryView[]; readonly untilMs: number; readonly own: unknown } | undefined;
-  return async (asked, { isCommand }) => {
+  let cached: { readonly entries: readonly EntryView[]; readonly untilMs: number; readonly own: unknown } | undefined;
+  return async (query, { isCommand }) => {
     const nowMs = participant.clock.nowMs();
     const own = await keptListings(participant);
-    if (isCommand || kept === undefined || nowMs >= kept.untilMs || kept.own !== own) {
+    if (isCommand || cached === undefined || nowMs >= cached.untilMs || cached.own !== own) {
       const entries = await allEntries(participant);
-      kept = { entries, own, untilMs: entries.length > PAGE_ENTRIES ? nowMs + KEPT_MS : 0 };
+      cached = { entries, own, untilMs: entries.length > PAGE_ENTRIES ? nowMs + CACHE_MS : 0 };
     }
-    const { entries } = kept;
-    const names = asked.search ? await searchedNames(member) : undefined;
-    const translated = new Map(asked.quantityNames);
+
+    const { entries } = cached;
+    const names = query.search ? await searchedNames(member) : undefined;
+    const translated = new Map(query.quantityNames);
     const textsOf = (entry: EntryView) => [
       ...listingTexts(entry),
       ...quantitiesOf(entry).map((quantity) => translated.get(quantity)),
       entry.priced?.description,
       names?.get(entry.owner as Hex) ?? entry.owner.slice(2, 6),
     ];
-    const found = entries.filter((entry) => passes(entry, asked) && (!asked.search || matches(asked.search, ...textsOf(entry))));
-    return { ...pageOf(found, asked), quantities: [...new Set(entries.flatMap(quantitiesOf))].sort() };
+    const found = entries.filter((entry) => passesFilters(entry, query) && (!query.search || matches(query.search, ...textsOf(entry))));
+    return { ...pageOf(found, query), quantities: [...new Set(entries.flatMap(quantitiesOf))].sort() };
   };
 }
 
@@ -51,14 +52,14 @@ async function allEntries(participant: TradingHome): Promise<EntryView[]> {
     const listing = each.ended ? null : await openListing(each, null);
     if (listing !== null) listed.push({ listing, owner: each.owner, secret: null });
   }
-  const priced = (await ofLiveOwners(participant, listed)).map(entryViewOf);
+  const priced = (await ofActiveOwners(participant, listed)).map(entryViewOf);
   const taken = new Set(priced.map(({ owner, datasetId }) => `${owner} ${datasetId}`));
   const others = plain.filter(({ owner, datasetId }) => !taken.has(`${owner} ${datasetId}`));
   const entries = [...priced, ...others.map((entry) => ({ ...entry, terms: termsView(entry.terms), priced: null }))];
   return entries.sort((left, right) => left.title.localeCompare(right.title));
 }
 
-function passes(entry: EntryView, { quantity, from, to, priceMax, kind }: RequestOf<'listing.search'>): boolean {
+function passesFilters(entry: EntryView, { quantity, from, to, priceMax, kind }: RequestOf<'listing.search'>): boolean {
   const feed = entry.priced?.feed ?? null;
   const days = feed === null ? entry.period : [new Date(feed.firstMs).toJSON().slice(0, 10), '9999-12-31'];
   return (

@@ -7,7 +7,7 @@ import { readListing, readListingPreview } from './read-listings.ts';
 
 type Thumbnail = NonNullable<ResponseOf<'listing.thumbnail'>>;
 
-/** A version never changes, and its preview can have 256 kB. */
+/** Thumbnails are cached, because a version never changes and its preview can have 256 kB. */
 const thumbnails = recent<Thumbnail | null>(500);
 
 /** Takes the first column whose values change, because a constant says little. @throws AppError `PREVIEW_MISSING` */

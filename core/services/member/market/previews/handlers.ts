@@ -20,14 +20,14 @@ import { fetchPreview, ownPreview } from './previews.ts';
 import { viewOf, viewOfOwn } from './views.ts';
 
 /** A window shows many offers at once, so they share the judges' answers for this long. */
-const JUDGES_MS = 10_000;
-const judgesAsked = recent<Awaited<ReturnType<typeof judgesKnowing>>>(1);
+const JUDGES_CACHE_MS = 10_000;
+const judgesCache = recent<Awaited<ReturnType<typeof judgesKnowing>>>(1);
 
 export function previewHandlers(member: Member): Handlers<keyof typeof previewOperations> {
   const { participant } = member;
   return {
-    'offer.preview': (asked) => offerPreview(member, asked),
-    'offer.planPreview': (asked) => planPreview(participant, asked),
+    'offer.preview': (query) => offerPreview(member, query),
+    'offer.planPreview': (query) => planPreview(participant, query),
     'offer.updatesNeeded': async () => {
       const market = participant.network.contracts.tradeMarket;
       if (market === undefined) return { storageNodes: [], judges: [] };
@@ -40,26 +40,20 @@ export function previewHandlers(member: Member): Handlers<keyof typeof previewOp
   };
 }
 
-async function offerPreview(member: Member, asked: RequestOf<'offer.preview'>): Promise<ResponseOf<'offer.preview'>> {
+async function offerPreview(member: Member, query: RequestOf<'offer.preview'>): Promise<ResponseOf<'offer.preview'>> {
   const { participant } = member;
-  const offer = await participant.trade.offer(BigInt(asked.offerId));
-  if (offer === null) throw unknownOffer(asked.offerId);
+  const offer = await participant.trade.offer(BigInt(query.offerId));
+  if (offer === null) throw unknownOffer(query.offerId);
   const { words, answer } = await participant.trade.offerWords(offer.offerId);
   const described = describedHash(answer, words);
-  if (asked.described === undefined) await requireOfferAsRead(participant, asked.offerId, described);
-  else if (asked.described !== described) throw offerChanged();
+  if (query.described === undefined) await requireOfferAsRead(participant, query.offerId, described);
+  else if (query.described !== described) throw offerChanged();
   const preview = await previewFor(participant, offer, requireClaim(words));
-  const { isMajority, outdated, silent } = await judgesAsked(
-    participant,
-    `${offer.market} ${Math.floor(participant.clock.nowMs() / JUDGES_MS)}`,
-    async () => judgesKnowing(await participant.pkg.current(), [PREVIEW_RULE], offer.market),
-  );
-  return {
-    preview,
-    described: isOwn(member, offer.buyer) ? described : null,
-    isChecked: isMajority,
-    judges: { outdated, silent },
-  };
+
+  const key = `${offer.market} ${Math.floor(participant.clock.nowMs() / JUDGES_CACHE_MS)}`;
+  const askJudges = async () => judgesKnowing(await participant.pkg.current(), [PREVIEW_RULE], offer.market);
+  const { isMajority, outdated, silent } = await judgesCache(participant, key, askJudges);
+  return { preview, described: isOwn(member, offer.buyer) ? described : null, isChecked: isMajority, judges: { outdated, silent } };
 }
 
 /** @throws AppError `PREVIEW_NONE`, `PREVIEW_UNKNOWN` */

@@ -24,8 +24,7 @@ import type { LocalHome, TradingHome } from '../../home/ports.ts';
 import { tradeTools } from '../../home/trade-tools.ts';
 import { nodesKnowing } from '../rule-support.ts';
 
-const sentSchema = z.strictObject({ version: z.literal(1), levels: z.array(previewLevel) });
-export const previewSentDocument = documentFamily('preview-sent-', sentSchema);
+const previewSentDocument = documentFamily('preview-sent-', z.strictObject({ version: z.literal(1), levels: z.array(previewLevel) }));
 
 export function datasetsPreviewed({ documents }: LocalHome): Promise<Hex[]> {
   return hexIdsIn(documents, previewSentDocument);
@@ -36,7 +35,7 @@ export async function levelsSent({ documents }: LocalHome, datasetId: Hex): Prom
   return (await documents.load(previewSentDocument(datasetId)))?.levels ?? [];
 }
 
-/** Remembers the preview of an offer with this description, if it has one. */
+/** Stores that a preview has left the home, if the offer's description `words` names one. */
 export async function notePreviewSent(participant: LocalHome, datasetId: Hex, words: string): Promise<void> {
   const claim = bindingClaimIn(words);
   const levels = await levelsSent(participant, datasetId);
@@ -44,48 +43,47 @@ export async function notePreviewSent(participant: LocalHome, datasetId: Hex, wo
   await participant.documents.save(previewSentDocument(datasetId), { version: 1, levels: [...levels, claim.level] });
 }
 
-/** A preview never changes, and a window asks for it again after each event. */
-const made = recent<string>(16);
-const fetched = recent<Preview>(64);
+/** Previews are cached, because they never change and a window asks for them again after each event. */
+const ownPreviews = recent<string>(16);
+const fetchedPreviews = recent<Preview>(64);
 
 /** Returns the preview of one of the owner's datasets, as canonical JSON. */
 export async function ownPreview(participant: LocalHome, datasetId: Hex, level: PreviewLevel): Promise<string> {
   const dataset = await datasetNamed(participant, datasetId);
-  return made(participant, `${datasetId} ${level}`, async () => (await participant.tables).preview(dataset, level, {}));
+  return ownPreviews(participant, `${datasetId} ${level}`, async () => (await participant.tables).preview(dataset, level, {}));
 }
 
 /** Returns the preview that a part would have, but for its salt. */
 export function plannedPreview(participant: LocalHome, datasetId: Hex, cut: CutChoice, level: PreviewLevel): Promise<string> {
-  return made(participant, JSON.stringify([datasetId, cut, level]), async () =>
+  return ownPreviews(participant, JSON.stringify([datasetId, cut, level]), async () =>
     (await participant.tables).cutPreview(datasetId, cut, level),
   );
 }
 
-/** Returns the field for the description of an offer. */
+/** Returns the level and hash with which an offer's description names its preview. */
 export async function claimOf(participant: LocalHome, datasetId: Hex, level: PreviewLevel): Promise<PreviewClaim> {
   return { version: PREVIEW_VERSION, level, hash: previewHash(await ownPreview(participant, datasetId, level)) };
 }
 
 /**
- * Says whether the stored offer is the one that the owner asks for. An offer that was not sent is drafted again for another preview.
+ * Returns false if a stored offer must be drafted again, because the owner wants another preview. A sent offer cannot change.
  * @throws AppError `OFFER_HAS_OTHER_PREVIEW`
  */
-export async function keepsDraft({ trade, outbox }: TradingHome, known: SaleWork, level: PreviewLevel | undefined): Promise<boolean> {
-  if (known.state === 'ended' || known.preview === level) return true;
-  if (known.state === 'drafted' || known.state === 'proved') return false;
+export async function keepsDraft({ trade, outbox }: TradingHome, sale: SaleWork, level: PreviewLevel | undefined): Promise<boolean> {
+  if (sale.state === 'ended' || sale.preview === level) return true;
+  if (sale.state === 'drafted' || sale.state === 'proved') return false;
   const isSent = async () =>
-    (await outbox.pending()).includes(`offer-${known.offerId}`) ||
-    ((await trade.offer(BigInt(known.offerId)))?.state ?? 'unsold') !== 'unsold';
-  if (known.state === 'granted' && !(await isSent())) return false;
-  throw otherPreview(known);
+    (await outbox.pending()).includes(`offer-${sale.offerId}`) ||
+    ((await trade.offer(BigInt(sale.offerId)))?.state ?? 'unsold') !== 'unsold';
+  if (sale.state === 'granted' && !(await isSent())) return false;
+  throw otherPreview(sale);
 }
 
-export function otherPreview(known: SaleWork): AppError {
+export function otherPreview(sale: SaleWork): AppError {
   return new AppError('OFFER_HAS_OTHER_PREVIEW', {
-    what:
-      known.preview === undefined
-        ? say`You have already made this offer without a preview.`
-        : say`You have already made this offer with another preview.`,
+    what: sale.preview
+      ? say`You have already made this offer with another preview.`
+      : say`You have already made this offer without a preview.`,
     consequence: 'The offer stays as it is.',
     remedy: 'To change its preview, take the offer back and make it again.',
   });
@@ -115,27 +113,23 @@ export async function leavePreview(participant: TradingHome, work: SaleWork, req
   const text = await ownPreview(participant, work.datasetId, claim.level);
   const box = await sealBox(participant.random, fromHex(buyer.messageKey), previewLabel(offerId), utf8(text));
   await notePreviewSent(participant, work.datasetId, words);
+
   const nodes = tradeTools(participant, {}, request.market).proxies(participant.keysOf(work.pseudonymIndex));
   const failures: AppError[] = [];
-  for await (const response of resultsOf(
-    nodes,
-    (node) => node.putPreview(offerId, claim.hash, box),
-    (stored) => 2 * stored > nodes.length,
-  ))
+  const isMajority = (stored: number) => 2 * stored > nodes.length;
+  for await (const response of resultsOf(nodes, (node) => node.putPreview(offerId, claim.hash, box), isMajority))
     if ('failure' in response) failures.push(response.failure);
   if (failures.length < nodes.length) return;
   throw failureToReport(failures.filter(({ code }) => code !== 'NOT_FOUND')) ?? nodesOutdated(nodes.map((_, position) => position + 1));
 }
 
-/**
- * Fetches the preview of an offer for one of the user's requests.
- * @throws AppError `PREVIEW_FALSE`, `PREVIEW_MISSING`, or a node's error
- */
+/** Fetches the preview of an offer for one of the user's requests. @throws AppError `PREVIEW_FALSE`, `PREVIEW_MISSING`, a node's error */
 export function fetchPreview(participant: TradingHome, offer: TradeOffer, pseudonymIndex: number, claim: PreviewClaim): Promise<Preview> {
-  return fetched(participant, JSON.stringify([String(offer.offerId), claim]), () => askNodes(participant, offer, pseudonymIndex, claim));
+  const key = JSON.stringify([String(offer.offerId), claim]);
+  return fetchedPreviews(participant, key, () => fromNodes(participant, offer, pseudonymIndex, claim));
 }
 
-async function askNodes(participant: TradingHome, offer: TradeOffer, pseudonymIndex: number, claim: PreviewClaim): Promise<Preview> {
+async function fromNodes(participant: TradingHome, offer: TradeOffer, pseudonymIndex: number, claim: PreviewClaim): Promise<Preview> {
   const keys = participant.keysOf(pseudonymIndex);
   const nodes = tradeTools(participant, {}, offer.market).proxies(keys);
   const failures: AppError[] = [];
@@ -147,6 +141,7 @@ async function askNodes(participant: TradingHome, offer: TradeOffer, pseudonymIn
     const preview = await openPreview(keys.messageKey, offer.offerId, claim, response.value);
     if (preview !== null) return preview;
   }
+
   if (failures.length < nodes.length)
     throw new AppError('PREVIEW_FALSE', {
       what: 'The stored preview is not the one that the offer names.',

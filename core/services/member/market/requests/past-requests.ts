@@ -1,7 +1,7 @@
 /** Lists earlier requests, which buyers use as templates, and the prices that were paid for them. */
 
 import { tryParseJson } from '../../../../base/json.ts';
-import { matches, type Page, pageOf } from '../../../../operations/page.ts';
+import { matches, pageOf } from '../../../../operations/page.ts';
 import { requestTexts } from '../../../../operations/requests.ts';
 import type { RequestOf, ResponseOf } from '../../../../operations/table.ts';
 import { parseRequirement, type Requirement } from '../../../../proofs/conditions/words.ts';
@@ -20,12 +20,8 @@ const latest = remembered<PastRequests>();
 /** A request whose words do not match its hash counts in `total`, but its page leaves it out. */
 export async function pastRequests(participant: ReadingHome, { search, ...page }: RequestOf<'market.requests'>): Promise<PastRequests> {
   const { index } = participant;
-  const found: Page<IndexedRequest> = search
-    ? pageOf(
-        (await index.requests({})).items.filter(({ requestId, words }) => matches(search, ...requestTexts(requestId, unchecked(words)))),
-        page,
-      )
-    : await index.requests({}, page);
+  const isMatch = ({ requestId, words }: IndexedRequest) => matches(search, ...requestTexts(requestId, parseUnchecked(words)));
+  const found = search ? pageOf((await index.requests({})).items.filter(isMatch), page) : await index.requests({}, page);
   const items: PastRequests['items'] = [];
   for (const request of found.items) {
     const { requestId, price } = request;
@@ -35,12 +31,13 @@ export async function pastRequests(participant: ReadingHome, { search, ...page }
   return { items, total: found.total };
 }
 
-function unchecked(words: string): Requirement | null {
+function parseUnchecked(words: string): Requirement | null {
   const read = parseRequirement(tryParseJson(words));
   return 'requirement' in read ? read.requirement : null;
 }
 
 export async function pastPrices(participant: ReadingHome, words: Requirement): Promise<ResponseOf<'market.prices'>> {
+  // This read makes the index catch up, which updates the revisions.
   await participant.trade.blockSeconds();
   const { items } = await latest(participant, [revisionsOf(participant).all], () => pastRequests(participant, { limit: PRICED_REQUESTS }));
   const prices = similarPrices(words, items).map(String);

@@ -40,15 +40,10 @@ export async function requestNamed(participant: ReadingHome, requestId: Hex): Pr
   const request = await publishedRequest(participant, requestId);
   const requirement = await checkedWords(request);
   if (requirement !== null) return { request, requirement };
-  throw new AppError(
-    'REQUIREMENT_CONTRADICTS_CHAIN',
-    {
-      what: 'The text of this request does not match its recorded conditions.',
-      consequence: 'Nothing was proved, offered or sent for it.',
-      remedy: 'Ignore this request, or fetch it through another node.',
-    },
-    { data: { requestId } },
-  );
+  const what = 'The text of this request does not match its recorded conditions.';
+  const consequence = 'Nothing was proved, offered or sent for it.';
+  const remedy = 'Ignore this request, or fetch it through another node.';
+  throw new AppError('REQUIREMENT_CONTRADICTS_CHAIN', { what, consequence, remedy }, { data: { requestId } });
 }
 
 /** Like {@link requestNamed}, for data that has arrived. A restored network may have lost its request. */
@@ -60,6 +55,7 @@ export function requestOfPurchase(participant: ReadingHome, requestId: Hex): Pro
   });
 }
 
+/** Looks in the current index, the stored index, the copies of earlier releases, and while offline in the buyer's own records. */
 async function publishedRequest(participant: ReadingHome, requestId: Hex): Promise<PublishedRequest> {
   const { trade } = participant;
   let outage: AppError | undefined;
@@ -72,23 +68,16 @@ async function publishedRequest(participant: ReadingHome, requestId: Hex): Promi
     const request = await trade.request(requestId);
     return request && { ...request, words: await trade.requestWords(requestId) };
   };
+
   let found = await read().catch(noteOutage);
   if (outage !== undefined) found = await participant.index.reading(read, { orOld: true }).catch(noteOutage);
   found ??= await copiedRequest(participant, requestId);
   if (outage !== undefined) found ??= await ownRequest(participant, requestId);
   if (found !== null) return found;
-  throw (
-    outage ??
-    new AppError(
-      'REQUIREMENT_UNKNOWN',
-      {
-        what: say`There is no ${say`request`} ${requestId}.`,
-        consequence: 'Nothing was changed.',
-        remedy: 'Look up the id in the list, and try again.',
-      },
-      { data: { id: requestId } },
-    )
-  );
+  if (outage !== undefined) throw outage;
+  const what = say`There is no ${say`request`} ${requestId}.`;
+  const remedy = 'Look up the id in the list, and try again.';
+  throw new AppError('REQUIREMENT_UNKNOWN', { what, consequence: 'Nothing was changed.', remedy }, { data: { id: requestId } });
 }
 
 /** A home that was restored from a backup has no index. Its buyer must still be able to save bought data offline. */

@@ -1,7 +1,4 @@
-/**
- * Released versions saved a copy of each request that they read, for use offline. The index of the chain does that job.
- * A copy is still used until the index has its request, and is then removed.
- */
+/** Reads the copies of requests that earlier releases saved for use offline. A copy is removed once the chain's index has its request. */
 
 import { z } from 'zod';
 import { ifWritable } from '../../../../adapters/system/atomic-file.ts';

@@ -1,4 +1,4 @@
-/** The invitations that a partner's home has accepted. Its orders and subscriptions take their claims from them. */
+/** Stores the invitations that a partner has accepted. Its orders and subscriptions use them to prove that they may ask for a share. */
 import { z } from 'zod';
 import type { Hex } from '../../../../base/bytes.ts';
 import { destinationFields } from '../../../../operations/destination.ts';
@@ -11,9 +11,9 @@ import type { ShareClaim } from '../../../../sharing/listings/order.ts';
 import { type Confirmation, shareClaim } from '../../../../sharing/listings/share-rules.ts';
 import type { LocalHome } from '../../home/ports.ts';
 
-export const invitationRecordSchema = z.strictObject({
+const invitationRecordSchema = z.strictObject({
   version: z.literal(1),
-  /** Counts the home's invitations. */
+  /** The position among the home's invitations, in the order of their acceptance. */
   number: z.int(),
   share: invitedShareSchema,
   consent: shareConsent,

@@ -1,4 +1,4 @@
-/** The coins that a share needs. The market takes its least price, and a deposit, even for free data (docs/spec/shares.md#coins). */
+/** Checks and advances the coins that a share needs. Even free data costs a minimum price and a deposit (docs/spec/shares.md#coins). */
 import { AppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import { formatCoins } from '../../../../base/coins.ts';
@@ -10,6 +10,7 @@ import { type KeptListing, newestOf } from '../../home/listing-records.ts';
 import type { Participant } from '../../home/participant.ts';
 import { feeReserve } from '../../membership/delegates/payments.ts';
 
+/** One advance pays for this many periods of a free feed. */
 const COVERED_PERIODS = 1000n;
 
 export interface Shortage {
@@ -29,38 +30,34 @@ export async function shortageOf(
   const fee = isOwnChain ? 0n : await feeReserve(participant);
   const [{ coins, credit } = { coins: 0n, credit: 0n }] = await participant.balances([account]);
   if (coins >= fee && coins + credit >= needed + fee) return null;
+
   const who = side === 'owner' ? say`The owner's account ${account}` : say`The partner's account ${account}`;
   const remedy = say`Ask the operator of the network to send coins to that account.`;
   if (coins < fee) return { what: say`${who} lacks the coins for the network's fees.`, remedy };
   if (price !== '0') return { what: say`${who} lacks the ${{ decimal: formatCoins(needed) }} coins that the next delivery needs.`, remedy };
   const what = say`${who} has no coins, and even a free share needs a tiny amount.`;
   if (!isOwnChain) return { what, remedy };
-  return {
-    what,
-    remedy: say`The network usually sends it within minutes. If not, ask the operator to send 0.01 coins to that account.`,
-  };
+  return { what, remedy: say`The network usually sends it within minutes. If not, ask the operator to send 0.01 coins to that account.` };
 }
 
 /** Runs before the offers for a partner. @throws AppError `CHAIN_INSUFFICIENT_FUNDS` if the owner cannot pay for an offer */
-export async function fundShare(participant: Participant, kept: KeptListing, buyer: Hex, price: string): Promise<void> {
-  const { address } = participant.keysOf(kept.pseudonymIndex).account;
+export async function fundShare(participant: Participant, listing: KeptListing, buyer: Hex, price: string): Promise<void> {
+  const { address } = participant.keysOf(listing.pseudonymIndex).account;
   const shortage = await shortageOf(participant, 'owner', address, price);
-  if (shortage !== null)
-    throw new AppError(
-      'CHAIN_INSUFFICIENT_FUNDS',
-      { ...shortage, consequence: 'The partner gets no data until the coins have arrived.' },
-      { data: { account: address } },
-    );
-  if (price === '0') await advancePrice(participant, kept, buyer);
+  if (shortage !== null) {
+    const sentences = { ...shortage, consequence: 'The partner gets no data until the coins have arrived.' };
+    throw new AppError('CHAIN_INSUFFICIENT_FUNDS', sentences, { data: { account: address } });
+  }
+  if (price === '0') await advancePrice(participant, listing, buyer);
 }
 
 /** The owner advances the least price to a partner without coins, and gets it back. An owner that cannot afford this offers anyway. */
-async function advancePrice(participant: Participant, kept: KeptListing, buyer: Hex): Promise<void> {
-  const { account } = participant.keysOf(kept.pseudonymIndex);
+async function advancePrice(participant: Participant, listing: KeptListing, buyer: Hex): Promise<void> {
+  const { account } = participant.keysOf(listing.pseudonymIndex);
   const least = chainPrice(0n);
   // Other offers may wait for the same coins.
   if ((await participant.coins(buyer)) >= least * BigInt(ownerLimits.open)) return;
-  const value = newestOf(kept).feed === null ? least : COVERED_PERIODS * least;
+  const value = newestOf(listing).feed === null ? least : COVERED_PERIODS * least;
   const coins = await participant.coins(account.address);
   if (coins + (await participant.credit(account.address)) < value + depositOf({ price: least })) return;
   // Earlier advances have come back as a balance on the market.

@@ -1,5 +1,5 @@
 /**
- * Says how the delivery of a share stands, for its owner and for its partner (docs/spec/shares.md#the-delivery).
+ * Describes the state of a share's delivery, for its owner and for its partner (docs/spec/shares.md#the-delivery).
  * Invariant: only a paid delivery makes it `working`, and for a feed only a recent one. The first rule that applies wins.
  */
 import { type LocalizedText, say } from '../../../../base/sentence.ts';
@@ -37,12 +37,12 @@ export function endOfFeed({ isOwnerRevoked, hasLastPeriod }: { isOwnerRevoked: b
 }
 
 /** Balances are read only if they can explain a delay. */
-export interface Shortages {
+interface Shortages {
   owner(): Promise<Shortage | null>;
   partner(): Promise<Shortage | null>;
 }
 
-export interface OwnerFacts {
+interface OwnerFacts {
   readonly isFeed: boolean;
   /** Whether the partner has paid for the dataset, or for the last period of the share. */
   readonly isComplete: boolean;
@@ -62,42 +62,31 @@ export async function ownerDelivery(facts: OwnerFacts, shortages: Shortages): Pr
   const { offer, obstacle, overdueSinceMs } = facts;
   if (facts.isComplete) return allDelivered;
   if (facts.isOffline) return unknown;
-  if (!facts.isPartnerLive)
-    return delivery(
-      'blocked',
-      'partner-revoked',
-      say`Your partner's membership has expired or was revoked.`,
-      say`Ask your partner to renew it, or end the share.`,
-    );
-  if (!facts.isPartnerAsking && offer !== 'sold')
-    return delivery(
-      'blocked',
-      'partner-left',
-      say`Your partner does not ask for the data any more.`,
-      say`Ask your partner to accept the invitation again, or end the share.`,
-    );
+  if (!facts.isPartnerLive) {
+    const why = say`Your partner's membership has expired or was revoked.`;
+    return delivery('blocked', 'partner-revoked', why, say`Ask your partner to renew it, or end the share.`);
+  }
+  if (!facts.isPartnerAsking && offer !== 'sold') {
+    const why = say`Your partner does not ask for the data any more.`;
+    return delivery('blocked', 'partner-left', why, say`Ask your partner to accept the invitation again, or end the share.`);
+  }
+
   const own = offer === null ? await shortages.owner() : null;
   if (own !== null) return lacking('owner-coins', own);
   // The price of a free share is advanced with the offer.
   const partners = offer === 'open' || (offer === null && !facts.isFree) ? await shortages.partner() : null;
   if (partners !== null) return lacking('partner-coins', partners);
   if (obstacle !== null) return failed(obstacle.what, obstacle.remedy);
+
   if (facts.hasDelivered && overdueSinceMs === null) return flowing;
-  const state = overdueSinceMs === null ? 'waiting' : 'blocked';
-  if (offer !== null)
-    return delivery(
-      state,
-      'partner',
-      say`The data is on offer, and waits for your partner.`,
-      say`Your partner must keep Vouchsafe running.`,
-    );
-  if (overdueSinceMs !== null)
-    return delivery(
-      'blocked',
-      'overdue',
-      say`No delivery has arrived since ${new Date(overdueSinceMs)}.`,
-      say`Check that the feed is running and gets readings.`,
-    );
+  if (offer !== null) {
+    const why = say`The data is on offer, and waits for your partner.`;
+    return delivery(overdueSinceMs === null ? 'waiting' : 'blocked', 'partner', why, say`Your partner must keep Vouchsafe running.`);
+  }
+  if (overdueSinceMs !== null) {
+    const why = say`No delivery has arrived since ${new Date(overdueSinceMs)}.`;
+    return delivery('blocked', 'overdue', why, say`Check that the feed is running and gets readings.`);
+  }
   const why = facts.isFeed ? say`The first delivery follows the end of a period.` : say`The data has not been offered yet.`;
   return delivery('waiting', 'owner', why, keepRunning);
 }
@@ -119,28 +108,26 @@ const unreached: readonly string[] = ['offline', 'unknown'];
 
 export async function partnerDelivery(facts: PartnerFacts, shortages: Shortages): Promise<ShareDeliveryView> {
   const { offer, health, refusal, obstacle } = facts;
-  // Nothing catches up for somebody whom the owner never confirms.
+  // An unconfirmed partner may never get data, so its remedy does not promise that deliveries catch up.
   if (facts.isOffline)
     return facts.isConfirmed ? unknown : { ...unknown, remedy: say`Check this computer's connection, or ask the operator.` };
   if (health?.state === 'working' && obstacle === null) return flowing;
+
   const owners = offer === null ? await shortages.owner() : null;
   if (owners !== null) return lacking('owner-coins', owners);
   const own = offer === 'open' ? await shortages.partner() : null;
   if (own !== null) return lacking('partner-coins', own);
   if (obstacle !== null) return failed(obstacle.what, obstacle.remedy);
   if (refusal !== null) return failed(refusal);
+
   // An owner with version 0.3.0 announces no confirmation, so its absence proves nothing.
   if (!facts.isConfirmed) return delivery('waiting', 'confirmation', say`No confirmation from the owner has arrived.`);
   if (health !== null && unreached.includes(health.cause)) return delivery('waiting', 'offline', health.why, health.remedy);
   if (health !== null && health.cause !== 'waiting')
     return delivery('blocked', health.cause === 'overdue' ? 'overdue' : 'error', health.why, health.remedy);
   if (offer !== null) return delivery('waiting', 'partner', say`The owner has offered the data.`, keepRunning);
-  return delivery(
-    'waiting',
-    'owner',
-    health === null
-      ? say`The owner has confirmed you, and has not offered the data yet.`
-      : say`The owner has confirmed you. The first delivery follows the end of a period.`,
-    say`If this lasts, ask the owner to keep Vouchsafe running and to look at the share.`,
-  );
+  const why = health
+    ? say`The owner has confirmed you. The first delivery follows the end of a period.`
+    : say`The owner has confirmed you, and has not offered the data yet.`;
+  return delivery('waiting', 'owner', why, say`If this lasts, ask the owner to keep Vouchsafe running and to look at the share.`);
 }
