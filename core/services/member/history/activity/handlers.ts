@@ -27,7 +27,7 @@ import { activityCsv } from './csv.ts';
 import { outboxList } from './outbox.ts';
 
 /** Every other event is of the kind `trade`. */
-const eventsOf: Readonly<Record<Exclude<ActivityKind, 'trade'>, readonly string[]>> = {
+const eventsByKind: Readonly<Record<Exclude<ActivityKind, 'trade'>, readonly string[]>> = {
   requirement: ['Published', 'Closed', 'RequirementPublished', 'RequirementFunded', 'RequirementClosed'],
   offer: ['Offered', 'ReadingsProved', 'OfferMade', 'SegmentProved', 'OfferVerified', 'OfferExpired'],
   data: ['DataRecorded'],
@@ -37,28 +37,30 @@ const eventsOf: Readonly<Record<Exclude<ActivityKind, 'trade'>, readonly string[
 
 type Trade = Pick<OfferView, 'side' | 'owner' | 'consumer' | 'price' | 'deposit' | 'words'>;
 
-async function filterOf({ participant }: Member, { kind, offerId, datasetId }: RequestOf<'activity.list'>): Promise<EventFilter> {
+async function eventFilter({ participant }: Member, { kind, offerId, datasetId }: RequestOf<'activity.list'>): Promise<EventFilter> {
   const subject = offerId === undefined ? (datasetId as Hex | undefined) : BigInt(offerId);
   const about = subject === undefined ? await ownAddresses(participant) : [subject];
-  if (kind === undefined) return { about, except: [...eventsOf.money, ...eventsOf.identity] };
-  if (kind === 'trade') return { about, except: Object.values(eventsOf).flat() };
-  return { about, names: kind === 'money' ? ['Withdrawn', ...movingEvents] : eventsOf[kind] };
+  if (kind === undefined) return { about, except: [...eventsByKind.money, ...eventsByKind.identity] };
+  if (kind === 'trade') return { about, except: Object.values(eventsByKind).flat() };
+  return { about, names: kind === 'money' ? ['Withdrawn', ...movingEvents] : eventsByKind[kind] };
 }
 
-async function activityList(member: Member, asked: RequestOf<'activity.list'>): Promise<ResponseOf<'activity.list'>> {
-  const { search, kind, labels = {}, offset = 0, limit = Infinity } = asked;
+async function activityList(member: Member, query: RequestOf<'activity.list'>): Promise<ResponseOf<'activity.list'>> {
+  const { search, kind, labels = {}, offset = 0, limit = Infinity } = query;
   const { participant } = member;
-  const filter = await filterOf(member, asked);
+  const filter = await eventFilter(member, query);
   const older = once(async () => (await (await participant.version1)?.views.trades()) ?? []);
-  const viewOf = async (event: IndexedEvent) =>
+  const describe = async (event: IndexedEvent) =>
     activityView(member, eventView(event), event.contract === 'sharingMarket' ? await older() : []);
+
   // The index cannot tell which events match a search, or which ones moved this member's coins.
   if (!search && kind !== 'money') {
     const { items, total } = await participant.index.events(filter, { offset, limit });
-    return { items: await mapConcurrently(items, 1, viewOf), total };
+    return { items: await mapConcurrently(items, 1, describe), total };
   }
+
   const names = await searchedNames(member);
-  const isAsked = ({ step, order, transactionHash, blockNumber, fields, words, datasetName, other, moved, isFree: free }: ActivityView) =>
+  const isMatch = ({ step, order, transactionHash, blockNumber, fields, words, datasetName, other, moved, isFree: free }: ActivityView) =>
     (kind !== 'money' || moved !== null || step === 'Withdrawn') &&
     matches(
       search,
@@ -66,11 +68,12 @@ async function activityList(member: Member, asked: RequestOf<'activity.list'>): 
       ...[step, transactionHash, String(blockNumber), ...Object.values(fields), datasetName, ...requestTexts('', words)],
       ...(other === null ? [] : [other.address, names.get(other.address as Hex) ?? labels[other.role]]),
     );
+
   const items: ActivityView[] = [];
   let total = 0;
   for await (const event of participant.index.eachEvent(filter)) {
-    const view = await viewOf(event);
-    if (!isAsked(view)) continue;
+    const view = await describe(event);
+    if (!isMatch(view)) continue;
     if (total >= offset && items.length < limit) items.push(view);
     total++;
   }
@@ -86,9 +89,10 @@ function eventView({ event, contract, blockNumber, atSeconds, transactionHash, f
 /** `older` holds the member's trades of version 1. */
 async function activityView(member: Member, event: EventView, older: readonly OfferView[]): Promise<ActivityView> {
   const { offerId, requestId, datasetId, fields, contract } = event;
-  const kind = (Object.entries(eventsOf).find(([, names]) => names.includes(event.event))?.[0] ?? 'trade') as ActivityKind;
+  const kind = (Object.entries(eventsByKind).find(([, names]) => names.includes(event.event))?.[0] ?? 'trade') as ActivityKind;
   const view = { ...event, kind, step: stepName(event), words: null, datasetName: null, other: null, moved: null };
   const isOlder = contract === 'sharingMarket';
+
   if (offerId !== null) {
     const trade = isOlder ? older.find((each) => each.offerId === offerId) : await tradeOf(member, offerId);
     if (trade === undefined) return view;
@@ -102,12 +106,14 @@ async function activityView(member: Member, event: EventView, older: readonly Of
       moved: moved ? { ...moved, wei: String(moved.wei) } : null,
     };
   }
+
   if (requestId !== null) {
     if (isOlder) return { ...view, words: older.find((each) => each.requestId === requestId)?.words ?? null };
     const known = await knownRequest(member, requestId as Hex);
     const order = known && orderIn(known.request.words);
     return { ...view, words: known?.requirement ?? null, ...(order && { order: order.subscription ? 'subscription' : 'purchase' }) };
   }
+
   if (datasetId === null) return view;
   const { documents } = member.participant;
   const ownId = await sourceOfCopy(member.participant, datasetId as Hex);
@@ -126,18 +132,14 @@ async function tradeOf(member: Member, offerId: string): Promise<Trade | undefin
     consumer: offer.buyer,
     price: String(offer.price),
     deposit: String(depositOf(offer)),
-    words: await wordsOf(member, offer.requestId),
+    words: (await knownRequest(member, offer.requestId))?.requirement ?? null,
   };
-}
-
-async function wordsOf(member: Member, requestId: string): Promise<ActivityView['words']> {
-  return (await knownRequest(member, requestId as Hex))?.requirement ?? null;
 }
 
 export function historyHandlers(member: Member): Handlers<'activity.' | 'outbox.'> {
   const { participant } = member;
   return {
-    'activity.list': (asked) => orStored(participant, () => activityList(member, asked)),
+    'activity.list': (query) => orStored(participant, () => activityList(member, query)),
     'activity.offer': async ({ offerId }) => {
       const offer = await participant.trade.offer(BigInt(offerId));
       const events = offer && (await participant.trade.timeline(offer));
@@ -146,7 +148,7 @@ export function historyHandlers(member: Member): Handlers<'activity.' | 'outbox.
     // An export never uses old data, because the file would not say so.
     'activity.export': async ({ path }) => {
       const { name, chain } = participant.network;
-      const { items } = await participant.index.events(await filterOf(member, {}));
+      const { items } = await participant.index.events(await eventFilter(member, {}));
       await writeFileAtomically(path, utf8(activityCsv({ name, chainId: chain.chainId }, items.map(eventView))));
       return { path };
     },

@@ -1,11 +1,10 @@
-/** Lists the steps that are not recorded yet. */
+/** Lists the steps that the chain has not recorded yet: sent transactions that are not final, and jobs that have yet to send theirs. */
 
 import { unlessMissing } from '../../../../adapters/system/atomic-file.ts';
 import type { ResponseOf } from '../../../../operations/table.ts';
 import { outboxDocument } from '../../../../sharing/outbox.ts';
 import type { Member } from '../../work/member.ts';
 
-/** Lists the sent transactions that are not final yet, and the steps whose transactions have not been sent yet. */
 export async function outboxList({ participant, agenda }: Member): Promise<ResponseOf<'outbox.list'>> {
   const waiting = agenda
     .views()
@@ -17,6 +16,7 @@ export async function outboxList({ participant, agenda }: Member): Promise<Respo
       kind: entry.kind === 'deletion' ? 'dataset' : entry.kind,
       since: entry.sinceMs,
     }));
+
   const sent: ResponseOf<'outbox.list'> = [];
   for (const name of await participant.outbox.pending()) {
     const method = name.split('-')[0] ?? name;

@@ -27,7 +27,7 @@ async function knownNames(participant: LocalHome) {
   return { named: [...names.keys(), ...unconfirmed.keys()], namesOf };
 }
 
-async function everybody(member: Member, refresh: boolean): Promise<PersonView[]> {
+async function allPeople(member: Member, refresh: boolean): Promise<PersonView[]> {
   const { participant } = member;
   const { named, namesOf } = await knownNames(participant);
   const own = await ownAddresses(participant);
@@ -36,6 +36,7 @@ async function everybody(member: Member, refresh: boolean): Promise<PersonView[]
     ...named.map((address): Meeting => [address, null, 0]),
     ...(await whileOnline(() => orStored(participant, () => meetingsOnChain(member)), [])),
   ];
+
   const confirmed = new Map((await confirmedNames(participant, { refresh })).map(({ address, name }) => [address, name]));
   const people = [...Map.groupBy(meetings, ([address]) => address as Hex)].map(([address, met]) => ({
     ...namesOf(address),
@@ -66,14 +67,12 @@ export function peopleHandlers(member: Member): Handlers<'person.'> {
   const { participant, changed } = member;
   return {
     'person.list': async ({ search, first, labels = {}, ...page }, { isCommand = false }) => {
-      const found = (await everybody(member, isCommand)).filter(({ name, unconfirmedName, confirmedName, address, roles }) =>
+      const found = (await allPeople(member, isCommand)).filter(({ name, unconfirmedName, confirmedName, address, roles }) =>
         matches(search, name, unconfirmedName, confirmedName, address, ...roles.map((role) => labels[role] ?? role)),
       );
       const rank = ({ address, mine }: PersonView) => (address === first ? 0 : mine ? 2 : 1);
-      return pageOf(
-        found.sort((left, right) => rank(left) - rank(right) || right.trades - left.trades),
-        page,
-      );
+      found.sort((left, right) => rank(left) - rank(right) || right.trades - left.trades);
+      return pageOf(found, page);
     },
     'person.names': async () => {
       const { named, namesOf } = await knownNames(participant);
@@ -81,7 +80,7 @@ export function peopleHandlers(member: Member): Handlers<'person.'> {
       const addresses = new Set([...own, ...named]);
       return [...addresses].map((address) => ({ ...namesOf(address), mine: own.includes(address) }));
     },
-    'person.confirmed': (asked) => confirmedNames(participant, asked),
+    'person.confirmed': (query) => confirmedNames(participant, query),
     'person.name': async ({ address, name, ofShare }) => {
       const save = ofShare ? rememberPartner : saveTypedName;
       if (await save(participant, address as Hex, name)) changed('people');

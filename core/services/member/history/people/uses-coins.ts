@@ -7,14 +7,14 @@ import { keptListings } from '../../home/listing-records.ts';
 import type { ReadingHome } from '../../home/ports.ts';
 import { ownAddresses } from '../../membership/delegates/records.ts';
 
-/** The totals cover all paid trades. Only those that are still running, or ended unpaid, need a look at single requests. */
+/** The index's totals cover all paid trades. Running and unpaid trades are searched among this many of the newest. */
 const NEWEST = { limit: 100 };
 
 export async function usesCoins(participant: ReadingHome): Promise<boolean> {
   const { network, index } = participant;
   // An external chain takes fees for every step.
   if (network.chain.genesisHash === null) return true;
-  const versions = (await keptListings(participant)).flatMap((kept) => kept.versions);
+  const versions = (await keptListings(participant)).flatMap((record) => record.versions);
   if (versions.some(({ listing }) => listing.price !== '0')) return true;
   const own = await ownAddresses(participant);
   if (own.length === 0) return false;

@@ -16,21 +16,21 @@ import { totalWorth } from './total-worth.ts';
 export function statementHandlers({ participant }: Member): Handlers<'statement.'> {
   const { index, network } = participant;
   // A statement must not come from an old index or old rates. On an idle chain, the program looks for a new file only every ten minutes.
-  const fresh = async <Result>(work: (rates: Rates | undefined) => Promise<Result>) => {
+  const withFreshData = async <Result>(work: (rates: Rates | undefined) => Promise<Result>) => {
     const { rates } = (await participant.renewNetwork()) ? (await networkIn(participant.home)).network : network;
     return index.reading(() => work(rates), { orOld: false });
   };
   return {
     'statement.rates': () => network.rates ?? null,
-    'statement.worth': async (asked) => ({ money: await totalWorth(participant, asked) }),
+    'statement.worth': async (query) => ({ money: await totalWorth(participant, query) }),
     'statement.list': () =>
-      fresh(async (rates) => {
+      withFreshData(async (rates) => {
         const all = await ownEntries(participant, rates, (side) => index.dailyPayments(side));
         const months = Map.groupBy(all, ({ payment }) => monthOf(payment.atSeconds * 1000));
         return [...months].map(([month, entries]) => monthView(month, entries, rates, participant)).reverse();
       }),
     'statement.get': ({ month }) =>
-      fresh(async (rates) => {
+      withFreshData(async (rates) => {
         const payments = async (side: PaymentFilter) => (await index.payments({ ...side, ...spanOfMonth(month) })).items.reverse();
         const entries = await ownEntries(participant, rates, payments);
         const views = await entryViews(index, entries);

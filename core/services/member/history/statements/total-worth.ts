@@ -8,10 +8,9 @@ import type { ReadingHome } from '../../home/ports.ts';
 import { ownAddresses } from '../../membership/delegates/records.ts';
 import { secondsOf } from '../trades/payments.ts';
 
-export async function totalWorth(
-  participant: ReadingHome,
-  { wei, side, period, of }: RequestOf<'statement.worth'>,
-): Promise<string | null> {
+/** Returns null if the network has no rates, or if the member's trades do not add up to the amount in the query. */
+export async function totalWorth(participant: ReadingHome, query: RequestOf<'statement.worth'>): Promise<string | null> {
+  const { wei, side, period, of } = query;
   const { index, network } = participant;
   if (network.rates === undefined) return null;
   const direction = side === 'owner' ? 'to' : 'from';
@@ -20,6 +19,7 @@ export async function totalWorth(
     const all = await index.remembered(address, `ordered ${direction}`, () => orderedPrices(index, direction, address));
     return all.get(of) ?? [];
   };
+
   const addresses = await ownAddresses(participant);
   const prices = (await index.reading(() => Promise.all(addresses.map(pricesOf)))).flat();
   const found = prices.reduce((sum, price) => sum + BigInt(price.count) * price.wei, 0n);

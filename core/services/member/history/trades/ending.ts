@@ -19,7 +19,7 @@ const steps = {
   claim: { done: ['paid'], early: 'sold', failure: say`The price was not paid to you.` },
   refund: { done: ['at-fault', 'no-verdict'], early: 'sold', failure: say`Nothing was refunded.` },
 } satisfies Record<string, { done: SaleState[]; early: SaleState | null; failure: Sentence }>;
-export type EndingStep = keyof typeof steps;
+type EndingStep = keyof typeof steps;
 
 /**
  * Does what is possible for the step, and returns the offer. A trade that has timed out is settled, even if the step wants another end.
@@ -39,6 +39,7 @@ export async function endTrade(
     await resume();
     return recorded();
   }
+
   const work = await saleNamed(participant, offerId);
   // After an offer has ended unsold, the owner may have made a new draft with the same id. `resume` would publish that draft.
   if ((await recorded()).state !== 'unsold' || work.state === 'offered') await resume();

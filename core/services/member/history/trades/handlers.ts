@@ -24,13 +24,13 @@ import { listEarnings, listPayments } from './payments.ts';
 export function tradeHandlers(member: Member) {
   const { participant } = member;
   return {
-    'requirement.offers': (asked, caller) => offersForRequest(member, asked, caller),
-    'offer.list': (asked, caller) => listOffers(member, asked, caller),
-    'offer.payments': (asked) => listPayments(member, asked),
-    'offer.earnings': (asked) => listEarnings(member, asked),
-    'offer.get': ({ offerId, ...sought }, caller) => offerGet(member, offerId, sought, caller),
+    'requirement.offers': (request, caller) => offersForRequest(member, request, caller),
+    'offer.list': (request, caller) => listOffers(member, request, caller),
+    'offer.payments': (request) => listPayments(member, request),
+    'offer.earnings': (request) => listEarnings(member, request),
+    'offer.get': ({ offerId, ...lookup }, caller) => offerGet(member, offerId, lookup, caller),
     'offer.trust': () => trustIn(participant),
-    'offer.step': (asked, caller) => takeStep(member, asked, caller),
+    'offer.step': (request, caller) => takeStep(member, request, caller),
     // A window must not take an unreachable chain for an offer without terms, so this handler fails as it does for a command.
     'market.stated': async ({ offerId }) =>
       statedView((await findTrade(member, offerId, { everybody: true }, { isCommand: true }))?.seen ?? null),

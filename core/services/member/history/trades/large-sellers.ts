@@ -1,4 +1,4 @@
-/** The owner of many feeds sells a million times a year. Its paid sales stay out of memory, and the index sums and pages them. */
+/** Finds the pseudonyms whose paid sales are too many for memory, so the index sums and pages them. Feeds can sell a million a year. */
 import type { IndexTables } from '../../../../adapters/chain/index/index-tables.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import type { LocalHome } from '../../home/ports.ts';

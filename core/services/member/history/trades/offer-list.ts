@@ -1,6 +1,6 @@
 /** Lists the member's trades. The parameter `older` takes the complete views of trades from an earlier market. */
 
-import type { IndexTables } from '../../../../adapters/chain/index/index-tables.ts';
+import type { IndexTables, PriceTotal } from '../../../../adapters/chain/index/index-tables.ts';
 import { archiveOf, type DeliveryFilter } from '../../../../adapters/home/archive.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import { isMyTurn, isOver, offerFilters } from '../../../../operations/offer-states.ts';
@@ -16,8 +16,7 @@ import { largeSellers } from './large-sellers.ts';
 import { briefView, isReceived, listedView } from './offer-views.ts';
 import { archivedTrades, type OwnTrade, ownTrades } from './own-trades.ts';
 
-/** An entry of a list. */
-export interface Listed {
+export interface ListEntry {
   readonly view: OfferView;
   readonly price: bigint;
   /** Set if `view` is complete. Otherwise it is brief. */
@@ -27,77 +26,79 @@ export interface Listed {
 interface SortedTrades {
   readonly running: readonly OwnTrade[];
   /** Newest first. */
-  readonly ended: readonly Listed[];
+  readonly ended: readonly ListEntry[];
 }
 
 /** The view of an ended trade does not depend on the time, so it is built once for each result of `ownTrades`. */
-const sorted = new WeakMap<readonly OwnTrade[], SortedTrades>();
+const sortedCache = new WeakMap<readonly OwnTrade[], SortedTrades>();
 
-const newestFirst = (left: Listed, right: Listed) => (right.view.sale?.atSeconds ?? 0) - (left.view.sale?.atSeconds ?? 0);
+const newestFirst = (left: ListEntry, right: ListEntry) => (right.view.sale?.atSeconds ?? 0) - (left.view.sale?.atSeconds ?? 0);
 
-function listed(member: Member, trade: OwnTrade, now: bigint): Listed {
+function listEntry(member: Member, trade: OwnTrade, now: bigint): ListEntry {
   const received = trade.side === 'consumer' && isReceived(member, trade.offerId);
   return { view: briefView(member, trade, now, received), price: trade.offer?.price ?? 0n };
 }
 
 export function sortedTrades(member: Member, trades: readonly OwnTrade[]): SortedTrades {
-  const known = sorted.get(trades);
+  const known = sortedCache.get(trades);
   if (known !== undefined) return known;
   const running: OwnTrade[] = [];
-  const ended: Listed[] = [];
+  const ended: ListEntry[] = [];
   for (const trade of trades) {
-    const entry = listed(member, trade, 0n);
+    const entry = listEntry(member, trade, 0n);
     if (isOver(entry.view)) ended.push(entry);
     else running.push(trade);
   }
   ended.sort(newestFirst);
-  sorted.set(trades, { running, ended });
+  sortedCache.set(trades, { running, ended });
   return { running, ended };
 }
 
 /** Reads the trades. If the chain is unreachable, a window gets the records of the home. */
-async function tradesFor({ isCommand }: Pick<Caller, 'isCommand'>, read: (readsChain: boolean) => Promise<readonly OwnTrade[]>) {
+async function readTrades({ isCommand }: Pick<Caller, 'isCommand'>, read: (readsChain: boolean) => Promise<readonly OwnTrade[]>) {
   if (isCommand) return read(true);
   return (await whileOnline(() => read(true), null)) ?? read(false);
 }
 
 /** The beginning of a list. `rest` sums up the paid trades that were not read, because they come after the page. */
-export interface Leading {
-  readonly entries: Listed[];
-  readonly rest: { readonly count: number; readonly wei: bigint };
+interface ListStart {
+  readonly entries: ListEntry[];
+  readonly rest: PriceTotal;
 }
 
-/** Leaves out the deliveries that were archived after these trades were read. Query the archive before the next `await`. */
-export function stillUnarchived<Entry extends Listed>({ participant }: Member, entries: readonly Entry[]): readonly Entry[] {
+const noRest: PriceTotal = { count: 0, wei: 0n };
+
+/** Leaves out the deliveries that were archived meanwhile. Query the archive before the next `await`, or one could be listed twice. */
+export function stillUnarchived<Entry extends ListEntry>({ participant }: Member, entries: readonly Entry[]): readonly Entry[] {
   const archive = archiveOf(participant.home);
   return archive.exists ? entries.filter(({ view }) => view.side === 'owner' || !archive.has(view.offerId)) : entries;
 }
 
 /** Reads as many archived deliveries as a page can need. A search needs all. A null filter matches none. */
-export async function leadingArchived(
+export async function newestArchived(
   member: Member,
   filter: DeliveryFilter | null,
   { offset = 0, limit, search }: SearchRequest,
   caller: Pick<Caller, 'isCommand'>,
-): Promise<Leading> {
+): Promise<ListStart> {
   const { participant } = member;
   const archive = archiveOf(participant.home);
-  const none = { count: 0, wei: 0n };
-  const total = filter === null ? none : archive.total(filter);
-  if (filter === null || total.count === 0) return { entries: [], rest: none };
+  const total = filter === null ? noRest : archive.total(filter);
+  if (filter === null || total.count === 0) return { entries: [], rest: noRest };
+
   const needed = search || limit === undefined ? total.count : Math.min(total.count, offset + limit);
   const deliveries = archive.newest(filter, needed);
-  const trades = await tradesFor(caller, (readsChain) => archivedTrades(participant, deliveries, readsChain));
-  const entries = trades.map((trade) => listed(member, trade, 0n));
-  if (needed === total.count) return { entries, rest: none };
-  return { entries, rest: { count: total.count - entries.length, wei: total.wei - BigInt(sumOf(entries)) } };
+  const trades = await readTrades(caller, (readsChain) => archivedTrades(participant, deliveries, readsChain));
+  const entries = trades.map((trade) => listEntry(member, trade, 0n));
+  if (needed === total.count) return { entries, rest: noRest };
+  return { entries, rest: { count: total.count - entries.length, wei: total.wei - totalPrice(entries) } };
 }
 
-type TradeRequest = RequestOf<'offer.list'> & Pick<DeliveryFilter, 'onlyWithData'>;
+type TradeQuery = RequestOf<'offer.list'> & Pick<DeliveryFilter, 'onlyWithData'>;
 
 /** Returns null if no archived delivery can match, because each is a paid purchase. */
-async function archiveFilter({ participant }: Member, asked: TradeRequest): Promise<DeliveryFilter | null> {
-  const { side, state = 'paid', offerId, datasetId, requestId, person, onlyWithData } = asked;
+async function archiveFilter({ participant }: Member, query: TradeQuery): Promise<DeliveryFilter | null> {
+  const { side, state = 'paid', offerId, datasetId, requestId, person, onlyWithData } = query;
   if (side === 'owner' || (state !== 'paid' && state !== 'ended') || !archiveOf(participant.home).exists) return null;
   const filter = { requestId, person, onlyWithData };
   if (datasetId === undefined) return { ...filter, offerIds: offerId === undefined ? undefined : [offerId] };
@@ -106,29 +107,31 @@ async function archiveFilter({ participant }: Member, asked: TradeRequest): Prom
 }
 
 /** Reads the paid sales of large sellers that a page can need, apart from the `known` trades. The caller filters them. */
-async function leadingSales(
+async function newestLargeSales(
   member: Member,
-  asked: TradeRequest,
+  query: TradeQuery,
   datasetIds: readonly string[] | null,
   known: readonly OwnTrade[],
-): Promise<Leading> {
+): Promise<ListStart> {
   const { participant } = member;
-  const { side, state = 'paid', offset = 0, limit = Infinity } = asked;
-  const none = { entries: [], rest: { count: 0, wei: 0n } };
+  const { side, state = 'paid', offset = 0, limit = Infinity } = query;
+  const none = { entries: [], rest: noRest };
   if (side === 'consumer' || (state !== 'paid' && state !== 'ended') || participant.network.markets.length === 0) return none;
-  const read = (tables: IndexTables): Leading => {
+
+  const read = (tables: IndexTables): ListStart => {
     const owners = largeSellers(participant, tables);
     if (owners.length === 0) return none;
     const sold = known.flatMap(({ side: own, offer }) => (own === 'owner' && offer && owners.includes(offer.owner) ? offer : []));
     const knownIds = new Set(known.filter((trade) => trade.side === 'owner').map(({ offerId }) => BigInt(offerId)));
-    const filtered = filteredSales(tables, owners, asked, datasetIds);
+    const filtered = filteredSales(tables, owners, query, datasetIds);
     const offers = filtered ?? owners.flatMap((owner) => tables.newestPaid('to', owner, offset + limit));
-    const entries = offers.filter(({ offerId }) => !knownIds.has(offerId)).map((offer) => listedOffer(member, 'owner', offer));
-    if (filtered !== undefined) return { ...none, entries };
+    const entries = offers.filter(({ offerId }) => !knownIds.has(offerId)).map((offer) => endedOfferEntry(member, 'owner', offer));
+    if (filtered !== undefined) return { entries, rest: noRest };
+
     const counted = [...entries, ...sold.filter((offer) => offer.state === 'paid')];
     const totals = owners.map((owner) => tables.prices('to', owner));
     const count = totals.reduce((sum, total) => sum + total.count, -counted.length);
-    return { entries, rest: { count, wei: totals.reduce((sum, total) => sum + total.wei, -BigInt(sumOf(counted))) } };
+    return { entries, rest: { count, wei: totals.reduce((sum, total) => sum + total.wei, -totalPrice(counted)) } };
   };
   return whileOnline(() => participant.index.read(read), none);
 }
@@ -137,10 +140,10 @@ async function leadingSales(
 function filteredSales(
   tables: IndexTables,
   owners: readonly Hex[],
-  asked: TradeRequest,
+  query: TradeQuery,
   datasetIds: readonly string[] | null,
 ): IndexedOffer[] | undefined {
-  const { offerId, requestId, person, search } = asked;
+  const { offerId, requestId, person, search } = query;
   const own = (offers: readonly (IndexedOffer | undefined)[]) =>
     offers.flatMap((offer) => (offer?.state === 'paid' && owners.includes(offer.owner) ? offer : []));
   if (offerId !== undefined) return own([tables.offer(BigInt(offerId))]);
@@ -150,7 +153,7 @@ function filteredSales(
 }
 
 /** Lists an ended offer without its record. */
-export function listedOffer(member: Member, side: OwnTrade['side'], offer: IndexedOffer): Listed {
+export function endedOfferEntry(member: Member, side: OwnTrade['side'], offer: IndexedOffer): ListEntry {
   const { offerId, requestId, datasetId, price } = offer;
   return { view: briefView(member, { offerId: String(offerId), side, requestId, datasetId, offer, work: undefined }, 0n, false), price };
 }
@@ -160,24 +163,20 @@ async function timeFor({ participant }: Member, trades: readonly OwnTrade[]): Pr
   return trades.some(({ offer }) => offer !== null) ? participant.trade.timeSeconds() : 0n;
 }
 
-export const olderListed = (view: OfferView): Listed => ({ view, price: BigInt(view.price), isComplete: true });
+export const olderEntry = (view: OfferView): ListEntry => ({ view, price: BigInt(view.price), isComplete: true });
 
-export async function completeViews(member: Member, entries: readonly Listed[]): Promise<OfferView[]> {
+export async function completeViews(member: Member, entries: readonly ListEntry[]): Promise<OfferView[]> {
   const views: OfferView[] = [];
   for (const { view, isComplete } of entries) views.push(isComplete ? view : await listedView(member, view));
   return views;
 }
 
-export function sumOf(entries: readonly Pick<Listed, 'price'>[]): string {
-  return String(entries.reduce((sum, { price }) => sum + price, 0n));
+export function totalPrice(entries: readonly Pick<ListEntry, 'price'>[]): bigint {
+  return entries.reduce((sum, { price }) => sum + price, 0n);
 }
 
 /** Keeps the entries whose dataset, request, id or other party has all words of `search`. */
-export async function searched<Entry extends Listed>(
-  member: Member,
-  entries: readonly Entry[],
-  search?: string,
-): Promise<readonly Entry[]> {
+export async function searchEntries<Entry extends ListEntry>(member: Member, entries: Entry[], search?: string): Promise<Entry[]> {
   if (!search) return entries;
   const views = await completeViews(member, entries);
   const names = await searchedNames(member);
@@ -191,31 +190,33 @@ export async function searched<Entry extends Listed>(
 /** Lists trades in brief: first those that wait for the member, then the running ones by deadline, then the others, newest first. */
 export async function listedTrades(
   member: Member,
-  asked: TradeRequest,
+  query: TradeQuery,
   caller: Pick<Caller, 'isCommand'>,
   older: readonly OfferView[] = [],
-): Promise<Leading> {
-  const { side, state, offerId, datasetId, requestId, person } = asked;
-  const trades = await tradesFor(caller, (readsChain) => ownTrades(member.participant, readsChain));
+): Promise<ListStart> {
+  const { side, state, offerId, datasetId, requestId, person } = query;
+  const trades = await readTrades(caller, (readsChain) => ownTrades(member.participant, readsChain));
   const { running, ended } = sortedTrades(member, trades);
-  const filter = await archiveFilter(member, asked);
+  const filter = await archiveFilter(member, query);
   const unarchived = filter === null ? ended : stillUnarchived(member, ended);
-  const archived = await leadingArchived(member, filter, asked, caller);
+  const archived = await newestArchived(member, filter, query, caller);
   const now = await timeFor(member, running);
   const datasetIds = datasetId === undefined ? null : [datasetId, ...(await partsOf(member.participant, datasetId as Hex))];
-  const sales = await leadingSales(member, asked, datasetIds, trades);
+  const sales = await newestLargeSales(member, query, datasetIds, trades);
   const rest = { count: archived.rest.count + sales.rest.count, wei: archived.rest.wei + sales.rest.wei };
-  const passes = ({ view }: Listed) =>
+
+  const passes = ({ view }: ListEntry) =>
     (side === undefined || view.side === side) &&
     (state === undefined || offerFilters[state](view)) &&
-    (!asked.onlyWithData || (view.received && view.workState !== null)) &&
+    (!query.onlyWithData || (view.received && view.workState !== null)) &&
     (offerId === undefined || view.offerId === offerId) &&
     (datasetIds === null || datasetIds.includes(view.datasetId)) &&
     (requestId === undefined || view.requestId === requestId) &&
     (person === undefined || view.owner === person || view.consumer === person);
-  const earlier = older.map(olderListed).filter(passes);
-  const due = ({ view }: Listed) => view.dueAt ?? Number.MAX_SAFE_INTEGER;
-  const first = [...running.map((trade) => listed(member, trade, now)).filter(passes), ...earlier.filter(({ view }) => !isOver(view))];
+  const earlier = older.map(olderEntry).filter(passes);
+
+  const due = ({ view }: ListEntry) => view.dueAt ?? Number.MAX_SAFE_INTEGER;
+  const first = [...running.map((trade) => listEntry(member, trade, now)).filter(passes), ...earlier.filter(({ view }) => !isOver(view))];
   const last = [...unarchived.filter(passes), ...sales.entries.filter(passes), ...archived.entries]
     .sort(newestFirst)
     .concat(earlier.filter(({ view }) => isOver(view)));
@@ -226,32 +227,28 @@ export async function listedTrades(
 
 export async function listOffers(
   member: Member,
-  asked: RequestOf<'offer.list'>,
+  query: RequestOf<'offer.list'>,
   caller: Pick<Caller, 'isCommand'>,
   older: readonly OfferView[] = [],
 ): Promise<ResponseOf<'offer.list'>> {
-  if (asked.records !== undefined) return listRecords(member, asked);
-  const { entries, rest } = await listedTrades(member, asked, caller, older);
-  const all = await searched(member, entries, asked.search);
-  const { items, total } = pageOf(all, asked);
-  return { items: await completeViews(member, items), total: total + rest.count, wei: String(BigInt(sumOf(all)) + rest.wei) };
+  if (query.records !== undefined) return listRecords(member, query);
+  const { entries, rest } = await listedTrades(member, query, caller, older);
+  const all = await searchEntries(member, entries, query.search);
+  const { items, total } = pageOf(all, query);
+  return { items: await completeViews(member, items), total: total + rest.count, wei: String(totalPrice(all) + rest.wei) };
 }
 
-async function listRecords(member: Member, asked: RequestOf<'offer.list'>): Promise<ResponseOf<'offer.list'>> {
-  const readsChain = asked.records === 'with-chain';
+/** Lists the trades that have a record in the home: first the sales, then the purchases. */
+async function listRecords(member: Member, query: RequestOf<'offer.list'>): Promise<ResponseOf<'offer.list'>> {
+  const readsChain = query.records === 'with-chain';
   const { owner: sold = [], consumer: bought = [] } = Object.groupBy(await ownTrades(member.participant, readsChain), ({ side }) => side);
-  const deliveries = asked.side === 'owner' ? [] : archiveOf(member.participant.home).newest({});
+  const deliveries = query.side === 'owner' ? [] : archiveOf(member.participant.home).newest({});
   const archived = await archivedTrades(member.participant, deliveries, readsChain);
   const purchases = new Map([...bought, ...archived].map((trade) => [trade.offerId, trade]));
   const all = sold.concat([...purchases.values()].sort((left, right) => (left.offerId < right.offerId ? -1 : 1)));
-  const trades = all.filter(({ side, work }) => work !== undefined && side === (asked.side ?? side));
+  const trades = all.filter(({ side, work }) => work !== undefined && side === (query.side ?? side));
   const now = await timeFor(member, trades);
-  const entries = trades.map((trade) => listed(member, trade, now));
-  return {
-    ...pageOf(
-      entries.map(({ view }) => view),
-      asked,
-    ),
-    wei: sumOf(entries),
-  };
+  const entries = trades.map((trade) => listEntry(member, trade, now));
+  const { items, total } = pageOf(entries, query);
+  return { items: items.map(({ view }) => view), total, wei: String(totalPrice(entries)) };
 }

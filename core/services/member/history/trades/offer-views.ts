@@ -20,7 +20,8 @@ import { blockingErrorOf, type Member, secondsView, whileOnline } from '../../wo
 import type { Caller } from '../../work/progress.ts';
 import { type OwnTrade, pricedOffer, sidesIn } from './own-trades.ts';
 
-export const nobody: Hex = `0x${'00'.repeat(20)}`;
+const nobody: Hex = `0x${'00'.repeat(20)}`;
+const bothSides = ['owner', 'consumer'] as const;
 
 /** The view without the texts of the request, the dataset and the offer. `now` is the chain's time. */
 export function briefView({ participant, agenda }: Member, trade: OwnTrade, now: bigint, received: boolean): OfferView {
@@ -68,7 +69,7 @@ export function briefView({ participant, agenda }: Member, trade: OwnTrade, now:
   };
 }
 
-/** A job also runs briefly to look at the chain. That does not count, because no event tells the windows of its end. */
+/** Whether a job is making the offer or the purchase. A job's brief poll of the chain does not count: no event announces its end. */
 function isInProgress(agenda: Member['agenda'], { side, offerId, offer, work }: OwnTrade): boolean {
   if (work?.state === 'ended') return false;
   const job = agenda.view({ kind: side === 'owner' ? 'offer' : 'purchase', id: offerId });
@@ -114,7 +115,7 @@ export function isReceived({ participant }: Member, offerId: string): boolean {
   return hasReceived(participant, offerId);
 }
 
-export interface Sought {
+interface Lookup {
   /** The side to show. By default it is the owner's side, if the member has both. */
   readonly side?: RoleName | undefined;
   /** Also finds a trade between other members. */
@@ -125,7 +126,7 @@ export interface Sought {
 export async function findTrade(
   member: Member,
   offerId: string,
-  { side: asked, everybody = false }: Sought,
+  { side: preferred, everybody = false }: Lookup,
   { isCommand = false }: Pick<Caller, 'isCommand'>,
 ): Promise<{ readonly view: OfferView; readonly seen: OfferSeen | null } | undefined> {
   const { participant } = member;
@@ -137,22 +138,19 @@ export async function findTrade(
     return { offer, seen, now: await participant.trade.timeSeconds() };
   };
   const { offer = null, seen = null, now = 0n } = (await (isCommand ? read() : whileOnline(read, null))) ?? {};
-  const works = {
-    owner: await participant.documents.load(saleDocument(offerId)),
-    consumer: await boughtNamed(participant, offerId),
-  };
-  const sides = [...(['owner', 'consumer'] as const).filter((side) => works[side]), ...(offer ? sidesIn(participant, offer) : [])];
+
+  const works = { owner: await participant.documents.load(saleDocument(offerId)), consumer: await boughtNamed(participant, offerId) };
+  const sides = [...bothSides.filter((side) => works[side]), ...(offer ? sidesIn(participant, offer) : [])];
   const delegates = sides.length > 0 ? [] : (await delegatesIn(participant.documents)).map(({ address }) => address);
-  const delegated = (['owner', 'consumer'] as const).filter(
-    (side) => offer && delegates.includes(side === 'owner' ? offer.owner : offer.buyer),
-  );
+  const delegated = bothSides.filter((side) => offer && delegates.includes(side === 'owner' ? offer.owner : offer.buyer));
   sides.push(...delegated);
-  const side = sides.find((each) => each === asked) ?? sides[0] ?? (everybody ? 'consumer' : undefined);
+  const side = sides.find((each) => each === preferred) ?? sides[0] ?? (everybody ? 'consumer' : undefined);
   const subject = side && (works[side] ?? offer);
   if (!side || !subject) return undefined;
+
   const trade = { offerId, side, requestId: subject.requestId, datasetId: subject.datasetId, offer, work: works[side] };
   const view = await listedView(member, briefView(member, trade, now, isReceived(member, offerId)));
-  // Only a delegate acts in its trades. Its member looks on.
+  // A member sees its delegate's trades, but only the delegate can take steps in them.
   const watching = delegated.length > 0 && { possibleSteps: [], waitsFor: view.waitsFor === 'me' ? side : view.waitsFor };
   return { view: { ...view, ...watching, answer: columnsView(seen) }, seen };
 }
@@ -162,21 +160,15 @@ export function columnsView(seen: OfferSeen | null): OfferView['answer'] {
 }
 
 /** @throws AppError `OFFER_UNKNOWN` */
-export async function offerGet(member: Member, offerId: string, sought: Sought, caller: Pick<Caller, 'isCommand'>): Promise<OfferView> {
-  const found = await findTrade(member, offerId, sought, caller);
+export async function offerGet(member: Member, offerId: string, lookup: Lookup, caller: Pick<Caller, 'isCommand'>): Promise<OfferView> {
+  const found = await findTrade(member, offerId, lookup, caller);
   if (found === undefined) throw unknownOffer(offerId);
   return found.view;
 }
 
 export function unknownOffer(offerId: string): AppError {
-  return new AppError(
-    'OFFER_UNKNOWN',
-    {
-      what: 'This offer is not known here.',
-      consequence: 'Nothing was changed.',
-      remedy:
-        'If you followed a link, check that this profile is in the network that the link belongs to, and that the network is reachable.',
-    },
-    { data: { offerId } },
-  );
+  const remedy =
+    'If you followed a link, check that this profile is in the network that the link belongs to, and that the network is reachable.';
+  const sentences = { what: 'This offer is not known here.', consequence: 'Nothing was changed.', remedy };
+  return new AppError('OFFER_UNKNOWN', sentences, { data: { offerId } });
 }

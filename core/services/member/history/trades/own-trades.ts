@@ -4,7 +4,7 @@
  * Archived deliveries are read only on demand.
  */
 
-import { setImmediate as breathe } from 'node:timers/promises';
+import { setImmediate } from 'node:timers/promises';
 import type { IndexTables } from '../../../../adapters/chain/index/index-tables.ts';
 import { type Archive, archiveOf } from '../../../../adapters/home/archive.ts';
 import type { Hex } from '../../../../base/bytes.ts';
@@ -20,7 +20,7 @@ import type { LocalHome, ReadingHome } from '../../home/ports.ts';
 import { sales } from '../../selling/offers/offers.ts';
 import { largeSellers } from './large-sellers.ts';
 
-export interface PricedOffer extends TradeOffer {
+interface PricedOffer extends TradeOffer {
   readonly price: bigint;
 }
 
@@ -47,10 +47,10 @@ export function sidesIn({ pseudonyms }: LocalHome, { owner, buyer }: TradeOffer)
   return [...(has(owner) ? ['owner' as const] : []), ...(has(buyer) ? ['consumer' as const] : [])];
 }
 
-/** After this many changes the book starts again, so a program that runs for months does not collect its finished trades. */
+/** After this many changes the cache is read again, so a program that runs for months does not collect its finished trades. */
 const CHANGES_MAX = 10_000;
 
-class TradeBook {
+class TradeCache {
   readonly #participant: ReadingHome;
   readonly #mutex = createQueue();
   /** The offers of the first `#pseudonyms` pseudonyms. A change replaces the map. */
@@ -82,16 +82,14 @@ class TradeBook {
     const sold = await sales(this.#participant);
     const bought = await unarchivedPurchases(this.#participant);
     const archive = archiveOf(this.#participant.home);
+
     const from = [offers, sold, bought, archive.revision];
     if (this.#joined === undefined || this.#joined.from.some((part, place) => part !== from[place])) {
       // The record of a reopened delivery may be only in the archive.
-      const reopened = await this.#participant.records(
-        boughtDocument,
-        archive.reopenedOffers().map((offerId) => boughtDocument(offerId).name),
-      );
+      const names = archive.reopenedOffers().map((offerId) => boughtDocument(offerId).name);
+      const reopened = await this.#participant.records(boughtDocument, names);
       const purchases = this.#join('consumer', [...bought, ...reopened], offers).filter(({ offerId }) => !archive.has(offerId));
-      const trades = [...this.#join('owner', sold, offers), ...purchases];
-      this.#joined = { from, trades };
+      this.#joined = { from, trades: [...this.#join('owner', sold, offers), ...purchases] };
     }
     return this.#joined.trades;
   }
@@ -103,6 +101,7 @@ class TradeBook {
     const isWhole = this.#pseudonyms === pseudonyms.length;
     const changed = [...this.#changed];
     if (isWhole && changed.length === 0) return this.#offers;
+
     // Reset first, because a block can arrive during the reads below.
     this.#changed.clear();
     this.#pseudonyms = pseudonyms.length;
@@ -146,7 +145,7 @@ class TradeBook {
   }
 }
 
-/** Includes a paid sale of a large seller only if the home has its record. */
+/** Reads the member's offers from the index. It includes a paid sale of a large seller only if the home has its record. */
 function offersOf(participant: LocalHome, tables: IndexTables, sold: readonly SaleWork[]): IndexedOffer[] {
   const archive = archiveOf(participant.home);
   const parties = participant.pseudonyms.map(({ address }) => address);
@@ -160,7 +159,7 @@ function offersOf(participant: LocalHome, tables: IndexTables, sold: readonly Sa
   ];
 }
 
-/** An unreadable record is reported, and does not fail a list. @throws AppError `CHAIN_UNREACHABLE` if `readsChain` is set */
+/** Loads archived deliveries. An unreadable record is only reported. @throws AppError `CHAIN_UNREACHABLE` if `readsChain` is set */
 export async function archivedTrades(
   participant: ReadingHome,
   deliveries: readonly { readonly offerId: string }[],
@@ -168,7 +167,7 @@ export async function archivedTrades(
 ): Promise<OwnTrade[]> {
   const trades: OwnTrade[] = [];
   for (const [place, { offerId }] of deliveries.entries()) {
-    if (place % 1000 === 999) await breathe();
+    if (place % 1000 === 999) await setImmediate(); // lets other work run during a long list
     const work = await participant.record(boughtDocument(offerId));
     const offer = readsChain ? await pricedOffer(participant, BigInt(offerId)) : null;
     const subject = work ?? offer;
@@ -178,7 +177,7 @@ export async function archivedTrades(
   return trades;
 }
 
-const books = new WeakMap<LocalHome, TradeBook>();
+const caches = new WeakMap<LocalHome, TradeCache>();
 
 /**
  * Lists the member's trades, apart from {@link archivedTrades}: first those with a record in the home, in the order of their ids.
@@ -186,7 +185,7 @@ const books = new WeakMap<LocalHome, TradeBook>();
  * Returns the same array until a trade changes. @throws AppError `CHAIN_UNREACHABLE` if `readsChain` is set
  */
 export function ownTrades(participant: ReadingHome, readsChain = true): Promise<readonly OwnTrade[]> {
-  const book = books.get(participant) ?? new TradeBook(participant);
-  books.set(participant, book);
-  return book.trades(readsChain && participant.network.markets.length > 0);
+  const cache = caches.get(participant) ?? new TradeCache(participant);
+  caches.set(participant, cache);
+  return cache.trades(readsChain && participant.network.markets.length > 0);
 }

@@ -13,26 +13,26 @@ import type { Member } from '../../work/member.ts';
 import { largeSellers } from './large-sellers.ts';
 import {
   completeViews,
-  type Listed,
-  leadingArchived,
-  listedOffer,
-  olderListed,
-  searched,
+  endedOfferEntry,
+  type ListEntry,
+  newestArchived,
+  olderEntry,
+  searchEntries,
   sortedTrades,
   stillUnarchived,
-  sumOf,
+  totalPrice,
 } from './offer-list.ts';
 import { ownTrades } from './own-trades.ts';
 
-interface Payment extends Listed {
+interface Payment extends ListEntry {
   readonly atSeconds: number;
   readonly month: string;
 }
 
-const paidAt = (entry: Listed, atSeconds: number): Payment => ({ ...entry, atSeconds, month: monthOf(atSeconds) });
-const paidAmong = new WeakMap<readonly Listed[], readonly Payment[]>();
+const paidAt = (entry: ListEntry, atSeconds: number): Payment => ({ ...entry, atSeconds, month: monthOf(atSeconds) });
+const paymentsCache = new WeakMap<readonly ListEntry[], readonly Payment[]>();
 
-const paymentsIn = (entries: readonly Listed[]) =>
+const paymentsIn = (entries: readonly ListEntry[]) =>
   entries.flatMap((entry) => (entry.view.sale?.state === 'paid' ? paidAt(entry, entry.view.sale.atSeconds) : []));
 
 /** An account with many trades on one side. The index sums and pages them. */
@@ -52,28 +52,29 @@ async function payments(
 ): Promise<{ paid: Payment[]; indexed: IndexedSide[] }> {
   const { participant } = member;
   const { ended } = sortedTrades(member, await ownTrades(participant));
-  const own = paidAmong.get(ended) ?? paymentsIn(ended);
-  paidAmong.set(ended, own);
+  const own = paymentsCache.get(ended) ?? paymentsIn(ended);
+  paymentsCache.set(ended, own);
+
   const large = await participant.index.read((tables) => largeSellers(participant, tables));
   const delegates = (await delegatesIn(participant.documents)).map(({ address }) => address);
   const accounts = { owner: [...large, ...delegates], consumer: delegates };
   const sides = side === undefined ? (['owner', 'consumer'] as const) : [side];
-  const kept = own.filter(({ view }) => view.side !== 'owner' || !large.includes(view.owner as Hex));
+  const inMemory = own.filter(({ view }) => view.side !== 'owner' || !large.includes(view.owner as Hex));
   return {
-    paid: [...kept, ...older.map(({ offer, atSeconds }) => paidAt(olderListed(offer), atSeconds))],
+    paid: [...inMemory, ...older.map(({ offer, atSeconds }) => paidAt(olderEntry(offer), atSeconds))],
     indexed: sides.flatMap((each) => accounts[each].map((address) => ({ address, side: each }))),
   };
 }
 
 const directions = { owner: 'to', consumer: 'from' } as const;
 
-/** Returns these accounts' payments that can be on the asked page or before it. `older` sums their other ones. */
+/** Returns these accounts' payments that can be on the requested page or before it. `older` sums their other ones. */
 async function indexedPayments(
   member: Member,
   accounts: readonly IndexedSide[],
-  asked: RequestOf<'offer.payments'>,
+  query: RequestOf<'offer.payments'>,
 ): Promise<{ newest: Payment[]; older: PriceTotal }> {
-  const { offset = 0, limit = Infinity, period } = asked;
+  const { offset = 0, limit = Infinity, period } = query;
   const within = period ? secondsOf(period) : undefined;
   const newest: Payment[] = [];
   const all = { count: 0, wei: 0n };
@@ -84,70 +85,73 @@ async function indexedPayments(
     }));
     all.count += total.count;
     all.wei += total.wei;
-    for (const offer of offers) newest.push(paidAt(listedOffer(member, side, offer), Number(offer.dueAt)));
+    for (const offer of offers) newest.push(paidAt(endedOfferEntry(member, side, offer), Number(offer.dueAt)));
   }
-  return { newest, older: { count: all.count - newest.length, wei: all.wei - BigInt(sumOf(newest)) } };
+  return { newest, older: { count: all.count - newest.length, wei: all.wei - totalPrice(newest) } };
 }
 
-async function indexedMonths(member: Member, accounts: readonly IndexedSide[]): Promise<{ month: string; price: bigint; count: number }[]> {
+type MonthTotal = { month: string; price: bigint; count: number };
+type Seconds = [since: number, before: number];
+
+/** Sums payments by month, newest first. `newestIn` returns the time of the newest payment in a range, so empty months cost nothing. */
+function* monthTotals(newestIn: (within?: Seconds) => number | undefined, totalIn: (within: Seconds) => PriceTotal): Generator<MonthTotal> {
+  let newest = newestIn();
+  while (newest !== undefined) {
+    const month = monthOf(newest);
+    const within = secondsOf(month);
+    const { count, wei } = totalIn(within);
+    yield { month, price: wei, count };
+    newest = newestIn([0, within[0]]);
+  }
+}
+
+async function indexedMonths({ participant }: Member, accounts: readonly IndexedSide[]): Promise<MonthTotal[]> {
   if (accounts.length === 0) return [];
-  return member.participant.index.read((tables) => {
-    const months = [];
-    for (const { address, side } of accounts) {
-      let [newest] = tables.newestPaid(directions[side], address, 1);
-      while (newest !== undefined) {
-        const month = monthOf(Number(newest.dueAt));
-        const within = secondsOf(month);
-        const { count, wei } = tables.prices(directions[side], address, within);
-        months.push({ month, price: wei, count });
-        [newest] = tables.newestPaid(directions[side], address, 1, [0, within[0]]);
-      }
-    }
-    return months;
-  });
+  return participant.index.read((tables) =>
+    accounts.flatMap(({ address, side }) => {
+      const newestIn = (within?: Seconds) => tables.newestPaid(directions[side], address, 1, within).map(({ dueAt }) => Number(dueAt))[0];
+      return [...monthTotals(newestIn, (within) => tables.prices(directions[side], address, within))];
+    }),
+  );
 }
 
 export async function listPayments(
   member: Member,
-  asked: RequestOf<'offer.payments'>,
+  query: RequestOf<'offer.payments'>,
   older: readonly PaymentView[] = [],
 ): Promise<ResponseOf<'offer.payments'>> {
-  const { side, period = '', limit } = asked;
+  const { side, period = '', limit } = query;
   const read = async () => {
     const own = await payments(member, side, older);
-    return { paid: own.paid, indexed: await indexedPayments(member, own.indexed, asked) };
+    return { paid: own.paid, indexed: await indexedPayments(member, own.indexed, query) };
   };
   // A statement must not come from an old index.
   const { paid, indexed } = await (limit === undefined ? member.participant.index.reading(read, { orOld: false }) : read());
+
   const filter = side === 'owner' ? null : { within: period ? secondsOf(period) : undefined };
   const unarchived = stillUnarchived(member, paid);
-  const { entries, rest } = await leadingArchived(member, filter, asked, { isCommand: true });
+  const { entries, rest } = await newestArchived(member, filter, query, { isCommand: true });
   const all = [...unarchived, ...indexed.newest, ...paymentsIn(entries)]
     .filter(({ view, month }) => view.side === (side ?? view.side) && month.startsWith(period))
     .sort((left, right) => right.atSeconds - left.atSeconds);
+
   const total = all.length + rest.count + indexed.older.count;
-  const wei = BigInt(sumOf(all)) + rest.wei + indexed.older.wei;
-  const { items } = pageOf(all, asked);
+  const wei = totalPrice(all) + rest.wei + indexed.older.wei;
+  const { items } = pageOf(all, query);
   const offers = await completeViews(member, items);
   return { items: offers.map((offer, place) => ({ offer, atSeconds: (items[place] as Payment).atSeconds })), total, wei: String(wei) };
 }
 
 /** Returns the start and the end of a year or month in the local time zone. */
-export function secondsOf(period: string): [number, number] {
+export function secondsOf(period: string): Seconds {
   const [year = 0, month] = period.split('-').map(Number);
   return [new Date(year, (month ?? 1) - 1).getTime() / 1000, new Date(year, month ?? 12).getTime() / 1000];
 }
 
-function* archivedMonths({ participant }: Member): Generator<{ month: string; price: bigint; count: number }> {
+function archivedMonths({ participant }: Member): Iterable<MonthTotal> {
   const archive = archiveOf(participant.home);
-  let [newest] = archive.newest({}, 1);
-  while (newest !== undefined) {
-    const month = monthOf(newest.seconds);
-    const within = secondsOf(month);
-    const { count, wei } = archive.total({ within });
-    yield { month, price: wei, count };
-    [newest] = archive.newest({ within: [0, within[0]] }, 1);
-  }
+  const newestIn = (within?: Seconds) => archive.newest({ within }, 1)[0]?.seconds;
+  return monthTotals(newestIn, (within) => archive.total({ within }));
 }
 
 export async function listEarnings(
@@ -158,23 +162,26 @@ export async function listEarnings(
   const { paid: own, indexed } = await payments(member, side, older);
   // Only a search needs each payment.
   const all = own.concat(search ? (await indexedPayments(member, indexed, {})).newest : []).filter(({ view }) => view.side === side);
-  const { entries } = await leadingArchived(member, search && side === 'consumer' ? {} : null, {}, { isCommand: true });
-  const found = search ? new Set((await searched(member, [...all, ...paymentsIn(entries)], search)).map(({ month }) => month)) : undefined;
+  const { entries } = await newestArchived(member, search && side === 'consumer' ? {} : null, {}, { isCommand: true });
+  const matching = search ? await searchEntries(member, [...all, ...paymentsIn(entries)], search) : undefined;
+  const found = matching && new Set(matching.map(({ month }) => month));
+
   const sums = stillUnarchived(member, all).map(({ month, price }) => ({ month, price, count: 1 }));
   if (side === 'consumer') sums.push(...archivedMonths(member));
   if (!search) sums.push(...(await indexedMonths(member, indexed)));
+
   const months = [...Map.groupBy(sums, ({ month }) => month)]
     .map(([period, paid]) => ({
       period,
       count: paid.reduce((sum, { count }) => sum + count, 0),
-      price: BigInt(sumOf(paid)),
+      price: totalPrice(paid),
       isFound: found?.has(period) ?? true,
     }))
     .sort((left, right) => right.period.localeCompare(left.period));
   return [...Map.groupBy(months, ({ period }) => period.slice(0, 4))]
     .flatMap(([period, parts]) => {
       const count = parts.reduce((sum, month) => sum + month.count, 0);
-      const year = { period, count, price: BigInt(sumOf(parts)), isFound: parts.some(({ isFound }) => isFound) };
+      const year = { period, count, price: totalPrice(parts), isFound: parts.some(({ isFound }) => isFound) };
       return parts.length > 1 ? [...parts, year] : parts;
     })
     .map(({ price, ...sums }) => ({ ...sums, wei: String(price) }));

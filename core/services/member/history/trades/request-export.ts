@@ -16,6 +16,7 @@ import type { Member } from '../../work/member.ts';
 import { type Caller, watchFor } from '../../work/progress.ts';
 import { listedTrades } from './offer-list.ts';
 
+type ReceivedPurchase = Omit<JoinedPurchase, 'seller'>;
 type Reason = (typeof leftOutReasons)[number];
 
 const leftOutText: Record<Reason, (offerId: string) => Sentence> = {
@@ -42,7 +43,8 @@ export async function exportPurchases(
       consequence: 'No file was written. The received data is kept.',
       remedy: 'Save each purchase alone.',
     });
-  const { purchases, leftOut } = await sortPurchases(member, requestId as Hex, caller.signal);
+
+  const { purchases, leftOut } = await selectPurchases(member, requestId as Hex, caller.signal);
   const missing = leftOut.map(({ text }) => text);
   if (purchases[0] === undefined) throw nothingToSave(missing);
   const tables = await participant.tables;
@@ -56,6 +58,7 @@ export async function exportPurchases(
     const words = { spoken: (message: LocalizedText) => host.translate(message, note.language), conditions: note.conditions };
     await writeJoinedNote(participant, purchases, { path, notes: [...missing, ...notes] }, words);
   }
+
   const views = purchases.map(({ offerId, seller, origin: { owner, confirmed, extent, stated } }) => ({
     offerId,
     owner,
@@ -68,32 +71,31 @@ export async function exportPurchases(
 }
 
 /** Returns the purchases for the table in the order of their arrival, and the others with their reasons. */
-async function sortPurchases(member: Member, requestId: Hex, signal: AbortSignal) {
-  const found: Omit<JoinedPurchase, 'seller'>[] = [];
+async function selectPurchases(member: Member, requestId: Hex, signal: AbortSignal) {
+  const found: ReceivedPurchase[] = [];
   const leftOut: { offerId: string; reason: Reason; text: Sentence }[] = [];
   for (const { view } of (await listedTrades(member, { side: 'consumer', requestId }, {})).entries) {
     signal.throwIfAborted();
     if (!isBought(view)) continue;
     const { offerId } = view;
-    const purchase = reasonAgainst(view) ?? (await receivedPurchase(member, offerId, requestId));
+    const purchase = reasonToLeaveOut(view) ?? (await receivedPurchase(member, offerId, requestId));
     if (typeof purchase === 'string') leftOut.push({ offerId, reason: purchase, text: leftOutText[purchase](offerId) });
     else found.push(purchase);
   }
+
   found.sort((left, right) => left.origin.receivedAtMs - right.origin.receivedAtMs || left.offerId.localeCompare(right.offerId));
-  const sellers = sellerNames(
-    found.map(({ origin }) => origin.owner),
-    await privateNames(member.participant),
-  );
+  const owners = found.map(({ origin }) => origin.owner);
+  const sellers = sellerNames(owners, await privateNames(member.participant));
   return { purchases: found.map((each) => ({ ...each, seller: sellers.get(each.origin.owner) as string })), leftOut };
 }
 
-/** Offline, only the home's record is known. */
+/** Also decides offline, when only the home's record is known. */
 function isBought({ outcome, chainState, workState }: OfferView): boolean {
   if (outcome !== null) return outcome !== 'unsold';
   return chainState === 'sold' || (workState !== null && workState !== 'found' && workState !== 'fetched');
 }
 
-function reasonAgainst({ outcome, workState, received, record }: OfferView): Reason | null {
+function reasonToLeaveOut({ outcome, workState, received, record }: OfferView): Reason | null {
   if (outcome === 'at-fault' || outcome === 'no-verdict') return 'refunded';
   if (workState === 'refused' && (outcome === null || !received)) return 'disputed';
   // The folder exists before the preview is checked.
@@ -102,11 +104,7 @@ function reasonAgainst({ outcome, workState, received, record }: OfferView): Rea
   return workState === 'ended' ? 'disputed' : 'not-received';
 }
 
-async function receivedPurchase(
-  { participant }: Member,
-  offerId: string,
-  requestId: Hex,
-): Promise<Omit<JoinedPurchase, 'seller'> | Reason> {
+async function receivedPurchase({ participant }: Member, offerId: string, requestId: Hex): Promise<ReceivedPurchase | Reason> {
   const positions = await provedPositions(participant, offerId, (await requestNamed(participant, requestId)).requirement);
   const origin = await originOf(participant, offerId);
   return positions === null || origin === null ? 'columns-unknown' : { offerId, positions, origin };
@@ -116,11 +114,10 @@ async function receivedPurchase(
 export function sellerNames(owners: readonly Hex[], names: ReadonlyMap<Hex, string>): Map<Hex, string> {
   const nameOf = (owner: Hex) => names.get(owner)?.trim() || owner;
   const alike = Map.groupBy(new Set(owners), (owner) => visibleLine(nameOf(owner)).normalize().toLowerCase());
-  return new Map(
-    [...alike.values()].flatMap((group) =>
-      group.map((owner) => [owner, group.length > 1 ? `${nameOf(owner)} (${owner})` : nameOf(owner)] as const),
-    ),
-  );
+  const sellers = new Map<Hex, string>();
+  for (const group of alike.values())
+    for (const owner of group) sellers.set(owner, group.length > 1 ? `${nameOf(owner)} (${owner})` : nameOf(owner));
+  return sellers;
 }
 
 function nothingToSave(missing: readonly Sentence[]): AppError {
