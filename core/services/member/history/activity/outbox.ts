@@ -5,7 +5,18 @@ import type { ResponseOf } from '../../../../operations/table.ts';
 import { outboxDocument } from '../../../../sharing/outbox.ts';
 import type { Member } from '../../work/member.ts';
 
-export async function outboxList({ participant, agenda }: Member): Promise<ResponseOf<'outbox.list'>> {
+type OutboxStep = ResponseOf<'outbox.list'>[number];
+
+/** Says what a step is about, by the beginning of its name. The first match wins. Some names occur only in trades of version 1. */
+const stepKinds: readonly (readonly [RegExp, OutboxStep['kind']])[] = [
+  [/^record\b/, 'dataset'],
+  [/^(publish|close|fund|reclaim)\b/, 'requirement'],
+  [/^(enrol|withdraw|revoke-delegate)\b/, 'identity'],
+  [/^(buy|accept|confirm|acknowledge|notdelivered|refund)\b/, 'purchase'],
+  [/^(offer|readings|take-back|segment|aggregate|grant|post|claim|expire|revoke)\b/, 'offer'],
+];
+
+export async function outboxList({ participant, agenda }: Member): Promise<OutboxStep[]> {
   const waiting = agenda
     .views()
     .filter(({ state }) => state !== 'paused' && state !== 'waiting-for-other')
@@ -17,20 +28,16 @@ export async function outboxList({ participant, agenda }: Member): Promise<Respo
       since: entry.sinceMs,
     }));
 
-  const sent: ResponseOf<'outbox.list'> = [];
+  const sent: OutboxStep[] = [];
   for (const name of await participant.outbox.pending()) {
     const method = name.split('-')[0] ?? name;
     // The step may have ended since it was listed.
     const since = await participant.savedAtMs(outboxDocument(name)).catch(unlessMissing);
-    if (typeof since === 'number') sent.push({ name, state: 'sent', method, kind: kindOf(method), since });
+    if (typeof since === 'number') sent.push({ name, state: 'sent', method, kind: kindOf(name), since });
   }
   return [...sent, ...waiting];
 }
 
-function kindOf(step: string): ResponseOf<'outbox.list'>[number]['kind'] {
-  if (step === 'record') return 'dataset';
-  if (['publish', 'close', 'fund', 'reclaim'].includes(step)) return 'requirement';
-  if (['enrol', 'withdraw'].includes(step)) return 'identity';
-  if (['accept', 'confirm', 'acknowledge', 'notdelivered', 'refund'].includes(step)) return 'purchase';
-  return ['offer', 'segment', 'aggregate', 'grant', 'post', 'claim', 'expire', 'revoke'].includes(step) ? 'offer' : 'other';
+function kindOf(step: string): OutboxStep['kind'] {
+  return stepKinds.find(([pattern]) => pattern.test(step))?.[1] ?? 'other';
 }

@@ -1,0 +1,23 @@
+/** Tests the list of steps that are not recorded yet. */
+import { expect, test } from 'vitest';
+import { outboxList } from '../../../../../../core/services/member/history/activity/outbox.ts';
+import type { Member } from '../../../../../../core/services/member/work/member.ts';
+
+test('says what each sent transaction is about', async () => {
+  const kinds = {
+    'record-ab': 'dataset',
+    'publish-ab': 'requirement',
+    'buy-7-100': 'purchase',
+    'confirm-7': 'purchase',
+    'readings-ab-cd-1-0': 'offer',
+    'take-back-7': 'offer',
+    'revoke-7': 'offer',
+    'revoke-delegate-1': 'identity',
+    'cover-ab': 'other',
+  };
+  const participant = { outbox: { pending: async () => Object.keys(kinds) }, savedAtMs: async () => 1 };
+
+  const steps = await outboxList({ participant, agenda: { views: () => [] } } as unknown as Member);
+
+  expect(Object.fromEntries(steps.map(({ name, kind }) => [name, kind]))).toEqual(kinds);
+});
