@@ -1,7 +1,7 @@
 /**
  * Runs the attacks that docs/spec/encryption.md describes. That page also explains the symbols.
- * Each attack succeeds against the scheme in the
- * published paper, and fails against our scheme in core/crypto.
+ * Each attack succeeds against the scheme in the published paper, and fails against our scheme in core/crypto.
+ * The first also reproduces the forged key in test/vectors/identity-based-re-encryption.json, byte for byte.
  */
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';

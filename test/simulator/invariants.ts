@@ -1,7 +1,6 @@
 /**
- * Checks the safety invariants S1 to S12 at every step. They are listed in docs/spec/consensus.md, "Testing".
- * This file computes quorums with
- * its own formulas, and does not call the product's code for that. An error in the product's formulas therefore shows up as a violation.
+ * Checks the safety invariants S1 to S12 at every step. They are listed in docs/spec/consensus.md, "Invariants".
+ * This file computes quorums with its own formulas, so an error in the product's formulas shows up as a violation.
  */
 import { type Hex, toHex } from '../../core/base/bytes.ts';
 import { accusedBy, type Evidence, forgets } from '../../core/consensus/evidence.ts';

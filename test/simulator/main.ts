@@ -1,6 +1,7 @@
 /**
  * `npm run simulate -- --seeds N --from S` runs N simulations, with seeds from S upwards, and prints a summary.
  * `--seed X --trace` repeats the simulation with seed X, and prints each event.
+ * With `--regroup`, groups join and leave, or validators change groups.
  */
 import { parseArgs } from 'node:util';
 import { addCoverage, coverageNames, noCoverage } from './coverage.ts';

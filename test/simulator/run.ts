@@ -1,4 +1,8 @@
-/** Runs one simulation. Its seed determines the network's size, its Byzantine members and every event. */
+/**
+ * Runs the real consensus on a virtual network, clock and disk. The seed determines the network's size, its Byzantine members and
+ * every event: message faults, partitions, clock jumps, crashes and disk errors. After the faults end, all transactions must be
+ * final within two virtual minutes. A run can find a violation of the invariants, but cannot prove that there is none.
+ */
 import { type Hex, toHex } from '../../core/base/bytes.ts';
 import { type Coverage, noCoverage } from './coverage.ts';
 import { Violation } from './invariants.ts';

@@ -1,4 +1,7 @@
-/** Plays subscriptions at random against the real rules of buyers and owners. Without any one rule, an invariant must break. */
+/**
+ * Plays subscriptions at random against the real rules of buyers and owners. Without any one rule, an invariant must break.
+ * The games have cheats, new versions, crashes, backups and two computers. They only model B9, and never leave out B12, B14 or O10.
+ */
 import { expect, test } from 'vitest';
 import { purchaseRules } from '../../core/sharing/listings/buyer-rules.ts';
 import { requestRules } from '../../core/sharing/listings/owner-rules.ts';

@@ -1,6 +1,7 @@
 /**
  * Runs twelve validator processes under steady load. The run kills, pauses and disconnects validators, and fills their disks.
- * At the end, it checks the chain of each validator.
+ * At the end, all ledgers must match, all certificates must verify, and every acknowledged transaction must be final.
+ * No process may have leaked memory or exited by itself.
  */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

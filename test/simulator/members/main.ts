@@ -1,4 +1,7 @@
-/** `npm run simulate -- --members --days 400 --seed N` plays the members' programs. It needs its own process, because it sets `Date`. */
+/**
+ * `npm run simulate -- --members --days 400 --seed N` plays the members' programs. It needs its own process, because it sets `Date`.
+ * `--trace` prints the story, and `--events NAME,NAME` plays only those events.
+ */
 import { rmSync } from 'node:fs';
 import { inspect, parseArgs } from 'node:util';
 import { figure } from '../../bench/figures.ts';

@@ -1,4 +1,14 @@
-/** Plays one seed, day by day (docs/spec/subscriptions.md, "A simulated year"). */
+/**
+ * The simulated year: plays one seed, day by day, with the real programs of the members and the real nodes of four companies.
+ * A seed picks who meets each event (events.ts, company-events.ts) and when. checks.ts says what must hold.
+ * When all programs are idle, a virtual clock jumps ahead. Proofs are forged with a trapdoor in the verifying keys.
+ *
+ * A seed fixes the events, the readings and the members' keys. It fixes neither the services' keys nor the order of work on real sockets
+ * and disks, so a race may not repeat. A failing seed prints its story, and keeps its homes.
+ *
+ * Not played: TLS on the members' port, killed programs (`npm run crash` does that), a chain that stays halted overnight,
+ * the journals' retention, and the timeouts of single requests. The folder stand-ins has the other differences from the product.
+ */
 import { Seeded } from '../seeded.ts';
 import { type Check, checks, type Observed } from './checks.ts';
 import { noteDaysAtRisk } from './deadlines.ts';
