@@ -4,7 +4,6 @@ import { english, type LocalizedText } from '../base/sentence.ts';
 import { line, localizedText } from './shapes.ts';
 
 export const connectionParts = ['chain', 'authorities', 'storage'] as const;
-export type ConnectionPart = (typeof connectionParts)[number];
 
 export const connectionPartView = z.strictObject({
   /** `working` needs recent answers from enough hosts. `limited`: the storage nodes can deliver, but are too few for a new offer. */

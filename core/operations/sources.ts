@@ -37,7 +37,6 @@ export const gapView = z.strictObject({
   series: line(300).nullable(),
   count: z.int(),
 });
-export type GapView = z.infer<typeof gapView>;
 
 export const sourceView = z.strictObject({
   name: line(80),

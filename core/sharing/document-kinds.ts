@@ -22,7 +22,7 @@ interface Decisions {
 }
 
 interface Dependent {
-  /** The family of the record that has the same id. */
+  /** The family of the record that it depends on. To be removed with that record, it must have the same id. */
   readonly belongsTo: 'dataset-' | 'bought-' | 'feed-' | 'listing-';
   /** What happens when that record is removed. A dataset is unused if it has no offer, part or copy that outlasts it. */
   readonly whenDeleted: 'removed' | 'removed-if-unused' | 'kept';
@@ -38,9 +38,9 @@ export const memberKinds = {
   'identity-status': { belongsTo: 'home', afterPhrase: 'made-again', afterNetwork: 'kept' },
   /** The applicant's details, for authorities that join later. */
   applicant: { belongsTo: 'home', afterPhrase: 'made-again', afterNetwork: 'kept' },
-  /** An application that has reached no authority yet. */
+  /** An application that a majority of the authorities has not confirmed yet. */
   'application-unsent': { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'kept' },
-  /** The admission from an invitation, until its authority has answered. */
+  /** The admission from an invitation until its authority has answered, or the reason for its refusal. */
   admission: { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'kept' },
   /** The request for a second role. */
   'role-request': { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'kept' },
@@ -54,7 +54,7 @@ export const memberKinds = {
   delegates: { belongsTo: 'home', afterPhrase: 'rebuilt', afterNetwork: 'kept' },
   /** In a delegate's home, the member's earlier accounts. */
   predecessors: { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'kept' },
-  /** The sum of a series of payments, such as a delegate's top-ups. */
+  /** The sum of a series of payments, such as a delegate's top-ups. Only a delegate's payouts are stepped back. */
   'payments-': { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'stepped-back' },
   /** The confirmed names that the member has asked for. */
   'own-names': { belongsTo: 'home', afterPhrase: 'rebuilt', afterNetwork: 'stepped-back' },
@@ -62,7 +62,7 @@ export const memberKinds = {
   'confirmed-names': { belongsTo: 'home', afterPhrase: 'made-again', afterNetwork: 'kept' },
   /** The names that the user has given to other members. */
   people: { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'kept' },
-  /** The names of the partners that the profile's other home has confirmed. */
+  /** The names of partners' delegates, and of the partners that the profile's other home has confirmed. */
   'partner-names': { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'kept' },
   /** The names that senders have written into their invitations. */
   'sender-names': { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'kept' },
@@ -106,7 +106,7 @@ export const memberKinds = {
   // Data
   /** A dataset's name and keys, and how far it is published. */
   'dataset-': { belongsTo: 'home', afterPhrase: 'rebuilt', afterNetwork: 'stepped-back', isNumerous: true },
-  /** The file, columns and rows that a dataset comes from. Exclusive sales and watched folders need it after the deletion. */
+  /** The file, columns and rows that a dataset comes from. One that is made again lacks the period and a part's source. */
   'lineage-': { belongsTo: 'dataset-', whenDeleted: 'removed-if-unused', afterPhrase: 'made-again', afterNetwork: 'kept' },
   /** A dataset's terms of use. Its parts inherit them. */
   'terms-of-': { belongsTo: 'dataset-', whenDeleted: 'removed-if-unused', afterPhrase: 'rebuilt', afterNetwork: 'kept' },
@@ -140,7 +140,7 @@ export const memberKinds = {
   // Selling
   /** An offer, and how far it has come. */
   'sale-': { belongsTo: 'home', afterPhrase: 'rebuilt', afterNetwork: 'stepped-back' },
-  /** A listing's versions, approvals and shares. */
+  /** A listing's versions, approvals and shares. The phrase brings back no approval, no confirmation and no share of a feed. */
   'listing-': { belongsTo: 'home', afterPhrase: 'rebuilt', afterNetwork: 'stepped-back' },
   /** The preview of a listing, until a later version replaces it. */
   'listed-preview-': { belongsTo: 'listing-', whenDeleted: 'kept', afterPhrase: 'lost', afterNetwork: 'kept' },
