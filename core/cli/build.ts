@@ -3,11 +3,13 @@
  * A source's process is bundled too, because a plant runs many, and stripping types would cost each of them memory for good.
  * Other child processes and threads run from source. `core/cli/main.ts` also runs without this bundle, with exact stack traces.
  */
+
 import { readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { isAbsolute, join, relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { type OutputOptions, type Plugin, rolldown } from 'rolldown';
 import { assert } from '../base/assert.ts';
+import { jsonPlans } from './json-fields.ts';
 import { jsonHelp } from './json-help.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
@@ -57,7 +59,7 @@ async function writeBundle(folder: string, entries: readonly string[], output: O
     external: (id, importer = '') => importer.startsWith(core) && isPackage(id) && !bundledPackages.test(id),
     // Only a provider of ethers that Vouchsafe does not use imports this copy of ws.
     treeshake: { moduleSideEffects: [{ test: /node_modules.ws\b/, sideEffects: false }] },
-    plugins: [sourceUrls(folder), bundledSource(), plainHttp(), nativeBase64(), finishedJsonHelp()],
+    plugins: [sourceUrls(folder), bundledSource(), plainHttp(), nativeBase64(), ...finishedJson()],
   });
   await bundle.write({ dir: folder, format: 'esm', comments: { jsdoc: false }, ...output });
   await bundle.close();
@@ -91,9 +93,13 @@ function bundledSource(): Plugin {
   return { name: 'bundled-source', transform: { filter: { id: /own-process\.ts$/ }, handler } };
 }
 
-function finishedJsonHelp(): Plugin {
-  const handler = () => `export const jsonHelp = ${JSON.stringify(jsonHelp)};`;
-  return { name: 'json-help', load: { filter: { id: /cli.json-help\.ts$/ }, handler } };
+/** Replaces two modules with the data that commands use of them, so that no command builds the schemas of all others. */
+function finishedJson(): Plugin[] {
+  const finished = (id: RegExp, name: string, data: object): Plugin => ({
+    name,
+    load: { filter: { id }, handler: () => `export const ${name} = JSON.parse(${JSON.stringify(JSON.stringify(data))});` },
+  });
+  return [finished(/cli.json-help\.ts$/, 'jsonHelp', jsonHelp), finished(/cli.json-fields\.ts$/, 'jsonPlans', jsonPlans)];
 }
 
 /** Importing `node:http` reads all its exports, and `WebSocket` loads Node's whole fetch client. This plugin reads only the used ones. */

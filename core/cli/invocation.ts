@@ -1,5 +1,6 @@
 /** The state of one run of a command. Several commands can run in one process, each inside `withTerminal`. */
 import { AsyncLocalStorage } from 'node:async_hooks';
+import type { CommandName } from './json-fields.ts';
 
 export interface OutputStream {
   readonly isTTY?: boolean;
@@ -12,11 +13,20 @@ export interface Terminal extends Pick<NodeJS.Process, 'exitCode'> {
   readonly stderr: OutputStream;
 }
 
+/** A view, and the command whose declaration says how `--json` prints it. */
+export interface ReportedView {
+  readonly command: CommandName;
+  readonly view: object;
+}
+
 interface Invocation {
   readonly terminal: Terminal;
-  readonly result: Record<string, unknown>;
+  /** The parts of the result, in the order in which the command reported them. */
+  readonly results: ReportedView[];
   /** The result of a list command. */
-  entries?: readonly object[];
+  entries?: ReportedView[];
+  /** The JSON of the error that ended the command. */
+  error?: object;
   isJson?: boolean;
   /** Set if the output is a series of events. */
   stream?: 'events' | 'log';
@@ -25,8 +35,8 @@ interface Invocation {
 }
 
 const invocations = new AsyncLocalStorage<Invocation>();
-const ofProcess: Invocation = { terminal: process, result: {} };
+const ofProcess: Invocation = { terminal: process, results: [] };
 
 export const invocation = (): Invocation => invocations.getStore() ?? ofProcess;
 
-export const withTerminal = <Result>(terminal: Terminal, work: () => Result): Result => invocations.run({ terminal, result: {} }, work);
+export const withTerminal = <Result>(terminal: Terminal, work: () => Result): Result => invocations.run({ terminal, results: [] }, work);

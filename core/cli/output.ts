@@ -7,9 +7,10 @@
 import { AppError } from '../base/app-error.ts';
 import { isDiskFull } from '../base/file-failure.ts';
 import { visibleJson, visibleLine } from '../base/visible-text.ts';
-import { invocation, type OutputStream } from './invocation.ts';
-import type { CommandName, Json } from './json-fields.ts';
-import { errorView, isoTime } from './json-views.ts';
+import { isoTime } from './formats.ts';
+import { invocation, type OutputStream, type ReportedView } from './invocation.ts';
+import { convertFields } from './json-conversion.ts';
+import type { CommandName, JsonInput } from './json-fields.ts';
 import { stopProcess } from './stop-signals.ts';
 
 /** Marks all further output as a series of events. Unlike a service, the command ends when its reader does. */
@@ -82,20 +83,42 @@ export function warnIgnored(flag: string, value: unknown, reason: string): void 
   if (value !== undefined) warn(`${flag} has no effect: ${reason}.`);
 }
 
+type Some<Fields> = { readonly [Key in keyof Fields]?: Fields[Key] | undefined };
+
 /**
- * Adds fields to the object that `--json` prints. `Name` is the command, or one of those that print these fields.
+ * Adds the declared fields of `view` to the object that `--json` prints. `command` is this command, or another that prints these fields.
  * Add an id as soon as it is known, because a script needs the id even if the command fails later.
  */
-export function addResult<Name extends CommandName = never>(fields: Json<Name>): void {
-  Object.assign(invocation().result, fields);
+export function addResult<Name extends CommandName>(command: Name, view: Some<JsonInput<NoInfer<Name>>>): void {
+  invocation().results.push({ command, view });
 }
+
+/** An entry with an error has only the fields that are known without the service that failed. */
+type Entry<Name extends CommandName> = JsonInput<Name> | (Some<JsonInput<Name>> & { readonly error: AppError });
 
 /**
  * Adds entries to the list that `--json` prints. A list command must call this function even if it has no entries.
  * Otherwise the output would be `{}` instead of `[]`.
  */
-export function addEntries<Name extends CommandName = never>(more: readonly Json<Name>[]): void {
-  invocation().entries = [...(invocation().entries ?? []), ...more];
+export function addEntries<Name extends CommandName>(command: Name, views: readonly Entry<NoInfer<Name>>[]): void {
+  const current = invocation();
+  current.entries ??= [];
+  for (const view of views) current.entries.push({ command, view: view as object });
+}
+
+/** Adds `error` to the object that `--json` prints. */
+export function addError(error: unknown): void {
+  invocation().error = errorFields(error);
+}
+
+export function errorFields(error: unknown) {
+  if (error instanceof AppError) return { code: error.code, ...error.text };
+  return {
+    code: 'UNEXPECTED',
+    what: error instanceof Error ? error.message : String(error),
+    consequence: 'The command did not finish.',
+    remedy: 'This is a bug in the program. Please report it and include the error output.',
+  };
 }
 
 /** Prints a log entry at once, as one line. If `text` is given, it replaces the default line, except with `--json`. */
@@ -112,16 +135,24 @@ export function setExitCode(code: number): void {
 /** Reports the error that ends the command. */
 export function fail(error: unknown): void {
   printError(error);
-  addResult<CommandName>({ error: errorView(error) });
+  addError(error);
   setExitCode(1);
 }
 
 /** With `--json`, prints the command's result. Call this function after the command has ended. */
-export function finishOutput(): void {
-  const { isJson, result, entries, stream } = invocation();
-  if (!isJson) return;
-  if ('error' in result) printJson(result);
-  else if (stream === undefined) printJson(entries ?? result);
+export async function finishOutput(): Promise<void> {
+  const { isJson, results, entries, error, stream } = invocation();
+  if (!isJson || (stream !== undefined && error === undefined)) return;
+
+  const { jsonPlans } = await import('./json-fields.ts');
+  const toJson = ({ command, view }: ReportedView) => {
+    const plan = jsonPlans[command];
+    const fields = plan === undefined ? view : convertFields(view, plan);
+    return 'error' in view && view.error instanceof AppError ? { ...fields, error: errorFields(view.error) } : fields;
+  };
+
+  if (entries !== undefined && error === undefined) printJson(entries.map(toJson));
+  else printJson(Object.assign({}, ...results.map(toJson), error && { error }));
 }
 
 function printJson(value: object): void {

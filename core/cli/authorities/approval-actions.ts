@@ -2,7 +2,6 @@
 import { english } from '../../base/sentence.ts';
 import type { ProposalView } from '../../operations/operator-views.ts';
 import { argumentInvalid, hexArgument, reasonArgument } from '../arguments.ts';
-import { isoTime } from '../json-views.ts';
 import { withOperator } from '../network/with-operator.ts';
 import { addEntries, addResult, formatSeconds, print } from '../output.ts';
 import type { HomeOptions } from '../unlock.ts';
@@ -28,11 +27,11 @@ export async function approve(
     const outcome = options.refuse ? 'refused' : 'approved';
     const reason = options.reason === undefined ? {} : { reason: reasonArgument(options.reason) };
     const decided = await withOperator(options, (call) => call('ownNetwork.decideProposal', { id, outcome, ...reason }));
-    addResult<'authorities approve'>(viewOf(decided));
+    addResult('authorities approve', decided);
     return show(decided);
   }
   const approvals = await withOperator(options, (call) => call('ownNetwork.proposals', {}));
-  addEntries<'authorities approve'>(approvals.map(viewOf));
+  addEntries('authorities approve', approvals);
   approvals.forEach(show);
   if (!approvals.some(({ state }) => state === 'waiting')) print('No proposal needs your decision.');
 }
@@ -40,28 +39,10 @@ export async function approve(
 function show({ id, state, words, proposer, signed, waitsFor, needed, untilMs, remarks }: ProposalView): void {
   print(`${id}  ${stateWords[state]}`);
   for (const line of english(words).split('\n')) print(`  ${line}`);
-  const terms = `${needed} ${needed === 1 ? 'approval' : 'approvals'} by ${formatSeconds(secondsOf(untilMs))}`;
+  const terms = `${needed} ${needed === 1 ? 'approval' : 'approvals'} by ${formatSeconds(BigInt(Math.floor(untilMs / 1000)))}`;
   const progress = ` It ${state === 'expired' ? 'needed' : 'needs'} ${terms}. Approved by: ${signed.join(', ') || 'nobody'}.`;
   print(`  Proposed by ${proposer}.${state === 'done' || state === 'dropped' ? '' : progress}`);
   const awaited = state === 'waiting' ? ['you', ...waitsFor] : waitsFor;
   if (awaited.length > 0) print(`  Waiting for: ${awaited.join(', ')}.`);
   for (const remark of remarks) print(`  ${english(remark)}`);
-}
-
-function viewOf({ id, state, words, proposer, signed, waitsFor, needed, untilMs, remarks }: ProposalView) {
-  return {
-    id,
-    state,
-    words: english(words),
-    proposer,
-    signed,
-    waitsFor,
-    needed,
-    until: isoTime(secondsOf(untilMs)),
-    remarks: remarks.map(english),
-  };
-}
-
-function secondsOf(ms: number): bigint {
-  return BigInt(Math.floor(ms / 1000));
 }

@@ -8,6 +8,7 @@ import type { AuthoritiesChange } from '../../services/operator/changes/authorit
 import type { PkgSplit } from '../../services/operator/changes/pkg-split.ts';
 import { type SurveyedAuthority, surveyAuthorities } from '../../services/operator/inspection/authorities.ts';
 import { argumentInvalid } from '../arguments.ts';
+import { iso } from '../formats.ts';
 import { withOperator } from '../network/with-operator.ts';
 import { addResult, print, warn } from '../output.ts';
 import type { HomeOptions } from '../unlock.ts';
@@ -15,7 +16,7 @@ import type { HomeOptions } from '../unlock.ts';
 export async function list({ home }: Pick<HomeOptions, 'home'>): Promise<void> {
   const survey = await surveyAuthorities(home);
   const { members, threshold, mayFail } = survey;
-  addResult<'authorities list'>(survey);
+  addResult('authorities list', survey);
   const width = Math.max(...members.map(({ name }) => name.length));
   for (const member of members)
     print(
@@ -47,16 +48,15 @@ export async function change(options: HomeOptions & AuthoritiesChange): Promise<
 }
 
 export async function split(options: HomeOptions & PkgSplit): Promise<void> {
-  const { backups: known = [] } = await propose(options, true);
-  const backups = known.map(({ path, savedAtMs }) => ({ file: path, savedAt: new Date(savedAtMs).toISOString() }));
-  addResult<'authorities split'>({ backups });
+  const { backups = [] } = await propose(options, true);
+  addResult('authorities split', { backups });
   if ((await networkIn(options.home)).network.earlier !== undefined)
     print('Requests from before the split get no new offers. Ask the buyers to publish them again.');
   warn(
     'Destroy every earlier backup or copy of the PKG or the network folder. Anyone who has one can decrypt all data, including future data.',
   );
   print(backups.length === 0 ? 'Vouchsafe has no record of such a backup, but some may exist.' : 'Known backups (there may be others):');
-  for (const { file, savedAt } of backups) print(`  ${savedAt}  ${file}`);
+  for (const { path, savedAtMs } of backups) print(`  ${iso(savedAtMs)}  ${path}`);
 }
 
 async function propose(options: HomeOptions & AuthoritiesChange, split: boolean) {
@@ -64,7 +64,7 @@ async function propose(options: HomeOptions & AuthoritiesChange, split: boolean)
   const change = { add: [...add], remove: [...remove], renew, ...(name !== undefined && { name }) };
   const changed = await withOperator(options, (call) => call('ownNetwork.changeAuthorities', { change, split }));
   const { isNew, faulty, unfunded } = changed;
-  addResult<'authorities change'>({ isNew, faulty, unfunded: unfunded.map(({ account }) => account) });
+  addResult('authorities change', { isNew, faulty, unfunded: unfunded.map(({ account }) => account) });
   print(isNew ? 'The change is in effect.' : 'The change is already in effect.');
   await list(options);
   for (const company of faulty) warn(`The authority of ${company} sent invalid data. The change succeeded without that data.`);

@@ -12,7 +12,7 @@ const invitation = 'Each member now runs: vouchsafe ceremony contribute --home F
 export async function begin(file: string | undefined, options: HomeOptions & { readonly rehearsal?: boolean }): Promise<void> {
   const request = { path: file, isRehearsal: options.rehearsal };
   const open = await withOperator(options, (call) => call('ownNetwork.beginCeremony', request, printedSteps()));
-  addResult<'ceremony begin'>({ phase: open.phase, rehearsal: open.isRehearsal, contributors: open.contributors });
+  addResult('ceremony begin', open);
   print(stateLine(open));
   printContributors(open);
   if (!open.isClosed) print(invitation);
@@ -20,7 +20,7 @@ export async function begin(file: string | undefined, options: HomeOptions & { r
 
 export async function addContribution(options: HomeOptions & { readonly name: string }): Promise<void> {
   const { isRehearsal, ...own } = await withMember(options, (call) => call('ceremony.contribute', { name: options.name }, printedSteps()));
-  addResult<'ceremony contribute'>({ contributor: own, rehearsal: isRehearsal });
+  addResult('ceremony contribute', { contributor: own, isRehearsal });
   print(`Your contribution to phase ${own.phase} was accepted. Its code is ${own.code}.`);
   if (isRehearsal) print("This is a rehearsal. Your contribution will not be part of the network's keys.");
   else print('Tell the code to the operators and to your trading partners. Only the code shows that this contribution is yours.');
@@ -31,12 +31,7 @@ export async function addContribution(options: HomeOptions & { readonly name: st
 export async function check(options: HomeOptions): Promise<void> {
   await withMember(options, async (call) => {
     const { keys, open, mine, dropped } = await call('ceremony.check', {}, printedSteps());
-    addResult<'ceremony check'>({
-      keys,
-      mine,
-      dropped,
-      open: open && { host: open.host, phase: open.phase, rehearsal: open.isRehearsal, contributors: open.contributors },
-    });
+    addResult('ceremony check', { keys, open, mine, dropped });
     if (keys.kind === 'development') print('The network uses development keys. The party that made them could forge proofs.');
     else {
       print("The network's keys result from these contributions. Proofs cannot be forged if each phase had one honest contributor.");
@@ -51,7 +46,7 @@ export async function check(options: HomeOptions): Promise<void> {
 
 export async function finish(options: HomeOptions): Promise<void> {
   const { outcome } = await withOperator(options, (call) => call('ownNetwork.finishCeremony', {}, printedSteps()));
-  addResult<'ceremony finish'>({ outcome });
+  addResult('ceremony finish', { outcome });
   const lines = {
     'phase-2': ['Phase 1 is finished, and phase 2 is open.', invitation],
     rehearsed: ["The rehearsal is finished. The network's keys are unchanged."],
@@ -62,7 +57,7 @@ export async function finish(options: HomeOptions): Promise<void> {
 
 export async function cancel(options: HomeOptions): Promise<void> {
   await withOperator(options, (call) => call('ownNetwork.cancelCeremony', {}));
-  addResult<'ceremony cancel'>({ cancelled: true });
+  addResult('ceremony cancel', { cancelled: true });
   print("Your authority now hosts no ceremony. The network's keys are unchanged.");
 }
 

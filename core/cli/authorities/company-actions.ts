@@ -11,7 +11,7 @@ export async function init(options: HomeOptions & ReachOptions & { readonly name
   const plan = { name, port: wholeNumber(options.port, '--port'), ...reachOf(options) };
   await newLockOf(options, 'New passphrase for the folder of the company: ');
   const authority = await withOperator(options, (call) => call('ownNetwork.initAuthority', plan));
-  addResult<'authorities init'>(authority);
+  addResult('authorities init', authority);
   printFields({ company: authority.name, address: authority.address });
   print('', `Run the authority with: ${command('network start', home)}`);
   print('Then give the whole address to the company that invites you.');
@@ -24,7 +24,7 @@ export async function node(url: string | undefined, { home, reset }: { readonly 
   const isChange = url !== undefined || reset;
   if (isChange) await setOwnNode(home, url ?? null);
   const own = await ownNodeOf(home);
-  addResult<'authorities node'>({ node: own });
+  addResult('authorities node', { node: own });
   printFields({ node: own ?? 'the nodes in the network file' });
   if (isChange) print('Restart the authority to apply this setting.');
 }

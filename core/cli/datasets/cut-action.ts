@@ -33,7 +33,7 @@ export async function cut(text: string, options: CutOptions): Promise<void> {
   });
   const { datasetId, name, state, isNew } = part;
   printNew(part);
-  addResult<'dataset cut'>({ name, partOf: part.part?.sourceId, isNew });
+  addResult('dataset cut', { name, isNew, ...(part.part && { partOf: part.part.sourceId }) });
   print(isNew ? `The part is named "${name}".` : `This part exists already, under the name "${name}".`);
   if (state !== 'ready') print(`Publish it with: ${command(`dataset publish ${datasetId}`, options.home)}`);
 }

@@ -4,11 +4,9 @@ import type { Hex } from '../../base/bytes.ts';
 import { english } from '../../base/sentence.ts';
 import { unitForPeople } from '../../dataset/units/for-people.ts';
 import type { DatasetView } from '../../operations/datasets.ts';
-import { errorOf } from '../../services/hosting/link.ts';
 import type { Call } from '../../services/member/work/member.ts';
 import type { Progress } from '../../services/member/work/progress.ts';
 import { id32 } from '../arguments.ts';
-import { errorView, isoTime } from '../json-views.ts';
 import { warnIfOld } from '../old-data.ts';
 import { addEntries, addResult, formatSeconds, print, printFields, printMessage } from '../output.ts';
 import { printProgress } from '../progress.ts';
@@ -19,46 +17,27 @@ import { warnOfMisreadUnits } from './misread-words.ts';
 /** Shows what a dataset holds, and how far it is published. */
 export async function show(text: string, options: HomeOptions): Promise<void> {
   const dataset = await withMember(options, (call) => call('dataset.get', { datasetId: id32(text, 'dataset') }));
-  const { datasetId, name, state, publishing, owner, rows, offers, datasetRoot, recordedInBlock: block } = dataset;
-  const { part, hasOriginal } = dataset;
+  const { datasetId, name, state, publishing, owner, rows, offers, part, hasOriginal, recordedInBlock: block } = dataset;
   const file = { name: dataset.fileName, bytes: dataset.fileBytes, sha256: dataset.fileSha256 };
-  const seconds = Math.floor(dataset.createdAtMs / 1000);
-  const blockingError = dataset.obstacle && errorOf(dataset.obstacle);
-  const warnings = dataset.misreadUnits.map(english);
-  addResult<'dataset show'>({
-    datasetId,
-    name,
-    state,
-    publishing,
-    owner,
-    importedAt: isoTime(seconds),
-    file,
-    rows,
-    columns: columnsOf(dataset),
-  });
-  addResult<'dataset show'>({ hasOriginal, ...(part && { partOf: part.sourceId }) });
-  addResult<'dataset show'>({ block, datasetRoot, offers, warnings, obstacle: blockingError && errorView(blockingError) });
+  addResult('dataset show', { ...dataset, file, partOf: part?.sourceId });
+
   printFields({
     dataset: datasetId,
     name,
     state,
     owner,
-    imported: formatSeconds(BigInt(seconds)),
+    imported: formatSeconds(BigInt(Math.floor(dataset.createdAtMs / 1000))),
     ...(part === null ? {} : { 'part of': `${part.sourceId} (${part.sourceName ?? 'deleted'})` }),
     ...(rows === 0 ? {} : { file: hasOriginal ? `${file.name}, ${file.bytes} bytes` : 'none; buyers get only the table', rows }),
     ...(block === null ? {} : { recorded: `in block ${block}` }),
     offers,
   });
   printColumns(dataset);
-  print(...warnings.map((warning) => `! ${warning}`));
+  print(...dataset.misreadUnits.map((warning) => `! ${english(warning)}`));
   if (dataset.obstacle !== null) print(`! ${english(dataset.obstacle.what)} ${english(dataset.obstacle.remedy)}`);
   if (state === 'ready') return;
   const begin = publishing || state !== 'imported' ? 'Publishing has begun. Continue it with' : 'Publish it with';
   print(`${begin}: ${command(`dataset publish ${datasetId}`, options.home)}`);
-}
-
-function columnsOf({ columns }: DatasetView) {
-  return columns.map(({ name, type, unit }) => ({ title: name, kind: type, unit }));
 }
 
 function printColumns({ columns }: DatasetView): void {
@@ -74,16 +53,7 @@ export async function history(text: string, options: HomeOptions): Promise<void>
     await warnIfOld(call);
     return items.toReversed();
   });
-  addEntries<'dataset history'>(
-    events.map(({ event, blockNumber: block, atSeconds, transactionHash, offerId, fields }) => ({
-      event,
-      block,
-      time: isoTime(atSeconds),
-      transactionHash,
-      offerId,
-      fields,
-    })),
-  );
+  addEntries('dataset history', events);
   if (events.length === 0) print('Nothing is recorded about this dataset yet.');
   for (const { event, blockNumber, atSeconds, offerId } of events)
     print(`${formatSeconds(BigInt(atSeconds))}  block ${blockNumber}  ${event}${offerId === null ? '' : `  offer ${offerId}`}`);
@@ -105,12 +75,13 @@ const proverWords = {
 
 /** Encrypts and uploads a dataset, records it on the chain, and makes the proofs for its readings. */
 export async function publish(text: string, options: HomeOptions & { readonly proofs: boolean }): Promise<void> {
-  const { engine } = await withMember(options, async (call) => {
+  const dataset = await withMember(options, async (call) => {
     const datasetId = await currentId(call, text, options.home);
     return call('dataset.publish', { datasetId, prove: options.proofs }, { onProgress: printPublishing });
   });
-  if (engine === undefined) print('No reading was proved now. If a request needs proofs, the offer makes them for its columns.');
-  else print(`Every reading is proved, once for all buyers. ${proverWords[engine]}`);
+  addResult('dataset publish', dataset);
+  if (dataset.engine === undefined) print('No reading was proved now. If a request needs proofs, the offer makes them for its columns.');
+  else print(`Every reading is proved, once for all buyers. ${proverWords[dataset.engine]}`);
   print(`To list the open requests, run: ${command('request open', options.home)}`);
 }
 
@@ -126,7 +97,7 @@ function printPublishing(progress: Progress): void {
   const { recorded } = (progress.note ?? {}) as { readonly recorded?: Recorded };
   if (recorded === undefined) return;
   const { datasetId, block, datasetRoot } = recorded;
-  addResult<'dataset publish'>({ datasetId, state: 'ready', block, datasetRoot });
+  addResult('dataset publish', { datasetId, state: 'ready', recordedInBlock: block, datasetRoot });
   const place = block === null ? '' : ` in block ${block}`;
   print(`The dataset is encrypted, uploaded to the storage nodes, and recorded${place}; dataset root ${datasetRoot}`);
 }
@@ -134,7 +105,7 @@ function printPublishing(progress: Progress): void {
 /** Stops the publishing of a dataset after its current step. */
 export async function pause(text: string, options: HomeOptions): Promise<void> {
   const { datasetId, state } = await withMember(options, (call) => call('dataset.pause', { datasetId: id32(text, 'dataset') }));
-  addResult<'dataset pause'>({ datasetId, state });
+  addResult('dataset pause', { datasetId, state });
   print(`No further step is taken for this dataset. Its state is: ${state}.`);
   print(`To take the steps that are left, run: ${command(`dataset publish ${datasetId}`, options.home)}`);
 }
@@ -144,8 +115,8 @@ export async function copy(text: string, options: HomeOptions & { readonly for: 
   const dataset = await withMember(options, (call) =>
     call('dataset.copyWithUnits', { datasetId: id32(text, 'dataset'), requestId: id32(options.for, 'request') }),
   );
-  const { datasetId, name, rows } = dataset;
-  addResult<'dataset copy'>({ datasetId, name, rows, columns: columnsOf(dataset) });
+  const { datasetId, name } = dataset;
+  addResult('dataset copy', dataset);
   print(`dataset ${datasetId}`);
   printColumns(dataset);
   print(`The copy is named "${name}". Publish it with: ${command(`dataset publish ${datasetId}`, options.home)}`);
@@ -154,13 +125,13 @@ export async function copy(text: string, options: HomeOptions & { readonly for: 
 /** Ends the warnings about a dataset's units. */
 export async function confirm(text: string, options: HomeOptions): Promise<void> {
   await withMember(options, (call) => call('dataset.confirm-units', { datasetId: id32(text, 'dataset') }));
-  addResult<'dataset confirm-units'>({ datasetId: id32(text, 'dataset'), confirmed: true });
+  addResult('dataset confirm-units', { datasetId: id32(text, 'dataset'), confirmed: true });
   print('The recorded units count as right. The dataset is unchanged.');
 }
 
 /** Deletes a dataset. This is possible only if the dataset is not recorded on the chain. */
 export async function remove(text: string, options: HomeOptions): Promise<void> {
   await withMember(options, (call) => call('dataset.remove', { datasetId: id32(text, 'dataset') }));
-  addResult<'dataset remove'>({ datasetId: id32(text, 'dataset'), removed: true });
+  addResult('dataset remove', { datasetId: id32(text, 'dataset'), removed: true });
   print('The dataset was removed from this home.');
 }

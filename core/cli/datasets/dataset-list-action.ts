@@ -5,7 +5,7 @@ import { addEntries, print, warn } from '../output.ts';
 import { withStored } from '../stored-handlers.ts';
 import { command } from '../turns.ts';
 import type { HomeOptions } from '../unlock.ts';
-import { deletionResult, nodeLines, repeatLine } from './deletion-words.ts';
+import { nodeLines, repeatLine } from './deletion-words.ts';
 import { warnOfMisreadUnits } from './misread-words.ts';
 
 const marker = (depth: number) => (depth === 0 ? '' : `${'  '.repeat(depth)}part: `);
@@ -24,10 +24,11 @@ export async function listDatasets(options: HomeOptions & { readonly archived?: 
   const all = stored.filter((dataset) => dataset.archived === archived && !going.has(dataset.datasetId));
   const entries = all.map(({ misreadUnits, part, ...dataset }) => ({
     ...dataset,
-    ...(part && { partOf: part.sourceId }),
-    ...(misreadUnits.length > 0 ? { misreadUnits } : {}),
+    partOf: part?.sourceId,
+    misreadUnits: misreadUnits.length > 0 ? misreadUnits : undefined,
   }));
-  addEntries<'dataset list'>([...entries, ...deletions.map(deletionResult)]);
+  addEntries('dataset list', [...entries, ...deletions]);
+
   for (const dataset of all) {
     print(`${dataset.datasetId}  ${dataset.state.padEnd(9)}  ${marker(dataset.part?.depth ?? 0)}${dataset.name}`);
     warnOfMisreadUnits(home, dataset);

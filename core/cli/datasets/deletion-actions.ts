@@ -4,7 +4,7 @@ import { id32 } from '../arguments.ts';
 import { addResult, print } from '../output.ts';
 import { command } from '../turns.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
-import { deletionResult, nodeLines, repeatLine } from './deletion-words.ts';
+import { nodeLines, repeatLine } from './deletion-words.ts';
 
 export async function rename(text: string, typed: string, options: HomeOptions): Promise<void> {
   const datasetId = id32(text, 'dataset');
@@ -12,14 +12,14 @@ export async function rename(text: string, typed: string, options: HomeOptions):
     await call('dataset.rename', { datasetId, name: typed });
     return call('dataset.get', { datasetId });
   });
-  addResult<'dataset rename'>({ datasetId, name });
+  addResult('dataset rename', { datasetId, name });
   print(`The dataset is named "${name}". If it is in the catalogue, its entry keeps its title.`);
 }
 
 export async function archive(text: string, archived: boolean, options: HomeOptions): Promise<void> {
   const datasetId = id32(text, 'dataset');
   await withMember(options, (call) => call('dataset.archive', { datasetId, archived }));
-  addResult<'dataset archive'>({ datasetId, archived });
+  addResult('dataset archive', { datasetId, archived });
   if (!archived) return print('The dataset is in the list again.');
   print('The dataset and its parts are left out of the list and of the matches for requests. Offers and catalogue entries stay.');
   print(`To see it, run: ${command('dataset list --archived', options.home)}`);
@@ -33,7 +33,7 @@ export async function deleteDataset(text: string, options: HomeOptions & { reado
     kept: (await call('deletion.plan', { datasetId })).parts,
   }));
   const all = [deletion, ...deletion.parts];
-  addResult<'dataset delete'>({ ...deletionResult(deletion), parts: deletion.parts.map(deletionResult), keptParts: kept });
+  addResult('dataset delete', { ...deletion, keptParts: kept });
   for (const each of all) {
     const done = each.nodes.length === 0 ? '' : ' It has no open offer.';
     if (each.obstacle === null || each.nodes.length > 0) print(`"${each.name}" is deleted from this home.${done}`, ...nodeLines(each));

@@ -1,18 +1,8 @@
-/** Describes a deletion, as printed lines and as JSON. */
+/** Describes how far each storage node has deleted a dataset. */
 import { english } from '../../base/sentence.ts';
 import type { DeletionView, NodeDeletionView } from '../../operations/deletions.ts';
-import { isoTime } from '../json-views.ts';
 import { formatSeconds } from '../output.ts';
 import { command } from '../turns.ts';
-
-export function deletionResult({ datasetId, name, state, askedAtMs, nodes }: DeletionView) {
-  const responses = nodes.map(({ until, error, ...node }) => ({
-    ...node,
-    until: until === null ? null : isoTime(until),
-    reason: error && english(error.what),
-  }));
-  return { datasetId, state, name, deletedAt: isoTime(Math.floor(askedAtMs / 1000)), nodes: responses };
-}
 
 export function nodeLines({ nodes }: DeletionView): string[] {
   return nodes.map((node) => `  ${node.retired ? `retired storage node ${node.url}` : `storage node ${node.number}`}: ${nodeWords(node)}`);

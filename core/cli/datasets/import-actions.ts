@@ -17,7 +17,7 @@ import { precisionWords } from '../precision-words.ts';
 import { withStored } from '../stored-handlers.ts';
 import { command } from '../turns.ts';
 import { type HomeOptions, type PassphraseOptions, withMember } from '../unlock.ts';
-import { type ImportFlags, importOptionsIn, readingLines, readingView } from './import-flags.ts';
+import { type ImportFlags, importOptionsIn, readingLines } from './import-flags.ts';
 import { withFiles } from './input-files.ts';
 import { findPreset, presetHint } from './preset-actions.ts';
 
@@ -49,8 +49,8 @@ async function inspectFiles(files: Inputs, options: InspectOptions, signal: Abor
   );
   const reading = await inspectTable(files, { signal }, importOptions);
   const { rows, columns, time, series } = reading;
-  const known = home === undefined ? {} : { preset: suggested ?? null };
-  addResult<'dataset inspect'>({ rows, columns, time, series, ...readingView(reading), ...known });
+  addResult('dataset inspect', { ...reading, preset: home === undefined ? undefined : (suggested ?? null) });
+
   printFields({ rows, ...(time === null ? {} : { time: `from ${time.first} to ${time.last}` }) });
   for (const [place, { name, unit, kind, missing, min, max }] of columns.entries())
     print(
@@ -99,7 +99,7 @@ export async function importFiles(paths: readonly string[], options: ImportComma
 export function printNew(dataset: ResponseOf<'dataset.import'>): void {
   const { datasetId, report } = dataset;
   printMessage(...readingLines({ decisions: [], questions: [], losses: report.losses }));
-  addResult<'dataset import'>({ datasetId, ...readingView(report) });
+  addResult('dataset import', dataset);
   print(`dataset ${datasetId}`);
   printColumns(dataset);
   printMessage(...readingLines({ ...report, losses: [] }));
@@ -134,7 +134,6 @@ async function requestOf(call: Call, files: readonly (string | InputFile)[], opt
 }
 
 function printColumns({ rows, report: { columns } }: ResponseOf<'dataset.import'>): void {
-  addResult<'dataset import'>({ rows, columns: columns.map(({ title, kind, unit, rounded }) => ({ title, kind, unit, rounded })) });
   print(`${rows} rows`);
   for (const [position, column] of columns.entries()) {
     const { kind, title, unit, rounded } = column;

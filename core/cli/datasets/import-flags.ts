@@ -125,16 +125,6 @@ export function readingLines({ decisions, questions, losses }: Report): readonly
   ];
 }
 
-/** Returns the same report as JSON fields. */
-export function readingView({ decisions, questions, losses }: Report) {
-  const asked = questions.map(({ about, choices, suggested }) => ({
-    about: english(about),
-    choices: choices.map(english),
-    suggested: english(suggested),
-  }));
-  return { decisions: decisions.map(english), questions: asked, losses: losses.map(english) };
-}
-
 /** Spells out the options that answer a question. A long list of choices shows only its first options. */
 function optionLines({ choices, answers }: Report['questions'][number]): readonly string[] {
   return answers.slice(0, OPTION_LINES_MAX).flatMap(({ units = {}, outliers = {}, kinds = {}, codes = {}, ...others }, place) => {

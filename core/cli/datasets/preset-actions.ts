@@ -13,7 +13,7 @@ import type { HomeOptions } from '../unlock.ts';
 /** Lists the presets that are stored in this home. A preset is a saved set of import settings. */
 export async function listPresets(options: HomeOptions): Promise<void> {
   const all = await withStored(options, (handlers) => handlers['preset.list']());
-  addEntries<'dataset preset list'>(all.map(({ name, header, units, columns }) => ({ name, header, units, columns })));
+  addEntries('dataset preset list', all);
   if (all.length === 0) print(`No preset yet. Save one with: ${command('dataset import FILE --save-preset NAME', options.home)}`);
   for (const { name, header } of all) print(`${name}  for files with the columns ${header.join(', ').slice(0, 100)}`);
 }
@@ -21,7 +21,7 @@ export async function listPresets(options: HomeOptions): Promise<void> {
 /** Removes a preset. */
 export async function removeNamed(name: string, options: HomeOptions): Promise<void> {
   await withStored(options, (handlers) => handlers['preset.remove']({ name }));
-  addResult<'dataset preset remove'>({ name, removed: true });
+  addResult('dataset preset remove', { name, removed: true });
   print('The preset was removed. Datasets that were imported with it stay.');
 }
 

@@ -4,9 +4,7 @@ import { resolve } from 'node:path';
 import { english } from '../../base/sentence.ts';
 import { quietSecondsMax, type WatchedFolderView } from '../../operations/datasets.ts';
 import type { ErrorView } from '../../operations/shapes.ts';
-import { errorOf } from '../../services/hosting/link.ts';
 import { argumentInvalid, wholeNumber } from '../arguments.ts';
-import { errorView } from '../json-views.ts';
 import { addResult, print } from '../output.ts';
 import { command } from '../turns.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
@@ -31,19 +29,7 @@ export async function stop(options: HomeOptions): Promise<void> {
 }
 
 function report({ folder, files }: WatchedFolderView, home: string): void {
-  const blockingErrorOf = (error: ErrorView | null) => error && errorView(errorOf(error));
-  addResult<'dataset watch show'>({
-    folder: folder?.path ?? null,
-    waitSeconds: folder?.quietSeconds ?? null,
-    obstacle: blockingErrorOf(folder?.error ?? null),
-    files: files.map(({ name, state, datasetId, repeats, error }) => ({
-      name,
-      state,
-      datasetId,
-      repeats,
-      obstacle: blockingErrorOf(error),
-    })),
-  });
+  addResult('dataset watch show', { folder, files });
   if (folder === null) {
     print(`No folder is watched. Choose one with: ${command('dataset watch start FOLDER', home)}`);
     return;

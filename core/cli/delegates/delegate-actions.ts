@@ -10,7 +10,6 @@ import { createGateway } from '../../services/member/membership/delegates/gatewa
 import { grantOf } from '../../services/member/membership/delegates/grant.ts';
 import type { Call } from '../../services/member/work/member.ts';
 import { addressArgument, argumentInvalid, parseCoins } from '../arguments.ts';
-import { coins, isoTime } from '../json-views.ts';
 import { ownPseudonym } from '../member/person-actions.ts';
 import { addEntries, addResult, formatSeconds, print, printFields, printMessage } from '../output.ts';
 import { type HomeOptions, lockOf, secretFrom, withDocuments, withMember } from '../unlock.ts';
@@ -41,7 +40,7 @@ export async function create(folder: string, options: CreateOptions): Promise<vo
     { name, workingBalance, pseudonymIndex, payout },
     { home, lock },
   );
-  addResult<'delegate create'>({ home });
+  addResult('delegate create', { home });
   show(started);
   printMessage(`Move ${folder} to the computer that will use it, and start \`vouchsafe run\` on it there. Keep no second copy running.`);
 }
@@ -70,9 +69,7 @@ export async function list(options: HomeOptions): Promise<void> {
 
 export async function deliveries(which: string, options: HomeOptions): Promise<void> {
   const latest = await withMember(options, async (call) => call('delegate.deliveries', { number: await numberOf(call, which) }));
-  addEntries<'delegate deliveries'>(
-    latest.map(({ atSeconds, price, ...delivery }) => ({ ...delivery, offeredAt: isoTime(atSeconds), price: coins(price) })),
-  );
+  addEntries('delegate deliveries', latest);
   if (latest.length === 0) print('This delegate has no deliveries yet.');
   for (const { atSeconds, side, partner } of latest)
     print(`${formatSeconds(BigInt(atSeconds))}  ${side === 'owner' ? 'to' : 'from'} ${partner}`);
@@ -103,35 +100,13 @@ export async function numberOf(call: Call, which: string): Promise<number> {
   return found.number;
 }
 
-function jsonOf(view: DelegateView) {
-  const { number, name, address, state, payout, sales, purchases, expires, obstacle } = view;
-  return {
-    number,
-    name,
-    address,
-    state,
-    payout,
-    sales,
-    purchases,
-    balance: coins(view.balance),
-    workingBalance: coins(view.workingBalance),
-    earned: coins(view.earned),
-    spent: coins(view.spent),
-    toppedUp: coins(view.toppedUp),
-    topUpsLeft: coins(view.topUpsLeft),
-    lastTrade: view.lastTradeSeconds === null ? null : isoTime(view.lastTradeSeconds),
-    expires: expires === null ? null : isoTime(expires),
-    obstacle: obstacle && { code: obstacle.code, what: english(obstacle.what), remedy: english(obstacle.remedy) },
-  };
-}
-
 function show(view: DelegateView): void {
-  addResult<'delegate change'>(jsonOf(view));
+  addResult('delegate change', view);
   printDelegate(view);
 }
 
 function showAll(views: readonly DelegateView[]): void {
-  addEntries<'delegate list'>(views.map(jsonOf));
+  addEntries('delegate list', views);
   if (views.length === 0) print('This home has no delegates.');
   for (const [position, view] of views.entries()) {
     if (position > 0) print('');

@@ -1,6 +1,6 @@
 /** Prints the coverage and the gaps of a period's columns, for owners and subscribers. */
 import type { ColumnCoverage } from '../../sharing/listings/coverage.ts';
-import { iso } from '../json-views.ts';
+import { iso } from '../formats.ts';
 
 const proofWords = { proved: 'promise proved', 'on-delivery': 'promise checked on delivery', none: 'not promised' };
 
@@ -11,8 +11,4 @@ export function coverageLines(columns: readonly ColumnCoverage[]): string[] {
     const gapWords = gaps === 0 ? 'no gaps' : gaps === null ? longest : `gaps: ${gaps}, ${longest}`;
     return `  ${title}  ${count} (${proofWords[coverageProof]})  ${gapWords} (${proofWords[gapProof]})`;
   });
-}
-
-export function coverageJson({ longestGapFromMs, ...column }: ColumnCoverage) {
-  return { ...column, longestGapFrom: iso(longestGapFromMs) };
 }

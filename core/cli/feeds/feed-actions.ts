@@ -11,8 +11,8 @@ import type { Call } from '../../services/member/work/member.ts';
 import { contentOf, type Template, takeOf } from '../../sharing/listings/template.ts';
 import { addressArgument, argumentInvalid, timeArgument, wholeNumber } from '../arguments.ts';
 import { everyOf } from '../datasets/cut-action.ts';
-import { healthJson, healthWords } from '../health-words.ts';
-import { blockingErrorJson, coins, iso } from '../json-views.ts';
+import { coins, iso } from '../formats.ts';
+import { healthWords } from '../health-words.ts';
 import { completenessWords, deadlineWords, hoursWords, rowWords } from '../listings/listing-words.ts';
 import { addEntries, addResult, print, printFields, printMessage, warn } from '../output.ts';
 import { type PartyNames, partyNames } from '../party-names.ts';
@@ -22,7 +22,7 @@ import { termsWords } from '../requests/catalogue-actions.ts';
 import { claimWords, slotName } from '../trades/trade-words.ts';
 import { command } from '../turns.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
-import { coverageJson, coverageLines } from './coverage-output.ts';
+import { coverageLines } from './coverage-output.ts';
 import { type AddOptions, type ChangeOptions, changeOf, choiceOf, columnsOf, nameOf } from './feed-options.ts';
 import { hoursOf } from './hours-options.ts';
 import { templateColumns, unanswered } from './template-columns.ts';
@@ -41,13 +41,13 @@ export async function add(name: string, options: AddOptions): Promise<void> {
     if (template) show(...leavingLines(template, choice));
     show(...planLines(plan, chosen.between.length === 0));
     for (const line of adviceLines(plan, choice)) warn(line);
-    if (options.dryRun) return addResult<'feed add'>(planJson(plan));
+    if (options.dryRun) return addResult('feed add', plan);
     if (mustAgree && !(await confirms('Start this feed?')))
       throw unanswered('You have not agreed to the feed.', 'To agree without a question, add --yes.');
     const feed = await call('feed.add', choice);
     await report(call, feed, options);
     if (template) printMessage(...sendingLines(feed, options));
-    addResult<'feed add'>({ warnings: plan.warnings.map(english) });
+    addResult('feed add', { warnings: plan.warnings });
   });
 }
 
@@ -108,7 +108,10 @@ export async function list(options: HomeOptions): Promise<void> {
     const all = await call('feed.list', {});
     return { feeds: all, names: await partyNames(call, all.flatMap(buyersOf)) };
   });
-  addEntries<'feed list'>(feeds.map((feed) => feedJson(feed, names)));
+  addEntries(
+    'feed list',
+    feeds.map((feed) => feedFields(feed, names)),
+  );
   if (feeds.length === 0) print('You have no feeds.');
   for (const feed of feeds) {
     const active = feed.subscribers.filter(({ isActive, state }) => isActive && state === 'admitted').length;
@@ -124,7 +127,7 @@ export async function show(name: string, options: HomeOptions & { readonly all?:
     const periods = options.all || options.coverage ? (await call('feed.periods', page)).items.toReversed() : feed.recent;
     const names = await report(call, feed, options);
     warn(...feed.warnings.map(english));
-    addResult<'feed show'>({ periods: periods.map(periodJson) });
+    addResult('feed show', { periods });
     print(termsWords((feed.terms?.hash ?? null) as Hex | null, options.home), ...conditionLines(feed));
     for (const { buyer, state, isActive, paid, earned, version } of feed.subscribers)
       print(
@@ -141,7 +144,7 @@ export async function steer(step: 'pause' | 'resume' | 'end', name: string, opti
 export async function approve(name: string, buyer: string, options: HomeOptions & { readonly refuse?: boolean }): Promise<void> {
   const asked = { name: nameOf(name), buyer: addressArgument(buyer), approved: options.refuse !== true };
   const feed = await withMember(options, (call) => call('feed.approve', asked));
-  addResult<'feed approve'>({ name: feed.name, buyer: asked.buyer, approved: asked.approved });
+  addResult('feed approve', { name: feed.name, buyer: asked.buyer, approved: asked.approved });
   print(`${asked.buyer} is ${asked.approved ? 'approved' : 'refused'} for the feed "${feed.name}".`);
   if (!asked.approved) printMessage(english(refusalEffect(feed.admits)));
   warnIfIdle(feed, options);
@@ -163,13 +166,8 @@ export async function importStretch(
     const chosen = options.columns && (await columnsOf(call, source, options.columns, options));
     return call('source.import', { ...asked, columns: chosen, pseudonymIndex });
   });
-  addResult<'source import'>({
-    datasetId,
-    name,
-    warnings: warnings.map(english),
-    rows,
-    columns: columns.map(({ name: title, type, unit }) => ({ title, kind: type, unit, rounded: rounded.includes(title) })),
-  });
+  const markedColumns = columns.map((column) => ({ ...column, rounded: rounded.includes(column.name) }));
+  addResult('source import', { datasetId, name, warnings, rows, columns: markedColumns });
   print(`dataset ${datasetId}`, `"${name}" has ${rows} ${rows === 1 ? 'row' : 'rows'} and ${columns.length} columns.`);
   warn(...warnings.map(english));
   for (const title of rounded) warn(`The column "${title}" was rounded, because a table cannot hold all its digits.`);
@@ -181,7 +179,7 @@ const buyersOf = ({ subscribers }: FeedView) => subscribers.map(({ buyer }) => b
 /** Prints a feed, and returns the names of its subscribers. */
 async function report(call: Call, feed: FeedView, options: HomeOptions): Promise<PartyNames> {
   const names = await partyNames(call, buyersOf(feed), { refresh: feed.subscribers.some(({ state }) => state === 'asking') });
-  addResult<'feed change'>(feedJson(feed, names));
+  addResult('feed change', feedFields(feed, names));
   printFields({
     Feed: `${feed.name} (${feed.state})`,
     Health: healthWords(feed.health),
@@ -255,16 +253,6 @@ function adviceLines(
   return lines;
 }
 
-function planJson({ periods, suggestedEvery, warnings, becomesPublic, ...plan }: FeedPlanView) {
-  return {
-    ...plan,
-    periods: periods.map(periodJson),
-    suggestedEvery: suggestedEvery && { ...suggestedEvery, why: english(suggestedEvery.why) },
-    warnings: warnings.map((message) => english(message)),
-    becomesPublic: becomesPublic.map((message) => english(message)),
-  };
-}
-
 function periodLine({ startMs, state, rows, sales, late, reason, coverage, longestGapMs }: FeedPeriodView): string {
   const figures = Object.entries({ rows, sales, late }).flatMap(([name, count]) => (count > 0 ? `${name}: ${count}` : []));
   if (coverage !== null) figures.push(`coverage: ${coverage}%`);
@@ -272,33 +260,7 @@ function periodLine({ startMs, state, rows, sales, late, reason, coverage, longe
   return [iso(startMs), state, ...figures, ...(reason === null ? [] : [english(reason)])].join('  ');
 }
 
-function periodJson({ startMs, endMs, reason, columns, ...period }: FeedPeriodView) {
-  return {
-    start: iso(startMs),
-    end: iso(endMs),
-    ...period,
-    reason: reason && english(reason),
-    columns: columns?.map(coverageJson) ?? null,
-  };
-}
-
-function feedJson({ everyReading, cadence: { firstMs, ...cadence }, recent: _, isKeptGoing: __, ...feed }: FeedView, names: PartyNames) {
-  return {
-    ...feed,
-    ...cadence,
-    from: iso(firstMs),
-    price: coins(feed.price),
-    checkOnDelivery: !everyReading,
-    terms: feed.terms?.hash ?? null,
-    earned: coins(feed.earned),
-    subscribers: feed.subscribers.map(({ isActive, earned, ...buyer }) => ({
-      ...buyer,
-      buyerName: names.of(buyer.buyer),
-      active: isActive,
-      earned: coins(earned),
-    })),
-    warnings: feed.warnings.map(english),
-    obstacle: blockingErrorJson(feed.obstacle),
-    health: healthJson(feed.health),
-  };
+function feedFields(feed: FeedView, names: PartyNames) {
+  const subscribers = feed.subscribers.map((subscriber) => ({ ...subscriber, buyerName: names.of(subscriber.buyer) }));
+  return { ...feed, subscribers, checkOnDelivery: !feed.everyReading };
 }

@@ -15,7 +15,7 @@ import { type AcceptingOptions, accepted } from '../subscriptions/accepting.ts';
 import { limitsIn, subscribe } from '../subscriptions/subscription-actions.ts';
 import { command } from '../turns.ts';
 import { withMember } from '../unlock.ts';
-import { machineJson, printMachines } from './fleet-output.ts';
+import { printMachines } from './fleet-output.ts';
 
 interface AddOptions extends AcceptingOptions, Partial<Record<'budget' | 'from' | 'until', string>> {
   readonly as: string;
@@ -54,7 +54,7 @@ export async function add(name: string, feed: string, options: AddOptions): Prom
       warn(`You buy this feed, but outside the fleet. Repeat the command, or stop it: ${command('subscription list', options.home)}`);
       throw error;
     });
-    addResult<'fleet add'>(machineJson(machine));
+    addResult('fleet add', machine);
     printMachines([machine]);
     if (machine.subscriptionId === null) setExitCode(1);
   });

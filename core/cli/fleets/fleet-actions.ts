@@ -19,7 +19,7 @@ import { type ExportOptions, exportIn, reportExport } from '../subscriptions/exp
 import { command, shellWord } from '../turns.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
 import { feedArgument } from './adding.ts';
-import { countWords, reportFleet, summaryJson } from './fleet-output.ts';
+import { countWords, reportFleet } from './fleet-output.ts';
 
 type CreateOptions = HomeOptions & DestinationOptions & { into: string; like?: string; template?: string; out?: string };
 
@@ -52,7 +52,7 @@ async function templatePath(out: string, name: string): Promise<string> {
 
 async function writeTemplate(call: Call, name: string, path: string): Promise<void> {
   await call('fleet.saveTemplate', { name, path });
-  addResult<'fleet template'>({ file: path });
+  addResult('fleet template', { file: path });
   print(`Send ${path} to each owner, who runs: vouchsafe feed add NAME --template FILE --source SOURCE`);
 }
 
@@ -67,7 +67,7 @@ export function list(options: HomeOptions): Promise<void> {
     const views = await call('fleet.list', {});
     if (views.length === 0) print(`No fleet yet. Create one with: ${command('fleet create NAME --like LINK --into FOLDER', options.home)}`);
     for (const view of views) print(`${view.name}  machines: ${countWords(view)}  spent: ${sumInWords(view.spent)}  ${view.into}`);
-    addEntries<'fleet list'>(views.map(summaryJson));
+    addEntries('fleet list', views);
   });
 }
 
@@ -94,6 +94,6 @@ export function remove(name: string, machine: string, options: HomeOptions): Pro
 
 export async function dissolve(name: string, options: HomeOptions): Promise<void> {
   await withMember(options, (call) => call('fleet.dissolve', { name: nameOf(name) }));
-  addResult<'fleet dissolve'>({ removed: true });
+  addResult('fleet dissolve', { removed: true });
   print(`The table stays as it is. The subscriptions go on buying: ${command('subscription list', options.home)}`);
 }

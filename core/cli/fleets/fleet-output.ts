@@ -1,12 +1,10 @@
-/** Prints fleets and their machines, and converts them to JSON. */
+/** Prints fleets and their machines. */
 
 import { roundedCoins } from '../../base/coins.ts';
 import { english } from '../../base/sentence.ts';
 import { intervalText } from '../../dataset/table/intervals.ts';
 import { unitForPeople } from '../../dataset/units/for-people.ts';
 import type { FleetMachineView, FleetSummaryView, FleetView } from '../../operations/fleets.ts';
-import { healthJson } from '../health-words.ts';
-import { coins, iso } from '../json-views.ts';
 import { completenessWords, deadlineWords, rowWords } from '../listings/listing-words.ts';
 import { addResult, alignedRows, formatSeconds, print, printFields, warn } from '../output.ts';
 import { sumInWords } from '../price-words.ts';
@@ -15,41 +13,27 @@ import { keepDaysWarning } from '../subscriptions/destination.ts';
 const NAMES_SHOWN = 5;
 const ID_LENGTH_SHOWN = 12;
 
-export function summaryJson({ sinceMs, spent, ...summary }: FleetSummaryView) {
-  return { ...summary, since: iso(sinceMs), spent: coins(spent) };
-}
-
-export function machineJson({ lastDeliveryMs, spent, budgetLeft, health, warnings, ...machine }: FleetMachineView) {
-  return {
-    ...machine,
-    lastDelivery: lastDeliveryMs === null ? null : iso(lastDeliveryMs),
-    spent: coins(spent),
-    budgetLeft: budgetLeft === null ? null : coins(budgetLeft),
-    health: healthJson(health),
-    warnings: warnings.map(english),
-  };
-}
-
 export function countWords({ machineCount, working, needAttention }: FleetSummaryView): string {
   return `${machineCount} (working: ${working}, needing attention: ${needAttention})`;
 }
 
-export function reportFleet({ template, machines, ...summary }: FleetView): void {
-  addResult<'fleet show'>({ ...summaryJson(summary), template, machines: machines.map(machineJson) });
+export function reportFleet(fleet: FleetView): void {
+  const { template, machines } = fleet;
+  addResult('fleet show', fleet);
   printFields({
-    fleet: summary.name,
+    fleet: fleet.name,
     ...templateFields(template),
-    into: summary.into,
-    ...(summary.bucket !== null && { endpoint: summary.bucket.endpoint, region: summary.bucket.region }),
-    ...(summary.bucket?.awsProfile !== undefined && { 'AWS profile': summary.bucket.awsProfile }),
-    compact: summary.compact ? 'yes' : 'no',
-    ...(summary.keepDays !== null && { 'days kept in the home': summary.keepDays }),
-    machines: countWords(summary),
-    'paid periods': summary.paid,
-    spent: sumInWords(summary.spent),
+    into: fleet.into,
+    ...(fleet.bucket !== null && { endpoint: fleet.bucket.endpoint, region: fleet.bucket.region }),
+    ...(fleet.bucket?.awsProfile !== undefined && { 'AWS profile': fleet.bucket.awsProfile }),
+    compact: fleet.compact ? 'yes' : 'no',
+    ...(fleet.keepDays !== null && { 'days kept in the home': fleet.keepDays }),
+    machines: countWords(fleet),
+    'paid periods': fleet.paid,
+    spent: sumInWords(fleet.spent),
   });
   if (machines.length > 0) printMachines(machines);
-  if (summary.keepDays !== null) warn(keepDaysWarning);
+  if (fleet.keepDays !== null) warn(keepDaysWarning);
 }
 
 function templateFields(template: FleetView['template']) {

@@ -13,7 +13,7 @@ interface ClockOptions {
 
 export async function show({ home }: ClockOptions): Promise<void> {
   const { time, jumpedDays } = await clockOf(home);
-  addResult<'clock show'>({ time, jumpedDays });
+  addResult('clock show', { time, jumpedDays });
   print(`This computer's time is ${time}.`);
   if (jumpedDays === 0) return print('No jump waits for a confirmation.');
   print(`The clock has jumped ahead by about ${jumpedDays} days, or Vouchsafe was off for that long.`);
@@ -23,7 +23,7 @@ export async function show({ home }: ClockOptions): Promise<void> {
 export async function confirm({ home }: ClockOptions): Promise<void> {
   const { time, jumpedDays } = await clockOf(home);
   await confirmClock(home);
-  addResult<'clock confirm'>({ time, jumpedDays });
+  addResult('clock confirm', { time, jumpedDays });
   print(`The time ${time} is confirmed. Nothing needs a restart.`);
 }
 

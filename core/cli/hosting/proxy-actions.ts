@@ -23,7 +23,7 @@ export async function init(options: HomeOptions & ReachOptions & { readonly netw
     lock: await newLockOf(options, 'New passphrase for the home of the storage node: '),
   });
   const file = join(options.home, 'proxy.json');
-  addResult<'proxy init'>({ url: proxy.url, signingKey: proxy.signingKey, networkSigner, file });
+  addResult('proxy init', { url: proxy.url, signingKey: proxy.signingKey, networkSigner, file });
   printFields({ address: proxy.url, key: proxy.signingKey, 'network signer': networkSigner });
   print('', `Run it with: ${command('proxy', options.home)}`);
   print(`Then give this file to the operator of the network: ${file}`);
@@ -45,7 +45,7 @@ export async function change(options: ChangeOptions): Promise<void> {
   const { network, isNew } = await changeProxies(options.home, await lockOf(options), wanted);
   const { contracts, proxies, threshold } = network;
   const retired = retiredProxies(network).map(({ url }) => url);
-  addResult<'network upgrade'>({ upgraded: isNew, market: contracts.tradeMarket, threshold, proxies, retired });
+  addResult('network upgrade', { upgraded: isNew, market: contracts.tradeMarket, threshold, proxies, retired });
   if (isNew) print(`New requests go to the market ${contracts.tradeMarket}. Earlier requests stay on their original market.`);
   else print('The network has these storage nodes already.');
   for (const { index, url, signingKey } of proxies) print(`${index}  ${url}  ${signingKey}`);

@@ -12,7 +12,7 @@ export async function quota(options: { readonly home: string; readonly total?: s
     ...(options.perPseudonym !== undefined && { ownerBytesMax: sizeArgument(options.perPseudonym, '--per-pseudonym') }),
   };
   const { totalBytesMax, ownerBytesMax } = await changeQuotas(options.home, change);
-  addResult<'proxy quota'>({ totalBytes: totalBytesMax, perPseudonymBytes: ownerBytesMax });
+  addResult('proxy quota', { totalBytes: totalBytesMax, perPseudonymBytes: ownerBytesMax });
   printFields({ total: sizeInWords(totalBytesMax), 'per pseudonym': sizeInWords(ownerBytesMax) });
   if (Object.keys(change).length > 0) printMessage('A running node applies the quotas within ten seconds. It keeps all stored files.');
 }

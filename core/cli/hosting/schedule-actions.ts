@@ -1,4 +1,5 @@
 /** Implements `vouchsafe backup schedule ...`, and makes the scheduled backups of the commands that run services. */
+
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { readNewPassphrase } from '../../adapters/home/passphrase-input.ts';
@@ -16,6 +17,7 @@ import { copyLongestLedger } from '../../services/launch/longest-ledger.ts';
 import type { Running } from '../../services/launch/service-home.ts';
 import type { ServiceScheduler } from '../../services/scheduler/service-scheduler.ts';
 import { argumentInvalid, wholeNumber } from '../arguments.ts';
+import { iso } from '../formats.ts';
 import { addResult, print, printFields, printMessage, warn } from '../output.ts';
 import { command } from '../turns.ts';
 import { type HomeOptions, lockOf, secretFrom } from '../unlock.ts';
@@ -48,14 +50,14 @@ export async function set(options: SetOptions): Promise<void> {
 export async function show({ home }: Pick<HomeOptions, 'home'>): Promise<void> {
   await runnerOf(home);
   const view = await scheduleView(home, systemClock.nowMs());
-  addResult<'backup schedule show'>({ scheduled: view !== null });
+  addResult('backup schedule show', { scheduled: view !== null });
   if (view === null) return print('No backups are scheduled.');
-  const { folder, everyHours, keep, kept, isOverdue, failure } = view;
-  const lastAt = view.lastAtMs === null ? null : new Date(view.lastAtMs).toISOString();
-  const nextAt = new Date(view.nextAtMs).toISOString();
+
+  const { folder, everyHours, keep, kept, lastAtMs, nextAtMs, isOverdue, failure } = view;
   const reason = failure && [failure.what, failure.consequence, failure.remedy].map(english).join(' ');
-  addResult<'backup schedule show'>({ folder, everyHours, keep, kept, lastAt, nextAt, overdue: isOverdue, failure: reason });
-  printFields({ folder, every: `${everyHours} h`, kept: `${kept} of ${keep}`, last: lastAt ?? 'none yet', next: nextAt });
+  addResult('backup schedule show', { ...view, failure: reason });
+  const last = lastAtMs === null ? 'none yet' : iso(lastAtMs);
+  printFields({ folder, every: `${everyHours} h`, kept: `${kept} of ${keep}`, last, next: iso(nextAtMs) });
   if (isOverdue) warn('A backup is overdue.');
   if (reason !== null) warn(`The last attempt failed: ${reason}`);
 }
@@ -63,7 +65,7 @@ export async function show({ home }: Pick<HomeOptions, 'home'>): Promise<void> {
 export async function stop({ home }: Pick<HomeOptions, 'home'>): Promise<void> {
   await runnerOf(home);
   await endSchedule(home);
-  addResult<'backup schedule stop'>({ scheduled: false });
+  addResult('backup schedule stop', { scheduled: false });
   print('No backups are scheduled. Existing backups stay in their folder.');
 }
 

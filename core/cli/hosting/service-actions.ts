@@ -112,13 +112,7 @@ export async function initValidator(options: ValidatorOptions): Promise<void> {
     rpcPort: wholeNumber(options.rpcPort, '--rpc-port'),
     ...(options.listenHost === undefined ? {} : { listenHost: options.listenHost }),
   });
-  addResult<'validator init'>({
-    key: made.key,
-    transportKey: made.transportKey,
-    host: made.host,
-    port: made.port,
-    file: join(options.home, 'validator.json'),
-  });
+  addResult('validator init', { ...made, file: join(options.home, 'validator.json') });
   printFields({ key: made.key, 'transport key': made.transportKey, listens: `${made.host} port ${made.port}` });
   print('', `For the operator of the network: ${join(options.home, 'validator.json')}`);
   print(`Run it with: ${command('validator', options.home)}`);
@@ -143,7 +137,7 @@ type OperatorOptions = PassphraseOptions & { readonly networkHome: string };
 export async function listApplications(options: OperatorOptions): Promise<void> {
   await withOperator({ ...options, home: options.networkHome }, async (call) => {
     const applications = await call('ownNetwork.applications', {});
-    addEntries<'pkg list'>(applications.map(({ address: _, submittedAtMs: __, ...application }) => application));
+    addEntries('pkg list', applications);
     if (applications.length === 0) print('Nobody has applied yet.');
     for (const application of applications) {
       const { applicationId, state, roles, name, contact, pseudonyms, publicName, publicNameState } = application;
@@ -166,7 +160,7 @@ export async function listApplications(options: OperatorOptions): Promise<void> 
 export async function revokePseudonym(text: string, options: OperatorOptions): Promise<void> {
   const address = addressArgument(text);
   await withOperator({ ...options, home: options.networkHome }, (call) => call('ownNetwork.revokePseudonym', { address }));
-  addResult<'pkg revoke-pseudonym'>({ address });
+  addResult('pkg revoke-pseudonym', { address });
   print(`${address} is revoked`);
 }
 
@@ -179,7 +173,7 @@ export async function decide(
   const applicationId = hexArgument(text, 16, 'the id of an application');
   await withOperator({ ...options, home: options.networkHome }, async (call) => {
     const { state } = await call('ownNetwork.decide', { applicationId, outcome, reason: options.reason });
-    addResult<'pkg refuse'>({ applicationId, state });
+    addResult('pkg refuse', { applicationId, state });
     print(`${applicationId} is ${state}`);
   });
 }
@@ -197,7 +191,7 @@ export async function approve(
   const ids = [...new Set(texts.map((text) => hexArgument(text, 16, 'the id of an application')))];
   const wei = options.coins === undefined ? undefined : parseCoins(options.coins, '--coins');
   const approved: Approved[] = [];
-  const report = () => addResult<'pkg approve'>({ ...approved[0], ...(texts.length > 1 && { applications: approved }) });
+  const report = () => addResult('pkg approve', { ...approved[0], ...(texts.length > 1 && { applications: approved }) });
   await withOperator({ ...options, home: options.networkHome }, async (call) => {
     if (ids.length > 1) {
       const known = (await call('ownNetwork.applications', {})).map(({ applicationId }) => applicationId);
@@ -245,7 +239,7 @@ export async function decideName(
   requireReason(reason);
   await withOperator({ ...options, home: options.networkHome }, async (call) => {
     const decided = await call('ownNetwork.decideName', { applicationId, name, outcome: refuse ? 'refuse' : 'confirm', reason });
-    addResult<'pkg name'>(decided);
+    addResult('pkg name', decided);
     print(`The name ${JSON.stringify(decided.name)} of ${applicationId} is ${decided.state}.`);
     if (!refuse) warnOfMixedScripts(applicationId, decided.name);
   });
@@ -263,7 +257,7 @@ export async function decideRole(
   requireReason(reason);
   await withOperator({ ...options, home: options.networkHome }, async (call) => {
     const decided = await call('ownNetwork.decideRole', { applicationId, role, outcome: refuse ? 'refuse' : 'approve', reason });
-    addResult<'pkg role'>(decided);
+    addResult('pkg role', decided);
     print(`The role ${roleWord(role)} of ${applicationId} is ${decided.state}.`);
   });
 }
@@ -284,7 +278,7 @@ export async function judge(offer: string, options: OperatorOptions & { readonly
   const offerId = String(offerIdArgument(offer));
   await withOperator({ ...options, home: options.networkHome }, async (call) => {
     const { step, reason } = await call('ownNetwork.judge', { offerId, decide: options.decide === true });
-    addResult<'judge'>({ offerId, asRecorded: step === null, step, reason, decided: options.decide === true });
+    addResult('judge', { offerId, asRecorded: step === null, step, reason, decided: options.decide === true });
     if (step === null) print('The data matches what the owner recorded.');
     else print(`Step ${step} fails, ${reason === FALSE_PREVIEW ? 'the preview' : judgedSteps[step]}: ${reason}.`);
     if (options.decide) print(step === null ? 'The owner is paid.' : "The buyer received the price and the owner's deposit.");
@@ -296,7 +290,7 @@ export async function compare(first: string, second: string, options: OperatorOp
   const datasets = [id32(first, 'dataset'), id32(second, 'dataset')] as const;
   await withOperator({ ...options, home: options.networkHome }, async (call) => {
     const { isSameFile, rows, common, columns } = await call('ownNetwork.compare', { datasets: [...datasets] });
-    addResult<'pkg compare'>({ sameFile: isSameFile, rows, common, columns });
+    addResult('pkg compare', { isSameFile, rows, common, columns });
     print(isSameFile ? 'Both were made from the same file.' : 'They were made from different files.');
     print(`Compared: ${rows[0]} and ${rows[1]} rows, of which ${common} have the same time or row number.`);
     for (const { titles, compared, equal } of columns)

@@ -19,7 +19,7 @@ interface StorageOptions extends HomeOptions, BucketOptions {
 export function show(options: HomeOptions): Promise<void> {
   return inProxyHome(options, async (documents) => {
     const place = await placeOf(options.home, documents);
-    addResult<'proxy storage show'>(place);
+    addResult('proxy storage show', place);
     printFields(place);
   });
 }
@@ -40,7 +40,7 @@ async function move(home: string, documents: Documents, choice: BucketChoice | n
   const before = await bucketOf(documents);
   const { files, lost } = await moveStorage({ home, documents }, choice, (sha256) => printMessage(`copied: ${sha256}`));
   const place = await placeOf(home, documents);
-  addResult<'proxy storage s3'>({ ...place, files, lost });
+  addResult('proxy storage s3', { ...place, files, lost });
   printFields({ ...place, files });
   for (const sha256 of lost) printMessage(`Missing or damaged before the move, and not copied: ${sha256}`);
   if (before !== null && (before.name !== choice?.name || before.endpoint !== choice.endpoint))

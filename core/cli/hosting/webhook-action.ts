@@ -22,7 +22,7 @@ export async function webhook(action: WebhookChange['action'] | 'show', options:
   const isOperator = existsSync(join(options.home, 'operator'));
   const { host, waiting, failure } = await (isOperator ? askOperator : askMember)(options, action === 'show' ? null : { action, url });
   const problem = failure && `${english(failure.what)} ${english(failure.remedy)}`;
-  addResult<'webhook show'>({ host, waiting, failure: problem });
+  addResult('webhook show', { host, waiting, failure: problem });
   if (host === null) return print(`No webhook is set. Set one with: ${command('webhook set', options.home)}`);
   if (action === 'show') printFields({ webhook: host, 'waiting changes': String(waiting) });
   else print(`The webhook at ${host} has accepted a test message.`);

@@ -4,33 +4,19 @@ import { roundedCoins } from '../../base/coins.ts';
 import { english } from '../../base/sentence.ts';
 import { intervalText } from '../../dataset/table/intervals.ts';
 import { daysOffText, shiftsText } from '../../dataset/typed/hours.ts';
-import type { ListingView } from '../../operations/catalogue.ts';
 import type { CadenceView, OwnListingView, PricedView, TrackRecordView } from '../../operations/listings.ts';
 import type { FeedPromise } from '../../sharing/listings/coverage.ts';
 import { timeInWords } from '../arguments.ts';
-import { coins } from '../json-views.ts';
+import { coins } from '../formats.ts';
 import { print, warn } from '../output.ts';
 import type { PartyNames } from '../party-names.ts';
 import { checkWords } from '../requests/check-words.ts';
 import { claimWords, slotName } from '../trades/trade-words.ts';
 
-/** The fields of a listing stand beside those of its entry. Scripts rely on its amounts in wei, so each has a second field in coins. */
-export function entryJson({ priced, ...entry }: ListingView & { readonly priced?: PricedView | null }) {
-  return {
-    ...entry,
-    terms: entry.terms?.hash ?? null,
-    ...(priced && { ...priced, outliers: priced.outliers.map(english), priceCoins: coins(priced.price) }),
-  };
-}
-
-export function ownListingJson({ obstacle: _, buyers, earned, ...entry }: OwnListingView, names: PartyNames) {
-  return {
-    ...entryJson(entry),
-    ownerName: names.of(entry.owner),
-    buyers: buyers.map((buyer) => ({ ...buyer, buyerName: names.of(buyer.buyer), earnedCoins: coins(buyer.earned) })),
-    earned,
-    earnedCoins: coins(earned),
-  };
+/** Adds the confirmed names of the owner and the buyers, for JSON. */
+export function ownListingFields(own: OwnListingView, names: PartyNames) {
+  const buyers = own.buyers.map((buyer) => ({ ...buyer, buyerName: names.of(buyer.buyer) }));
+  return { ...own, ownerName: names.of(own.owner), buyers };
 }
 
 export function priceLine({ price, feed }: PricedView): string {

@@ -53,7 +53,7 @@ export async function save(file: string, options: HomeOptions & BackupOptions & 
   const passphrase = await readNewPassphrase(backupSecret(options, 'New passphrase for the backup: '));
   if (existsSync(join(options.home, documentFile(backlogDocument)))) warn(backlogWarning);
   const { bytes, summary } = await saveBackup(store, file, passphrase, { ciphertexts: options.ciphertexts });
-  addResult<'backup save'>({ file, ...summaryView(summary), bytes });
+  addResult('backup save', { ...summary, file, bytes });
   printFields({ backup: file, bytes, ...contentsOf(summary) });
   print(`Check the backup now with: vouchsafe backup check ${shellWord(file)}`);
 }
@@ -61,7 +61,7 @@ export async function save(file: string, options: HomeOptions & BackupOptions & 
 /** Verifies a backup without restoring it. */
 export async function check(file: string, options: BackupOptions): Promise<void> {
   const summary = await rehearseBackup(file, await readPassphrase(backupSecret(options, 'Passphrase of the backup: ')));
-  addResult<'backup check'>({ file, ...summaryView(summary) });
+  addResult('backup check', { ...summary, file });
   printFields({ saved: new Date(summary.createdAtMs).toISOString(), bytes: summary.bytes, ...contentsOf(summary) });
   print('The backup is intact and can be restored.');
 }
@@ -71,7 +71,7 @@ export async function restore(file: string, options: HomeOptions & BackupOptions
   const passphrase = await readPassphrase(backupSecret(options, 'Passphrase of the backup: '));
   const lock = await newLockOf(options, 'New passphrase for the home: ');
   const summary = await restoreBackup(file, passphrase, options.home, lock, { sameValidators: options.sameValidators });
-  addResult<'backup restore'>({ file, home: options.home, ...summaryView(summary) });
+  addResult('backup restore', { ...summary, file, home: options.home });
   printFields({ home: options.home, bytes: summary.bytes, ...contentsOf(summary) });
   if (isNode(options.home) && (options.sameValidators || !(await canReplaceValidators(options.home))))
     printMessage(
@@ -99,7 +99,7 @@ export async function restoreIdentity(options: HomeOptions & { readonly backgrou
     async (lock) =>
       (await import('../../services/member/program/reopening-program.ts')).restored({ home, lock }, { inBackground, onProgress }),
   );
-  addResult<'identity restore'>({ restored: report.restored, missing: report.missing, pending: report.pending ?? 0 });
+  addResult('identity restore', { restored: report.restored, missing: report.missing, pending: report.pending ?? 0 });
   for (const { kind, id, state, known } of report.restored) print(`${kind} ${id}  ${state}${known ? ' (already in this home)' : ''}`);
   for (const { what, why } of report.missing) print(`Not restored: ${what}. ${why}`);
   if (report.pending !== undefined)
@@ -122,10 +122,6 @@ function progressPrinter(home: string): (progress: RestoreProgress) => void {
     if (line !== last) warn(line);
     last = line;
   };
-}
-
-function summaryView({ kind, createdAtMs, bytes, documents, datasets, received, ciphertexts }: BackupSummary) {
-  return { kind, savedAt: new Date(createdAtMs).toISOString(), bytes, documents, datasets, received, ciphertexts };
 }
 
 function contentsOf({ kind, documents, datasets, received, ciphertexts }: BackupSummary): Record<string, string | number> {

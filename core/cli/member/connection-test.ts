@@ -14,9 +14,8 @@ import { addResult, warn } from '../output.ts';
  * @throws AppError `CONNECTION_TEST_FAILED`, `NETWORK_FILE_*`
  */
 export async function testBeforeJoining(networkFile: string, { mustPass }: { readonly mustPass: boolean }): Promise<void> {
-  const test = await testFile(networkFile);
-  addResult<'join'>({ connectionTest: connectionTestJson(test) });
-  const { problem } = test;
+  const { problem } = await testFile(networkFile);
+  addResult('join', { connectionTest: { passed: problem === null, problem } });
   if (problem === null) return;
   if (!mustPass) return warn(...problemLines(problem), '');
   const [what = '', ...advice] = problemLines(problem);
@@ -39,10 +38,4 @@ async function testFile(networkFile: string): Promise<ConnectionTestView> {
 
 export function problemLines({ why, remedy, forIt }: ConnectionProblemView): string[] {
   return [english(why), english(remedy), ...(forIt === null ? [] : [`Send this to your IT department: "${english(forIt)}"`])];
-}
-
-export function connectionTestJson({ problem }: ConnectionTestView) {
-  if (problem === null) return { passed: true, cause: null, why: null, remedy: null, forIt: null };
-  const { cause, why, remedy, forIt } = problem;
-  return { passed: false, cause, why: english(why), remedy: english(remedy), forIt: forIt && english(forIt) };
 }

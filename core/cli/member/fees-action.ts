@@ -10,7 +10,7 @@ export async function fees(options: HomeOptions & { readonly limit?: string }): 
     wanted === undefined ? call('fees.get', {}) : call('fees.setLimit', { limit: wanted }),
   );
   const limit = formatCoins(BigInt(view.limit));
-  addResult<'fees'>({ limit, chargesFees: view.chargesFees });
+  addResult('fees', { limit, chargesFees: view.chargesFees });
   print(`The fee limit is ${limit} ${limit === '1' ? 'coin' : 'coins'} for one transaction.`);
   if (!view.chargesFees) print('This network has its own chain, which charges no fees.');
 }

@@ -1,16 +1,17 @@
 /** Implements `vouchsafe activity|history|people|outbox`. */
+
 import { resolve } from 'node:path';
 import { roundedCoins } from '../../base/coins.ts';
 import { english } from '../../base/sentence.ts';
 import { visibleLine } from '../../base/visible-text.ts';
 import { privateWords } from '../../operations/confirmed-names.ts';
-import { activityKind } from '../../operations/history.ts';
-import { addressArgument, argumentInvalid, formatCoins, offerIdArgument, wholeNumber } from '../arguments.ts';
-import { isoTime, offerView, partiesJson } from '../json-views.ts';
+import { type ActivityView, activityKind } from '../../operations/history.ts';
+import { addressArgument, argumentInvalid, offerIdArgument, wholeNumber } from '../arguments.ts';
 import { warnIfOld } from '../old-data.ts';
 import { addEntries, addResult, formatSeconds, print } from '../output.ts';
-import { partiesOf, partyNames } from '../party-names.ts';
+import { type PartyNames, partiesOf, partyNames } from '../party-names.ts';
 import { printTimeline } from '../trades/timeline-words.ts';
+import { offerFields, partyNameFields } from '../trades/trade-fields.ts';
 import { stateWord, turnWords } from '../trades/trade-words.ts';
 import { command } from '../turns.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
@@ -38,8 +39,8 @@ export async function showActivity(typed: string, options: HomeOptions): Promise
     const events = await call('activity.offer', { offerId });
     if (events === null) throw argumentInvalid(`there is no offer ${typed} on the chain`);
     const offer = await call('offer.get', { offerId, everybody: true });
-    addResult<'activity'>(offerView(offer));
-    addResult<'activity'>(partiesJson(offer, await partyNames(call, partiesOf(offer))));
+    addResult('activity', offerFields(offer));
+    addResult('activity', partyNameFields(offer, await partyNames(call, partiesOf(offer))));
     printTimeline(events);
     const { pseudonyms } = await call('identity.stored', {});
     const isOwn = (party: string) => pseudonyms.some(({ address }) => address === party);
@@ -59,49 +60,36 @@ export async function listHistory(options: ListOptions & { readonly kind?: strin
     const { items } = await call('activity.list', asked);
     const others = items.flatMap(({ other }) => other?.address ?? []);
     const names = await partyNames(call, others);
-    addEntries<'history list'>(
-      items.map(
-        ({
-          atSeconds,
-          blockNumber,
-          event,
-          step,
-          transactionHash,
-          offerId,
-          requestId,
-          datasetId,
-          words,
-          datasetName,
-          other,
-          moved,
-          isFree,
-        }) => {
-          const coins = moved && { how: moved.how, coins: formatCoins(BigInt(moved.wei)) };
-          const title = words?.title || datasetName;
-          const subject = offerId === null ? (requestId ?? datasetId) : `offer ${offerId}`;
-          const parts = [
-            formatSeconds(BigInt(atSeconds)),
-            step.padEnd(16),
-            subject,
-            title && `"${title}"`,
-            other && names.privateWords(other.address) && `with ${names.words(other.address)}`,
-            isFree ? 'free' : moved && `${moved.how} ${roundedCoins(moved.wei)} coins`,
-          ];
-          print(parts.filter(Boolean).join('  ').trimEnd());
-          const ids = { transactionHash, offerId, requestId, datasetId };
-          return { time: isoTime(atSeconds), block: blockNumber, event, step, ...ids, title, other: other?.address ?? null, moved: coins };
-        },
-      ),
+    addEntries(
+      'history list',
+      items.map((item) => ({ ...item, title: titleOf(item) })),
     );
+    for (const item of items) print(historyLine(item, names));
     if (items.length === 0) print('No events.');
     await warnIfOld(call);
   });
 }
 
+const titleOf = ({ words, datasetName }: ActivityView) => words?.title || datasetName;
+
+function historyLine(item: ActivityView, names: PartyNames): string {
+  const { atSeconds, step, offerId, requestId, datasetId, other, moved, isFree } = item;
+  const title = titleOf(item);
+  const parts = [
+    formatSeconds(BigInt(atSeconds)),
+    step.padEnd(16),
+    offerId === null ? (requestId ?? datasetId) : `offer ${offerId}`,
+    title && `"${title}"`,
+    other && names.privateWords(other.address) && `with ${names.words(other.address)}`,
+    isFree ? 'free' : moved && `${moved.how} ${roundedCoins(moved.wei)} coins`,
+  ];
+  return parts.filter(Boolean).join('  ').trimEnd();
+}
+
 /** Saves the member's history as CSV. */
 export async function exportHistory(file: string, options: HomeOptions): Promise<void> {
   await withMember(options, (call) => call('activity.export', { path: resolve(file) }));
-  addResult<'history export'>({ file });
+  addResult('history export', { file });
   print(`The history is saved as ${file}`);
 }
 
@@ -109,7 +97,7 @@ export async function listPeople(options: ListOptions): Promise<void> {
   const asked = pageAsked(options);
   await withMember(options, async (call) => {
     const { items } = await call('person.list', asked);
-    addEntries<'people list'>(items);
+    addEntries('people list', items);
     for (const { address, name, unconfirmedName, confirmedName, mine, roles, trades } of items) {
       const label = privateWords({ name, unconfirmedName });
       const parts = [address, (roles.join('+') || 'no role').padEnd(14), `${trades} ${trades === 1 ? 'trade' : 'trades'}`];
@@ -130,14 +118,14 @@ export async function namePerson(typedAddress: string, typed: string | undefined
   const name = visibleLine(typed ?? '').trim();
   if (name.length > 80) throw argumentInvalid('a name has at most 80 characters');
   await withMember(options, (call) => call('person.name', { address, name }));
-  addResult<'people name'>({ address, name: name || null });
+  addResult('people name', { address, name: name || null });
   print(name === '' ? `You have removed your name for ${address}.` : `${address} is named "${name}". Only this home knows the name.`);
 }
 
 /** Lists the steps that are not recorded yet. */
 export async function listOutbox(options: HomeOptions): Promise<void> {
   const steps = await withMember(options, (call) => call('outbox.list', {}));
-  addEntries<'outbox'>(steps.map(({ name, kind, state, since }) => ({ name, kind, state, since: new Date(since).toISOString() })));
+  addEntries('outbox', steps);
   for (const { name, state, since } of steps)
     print(`${state.padEnd(7)}  since ${formatSeconds(BigInt(Math.floor(since / 1000)))}  ${name}`);
   print(steps.length === 0 ? 'No step is waiting.' : `To finish these steps, run: ${command('run', options.home)}`);

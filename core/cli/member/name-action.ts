@@ -24,12 +24,11 @@ export async function requestName(typed: string, options: NameOptions): Promise<
       delegates: delegate === undefined ? [] : [await numberOf(call, delegate)],
     };
     const [plan] = (await call('naming.plan', request)) as [NamingView];
-    const becomesPublic = plan.becomesPublic.map(english);
     print('A confirmed name cannot be changed or removed. Every member can then link these to your company:');
-    print(...becomesPublic.map((line) => `  ${line}`), '');
+    print(...plan.becomesPublic.map((line) => `  ${english(line)}`), '');
     const [view = plan] = dryRun ? [] : await call('naming.request', request);
     const { address, name, state, reason, needed, companies } = view;
-    addResult<'identity name'>({ address, name, state, reason: reason || null, needed, companies, becomesPublic });
+    addResult('identity name', { ...view, becomesPublic: plan.becomesPublic });
     if (dryRun) return print('Nothing was sent. To ask for the name, repeat the command without --dry-run.');
     printFields({ name, pseudonym: address, state, ...(reason ? { reason } : {}) });
     if (needed > 1) {

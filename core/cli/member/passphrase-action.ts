@@ -17,7 +17,7 @@ export async function change(options: ChangeOptions): Promise<void> {
   const passphrase = await readNewPassphrase(secretFrom(newPassphraseFd, '--new-passphrase-fd', 'New passphrase: ', newPassphraseFile));
   if ('passphrase' in current && current.passphrase === passphrase) throw argumentInvalid('the new passphrase is the present one');
   const homes = await changePassphrase(home, current, { passphrase });
-  addResult<'passphrase change'>({ home, homes });
+  addResult('passphrase change', { home, homes });
   print(`The passphrase of ${home} is changed.`);
   const file = options.passphraseFile ?? process.env[passphraseFileVariable] ?? "systemd's /etc/vouchsafe/passphrase";
   printMessage(

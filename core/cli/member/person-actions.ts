@@ -19,9 +19,8 @@ import { readNetworkFile } from '../../sharing/network-file.ts';
 import { applicantSchema } from '../../sharing/pkg-messages.ts';
 import { isSameCode, signerCode } from '../../sharing/signer-code.ts';
 import { addressArgument, argumentInvalid, formatCoins, wholeNumber } from '../arguments.ts';
-import { errorView, isoTime } from '../json-views.ts';
 import { type Ask, askingOthers } from '../offline.ts';
-import { addResult, formatSeconds, print, printError, printFields, printMessage, warn } from '../output.ts';
+import { addError, addResult, errorFields, formatSeconds, print, printError, printFields, printMessage, warn } from '../output.ts';
 import { namesOfRoles, roleOf, rolesText, roleWord } from '../role-words.ts';
 import { command as commandLine } from '../turns.ts';
 import { type HomeOptions, newLockOf, secretFrom, withDocuments, withMember } from '../unlock.ts';
@@ -61,12 +60,12 @@ export async function join(options: JoinOptions, { forShare = false } = {}): Pro
   );
   const created = (await openUnfinishedParticipant(joining)) ?? (await createParticipant(joining)).participant;
   await created.close();
-  addResult<'join'>({ home: options.home, phrase: restored ? null : created.phrase });
+  addResult('join', { home: options.home, phrase: restored ? null : created.phrase });
   if (!restored)
     print('Write these 24 words down and keep them secret. They restore everything that is yours:', '', `  ${created.phrase}`, '');
   if (applicant !== undefined && forShare) {
     const { applicationId, admissionProblem } = await withMember(options, (call) => call('identity.apply', applicant));
-    addResult<'join'>({ applicationId });
+    addResult('join', { applicationId });
     if (admissionProblem !== undefined) printError(errorOf(admissionProblem));
     return print(`application ${applicationId}`);
   }
@@ -112,7 +111,7 @@ export async function addRole(name: string, options: HomeOptions & { readonly ag
   const role = roleOf(name);
   await withMember(options, async (call) => {
     const request = await call('identity.addRole', { role, again: options.again });
-    addResult<'identity add-role'>({ ...request, reason: request.reason || null });
+    addResult('identity add-role', request);
     printRoleRequest(request, options.home);
     if ((await call('identity.stored', {})).pseudonyms.length === 0)
       print(`No pseudonym yet: ${commandLine('identity enrol', options.home)}`);
@@ -132,7 +131,7 @@ export async function showPhrase(options: HomeOptions): Promise<void> {
   const identity = await withDocuments(options, (documents) => documents.load(identityDocument, identitySchema));
   assert(identity !== undefined, 'an open home must have an identity');
   if (identity.phrase === null) throw delegateCannot();
-  addResult<'identity phrase'>({ phrase: identity.phrase });
+  addResult('identity phrase', { phrase: identity.phrase });
   print(identity.phrase);
 }
 
@@ -165,12 +164,12 @@ async function enrolPseudonyms(call: Call, count: number, home: string): Promise
       : `Your starting coins are coming: ${startingCoins} for your first pseudonym.`;
   const { pseudonyms } = await call('identity.enrol', { count }).catch((error: unknown) => {
     if (!isAppError(error, 'CHAIN_INSUFFICIENT_FUNDS')) throw error;
-    addResult<'identity enrol'>({ needCoins: String(error.data.accounts).split(' ') });
+    addResult('identity enrol', { needCoins: String(error.data.accounts).split(' ') });
     if (granted !== null) printMessage(coming);
     printMessage(`When the coins have arrived, run: ${commandLine(`identity enrol --count ${error.data.left}`, home)}`);
     throw error;
   });
-  addResult<'identity enrol'>({ pseudonyms, startingCoins });
+  addResult('identity enrol', { pseudonyms, startingCoins });
   for (const { index, address } of pseudonyms) print(`pseudonym ${index}  ${address}`);
   if (granted !== null) print(coming, `See your balance with: ${commandLine('identity show', home)}`);
   return granted !== null;
@@ -182,13 +181,11 @@ export async function renew(options: HomeOptions & { readonly pseudonym?: string
     const stored = await call('identity.stored', {});
     const first = ownPseudonym(stored, options.pseudonym ?? String(stored.pseudonyms[0]?.index ?? 0));
     const { pseudonyms } = await call('identity.renew', options.pseudonym === undefined ? {} : { pseudonymIndex: first });
-    addResult<'identity renew'>({
-      pseudonyms: pseudonyms.map(({ index, address, expires, isRevoked, isRenewed }) => {
-        const words = isRevoked ? 'revoked' : `${isRenewed ? 'renewed' : 'unchanged'}, expires ${formatSeconds(BigInt(expires))}`;
-        print(`pseudonym ${index}  ${address}  ${words}`);
-        return { index, address, expires: isoTime(expires), revoked: isRevoked, renewed: isRenewed };
-      }),
-    });
+    addResult('identity renew', { pseudonyms });
+    for (const { index, address, expires, isRevoked, isRenewed } of pseudonyms) {
+      const words = isRevoked ? 'revoked' : `${isRenewed ? 'renewed' : 'unchanged'}, expires ${formatSeconds(BigInt(expires))}`;
+      print(`pseudonym ${index}  ${address}  ${words}`);
+    }
     if (pseudonyms.some(({ isRenewed, isRevoked }) => !isRenewed && !isRevoked))
       print('An enrolment can be renewed only in its last six months.');
   });
@@ -207,8 +204,7 @@ export async function withdraw(options: HomeOptions & { readonly to: string; rea
         onProgress: ({ note }) => note !== undefined && printMessage(`Paying out ${roundedCoins(String(note.wei))} coins to ${to}.`),
       },
     );
-    const coins = formatCoins(BigInt(wei));
-    addResult<'identity withdraw'>({ to, coins, block: blockNumber });
+    addResult('identity withdraw', { to, wei, blockNumber });
     if (blockNumber !== null) print(`${roundedCoins(wei)} coins paid to ${to}, final in block ${blockNumber}`);
     else print(`The market holds nothing for ${stored.pseudonyms.find(({ index }) => index === pseudonymIndex)?.address}.`);
   });
@@ -221,7 +217,7 @@ async function showIdentity(call: Call, ask: Ask, home: string): Promise<void> {
     const { name, payout } = stored.delegate;
     const identity = await ask(() => call('identity.get', {}));
     const roles = identity instanceof AppError ? namesOfRoles(stored.roles) : identity.roles;
-    addResult<'identity show'>({ applicationId: null, state: 'delegate', roles, reason: null });
+    addResult('identity show', { applicationId: null, state: 'delegate', roles, reason: null });
     printFields({ delegate: name, roles: roles.join('+'), 'pays out to': payout });
     if (identity instanceof AppError) throw identity;
     return printPseudonyms(identity, home);
@@ -231,16 +227,17 @@ async function showIdentity(call: Call, ask: Ask, home: string): Promise<void> {
   const status = stored.applicationId === null ? await application() : await ask(application);
   if (status instanceof AppError) {
     const { applicationId, roles } = stored;
-    addResult<'identity show'>({ applicationId, state: null, roles: namesOfRoles(roles), reason: null, error: errorView(status) });
+    addResult('identity show', { applicationId, state: null, roles: namesOfRoles(roles), reason: null });
+    addError(status);
     printFields({ application: String(applicationId), state: `not known. ${status.text.what}`, roles: rolesText(roles) });
   } else {
     const { applicationId, state, roles, reason } = status;
-    addResult<'identity show'>({ applicationId, state, roles: namesOfRoles(roles), reason: reason || null });
+    addResult('identity show', { applicationId, state, roles: namesOfRoles(roles), reason });
     printFields({ application: applicationId, state, roles: rolesText(roles), ...(reason ? { reason } : {}) });
     printCompanies(status);
     if (status.admissionProblem !== undefined) warn(english(status.admissionProblem.what));
   }
-  addResult<'identity show'>({ expires: null, pseudonyms: [] });
+  addResult('identity show', { expires: null, pseudonyms: [] });
   if (stored.pseudonyms.length === 0 && (status instanceof AppError || status.state !== 'approved')) return;
   const identity = await ask(() => call('identity.get', {}));
   if (stored.pseudonyms.length === 0) {
@@ -249,20 +246,18 @@ async function showIdentity(call: Call, ask: Ask, home: string): Promise<void> {
       print(`This recovery phrase has enrolled pseudonyms. Restore them with: ${commandLine('identity restore', home)}`);
     else print(`No pseudonym yet: ${commandLine('identity enrol', home)}`);
   } else if (identity instanceof AppError) {
-    addResult<'identity show'>({ pseudonyms: stored.pseudonyms.map((pseudonym) => ({ ...pseudonym, error: errorView(identity) })) });
+    addResult('identity show', { pseudonyms: stored.pseudonyms.map((pseudonym) => ({ ...pseudonym, error: errorFields(identity) })) });
     for (const { index, address } of stored.pseudonyms) print(`pseudonym ${index}  ${address}  coins not known. ${identity.text.what}`);
   } else printPseudonyms(identity, home);
 }
 
 function printPseudonyms({ pseudonyms, isRenewalDue, problem, roleRequest }: IdentityView, home: string): void {
-  const accounts = pseudonyms.map(({ index, address, balance, credit, expires, isRevoked }) => {
-    const [coins, toWithdraw] = [balance, credit].map((wei) => formatCoins(BigInt(wei ?? 0)));
-    return { index, address, coins, toWithdraw, expires: expires === null ? null : isoTime(expires), revoked: isRevoked };
-  });
+  const accounts = pseudonyms.map((account) => ({ ...account, balance: account.balance ?? '0', credit: account.credit ?? '0' }));
+  const expiries = pseudonyms.flatMap(({ expires, isRevoked }) => (isRevoked ? [] : (expires ?? [])));
+  addResult('identity show', { expires: expiries.length === 0 ? null : Math.min(...expiries), pseudonyms: accounts });
+
   for (const { index, address, balance, credit } of pseudonyms)
     print(`pseudonym ${index}  ${address}  ${roundedCoins(balance ?? 0n)} coins, ${roundedCoins(credit ?? 0n)} to withdraw`);
-  const [earliest = null] = accounts.flatMap(({ expires, revoked }) => (revoked ? [] : (expires ?? []))).sort();
-  addResult<'identity show'>({ expires: earliest, pseudonyms: accounts });
   const dateOf = ({ expires, isRevoked }: (typeof pseudonyms)[number]) =>
     isRevoked ? 'revoked' : `expires  ${expires === null ? 'not known' : formatSeconds(BigInt(expires))}`;
   for (const [date, group] of Map.groupBy(pseudonyms, dateOf))
@@ -273,9 +268,7 @@ function printPseudonyms({ pseudonyms, isRenewalDue, problem, roleRequest }: Ide
 }
 
 function printNames(names: readonly NamingView[]): void {
-  addResult<'identity show'>({
-    names: names.map(({ address, name, state, reason }) => ({ address, name, state, reason: reason || null })),
-  });
+  addResult('identity show', { names });
   for (const { pseudonymIndex, delegate, name, state, reason } of names) {
     const holder = delegate === null ? `pseudonym ${pseudonymIndex}` : `delegate ${delegate}`;
     print(`name of ${holder}  ${JSON.stringify(name)}  ${state}${reason && `: ${reason}`}`);
@@ -285,7 +278,7 @@ function printNames(names: readonly NamingView[]): void {
 /** Prints each company's decision on the application, if the network has several authorities. */
 function printCompanies({ needed, companies }: AdmissionView): void {
   if (needed === 1) return;
-  addResult<'identity apply'>({ needed, companies });
+  addResult('identity apply', { needed, companies });
   print(`${needed} of these companies must approve:`);
   for (const { name, state } of companies) print(`  ${(state ?? 'no answer').padEnd(9)}  ${name}`);
 }
@@ -304,7 +297,7 @@ async function apply(call: Call, applicant: RequestOf<'identity.apply'>, home: s
   const { applicationId, state, admissionProblem } = status;
   if (applicant.admission === undefined || state !== 'approved' || restored) printAdmission(status, home, restored);
   else {
-    addResult<'join'>({ applicationId, state });
+    addResult('join', { applicationId, state });
     print(`application ${applicationId} is ${state}, as ${JSON.stringify(applicant.realName)}`);
     await enrolPseudonyms(call, ENROLMENT_BATCH, home);
     print('You are a member.');
@@ -314,7 +307,7 @@ async function apply(call: Call, applicant: RequestOf<'identity.apply'>, home: s
 
 function printAdmission(admission: AdmissionView, home: string, restored: boolean): void {
   const { applicationId, state } = admission;
-  addResult<'identity apply'>({ applicationId, state });
+  addResult('identity apply', { applicationId, state });
   print(`application ${applicationId} is ${state}`);
   printCompanies(admission);
   if (restored) print(`Restore your pseudonyms, datasets and trades with: ${commandLine('identity restore', home)}`);

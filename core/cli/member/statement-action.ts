@@ -7,7 +7,6 @@ import type { OwnMonth } from '../../operations/statements.ts';
 import { isZeroMoney } from '../../sharing/rates.ts';
 import { monthPattern } from '../../sharing/settlement.ts';
 import { argumentInvalid } from '../arguments.ts';
-import { coins, isoTime } from '../json-views.ts';
 import { addEntries, formatSeconds, print } from '../output.ts';
 import { PartyNames } from '../party-names.ts';
 import { amountWords, checkOut, saveSheet } from '../statement-output.ts';
@@ -23,14 +22,9 @@ export async function statement(month: string | undefined, options: HomeOptions 
   }));
   const { currency, entries } = found;
   const names = new PartyNames(found.confirmed, people);
-  addEntries<'statement'>(
-    entries.map(({ atSeconds, wei, ...entry }) => ({
-      endedAt: isoTime(atSeconds),
-      ...entry,
-      otherName: names.of(entry.other),
-      coins: coins(wei),
-      currency,
-    })),
+  addEntries(
+    'statement',
+    entries.map((entry) => ({ ...entry, otherName: names.of(entry.other), currency })),
   );
   for (const { atSeconds, kind, wei, money, subject, other } of entries) {
     print(
@@ -44,10 +38,9 @@ export async function statement(month: string | undefined, options: HomeOptions 
 }
 
 function printMonths(months: readonly OwnMonth[]): void {
-  addEntries<'statement'>(
-    months.map(({ month, isOver, trades, owed, money, currency }) => {
-      return { month, isOver, trades, coins: coins(owed), money: money.owed, currency };
-    }),
+  addEntries(
+    'statement',
+    months.map((month) => ({ ...month, wei: month.owed, money: month.money.owed })),
   );
   if (months.length === 0) print('No paid trade yet.');
   for (const month of months) print(resultLine(month), ...debtLines(month));

@@ -1,16 +1,15 @@
 /** Implements `vouchsafe status`, a member's view of the network and of its own sources, feeds and subscriptions. */
 
 import { english } from '../../base/sentence.ts';
-import { type ConnectionPartView, connectionParts, explainParts } from '../../operations/connection.ts';
+import { connectionParts, explainParts } from '../../operations/connection.ts';
 import { needsAttention } from '../../operations/reconciliation.ts';
-import { healthEntryJson, healthWords } from '../health-words.ts';
-import { isoTime, verificationJson } from '../json-views.ts';
+import { healthWords } from '../health-words.ts';
 import { reconciliationWords } from '../network/reconcile-action.ts';
 import { addResult, formatSeconds, print, printFields } from '../output.ts';
 import { updateLines } from '../trades/preview-actions.ts';
 import { command } from '../turns.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
-import { connectionTestJson, problemLines, testHome } from './connection-test.ts';
+import { problemLines, testHome } from './connection-test.ts';
 
 const chainWords = {
   current: 'answers',
@@ -38,40 +37,21 @@ export async function showStatus(options: HomeOptions & { readonly dismiss?: str
       reconciliation: await call('reconciliation.get', {}),
     };
   });
+
   const { status, test, updatesNeeded, verification, entries, reconciliation } = answers;
   const { state, checkedAtMs } = answers.freshness;
-  const { name, chainId, blockNumber, blockSeconds, makesBlocks, clockAheadSeconds, pkg, proxies, threshold, trust, connection } = status;
-  const warnings = status.warnings.map(({ company, warning, atMs }) => ({
-    company,
-    warning: english(warning),
-    time: isoTime(atMs / 1000),
-  }));
-  addResult<'status'>({
-    name,
-    chainId,
-    connection: {
-      state: connection.state,
-      chain: partJson(connection.chain),
-      authorities: partJson(connection.authorities),
-      storage: partJson(connection.storage),
-    },
-    connectionTest: connectionTestJson(test),
+  addResult('status', {
+    ...status,
+    connectionTest: { passed: test.problem === null, problem: test.problem },
     chain: state === 'unknown' ? 'offline' : state,
-    checkedAt: checkedAtMs === null ? null : isoTime(checkedAtMs / 1000),
-    block: blockNumber,
-    ...verificationJson(verification),
+    checkedAtMs,
+    verification,
     reconciliation: reconciliation.state,
-    makesBlocks,
-    clockAheadSeconds,
-    pkg,
-    authorities: trust.authorities,
-    needed: trust.needed,
-    proxies,
-    threshold,
-    warnings,
     updatesNeeded,
-    health: entries.map(healthEntryJson),
+    health: entries,
   });
+
+  const { name, blockNumber, blockSeconds, makesBlocks, clockAheadSeconds, pkg, proxies, threshold, trust, connection } = status;
   const lastRead =
     state === 'current' || checkedAtMs === null ? '' : `; last read ${formatSeconds(BigInt(Math.floor(checkedAtMs / 1000)))}`;
   printFields({
@@ -89,17 +69,13 @@ export async function showStatus(options: HomeOptions & { readonly dismiss?: str
       : { PKG: pkg === 'reachable' ? 'answers' : 'does not answer' }),
     'storage nodes': `${proxies.filter(({ reachable }) => reachable).length} of ${proxies.length} answer; a delivery needs ${threshold}`,
   });
+
   const explanation = explainParts(connectionParts.map((part) => connection[part])).map(english);
   if (explanation.length > 0) print('', ...explanation);
   if (test.problem !== null) print('', ...problemLines(test.problem).filter((line) => !explanation.includes(line)));
-  for (const { company, warning } of warnings) print(`Warning about ${company}: ${warning}`);
+  for (const { company, warning } of status.warnings) print(`Warning about ${company}: ${english(warning)}`);
   if (needsAttention(reconciliation))
     print(`${reconciliationWords[reconciliation.state]} See: ${command('network reconcile', options.home)}`);
   print(...updateLines(updatesNeeded));
   if (entries.length > 0) print('', ...entries.map(({ about, name, health }) => `${about.kind} "${name}": ${healthWords(health)}`));
-}
-
-function partJson({ state, answeredAtMs, failing, why, remedy }: ConnectionPartView) {
-  const answeredAt = answeredAtMs === null ? null : isoTime(answeredAtMs / 1000);
-  return { state, answeredAt, failing, why: why && english(why), remedy: remedy && english(remedy) };
 }

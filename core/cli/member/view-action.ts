@@ -8,7 +8,7 @@ import type { RequestOf } from '../../operations/table.ts';
 import { ROWS_READ_MAX, SERIES_READ_MAX, type ViewerOutline, type ViewerSeries, viewerSubject } from '../../operations/viewer.ts';
 import type { Call } from '../../services/member/work/member.ts';
 import { argumentInvalid, endArgument, id32, offerIdArgument, timeArgument, wholeNumber } from '../arguments.ts';
-import { iso } from '../json-views.ts';
+import { iso } from '../formats.ts';
 import { addResult, print, printFields, warn } from '../output.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
 
@@ -51,19 +51,19 @@ export async function view(kind: string, id: string, options: ViewOptions): Prom
     if (count !== null) {
       const page = await call('viewer.rows', { ...table, offset: 0, count });
       const titles = [...(outline.axis === 'time' ? ['time'] : []), ...chosen.map((series) => nameForPeople(series))];
-      addResult<'view'>({ titles, rows: page.rows, totalRows: page.totalRows });
+      addResult('view', { titles, rows: page.rows, totalRows: page.totalRows });
       print('', ...aligned([titles, ...page.rows]), `${page.rows.length} of ${page.totalRows} rows`);
       warnings.push(...page.warnings.map(english));
     }
     if (file !== null) {
       const written = await call('viewer.export', { ...table, ...file, replaces: false });
-      addResult<'view'>({ file: file.path, totalRows: written.rows });
+      addResult('view', { file: file.path, totalRows: written.rows });
       print('');
       printFields({ file: file.path, rows: written.rows });
       warnings.push(...written.warnings.map(english));
     }
     const texts = [...new Set(warnings)];
-    addResult<'view'>({ warnings: texts });
+    addResult('view', { warnings: texts });
     warn(...texts);
   });
 }
@@ -136,7 +136,7 @@ function showRange({ axis, extent }: ViewerOutline, shown: View): void {
   };
   const from = textOf(shown.from ?? extent?.from, 0);
   const until = textOf(shown.to ?? extent?.to, 1);
-  addResult<'view'>({ axis, from, until });
+  addResult('view', { axis, from, until });
   print(extent === null ? 'There are no readings yet.' : `${axis === 'time' ? 'From' : 'Rows'} ${from} to ${until}`);
 }
 
@@ -147,14 +147,14 @@ async function showPeriod(call: Call, subject: View['subject'], outline: ViewerO
   const reason = period.reason && english(period.reason);
   const { cause } = period;
   const series = outline.series.find(({ id }) => id === cause?.series)?.title ?? null;
-  addResult<'view'>({ reason, cause: cause && { ...cause, series, from: iso(cause.from), to: iso(cause.to) } });
+  addResult('view', { reason, cause: cause && { ...cause, series, from: iso(cause.from), to: iso(cause.to) } });
   if (reason !== null) print(reason);
   return { from: period.startMs, to: period.endMs };
 }
 
 async function showPeriods(call: Call, shown: View): Promise<void> {
   const { items } = await call('viewer.periods', shown);
-  addResult<'view'>({ periods: items.map(({ startMs, endMs, ...run }) => ({ start: iso(startMs), end: iso(endMs), ...run })) });
+  addResult('view', { periods: items });
   const byState = [...Map.groupBy(items, ({ state }) => state)];
   const counts = byState.map(([state, runs]) => `${runs.reduce((sum, { count }) => sum + count, 0)} ${state}`);
   if (counts.length > 0) print(`Periods: ${counts.join(', ')}`);
@@ -188,7 +188,7 @@ async function showStatistics(
 ): Promise<string[]> {
   const all = await mapConcurrently(subjects, 1, (subject) => readStatistics(call, { subject, ...range }, chosen));
   const series = all.flatMap((read) => read.series);
-  addResult<'view'>({ series });
+  addResult('view', { series });
   const lines = series.map(({ machine, count, least, mean, greatest, coverage, ...column }) => {
     const figures = [count, least, mean && Number(mean.toPrecision(MEAN_DIGITS)), greatest, coverage === null ? null : `${coverage} %`];
     return [ofMachine(machine, nameForPeople(column)), ...figures.map((figure) => String(figure ?? '-'))];

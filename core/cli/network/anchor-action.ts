@@ -4,7 +4,6 @@ import type { VerificationView } from '../../operations/network.ts';
 import { serviceAnchors, serviceHomesIn } from '../../services/network/service-anchors.ts';
 import { hasStopped } from '../../services/network/verification-view.ts';
 import { argumentInvalid } from '../arguments.ts';
-import { verificationJson } from '../json-views.ts';
 import { addEntries, print, printMessage } from '../output.ts';
 import { command } from '../turns.ts';
 import { type HomeOptions, lockOf, withMember } from '../unlock.ts';
@@ -19,7 +18,7 @@ export async function anchor(options: AnchorOptions): Promise<void> {
   const views = await anchorsOf(options);
   for (const [home, view] of views) {
     const { anchor, conflict, summary } = view;
-    addEntries<'network anchor'>([{ home, anchor, conflict, ...verificationJson(view) }]);
+    addEntries('network anchor', [{ ...view, home }]);
     print(`${home}: ${english(summary)}`);
     if (anchor !== null) print(`  newest verified block: ${anchor}`);
     for (const { url, height, hash } of conflict) print(`  conflicting block ${height} from ${url}: ${hash}`);

@@ -19,7 +19,7 @@ export async function renew(options: HomeOptions & { readonly membersUpdated?: b
   printMessage('Members with an older version of Vouchsafe cannot reach the network until they update.');
   const onProgress = ({ detail }: ProgressView) => detail && printMessage(english(detail));
   const { code, isResumed, unswitched } = await withOperator(options, (call) => call('ownNetwork.renewCertificates', {}, { onProgress }));
-  addResult<'network certificates renew'>({ code, resumed: isResumed, needRestart: [...unswitched] });
+  addResult('network certificates renew', { code, isResumed, unswitched });
   print('The certificates are replaced. Save a new backup now, because earlier backups hold only the old certificates.');
   if (isResumed) printMessage('This finished a renewal that began earlier. To replace the certificates once more, repeat the command.');
   for (const url of unswitched) printMessage(`${url} still presents its old certificate. Update and restart this service.`);

@@ -9,15 +9,10 @@ import { withOperator } from './with-operator.ts';
 
 export async function checkpoint(options: HomeOptions & { readonly publish?: boolean }): Promise<void> {
   const { state, checkpoint, summary, steps, mayPublish } = await withOperator(options, async (call) => {
-    if (options.publish) addResult<'network checkpoint'>({ changed: (await call('ownNetwork.publishCheckpoint', {})).isNew });
+    if (options.publish) addResult('network checkpoint', { changed: (await call('ownNetwork.publishCheckpoint', {})).isNew });
     return call('ownNetwork.checkpoint', {});
   });
-  addResult<'network checkpoint'>({
-    state,
-    checkpoint,
-    mayPublish,
-    steps: steps.map(({ text, isDone }) => ({ text: english(text), isDone })),
-  });
+  addResult('network checkpoint', { state, checkpoint, mayPublish, steps });
   print(english(summary));
   for (const [position, { text, isDone }] of steps.entries()) print(`${position + 1}. ${isDone ? 'Done: ' : ''}${english(text)}`);
   if (mayPublish) print(`Publish it with: ${command('network checkpoint --publish', options.home)}`);

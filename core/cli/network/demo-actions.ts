@@ -27,9 +27,9 @@ import type { StoryListener, StoryPlan } from '../../demo/story-parts.ts';
 import { networkFolders, smallestGroups } from '../../services/network/folders.ts';
 import { createNetwork, type NetworkPlan, networkShape } from '../../services/operator/founding/creation.ts';
 import { argumentInvalid, numberArgument, wholeNumber } from '../arguments.ts';
-import { trialView } from '../json-views.ts';
 import { addResult, print, printMessage, setExitCode } from '../output.ts';
 import { stopSignals } from '../stop-signals.ts';
+import { trialFields } from '../trades/trade-fields.ts';
 import { printTrial } from '../trades/trade-words.ts';
 import { chainIdOf } from './network-source.ts';
 
@@ -111,7 +111,7 @@ export async function runDemo(options: DemoOptions): Promise<void> {
     } catch (error) {
       if (!(error instanceof DataNotFitting)) throw error;
       report.done('dry run: the data does not meet the requirement');
-      addResult<'demo'>({ holds: false, trial: trialView(error.trial.slots) });
+      addResult('demo', { holds: false, trial: trialFields(error.trial.slots) });
       printTrial(error.trial.slots);
       if (options.force) await forceRefusals(plan, error, report);
       else printMessage('', 'Stopped before anything was offered. Use --force to see how the circuit and the contract refuse the data.');
@@ -119,7 +119,7 @@ export async function runDemo(options: DemoOptions): Promise<void> {
       return;
     }
     report.end();
-    addResult<'demo'>({ holds: true, kept: options.keep === undefined ? null : { folder, passphrase } });
+    addResult('demo', { holds: true, kept: options.keep === undefined ? null : { folder, passphrase } });
     if (options.keep !== undefined) print(`Everything is in ${folder}; the passphrase of its homes is ${passphrase}`);
   } finally {
     await leave();
@@ -216,7 +216,7 @@ class Report implements StoryListener {
         remedy: 'This is a fault of the program: please report it with the output above.',
       });
     this.#checks.push(what);
-    addResult<'demo'>({ checks: this.#checks });
+    addResult('demo', { checks: this.#checks });
     printMessage(`  checked: ${what}`);
   }
 

@@ -1,7 +1,6 @@
 /** Implements `vouchsafe network health`, whose lines are also part of `node status`. */
 import { english } from '../../base/sentence.ts';
 import type { NetworkHealth, OutsideReach } from '../../operations/network-health.ts';
-import { isoTime } from '../json-views.ts';
 import { addResult, formatSeconds, print } from '../output.ts';
 import type { HomeOptions } from '../unlock.ts';
 import { withOperator } from './with-operator.ts';
@@ -11,16 +10,8 @@ const severityWords = { critical: 'Critical', warning: 'Warning', info: 'Note' }
 
 export async function health(options: HomeOptions): Promise<void> {
   const seen = await withOperator(options, (call) => call('ownNetwork.health', {}));
-  addResult<'network health'>({ ...seen, reach: reachJson(seen), findings: findingsJson(seen) });
+  addResult('network health', seen);
   print(...healthLines(seen));
-}
-
-export function findingsJson({ findings }: NetworkHealth) {
-  return findings.map((finding) => ({ ...finding, what: english(finding.what), remedy: english(finding.remedy) }));
-}
-
-export function reachJson({ reach }: NetworkHealth) {
-  return reach && { state: reach.state, lastAt: reach.lastAtMs === null ? null : isoTime(reach.lastAtMs / 1000) };
 }
 
 function reachLine({ state, lastAtMs }: OutsideReach): string {

@@ -29,7 +29,7 @@ export async function letterhead(options: LetterheadOptions): Promise<void> {
     return call('ownNetwork.letterhead', {});
   });
   const listed = Object.entries(recipients).map(([applicationId, address]) => ({ applicationId, address }));
-  addResult<'network letterhead'>({ issuer, closing, recipients: listed });
+  addResult('network letterhead', { issuer, closing, recipients: listed });
   printBlock('issuer', issuer);
   printBlock('closing', closing);
   for (const { applicationId, address } of listed) printBlock(`recipient ${applicationId}`, address);

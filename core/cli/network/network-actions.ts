@@ -22,7 +22,6 @@ import type { MetricsOptions } from '../hosting/metrics-option.ts';
 import { type ChangeOptions, change } from '../hosting/proxy-actions.ts';
 import { type ReachOptions, reachOf } from '../hosting/reach-options.ts';
 import { serveUntilStopped } from '../hosting/service-actions.ts';
-import { isoTime } from '../json-views.ts';
 import { addEntries, addResult, formatSeconds, print, printError, printFields, printMessage, warnIgnored } from '../output.ts';
 import { command } from '../turns.ts';
 import { type HomeOptions, newLockOf } from '../unlock.ts';
@@ -68,7 +67,7 @@ export async function create(options: CreateOptions): Promise<void> {
   const hint = 'They approve with `vouchsafe authorities approve`. You can interrupt this command and repeat it later.';
   const onProgress = ({ step }: ProgressView) => step === 'network-founders' && printMessage(hint);
   const created = await withOperator(options, (call) => call('ownNetwork.init', plan, { onProgress }));
-  addResult<'network create'>({ name: created.name, home: options.home, file: join(options.home, 'network.json') });
+  addResult('network create', { name: created.name, home: options.home, file: join(options.home, 'network.json') });
   print('', `The network "${created.name}" is ready. Give this file to everyone who joins: ${join(options.home, 'network.json')}`);
   print(`Run its services with: ${command('network start', options.home)}`);
 }
@@ -116,11 +115,11 @@ async function upgradeWhileStarting(options: HomeOptions): Promise<void> {
  * Without these options, upgrades a running network to version 2.
  */
 export async function upgrade(options: ChangeOptions): Promise<void> {
-  addResult<'network upgrade'>({ upgraded: false });
+  addResult('network upgrade', { upgraded: false });
   if ((options.proxy ?? options.retire ?? options.threshold) !== undefined) return change(options);
   if (await isUpgraded(options.home)) return print('The network is already at version 2.');
   await upgradeHere(options);
-  addResult<'network upgrade'>({ upgraded: true });
+  addResult('network upgrade', { upgraded: true });
   printMessage('Restart its PKG and its storage nodes, so that they read the new network file.');
 }
 
@@ -137,7 +136,7 @@ export async function fund(account: string, coins: string, options: HomeOptions 
   printMessage(`Sending ${formatCoins(wei)} coins to ${address}.`);
   const { isResumed } = await withOperator(options, (call) => call('ownNetwork.fund', { address, amount: String(wei), reason }));
   if (isResumed) printMessage('The same payment was interrupted earlier, and is finished now. To pay a second time, repeat the command.');
-  addResult<'network fund'>({ to: address, coins: formatCoins(wei) });
+  addResult('network fund', { to: address, coins: formatCoins(wei) });
   print(`sent ${formatCoins(wei)} coins to ${address}`);
 }
 
@@ -152,17 +151,11 @@ export async function showMisbehaviour(options: { readonly home?: string; readon
   const provider = providerOf(network);
   try {
     const records = await recordedMisbehaviour(provider);
-    addEntries<'network misbehaviour'>(
-      records.map(({ accused, kind, epoch, height, view, recordedAt, blockNumber }) => ({
-        accused,
-        kind,
-        epoch: Number(epoch),
-        height: Number(height),
-        view: Number(view),
-        recordedAt: isoTime(recordedAt),
-        block: Number(blockNumber),
-      })),
-    );
+    const entries = records.map((record) => {
+      const { epoch, height, view, recordedAt } = record;
+      return { ...record, epoch: Number(epoch), height: Number(height), view: Number(view), recordedAt: Number(recordedAt) };
+    });
+    addEntries('network misbehaviour', entries);
     if (records.length === 0) print('Nothing was recorded.');
     for (const { accused, kind, epoch, height, view, recordedAt, blockNumber } of records)
       print(
@@ -176,7 +169,7 @@ export async function showMisbehaviour(options: { readonly home?: string; readon
 /** Verifies a network file and shows its contents. */
 export async function show(file: string): Promise<void> {
   const { network: content, signer } = readNetworkFile(await textFile(file, say`the network file`));
-  addResult<'network show'>({ ...content, signer, signerCode: signerCode(signer) });
+  addResult('network show', { ...content, signer, signerCode: signerCode(signer) });
   const earlier = content.markets.slice(0, -1).map(({ address }) => address);
   const retired = retiredProxies(content).map(({ url }) => url);
   printFields({

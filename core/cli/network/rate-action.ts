@@ -24,7 +24,7 @@ export async function rate(options: RateOptions): Promise<void> {
   if (change === null) return printRates((await (existsSync(join(home, 'operator')) ? renewedNetwork : networkIn)(home)).network.rates);
   const { isNew } = await withOperator(options, (call) => call('ownNetwork.changeRate', { change }));
   const { network } = await networkIn(home);
-  addResult<'network rate'>({ changed: isNew });
+  addResult('network rate', { changed: isNew });
   if (!isNew) print('Nothing was changed.');
   printRates(network.rates);
   await waitForServices(network);
@@ -49,7 +49,7 @@ function dayIn(text: string, flag: string): string {
 }
 
 function printRates(rates: Rates | undefined): void {
-  addResult<'network rate'>({ currency: rates?.currency ?? null, rates: rates?.history ?? [] });
+  addResult('network rate', { currency: rates?.currency ?? null, rates: rates?.history ?? [] });
   if (rates === undefined) print('This network has no rate.');
   for (const { from, value } of rates?.history ?? []) print(`from ${from} (UTC)  1 coin = ${value} ${rates?.currency}`);
 }

@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 import { formatCoins } from '../../base/coins.ts';
 import { english } from '../../base/sentence.ts';
 import type { ReconciliationView, UnpaidView } from '../../operations/reconciliation.ts';
-import { isoTime } from '../json-views.ts';
+import { iso } from '../formats.ts';
 import { addResult, print, printFields, printMessage } from '../output.ts';
 import { command } from '../turns.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
@@ -22,7 +22,7 @@ export const reconciliationWords: Record<ReconciliationView['state'], string> = 
   done: 'The network was restored from a backup. This home is reconciled with it.',
 };
 
-const timeOf = (ms: number | null) => (ms === null ? null : isoTime(ms / 1000));
+const timeOf = (ms: number | null) => (ms === null ? null : iso(ms));
 
 export async function reconcile(options: ReconcileOptions): Promise<void> {
   const { view, isOnline } = await withMember(options, async (call) => {
@@ -36,15 +36,8 @@ export async function reconcile(options: ReconcileOptions): Promise<void> {
   });
   const { state, foundAtMs, olderFile, lost, lostOffers, unpaid, obstacle } = view;
   const problem = obstacle && `${english(obstacle.what)} ${english(obstacle.remedy)}`;
-  addResult<'network reconcile'>({
-    state,
-    foundAt: timeOf(foundAtMs),
-    olderFile,
-    lost,
-    lostOffers,
-    unpaid: unpaid.map(({ startMs, endMs, ...facts }) => ({ ...facts, start: timeOf(startMs), end: timeOf(endMs) })),
-    problem,
-  });
+  addResult('network reconcile', { ...view, problem });
+
   print(reconciliationWords[state]);
   if (problem !== null) print(problem);
   if (olderFile !== null) printOlderFile(olderFile, options.home);

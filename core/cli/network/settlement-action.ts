@@ -1,5 +1,5 @@
 /** Implements `vouchsafe network settlement`. */
-import { formatCoins, roundedCoins } from '../../base/coins.ts';
+import { roundedCoins } from '../../base/coins.ts';
 import { english } from '../../base/sentence.ts';
 import { typedHex } from '../../base/typed-text.ts';
 import { settlementSheet } from '../../operations/statement-sheets.ts';
@@ -46,20 +46,13 @@ export async function settlement(options: SettlementOptions): Promise<void> {
       await call('ownNetwork.markPaid', { month, applicationId: member, outside });
     }
     const statements = await wanted();
-    addEntries<'network settlement'>(statements.flatMap(entriesOf));
+    const entries = statements.flatMap((statement) => statement.lines.map((line) => ({ ...statement, ...line })));
+    addEntries('network settlement', entries);
     if (statements.length === 0) print('There is nothing to settle.');
     for (const statement of statements) printStatement(statement);
     if (out === undefined || month === undefined) return;
     const detailed = await call('ownNetwork.statement', { month, ...(only && { applicationId: only }) });
     await saveSheet(out, settlementSheet(detailed, only !== undefined, english, Date.now()));
-  });
-}
-
-function entriesOf({ month, isOver, currency, lines }: SettledMonthView) {
-  return lines.map((line) => {
-    const { applicationId, name, contact, note, money } = line;
-    const figures = Object.fromEntries(amounts.map((amount) => [amount, formatCoins(BigInt(line[amount]))]));
-    return { month, isOver, applicationId, name, contact, ...figures, note, currency, money };
   });
 }
 

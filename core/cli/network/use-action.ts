@@ -5,6 +5,6 @@ import { type HomeOptions, withMember } from '../unlock.ts';
 
 export async function use(file: string, options: HomeOptions): Promise<void> {
   const { name, serial, addresses } = await withMember(options, (call) => call('network.useFile', { path: resolve(file) }));
-  addResult<'network use'>({ name, serial, addresses });
+  addResult('network use', { name, serial, addresses });
   print(`This home has revision ${serial} of the network file, which lists "${name}" at ${addresses.join(', ')}.`);
 }

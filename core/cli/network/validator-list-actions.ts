@@ -17,7 +17,10 @@ export async function list(options: HomeOptions): Promise<void> {
   const [{ epoch, sinceBlock, validators, clockWarning }, { state, summary }] = await withOperator(options, (call) =>
     Promise.all([call('ownNetwork.epoch', {}), call('ownNetwork.checkpoint', {})]),
   );
-  addEntries<'network members list'>(validators.map((validator) => ({ ...validator, epoch, sinceBlock })));
+  addEntries(
+    'network members list',
+    validators.map((validator) => ({ ...validator, epoch, sinceBlock })),
+  );
   print(`epoch ${epoch}, since block ${sinceBlock}`);
   for (const { key, group, host, port, state } of validators)
     print(`group ${group}  ${key}  ${host} port ${port}  ${absences[state] ?? ''}`.trimEnd());
@@ -52,7 +55,7 @@ async function change(options: HomeOptions, what: SingleChange, done: string): P
     if (isAppError(error, 'AUTHORITIES_WAITING')) printMessage(`Once the change is approved, run: ${publishing}`);
     throw error;
   });
-  addResult<'network members add'>({ epoch, sinceBlock: blockNumber });
+  addResult('network members add', { epoch, sinceBlock: blockNumber });
   print(`${done}. The change is final: epoch ${epoch} began after block ${blockNumber}.`);
   if (checkpointError !== null) warn(`The next checkpoint was not published. ${english(checkpointError.what)} Run: ${publishing}`);
 }

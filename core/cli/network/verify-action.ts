@@ -8,7 +8,6 @@ import { say } from '../../base/sentence.ts';
 import { verifyBlock } from '../../services/operator/inspection/block-verification.ts';
 import { readNetworkFile } from '../../sharing/network-file.ts';
 import { argumentInvalid, wholeNumber } from '../arguments.ts';
-import { isoTime } from '../json-views.ts';
 import { addResult, formatSeconds, print, printFields } from '../output.ts';
 
 /** Verifies and prints a block's certificate. */
@@ -29,17 +28,14 @@ export async function verify(options: {
     if (verified === null) throw argumentInvalid(`there is no final block ${height} yet`);
     const { hash, block, signers, committee } = verified;
     const { header, transactions } = block;
-    addResult<'verify'>({
+    addResult('verify', {
+      ...header,
       block: height,
       hash,
       final: true,
-      parentHash: header.parentHash,
-      time: isoTime(header.timestampSeconds),
-      epoch: header.epoch,
-      view: header.view,
+      time: header.timestampSeconds,
       transactions: transactions.length,
-      stateRoot: header.stateRoot,
-      signers: signers.map(({ group, keys }) => ({ group: group + 1, keys })),
+      signers,
     });
     printFields({
       block: `${height}  ${hash}`,

@@ -14,7 +14,7 @@ export async function hold(path: string | undefined, options: CeremonyOptions): 
   const request = { path, again: options.again === true };
   const proposed = await withOperator(options, (call) => call('ownNetwork.proposeCeremony', request, printedSteps()));
   if (proposed === null) {
-    addResult<'node ceremony'>({ ...noPlan, state: 'done' });
+    addResult('node ceremony', { ...noPlan, state: 'done' });
     return print('These companies have held their ceremony. To replace the keys once more, add --again.');
   }
   await followPlan(proposed, options);
@@ -25,7 +25,7 @@ export async function hold(path: string | undefined, options: CeremonyOptions): 
 
 export async function giveUp(options: HomeOptions): Promise<void> {
   const { wasOpen } = await withOperator(options, (call) => call('ownNetwork.giveUpCeremony', {}));
-  addResult<'node ceremony'>({ ...noPlan, state: wasOpen ? 'dropped' : 'done' });
+  addResult('node ceremony', { ...noPlan, state: wasOpen ? 'dropped' : 'done' });
   if (!wasOpen) return print('No ceremony among the nodes is open.');
   print('You gave up the ceremony. The other nodes learn of it while yours runs.');
   print('The network keeps its keys, unless a majority has already signed the new ones.');

@@ -15,12 +15,12 @@ interface FoundOptions extends HomeOptions {
 export async function found(addresses: string[], options: FoundOptions): Promise<void> {
   const { home, name } = options;
   const onProgress = progressPrinter(foundingStep, 'Your node keeps trying.');
-  addResult<'node found'>({ id: null, code: null, words: null, founded: false, file: null });
+  addResult('node found', { id: null, code: null, words: null, founded: false, file: null });
   const progress = await withOperator(options, (call) => call('ownNetwork.found', { name, addresses }));
   if (progress !== null) {
     const { id, code } = progress;
     const words = english(progress.words);
-    addResult<'node found'>({ id, code, words });
+    addResult('node found', { id, code, words });
     print(words, '', 'Each other company compares the code, and runs:', `  vouchsafe authorities approve ${id} --home FOLDER`, '');
     printMessage('Your node does the rest by itself, also without this command. Repeat the command to see the progress.');
     onProgress(progress);
@@ -28,7 +28,7 @@ export async function found(addresses: string[], options: FoundOptions): Promise
   }
   const network = await withOperator(options, (call) => call('ownNetwork.awaitFounding', {}, { onProgress }));
   const file = join(home, 'network.json');
-  addResult<'node found'>({ founded: true, file });
+  addResult('node found', { founded: true, file });
   print(`The network "${network.name}" is running. Give this file to everyone who joins: ${file}`);
   print('Each company should now save a backup of its node.');
 }

@@ -13,7 +13,7 @@ import { admissionIdOf, admissionKeyOf } from '../../sharing/admission-proof.ts'
 import { invitationFileName, readJoiningFile } from '../../sharing/joining-file.ts';
 import { type Network, readNetworkFile } from '../../sharing/network-file.ts';
 import { argumentInvalid, hexArgument, parseCoins, statedNameArgument, wholeNumber } from '../arguments.ts';
-import { coins, iso } from '../json-views.ts';
+import { coins } from '../formats.ts';
 import { warnOfAddress } from '../network/address-warning.ts';
 import { withOperator } from '../network/with-operator.ts';
 import { addEntries, addResult, formatSeconds, print, warn } from '../output.ts';
@@ -50,12 +50,12 @@ export async function invite(options: InviteOptions): Promise<void> {
       const view = earlier ?? (await call('ownNetwork.invite', { ...each, days, from }));
       written.push({ ...view, path: each.path, isNew: earlier === undefined });
       print(`${each.path}${earlier === undefined ? '' : '  (exists, and stays as it is)'}`, `  ${summaryOf(view)}`);
-      addResult<'node invite'>({ invitations: written.map(({ path, isNew, ...rest }) => ({ ...admissionJson(rest), file: path, isNew })) });
+      addResult('node invite', { invitations: written });
     }
   });
   const codes = new Set(written.map(({ networkCode }) => networkCode));
   const [networkCode] = codes;
-  addResult<'node invite'>({ networkCode: codes.size === 1 ? networkCode : null });
+  addResult('node invite', { networkCode: codes.size === 1 ? networkCode : null });
   print('', 'Send each file only to its company. It admits the first who uses it.');
   if (codes.size === 1) print(`The newcomer will ask you by phone for the network's code: ${networkCode}`);
   print(`See who has joined, and each file's code: ${command('node invitations', home)}`);
@@ -94,7 +94,7 @@ async function keptAt({ path, invitee }: Planned, issued: readonly IssuedAdmissi
 
 export async function list(options: HomeOptions): Promise<void> {
   const issued = await withOperator(options, (call) => call('ownNetwork.admissions', {}));
-  addEntries<'node invitations'>(issued.map(admissionJson));
+  addEntries('node invitations', issued);
   if (issued.length === 0) print(`No invitation yet: ${command('node invite --for NAME --out FILE', options.home)}`);
   for (const view of issued) {
     print(summaryOf(view));
@@ -113,7 +113,7 @@ export async function withdraw(typed: readonly string[], options: HomeOptions): 
     for (const admissionId of ids) {
       const view = await call('ownNetwork.withdrawAdmission', { admissionId });
       withdrawn.push(view);
-      addResult<'node withdraw'>({ invitations: withdrawn.map(admissionJson) });
+      addResult('node withdraw', { invitations: withdrawn });
       print(summaryOf(view));
     }
   });
@@ -133,17 +133,4 @@ type Use = IssuedAdmissionView['refused'][number];
 
 function applicantWords({ name, atMs, applicationId }: Use): string {
   return `${JSON.stringify(name)} at ${timeWords(atMs)}, application ${applicationId}`;
-}
-
-function admissionJson({ admissionId, startingCoins, createdAtMs, expiresAtMs, usedBy, refused, ...rest }: IssuedAdmissionView) {
-  const applicantJson = ({ atMs, ...use }: Use) => ({ ...use, time: iso(atMs) });
-  const times = { createdAt: iso(createdAtMs), expiresAt: iso(expiresAtMs) };
-  return {
-    id: admissionId,
-    ...rest,
-    coins: coins(startingCoins),
-    ...times,
-    usedBy: usedBy && applicantJson(usedBy),
-    refused: refused.map(applicantJson),
-  };
 }

@@ -41,14 +41,14 @@ export async function closeOldPorts(options: Omit<PlanOptions, 'wait'>): Promise
   const locksOutOlderMembers = options.lockOutOlderMembers === true;
   await withOperator(options, (call) => call('ownNetwork.closeOldPorts', { locksOutOlderMembers }));
   const { place } = await readNode(options.home);
-  addResult<'node close-old-ports'>({ port: place.port });
+  addResult('node close-old-ports', { port: place.port });
   print(`Members now reach the network only at port ${place.port}. A member who was offline since the move needs the new network.json.`);
 }
 
 async function run(options: PlanOptions, propose: Propose): Promise<void> {
   const proposed = await propose({ locksOutOlderMembers: options.lockOutOlderMembers === true });
   if (proposed === null) {
-    addResult<'node add'>({ ...noPlan, state: 'done' });
+    addResult('node add', { ...noPlan, state: 'done' });
     return print('The change is already in effect.');
   }
   if (proposed.state === 'approvals' && (await isAloneIn(options.home)))
@@ -71,7 +71,7 @@ async function run(options: PlanOptions, propose: Propose): Promise<void> {
 export async function followPlan(proposed: PlanProgress, options: PlanOptions): Promise<void> {
   const { id, code, state, missing } = proposed;
   const words = english(proposed.words);
-  addResult<'node add'>({ id, code, words, state, missing });
+  addResult('node add', { id, code, words, state, missing });
   print(words, '');
   if (state === 'approvals')
     print('The other companies compare the code, and run:', `  vouchsafe authorities approve ${id} --home FOLDER`, '');
@@ -80,7 +80,7 @@ export async function followPlan(proposed: PlanProgress, options: PlanOptions): 
   onProgress(proposed);
   if (!options.wait) return;
   await withOperator(options, (call) => call('ownNetwork.awaitPlan', { id }, { onProgress }));
-  addResult<'node add'>({ state: 'done', missing: [] });
+  addResult('node add', { state: 'done', missing: [] });
 }
 
 export function progressPrinter<Progress extends PlanProgress | FoundingProgress>(

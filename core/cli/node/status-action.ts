@@ -1,7 +1,7 @@
 /** Implements `vouchsafe node status`. */
 import { english } from '../../base/sentence.ts';
-import { type CompanyStatus, type DiskForecast, diskOutlook, type NodeStatusView, shownState } from '../../operations/node-status.ts';
-import { findingsJson, healthLines, reachJson } from '../network/health-action.ts';
+import { type CompanyStatus, type DiskForecast, diskOutlook, shownState } from '../../operations/node-status.ts';
+import { healthLines } from '../network/health-action.ts';
 import { withOperator } from '../network/with-operator.ts';
 import { addResult, alignedRows, print, printFields } from '../output.ts';
 import { command } from '../turns.ts';
@@ -12,24 +12,25 @@ const answerWords = { no: 'No.', 'for-now': 'Yes, for a while.', 'for-good': 'Ye
 const headers = ['company', 'state', 'release', 'height', 'validators', 'storage nodes', 'missing copies'];
 
 export async function status(options: HomeOptions): Promise<void> {
-  const seen = inEnglish(await withOperator(options, (call) => call('ownNetwork.status', {})));
+  const seen = await withOperator(options, (call) => call('ownNetwork.status', {}));
   const { name, address, companies, limits, switchOff } = seen;
-  addResult<'node status'>({ ...seen, reach: reachJson(seen) });
+  addResult('node status', seen);
+
   // A lone node keeps the validators' port to itself.
   const ports = seen.reach === null ? `${seen.port} for members, ${seen.validatorPort} for validators` : `${seen.port} for members`;
   printFields({ company: name, network: seen.network ?? 'none yet', address, ports, disk: diskWords(seen.disk) });
   if (seen.authorityError !== null)
-    print('', seen.authorityError, `If your node is stopped, start it with: ${command('node up', options.home)}`);
+    print('', english(seen.authorityError), `If your node is stopped, start it with: ${command('node up', options.home)}`);
   if (companies.length > 0) print('', ...alignedRows([headers, ...companies.map(cellsOf)]));
   if (seen.network !== null || seen.findings.length > 0) print('', ...healthLines(seen));
-  if (limits.length > 0) print('', ...limits);
+  if (limits.length > 0) print('', ...limits.map(english));
   for (const { id, code, step, error } of seen.changes) {
     print('');
-    printFields({ proposal: id, code, step });
-    if (error !== null) print(`${error} Your node keeps trying.`);
+    printFields({ proposal: id, code, step: english(step) });
+    if (error !== null) print(`${english(error)} Your node keeps trying.`);
   }
   if (seen.changes.length === 0 && seen.membership !== 'listed') print('', ...nextStep(seen.membership, address, options.home));
-  print('', `Can we switch off now? ${answerWords[switchOff.answer]}`, ...switchOff.reasons.map((reason) => `  ${reason}`));
+  print('', `Can we switch off now? ${answerWords[switchOff.answer]}`, ...switchOff.reasons.map((reason) => `  ${english(reason)}`));
 }
 
 function diskWords(disk: DiskForecast): string {
@@ -49,18 +50,6 @@ function diskWords(disk: DiskForecast): string {
 
 function sizeWords(bytes: number): string {
   return bytes < 1e9 ? `${Math.ceil(bytes / 1e6)} MB` : `${(bytes / 1e9).toFixed(1)} GB`;
-}
-
-function inEnglish(seen: NodeStatusView) {
-  return {
-    ...seen,
-    authorityError: seen.authorityError && english(seen.authorityError),
-    companies: seen.companies.map((company) => ({ ...company, problems: company.problems.map(english) })),
-    changes: seen.changes.map((change) => ({ ...change, step: english(change.step), error: change.error && english(change.error) })),
-    findings: findingsJson(seen),
-    limits: seen.limits.map(english),
-    switchOff: { answer: seen.switchOff.answer, reasons: seen.switchOff.reasons.map(english) },
-  };
 }
 
 function cellsOf(company: CompanyStatus): string[] {

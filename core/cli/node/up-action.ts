@@ -49,7 +49,7 @@ export async function up(options: UpOptions): Promise<void> {
   const card = await ownNodeCard(home);
   const result = { name: card.authority.name, address: nodeAddress(card) };
   if (options.start === false) {
-    addResult<'node up'>(result);
+    addResult('node up', result);
     return describe(home, card);
   }
   printLog();

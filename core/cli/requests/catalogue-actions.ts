@@ -16,12 +16,11 @@ import type { Call } from '../../services/member/work/member.ts';
 import { listingNameIn } from '../../sharing/listings/link.ts';
 import { licenceOf } from '../../sharing/trade/terms-of-use.ts';
 import { whileOnline } from '../../sharing/while-online.ts';
-import { addressArgument, argumentInvalid, formatCoins, hexArgument, id32, parseCoins } from '../arguments.ts';
+import { addressArgument, argumentInvalid, hexArgument, id32, parseCoins } from '../arguments.ts';
 import {
   deadlineWords,
-  entryJson,
   hoursWords,
-  ownListingJson,
+  ownListingFields,
   priceLine,
   printBuyers,
   printPromises,
@@ -64,7 +63,10 @@ export async function list(words: readonly string[], options: ListOptions): Prom
     const text = [...listingTexts(entry), entry.priced?.description ?? '', names.of(entry.owner) ?? ''].join(' ').toLowerCase();
     return words.every((word) => text.includes(word.toLowerCase()));
   });
-  addEntries<'catalogue list'>(found.map((entry) => ({ ...entryJson(entry), ownerName: names.of(entry.owner) })));
+  addEntries(
+    'catalogue list',
+    found.map((entry) => ({ ...entry, priced: entry.priced ?? undefined, ownerName: names.of(entry.owner) })),
+  );
   const hint = quantity === undefined ? '' : ` The catalogue has these quantities: ${quantities.join(', ') || 'none'}.`;
   if (found.length === 0 && Object.values(filters).some((filter) => filter !== undefined)) print(`No entry passes these filters.${hint}`);
   else if (found.length === 0) print(words.length === 0 ? 'The catalogue is empty.' : 'No entry has these words.');
@@ -105,8 +107,8 @@ export async function show(typed: string, options: HomeOptions): Promise<void> {
       const names = await namesIn(call, listed);
       const trackRecord =
         listed.priced.feed && (await whileOnline(() => call('listing.trackRecord', { listing: listed.priced.link }), null));
-      addResult<'catalogue show'>({
-        ...(own === undefined ? entryJson(listed) : ownListingJson(own, names)),
+      addResult('catalogue show', {
+        ...(own === undefined ? listed : ownListingFields(own, names)),
         ownerName: names.of(listed.owner),
         listed: !listed.priced.ended,
         trackRecord,
@@ -121,7 +123,7 @@ export async function show(typed: string, options: HomeOptions): Promise<void> {
       return;
     }
     const listing = entry ?? (await call('catalogue.proposal', { datasetId: datasetId as Hex }));
-    addResult<'catalogue show'>({ ...entryJson(listing), datasetId, listed: entry !== null });
+    addResult('catalogue show', { ...listing, datasetId, listed: entry !== null });
     print(entry === null ? 'The dataset is not in the catalogue. If you add it, all members see:' : 'All members see:');
     printListing(listing, options.home);
     if (entry === null) printMessage(`Add it with: ${command(`catalogue add ${datasetId}`, options.home)}`);
@@ -132,7 +134,7 @@ export async function show(typed: string, options: HomeOptions): Promise<void> {
 export async function sales(typed: string, options: HomeOptions): Promise<void> {
   const owner = hexArgument(typed, 20, 'the address of an owner');
   const { paid, buyers, atFault } = await withMember(options, (call) => call('market.pastTrades', { owner }));
-  addResult<'catalogue sales'>({ owner, paid, buyers, atFault });
+  addResult('catalogue sales', { owner, paid, buyers, atFault });
   print(`Paid sales: ${paid}`, `Different buyers: ${buyers}`, `Sales in which the data did not match its record: ${atFault}`);
 }
 
@@ -160,7 +162,7 @@ export async function add(dataset: string, options: AddOptions): Promise<void> {
   )
     throw argumentInvalid('these options need --price; use --price 0 to share the dataset for free');
   const listing = await withMember(options, (call) => call('catalogue.add', { datasetId, title, keywords }));
-  addResult<'catalogue add'>({ ...entryJson(listing), datasetId });
+  addResult('catalogue add', { ...listing, datasetId });
   print('All members now see:');
   printListing(listing, options.home);
 }
@@ -190,7 +192,7 @@ async function addPriced(datasetId: Hex, price: string, options: AddOptions): Pr
     await warnOfOriginal(call, datasetId);
     return { listed: added, names: await namesIn(call, added) };
   });
-  addResult<'catalogue add'>(ownListingJson(listed, names));
+  addResult('catalogue add', ownListingFields(listed, names));
   print(listed.priced.admits === 'link' ? 'Those who have the link now see:' : 'All members now see:');
   print(names.recordedBy(listed.owner));
   printListing(listed, home);
@@ -217,7 +219,7 @@ export async function remove(typed: string, options: HomeOptions): Promise<void>
     const datasetId = listed === undefined ? (plain.datasetId as Hex) : listed.datasetId;
     if (datasetId !== null && (listed === undefined || (own !== undefined && (await call('catalogue.own', { datasetId })) !== null)))
       await call('catalogue.remove', { datasetId });
-    addResult<'catalogue remove'>({ datasetId, removed: true, ...(listed && { listingId: listed.priced.listingId }) });
+    addResult('catalogue remove', { datasetId, removed: true, ...(listed && { listingId: listed.priced.listingId }) });
     if (listed === undefined) return print('The entry was removed from the catalogue. Your offers are unchanged.');
     print('The listing has ended. Purchases that have begun still finish.');
     printMessage(`Its open offers are taken back while this runs: ${command('run', options.home)}`);
@@ -234,7 +236,7 @@ export async function approve(typed: string, address: string, options: HomeOptio
     const own = [...(await call('listing.mine', {})).items.map(({ priced }) => priced), ...(await call('feed.list', {}))];
     return { listingId: listing, admits: own.find((each) => each.listingId === listing)?.admits };
   });
-  addResult<'catalogue approve'>({ listingId, buyer, approved });
+  addResult('catalogue approve', { listingId, buyer, approved });
   print(approved ? 'The buyer may buy this listing.' : 'The buyer gets no more offers for this listing.');
   if (!approved && admits !== undefined) printMessage(english(refusalEffect(admits)));
   printMessage(`This takes effect while this runs: ${command('run', options.home)}`);
@@ -245,9 +247,7 @@ export async function deposits(options: HomeOptions & { readonly limit?: string 
   const found = await withMember(options, (call) =>
     limit === undefined ? call('listing.deposits', {}) : call('listing.limitDeposits', { limit }),
   );
-  const limitCoins = formatCoins(BigInt(found.limit));
-  const lockedCoins = formatCoins(BigInt(found.locked));
-  addResult<'catalogue deposits'>({ ...found, limitCoins, lockedCoins });
+  addResult('catalogue deposits', found);
   print(`Offers for your listings and feeds hold ${roundedCoins(found.locked)} coins as deposits.`);
   print(`The limit is ${roundedCoins(found.limit)} coins.`);
 }
@@ -261,7 +261,7 @@ export async function setTerms(
   const own = file === undefined ? null : await textFile(file, verbatim('the terms of use'));
   const asked = { datasetId: id32(dataset, 'dataset'), text: licence === undefined ? own : licences[licence] };
   const terms = hashOf(await withMember(options, (call) => call('terms.attach', asked)));
-  addResult<'terms set'>({ terms });
+  addResult('terms set', { terms });
   print(termsWords(terms, home));
   printMessage(
     'Existing offers keep their old terms. If the dataset is in the catalogue, run `catalogue add` again to show the new terms.',
@@ -276,7 +276,7 @@ export async function showTerms(typed: string, options: HomeOptions): Promise<vo
       throw error;
     });
     const text = hash === null ? null : (await call('terms.text', { hash })).text;
-    addResult<'terms show'>({ terms: hash, text });
+    addResult('terms show', { terms: hash, text });
     print(...(text ?? termsWords(null, options.home)).split('\n'));
   });
 }

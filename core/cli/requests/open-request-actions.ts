@@ -4,8 +4,7 @@ import { AppError } from '../../base/app-error.ts';
 import { roundedCoins } from '../../base/coins.ts';
 import type { MatchView, RequirementView } from '../../operations/requests.ts';
 import { id32, wholeNumber } from '../arguments.ts';
-import type { Json } from '../json-fields.ts';
-import { coins, errorView, isoTime } from '../json-views.ts';
+import { coins } from '../formats.ts';
 import { askingOthers } from '../offline.ts';
 import { warnIfOld } from '../old-data.ts';
 import { addEntries, addResult, formatSeconds, print, printMessage } from '../output.ts';
@@ -34,20 +33,6 @@ const verdictWords: Readonly<Record<MatchView['verdict'], string>> = {
   unreadable: 'cannot be read',
 };
 
-function requestJson({ requestId, publisher, terms, words }: RequirementView, names: PartyNames) {
-  const { price, deadline, exclusiveUntil, checkOnDelivery = false } = terms;
-  return {
-    requestId,
-    buyer: publisher,
-    buyerName: names.of(publisher),
-    price: coins(price),
-    deadline: isoTime(deadline),
-    exclusiveUntil: exclusiveUntil === 0 ? null : isoTime(exclusiveUntil),
-    checkOnDelivery,
-    requirement: words,
-  };
-}
-
 function printRequest({ requestId, publisher, terms, words }: RequirementView, names: PartyNames): void {
   const { price, deadline, exclusiveUntil, checkOnDelivery } = terms;
   const exclusive = exclusiveUntil === 0 ? '' : `, exclusive until ${formatSeconds(BigInt(exclusiveUntil))}`;
@@ -56,12 +41,6 @@ function printRequest({ requestId, publisher, terms, words }: RequirementView, n
   print(`  ${words === null ? 'Its conditions are unknown.' : requirementLine(words)}`);
   if (words !== null) printMisread(words);
   if (checkOnDelivery) print(`  ${checkWords(true)}`);
-}
-
-/** Columns are numbered from 1, as in `--columns`. */
-function matchJson({ datasetId, datasetName: name, verdict, ready, columns, onlyAsPart }: MatchView) {
-  const numbers = columns.map((position) => (position === null ? null : position + 1));
-  return { datasetId, name, verdict, ready, columns: numbers, ...(onlyAsPart && { onlyAsPart }) };
 }
 
 function matchLine({ datasetId, datasetName, verdict, ready, onlyAsPart }: MatchView): string {
@@ -76,25 +55,24 @@ export async function listOpen(options: HomeOptions & { readonly canMeet?: boole
     const { items } = await call('requirement.open', canMeet ? { filter: 'can-meet' } : { unranked: true });
     const buyers = items.map(({ requirement }) => requirement.publisher);
     const names = await partyNames(call, buyers);
-    const entries: Json<'request open'>[] = [];
+    addEntries('request open', []);
     await askingOthers(async (ask) => {
       for (const { requirement, best } of items) {
         const { requestId } = requirement;
         // The list has no words for a request that contradicts its hash. Asking for that request gives the error.
         const view = requirement.words === null ? await ask(() => call('requirement.get', { requestId })) : requirement;
         if (view instanceof AppError) {
-          entries.push({ requestId, error: errorView(view) });
+          addEntries('request open', [{ requestId, error: view }]);
           print(`${requestId}  Its conditions are unknown. ${view.text.what}`);
           continue;
         }
-        entries.push({ ...requestJson(view, names), ...(best && { match: matchJson(best) }) });
+        addEntries('request open', [{ ...view, buyerName: names.of(view.publisher), match: best ?? undefined }]);
         printRequest(view, names);
         if (best !== null) print(`  ${matchLine(best)}`);
         else if (view.mine) print(`  This is your request. See its offers with: ${command(`request offers ${requestId}`, home)}`);
         else print(`  Import data for it with: ${command(`dataset import FILE --for ${requestId}`, home)}`);
       }
     });
-    addEntries<'request open'>(entries);
     if (items.length > 0) await printBeforeFirstTrade(call);
     else print(canMeet ? 'None of your datasets meets an open request.' : 'No request is open.');
   });
@@ -105,13 +83,11 @@ export async function show(typed: string, options: HomeOptions): Promise<void> {
     const view = await call('requirement.get', { requestId: id32(typed, 'request') });
     const { state, mine, offers, terms, marketClosed } = view;
     const names = await partyNames(call, [view.publisher], { refresh: true });
-    addResult<'request show'>({
-      ...requestJson(view, names),
-      state,
-      mine,
-      offers,
-      deposit: coins(terms.deposit),
-      ...(marketClosed && { marketClosed }),
+    addResult('request show', {
+      ...view,
+      buyerName: names.of(view.publisher),
+      deposit: terms.deposit,
+      marketClosed: marketClosed || undefined,
     });
     printRequest(view, names);
     print(`  State: ${state}. Offers: ${offers}. Deposit: ${roundedCoins(terms.deposit)} coins. Buyer: ${mine ? 'you' : view.publisher}`);
@@ -124,7 +100,7 @@ export async function matches(typed: string, options: HomeOptions): Promise<void
   const requestId = id32(typed, 'request');
   await withMember(options, async (call) => {
     const { items } = await call('requirement.matches', { requestId });
-    addEntries<'request matches'>(items.map(matchJson));
+    addEntries('request matches', items);
     print(...items.map(matchLine));
     if (items.length === 0) print('You have no dataset to offer for this request.');
     else printMessage(`See each condition with: ${command(`offer check ${requestId} DATASET`, options.home)}`);
@@ -136,7 +112,10 @@ export async function wanted(typed: readonly string[], options: HomeOptions): Pr
   const datasetIds = typed.map((text) => id32(text, 'dataset'));
   await withMember(options, async (call) => {
     const counts = await call('requirement.wanted', { datasetIds });
-    addEntries<'request wanted'>(datasetIds.map((datasetId, at) => ({ datasetId, requests: counts[at] })));
+    addEntries(
+      'request wanted',
+      datasetIds.map((datasetId, at) => ({ datasetId, requests: counts[at] ?? 0 })),
+    );
     for (const [at, count] of counts.entries()) print(`${datasetIds[at]}  meets ${count} open ${count === 1 ? 'request' : 'requests'}`);
   });
 }
@@ -144,9 +123,7 @@ export async function wanted(typed: readonly string[], options: HomeOptions): Pr
 export async function past(words: readonly string[], options: HomeOptions & { readonly limit: string }): Promise<void> {
   const limit = wholeNumber(options.limit, '--limit', 1);
   const { items, total } = await withMember(options, (call) => call('market.requests', { search: words.join(' '), limit }));
-  addEntries<'request past'>(
-    items.map(({ requestId, price, paid, words: requirement }) => ({ requestId, price: coins(price), paid, requirement })),
-  );
+  addEntries('request past', items);
   for (const { requestId, price, paid, words: requirement } of items)
     print(`${requestId}  ${priceInWords(price)}, ${paid} paid ${paid === 1 ? 'sale' : 'sales'}`, `  ${requirementLine(requirement)}`);
   if (total === 0) print(words.length === 0 ? 'No request has been published.' : 'No request has these words.');
@@ -157,7 +134,7 @@ export async function prices(options: HomeOptions & ConditionOptions): Promise<v
   const words = await requirementAsked(options);
   const found = await withMember(options, (call) => call('market.prices', { words }));
   const [low, median, high] = found === null ? [null, null, null] : [found.low, found.median, found.high].map(coins);
-  addResult<'request prices'>({ sales: found?.sales ?? 0, low, median, high });
+  addResult('request prices', { sales: found?.sales ?? 0, low, median, high });
   if (found === null) print('No similar request has led to a paid sale lately.');
   else print(`Paid sales for similar requests: ${found.sales}`, `Price in coins: lowest ${low}, median ${median}, highest ${high}`);
 }

@@ -9,10 +9,10 @@ import { isMet } from '../../proofs/conditions/trial.ts';
 import type { Requirement } from '../../proofs/conditions/words.ts';
 import type { Call } from '../../services/member/work/member.ts';
 import { argumentInvalid, id32, timeInWords } from '../arguments.ts';
-import { trialView } from '../json-views.ts';
 import { ownPseudonym } from '../member/person-actions.ts';
 import { addEntries, addResult, print, printMessage, setExitCode } from '../output.ts';
 import { printProgress } from '../progress.ts';
+import { trialFields } from '../trades/trade-fields.ts';
 import { notNeeded, printMisread, printTrial, requirementLine } from '../trades/trade-words.ts';
 import { printBeforeFirstTrade } from '../trades/trust-words.ts';
 import { command } from '../turns.ts';
@@ -34,7 +34,7 @@ export async function publish(options: PublishOptions): Promise<void> {
     const words = await requirementAsked(options);
     const pseudonymIndex = ownPseudonym(await call('identity.stored', {}), options.pseudonym);
     const { requestId, terms, lacksCoins } = await draft(call, { words, pseudonymIndex, ...termsAsked(options), draft: true });
-    addResult<'request publish'>({ requestId, checkOnDelivery: terms.checkOnDelivery === true });
+    addResult('request publish', { requestId, checkOnDelivery: terms.checkOnDelivery === true });
     print(`requirement ${requestId}`);
     printConditions(words);
     printTerms(terms, words);
@@ -69,7 +69,7 @@ export async function resume(typed: string, options: HomeOptions): Promise<void>
 async function finish(call: Call, typed: string, home: string): Promise<void> {
   const view = await call('requirement.continue', { requestId: id32(typed, 'request') }, { onProgress: printProgress });
   const { requestId, publishedInBlock: block } = view;
-  addResult<'request continue'>({ requestId, state: block === null ? view.state : 'published', block });
+  addResult('request continue', { requestId, state: block === null ? view.state : 'published', block });
   if (block === null) return;
   if (view.marketClosed) return printMessage(closedWords);
   print(`Open since block ${block}. Owners can now make offers. List them with: ${command(`request offers ${typed}`, home)}`);
@@ -88,7 +88,7 @@ export async function list(options: HomeOptions): Promise<void> {
           requirement: words as Requirement,
           ...(marketClosed && { marketClosed }),
         }));
-      addEntries<'request list'>(entries);
+      addEntries('request list', entries);
       if (entries.length === 0)
         print(
           `No request yet. Publish one with: ${command('request publish --column NAME --between LOW HIGH --price COINS', options.home)}`,
@@ -106,7 +106,7 @@ export async function list(options: HomeOptions): Promise<void> {
 export async function check(options: HomeOptions & ConditionOptions & { readonly sample?: readonly string[] }): Promise<void> {
   const words = await requirementAsked(options);
   const { problem } = await withMember(options, (call) => call('requirement.check', { words }));
-  addResult<'request check'>({ possible: problem === null, problem: problem && english(problem), requirement: words });
+  addResult('request check', { possible: problem === null, problem, requirement: words });
   printConditions(words);
   print(problem === null ? 'Data can meet these conditions. Nothing was published.' : english(problem));
   if (problem !== null) setExitCode(1);
@@ -119,25 +119,25 @@ async function checkSamples(words: Requirement, files: readonly string[]): Promi
   for (const file of files) {
     const tried = trySample(words, await readSample(file));
     const holds = isMet(tried);
-    samples.push({ file, holds, trial: trialView(tried) });
+    samples.push({ file, holds, trial: trialFields(tried) });
     print(`${file} ${holds ? 'meets' : 'does not meet'} the conditions:`);
     printTrial(tried, false, false);
     if (!holds) setExitCode(1);
   }
-  addResult<'request check'>({ samples });
+  addResult('request check', { samples });
 }
 
 export async function close(typed: string, options: HomeOptions): Promise<void> {
   const requestId = id32(typed, 'request');
   await withMember(options, (call) => call('requirement.close', { requestId }));
-  addResult<'request close'>({ requestId, closed: true });
+  addResult('request close', { requestId, closed: true });
   print('The request is closed. Its open offers can no longer be bought. Purchases that have begun go on.');
 }
 
 export async function discard(typed: string, options: HomeOptions): Promise<void> {
   const requestId = id32(typed, 'request');
   await withMember(options, (call) => call('requirement.discard', { requestId }));
-  addResult<'request discard'>({ requestId, discarded: true });
+  addResult('request discard', { requestId, discarded: true });
   print('The draft was deleted. It was never published.');
 }
 

@@ -4,11 +4,11 @@ import type { Hex } from '../../base/bytes.ts';
 import type { TradeTrustView } from '../../operations/offers.ts';
 import type { ResponseOf } from '../../operations/table.ts';
 import { id32 } from '../arguments.ts';
-import { offerView, partiesJson } from '../json-views.ts';
 import { addEntries, print, printMessage } from '../output.ts';
 import { type PartyNames, partiesOf, partyNames } from '../party-names.ts';
-import { notesView, offerLines } from '../trades/offer-words.ts';
+import { noteFields, offerLines } from '../trades/offer-words.ts';
 import { previewLine } from '../trades/preview-actions.ts';
+import { offerFields, partyNameFields } from '../trades/trade-fields.ts';
 import { printMisread, stateWord, turnWords } from '../trades/trade-words.ts';
 import { printBeforeFirstTrade } from '../trades/trust-words.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
@@ -33,38 +33,43 @@ export function listOffers(request: string, options: HomeOptions): Promise<void>
     else if (offers.length === 0) print('No offer yet: waiting for owners.');
     const trust = await call('offer.trust', {});
     const names = await partyNames(call, offers.flatMap(partiesOf), { refresh: true });
-    addEntries<'request offers'>(
-      offers.map((offer) => ({ ...showOffer(offer, names, trust, options.home), ...partiesJson(offer, names) })),
+    addEntries(
+      'request offers',
+      offers.map((offer) => entryFields(offer, names)),
     );
+    for (const offer of offers) printOffer(offer, names, trust, options.home);
     if (offers.length > 0) await printBeforeFirstTrade(call);
   });
 }
 
-/** Prints an offer, and returns its JSON form. */
-function showOffer(offer: ResponseOf<'requirement.offers'>[number], names: PartyNames, trust: TradeTrustView, home: string) {
+type RequestOffer = ResponseOf<'requirement.offers'>[number];
+
+/** If the offer's description is not verified, everything that the owner states is null. */
+function entryFields(offer: RequestOffer, names: PartyNames) {
+  const { words, sale, stated, sales, checkOnDelivery = false } = offer;
+  const fields = { ...offerFields(offer), ...partyNameFields(offer, names), checkOnDelivery };
+  if (!stated?.columns || !words || !sale || !sales)
+    return { ...fields, columns: null, extent: null, terms: null, sales: null, preview: null, ...noteFields(null) };
+  return { ...fields, ...stated, sales, preview: stated.preview ?? null, ...noteFields(stated.notes) };
+}
+
+function printOffer(offer: RequestOffer, names: PartyNames, trust: TradeTrustView, home: string): void {
   const { offerId, owner, words, sale, stated, sales, checkOnDelivery = false } = offer;
   print(`${offerId}  ${stateWord(sale?.state ?? 'none', 'buyer')}, ${stated?.extent?.rows ?? 0} rows stated by ${owner}`);
   print(names.recordedBy(owner));
   if (!stated?.columns || !words || !sale || !sales) {
     print('  Do not buy this offer. Its description does not match the proved columns.');
-    return {
-      ...offerView(offer),
-      columns: null,
-      extent: null,
-      terms: null,
-      sales: null,
-      preview: null,
-      checkOnDelivery,
-      ...notesView(null),
-    };
+    return;
   }
-  const { columns, extent, notes, preview = null } = stated;
+
+  const { extent, preview = null } = stated;
   const terms = (stated.terms?.hash ?? null) as Hex | null;
   for (const line of offerLines(words, stated)) print(`  ${line}`);
   if (extent !== null) print(`  Stated by the owner, not proved: ${extentWords(extent)}`);
   print(`  ${checkWords(checkOnDelivery)}`);
   print(`  Sales under this pseudonym: ${sales.paid} paid, ${sales.atFault} in which the data differed from its record`);
   print(`  ${termsWords(terms, home)}`);
+
   // Only the two sides of an offer have a next step.
   const side = sale.sides.includes('consumer') ? 'buyer' : sale.sides.includes('owner') ? 'owner' : null;
   if (side !== null && preview !== null) print(`  ${previewLine(offerId, preview, home)}`);
@@ -72,5 +77,4 @@ function showOffer(offer: ResponseOf<'requirement.offers'>[number], names: Party
   if (words.named && sale.state === 'open' && names.of(owner) === null)
     print('  This offer cannot be bought, because the request is only for owners with a confirmed name.');
   else if (side !== null) print(`  ${turnWords(offer, side, trust, home)}`);
-  return { ...offerView(offer), columns, extent, terms, sales, preview, checkOnDelivery, ...notesView(notes) };
 }

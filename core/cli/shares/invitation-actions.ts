@@ -19,7 +19,7 @@ import { type DestinationOptions, destinationIn, keepDaysWarning } from '../subs
 import { shellWord } from '../turns.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
 import { invitationPath } from './share-actions.ts';
-import { invitationJson, printInvitation } from './share-output.ts';
+import { printInvitation } from './share-output.ts';
 
 type TextOption = 'price' | 'budget' | 'terms' | 'pseudonym' | 'name' | 'networkCode' | 'delegate' | 'out';
 
@@ -59,7 +59,7 @@ export async function accept(file: string, options: AcceptOptions): Promise<void
       return isPending(view) ? undefined : true;
     };
     if (forMs > 0 && isPending(view)) await poll(attempt, { everyMs: 500, mostMs: 3000, forMs });
-    addResult<'share accept'>(invitationJson(view));
+    addResult('share accept', { ...view, side: 'partner' });
     printInvitation(view, home);
     if (options.keepDays) warn(keepDaysWarning);
     if (view.obstacle !== null || ['needs-role', 'needs-consent', 'ended'].includes(view.state)) setExitCode(1);
@@ -101,12 +101,12 @@ async function handOver(call: Call, asked: RequestOf<'invitation.accept'>, optio
   await writeFileAtomically(path, utf8(invitation));
   // A home that has asked for the share itself goes on receiving it.
   if (code === null) await call('invitation.remove', { shareId });
-  addResult<'share accept'>({ shareId, file: path });
+  addResult('share accept', { shareId, file: path });
   print(`In the home of the delegate "${delegate.name}", run: vouchsafe share accept ${shellWord(path)}`);
 }
 
 export async function leave(typed: string, options: HomeOptions): Promise<void> {
   await withMember(options, (call) => call('invitation.remove', { shareId: nameOf(typed) }));
-  addResult<'share leave'>({ removed: true });
+  addResult('share leave', { removed: true });
   print('No more data of this share arrives. You keep what was delivered.');
 }

@@ -79,7 +79,7 @@ async function networkLock(options: ExtrasOptions, networkHome: string) {
 
 function report({ from, admission }: InvitationExtras): void {
   const admissionId = admission === undefined ? null : admissionIdOf(admissionKeyOf(admission));
-  addResult<'share save'>({ sender: from ?? null, admissionId });
+  addResult('share save', { sender: from ?? null, admissionId });
   if (from !== undefined) print(`The invitation names you as ${JSON.stringify(from)}. --sender gives another name, or "" for none.`);
   if (admissionId !== null) print(`It also admits the first newcomer who uses it. The operator's list has it as ${admissionId}.`);
 }

@@ -21,7 +21,7 @@ import { printProgress } from '../progress.ts';
 import { command } from '../turns.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
 import { type ExtrasOptions, extrasFrom } from './invitation-extras.ts';
-import { dataJson, dataLines, indented, invitationJson, printInvitation, printShare, shareJson } from './share-output.ts';
+import { dataLines, indented, printInvitation, printShare } from './share-output.ts';
 
 interface AddOptions extends ExtrasOptions, Partial<Record<'out' | 'from' | 'until' | 'price' | 'period' | 'every' | 'take', string>> {
   readonly with: string;
@@ -46,10 +46,9 @@ export async function add(data: string, options: AddOptions): Promise<void> {
   await withMember(options, async (call) => {
     const choice = await choiceOf(call, data, options);
     const plan = await call('share.plan', choice);
-    const becomesPublic = plan.becomesPublic.map(english);
-    addResult<'share add'>({ ...dataJson(plan), columns: plan.columns, becomesPublic });
+    addResult('share add', plan);
     warn(...plan.warnings.map(english));
-    print(`Columns: ${plan.columns.join(', ')}`, ...becomesPublic, '');
+    print(`Columns: ${plan.columns.join(', ')}`, ...plan.becomesPublic.map(english), '');
     if (path === undefined) return print(...dataLines(plan), 'Nothing was shared.');
     await warnOfAddress(options.home);
     const saved = await withExtras(call, partner, (extras) =>
@@ -111,7 +110,7 @@ async function subjectOf(call: Call, data: string, options: AddOptions): Promise
 function reportSaved(saved: ResponseOf<'share.save'>, home: string): void {
   const { path, networkCode } = saved;
   const mail = [saved.mail.subject, ...saved.mail.body].map(english);
-  addResult<'share save'>({ ...shareJson(saved), file: path, networkCode, mail });
+  addResult('share save', { ...saved, side: 'owner', mail });
   print(`Send ${path} to your partner, for example with this mail:`, ...indented(mail));
   print(`A newcomer will ask you for the network's code: ${networkCode}`, '');
   printShare(saved, home);
@@ -135,7 +134,15 @@ export function list(options: HomeOptions): Promise<void> {
   return withMember(options, async (call) => {
     const shares = await call('share.list', {});
     const invitations = await call('invitation.list', {});
-    addEntries<'share list'>([...shares.map(shareJson), ...invitations.map(invitationJson)]);
+    // An entry has the fields of the command that made it.
+    addEntries(
+      'share confirm',
+      shares.map((share) => ({ ...share, side: 'owner' })),
+    );
+    addEntries(
+      'share accept',
+      invitations.map((invitation) => ({ ...invitation, side: 'partner' })),
+    );
     if (shares.length + invitations.length === 0) print('No share yet. Begin with share add, or with share accept.');
     for (const share of shares) printShare(share, options.home);
     for (const invitation of invitations) printInvitation(invitation, options.home);
@@ -146,13 +153,13 @@ export async function confirm(typed: string, options: HomeOptions & { code?: str
   const { code, name, again, home } = options;
   if (!(code || name || again)) throw argumentInvalid("name your partner with --code, or with --name and the partner's confirmed name");
   const share = await withMember(options, (call) => call('share.confirm', { shareId: nameOf(typed), code, name, again }));
-  addResult<'share confirm'>(shareJson(share));
+  addResult('share confirm', { ...share, side: 'owner' });
   printShare(share, home);
 }
 
 export async function end(typed: string, options: HomeOptions): Promise<void> {
   const share = await withMember(options, (call) => call('share.end', { shareId: nameOf(typed) }));
-  addResult<'share end'>(shareJson(share));
+  addResult('share end', { ...share, side: 'owner' });
   printShare(share, options.home);
   print('Delivered data stays delivered: you cannot take it back. Your partner hears of the end when it is next online.');
 }

@@ -1,76 +1,19 @@
-/** Prints shares and invitations, and converts them to JSON. */
+/** Prints shares and invitations, with the next step for each state. */
 
 import type { Hex } from '../../base/bytes.ts';
 import { english } from '../../base/sentence.ts';
 import { intervalText } from '../../dataset/table/intervals.ts';
 import { confirmedWords } from '../../operations/confirmed-names.ts';
 import { shownObstacle } from '../../operations/share-obstacle.ts';
-import type { InvitationView, ShareDeliveryView, SharePlanView, ShareView } from '../../operations/shares.ts';
+import type { InvitationView, SharePlanView, ShareView } from '../../operations/shares.ts';
 import { timeInWords } from '../arguments.ts';
-import { blockingErrorJson, coins, iso } from '../json-views.ts';
+import { coins } from '../formats.ts';
 import { print } from '../output.ts';
 import { termsWords } from '../requests/catalogue-actions.ts';
 import { command } from '../turns.ts';
 
 type SharedData = Pick<SharePlanView, 'kind' | 'title' | 'price' | 'periodSeconds' | 'fromMs' | 'untilMs'>;
 type Party = InvitationView['owner'];
-
-export function dataJson({ kind, title, price, periodSeconds, fromMs, untilMs }: SharedData) {
-  return {
-    kind,
-    title,
-    price: coins(price),
-    periodSeconds,
-    from: fromMs === null ? null : iso(fromMs),
-    until: untilMs === null ? null : iso(untilMs),
-  };
-}
-
-function deliveryJson(delivery: ShareDeliveryView | null) {
-  return delivery && { ...delivery, why: english(delivery.why), remedy: delivery.remedy && english(delivery.remedy) };
-}
-
-export function shareJson(view: ShareView) {
-  const { shareId, listingId, datasetId, state, partner, delivered, openOffers } = view;
-  return {
-    shareId,
-    side: 'owner' as const,
-    state,
-    ...dataJson(view),
-    listingId,
-    datasetId,
-    with: view.with,
-    partner: partner?.address ?? null,
-    partnerName: partner?.name?.name ?? null,
-    attempts: view.attempts.map(({ atMs, name, ...attempt }) => ({ ...attempt, name: name?.name ?? null, time: iso(atMs) })),
-    delivered,
-    stretches: view.stretches.map(({ fromMs, untilMs }) => ({ from: iso(fromMs), until: iso(untilMs) })),
-    openOffers,
-    delivery: deliveryJson(view.delivery),
-    obstacle: blockingErrorJson(view.obstacle),
-  };
-}
-
-export function invitationJson(view: InvitationView) {
-  const { shareId, state, owner, code, offerId, subscriptionId, delivered, into } = view;
-  return {
-    shareId,
-    side: 'partner' as const,
-    state,
-    ...dataJson(view),
-    owner: owner.address,
-    ownerName: owner.name?.name ?? null,
-    terms: view.terms?.hash ?? null,
-    code,
-    offerId,
-    subscriptionId,
-    delivered,
-    into,
-    isConfirmed: view.isConfirmed,
-    delivery: deliveryJson(view.delivery),
-    obstacle: blockingErrorJson(view.obstacle),
-  };
-}
 
 export function dataLines({ kind, title, price, periodSeconds, fromMs, untilMs }: SharedData): string[] {
   const cost =

@@ -6,7 +6,7 @@ import { english } from '../../base/sentence.ts';
 import type { ConnectionView, LiveValueView, MachineItemView } from '../../operations/machines.ts';
 import type { Call } from '../../services/member/work/member.ts';
 import { argumentInvalid, wholeNumber } from '../arguments.ts';
-import { iso } from '../json-views.ts';
+import { iso } from '../formats.ts';
 import { addEntries, addResult, print, printEvent, printStream, warn } from '../output.ts';
 import { stopSignals } from '../stop-signals.ts';
 import { shellWord } from '../turns.ts';
@@ -41,11 +41,9 @@ export async function browse(where: string, words: readonly string[], options: B
     return treeOf(call, connectionId, { parent: options.under ?? null, search: words.join(' ') || undefined, limit });
   });
   const rows = rowsOf(top);
-  addEntries<'source browse'>(
-    rows.map(({ item, parent }) => {
-      const { name, hasChildren, series, timeFields } = item;
-      return { ...valueJson(item), parent: parent ?? options.under ?? null, name, hasChildren, series, timeFields };
-    }),
+  addEntries(
+    'source browse',
+    rows.map(({ item, parent }) => ({ ...item, parent: parent ?? options.under ?? null })),
   );
   if (rows.length === 0) print('Nothing was found.');
   for (const { item, depth } of rows) {
@@ -79,7 +77,7 @@ export async function watch(where: string, ids: readonly string[], options: Mach
           for (const { item } of rowsOf((await treeOf(call, connectionId, { parent: null, limit: SEARCHED_MAX })).top))
             if (item.series !== null && units.size < WATCHED_MAX) units.set(item.id, item.series.unit);
         for (const live of await call('source.watch', { connectionId, ids: [...units.keys()] })) {
-          const json = valueJson(live);
+          const json = { id: live.id, value: live.value, at: timeOf(live.atMs), note: live.note && english(live.note) };
           const text = [json.at, shellWord(live.id), valueText(live, units.get(live.id))].filter(Boolean).join('  ');
           if (shown.get(live.id) !== text) printEvent('value', json, text);
           shown.set(live.id, text);
@@ -95,8 +93,7 @@ export async function watch(where: string, ids: readonly string[], options: Mach
 export async function certificate(options: HomeOptions & { readonly out?: string }): Promise<void> {
   const path = options.out === undefined ? undefined : resolve(options.out);
   const own = await withMember(options, (call) => call('source.certificate', { path }));
-  const { fingerprint, subject, issuer, pem } = own;
-  addResult<'source certificate'>({ fingerprint, subject, issuer, from: iso(own.fromMs), until: iso(own.untilMs), pem, file: own.path });
+  addResult('source certificate', own);
   print("An OPC UA server's administrator must trust this certificate:", ...certificateLines(own));
   print(own.path === null ? 'Save it with --out.' : `It was saved to ${own.path}, without its private key.`);
 }
@@ -149,11 +146,7 @@ function rowsOf(branches: readonly Branch[], parent: string | null = null, depth
   return branches.flatMap(({ item, children }) => [{ item, parent, depth }, ...rowsOf(children, item.id, depth + 1)]);
 }
 
-export const timeOf = (ms: number | null) => (ms === null ? null : new Date(ms).toISOString());
-
-function valueJson({ id, value, atMs, note }: LiveValueView) {
-  return { id, value, at: timeOf(atMs), note: note === null ? null : english(note) };
-}
+export const timeOf = (ms: number | null) => (ms === null ? null : iso(ms));
 
 function valueText({ value, note }: LiveValueView, unit: string | null | undefined): string {
   return [value, value !== null && unit, note !== null && `(${english(note)})`].filter(Boolean).join(' ');

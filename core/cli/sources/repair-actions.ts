@@ -4,7 +4,7 @@ import { argumentInvalid } from '../arguments.ts';
 import { addResult, print } from '../output.ts';
 import { shellWord } from '../turns.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
-import { printTrouble, sourceJson } from './source-output.ts';
+import { printTrouble, sourceFields } from './source-output.ts';
 
 interface AnswerOptions extends HomeOptions {
   readonly series?: string;
@@ -44,7 +44,7 @@ export async function continueSeries(name: string, options: SeriesOptions): Prom
 }
 
 function report(source: SourceView, outcome: string, { home }: HomeOptions): void {
-  addResult<'source answer'>(sourceJson(source, home));
+  addResult('source answer', sourceFields(source, home));
   print(outcome);
   printTrouble(source, home);
 }

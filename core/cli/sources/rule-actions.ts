@@ -7,7 +7,7 @@ import type { PreviewView, RuleView } from '../../operations/machines.ts';
 import type { RequestOf } from '../../operations/table.ts';
 import type { Call } from '../../services/member/work/member.ts';
 import { argumentInvalid, wholeNumber } from '../arguments.ts';
-import { iso } from '../json-views.ts';
+import { iso } from '../formats.ts';
 import { addResult, print, warn } from '../output.ts';
 import { shellWord } from '../turns.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
@@ -55,7 +55,7 @@ export async function rule(name: string, options: RuleOptions): Promise<void> {
         : { match: options.for, fields: [], messages: [] };
     const rule = ruleAt(preview.match);
     if (saved) await call('source.change', { name, rules: withRule(rules, rule) });
-    addResult<'source rule'>({ rule, saved, fields: preview.fields, messages: preview.messages.map(messageJson) });
+    addResult('source rule', { rule, saved, fields: preview.fields, messages: preview.messages });
     printPreview(preview);
     if (saved) print(`The rule was saved, and applies to further readings: ${ruleText(rule)}`);
     else if (hasChanges) print('Nothing was saved. If this is right, repeat the command without --dry-run.');
@@ -76,7 +76,7 @@ async function remove(name: string, options: RuleOptions): Promise<void> {
     if (!rules.some(({ match }) => match === rule.match)) throw argumentInvalid('--for names none of the rules that `source show` lists');
     await call('source.change', { name, rules: withRule(rules, rule) });
   });
-  addResult<'source rule'>({ rule, saved: true, fields: [], messages: [] });
+  addResult('source rule', { rule, saved: true, fields: [], messages: [] });
   print('The rule was removed.');
 }
 
@@ -107,15 +107,6 @@ async function firstMessages(call: Call, request: RequestOf<'source.preview'>, s
     consequence: 'Nothing was changed.',
     remedy: 'Check the name, or wait longer with --wait. To save a rule without a message, give its topic with --for, and add --no-test.',
   });
-}
-
-function messageJson({ arrivalMs, text, readings, setAside }: PreviewView['messages'][number]) {
-  return {
-    arrivedAt: iso(arrivalMs),
-    text,
-    readings: readings.map(({ atMs, ...reading }) => ({ ...reading, at: iso(atMs) })),
-    setAside: setAside.map(({ series, why }) => ({ series, why: english(why) })),
-  };
 }
 
 function printPreview({ fields, messages }: PreviewView): void {

@@ -6,13 +6,12 @@ import { matches } from '../../operations/page.ts';
 import type { SourceView } from '../../operations/sources.ts';
 import { argumentInvalid, wholeNumber } from '../arguments.ts';
 import { healthWords } from '../health-words.ts';
-import { iso } from '../json-views.ts';
 import { addEntries, addResult, print, printFields } from '../output.ts';
 import { command, shellWord } from '../turns.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
 import { timeOf } from './machine-actions.ts';
 import { accessOf, type ChoiceOptions, choiceOf, filesOf, isUrl, timeFieldOf, withConnection } from './machine-options.ts';
-import { printGaps, printProblems, printTrouble, ruleText, sourceJson } from './source-output.ts';
+import { printGaps, printProblems, printTrouble, ruleText, sourceFields } from './source-output.ts';
 
 interface AddOptions extends ChoiceOptions {
   readonly preset?: string;
@@ -47,7 +46,7 @@ export async function add(name: string, address: string, options: AddOptions): P
       ? call('source.add', { ...request, access, tls })
       : withConnection(call, { to: { url }, access }, home, ({ connectionId }) => call('source.add', { ...request, connectionId })),
   );
-  addResult<'source add'>({ ...sourceJson(source, options.home), token: source.token });
+  addResult('source add', sourceFields(source, options.home));
   print(`The source ${source.name} was added: ${source.address}`);
   printToken(source);
   printTrouble(source, options.home);
@@ -76,14 +75,17 @@ export async function change(name: string, options: ChangeOptions): Promise<void
       call('source.change', { ...request, connectionId }),
     );
   });
-  addResult<'source change'>(sourceJson(source, options.home));
+  addResult('source change', sourceFields(source, options.home));
   print(`The source ${source.name} was changed. Its readings stay.`);
   printTrouble(source, options.home);
 }
 
 export async function list(options: HomeOptions): Promise<void> {
   const sources = await withMember(options, (call) => call('source.list', {}));
-  addEntries<'source list'>(sources.map((source) => sourceJson(source, options.home)));
+  addEntries(
+    'source list',
+    sources.map((source) => sourceFields(source, options.home)),
+  );
   if (sources.length === 0) print('There are no sources.');
   for (const { name, state, address, series, readings, obstacle, health } of sources) {
     print(`${name}  ${state}  ${address}  ${series} series, ${readings} readings`);
@@ -96,10 +98,8 @@ export async function show(name: string, words: readonly string[], options: Home
   const [source, { items }] = await withMember(options, (call) =>
     Promise.all([call('source.get', { name }), call('source.series', { name, search: words.join(' ') })]),
   );
-  addResult<'source show'>({
-    ...sourceJson(source, options.home),
-    series: items.map(({ lastMs, ...series }) => ({ ...series, lastAt: iso(lastMs) })),
-  });
+  addResult('source show', { ...sourceFields(source, options.home), seriesList: items });
+
   printFields({
     Source: source.name,
     Address: source.address,
@@ -127,14 +127,14 @@ export async function show(name: string, words: readonly string[], options: Home
 
 export async function token(name: string, options: HomeOptions): Promise<void> {
   const source = await withMember(options, (call) => call('source.renewToken', { name }));
-  addResult<'source token'>({ ...sourceJson(source, options.home), token: source.token });
+  addResult('source token', sourceFields(source, options.home));
   if (source.token === null) print('This source has no token.');
   printToken(source);
 }
 
 export async function remove(name: string, options: HomeOptions): Promise<void> {
   await withMember(options, (call) => call('source.remove', { name }));
-  addResult<'source remove'>({ name, removed: true });
+  addResult('source remove', { name, removed: true });
   print('The source was removed, and its readings were deleted.');
 }
 

@@ -1,51 +1,22 @@
-/** Prints a source as JSON, and its problems with the commands that mend them. */
+/** Prints a source's problems with the commands that mend them, its gaps and its rules. */
 import { english } from '../../base/sentence.ts';
 import { holdsFileBack } from '../../dataset/readings/readings.ts';
 import type { RuleView } from '../../operations/machines.ts';
 import type { ProblemView, SourceView } from '../../operations/sources.ts';
-import { healthJson } from '../health-words.ts';
-import { blockingErrorJson, iso } from '../json-views.ts';
+import { iso } from '../formats.ts';
 import { print, warn } from '../output.ts';
 import { command, shellWord } from '../turns.ts';
-import { timeOf } from './machine-actions.ts';
 
 const PROBLEMS_PRINTED = 3;
 const GAPS_PRINTED = 10;
 
-export function sourceJson(view: SourceView, home: string) {
-  const { address, hasTls, machine, series, firstMs, lastMs, lastArrivalMs, ...source } = view;
-  return {
-    ...source,
-    url: address,
-    tls: hasTls,
-    machine: machine && machineJson(machine),
-    seriesCount: series,
-    firstAt: timeOf(firstMs),
-    lastAt: timeOf(lastMs),
-    lastArrivalAt: timeOf(lastArrivalMs),
-    setAside: source.setAside.map(({ reason, count }) => ({ reason: english(reason), count })),
-    obstacle: blockingErrorJson(source.obstacle),
-    health: healthJson(source.health),
-    problems: source.problems.map((problem) => problemJson(view, problem, home)),
-    gaps: source.gaps.map(({ fromMs, toMs, why, ...gap }) => ({ ...gap, from: iso(fromMs), to: iso(toMs), why: english(why) })),
-    facts: source.facts.map(english),
-  };
-}
-
-function machineJson({ historyFromMs, ...machine }: NonNullable<SourceView['machine']>) {
-  return { ...machine, historyFrom: timeOf(historyFromMs) };
-}
-
-function problemJson(source: SourceView, problem: ProblemView, home: string) {
-  const { lastMs, why, step, ...rest } = problem;
-  const words = repairOf(source, problem)?.words;
-  return {
-    ...rest,
-    lastAt: iso(lastMs),
-    why: english(why),
-    step: step === null ? null : english(step),
-    command: words === undefined ? null : command(words, home),
-  };
+/** Adds to each problem the command that mends it, for JSON. */
+export function sourceFields<Source extends SourceView>(source: Source, home: string) {
+  const problems = source.problems.map((problem) => {
+    const repair = repairOf(source, problem);
+    return { ...problem, command: repair && command(repair.words, home) };
+  });
+  return { ...source, problems };
 }
 
 /** A machine chooses the names, so none may be taken for an option or a home folder. */

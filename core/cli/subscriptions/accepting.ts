@@ -4,7 +4,7 @@ import type { Hex } from '../../base/bytes.ts';
 import { english } from '../../base/sentence.ts';
 import type { Call } from '../../services/member/work/member.ts';
 import { hexArgument, parseCoins } from '../arguments.ts';
-import { coins } from '../json-views.ts';
+import { coins } from '../formats.ts';
 import { ownPseudonym } from '../member/person-actions.ts';
 import { printMessage } from '../output.ts';
 import { partyNames } from '../party-names.ts';

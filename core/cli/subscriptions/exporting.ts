@@ -22,7 +22,7 @@ export async function exportIn(file: string, { from, until, decimalComma = false
 }
 
 export function reportExport(file: string, { periods, rows, warnings }: ResponseOf<'subscription.export'>): void {
-  addResult<'subscription export'>({ file, periods, rows, warnings: warnings.map(english) });
+  addResult('subscription export', { file, periods, rows, warnings });
   printFields({ file, periods, rows });
   warn(...warnings.map(english));
 }

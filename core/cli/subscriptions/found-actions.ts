@@ -4,7 +4,7 @@ import { roundedCoins } from '../../base/coins.ts';
 import { english } from '../../base/sentence.ts';
 import type { FoundSubscriptionView } from '../../operations/subscriptions.ts';
 import { timeInWords } from '../arguments.ts';
-import { coins, iso } from '../json-views.ts';
+import { coins, iso } from '../formats.ts';
 import { addEntries, print } from '../output.ts';
 import { command } from '../turns.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
@@ -19,7 +19,7 @@ export function found(options: FoundOptions): Promise<void> {
       const cost = view.price === '0' ? 'free' : `${roundedCoins(view.spent)} of ${roundedCoins(view.budget)} coins`;
       print(`${view.subscriptionId}  ${cost}  ${view.title ?? view.listingId}`, ...steps(view, options).map((line) => `  ${line}`));
     }
-    addEntries<'subscription found'>(views.map(foundJson));
+    addEntries('subscription found', views);
   });
 }
 
@@ -42,17 +42,4 @@ function steps(view: FoundSubscriptionView, { home, link }: FoundOptions): strin
       : [`A delegate runs it. If its computer is lost, end it first: ${command(`delegate end ${delegate.number}`, home)}`]),
     `Buy the remaining periods: ${command(`subscription add ${hasLink ? 'LINK' : listingId} ${limits} --into FOLDER`, home)}`,
   ];
-}
-
-function foundJson({ nextMs, untilMs, ...view }: FoundSubscriptionView) {
-  return {
-    ...view,
-    price: coins(view.price),
-    budget: coins(view.budget),
-    spent: coins(view.spent),
-    budgetLeft: coins(view.budgetLeft),
-    problem: view.problem && english(view.problem),
-    next: nextMs === null ? null : iso(nextMs),
-    until: untilMs === null ? null : iso(untilMs),
-  };
 }

@@ -1,27 +1,18 @@
 /** Implements `vouchsafe catalogue buy|orders|cancel`. */
+
 import { AppError } from '../../base/app-error.ts';
 import { english } from '../../base/sentence.ts';
 import type { OrderView } from '../../operations/listings.ts';
 import { id32, wholeNumber } from '../arguments.ts';
-import { blockingErrorJson, coins, isoTime, purchaseView } from '../json-views.ts';
+import { coins } from '../formats.ts';
 import { addEntries, addResult, print, warn } from '../output.ts';
 import { type PartyNames, partyNames } from '../party-names.ts';
 import { printProgress } from '../progress.ts';
+import { purchaseFields } from '../trades/trade-fields.ts';
 import { printBeforeFirstTrade } from '../trades/trust-words.ts';
 import { command } from '../turns.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
 import { type AcceptingOptions, accepted, explainTerms } from './accepting.ts';
-
-function orderJson({ price, deadline, reason, obstacle, ...order }: OrderView, names: PartyNames) {
-  return {
-    ...order,
-    ownerName: names.of(order.owner),
-    price: coins(price),
-    deadline: isoTime(deadline),
-    reason: reason && english(reason),
-    obstacle: blockingErrorJson(obstacle),
-  };
-}
 
 function printOrder(
   { requestId, state, title, owner, price, offerId, reason, obstacle }: OrderView,
@@ -41,10 +32,11 @@ export function buy(listing: string, options: AcceptingOptions & { readonly wait
     await printBeforeFirstTrade(call);
     const order = await call('order.place', asked, { onProgress: printProgress }).catch((error: unknown) => explainTerms(error, home));
     const names = await partyNames(call, [order.owner]);
-    const { offerId, requestId, listingId, price, state, reason, ownerName } = orderJson(order, names);
+    const { offerId, requestId, listingId, price, state, reason } = order;
+    const ownerName = names.of(order.owner);
     const purchase = offerId === null ? null : await call('offer.get', { offerId, side: 'consumer' });
     const waiting = { offerId, state, requestId, datasetId: null, outcome: null, reason };
-    addResult<'catalogue buy'>({ ...(purchase === null ? waiting : purchaseView(purchase)), listingId, price, order: state, ownerName });
+    addResult('catalogue buy', { ...(purchase === null ? waiting : purchaseFields(purchase)), listingId, price, order: state, ownerName });
     printOrder(order, names, home);
     if (state === 'refunded' || (state === 'buying' && reason !== null))
       throw new AppError('PURCHASE_NOT_AS_RECORDED', {
@@ -67,7 +59,10 @@ export function list(options: HomeOptions): Promise<void> {
     const owners = items.map(({ owner }) => owner);
     const names = await partyNames(call, owners);
     for (const order of items) printOrder(order, names, options.home);
-    addEntries<'catalogue orders'>(items.map((order) => orderJson(order, names)));
+    addEntries(
+      'catalogue orders',
+      items.map((order) => ({ ...order, ownerName: names.of(order.owner) })),
+    );
   });
 }
 
@@ -76,7 +71,7 @@ export function cancel(request: string, options: HomeOptions): Promise<void> {
   return withMember(options, async (call) => {
     const order = await call('order.cancel', { requestId });
     const names = await partyNames(call, [order.owner]);
-    addResult<'catalogue cancel'>(orderJson(order, names));
+    addResult('catalogue cancel', { ...order, ownerName: names.of(order.owner) });
     printOrder(order, names, options.home);
     if (order.offerId !== null) warn('The offer was bought before the order could be cancelled.');
   });

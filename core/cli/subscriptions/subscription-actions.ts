@@ -7,13 +7,13 @@ import type { DeliveryView, SubscriptionView } from '../../operations/subscripti
 import type { RequestOf } from '../../operations/table.ts';
 import type { Call } from '../../services/member/work/member.ts';
 import { argumentInvalid, hexArgument, parseCoins, timeArgument, timeInWords } from '../arguments.ts';
-import { coverageJson, coverageLines } from '../feeds/coverage-output.ts';
+import { coverageLines } from '../feeds/coverage-output.ts';
 import { recordWithinOf } from '../feeds/feed-options.ts';
-import { healthJson, healthWords } from '../health-words.ts';
-import { blockingErrorJson, coins, iso } from '../json-views.ts';
+import { iso } from '../formats.ts';
+import { healthWords } from '../health-words.ts';
 import { deadlineWords, hoursWords, rowWords } from '../listings/listing-words.ts';
 import { addEntries, addResult, print, printFields, printMessage, warn } from '../output.ts';
-import { type PartyNames, partyNames } from '../party-names.ts';
+import { partyNames } from '../party-names.ts';
 import { sumInWords } from '../price-words.ts';
 import { printProgress } from '../progress.ts';
 import { printBeforeFirstTrade } from '../trades/trust-words.ts';
@@ -71,7 +71,10 @@ export function list(options: HomeOptions): Promise<void> {
       if (view.newVersion !== null) print(`  See its new version: ${command(`subscription show ${view.subscriptionId}`, options.home)}`);
       for (const message of [...view.warnings, ...(view.obstacle === null ? [] : [view.obstacle.what])]) print(`  ${english(message)}`);
     }
-    addEntries<'subscription list'>(views.map((view) => summaryJson(view, names)));
+    addEntries(
+      'subscription list',
+      views.map((view) => ({ ...view, ownerName: names.of(view.owner) })),
+    );
   });
 }
 
@@ -161,9 +164,10 @@ async function report(
 ): Promise<DeliveryView[]> {
   const { subscriptionId, title, state, price, paid, fromMs, untilMs, into, warnings, obstacle } = view;
   const names = await partyNames(call, [view.owner]);
-  addResult<'subscription show'>(summaryJson(view, names));
+  addResult('subscription show', { ...view, ownerName: names.of(view.owner) });
   const periods = (await call('subscription.periods', { subscriptionId, ...detail })).items.reverse();
-  addResult<'subscription show'>({ periods: periods.map(periodJson) });
+  addResult('subscription show', { periods });
+
   printFields({
     subscription: subscriptionId,
     feed: title,
@@ -190,51 +194,4 @@ async function report(
   warn(...warnings.map(english), ...(obstacle === null ? [] : [english(obstacle.what), english(obstacle.remedy)]));
   if (view.keepDays !== null) warn(keepDaysWarning);
   return periods;
-}
-
-function summaryJson(view: SubscriptionView, names: PartyNames) {
-  const { subscriptionId, listingId, version, title, owner, state, paid, into, newVersion: next } = view;
-  return {
-    subscriptionId,
-    listingId,
-    version,
-    title,
-    owner,
-    ownerName: names.of(owner),
-    state,
-    price: coins(view.price),
-    budget: coins(view.budget),
-    spent: coins(view.spent),
-    paid,
-    from: iso(view.fromMs),
-    until: iso(view.untilMs),
-    into,
-    fleet: view.fleet,
-    compact: view.compact,
-    keepDays: view.keepDays,
-    bucket: view.bucket,
-    promise: view.promise,
-    every: view.cadence.every,
-    takes: view.cadence.takes,
-    hours: view.cadence.hours,
-    recordWithinSeconds: view.recordWithinSeconds,
-    everyReading: view.everyReading,
-    newVersion: next && { ...next, price: coins(next.price), terms: next.terms?.hash ?? null },
-    notInTable: view.notInTable,
-    months: view.months.map((month) => ({ ...month, cost: coins(month.cost) })),
-    warnings: view.warnings.map(english),
-    obstacle: blockingErrorJson(view.obstacle),
-    health: healthJson(view.health),
-  };
-}
-
-function periodJson({ startMs, endMs, reason, rounding, columns, ...period }: DeliveryView) {
-  return {
-    start: iso(startMs),
-    end: iso(endMs),
-    ...period,
-    reason: reason && english(reason),
-    rounding: rounding.map(english),
-    columns: columns?.map(coverageJson) ?? null,
-  };
 }

@@ -1,7 +1,7 @@
 /** Describes a feed's new version beside the subscribed one. */
 import type { Hex } from '../../base/bytes.ts';
 import type { SubscriptionView } from '../../operations/subscriptions.ts';
-import { coins } from '../json-views.ts';
+import { coins } from '../formats.ts';
 import { termsWords } from '../requests/catalogue-actions.ts';
 import { claimWords, slotName } from '../trades/trade-words.ts';
 import { command } from '../turns.ts';

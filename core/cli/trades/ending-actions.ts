@@ -1,12 +1,13 @@
 /** Implements `offer revoke|claim|expire|post` and `purchase refund|acknowledge|not-delivered`. */
+
 import type { OfferView } from '../../operations/offers.ts';
 import type { RequestOf } from '../../operations/table.ts';
 import type { Progress } from '../../services/member/work/progress.ts';
 import { offerIdArgument } from '../arguments.ts';
-import { offerView, purchaseView } from '../json-views.ts';
 import { addResult, print } from '../output.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
 import * as version1 from '../version-1/commands.ts';
+import { offerFields, purchaseFields } from './trade-fields.ts';
 import { notNeeded } from './trade-words.ts';
 import { checkClause } from './trust-words.ts';
 
@@ -20,11 +21,13 @@ export function takeStep(step: RequestOf<'offer.step'>['step'], offer: string, o
       return notNeeded(`Not needed: if you do not confirm, ${checkClause(trust, found?.items[0]?.sale?.isEarlierMarket)}.`);
     }
     const onProgress = ({ note }: Progress) => {
-      if (note?.trade !== undefined)
-        addResult<'offer claim' | 'purchase refund'>((step === 'refund' ? purchaseView : offerView)(note.trade as OfferView));
+      const trade = note?.trade as OfferView | undefined;
+      if (trade === undefined) return;
+      if (step === 'refund') addResult('purchase refund', purchaseFields(trade));
+      else addResult('offer claim', offerFields(trade));
     };
     const { blockNumber } = await call('offer.step', { offerId: String(offerIdArgument(offer)), step }, { onProgress });
-    addResult<'offer revoke'>({ block: blockNumber, ...(step === 'revoke' && { revoked: true }) });
+    addResult('offer revoke', { block: blockNumber, ...(step === 'revoke' && { revoked: true }) });
     print(`${step}: final in block ${blockNumber}`);
   });
 }

@@ -12,7 +12,6 @@ import type { Call } from '../../services/member/work/member.ts';
 import type { Progress } from '../../services/member/work/progress.ts';
 import { argumentInvalid, id32, offerIdArgument, wholeNumber } from '../arguments.ts';
 import { currentId } from '../datasets/dataset-actions.ts';
-import { errorView, offerView, partiesJson, trialView } from '../json-views.ts';
 import { addEntries, addResult, print, printMessage, setExitCode, warnIgnored } from '../output.ts';
 import { partiesOf, partyNames } from '../party-names.ts';
 import { printProgress } from '../progress.ts';
@@ -21,6 +20,7 @@ import { type HomeOptions, withMember } from '../unlock.ts';
 import * as version1 from '../version-1/commands.ts';
 import { hintAtPart, printContents } from './offer-contents.ts';
 import { printPreview, showPlanned } from './preview-actions.ts';
+import { offerFields, partyNameFields, trialFields } from './trade-fields.ts';
 import { showRecords } from './trade-records.ts';
 import { printTrial, stateWord, turnWords, unanswered } from './trade-words.ts';
 import { printBeforeFirstTrade } from './trust-words.ts';
@@ -71,7 +71,7 @@ export function check(requestId: string, datasetId: string, options: OfferOption
     const { asked, slots } = await tryOffer(call, requestId, datasetId, options);
     const holds = isMet(slots);
     printTrial(slots);
-    addResult<'offer check'>({ holds, trial: trialView(slots) });
+    addResult('offer check', { holds, trial: trialFields(slots) });
     if (!holds) setExitCode(1);
     if (holds) print('The data meets the requirement.');
     else if (slots.some(({ doubt }) => doubt !== null)) print('The data is not offered while a unit is in doubt.');
@@ -88,7 +88,7 @@ export function make(requestId: string, datasetId: string, options: OfferOptions
   return withMember(options, async (call) => {
     const { asked, slots } = await tryOffer(call, requestId, datasetId, options);
     const holds = isMet(slots, acceptUnits);
-    addResult<'offer make'>({ holds, trial: trialView(slots, acceptUnits) });
+    addResult('offer make', { holds, trial: trialFields(slots, acceptUnits) });
     if (!holds) {
       printTrial(slots, acceptUnits);
       print('The data does not meet the requirement; nothing was offered.');
@@ -102,7 +102,7 @@ export function make(requestId: string, datasetId: string, options: OfferOptions
       if (drafted === undefined) return printProgress(progress);
       const offerId = drafted.offerId;
       const deposit = formatCoins(BigInt(drafted.deposit));
-      addResult<'offer make'>({ offerId, deposit });
+      addResult('offer make', { offerId, deposit });
       print(`offer ${offerId}`);
       printTrial(slots, acceptUnits);
       printMessage(`If this is interrupted, go on with: ${command(`offer continue ${offerId}`, home)}`);
@@ -125,8 +125,8 @@ export function resume(offer: string, options: HomeOptions): Promise<void> {
 }
 
 async function printOffer(call: Call, offer: OfferView, home: string): Promise<void> {
-  addResult<'offer make'>(offerView(offer));
-  addResult<'offer make'>(partiesJson(offer, await partyNames(call, partiesOf(offer))));
+  addResult('offer make', offerFields(offer));
+  addResult('offer make', partyNameFields(offer, await partyNames(call, partiesOf(offer))));
   print(turnWords(offer, 'owner', await call('offer.trust', {}), home));
 }
 
@@ -148,16 +148,16 @@ async function listOffers(call: Call, home: string): Promise<void> {
         const { offerId, workState, datasetId, sale } = offer;
         if (failure !== null) {
           print(`${offerId}  ${workState} (last known state)  dataset ${datasetId}`, `  ${unanswered(failure)}`);
-          return { offerId, datasetId, error: errorView(failure) };
+          return { offerId, datasetId, error: failure };
         }
         print(
           `${offerId}  ${stateWord(sale?.state ?? 'none', 'owner')}  dataset ${datasetId}`,
           `  ${turnWords(offer, 'owner', trust, home)}`,
         );
         if (sale !== undefined) print(`  Requested by ${names.words(offer.consumer)}`);
-        return { ...offerView(offer), ...partiesJson(offer, names), datasetId };
+        return { ...offerFields(offer), ...partyNameFields(offer, names), datasetId };
       });
-      addEntries<'offer list'>(entries);
+      addEntries('offer list', entries);
     },
   );
 }

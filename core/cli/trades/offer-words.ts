@@ -29,9 +29,9 @@ export function doubtLines({ doubts, outliers }: Pick<NonNullable<StatedView['no
   return [...doubts, ...outliers].map(english);
 }
 
-/** Converts the notes of an offer to their JSON form. */
-export function notesView(notes: StatedView['notes']) {
-  return { doubts: notes && doubtLines(notes), rounding: notes?.rounding.map(english) ?? null };
+/** The JSON counts outliers among the doubts. */
+export function noteFields(notes: StatedView['notes']) {
+  return { doubts: notes && doubtLines(notes), rounding: notes?.rounding ?? null };
 }
 
 /** Says how received data differs from what its offer stated. */

@@ -5,10 +5,10 @@ import { periodText } from '../../operations/offers.ts';
 import type { RoleName } from '../../operations/shapes.ts';
 import type { Call } from '../../services/member/work/member.ts';
 import { argumentInvalid } from '../arguments.ts';
-import { coins, isoTime, partiesJson } from '../json-views.ts';
 import { addEntries, formatSeconds, print } from '../output.ts';
 import { partiesOf, partyNames } from '../party-names.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
+import { partyNameFields } from './trade-fields.ts';
 
 const inWords = (amount: string) => `${amount} ${amount === '1' ? 'coin' : 'coins'}`;
 const trades = (count: number) => `${count} paid ${count === 1 ? 'trade' : 'trades'}`;
@@ -21,7 +21,7 @@ export function showPayments(side: RoleName, period: string | undefined, options
 
 async function printSums(call: Call, side: RoleName): Promise<void> {
   const sums = await call('offer.earnings', { side });
-  addEntries<'offer earnings'>(sums.map(({ period, count, wei }) => ({ period, trades: count, sum: coins(wei) })));
+  addEntries('offer earnings', sums);
   if (sums.length === 0) print('No paid trade yet.');
   for (const { period, count, wei } of sums) print(`${period.padEnd(7)}  ${inWords(roundedCoins(wei))}, ${trades(count)}`);
 }
@@ -31,15 +31,14 @@ async function printStatement(call: Call, side: RoleName, period: string): Promi
   const parties = items.flatMap(({ offer }) => partiesOf(offer));
   const names = await partyNames(call, parties);
   const entries = items.toReversed().map(({ atSeconds, offer }) => {
-    const { offerId, requestId, datasetId, owner, consumer: buyer, datasetName, words } = offer;
-    const price = coins(offer.price);
+    const { offerId, datasetId, owner, consumer: buyer, datasetName, words } = offer;
     const subject = datasetName ?? words?.title ?? `dataset ${datasetId}`;
     print(
       `${formatSeconds(BigInt(atSeconds))}  ${isFree(offer.price) ? 'free' : inWords(roundedCoins(offer.price))}  ${subject}`,
       `  offer ${offerId}, ${side === 'owner' ? `buyer ${buyer}` : `owner ${owner}`}, ${names.words(side === 'owner' ? buyer : owner)}`,
     );
-    return { offerId, requestId, datasetId, owner, buyer, ...partiesJson(offer, names), price, paidAt: isoTime(atSeconds) };
+    return { ...offer, ...partyNameFields(offer, names), atSeconds };
   });
-  addEntries<'offer earnings'>(entries);
+  addEntries('offer earnings', entries);
   print(`${period}: ${inWords(roundedCoins(wei))}, ${trades(total)}`);
 }

@@ -20,7 +20,7 @@ export function showPreview(offer: string, options: HomeOptions): Promise<void> 
   return withMember(options, async (call) => {
     const { preview, described, isChecked, judges } = await call('offer.preview', { offerId });
     if (described !== null) await call('purchase.read', { offers: [{ offerId, described }] });
-    addResult<'offer preview'>({ offerId, ...previewJson(preview), checked: isChecked, judges });
+    addResult('offer preview', { offerId, preview, isChecked, judges });
     print(...previewLines(preview), '');
     if (isChecked) print('Checked: if the delivered data gives another preview, the buyer gets the price and the deposit.');
     else print('NOT CHECKED: too few judges are known to compare the delivered data with this preview. A false one may be paid for.');
@@ -34,10 +34,7 @@ export function showPreview(offer: string, options: HomeOptions): Promise<void> 
 export async function showPlanned(call: Call, asked: RequestOf<'offer.contents'>, level: PreviewLevel): Promise<void> {
   const { cut } = await call('offer.contents', asked);
   const { preview, together } = await call('offer.planPreview', { datasetId: asked.datasetId, cut, level });
-  addResult<'offer check'>({
-    preview: previewJson(preview),
-    together: together && { ...together, preview: previewJson(together.preview) },
-  });
+  addResult('offer check', { preview, together });
   print('', 'The buyer would see this before paying:', ...previewLines(preview));
   if (together === null) return;
   const { earlier, leftOut } = together;
@@ -48,10 +45,6 @@ export async function showPlanned(call: Call, asked: RequestOf<'offer.contents'>
   );
   if (leftOut > 0) print(`  and ${leftOut} more, which are not included below`);
   print('Together they show:', ...readingLines(together.preview));
-}
-
-function previewJson({ shown: _, ...fields }: PreviewView) {
-  return fields;
 }
 
 /** Tells the owner where to see the preview of a new offer. */

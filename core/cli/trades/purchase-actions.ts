@@ -7,7 +7,6 @@ import { isDeleted } from '../../operations/offer-states.ts';
 import type { OfferView, TradeTrustView } from '../../operations/offers.ts';
 import type { Call } from '../../services/member/work/member.ts';
 import { hexArgument, offerIdArgument } from '../arguments.ts';
-import { errorView, purchaseView } from '../json-views.ts';
 import { addEntries, addResult, print, printMessage } from '../output.ts';
 import { partyNames } from '../party-names.ts';
 import { printProgress } from '../progress.ts';
@@ -16,8 +15,9 @@ import { checkWords } from '../requests/check-words.ts';
 import { command } from '../turns.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
 import * as version1 from '../version-1/commands.ts';
-import { differences, notesView, offerLines } from './offer-words.ts';
+import { differences, noteFields, offerLines } from './offer-words.ts';
 import { previewLine } from './preview-actions.ts';
+import { purchaseFields } from './trade-fields.ts';
 import { showRecords } from './trade-records.ts';
 import { endWords, turnWords, unanswered } from './trade-words.ts';
 import { checkClause, judgesClause, printBeforeFirstTrade } from './trust-words.ts';
@@ -45,7 +45,7 @@ export function resume(
         printMessage(termsWords(error.data.terms as Hex, home), `To agree to them, buy with: --terms ${error.data.terms}`);
       throw error;
     });
-    addResult<'purchase accept'>(purchaseView(purchase));
+    addResult('purchase accept', purchaseFields(purchase));
     const trust = await call('offer.trust', {});
     const checked = judgesClause(trust, purchase.sale?.isEarlierMarket) ?? 'the operator has checked the data';
     if (purchase.record?.reason === FALSE_PREVIEW)
@@ -74,7 +74,7 @@ async function printOffer(call: Call, offerId: string, home: string): Promise<vo
   if (offer?.chainState !== 'open' || offer.words === null) return;
   const stated = await call('market.stated', { offerId });
   const names = await partyNames(call, [offer.owner], { refresh: true });
-  addResult<'purchase fetch'>({ ownerName: names.of(offer.owner), ...notesView(stated.notes) });
+  addResult('purchase fetch', { ownerName: names.of(offer.owner), ...noteFields(stated.notes) });
   printMessage(names.recordedBy(offer.owner), ...offerLines(offer.words, stated).map((line) => `  ${line}`));
   if (offer.checkOnDelivery) printMessage(checkWords(true));
   if (stated.preview !== undefined) printMessage(previewLine(offerId, stated.preview, home));
@@ -85,7 +85,7 @@ async function printDifferences(call: Call, offerId: string): Promise<void> {
   const origin = await call('market.origin', { offerId });
   if (origin === null) return;
   const warnings = differences(origin);
-  addResult<'purchase receive'>({ ownerName: origin.confirmed?.name ?? null, warnings });
+  addResult('purchase receive', { ownerName: origin.confirmed?.name ?? null, warnings });
   printMessage(...warnings.map((warning) => `WARNING  ${warning}`));
 }
 
@@ -138,8 +138,8 @@ async function listPurchases(call: Call, home: string): Promise<void> {
         `  ${error ? unanswered(error) : nextStep(purchase, trust, home)}`,
         `  From ${names.words(purchase.owner)}`,
       );
-      return { ...purchaseView(purchase), ...(error && { error: errorView(error) }) };
+      return { ...purchaseFields(purchase), ...(error && { error }) };
     });
-    addEntries<'purchase list'>(entries);
+    addEntries('purchase list', entries);
   });
 }

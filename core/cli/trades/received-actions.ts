@@ -4,7 +4,6 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { exportFormatOf } from '../../adapters/export/export-table.ts';
 import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
-import { formatCoins } from '../../base/coins.ts';
 import { english } from '../../base/sentence.ts';
 import { visibleLine } from '../../base/visible-text.ts';
 import { nameForPeople } from '../../dataset/table/exported.ts';
@@ -33,16 +32,16 @@ export function list(options: HomeOptions): Promise<void> {
       call,
       items.flatMap(({ owner }) => owner ?? []),
     );
-    const entries = items.map(({ offerId, requestId, datasetId, owner, fileName: name, fileBytes: bytes, fileSha256, rows, columns }) => {
-      const titled = columns.map(({ name: title, unit }) => ({ title, unit }));
+    addEntries(
+      'purchase received',
+      items.map((item) => ({ ...item, sha256: item.fileSha256.slice(2) })),
+    );
+    for (const { offerId, owner, fileName, rows, columns } of items)
       print(
-        `${offerId}  ${name}, ${extentWords({ rows, period: null })}`,
+        `${offerId}  ${fileName}, ${extentWords({ rows, period: null })}`,
         names.recordedBy(owner ?? ''),
-        `  ${titled.map(nameForPeople).join(', ')}`,
+        `  ${columns.map(({ name, unit }) => nameForPeople({ title: name, unit })).join(', ')}`,
       );
-      return { offerId, requestId, datasetId, name, bytes, sha256: fileSha256.slice(2), rows, columns: titled };
-    });
-    addEntries<'purchase received'>(entries);
   });
 }
 
@@ -51,10 +50,7 @@ export function check(offer: string, options: HomeOptions): Promise<void> {
   return withMember(options, async (call) => {
     const { checks } = await call('received.check', { offerId: String(offerIdArgument(offer)) });
     const holds = checks.every((each) => each.holds);
-    addResult<'purchase check'>({
-      holds,
-      checks: checks.map(({ what, local, chain, holds }) => ({ what, found: local, recorded: chain, holds })),
-    });
+    addResult('purchase check', { holds, checks });
     for (const { what, local, chain, holds } of checks)
       print(holds ? `  matches  ${what}: ${local}` : `  DIFFERS  ${what}: ${local}, recorded: ${chain}`);
     print(
@@ -79,13 +75,11 @@ export function origin(offer: string, options: HomeOptions): Promise<void> {
       });
     const { owner, confirmed, words, extent } = found;
     const label = confirmed === null ? (await partyNames(call, [])).privateWords(owner) : undefined;
-    const ownerName = confirmed?.name ?? null;
-    const price = formatCoins(BigInt(found.price));
     const terms = (found.terms?.hash ?? null) as Hex | null;
     const doubts = doubtLines(found);
-    const rounding = found.rounding.map(english);
     const warnings = differences(found);
-    addResult<'purchase origin'>({ offerId, owner, ownerName, requirement: words, price, extent, terms, doubts, rounding, warnings });
+    addResult('purchase origin', { ...found, offerId, ownerName: confirmed?.name ?? null, doubts, warnings });
+
     print(
       label === undefined ? english(recordedBy(confirmed)) : `Recorded by ${label}`,
       `Owner: ${owner}`,
@@ -94,7 +88,7 @@ export function origin(offer: string, options: HomeOptions): Promise<void> {
       `Received: ${extentWords(extent)}`,
       termsWords(terms, options.home),
     );
-    print(...rounding, ...[...doubts, ...warnings].map((warning) => `WARNING  ${warning}`));
+    print(...found.rounding.map(english), ...[...doubts, ...warnings].map((warning) => `WARNING  ${warning}`));
   });
 }
 
@@ -106,7 +100,7 @@ export function save(offer: string, file: string, options: HomeOptions): Promise
     const name = saved.name;
     const bytes = saved.bytes;
     const sha256 = saved.sha256?.slice(2);
-    addResult<'purchase save'>({ file, name, bytes, sha256 });
+    addResult('purchase save', { file, name, bytes, sha256 });
     print(`File ${JSON.stringify(name)}: ${bytes} bytes, SHA-256 ${sha256}, saved as ${file}`);
     printNotePath(file);
   });
@@ -136,10 +130,10 @@ export function exportAll(request: string, file: string, options: HomeOptions & 
     const { words } = await call('requirement.get', { requestId });
     const exported = await call('requirement.export', { requestId, format, ...newFile(file, words) });
     const { purchases = [], leftOut = [] } = exported;
-    addResult<'request export'>({
+    addResult('request export', {
       rows: purchases.reduce((sum, { rows }) => sum + rows, 0),
       purchases: purchases.map((each, index) => ({ purchase: index + 1, ...each })),
-      leftOut: leftOut.map(({ text, ...each }) => ({ ...each, text: english(text) })),
+      leftOut,
     });
     for (const [index, { seller, rows, offerId }] of purchases.entries())
       print(`Purchase ${index + 1}: ${extentWords({ rows, period: null })} from ${visibleLine(seller)}, offer ${offerId}`);
@@ -150,7 +144,7 @@ export function exportAll(request: string, file: string, options: HomeOptions & 
 
 function printExported(file: string, { bytes, notes = [], description: written }: ResponseOf<'received.export'>): void {
   const description = written ? join(dirname(file), basename(written)) : null;
-  addResult<'purchase export'>({ file, bytes, description, notes: notes.map(english) });
+  addResult('purchase export', { file, bytes, description, notes });
   print(`${bytes} bytes, saved as ${file}`, ...notes.map((note) => `  ${english(note)}`));
   if (description !== null) print(`Its columns are described in ${description}`);
   printNotePath(file);
@@ -159,7 +153,7 @@ function printExported(file: string, { bytes, notes = [], description: written }
 export async function deleteData(offer: string, options: HomeOptions): Promise<void> {
   const offerId = String(offerIdArgument(offer));
   await withMember(options, (call) => call('received.delete', { offerId }));
-  addResult<'purchase delete'>({ offerId, deleted: true });
+  addResult('purchase delete', { offerId, deleted: true });
   print('The received data is deleted from this home. Files that you saved and backups are unchanged.');
 }
 
@@ -175,6 +169,6 @@ function newFile(file: string, words: RequirementWordsView | null | undefined) {
 }
 
 function printNotePath(file: string): void {
-  addResult<'purchase save'>({ origin: notePathOf(file) });
+  addResult('purchase save', { origin: notePathOf(file) });
   print(`Its origin and terms of use are in ${notePathOf(file)}`);
 }

@@ -2,9 +2,7 @@
 import { addResult, print } from '../output.ts';
 
 export function printTimeline(timeline: readonly { event: string; blockNumber: number; transactionHash: string }[]): void {
-  addResult<'activity'>({
-    events: timeline.map(({ event, blockNumber, transactionHash }) => ({ event, block: blockNumber, transactionHash })),
-  });
+  addResult('activity', { events: timeline });
   for (const { event, blockNumber, transactionHash } of timeline)
     print(`block ${String(blockNumber).padStart(6)}  ${event.padEnd(22)}  ${transactionHash}`);
 }

@@ -22,7 +22,7 @@ import { checkClause, judgesClause } from './trust-words.ts';
 
 /** Reports that a command has nothing to do. This is not a failure. */
 export function notNeeded(why: string): void {
-  addResult<'offer post'>({ needed: false });
+  addResult('offer post', { needed: false });
   printMessage(why);
 }
 

@@ -10,14 +10,14 @@ import type { RequestOf } from '../../operations/table.ts';
 import type { PurchaseView } from '../../operations/version-1.ts';
 import type { Call } from '../../services/member/work/member.ts';
 import { argumentInvalid, id32, offerIdArgument } from '../arguments.ts';
-import { errorView } from '../json-views.ts';
 import { askingOthers } from '../offline.ts';
 import { addEntries, addResult, print } from '../output.ts';
 import { printProgress } from '../progress.ts';
 import { printTimeline } from '../trades/timeline-words.ts';
+import { unrecordedOfferFields } from '../trades/trade-fields.ts';
 import { reportFaultyProxy, unanswered } from '../trades/trade-words.ts';
 import { command } from '../turns.ts';
-import { offerJson, purchaseJson, turnOf } from './words.ts';
+import { turnOf } from './words.ts';
 
 const watch = { onProgress: printProgress };
 
@@ -26,7 +26,7 @@ export function continueOffer(call: Call, offer: string, home: string): Promise<
   return ifOwned(call, offerNamed(offer), async ({ offerId }) => {
     await call('offer.continue', { offerId }, watch);
     const held = await call('version1.offer', { offerId });
-    addResult<'offer make'>(offerJson(offerId, held));
+    addResult('offer continue', held ?? unrecordedOfferFields(offerId));
     print(turnOf(held, offerId, 'owner', home));
   });
 }
@@ -48,7 +48,7 @@ export function continuePurchase(
     else await call(confirm ? 'purchase.confirm' : 'purchase.receive', { offerId }, watch);
     const purchase = (await call('version1.purchases', {})).find((each) => each.offerId === offerId) as PurchaseView;
     for (const index of purchase.faultyProxies) reportFaultyProxy(index);
-    addResult<'purchase accept'>(purchaseJson(purchase));
+    addResult('purchase accept', { ...purchase, reason: null });
     print(await nextStep(call, purchase, home));
   });
 }
@@ -57,7 +57,7 @@ export function continuePurchase(
 export function savePurchase(call: Call, offer: string, file: string): Promise<boolean> {
   return ifOwned(call, offerNamed(offer), async ({ offerId }) => {
     const { sha256, bytes, name } = await call('received.save', { offerId, path: resolve(file), keepsExisting: true });
-    addResult<'purchase save'>({ file, name, bytes, sha256: sha256?.slice(2) });
+    addResult('purchase save', { file, name, bytes, sha256: sha256?.slice(2) });
     print(`File ${JSON.stringify(name)}: ${bytes} bytes, SHA-256 ${sha256?.slice(2)}, saved as ${file}`);
   });
 }
@@ -67,7 +67,7 @@ export function showActivity(call: Call, offer: string, home: string): Promise<b
   return ifOwned(call, offerNamed(offer), async ({ offerId }) => {
     const found = await call('version1.events', { offerId });
     if (found === null) throw argumentInvalid(`there is no offer ${offer} on the chain`);
-    addResult<'activity'>(offerJson(offerId, found.offer));
+    addResult('activity', found.offer);
     printTimeline(found.events);
     print(`now: ${found.offer.state}`);
     if (found.side !== null) print(turnOf(found.offer, offerId, found.side, home));
@@ -86,7 +86,7 @@ export async function continueRequest(call: Call, request: string): Promise<bool
         consequence: 'Nothing was sent.',
         remedy: 'Publish a new request with `vouchsafe request publish`.',
       });
-    addResult<'request continue'>({ requestId, state: own.state, block: own.block });
+    addResult('request continue', { requestId, state: own.state, block: own.block });
     print(`Published in block ${own.block}, before the network was upgraded. To get new offers, publish a new request.`);
   });
 }
@@ -95,7 +95,7 @@ export async function continueRequest(call: Call, request: string): Promise<bool
 export function listOffersFor(call: Call, request: string, home: string): Promise<boolean> {
   return ifOwned(call, requestNamed(request), async ({ requestId }) => {
     const found = await call('version1.offersFor', { requestId });
-    addEntries<'request offers'>(found.map((offer) => offerJson(offer.offerId, offer)));
+    addEntries('request offers', found);
     if (found.length === 0) print('No offer yet: waiting for owners.');
     for (const offer of found) {
       print(`${offer.offerId}  ${offer.state}, ${offer.provedRows} rows proved by ${offer.owner}`);
@@ -118,11 +118,11 @@ export async function listOffers(call: Call, home: string, listNewer: () => Prom
     for (const { offerId, datasetId, state } of all) {
       const offer = await ask(() => call('version1.offer', { offerId }));
       if (offer instanceof AppError) {
-        addEntries<'offer list'>([{ offerId, datasetId, error: errorView(offer) }]);
+        addEntries('offer list', [{ offerId, datasetId, error: offer }]);
         print(`${offerId}  ${state} (last known state)  dataset ${datasetId}`, `  ${unanswered(offer)}`);
         continue;
       }
-      addEntries<'offer list'>([{ ...offerJson(offerId, offer), datasetId }]);
+      addEntries('offer list', [{ ...(offer ?? unrecordedOfferFields(offerId)), datasetId }]);
       print(`${offerId}  ${offer?.state ?? 'not on the chain yet'}  dataset ${datasetId}`, `  ${turnOf(offer, offerId, 'owner', home)}`);
     }
   });
@@ -137,7 +137,7 @@ export async function listPurchases(call: Call, home: string, listNewer: () => P
     for (const purchase of all) {
       print(`${purchase.offerId}  ${purchase.state}  dataset ${purchase.datasetId}`);
       const next = await ask(() => nextStep(call, purchase, home));
-      addEntries<'purchase list'>([{ ...purchaseJson(purchase), ...(next instanceof AppError ? { error: errorView(next) } : {}) }]);
+      addEntries('purchase list', [{ ...purchase, reason: null, ...(next instanceof AppError && { error: next }) }]);
       print(`  ${next instanceof AppError ? unanswered(next) : next}`);
     }
   });
@@ -147,7 +147,10 @@ export async function listPurchases(call: Call, home: string, listNewer: () => P
 export async function listRequests(call: Call, home: string, listNewer: () => Promise<void>): Promise<void> {
   if (!(await isListedAfter(call, listNewer))) return;
   const all = await call('version1.requirements', {});
-  addEntries<'request list'>(all.map(({ requestId, state, document }) => ({ requestId, state, requirement: document })));
+  addEntries(
+    'request list',
+    all.map(({ requestId, state, document }) => ({ requestId, state, requirement: document })),
+  );
   if (all.length === 0)
     print(`No request yet. Publish one with: ${command('request publish --column NAME --between LOW HIGH --price COINS', home)}`);
   for (const { requestId, state, sentence } of all) print(`${requestId}  ${state.padEnd(9)}  ${sentence}`);
@@ -157,7 +160,7 @@ export async function listRequests(call: Call, home: string, listNewer: () => Pr
 async function isListedAfter(call: Call, listNewer: () => Promise<void>): Promise<boolean> {
   const { version1, version2 } = await call('version1.listed', {});
   if (version2) await listNewer();
-  addEntries<'offer list'>([]);
+  addEntries('offer list', []);
   return version1;
 }
 
@@ -183,7 +186,7 @@ async function ifOwned<Named extends RequestOf<'version1.owns'>>(
 }
 
 function printFinal(step: string, { blockNumber }: { readonly blockNumber: number }): void {
-  addResult<'offer claim'>({ block: blockNumber });
+  addResult('offer claim', { block: blockNumber });
   print(`${step}: final in block ${blockNumber}`);
 }
 

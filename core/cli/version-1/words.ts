@@ -1,20 +1,8 @@
-/** Describes trades of version 1, as text and as JSON (docs/spec/version-1.md). */
+/** Describes the next step of a trade of version 1 (docs/spec/version-1.md). */
 import type { RoleName } from '../../operations/shapes.ts';
-import type { MarketOfferView, PurchaseView } from '../../operations/version-1.ts';
-import { isoTime } from '../json-views.ts';
+import type { MarketOfferView } from '../../operations/version-1.ts';
 import { formatSeconds } from '../output.ts';
 import { command } from '../turns.ts';
-
-/** `offer` is null if the offer is not on the chain yet. */
-export function offerJson(offerId: string, offer: MarketOfferView | null) {
-  if (offer === null) return { offerId, state: 'none', requestId: null, datasetId: null, owner: null, buyer: null, dueAt: null };
-  const { state, requestId, datasetId, owner, buyer, dueAt } = offer;
-  return { offerId, state, requestId, datasetId, owner, buyer, dueAt: dueAt === 0 ? null : isoTime(dueAt) };
-}
-
-export function purchaseJson({ offerId, state, requestId, datasetId, outcome }: PurchaseView) {
-  return { offerId, state, requestId, datasetId, outcome, reason: null };
-}
 
 /**
  * Describes the next step of an offer to the owner or to the buyer, depending on `side`.

@@ -5,10 +5,13 @@ import { type CommandName, jsonFields } from '../../../core/cli/json-fields.ts';
 /** Returns the schema of the command's object or of its list. A command may have both. */
 export function schemaOf(name: string, isList: boolean): z.ZodType {
   const schema = jsonFields[name as CommandName];
-  return schema instanceof z.ZodUnion ? schema.options[isList ? 1 : 0] : schema;
+  return schema instanceof z.ZodUnion ? (schema.options[isList ? 1 : 0] as z.ZodType) : schema;
 }
 
-/** Throws if the result has an undeclared field or a value of the wrong type, at any depth. Fields may be missing. */
+/**
+ * Throws if the result lacks a declared field, has an undeclared one, or has a value of the wrong type, at any depth.
+ * Only a result or an entry with `error` may lack fields of its own.
+ */
 export function requireDeclaredFields(args: readonly string[], output: string): void {
   const words = args.filter((word) => word !== '--json');
   if (words[0] === 'requirement') words[0] = 'request';
@@ -20,12 +23,23 @@ export function requireDeclaredFields(args: readonly string[], output: string): 
   if (schema instanceof z.ZodNever) return;
   // A list command that fails prints an object with only the error.
   const expected = schema instanceof z.ZodArray && !isList ? z.strictObject({}) : schema;
-  const issues = expected.safeParse(JSON.parse(output), { reportInput: true }).error?.issues ?? [];
-  const faults = issues.flatMap((issue) => {
+  const printed = JSON.parse(output);
+  const faults = (isList ? printed : [printed]).flatMap((entry: object) =>
+    faultsOf(entry, expected instanceof z.ZodArray ? (expected.element as z.ZodType) : expected),
+  );
+  if (faults.length > 0)
+    throw new Error(`"${name}" does not print what core/cli/json-fields.ts declares: ${[...new Set(faults)].join(', ')}`);
+}
+
+function faultsOf(entry: object, schema: z.ZodType): string[] {
+  const issues = schema.safeParse(entry, { reportInput: true }).error?.issues ?? [];
+  return issues.flatMap((issue) => {
     const path = issue.path.filter((step) => typeof step === 'string');
-    if (issue.code === 'unrecognized_keys') return issue.keys.filter((key) => key !== 'error').map((key) => [...path, key].join('.'));
+    if (issue.code === 'unrecognized_keys')
+      return issue.keys.filter((key) => key !== 'error').map((key) => `${[...path, key].join('.')} is undeclared`);
     // The limits on lengths apply only to windows.
-    return issue.input === undefined || issue.code === 'too_big' ? [] : [`${path.join('.')} (${issue.message})`];
+    if (issue.code === 'too_big') return [];
+    if (issue.input !== undefined) return `${path.join('.')} is wrong (${issue.message})`;
+    return 'error' in entry && path.length === 1 ? [] : `${path.join('.')} is missing`;
   });
-  if (faults.length > 0) throw new Error(`core/cli/json-fields.ts must declare that "${name}" prints: ${[...new Set(faults)].join(' ')}`);
 }

@@ -1,7 +1,9 @@
 /** Tests how the command line prints times and untrusted text. */
+
 import { afterEach, expect, test, vi } from 'vitest';
 import { AppError } from '../../../../core/base/app-error.ts';
 import { commandLine } from '../../../../core/cli/command-line.ts';
+import { withTerminal } from '../../../../core/cli/invocation.ts';
 import * as output from '../../../../core/cli/output.ts';
 
 test('if a time is too far in the future, formatSeconds prints the last day that a Date can represent', () => {
@@ -35,11 +37,13 @@ test.each([
   expect(printed).not.toMatch(/(?!\n)[\p{C}\p{Zl}]|^\s*Paid/mu);
 });
 
-test('JSON has escapes for invisible characters, and keeps the values', () => {
-  const printed = printedBy(() => {
+test('JSON has escapes for invisible characters, and keeps the values', async () => {
+  let printed = '';
+  const stream = { write: (text: string) => (printed += text) };
+  await withTerminal({ stdout: stream, stderr: stream, exitCode: 0 }, () => {
     output.chooseJson();
-    output.addResult<'catalogue show'>({ title });
-    output.finishOutput();
+    output.addResult('catalogue show', { title });
+    return output.finishOutput();
   });
   expect(printed).toMatch(/^[\n -~]+$/);
   expect(JSON.parse(printed)).toEqual({ title });

@@ -1,0 +1,14 @@
+/** Formats times and amounts in the exact forms that JSON, suggested commands and some lines of text share. */
+
+import { formatCoins } from '../base/coins.ts';
+
+/** The latest time that a Date can represent. */
+const TIME_MS_MAX = 8.64e15;
+
+/** Formats a time in ISO 8601. The time is capped, because another member can choose a deadline beyond the range of Date. */
+export const iso = (ms: number) => new Date(Math.min(ms, TIME_MS_MAX)).toISOString();
+
+/** Formats a time from the chain, given in Unix seconds, in ISO 8601. */
+export const isoTime = (seconds: bigint | number) => iso(Number(seconds) * 1000);
+
+export const coins = (wei: string) => formatCoins(BigInt(wei));

@@ -1,0 +1,55 @@
+/**
+ * Turns a view into the value that `--json` prints. It follows a plan, which json-schema.ts derives from the command's declaration.
+ * A plan is plain data, so the bundle holds it ready-made, and a command loads no schema to print its result.
+ */
+
+import { english } from '../base/sentence.ts';
+import { coins, iso, isoTime } from './formats.ts';
+
+const conversions = {
+  coins,
+  english,
+  time: iso,
+  timeInWholeSeconds: (ms: number) => isoTime(Math.floor(ms / 1000)),
+  unixTime: isoTime,
+  unixTimeOrNull: (seconds: number) => (seconds === 0 ? null : isoTime(seconds)),
+  textOrNull: (text: string) => text || null,
+  hash: (terms: { readonly hash: string }) => terms.hash,
+  countedFromOne: (position: number) => position + 1,
+};
+export type Conversion = keyof typeof conversions;
+
+/** Converts a single value, or lists the fields of an object. For a list, it applies to each entry. No plan means no change. */
+export type Plan = Conversion | readonly PlannedField[] | undefined;
+
+export interface PlannedField {
+  readonly name: string;
+  /** The keys that lead to the value in the view, if they are not just `name`. */
+  readonly path?: readonly string[] | undefined;
+  readonly plan?: Plan;
+  /** Stands in for a value that the view lacks. */
+  readonly fallback?: null | false | undefined;
+}
+
+/** Of an object, the result has only the planned fields. */
+export function convert(value: unknown, plan: Plan): unknown {
+  if (plan === undefined || value === undefined || value === null) return value;
+  if (Array.isArray(value)) return value.map((entry) => convert(entry, plan));
+  return typeof plan === 'string' ? conversions[plan](value as never) : convertFields(value, plan);
+}
+
+/** Leaves out the fields that `view` lacks, so that a command can report its result in several steps. */
+export function convertFields(view: object, fields: readonly PlannedField[]): object {
+  const entries = fields.map((field) => [field.name, convert(readField(view, field), field.plan)]);
+  return Object.fromEntries(entries.filter(([, value]) => value !== undefined));
+}
+
+/** The fields of a nested object that is null are null too. */
+function readField(view: object, { name, path = [name], fallback }: PlannedField): unknown {
+  let value: unknown = view;
+  for (const key of path) {
+    if (value === undefined || value === null) return value;
+    value = (value as Record<string, unknown>)[key];
+  }
+  return value === undefined ? fallback : value;
+}

@@ -1,0 +1,46 @@
+/** Computes the JSON fields of offers, purchases and dry runs, which are not mere copies of a view's fields. */
+
+import { english } from '../../base/sentence.ts';
+import type { OfferView } from '../../operations/offers.ts';
+import type { TriedSlot } from '../../proofs/conditions/trial.ts';
+import type { PartyNames } from '../party-names.ts';
+
+/** The fields of an offer that is not on the chain yet. */
+export function unrecordedOfferFields(offerId: string) {
+  return { offerId, state: 'none', requestId: null, datasetId: null, owner: null, buyer: null, dueAt: 0 };
+}
+
+export function offerFields({ offerId, requestId, datasetId, owner, consumer, sale }: OfferView) {
+  if (sale === undefined) return unrecordedOfferFields(offerId);
+  return { offerId, state: sale.state, requestId, datasetId, owner, buyer: consumer, dueAt: sale.atSeconds };
+}
+
+export function partyNameFields({ owner, consumer }: OfferView, names: PartyNames) {
+  return { ownerName: names.of(owner), buyerName: names.of(consumer) };
+}
+
+export function purchaseFields({ offerId, workState, requestId, datasetId, record }: OfferView) {
+  return { offerId, state: workState, requestId, datasetId, outcome: record?.outcome ?? null, reason: record?.reason ?? null };
+}
+
+/**
+ * Converts the result of a dry run (a local check of a dataset against a request) to its JSON fields.
+ * Columns are numbered from 1, as in `--columns`. A column with a doubtful unit fits only if `unitsAccepted` is set.
+ */
+export function trialFields(tried: readonly TriedSlot[], unitsAccepted = false) {
+  return tried.map(({ slot, position, unit, fits, doubt, claims }) => {
+    const counts = doubt === null || unitsAccepted;
+    return {
+      asks: slot.asks,
+      column: position === null ? null : position + 1,
+      fits: fits && counts,
+      doubt: doubt && english(doubt),
+      conditions: claims.map(({ claim, holds, found, own }) => ({
+        ...claim,
+        holds: holds && counts,
+        found: counts || own === null ? found : null,
+        ...(own && { inColumnUnit: { unit, ...own } }),
+      })),
+    };
+  });
+}
