@@ -15,7 +15,7 @@ import { addResult, warn } from '../output.ts';
  */
 export async function testBeforeJoining(networkFile: string, { mustPass }: { readonly mustPass: boolean }): Promise<void> {
   const { problem } = await testFile(networkFile);
-  addResult('join', { connectionTest: { passed: problem === null, problem } });
+  addResult('join', { connectionTest: connectionTestFields({ problem }) });
   if (problem === null) return;
   if (!mustPass) return warn(...problemLines(problem), '');
   const [what = '', ...advice] = problemLines(problem);
@@ -39,3 +39,5 @@ async function testFile(networkFile: string): Promise<ConnectionTestView> {
 export function problemLines({ why, remedy, forIt }: ConnectionProblemView): string[] {
   return [english(why), english(remedy), ...(forIt === null ? [] : [`Send this to your IT department: "${english(forIt)}"`])];
 }
+
+export const connectionTestFields = ({ problem }: ConnectionTestView) => ({ passed: problem === null, problem });

@@ -9,7 +9,7 @@ import { addResult, formatSeconds, print, printFields } from '../output.ts';
 import { updateLines } from '../trades/preview-actions.ts';
 import { command } from '../turns.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
-import { problemLines, testHome } from './connection-test.ts';
+import { connectionTestFields, problemLines, testHome } from './connection-test.ts';
 
 const chainWords = {
   current: 'answers',
@@ -42,7 +42,7 @@ export async function showStatus(options: HomeOptions & { readonly dismiss?: str
   const { state, checkedAtMs } = answers.freshness;
   addResult('status', {
     ...status,
-    connectionTest: { passed: test.problem === null, problem: test.problem },
+    connectionTest: connectionTestFields(test),
     chain: state === 'unknown' ? 'offline' : state,
     checkedAtMs,
     verification,

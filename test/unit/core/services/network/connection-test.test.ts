@@ -8,7 +8,9 @@ import { issueCertificate, makeAuthority } from '../../../../../core/adapters/ht
 import { readCertificate, type ServiceCertificate } from '../../../../../core/adapters/http/certificates/service-certificate.ts';
 import { freePorts } from '../../../../../core/adapters/system/free-ports.ts';
 import { systemClock } from '../../../../../core/adapters/system/system-clock.ts';
-import { connectionTestJson } from '../../../../../core/cli/member/connection-test.ts';
+import { convert } from '../../../../../core/cli/json-conversion.ts';
+import { jsonPlans } from '../../../../../core/cli/json-fields.ts';
+import { connectionTestFields } from '../../../../../core/cli/member/connection-test.ts';
 import { testConnection } from '../../../../../core/services/network/connection-test.ts';
 import { readNetworkFile, signNetworkFile } from '../../../../../core/sharing/network-file.ts';
 import { withFolder } from '../../../../kit/ledger/ledger-network.ts';
@@ -58,7 +60,9 @@ async function testAt(place: string, options: Parameters<typeof testConnection>[
     chain: { ...tradeNetwork.chain, rpcUrls },
     contracts: { ...tradeNetwork.contracts, markets },
   };
-  return connectionTestJson(await testConnection(readNetworkFile(signNetworkFile(content, operatorKey)).network, options));
+  const result = await testConnection(readNetworkFile(signNetworkFile(content, operatorKey)).network, options);
+  const printed = convert({ connectionTest: connectionTestFields(result) }, jsonPlans.join);
+  return (printed as { connectionTest: Record<string, unknown> }).connectionTest;
 }
 
 test('passes with one anonymous request for each port', async () => {
