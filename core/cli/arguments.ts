@@ -32,7 +32,7 @@ const reasons: Readonly<Partial<Record<TypedProblem, string>>> = {
 };
 
 /** Returns the value that was read, or throws an error that offers the likely spellings. `form` describes what the option takes. */
-function accepted<Value>(read: Typed<Value>, text: string, option: string, form: string): Value {
+function valueOrThrow<Value>(read: Typed<Value>, text: string, option: string, form: string): Value {
   if (read.ok) return read.value;
   const reason = reasons[read.problem];
   const spellings = new Intl.ListFormat('en', { type: 'disjunction' }).format(read.suggestions.map((spelling) => `"${spelling}"`));
@@ -43,22 +43,22 @@ function accepted<Value>(read: Typed<Value>, text: string, option: string, form:
 /** Parses the value of an option as a non-negative integer. */
 export function wholeNumber(text: string, option: string, least = 0, most?: number): number {
   const range = most !== undefined ? ` from ${least} to ${most}` : least > 0 ? ` of at least ${least}` : '';
-  return accepted(readWhole(text, least, most ?? 10 ** 15 - 1), text, option, `a whole number${range}`);
+  return valueOrThrow(readWhole(text, least, most ?? 10 ** 15 - 1), text, option, `a whole number${range}`);
 }
 
 /** Parses a decimal number, and returns it in the form `-12.5`. */
 export function numberArgument(text: string, option: string): string {
-  return accepted(readNumber(text), text, option, 'a number such as -1 or 3.5');
+  return valueOrThrow(readNumber(text), text, option, 'a number such as -1 or 3.5');
 }
 
 /** Parses an amount of coins with at most 18 decimals, and returns it in wei. */
 export function parseCoins(text: string, option = 'this command'): bigint {
-  return accepted(readCoins(text), text, option, 'an amount of coins, such as 5 or 0.25');
+  return valueOrThrow(readCoins(text), text, option, 'an amount of coins, such as 5 or 0.25');
 }
 
 /** Parses a date or a time. A date alone means the start or the end of that day. The default zone is UTC. */
 export function timeArgument(text: string, option: string, edge: 'start' | 'end', zone?: Zone): TypedTime {
-  return accepted(readTime(text, edge, zone), text, option, 'a date or time such as 2027-01-31 or 2027-01-31T08:00+01:00');
+  return valueOrThrow(readTime(text, edge, zone), text, option, 'a date or time such as 2027-01-31 or 2027-01-31T08:00+01:00');
 }
 
 /** Returns the first millisecond after a range. A date alone belongs to the range, and a time does not. */
@@ -69,15 +69,15 @@ export function endArgument(text: string, option: string, zone?: Zone): number {
 
 /** Parses `--start`. `importOptions` gives the zone. */
 export function startArgument(text: string, importOptions: ImportOptions): string {
-  return accepted(readStart(text, importOptions), text, '--start', 'a time such as 2026-01-30T08:00:00');
+  return valueOrThrow(readStart(text, importOptions), text, '--start', 'a time such as 2026-01-30T08:00:00');
 }
 
 export function zoneArgument(text: string, option: string): Zone {
-  return accepted(readZone(text), text, option, 'a name such as Europe/Berlin, an offset such as +01:00, or UTC');
+  return valueOrThrow(readZone(text), text, option, 'a name such as Europe/Berlin, an offset such as +01:00, or UTC');
 }
 
 /** Repeats a typed time in words that have one meaning, such as `31 March 2024, 23:59:59.999 UTC`. */
-export function timeInWords(atMs: number): string {
+export function describeTime(atMs: number): string {
   const day = new Intl.DateTimeFormat('en-GB', { dateStyle: 'long', timeZone: 'UTC' }).format(atMs);
   return `${day}, ${new Date(atMs).toISOString().replace(/^.*T|(?:\.000)?Z$/g, '')} UTC`;
 }

@@ -1,4 +1,4 @@
-/** Shows how far the data of an earlier release is encrypted. */
+/** Shows the progress while a home's unencrypted files from an earlier release are being encrypted. */
 import { invocation } from './invocation.ts';
 import { printToTerminal } from './output.ts';
 

@@ -1,4 +1,4 @@
-/** Saves statements and words their amounts, for the commands of the operator and of members. */
+/** Saves statements and formats their amounts, for the commands of the operator and of members. */
 import { existsSync } from 'node:fs';
 import { extname, resolve } from 'node:path';
 import { writeFileAtomically } from '../adapters/system/atomic-file.ts';
@@ -10,7 +10,7 @@ import { argumentInvalid } from './arguments.ts';
 import { printMessage } from './output.ts';
 
 /** Checks `--out` before any work is done. */
-export function checkOut(out: string | undefined, month: string | undefined): void {
+export function checkOutOption(out: string | undefined, month: string | undefined): void {
   if (out === undefined) return;
   if (month === undefined) throw argumentInvalid('--out needs a month');
   if (!/^\.(csv|html)$/i.test(extname(out)))
@@ -24,7 +24,7 @@ export async function saveSheet(out: string, sheet: Sheet): Promise<void> {
   printMessage(`The statement is saved in ${resolve(out)}.`);
 }
 
-export function amountWords(wei: string, money: string | null, currency: string | null): string {
+export function describeAmount(wei: string, money: string | null, currency: string | null): string {
   const coins = roundedCoins(wei);
   const worth = currency === null ? '' : money === null ? ' (no rate)' : ` (${money} ${currency})`;
   return `${coins} ${/^-?1$/.test(coins) ? 'coin' : 'coins'}${worth}`;

@@ -1,4 +1,4 @@
-/** The signals that ask a command to stop. */
+/** Ends a command cleanly when a signal asks it to stop. */
 
 /** SIGHUP arrives when the terminal is closed. */
 export const stopSignals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
@@ -28,7 +28,10 @@ export async function abortingOnStop<Result>(work: (signal: AbortSignal) => Prom
 
 const START_GRACE_MS = 20_000;
 
-/** Waits for a server's start, but ends the process if the start outlasts `stopped` for long. A ledger's upgrade can, and resumes later. */
+/**
+ * Waits for a server's start. If a stop is requested and the start is still running after `START_GRACE_MS`, ends the process.
+ * Only the upgrade of a ledger takes that long, and it resumes at the next start.
+ */
 export function exitIfStartLingers<Started>(starting: Promise<Started>, stopped: Promise<unknown>): Promise<Started> {
   const watch = async (): Promise<void> => {
     const [{ status }] = await Promise.allSettled([stopped]);

@@ -6,7 +6,7 @@ import { withOperator } from '../network/with-operator.ts';
 import { addEntries, addResult, formatSeconds, print } from '../output.ts';
 import type { HomeOptions } from '../unlock.ts';
 
-const stateWords = {
+const stateLabels = {
   waiting: 'waits for you',
   approved: 'approved by you',
   refused: 'refused by you',
@@ -37,7 +37,7 @@ export async function approve(
 }
 
 function show({ id, state, words, proposer, signed, waitsFor, needed, untilMs, remarks }: ProposalView): void {
-  print(`${id}  ${stateWords[state]}`);
+  print(`${id}  ${stateLabels[state]}`);
   for (const line of english(words).split('\n')) print(`  ${line}`);
   const terms = `${needed} ${needed === 1 ? 'approval' : 'approvals'} by ${formatSeconds(BigInt(Math.floor(untilMs / 1000)))}`;
   const progress = ` It ${state === 'expired' ? 'needed' : 'needs'} ${terms}. Approved by: ${signed.join(', ') || 'nobody'}.`;

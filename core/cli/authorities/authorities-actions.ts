@@ -20,7 +20,7 @@ export async function list({ home }: Pick<HomeOptions, 'home'>): Promise<void> {
   const width = Math.max(...members.map(({ name }) => name.length));
   for (const member of members)
     print(
-      `${member.name.padEnd(width)}  ${stateOf(member).padEnd(15)}  ${member.account}  ${new URL(member.url).origin}${member.isOwn ? '  (yours)' : ''}`,
+      `${member.name.padEnd(width)}  ${describeState(member).padEnd(15)}  ${member.account}  ${new URL(member.url).origin}${member.isOwn ? '  (yours)' : ''}`,
     );
   const reserve =
     mayFail < 0
@@ -74,7 +74,7 @@ async function propose(options: HomeOptions & AuthoritiesChange, split: boolean)
   return changed;
 }
 
-function stateOf({ answers, hasShare, ability }: SurveyedAuthority): string {
+function describeState({ answers, hasShare, ability }: SurveyedAuthority): string {
   if (!answers) return 'does not answer';
   return hasShare ? { able: 'works', unknown: 'answers', unable: 'cannot work' }[ability] : 'has no share';
 }

@@ -1,14 +1,15 @@
+/** Implements `vouchsafe authorities init` and `authorities node`. */
 import { ownNodeOf, setOwnNode } from '../../services/authority/own-node.ts';
 import { argumentInvalid, wholeNumber } from '../arguments.ts';
-import { type ReachOptions, reachOf } from '../hosting/reach-options.ts';
+import { command } from '../command-hints.ts';
+import { parseReach, type ReachOptions } from '../hosting/reach-options.ts';
 import { withOperator } from '../network/with-operator.ts';
 import { addResult, print, printFields } from '../output.ts';
-import { command } from '../turns.ts';
 import { type HomeOptions, newLockOf } from '../unlock.ts';
 
 export async function init(options: HomeOptions & ReachOptions & { readonly name: string; readonly port: string }): Promise<void> {
   const { home, name } = options;
-  const plan = { name, port: wholeNumber(options.port, '--port'), ...reachOf(options) };
+  const plan = { name, port: wholeNumber(options.port, '--port'), ...parseReach(options) };
   await newLockOf(options, 'New passphrase for the folder of the company: ');
   const authority = await withOperator(options, (call) => call('ownNetwork.initAuthority', plan));
   addResult('authorities init', authority);

@@ -7,8 +7,8 @@ import { decimalsOf } from '../../dataset/table/table.ts';
 import { titleWithoutUnit } from '../../dataset/units/titles.ts';
 import type { ColumnView, DatasetView } from '../../operations/datasets.ts';
 import { argumentInvalid, timeArgument } from '../arguments.ts';
+import { command } from '../command-hints.ts';
 import { addResult, print } from '../output.ts';
-import { command } from '../turns.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
 import { currentId } from './dataset-actions.ts';
 import { printNew } from './import-actions.ts';
@@ -25,10 +25,10 @@ interface CutOptions extends HomeOptions {
 }
 
 export async function cut(text: string, options: CutOptions): Promise<void> {
-  const every = everyOf(options);
+  const every = parseInterval(options);
   const part = await withMember(options, async (call) => {
     const datasetId = await currentId(call, text, options.home);
-    const choice = { ...choiceOf(await call('dataset.get', { datasetId }), options), every };
+    const choice = { ...parseCutChoice(await call('dataset.get', { datasetId }), options), every };
     return call('dataset.cut', { datasetId, cut: choice, name: options.name || undefined });
   });
   const { datasetId, name, state, isNew } = part;
@@ -38,19 +38,22 @@ export async function cut(text: string, options: CutOptions): Promise<void> {
   if (state !== 'ready') print(`Publish it with: ${command(`dataset publish ${datasetId}`, options.home)}`);
 }
 
-function choiceOf({ columns, zone: zoneName }: DatasetView, options: CutOptions): CutChoice {
+function parseCutChoice({ columns, zone: zoneName }: DatasetView, options: CutOptions): CutChoice {
   const zone = Zone.named(zoneName ?? 'UTC') ?? undefined;
   const timeOf = (text: string | undefined, option: string) => (text === undefined ? text : timeArgument(text, option, 'start', zone).atMs);
   return {
-    columns: options.columns?.map((name) => positionOf(columns, name, '--columns')),
+    columns: options.columns?.map((name) => findColumnPosition(columns, name, '--columns')),
     fromMs: timeOf(options.from, '--from'),
     toMs: timeOf(options.to, '--to'),
-    round: pairsOf(columns, options.round, '--round', 'COLUMN=PLACES').map(([column, places]) => ({ column, places: placesOf(places) })),
-    rename: pairsOf(columns, options.rename, '--rename', 'OLD=NEW').map(([column, title]) => ({ column, title })),
+    round: parseColumnPairs(columns, options.round, '--round', 'COLUMN=PLACES').map(([column, places]) => ({
+      column,
+      places: parseDecimalPlaces(places),
+    })),
+    rename: parseColumnPairs(columns, options.rename, '--rename', 'OLD=NEW').map(([column, title]) => ({ column, title })),
   };
 }
 
-export function everyOf({ every, take }: Pick<CutOptions, 'every' | 'take'>): CutChoice['every'] {
+export function parseInterval({ every, take }: Pick<CutOptions, 'every' | 'take'>): CutChoice['every'] {
   if (every === undefined && take === undefined) return undefined;
   if (every === undefined) throw argumentInvalid('--take needs --every, such as --every 15min');
   const [, count, unit] = /^(\d{1,8}) ?(ms|s|min|h|d)$/.exec(every.trim()) ?? [];
@@ -61,19 +64,19 @@ export function everyOf({ every, take }: Pick<CutOptions, 'every' | 'take'>): Cu
   return { ms, take: which };
 }
 
-function placesOf(text: string): number {
+function parseDecimalPlaces(text: string): number {
   const [least, most] = decimalsOf.number;
   if (/^-?\d+$/.test(text) && Number(text) >= least && Number(text) <= most) return Number(text);
   throw argumentInvalid(`--round takes a number of decimal places from ${least} to ${most}, not "${text}"`);
 }
 
 /** Splits each `COLUMN=VALUE`. Both sides may contain `=`, so the longest beginning that names a column counts. */
-function pairsOf(columns: readonly ColumnView[], texts: readonly string[] = [], option: string, form: string): [number, string][] {
+function parseColumnPairs(columns: readonly ColumnView[], texts: readonly string[] = [], option: string, form: string): [number, string][] {
   const pairs = texts.map((text): [number, string] => {
     const places = [...text.matchAll(/=/g)].map(({ index }) => index);
-    const place = places.findLast((at) => named(columns, text.slice(0, at)).length > 0) ?? places[0];
+    const place = places.findLast((at) => findColumns(columns, text.slice(0, at)).length > 0) ?? places[0];
     if (place === undefined) throw argumentInvalid(`${option} takes ${form}, not "${text}"`);
-    return [positionOf(columns, text.slice(0, place), option), text.slice(place + 1)];
+    return [findColumnPosition(columns, text.slice(0, place), option), text.slice(place + 1)];
   });
   const [twice] = pairs.find(([column], place) => pairs.findIndex(([other]) => other === column) < place) ?? [];
   if (twice !== undefined) throw argumentInvalid(`${option} names the column "${columns[twice]?.name}" twice`);
@@ -81,7 +84,7 @@ function pairsOf(columns: readonly ColumnView[], texts: readonly string[] = [], 
 }
 
 /** Finds columns by their name, by their number, or by their name in any case and without its unit. */
-function named(columns: readonly ColumnView[], text: string): readonly ColumnView[] {
+function findColumns(columns: readonly ColumnView[], text: string): readonly ColumnView[] {
   const plain = (title: string) => title.normalize('NFC').trim().toLowerCase();
   const rules: ((column: ColumnView) => boolean)[] = [
     ({ name }) => name === text,
@@ -91,8 +94,8 @@ function named(columns: readonly ColumnView[], text: string): readonly ColumnVie
   return rules.map((rule) => columns.filter(rule)).find((found) => found.length > 0) ?? [];
 }
 
-export function positionOf(columns: readonly ColumnView[], text: string, option: string): number {
-  const [found, ...others] = named(columns, text);
+export function findColumnPosition(columns: readonly ColumnView[], text: string, option: string): number {
+  const [found, ...others] = findColumns(columns, text);
   if (found === undefined)
     throw argumentInvalid(`${option} names "${text}", but the dataset has only the columns ${titleList(columns.map(({ name }) => name))}`);
   if (others.length === 0) return found.source;

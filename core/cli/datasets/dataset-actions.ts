@@ -7,12 +7,12 @@ import type { DatasetView } from '../../operations/datasets.ts';
 import type { Call } from '../../services/member/work/member.ts';
 import type { Progress } from '../../services/member/work/progress.ts';
 import { id32 } from '../arguments.ts';
-import { warnIfOld } from '../old-data.ts';
+import { command } from '../command-hints.ts';
 import { addEntries, addResult, formatSeconds, print, printFields, printMessage } from '../output.ts';
 import { printProgress } from '../progress.ts';
-import { command } from '../turns.ts';
+import { warnIfStale } from '../stale-index.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
-import { warnOfMisreadUnits } from './misread-words.ts';
+import { warnOfMisreadUnits } from './misread-units.ts';
 
 /** Shows what a dataset holds, and how far it is published. */
 export async function show(text: string, options: HomeOptions): Promise<void> {
@@ -50,7 +50,7 @@ export async function history(text: string, options: HomeOptions): Promise<void>
   const events = await withMember(options, async (call) => {
     const { datasetId } = await call('dataset.get', { datasetId: id32(text, 'dataset') });
     const { items } = await call('activity.list', { datasetId });
-    await warnIfOld(call);
+    await warnIfStale(call);
     return items.toReversed();
   });
   addEntries('dataset history', events);
@@ -68,7 +68,7 @@ export async function currentId(call: Call, text: string, home: string): Promise
   return dataset.datasetId as Hex;
 }
 
-const proverWords = {
+const proverLabels = {
   webassembly: 'The fast prover made the proofs.',
   snarkjs: 'This processor cannot run the fast prover. snarkjs made the proofs, which takes about ten times as long.',
 } as const;
@@ -81,7 +81,7 @@ export async function publish(text: string, options: HomeOptions & { readonly pr
   });
   addResult('dataset publish', dataset);
   if (dataset.engine === undefined) print('No reading was proved now. If a request needs proofs, the offer makes them for its columns.');
-  else print(`Every reading is proved, once for all buyers. ${proverWords[dataset.engine]}`);
+  else print(`Every reading is proved, once for all buyers. ${proverLabels[dataset.engine]}`);
   print(`To list the open requests, run: ${command('request open', options.home)}`);
 }
 

@@ -1,12 +1,12 @@
 /** Implements `vouchsafe dataset list`. The command has its own file, so that it starts without loading the chain and proof modules. */
 
 import { backlogWarning } from '../../services/member/data/datasets/backlog.ts';
+import { command } from '../command-hints.ts';
 import { addEntries, print, warn } from '../output.ts';
 import { withStored } from '../stored-handlers.ts';
-import { command } from '../turns.ts';
 import type { HomeOptions } from '../unlock.ts';
-import { nodeLines, repeatLine } from './deletion-words.ts';
-import { warnOfMisreadUnits } from './misread-words.ts';
+import { nodeLines, repeatLine } from './deletion-text.ts';
+import { warnOfMisreadUnits } from './misread-units.ts';
 
 const marker = (depth: number) => (depth === 0 ? '' : `${'  '.repeat(depth)}part: `);
 

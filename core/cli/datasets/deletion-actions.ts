@@ -1,10 +1,10 @@
 /** Implements `vouchsafe dataset rename|archive|unarchive|delete`. */
 import { errorOf } from '../../services/hosting/link.ts';
 import { id32 } from '../arguments.ts';
+import { command } from '../command-hints.ts';
 import { addResult, print } from '../output.ts';
-import { command } from '../turns.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
-import { nodeLines, repeatLine } from './deletion-words.ts';
+import { nodeLines, repeatLine } from './deletion-text.ts';
 
 export async function rename(text: string, typed: string, options: HomeOptions): Promise<void> {
   const datasetId = id32(text, 'dataset');
@@ -25,7 +25,7 @@ export async function archive(text: string, archived: boolean, options: HomeOpti
   print(`To see it, run: ${command('dataset list --archived', options.home)}`);
 }
 
-/** A storage node that has not confirmed yet is no failure. It is one if the program could not take the offers back or ask the nodes. */
+/** Succeeds even if a storage node has not confirmed yet. Fails if the offers could not be revoked or the nodes could not be asked. */
 export async function deleteDataset(text: string, options: HomeOptions & { readonly withParts?: boolean }): Promise<void> {
   const datasetId = id32(text, 'dataset');
   const { deletion, kept } = await withMember(options, async (call) => ({

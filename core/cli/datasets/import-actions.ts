@@ -12,12 +12,12 @@ import type { ResponseOf } from '../../operations/table.ts';
 import { isPresetName } from '../../services/member/data/datasets/import-presets.ts';
 import type { Call } from '../../services/member/work/member.ts';
 import { argumentInvalid, id32, wholeNumber } from '../arguments.ts';
+import { command } from '../command-hints.ts';
 import { addResult, print, printFields, printMessage, warn, warnIgnored } from '../output.ts';
-import { precisionWords } from '../precision-words.ts';
+import { describePrecision } from '../precision-text.ts';
 import { withStored } from '../stored-handlers.ts';
-import { command } from '../turns.ts';
 import { type HomeOptions, type PassphraseOptions, withMember } from '../unlock.ts';
-import { type ImportFlags, importOptionsIn, readingLines } from './import-flags.ts';
+import { type ImportFlags, parseImportOptions, readingLines } from './import-flags.ts';
 import { withFiles } from './input-files.ts';
 import { findPreset, presetHint } from './preset-actions.ts';
 
@@ -41,10 +41,10 @@ async function inspectFiles(files: Inputs, options: InspectOptions, signal: Abor
           await withStored({ ...options, home }, (handlers) => handlers['preset.list']()),
           files,
           preset,
-          importOptionsIn(options),
+          parseImportOptions(options),
         );
   const importOptions = withExpectedUnits(
-    withOptions(chosen?.answers ?? {}, importOptionsIn(options)),
+    withOptions(chosen?.answers ?? {}, parseImportOptions(options)),
     Object.entries(chosen?.units ?? {}),
   );
   const reading = await inspectTable(files, { signal }, importOptions);
@@ -78,7 +78,11 @@ interface ImportCommandOptions extends HomeOptions, ImportFlags {
 /** Imports one or more files into a single dataset. */
 export async function importFiles(paths: readonly string[], options: ImportCommandOptions): Promise<void> {
   const dataset = await withMember(options, (call) =>
-    withFiles(paths, async (files, signal) => call('dataset.import', await requestOf(call, files, options), { signal }), options.home),
+    withFiles(
+      paths,
+      async (files, signal) => call('dataset.import', await buildImportRequest(call, files, options), { signal }),
+      options.home,
+    ),
   );
   const { datasetId, report } = dataset;
   printNew(dataset);
@@ -105,12 +109,16 @@ export function printNew(dataset: ResponseOf<'dataset.import'>): void {
   printMessage(...readingLines({ ...report, losses: [] }));
 }
 
-async function requestOf(call: Call, files: readonly (string | InputFile)[], options: ImportCommandOptions): Promise<ImportRequest> {
+async function buildImportRequest(
+  call: Call,
+  files: readonly (string | InputFile)[],
+  options: ImportCommandOptions,
+): Promise<ImportRequest> {
   const { savePreset } = options;
   if (savePreset !== undefined && !isPresetName(savePreset)) throw argumentInvalid('the name of a preset must have 1 to 200 characters');
-  const { chosen, suggested } = await findPreset(await call('preset.list', {}), files, options.preset, importOptionsIn(options));
+  const { chosen, suggested } = await findPreset(await call('preset.list', {}), files, options.preset, parseImportOptions(options));
   if (suggested !== undefined) printMessage(presetHint(suggested));
-  const importOptions = withOptions(chosen?.answers ?? {}, importOptionsIn(options));
+  const importOptions = withOptions(chosen?.answers ?? {}, parseImportOptions(options));
   const requestId = options.for === undefined ? undefined : id32(options.for, 'request');
   warnIgnored('--scale', options.scale, 'every decimal place is kept');
   warnIgnored('--width', options.width, 'all numbers have the same width');
@@ -140,7 +148,7 @@ function printColumns({ rows, report: { columns } }: ResponseOf<'dataset.import'
     const details = [
       kind,
       ...(unit === '' || kind === 'time' ? [] : [unitForPeople(unit)]),
-      ...(rounded ? [precisionWords(decimalText(1n, column.decimals), true)] : []),
+      ...(rounded ? [describePrecision(decimalText(1n, column.decimals), true)] : []),
     ];
     print(`column ${position + 1} "${title}": ${details.join(', ')}`);
   }

@@ -3,7 +3,7 @@ import { english } from '../../base/sentence.ts';
 import { dateOrders, encodings, type ImportOptions, importOptionsSchema } from '../../dataset/import/options.ts';
 import type { ResponseOf } from '../../operations/table.ts';
 import { argumentInvalid, startArgument, wholeNumber, zoneArgument } from '../arguments.ts';
-import { shellWord } from '../turns.ts';
+import { shellWord } from '../command-hints.ts';
 
 type Single =
   | 'encoding'
@@ -66,7 +66,7 @@ const takes: Readonly<Record<Exclude<keyof ImportOptions, 'defaultsToUtc'>, stri
   repeatedHour: '--repeated-hour takes summer or standard',
 };
 
-export function importOptionsIn(options: ImportFlags): ImportOptions {
+export function parseImportOptions(options: ImportFlags): ImportOptions {
   const number = (text: string | undefined, option: string) => (text === 'none' ? 0 : text && wholeNumber(text, option));
   const table = (text: string | undefined, option: string) => (text === 'all' || text === 'none' ? text : number(text, option));
   const columns = (names?: readonly string[]) => (names?.join() === 'none' ? [] : names);

@@ -5,9 +5,9 @@ import { readHeader } from '../../adapters/import/inspect.ts';
 import type { ImportOptions } from '../../dataset/import/options.ts';
 import { type Preset, presetFor } from '../../dataset/import/preset.ts';
 import { presetNamed } from '../../services/member/data/datasets/import-presets.ts';
+import { command, shellWord } from '../command-hints.ts';
 import { addEntries, addResult, print } from '../output.ts';
 import { withStored } from '../stored-handlers.ts';
-import { command, shellWord } from '../turns.ts';
 import type { HomeOptions } from '../unlock.ts';
 
 /** Lists the presets that are stored in this home. A preset is a saved set of import settings. */

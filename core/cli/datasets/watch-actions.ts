@@ -5,8 +5,8 @@ import { english } from '../../base/sentence.ts';
 import { quietSecondsMax, type WatchedFolderView } from '../../operations/datasets.ts';
 import type { ErrorView } from '../../operations/shapes.ts';
 import { argumentInvalid, wholeNumber } from '../arguments.ts';
+import { command } from '../command-hints.ts';
 import { addResult, print } from '../output.ts';
-import { command } from '../turns.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
 
 export async function show(options: HomeOptions): Promise<void> {

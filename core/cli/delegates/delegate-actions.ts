@@ -68,7 +68,7 @@ export async function list(options: HomeOptions): Promise<void> {
 }
 
 export async function deliveries(which: string, options: HomeOptions): Promise<void> {
-  const latest = await withMember(options, async (call) => call('delegate.deliveries', { number: await numberOf(call, which) }));
+  const latest = await withMember(options, async (call) => call('delegate.deliveries', { number: await findDelegateNumber(call, which) }));
   addEntries('delegate deliveries', latest);
   if (latest.length === 0) print('This delegate has no deliveries yet.');
   for (const { atSeconds, side, partner } of latest)
@@ -81,18 +81,20 @@ export async function renew(options: HomeOptions): Promise<void> {
 
 export async function change(which: string, options: HomeOptions & { readonly coins: string }): Promise<void> {
   const workingBalance = String(parseCoins(options.coins, '--coins'));
-  show(await withMember(options, async (call) => call('delegate.change', { number: await numberOf(call, which), workingBalance })));
+  show(
+    await withMember(options, async (call) => call('delegate.change', { number: await findDelegateNumber(call, which), workingBalance })),
+  );
 }
 
 export async function end(which: string, options: HomeOptions): Promise<void> {
-  const ended = await withMember(options, async (call) => call('delegate.end', { number: await numberOf(call, which) }));
+  const ended = await withMember(options, async (call) => call('delegate.end', { number: await findDelegateNumber(call, which) }));
   show(ended);
   if (ended.state === 'ending')
     printMessage('Some of its trades are still running. Repeat this command later to collect their coins, or keep `vouchsafe run` going.');
 }
 
 /** A name means the delegate that has not been ended, or otherwise the newest one. */
-export async function numberOf(call: Call, which: string): Promise<number> {
+export async function findDelegateNumber(call: Call, which: string): Promise<number> {
   if (/^\d{1,9}$/.test(which)) return Number(which);
   const named = (await call('delegate.list', {})).filter(({ name, address }) => name === which || address === which.toLowerCase());
   const found = named.find(isLive) ?? named.at(-1);

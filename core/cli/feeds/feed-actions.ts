@@ -10,29 +10,31 @@ import { refusalEffect } from '../../operations/listings.ts';
 import type { Call } from '../../services/member/work/member.ts';
 import { contentOf, type Template, takeOf } from '../../sharing/listings/template.ts';
 import { addressArgument, argumentInvalid, timeArgument, wholeNumber } from '../arguments.ts';
-import { everyOf } from '../datasets/cut-action.ts';
+import { command } from '../command-hints.ts';
+import { parseInterval } from '../datasets/cut-action.ts';
 import { coins, iso } from '../formats.ts';
-import { healthWords } from '../health-words.ts';
-import { completenessWords, deadlineWords, hoursWords, rowWords } from '../listings/listing-words.ts';
+import { describeHealth } from '../health-text.ts';
+import { describeCompleteness, describeDeadline, describeHours, describeRows } from '../listings/listing-text.ts';
 import { addEntries, addResult, print, printFields, printMessage, warn } from '../output.ts';
 import { type PartyNames, partyNames } from '../party-names.ts';
-import { sumInWords } from '../price-words.ts';
+import { describeSum } from '../price-text.ts';
 import { confirms } from '../questions.ts';
-import { termsWords } from '../requests/catalogue-actions.ts';
-import { claimWords, slotName } from '../trades/trade-words.ts';
-import { command } from '../turns.ts';
+import { describeTerms } from '../requests/catalogue-actions.ts';
+import { describeClaim, slotName } from '../trades/trade-text.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
 import { coverageLines } from './coverage-output.ts';
-import { type AddOptions, type ChangeOptions, changeOf, choiceOf, columnsOf, nameOf } from './feed-options.ts';
+import { type AddOptions, type ChangeOptions, nameArgument, parseColumns, parseFeedChange, parseFeedChoice } from './feed-options.ts';
 import { hoursOf } from './hours-options.ts';
-import { templateColumns, unanswered } from './template-columns.ts';
+import { answerNeeded, templateColumns } from './template-columns.ts';
 
 export async function add(name: string, options: AddOptions): Promise<void> {
-  const chosen = await choiceOf(nameOf(name), options);
+  const chosen = await parseFeedChoice(nameArgument(name), options);
   await withMember(options, async (call) => {
     const { template } = chosen;
-    const source = nameOf(options.source);
-    const columns = await (template ? templateColumns(call, template, options) : columnsOf(call, source, options.columns ?? [], options));
+    const source = nameArgument(options.source);
+    const columns = await (template
+      ? templateColumns(call, template, options)
+      : parseColumns(call, source, options.columns ?? [], options));
     const choice = { ...chosen, columns };
     const plan = await call('feed.plan', choice);
     const mustAgree = template !== undefined && !options.yes;
@@ -43,7 +45,7 @@ export async function add(name: string, options: AddOptions): Promise<void> {
     for (const line of adviceLines(plan, choice)) warn(line);
     if (options.dryRun) return addResult('feed add', plan);
     if (mustAgree && !(await confirms('Start this feed?')))
-      throw unanswered('You have not agreed to the feed.', 'To agree without a question, add --yes.');
+      throw answerNeeded('You have not agreed to the feed.', 'To agree without a question, add --yes.');
     const feed = await call('feed.add', choice);
     await report(call, feed, options);
     if (template) printMessage(...sendingLines(feed, options));
@@ -62,8 +64,8 @@ function leavingLines({ name, columns, cadence, recordWithinSeconds }: Template,
         `  ${choice.columns[place]?.series} as "${column.title}": ${english(contentOf(column))}, ${rule(takeOf(column, cadence))}`,
     ),
     `To: ${admits === 'link' ? 'every member who has the link' : 'every member'}${needsApproval ? ', after your approval' : ''}`,
-    `Price: ${priceWords({ price, cadence })}${price === '0' ? ' (--price sets one)' : ''}`,
-    ...(recordWithinSeconds === null ? [] : [`Deadline: ${deadlineWords(recordWithinSeconds)}`]),
+    `Price: ${describePeriodPrice({ price, cadence })}${price === '0' ? ' (--price sets one)' : ''}`,
+    ...(recordWithinSeconds === null ? [] : [`Deadline: ${describeDeadline(recordWithinSeconds)}`]),
   ];
 }
 
@@ -76,15 +78,15 @@ function sendingLines({ listingId, price }: FeedView, { home }: HomeOptions): st
 }
 
 export async function change(name: string, options: ChangeOptions): Promise<void> {
-  const changes = await changeOf(options);
+  const changes = await parseFeedChange(options);
   const changesHours = [options.hours, options.daysOff, options.zone].some((value) => value !== undefined);
   if (options.columnTake !== undefined && options.addColumns === undefined)
     throw argumentInvalid('--column-take needs --add-columns. A column keeps its rule, so another rule needs a new feed');
   if (!changesHours && [...Object.values(changes), options.addColumns].every((value) => value === undefined))
     throw argumentInvalid('say what should change, for example with --price');
   await withMember(options, async (call) => {
-    const { source, keepDays, cadence } = await call('feed.get', { name: nameOf(name) });
-    const addColumns = await columnsOf(call, source, options.addColumns ?? [], options);
+    const { source, keepDays, cadence } = await call('feed.get', { name: nameArgument(name) });
+    const addColumns = await parseColumns(call, source, options.addColumns ?? [], options);
     const hours = changesHours ? hoursOf(options, cadence.hours) : undefined;
     if (hours === null && options.zone !== undefined) throw argumentInvalid('--zone needs --hours. The zone of the periods cannot change');
     const feed = await call('feed.change', { name, ...changes, addColumns, hours });
@@ -115,34 +117,34 @@ export async function list(options: HomeOptions): Promise<void> {
   if (feeds.length === 0) print('You have no feeds.');
   for (const feed of feeds) {
     const active = feed.subscribers.filter(({ isActive, state }) => isActive && state === 'admitted').length;
-    print(`${feed.name}  ${feed.state}  ${priceWords(feed)}  subscribers: ${active}  earned: ${sumInWords(feed.earned)}`);
-    if (feed.state !== 'ended') print(`  ${healthWords(feed.health)}`);
+    print(`${feed.name}  ${feed.state}  ${describePeriodPrice(feed)}  subscribers: ${active}  earned: ${describeSum(feed.earned)}`);
+    if (feed.state !== 'ended') print(`  ${describeHealth(feed.health)}`);
   }
 }
 
 export async function show(name: string, options: HomeOptions & { readonly all?: boolean; readonly coverage?: boolean }): Promise<void> {
   await withMember(options, async (call) => {
-    const feed = await call('feed.get', { name: nameOf(name) });
+    const feed = await call('feed.get', { name: nameArgument(name) });
     const page = { name, withColumns: options.coverage, ...(!options.all && { limit: Math.max(1, feed.recent.length) }) };
     const periods = options.all || options.coverage ? (await call('feed.periods', page)).items.toReversed() : feed.recent;
     const names = await report(call, feed, options);
     warn(...feed.warnings.map(english));
     addResult('feed show', { periods });
-    print(termsWords((feed.terms?.hash ?? null) as Hex | null, options.home), ...conditionLines(feed));
+    print(describeTerms((feed.terms?.hash ?? null) as Hex | null, options.home), ...conditionLines(feed));
     for (const { buyer, state, isActive, paid, earned, version } of feed.subscribers)
       print(
-        `Subscriber ${buyer}  ${isActive ? state : 'inactive'}  paid periods: ${paid}  earned: ${sumInWords(earned)}  version: ${version}  ${names.words(buyer)}`,
+        `Subscriber ${buyer}  ${isActive ? state : 'inactive'}  paid periods: ${paid}  earned: ${describeSum(earned)}  version: ${version}  ${names.words(buyer)}`,
       );
     for (const period of periods) print(periodLine(period), ...coverageLines(period.columns ?? []));
   });
 }
 
 export async function steer(step: 'pause' | 'resume' | 'end', name: string, options: HomeOptions): Promise<void> {
-  await withMember(options, async (call) => report(call, await call(`feed.${step}`, { name: nameOf(name) }), options));
+  await withMember(options, async (call) => report(call, await call(`feed.${step}`, { name: nameArgument(name) }), options));
 }
 
 export async function approve(name: string, buyer: string, options: HomeOptions & { readonly refuse?: boolean }): Promise<void> {
-  const asked = { name: nameOf(name), buyer: addressArgument(buyer), approved: options.refuse !== true };
+  const asked = { name: nameArgument(name), buyer: addressArgument(buyer), approved: options.refuse !== true };
   const feed = await withMember(options, (call) => call('feed.approve', asked));
   addResult('feed approve', { name: feed.name, buyer: asked.buyer, approved: asked.approved });
   print(`${asked.buyer} is ${asked.approved ? 'approved' : 'refused'} for the feed "${feed.name}".`);
@@ -160,10 +162,10 @@ export async function importStretch(
   if (fromMs >= toMs) throw argumentInvalid('--to must lie after --from. A date alone means the start of that day');
   if (options.unit !== undefined && options.columns === undefined) throw argumentInvalid('--unit needs --columns');
   if (options.columnTake !== undefined && options.columns === undefined) throw argumentInvalid('--column-take needs --columns');
-  const asked = { name: nameOf(source), fromMs, toMs, every: everyOf(options), datasetName: options.name || undefined };
+  const asked = { name: nameArgument(source), fromMs, toMs, every: parseInterval(options), datasetName: options.name || undefined };
   const pseudonymIndex = wholeNumber(options.pseudonym, '--pseudonym');
   const { datasetId, name, rows, columns, rounded, warnings } = await withMember(options, async (call) => {
-    const chosen = options.columns && (await columnsOf(call, source, options.columns, options));
+    const chosen = options.columns && (await parseColumns(call, source, options.columns, options));
     return call('source.import', { ...asked, columns: chosen, pseudonymIndex });
   });
   const markedColumns = columns.map((column) => ({ ...column, rounded: rounded.includes(column.name) }));
@@ -182,20 +184,20 @@ async function report(call: Call, feed: FeedView, options: HomeOptions): Promise
   addResult('feed change', feedFields(feed, names));
   printFields({
     Feed: `${feed.name} (${feed.state})`,
-    Health: healthWords(feed.health),
+    Health: describeHealth(feed.health),
     Source: feed.source,
     ...(feed.template !== null && { Template: feed.template }),
     Columns: feed.columns.map(({ title, unit }) => (unit === '' ? title : `${title} [${unitForPeople(unit)}]`)).join(', '),
-    Rows: rowWords(feed.cadence),
-    'Working hours': hoursWords(feed.cadence),
-    Price: priceWords(feed),
-    Completeness: completenessWords(feed),
-    Deadline: deadlineWords(feed.recordWithinSeconds),
+    Rows: describeRows(feed.cadence),
+    'Working hours': describeHours(feed.cadence),
+    Price: describePeriodPrice(feed),
+    Completeness: describeCompleteness(feed),
+    Deadline: describeDeadline(feed.recordWithinSeconds),
     Settings: feedSettingList.map(([name, setting]) => `${setting.flag} ${settingText(setting, feed[name])}`).join(' '),
     'First period': iso(feed.cadence.firstMs),
     Listing: `${feed.listingId}, version ${feed.version}`,
     Link: feed.partnersOnly ? 'none, only for partners (see share list)' : feed.link,
-    Earned: sumInWords(feed.earned),
+    Earned: describeSum(feed.earned),
     ...(feed.late > 0 && { 'Late readings': feed.late }),
   });
   if (feed.obstacle !== null) warn(`${english(feed.obstacle.what)} ${english(feed.obstacle.remedy)}`);
@@ -207,12 +209,12 @@ function warnIfIdle({ state, isKeptGoing }: FeedView, { home }: HomeOptions): vo
   if (state === 'running' && !isKeptGoing) warn(`The feed closes and sells periods only while this runs: ${command('run', home)}`);
 }
 
-function priceWords({ price, cadence: { periodSeconds, zone } }: Pick<FeedView, 'price'> & Pick<Template, 'cadence'>): string {
+function describePeriodPrice({ price, cadence: { periodSeconds, zone } }: Pick<FeedView, 'price'> & Pick<Template, 'cadence'>): string {
   return `${price === '0' ? 'free' : `${coins(price)} coins`} for each ${intervalText(1000 * periodSeconds)}${zone ? ` (${zone})` : ''}`;
 }
 
 function conditionLines({ conditions }: Pick<FeedView, 'conditions'>): string[] {
-  const lines = conditions.slots.map((slot) => `  ${slotName(slot)}: ${slot.claims.map((claim) => claimWords(slot, claim)).join(', ')}`);
+  const lines = conditions.slots.map((slot) => `  ${slotName(slot)}: ${slot.claims.map((claim) => describeClaim(slot, claim)).join(', ')}`);
   return ['A period is sold only if it meets these conditions:', ...lines];
 }
 

@@ -12,7 +12,7 @@ import type { Call } from '../../services/member/work/member.ts';
 import { DAY_SECONDS } from '../../sharing/listings/periods.ts';
 import { readTemplate } from '../../sharing/listings/template.ts';
 import { argumentInvalid, numberArgument, parseCoins, timeArgument, wholeNumber, zoneArgument } from '../arguments.ts';
-import { everyOf } from '../datasets/cut-action.ts';
+import { parseInterval } from '../datasets/cut-action.ts';
 import type { HomeOptions } from '../unlock.ts';
 import { type HoursOptions, hoursOf } from './hours-options.ts';
 
@@ -54,8 +54,8 @@ type TextOption = 'template' | 'period' | 'price' | 'every' | 'take' | 'from' | 
 const given = <Value>(text: string | undefined, read: (text: string) => Value) => (text === undefined ? undefined : read(text));
 
 /** Returns the choice without its columns, which need the source's series. */
-export async function choiceOf(name: string, options: AddOptions): Promise<Omit<FeedChoice, 'columns'>> {
-  if (options.template === undefined) return ownChoice(name, options, secondsOf(options.period ?? '', '--period'));
+export async function parseFeedChoice(name: string, options: AddOptions): Promise<Omit<FeedChoice, 'columns'>> {
+  if (options.template === undefined) return ownChoice(name, options, durationArgument(options.period ?? '', '--period'));
   if (options.zone !== undefined && (options.hours ?? options.daysOff ?? options.from) === undefined)
     throw argumentInvalid('--zone needs --hours. The template sets the zone of the periods');
   const template = readTemplate(await textFile(options.template, say`the template`));
@@ -66,7 +66,7 @@ export async function choiceOf(name: string, options: AddOptions): Promise<Omit<
 
 async function ownChoice(name: string, options: AddOptions, periodSeconds: number): Promise<Omit<FeedChoice, 'columns'>> {
   const zone = given(options.zone, (text) => zoneArgument(text, '--zone'));
-  const promises = await promisesOf(options);
+  const promises = await parsePromises(options);
   const hours = hoursOf(options, null);
   return {
     name,
@@ -76,14 +76,14 @@ async function ownChoice(name: string, options: AddOptions, periodSeconds: numbe
     periodSeconds,
     zone: hours === null || periodSeconds === DAY_SECONDS ? zone?.name : undefined,
     hours,
-    every: everyOf(options),
+    every: parseInterval(options),
     fromMs: given(options.from, (text) => timeArgument(text, '--from', 'start', zone).atMs),
     between: promises.between ?? [],
     checkOnDelivery: options.checkOnDelivery === true,
     chart: options.chart,
     chartLater: options.chartLater,
-    recordWithinSeconds: recordWithinOf(options),
-    ...settingsOf(options),
+    recordWithinSeconds: parseRecordWithin(options),
+    ...parseSettings(options),
     admits: options.unlisted ? 'link' : options.askMe ? 'approved' : 'all',
     needsApproval: options.askMe,
     pseudonymIndex: wholeNumber(options.pseudonym, '--pseudonym'),
@@ -91,73 +91,73 @@ async function ownChoice(name: string, options: AddOptions, periodSeconds: numbe
 }
 
 /** Returns the change without its added columns, which need the source's series. */
-export async function changeOf(options: ChangeOptions) {
+export async function parseFeedChange(options: ChangeOptions) {
   return {
-    ...(await promisesOf(options)),
+    ...(await parsePromises(options)),
     ...(options.terms ? {} : { terms: null }),
     price: given(options.price, (text) => String(parseCoins(text, '--price'))),
     dropRanges: options.dropRange,
-    newName: given(options.name, nameOf),
-    ...settingsOf(options),
+    newName: given(options.name, nameArgument),
+    ...parseSettings(options),
   };
 }
 
-export function recordWithinOf({ recordWithin }: { readonly recordWithin?: string }): number | undefined {
-  return given(recordWithin, (text) => secondsOf(text, '--record-within'));
+export function parseRecordWithin({ recordWithin }: { readonly recordWithin?: string }): number | undefined {
+  return given(recordWithin, (text) => durationArgument(text, '--record-within'));
 }
 
-export function nameOf(text: string): string {
+export function nameArgument(text: string): string {
   if (text.trim() === '' || text.length > 80) throw argumentInvalid('a name must have 1 to 80 characters');
   return text;
 }
 
-function settingsOf(options: object) {
+function parseSettings(options: object) {
   const texts: Record<string, string | undefined> = { ...options };
-  return mapFeedSettings((setting) => given(texts[new Option(setting.flag).attributeName()], (text) => settingOf(setting, text)));
+  return mapFeedSettings((setting) => given(texts[new Option(setting.flag).attributeName()], (text) => parseSetting(setting, text)));
 }
 
-function settingOf(setting: FeedSetting, text: string): number {
+function parseSetting(setting: FeedSetting, text: string): number {
   const { flag, unit, least, most = WAIT_SECONDS_MAX } = setting;
   if (unit !== 'seconds') return wholeNumber(text, flag, least, setting.most);
-  const seconds = secondsOf(text, flag);
+  const seconds = durationArgument(text, flag);
   if (seconds >= least && seconds <= most) return seconds;
   throw argumentInvalid(`${flag} takes a length from ${settingText(setting, least)} to ${settingText(setting, most)}, not "${text}"`);
 }
 
-async function promisesOf({ description, keywords, licence, termsFile, between, minRows, coverage, maxGap }: PromiseOptions) {
+async function parsePromises({ description, keywords, licence, termsFile, between, minRows, coverage, maxGap }: PromiseOptions) {
   const terms = licence === undefined ? await given(termsFile, (path) => textFile(path, say`the terms of use`)) : licences[licence];
   return {
     description,
     keywords,
     terms,
-    between: between?.map(rangeOf),
+    between: between?.map(parseRange),
     minRows: given(minRows, (text) => wholeNumber(text, '--min-rows', 1)),
-    coverage: coverage === false ? null : given(coverage, percentOf),
-    maxGapSeconds: maxGap === false ? null : given(maxGap, gapOf),
+    coverage: coverage === false ? null : given(coverage, parsePercent),
+    maxGapSeconds: maxGap === false ? null : given(maxGap, parseGap),
   };
 }
 
-/** Up to 1, a number may be meant as a fraction. */
-function percentOf(text: string): number {
+/** Parses `--coverage`. It refuses a number up to 1, because the user may mean a fraction. */
+function parsePercent(text: string): number {
   const percent = Number(/^(\d{1,3}(?:\.\d{1,4})?) ?%?$/.exec(text.trim())?.[1]);
   if (percent > 1 && percent <= 100) return percent;
   throw argumentInvalid(`--coverage takes a percentage above 1 and up to 100, such as 95 or 99.5, not "${text}"`);
 }
 
-function gapOf(text: string): number {
-  const seconds = secondsOf(text, '--max-gap');
+function parseGap(text: string): number {
+  const seconds = durationArgument(text, '--max-gap');
   if (seconds === 0) throw argumentInvalid('--max-gap must be at least 1s');
   return seconds;
 }
 
-export function secondsOf(text: string, option: string): number {
+export function durationArgument(text: string, option: string): number {
   const [, count, unit] = /^(\d{1,8}) ?(s|m|min|h|d)$/.exec(text.trim() === '0' ? '0s' : text.trim()) ?? [];
   const seconds = (Number(count) * intervalUnits[unit === 'm' ? 'min' : (unit as keyof typeof intervalUnits)]) / 1000;
   if (seconds <= WAIT_SECONDS_MAX) return seconds;
   throw argumentInvalid(`${option} takes a length of at most 30d, such as 30s, 15min or 1h, not "${text}"`);
 }
 
-function rangeOf(text: string): FeedChoice['between'][number] {
+function parseRange(text: string): FeedChoice['between'][number] {
   const [, title, low, high] = /^(.+)=([^=]+?)(?<!\.)\.\.(?!\.)([^=]+)$/s.exec(text) ?? [];
   if (title === undefined || low === undefined || high === undefined)
     throw argumentInvalid(`--between takes TITLE=LOW..HIGH, such as temperature=-10..80, not "${text}"`);
@@ -165,7 +165,7 @@ function rangeOf(text: string): FeedChoice['between'][number] {
 }
 
 /** Reads each `SERIES=TITLE`. A series' name may contain `=`, so the longest beginning that names a series counts. */
-export async function columnsOf(
+export async function parseColumns(
   call: Call,
   source: string,
   texts: readonly string[],
@@ -180,8 +180,8 @@ export async function columnsOf(
       throw argumentInvalid(`A column is SERIES or SERIES=TITLE, each of at most 300 characters, not "${text}"`);
     columns.push({ series: text.slice(0, end), title: end === text.length ? undefined : text.slice(end + 1) });
   }
-  for (const [column, unit] of valuesOf(columns, '--unit', 'UNIT', options.unit)) column.unit = unit;
-  for (const [column, which] of valuesOf(columns, '--column-take', 'WHICH', options.columnTake)) {
+  for (const [column, unit] of parseColumnValues(columns, '--unit', 'UNIT', options.unit)) column.unit = unit;
+  for (const [column, which] of parseColumnValues(columns, '--column-take', 'WHICH', options.columnTake)) {
     column.take = takes.find((take) => take === which);
     if (column.take === undefined) throw argumentInvalid(`--column-take takes mean, min, max or last for a column, not "${which}"`);
   }
@@ -189,7 +189,7 @@ export async function columnsOf(
 }
 
 /** Reads each `TITLE=VALUE` of an option. */
-export function valuesOf<Column extends Partial<FeedChoice['columns'][number]>>(
+export function parseColumnValues<Column extends Partial<FeedChoice['columns'][number]>>(
   columns: readonly Column[],
   option: string,
   placeholder: string,

@@ -18,12 +18,12 @@ export function hoursOf({ hours, daysOff, zone }: HoursOptions, before: WorkingH
   if (zoneName === undefined) throw argumentInvalid("--hours and --days-off need the plant's time zone, such as --zone Europe/Berlin");
   return {
     zone: zoneName,
-    shifts: hours ? shiftsOf(hours.join(' ')) : (kept?.shifts ?? [allWeek]),
-    daysOff: daysOff === undefined ? (kept?.daysOff ?? []) : daysOffOf((daysOff || []).join(' ')),
+    shifts: hours ? parseShifts(hours.join(' ')) : (kept?.shifts ?? [allWeek]),
+    daysOff: daysOff === undefined ? (kept?.daysOff ?? []) : parseDaysOff((daysOff || []).join(' ')),
   };
 }
 
-function shiftsOf(text: string): WorkingHours['shifts'] {
+function parseShifts(text: string): WorkingHours['shifts'] {
   const read = readShifts(text);
   if (read.ok) return read.value;
   throw argumentInvalid(
@@ -31,7 +31,7 @@ function shiftsOf(text: string): WorkingHours['shifts'] {
   );
 }
 
-function daysOffOf(text: string): WorkingHours['daysOff'] {
+function parseDaysOff(text: string): WorkingHours['daysOff'] {
   const read = readDaysOff(text);
   if (read.ok) return read.value;
   throw argumentInvalid(`--days-off takes up to ${DAYS_OFF_MAX} days or ranges, such as 2027-05-01 2027-12-24..2027-12-31, not "${text}"`);

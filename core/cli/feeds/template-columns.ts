@@ -1,4 +1,4 @@
-/** Matches a source's series to the columns of a template. What the options leave open is a question. */
+/** Matches a source's series to the columns of a template. It asks the user for each match and unit that the options do not give. */
 import { AppError } from '../../base/app-error.ts';
 import { english } from '../../base/sentence.ts';
 import { sureSpelling } from '../../dataset/units/spelling.ts';
@@ -9,26 +9,26 @@ import type { Call } from '../../services/member/work/member.ts';
 import { contentOf, type Template, type TemplateColumn } from '../../sharing/listings/template.ts';
 import { seriesDiffers, seriesFit, suggestedSeries, unitStatement } from '../../sharing/listings/template-series.ts';
 import { argumentInvalid } from '../arguments.ts';
+import { shellWord } from '../command-hints.ts';
 import { warn } from '../output.ts';
 import { ask, canAsk, confirms } from '../questions.ts';
-import { shellWord } from '../turns.ts';
-import { type AddOptions, columnsOf, valuesOf } from './feed-options.ts';
+import { type AddOptions, parseColumns, parseColumnValues } from './feed-options.ts';
 
 const SERIES_SHOWN = 20;
 
-export function unanswered(what: string, remedy: string): AppError {
+export function answerNeeded(what: string, remedy: string): AppError {
   return new AppError('ANSWER_NEEDED', { what, consequence: 'Nothing was changed.', remedy });
 }
 
 export async function templateColumns(call: Call, template: Template, options: AddOptions): Promise<FeedChoice['columns']> {
   const { items: all } = await call('source.series', { name: options.source });
-  const chosen = givenSeries(template, await columnsOf(call, options.source, options.columns ?? [], {}), all);
-  const units = valuesOf(template.columns, '--unit', 'UNIT', options.unit);
+  const chosen = givenSeries(template, await parseColumns(call, options.source, options.columns ?? [], {}), all);
+  const units = parseColumnValues(template.columns, '--unit', 'UNIT', options.unit);
   const mayAsk = canAsk() && !options.yes;
   const unused = () => all.filter(({ name }) => ![...chosen.values()].includes(name));
   const open = template.columns.filter((column) => !chosen.has(column));
   if (open.length > 0 && all.length === 0)
-    throw unanswered(`The source "${options.source}" has no readings yet.`, 'Try again when its first readings have arrived.');
+    throw answerNeeded(`The source "${options.source}" has no readings yet.`, 'Try again when its first readings have arrived.');
   const suggested = suggestedSeries(open, unused());
   if (open.length > 0 && !mayAsk) throw unmatched(open, suggested);
   for (const [place, column] of open.entries()) chosen.set(column, await askForSeries(column, unused(), suggested[place]));
@@ -44,7 +44,7 @@ export async function templateColumns(call: Call, template: Template, options: A
   }
   const pairs = unconfirmed.map(({ title, unit }) => `${title}=${sureSpelling(unit, title)}`);
   if (unconfirmed.length > 0)
-    throw unanswered(
+    throw answerNeeded(
       `The source does not show the unit of ${unconfirmed.map((column) => `"${seriesOf(column)}"`).join(', ')}.`,
       `If the machine sends these units, add: ${flags('--unit', pairs)}`,
     );
@@ -65,7 +65,7 @@ function givenSeries(template: Template, given: FeedChoice['columns'], all: read
 
 function unmatched(columns: readonly TemplateColumn[], suggested: readonly (SourceSeriesView | undefined)[]): AppError {
   const pairs = columns.map(({ title }, place) => `${suggested[place]?.name ?? 'SERIES'}=${title}`);
-  return unanswered(
+  return answerNeeded(
     `No series is chosen for ${columns.map(({ title }) => `"${title}"`).join(', ')}.`,
     `Look up the series with source show, and add for example: ${flags('--columns', pairs)}`,
   );

@@ -8,12 +8,12 @@ import type { Call } from '../../services/member/work/member.ts';
 import { readInvitation } from '../../sharing/listings/invitation.ts';
 import { linkOf } from '../../sharing/listings/link.ts';
 import { argumentInvalid } from '../arguments.ts';
-import { nameOf } from '../feeds/feed-options.ts';
+import { command } from '../command-hints.ts';
+import { nameArgument } from '../feeds/feed-options.ts';
 import { addResult, setExitCode, warn, warnIgnored } from '../output.ts';
 import { printInvitation } from '../shares/share-output.ts';
-import { type AcceptingOptions, accepted } from '../subscriptions/accepting.ts';
-import { limitsIn, subscribe } from '../subscriptions/subscription-actions.ts';
-import { command } from '../turns.ts';
+import { type AcceptingOptions, acceptListing } from '../subscriptions/listing-consent.ts';
+import { parseLimits, subscribe } from '../subscriptions/subscription-actions.ts';
 import { withMember } from '../unlock.ts';
 import { printMachines } from './fleet-output.ts';
 
@@ -35,8 +35,8 @@ export async function add(name: string, feed: string, options: AddOptions): Prom
   const { from, until, payAgain, ownerName } = options;
   if (invitation !== undefined && (from ?? until ?? payAgain) !== undefined)
     throw argumentInvalid('--from, --until and --pay-again are only for a link; an invitation has its own times');
-  const limits = limitsIn(options);
-  const choice = { name: nameOf(name), machine: nameOf(options.as), listing, ownerName, replaces: options.replace };
+  const limits = parseLimits(options);
+  const choice = { name: nameArgument(name), machine: nameArgument(options.as), listing, ownerName, replaces: options.replace };
   await withMember(options, async (call) => {
     const { subscriptionId, version, warnings } = await call('fleet.check', choice);
     warn(...warnings.map(english));
@@ -47,7 +47,7 @@ export async function add(name: string, feed: string, options: AddOptions): Prom
     else if (subscriptionId === null)
       await subscribe(
         call,
-        { ...(await accepted(call, listing, options)), version, untilMs: OPEN_END_MS, ...limits, payAgain },
+        { ...(await acceptListing(call, listing, options)), version, untilMs: OPEN_END_MS, ...limits, payAgain },
         options.home,
       );
     const machine = await call('fleet.add', choice).catch((error: unknown) => {
@@ -60,9 +60,9 @@ export async function add(name: string, feed: string, options: AddOptions): Prom
   });
 }
 
-/** As for a link, the price is accepted by giving a budget, unless the user names one. */
+/** Accepts the invitation at the listing's present price, or at the one in `--price`. */
 async function acceptInvitation(call: Call, invitation: string, options: AddOptions): Promise<void> {
-  const { price, terms, pseudonymIndex } = await accepted(call, linkOf(readInvitation(invitation).share), options);
-  const view = await call('invitation.accept', { invitation, pseudonymIndex, price, terms, budget: limitsIn(options).budget });
+  const { price, terms, pseudonymIndex } = await acceptListing(call, linkOf(readInvitation(invitation).share), options);
+  const view = await call('invitation.accept', { invitation, pseudonymIndex, price, terms, budget: parseLimits(options).budget });
   printInvitation(view, options.home, 'fleet add');
 }

@@ -10,38 +10,38 @@ import { fleetOnChain } from '../../operations/fleets.ts';
 import type { Call } from '../../services/member/work/member.ts';
 import { readTemplate, TEMPLATE_FORMAT, templateText } from '../../sharing/listings/template.ts';
 import { argumentInvalid } from '../arguments.ts';
-import { nameOf } from '../feeds/feed-options.ts';
+import { command, shellWord } from '../command-hints.ts';
+import { nameArgument } from '../feeds/feed-options.ts';
 import { addEntries, addResult, print, printMessage } from '../output.ts';
-import { sumInWords } from '../price-words.ts';
+import { describeSum } from '../price-text.ts';
 import { printProgress } from '../progress.ts';
-import { type DestinationOptions, destinationIn } from '../subscriptions/destination.ts';
-import { type ExportOptions, exportIn, reportExport } from '../subscriptions/exporting.ts';
-import { command, shellWord } from '../turns.ts';
+import { type DestinationOptions, parseDestination } from '../subscriptions/destination.ts';
+import { type ExportOptions, parseExport, reportExport } from '../subscriptions/period-export.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
 import { feedArgument } from './adding.ts';
-import { countWords, reportFleet } from './fleet-output.ts';
+import { describeMachineCount, reportFleet } from './fleet-output.ts';
 
 type CreateOptions = HomeOptions & DestinationOptions & { into: string; like?: string; template?: string; out?: string };
 
 export async function create(typed: string, options: CreateOptions): Promise<void> {
-  const name = nameOf(typed);
-  const shape = await shapeIn(options);
+  const name = nameArgument(typed);
+  const shape = await readFleetShape(options);
   const out = options.out === undefined ? undefined : await templatePath(options.out, name);
   await withMember(options, async (call) => {
-    reportFleet(await call('fleet.create', { name, ...shape, path: options.into, ...(await destinationIn(options)) }));
+    reportFleet(await call('fleet.create', { name, ...shape, path: options.into, ...(await parseDestination(options)) }));
     printMessage('', english(fleetOnChain), '');
     if (out !== undefined) await writeTemplate(call, name, out);
     print(`Add each machine with: ${command(`fleet add ${shellWord(name)} LINK --as MACHINE --budget COINS`, options.home)}`);
   });
 }
 
-async function shapeIn({ like, template }: CreateOptions) {
+async function readFleetShape({ like, template }: CreateOptions) {
   if (like !== undefined) return { like: (await feedArgument(like)).listing };
   if (template === undefined) throw argumentInvalid('give --like with the link of a feed, or --template with a file');
   return { template: templateText(readTemplate(await textFile(template, verbatim('the template')))) };
 }
 
-/** Only an earlier template of this fleet is replaced. */
+/** Resolves `--out`. It refuses to overwrite a file that is not a template of this fleet. */
 async function templatePath(out: string, name: string): Promise<string> {
   requireLocalPath(out);
   if (!existsSync(out)) return resolve(out);
@@ -57,7 +57,7 @@ async function writeTemplate(call: Call, name: string, path: string): Promise<vo
 }
 
 export async function saveTemplate(typed: string, options: HomeOptions & { out: string }): Promise<void> {
-  const name = nameOf(typed);
+  const name = nameArgument(typed);
   const path = await templatePath(options.out, name);
   await withMember(options, (call) => writeTemplate(call, name, path));
 }
@@ -66,34 +66,41 @@ export function list(options: HomeOptions): Promise<void> {
   return withMember(options, async (call) => {
     const views = await call('fleet.list', {});
     if (views.length === 0) print(`No fleet yet. Create one with: ${command('fleet create NAME --like LINK --into FOLDER', options.home)}`);
-    for (const view of views) print(`${view.name}  machines: ${countWords(view)}  spent: ${sumInWords(view.spent)}  ${view.into}`);
+    for (const view of views)
+      print(`${view.name}  machines: ${describeMachineCount(view)}  spent: ${describeSum(view.spent)}  ${view.into}`);
     addEntries('fleet list', views);
   });
 }
 
 export function show(name: string, options: HomeOptions): Promise<void> {
-  return withMember(options, async (call) => reportFleet(await call('fleet.get', { name: nameOf(name) })));
+  return withMember(options, async (call) => reportFleet(await call('fleet.get', { name: nameArgument(name) })));
 }
 
 export function change(name: string, options: HomeOptions & DestinationOptions): Promise<void> {
   return withMember(options, async (call) => {
-    const destination = await destinationIn(options);
+    const destination = await parseDestination(options);
     if (Object.keys(destination).length === 0) throw argumentInvalid('give --into, --compact or --keep-days');
-    reportFleet(await call('fleet.into', { name: nameOf(name), ...destination }));
+    reportFleet(await call('fleet.into', { name: nameArgument(name), ...destination }));
   });
 }
 
 export async function exportMachines(name: string, file: string, options: ExportOptions & { machines?: string[] }): Promise<void> {
-  const asked = { name: nameOf(name), machines: options.machines?.map((machine) => nameOf(machine)), ...(await exportIn(file, options)) };
+  const asked = {
+    name: nameArgument(name),
+    machines: options.machines?.map((machine) => nameArgument(machine)),
+    ...(await parseExport(file, options)),
+  };
   await withMember(options, async (call) => reportExport(file, await call('fleet.export', asked, { onProgress: printProgress })));
 }
 
 export function remove(name: string, machine: string, options: HomeOptions): Promise<void> {
-  return withMember(options, async (call) => reportFleet(await call('fleet.remove', { name: nameOf(name), machine: nameOf(machine) })));
+  return withMember(options, async (call) =>
+    reportFleet(await call('fleet.remove', { name: nameArgument(name), machine: nameArgument(machine) })),
+  );
 }
 
 export async function dissolve(name: string, options: HomeOptions): Promise<void> {
-  await withMember(options, (call) => call('fleet.dissolve', { name: nameOf(name) }));
+  await withMember(options, (call) => call('fleet.dissolve', { name: nameArgument(name) }));
   addResult('fleet dissolve', { removed: true });
   print(`The table stays as it is. The subscriptions go on buying: ${command('subscription list', options.home)}`);
 }

@@ -5,15 +5,15 @@ import { english } from '../../base/sentence.ts';
 import { intervalText } from '../../dataset/table/intervals.ts';
 import { unitForPeople } from '../../dataset/units/for-people.ts';
 import type { FleetMachineView, FleetSummaryView, FleetView } from '../../operations/fleets.ts';
-import { completenessWords, deadlineWords, rowWords } from '../listings/listing-words.ts';
+import { describeCompleteness, describeDeadline, describeRows } from '../listings/listing-text.ts';
 import { addResult, alignedRows, formatSeconds, print, printFields, warn } from '../output.ts';
-import { sumInWords } from '../price-words.ts';
+import { describeSum } from '../price-text.ts';
 import { keepDaysWarning } from '../subscriptions/destination.ts';
 
 const NAMES_SHOWN = 5;
 const ID_LENGTH_SHOWN = 12;
 
-export function countWords({ machineCount, working, needAttention }: FleetSummaryView): string {
+export function describeMachineCount({ machineCount, working, needAttention }: FleetSummaryView): string {
   return `${machineCount} (working: ${working}, needing attention: ${needAttention})`;
 }
 
@@ -28,9 +28,9 @@ export function reportFleet(fleet: FleetView): void {
     ...(fleet.bucket?.awsProfile !== undefined && { 'AWS profile': fleet.bucket.awsProfile }),
     compact: fleet.compact ? 'yes' : 'no',
     ...(fleet.keepDays !== null && { 'days kept in the home': fleet.keepDays }),
-    machines: countWords(fleet),
+    machines: describeMachineCount(fleet),
     'paid periods': fleet.paid,
-    spent: sumInWords(fleet.spent),
+    spent: describeSum(fleet.spent),
   });
   if (machines.length > 0) printMachines(machines);
   if (fleet.keepDays !== null) warn(keepDaysWarning);
@@ -42,26 +42,26 @@ function templateFields(template: FleetView['template']) {
   return {
     columns: columns.map(({ title, unit }) => (unit === '' ? title : `${title} (${unitForPeople(unit)})`)).join(', '),
     period: intervalText(1000 * cadence.periodSeconds),
-    rows: rowWords({ every: cadence.every, takes }),
+    rows: describeRows({ every: cadence.every, takes }),
     ranges: promise.between.map(({ title, low, high }) => `${title}=${low}..${high}`).join(', ') || 'none',
-    completeness: completenessWords(template),
+    completeness: describeCompleteness(template),
     readings: template.everyReading ? 'all proved' : 'checked on delivery',
-    deadline: deadlineWords(template.recordWithinSeconds),
+    deadline: describeDeadline(template.recordWithinSeconds),
   };
 }
 
 /** A message that several machines share is printed once. */
 export function printMachines(machines: readonly FleetMachineView[]): void {
   const header = ['machine', 'health', 'last delivery', 'coverage', 'spent', 'budget left', 'subscription'];
-  print('', ...alignedRows([header, ...machines.map(rowOf)]));
-  const messages = machines.flatMap((machine) => messagesOf(machine).map((text) => ({ text, name: machine.name })));
+  print('', ...alignedRows([header, ...machines.map(machineRow)]));
+  const messages = machines.flatMap((machine) => machineMessages(machine).map((text) => ({ text, name: machine.name })));
   for (const [text, same] of Map.groupBy(messages, (message) => message.text)) {
     const names = same.slice(0, NAMES_SHOWN).map(({ name }) => name);
     print(`${names.join(', ')}${same.length > NAMES_SHOWN ? ` and ${same.length - NAMES_SHOWN} more` : ''}: ${text}`);
   }
 }
 
-function rowOf({ name, health, lastDeliveryMs, coverage, spent, budgetLeft, subscriptionId }: FleetMachineView): string[] {
+function machineRow({ name, health, lastDeliveryMs, coverage, spent, budgetLeft, subscriptionId }: FleetMachineView): string[] {
   return [
     name,
     ['waiting', 'ended'].includes(health.cause) ? health.cause : health.state,
@@ -73,7 +73,7 @@ function rowOf({ name, health, lastDeliveryMs, coverage, spent, budgetLeft, subs
   ];
 }
 
-function messagesOf({ health: { needsAttention, cause, why, remedy }, warnings, code }: FleetMachineView): string[] {
+function machineMessages({ health: { needsAttention, cause, why, remedy }, warnings, code }: FleetMachineView): string[] {
   const trouble = needsAttention || cause === 'waiting' ? [`${english(why)}${remedy === null ? '' : ` ${english(remedy)}`}`] : [];
   const confirmation = code === null ? [] : [`Tell the owner this code by phone, unless you are confirmed: ${code}`];
   return [...confirmation, ...trouble, ...warnings.map(english).filter((warning) => !warning.startsWith(english(why)))];

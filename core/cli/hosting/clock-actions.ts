@@ -4,15 +4,15 @@ import { HomeStore } from '../../adapters/home/home-store.ts';
 import { systemClock } from '../../adapters/system/system-clock.ts';
 import { confirmClock, jumpedDaysIn } from '../../services/hosting/clock-jumps.ts';
 import { argumentInvalid } from '../arguments.ts';
+import { command } from '../command-hints.ts';
 import { addResult, print } from '../output.ts';
-import { command } from '../turns.ts';
 
 interface ClockOptions {
   readonly home: string;
 }
 
 export async function show({ home }: ClockOptions): Promise<void> {
-  const { time, jumpedDays } = await clockOf(home);
+  const { time, jumpedDays } = await readClock(home);
   addResult('clock show', { time, jumpedDays });
   print(`This computer's time is ${time}.`);
   if (jumpedDays === 0) return print('No jump waits for a confirmation.');
@@ -21,13 +21,13 @@ export async function show({ home }: ClockOptions): Promise<void> {
 }
 
 export async function confirm({ home }: ClockOptions): Promise<void> {
-  const { time, jumpedDays } = await clockOf(home);
+  const { time, jumpedDays } = await readClock(home);
   await confirmClock(home);
   addResult('clock confirm', { time, jumpedDays });
   print(`The time ${time} is confirmed. Nothing needs a restart.`);
 }
 
-async function clockOf(home: string) {
+async function readClock(home: string) {
   if (!(await HomeStore.exists(home)) && !(await HomeStore.exists(join(home, 'operator'))))
     throw argumentInvalid(`--home must be a home, or the folder of a node or a network, but ${home} is neither`);
   return { time: new Date(systemClock.nowMs()).toISOString(), jumpedDays: await jumpedDaysIn(home) };

@@ -7,18 +7,18 @@ import { changeProxies } from '../../services/operator/changes/proxies.ts';
 import { createProxy, type ProxyFile, proxyFileSchema } from '../../services/proxy/creation.ts';
 import { retiredProxies } from '../../sharing/network-proxies.ts';
 import { argumentInvalid, wholeNumber } from '../arguments.ts';
+import { command } from '../command-hints.ts';
 import { waitForServices } from '../network/network-file-actions.ts';
 import { addResult, print, printFields } from '../output.ts';
-import { command } from '../turns.ts';
 import { type HomeOptions, lockOf, newLockOf } from '../unlock.ts';
-import { type ReachOptions, reachOf } from './reach-options.ts';
+import { parseReach, type ReachOptions } from './reach-options.ts';
 
 /** Makes the home of a proxy. */
 export async function init(options: HomeOptions & ReachOptions & { readonly network: string; readonly port: string }): Promise<void> {
   const { proxy, networkSigner } = await createProxy({
     home: options.home,
     port: wholeNumber(options.port, '--port'),
-    reach: reachOf(options),
+    reach: parseReach(options),
     networkFile: await textFile(options.network, say`the network file`),
     lock: await newLockOf(options, 'New passphrase for the home of the storage node: '),
   });

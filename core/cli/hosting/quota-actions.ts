@@ -13,7 +13,7 @@ export async function quota(options: { readonly home: string; readonly total?: s
   };
   const { totalBytesMax, ownerBytesMax } = await changeQuotas(options.home, change);
   addResult('proxy quota', { totalBytes: totalBytesMax, perPseudonymBytes: ownerBytesMax });
-  printFields({ total: sizeInWords(totalBytesMax), 'per pseudonym': sizeInWords(ownerBytesMax) });
+  printFields({ total: formatSize(totalBytesMax), 'per pseudonym': formatSize(ownerBytesMax) });
   if (Object.keys(change).length > 0) printMessage('A running node applies the quotas within ten seconds. It keeps all stored files.');
 }
 
@@ -24,7 +24,7 @@ function sizeArgument(text: string, option: string): number {
   throw argumentInvalid(`${option} takes a whole number with a unit, from 1MB to 1000TB, such as 500GB or 64GiB`);
 }
 
-function sizeInWords(bytes: number): string {
+function formatSize(bytes: number): string {
   const [unit, size] = Object.entries(units)
     .sort(([, one], [, other]) => other - one)
     .find(([, each]) => bytes % each === 0) ?? ['bytes', 1];

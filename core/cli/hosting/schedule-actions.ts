@@ -17,9 +17,9 @@ import { copyLongestLedger } from '../../services/launch/longest-ledger.ts';
 import type { Running } from '../../services/launch/service-home.ts';
 import type { ServiceScheduler } from '../../services/scheduler/service-scheduler.ts';
 import { argumentInvalid, wholeNumber } from '../arguments.ts';
+import { command } from '../command-hints.ts';
 import { iso } from '../formats.ts';
 import { addResult, print, printFields, printMessage, warn } from '../output.ts';
-import { command } from '../turns.ts';
 import { type HomeOptions, lockOf, secretFrom } from '../unlock.ts';
 
 interface SetOptions extends HomeOptions {
@@ -32,7 +32,7 @@ interface SetOptions extends HomeOptions {
 
 export async function set(options: SetOptions): Promise<void> {
   const { home, backupPassphraseFd, backupPassphraseFile } = options;
-  const runner = await runnerOf(home);
+  const runner = await findBackupCommand(home);
   const before = await readSchedule(home);
   const folder = options.folder ?? before?.folder;
   if (folder === undefined) throw argumentInvalid('specify the folder for the backups with --folder');
@@ -48,7 +48,7 @@ export async function set(options: SetOptions): Promise<void> {
 }
 
 export async function show({ home }: Pick<HomeOptions, 'home'>): Promise<void> {
-  await runnerOf(home);
+  await findBackupCommand(home);
   const view = await scheduleView(home, systemClock.nowMs());
   addResult('backup schedule show', { scheduled: view !== null });
   if (view === null) return print('No backups are scheduled.');
@@ -63,14 +63,14 @@ export async function show({ home }: Pick<HomeOptions, 'home'>): Promise<void> {
 }
 
 export async function stop({ home }: Pick<HomeOptions, 'home'>): Promise<void> {
-  await runnerOf(home);
+  await findBackupCommand(home);
   await endSchedule(home);
   addResult('backup schedule stop', { scheduled: false });
   print('No backups are scheduled. Existing backups stay in their folder.');
 }
 
 /** Returns the command that makes the scheduled backups of this folder. */
-async function runnerOf(home: string): Promise<string> {
+async function findBackupCommand(home: string): Promise<string> {
   if (isNode(home)) return 'node up';
   if (existsSync(join(home, 'operator'))) return 'network start';
   const service = existsSync(join(home, 'service.json')) ? (await readServiceDescription(home)).service : null;

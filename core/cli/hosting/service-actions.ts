@@ -12,11 +12,11 @@ import { ServiceScheduler } from '../../services/scheduler/service-scheduler.ts'
 import { chainAt, createValidator } from '../../services/validator/creation.ts';
 import { applicationUnknown, reasonSchema } from '../../sharing/pkg-messages.ts';
 import { addressArgument, argumentInvalid, hexArgument, id32, offerIdArgument, parseCoins, wholeNumber } from '../arguments.ts';
+import { command } from '../command-hints.ts';
 import { withOperator } from '../network/with-operator.ts';
 import { addEntries, addResult, print, printEvent, printFields, printLog, printMessage } from '../output.ts';
-import { roleOf, roleWord } from '../role-words.ts';
+import { roleArgument, roleLabel } from '../role-names.ts';
 import { exitIfStartLingers, stopSignals } from '../stop-signals.ts';
-import { command } from '../turns.ts';
 import { type HomeOptions, lockOf, newLockOf } from '../unlock.ts';
 import type { MetricsOptions } from './metrics-option.ts';
 
@@ -143,7 +143,7 @@ export async function listApplications(options: OperatorOptions): Promise<void> 
       const { applicationId, state, roles, name, contact, pseudonyms, publicName, publicNameState } = application;
       const { requestedRole, requestedRoleState } = application;
       print(`${applicationId}  ${state.padEnd(8)}  ${roles.join('+') || 'no role'}  ${name} <${contact}>  ${pseudonyms} pseudonyms`);
-      if (requestedRole !== null) print(`  further role ${roleWord(requestedRole)} is ${requestedRoleState}`);
+      if (requestedRole !== null) print(`  further role ${roleLabel(requestedRole)} is ${requestedRoleState}`);
       if (publicName === null) continue;
       print(`  public name ${JSON.stringify(publicName)} is ${publicNameState}`);
       if (publicNameState === 'pending') warnOfMixedScripts(applicationId, publicName);
@@ -252,13 +252,13 @@ export async function decideRole(
   options: OperatorOptions & { readonly refuse?: boolean; readonly reason: string },
 ): Promise<void> {
   const applicationId = hexArgument(text, 16, 'the id of an application');
-  const role = roleOf(name);
+  const role = roleArgument(name);
   const { refuse, reason } = options;
   requireReason(reason);
   await withOperator({ ...options, home: options.networkHome }, async (call) => {
     const decided = await call('ownNetwork.decideRole', { applicationId, role, outcome: refuse ? 'refuse' : 'approve', reason });
     addResult('pkg role', decided);
-    print(`The role ${roleWord(role)} of ${applicationId} is ${decided.state}.`);
+    print(`The role ${roleLabel(role)} of ${applicationId} is ${decided.state}.`);
   });
 }
 

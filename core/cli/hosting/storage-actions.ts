@@ -18,7 +18,7 @@ interface StorageOptions extends HomeOptions, BucketOptions {
 
 export function show(options: HomeOptions): Promise<void> {
   return inProxyHome(options, async (documents) => {
-    const place = await placeOf(options.home, documents);
+    const place = await describeStorage(options.home, documents);
     addResult('proxy storage show', place);
     printFields(place);
   });
@@ -39,7 +39,7 @@ export function toBucket(options: StorageOptions): Promise<void> {
 async function move(home: string, documents: Documents, choice: BucketChoice | null): Promise<void> {
   const before = await bucketOf(documents);
   const { files, lost } = await moveStorage({ home, documents }, choice, (sha256) => printMessage(`copied: ${sha256}`));
-  const place = await placeOf(home, documents);
+  const place = await describeStorage(home, documents);
   addResult('proxy storage s3', { ...place, files, lost });
   printFields({ ...place, files });
   for (const sha256 of lost) printMessage(`Missing or damaged before the move, and not copied: ${sha256}`);
@@ -52,7 +52,7 @@ async function move(home: string, documents: Documents, choice: BucketChoice | n
 }
 
 /** Describes where the proxy stores its files. The result contains no credentials. */
-async function placeOf(home: string, documents: Documents): Promise<Record<string, string>> {
+async function describeStorage(home: string, documents: Documents): Promise<Record<string, string>> {
   const bucket = await bucketOf(documents);
   if (bucket === null) return { storage: 'disk', folder: join(home, 'ciphertexts') };
   const { endpoint, region, name, prefix, awsProfile } = bucket;

@@ -6,8 +6,8 @@ import { isAppError } from '../../base/app-error.ts';
 import { english } from '../../base/sentence.ts';
 import type { WebhookChange, WebhookView } from '../../operations/webhook.ts';
 import { argumentInvalid } from '../arguments.ts';
+import { command } from '../command-hints.ts';
 import { addResult, print, printFields } from '../output.ts';
-import { command } from '../turns.ts';
 import { type HomeOptions, lockOf, secretFrom, withMember } from '../unlock.ts';
 
 interface WebhookOptions extends HomeOptions {

@@ -7,13 +7,13 @@ import { visibleLine } from '../../base/visible-text.ts';
 import { privateWords } from '../../operations/confirmed-names.ts';
 import { type ActivityView, activityKind } from '../../operations/history.ts';
 import { addressArgument, argumentInvalid, offerIdArgument, wholeNumber } from '../arguments.ts';
-import { warnIfOld } from '../old-data.ts';
+import { command } from '../command-hints.ts';
 import { addEntries, addResult, formatSeconds, print } from '../output.ts';
 import { type PartyNames, partiesOf, partyNames } from '../party-names.ts';
-import { printTimeline } from '../trades/timeline-words.ts';
+import { warnIfStale } from '../stale-index.ts';
+import { printTimeline } from '../trades/timeline-text.ts';
 import { offerFields, partyNameFields } from '../trades/trade-fields.ts';
-import { stateWord, turnWords } from '../trades/trade-words.ts';
-import { command } from '../turns.ts';
+import { describeNextStep, stateLabel } from '../trades/trade-text.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
 import * as version1 from '../version-1/commands.ts';
 
@@ -23,7 +23,7 @@ interface ListOptions extends HomeOptions {
   readonly limit?: string;
 }
 
-function pageAsked({ search, offset, limit }: ListOptions) {
+function parsePage({ search, offset, limit }: ListOptions) {
   return {
     search,
     offset: offset === undefined ? undefined : wholeNumber(offset, '--offset'),
@@ -45,8 +45,8 @@ export async function showActivity(typed: string, options: HomeOptions): Promise
     const { pseudonyms } = await call('identity.stored', {});
     const isOwn = (party: string) => pseudonyms.some(({ address }) => address === party);
     const side = isOwn(offer.owner) ? 'owner' : 'buyer';
-    print(`now: ${stateWord(offer.sale?.state ?? 'none', side)}`);
-    if (isOwn(offer.owner) || isOwn(offer.consumer)) print(turnWords(offer, side, await call('offer.trust', {}), options.home));
+    print(`now: ${stateLabel(offer.sale?.state ?? 'none', side)}`);
+    if (isOwn(offer.owner) || isOwn(offer.consumer)) print(describeNextStep(offer, side, await call('offer.trust', {}), options.home));
   });
 }
 
@@ -55,7 +55,7 @@ export async function listHistory(options: ListOptions & { readonly kind?: strin
   const kind = activityKind.optional().safeParse(options.kind === 'request' ? 'requirement' : options.kind);
   const kinds = activityKind.options.join(', ').replace('requirement', 'request');
   if (!kind.success) throw argumentInvalid(`--kind takes one of ${kinds}, not "${options.kind}"`);
-  const asked = { ...pageAsked(options), kind: kind.data };
+  const asked = { ...parsePage(options), kind: kind.data };
   await withMember(options, async (call) => {
     const { items } = await call('activity.list', asked);
     const others = items.flatMap(({ other }) => other?.address ?? []);
@@ -66,7 +66,7 @@ export async function listHistory(options: ListOptions & { readonly kind?: strin
     );
     for (const item of items) print(historyLine(item, names));
     if (items.length === 0) print('No events.');
-    await warnIfOld(call);
+    await warnIfStale(call);
   });
 }
 
@@ -94,7 +94,7 @@ export async function exportHistory(file: string, options: HomeOptions): Promise
 }
 
 export async function listPeople(options: ListOptions): Promise<void> {
-  const asked = pageAsked(options);
+  const asked = parsePage(options);
   await withMember(options, async (call) => {
     const { items } = await call('person.list', asked);
     addEntries('people list', items);
@@ -108,7 +108,7 @@ export async function listPeople(options: ListOptions): Promise<void> {
       );
     }
     if (items.length === 0) print('Nobody.');
-    await warnIfOld(call);
+    await warnIfStale(call);
   });
 }
 

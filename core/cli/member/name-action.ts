@@ -2,7 +2,7 @@
 import { english } from '../../base/sentence.ts';
 import type { NamingView } from '../../operations/naming.ts';
 import { argumentInvalid } from '../arguments.ts';
-import { numberOf } from '../delegates/delegate-actions.ts';
+import { findDelegateNumber } from '../delegates/delegate-actions.ts';
 import { addResult, print, printFields, printMessage } from '../output.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
 import { ownPseudonym } from './person-actions.ts';
@@ -21,7 +21,7 @@ export async function requestName(typed: string, options: NameOptions): Promise<
     const request = {
       name: typed,
       pseudonyms: pseudonym === undefined ? [] : [ownPseudonym(await call('identity.stored', {}), pseudonym)],
-      delegates: delegate === undefined ? [] : [await numberOf(call, delegate)],
+      delegates: delegate === undefined ? [] : [await findDelegateNumber(call, delegate)],
     };
     const [plan] = (await call('naming.plan', request)) as [NamingView];
     print('A confirmed name cannot be changed or removed. Every member can then link these to your company:');

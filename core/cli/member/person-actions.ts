@@ -19,10 +19,10 @@ import { readNetworkFile } from '../../sharing/network-file.ts';
 import { applicantSchema } from '../../sharing/pkg-messages.ts';
 import { isSameCode, signerCode } from '../../sharing/signer-code.ts';
 import { addressArgument, argumentInvalid, formatCoins, wholeNumber } from '../arguments.ts';
-import { type Ask, askingOthers } from '../offline.ts';
+import { command as commandLine } from '../command-hints.ts';
 import { addError, addResult, errorFields, formatSeconds, print, printError, printFields, printMessage, warn } from '../output.ts';
-import { namesOfRoles, roleOf, rolesText, roleWord } from '../role-words.ts';
-import { command as commandLine } from '../turns.ts';
+import { type Ask, askingOthers } from '../partial-results.ts';
+import { namesOfRoles, roleArgument, roleLabel, rolesText } from '../role-names.ts';
 import { type HomeOptions, newLockOf, secretFrom, withDocuments, withMember } from '../unlock.ts';
 import { testBeforeJoining } from './connection-test.ts';
 
@@ -44,11 +44,11 @@ interface JoinOptions extends HomeOptions, Omit<ApplicantOptions, 'name'> {
 /** Creates a home and applies for membership. With `forShare`, the share's own steps enrol, and report the state. */
 export async function join(options: JoinOptions, { forShare = false } = {}): Promise<void> {
   const restored = options.restore || options.phraseFd !== undefined;
-  const typed = options.name === undefined ? undefined : applicantOf({ ...options, name: options.name });
+  const typed = options.name === undefined ? undefined : parseApplicant({ ...options, name: options.name });
   const file = readJoiningFile(await textFile(options.network, say`the network file`));
   const { network: networkFile, admission, invitee } = file;
   requireComparedCode(file, options.networkCode);
-  const named = typed ?? (invitee === undefined || restored ? undefined : applicantOf({ ...options, name: invitee }));
+  const named = typed ?? (invitee === undefined || restored ? undefined : parseApplicant({ ...options, name: invitee }));
   if (named === undefined && !restored) throw argumentInvalid('this file does not name you; add --name with your real name');
   await testBeforeJoining(networkFile, { mustPass: admission !== undefined });
   const applicant = named && { ...named, admission };
@@ -102,13 +102,13 @@ function requireComparedCode({ kind, network: text }: JoiningFile, typed: string
 
 /** Submits the membership application again. This is needed if `join` could not submit it. */
 export async function applyAgain(options: HomeOptions & ApplicantOptions): Promise<void> {
-  const applicant = applicantOf(options);
+  const applicant = parseApplicant(options);
   await withMember(options, (call) => apply(call, applicant, options.home));
 }
 
 /** Asks for a further role, and enrols it if it is approved. */
 export async function addRole(name: string, options: HomeOptions & { readonly again?: boolean }): Promise<void> {
-  const role = roleOf(name);
+  const role = roleArgument(name);
   await withMember(options, async (call) => {
     const request = await call('identity.addRole', { role, again: options.again });
     addResult('identity add-role', request);
@@ -119,8 +119,8 @@ export async function addRole(name: string, options: HomeOptions & { readonly ag
 }
 
 function printRoleRequest({ role, state, reason, undecided }: RoleRequestView, home: string): void {
-  const adding = `identity add-role ${roleWord(role)}`;
-  print(`role ${roleWord(role)} is ${state}${reason && `: ${reason}`}`);
+  const adding = `identity add-role ${roleLabel(role)}`;
+  print(`role ${roleLabel(role)} is ${state}${reason && `: ${reason}`}`);
   if (undecided.length > 0) print(`No decision yet from: ${undecided.join(', ')}`);
   if (state === 'refused') print(`To ask once more, run: ${commandLine(`${adding} --again`, home)}`);
   if (state === 'pending') print(`After the approval, \`vouchsafe run\` adds the role. Or run: ${commandLine(adding, home)}`);
@@ -284,8 +284,8 @@ function printCompanies({ needed, companies }: AdmissionView): void {
 }
 
 /** Validates the applicant's details before a home is created. */
-function applicantOf({ name, contact, roles: names }: ApplicantOptions): RequestOf<'identity.apply'> {
-  const roles = names.map(roleOf);
+function parseApplicant({ name, contact, roles: names }: ApplicantOptions): RequestOf<'identity.apply'> {
+  const roles = names.map(roleArgument);
   const parsed = applicantSchema.omit({ roles: true }).safeParse({ name, contact });
   const place = parsed.error?.issues[0]?.path[0];
   if (place !== undefined) throw argumentInvalid(`--${String(place)} takes one line of visible characters, not too long and not empty`);

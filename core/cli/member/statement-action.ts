@@ -9,12 +9,12 @@ import { monthPattern } from '../../sharing/settlement.ts';
 import { argumentInvalid } from '../arguments.ts';
 import { addEntries, formatSeconds, print } from '../output.ts';
 import { PartyNames } from '../party-names.ts';
-import { amountWords, checkOut, saveSheet } from '../statement-output.ts';
+import { checkOutOption, describeAmount, saveSheet } from '../statement-output.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
 
 export async function statement(month: string | undefined, options: HomeOptions & { readonly out?: string }): Promise<void> {
   if (month !== undefined && !monthPattern.test(month)) throw argumentInvalid('write a month as 2026-03');
-  checkOut(options.out, month);
+  checkOutOption(options.out, month);
   if (month === undefined) return printMonths(await withMember(options, (call) => call('statement.list', {})));
   const { found, people } = await withMember(options, async (call) => ({
     found: await call('statement.get', { month }),
@@ -28,7 +28,7 @@ export async function statement(month: string | undefined, options: HomeOptions 
   );
   for (const { atSeconds, kind, wei, money, subject, other } of entries) {
     print(
-      `${formatSeconds(BigInt(atSeconds))}  ${kind}  ${isFree(wei) ? 'free' : amountWords(wei, money, currency)}  ${subject}`.trimEnd(),
+      `${formatSeconds(BigInt(atSeconds))}  ${kind}  ${isFree(wei) ? 'free' : describeAmount(wei, money, currency)}  ${subject}`.trimEnd(),
     );
     print(`  With ${names.words(other)}`);
   }
@@ -48,10 +48,10 @@ function printMonths(months: readonly OwnMonth[]): void {
 
 function resultLine({ month, isOver, trades, owed, money, currency }: OwnMonth): string {
   const count = `${trades} ${trades === 1 ? 'trade' : 'trades'}`;
-  return `${month}${isOver ? '' : ' (not over yet)'}: ${count}, result ${amountWords(owed, money.owed, currency)}`;
+  return `${month}${isOver ? '' : ' (not over yet)'}: ${count}, result ${describeAmount(owed, money.owed, currency)}`;
 }
 
-/** Only the operator knows whether an earlier month has been paid. */
+/** Says what is owed in the current month. For earlier months, only the operator knows whether they have been paid. */
 function debtLines({ isSettled, isOver, owed, money, currency }: OwnMonth): string[] {
   const amount = money.owed ?? roundedCoins(owed);
   if (!isSettled || isOver || isZeroMoney(amount)) return [];

@@ -3,15 +3,15 @@
 import { english } from '../../base/sentence.ts';
 import { connectionParts, explainParts } from '../../operations/connection.ts';
 import { needsAttention } from '../../operations/reconciliation.ts';
-import { healthWords } from '../health-words.ts';
-import { reconciliationWords } from '../network/reconcile-action.ts';
+import { command } from '../command-hints.ts';
+import { describeHealth } from '../health-text.ts';
+import { reconciliationLabels } from '../network/reconcile-action.ts';
 import { addResult, formatSeconds, print, printFields } from '../output.ts';
 import { updateLines } from '../trades/preview-actions.ts';
-import { command } from '../turns.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
 import { connectionTestFields, problemLines, testHome } from './connection-test.ts';
 
-const chainWords = {
+const chainLabels = {
   current: 'answers',
   busy: 'is busy',
   offline: 'does not answer',
@@ -58,7 +58,7 @@ export async function showStatus(options: HomeOptions & { readonly dismiss?: str
     network: name,
     connection: connection.state,
     'connection test': test.problem === null ? 'passed' : `failed (${test.problem.cause})`,
-    chain: `${chainWords[state]}${makesBlocks === false ? ', but cannot make blocks' : ''}${lastRead}`,
+    chain: `${chainLabels[state]}${makesBlocks === false ? ', but cannot make blocks' : ''}${lastRead}`,
     verification: english(verification.summary),
     ...(blockSeconds !== null && { block: `${blockNumber}, made ${formatSeconds(BigInt(blockSeconds))}` }),
     ...(clockAheadSeconds !== null && {
@@ -75,7 +75,7 @@ export async function showStatus(options: HomeOptions & { readonly dismiss?: str
   if (test.problem !== null) print('', ...problemLines(test.problem).filter((line) => !explanation.includes(line)));
   for (const { company, warning } of status.warnings) print(`Warning about ${company}: ${english(warning)}`);
   if (needsAttention(reconciliation))
-    print(`${reconciliationWords[reconciliation.state]} See: ${command('network reconcile', options.home)}`);
+    print(`${reconciliationLabels[reconciliation.state]} See: ${command('network reconcile', options.home)}`);
   print(...updateLines(updatesNeeded));
-  if (entries.length > 0) print('', ...entries.map(({ about, name, health }) => `${about.kind} "${name}": ${healthWords(health)}`));
+  if (entries.length > 0) print('', ...entries.map(({ about, name, health }) => `${about.kind} "${name}": ${describeHealth(health)}`));
 }

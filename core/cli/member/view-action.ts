@@ -31,18 +31,19 @@ const MEAN_DIGITS = 10;
 const BUCKETS = 1024;
 
 export async function view(kind: string, id: string, options: ViewOptions): Promise<void> {
-  const whole = subjectOf(kind, id);
+  const whole = parseSubject(kind, id);
   checkFleetOptions(kind, options);
   const count = options.rows === undefined ? null : wholeNumber(options.rows, '--rows', 1, ROWS_READ_MAX);
-  const file = options.out === undefined ? null : await fileOf(options.out, options.decimalComma === true);
+  const file = options.out === undefined ? null : await parseOutputFile(options.out, options.decimalComma === true);
   if (options.period !== undefined && (options.from ?? options.until) !== undefined)
     throw argumentInvalid('--period cannot be used with --from or --until');
   await withMember(options, async (call) => {
-    const subjects = whole.kind === 'fleet' ? await machinesOf(call, whole.id, options.machines) : [whole];
+    const subjects = whole.kind === 'fleet' ? await findMachines(call, whole.id, options.machines) : [whole];
     const [subject = whole] = subjects;
     const outline = await describeAll(call, subject, subjects.slice(1));
-    const chosen = options.series === undefined ? outline.series : [...new Set(options.series.flatMap((title) => named(outline, title)))];
-    const range = options.period === undefined ? rangeOf(outline, options) : await showPeriod(call, subject, outline, options.period);
+    const chosen =
+      options.series === undefined ? outline.series : [...new Set(options.series.flatMap((title) => findSeries(outline, title)))];
+    const range = options.period === undefined ? parseRange(outline, options) : await showPeriod(call, subject, outline, options.period);
     const shown = { subject, ...range };
     const table = { ...shown, ...(options.series && { series: chosen.map((series) => series.id) }) };
     showRange(outline, shown);
@@ -68,7 +69,7 @@ export async function view(kind: string, id: string, options: ViewOptions): Prom
   });
 }
 
-function subjectOf(kind: string, id: string): View['subject'] {
+function parseSubject(kind: string, id: string): View['subject'] {
   if (kind === 'dataset') return { kind, id: id32(id, 'dataset') };
   if (kind === 'purchase') return { kind, id: String(offerIdArgument(id)) };
   const subject = viewerSubject.safeParse({ kind, id }).data;
@@ -86,7 +87,7 @@ function checkFleetOptions(kind: string, { machines, rows, out, period }: ViewOp
     throw argumentInvalid('--rows and --out need --machines with one name. "vouchsafe fleet export" writes several machines to one file');
 }
 
-async function machinesOf(call: Call, fleet: string, chosen: readonly string[] | undefined): Promise<View['subject'][]> {
+async function findMachines(call: Call, fleet: string, chosen: readonly string[] | undefined): Promise<View['subject'][]> {
   const byName = new Intl.Collator('en', { numeric: true }).compare;
   const names = chosen ?? (await call('fleet.get', { name: fleet })).machines.map(({ name }) => name).sort(byName);
   return [...new Set(names)].map((machine) => {
@@ -96,7 +97,7 @@ async function machinesOf(call: Call, fleet: string, chosen: readonly string[] |
   });
 }
 
-/** The extent also holds the readings of the `others`, which have the same series. */
+/** Describes `subject`, and widens its time range to cover the `others`, which are machines of the same fleet. */
 async function describeAll(call: Call, subject: View['subject'], others: readonly View['subject'][]): Promise<ViewerOutline> {
   const outline = await call('viewer.describe', { subject });
   let { extent } = outline;
@@ -107,20 +108,20 @@ async function describeAll(call: Call, subject: View['subject'], others: readonl
   return { ...outline, extent };
 }
 
-async function fileOf(out: string, decimalComma: boolean) {
+async function parseOutputFile(out: string, decimalComma: boolean) {
   const { exportFormatOf } = await import('../../adapters/export/export-table.ts');
   requireLocalPath(out);
   return { path: resolve(out), format: exportFormatOf(out, decimalComma) };
 }
 
-function named({ series }: ViewerOutline, title: string): ViewerSeries[] {
+function findSeries({ series }: ViewerOutline, title: string): ViewerSeries[] {
   const found = series.filter((each) => each.title === title || nameForPeople(each) === title);
   if (found.length > 0) return found;
   const titles = series.slice(0, TITLES_NAMED).map((each) => `"${each.title}"`);
   throw argumentInvalid(`there is no series "${title}". The first titles are: ${titles.join(', ') || 'none'}`);
 }
 
-function rangeOf({ axis }: ViewerOutline, options: ViewOptions): Omit<View, 'subject'> {
+function parseRange({ axis }: ViewerOutline, options: ViewOptions): Omit<View, 'subject'> {
   const start = (text: string) => (axis === 'time' ? timeArgument(text, '--from', 'start').atMs : wholeNumber(text, '--from', 1));
   const end = (text: string) => (axis === 'time' ? endArgument(text, '--until') : wholeNumber(text, '--until', 1) + 1);
   const from = options.from === undefined ? null : start(options.from);

@@ -4,8 +4,8 @@ import type { VerificationView } from '../../operations/network.ts';
 import { serviceAnchors, serviceHomesIn } from '../../services/network/service-anchors.ts';
 import { hasStopped } from '../../services/network/verification-view.ts';
 import { argumentInvalid } from '../arguments.ts';
+import { command } from '../command-hints.ts';
 import { addEntries, print, printMessage } from '../output.ts';
-import { command } from '../turns.ts';
 import { type HomeOptions, lockOf, withMember } from '../unlock.ts';
 
 interface AnchorOptions extends HomeOptions {
@@ -15,7 +15,7 @@ interface AnchorOptions extends HomeOptions {
 
 export async function anchor(options: AnchorOptions): Promise<void> {
   if (options.dropCheckpoint && !options.reset) throw argumentInvalid('--drop-checkpoint needs --reset');
-  const views = await anchorsOf(options);
+  const views = await readAnchors(options);
   for (const [home, view] of views) {
     const { anchor, conflict, summary } = view;
     addEntries('network anchor', [{ ...view, home }]);
@@ -29,7 +29,7 @@ export async function anchor(options: AnchorOptions): Promise<void> {
     printMessage(`Once the operator confirms that the network is repaired, run: ${command('network anchor --reset', options.home)}`);
 }
 
-async function anchorsOf(options: AnchorOptions): Promise<Map<string, VerificationView>> {
+async function readAnchors(options: AnchorOptions): Promise<Map<string, VerificationView>> {
   const { home, dropCheckpoint = false } = options;
   const reset = options.reset ? { dropCheckpoint } : undefined;
   if ((await serviceHomesIn(home)).length > 0) return serviceAnchors(home, await lockOf(options), reset);

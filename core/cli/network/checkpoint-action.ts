@@ -1,8 +1,8 @@
 /** Implements `vouchsafe network checkpoint`. */
 import { english } from '../../base/sentence.ts';
 import { networkIn } from '../../services/network/renewal.ts';
+import { command } from '../command-hints.ts';
 import { addResult, print } from '../output.ts';
-import { command } from '../turns.ts';
 import type { HomeOptions } from '../unlock.ts';
 import { waitForServices } from './network-file-actions.ts';
 import { withOperator } from './with-operator.ts';

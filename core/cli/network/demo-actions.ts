@@ -30,8 +30,8 @@ import { argumentInvalid, numberArgument, wholeNumber } from '../arguments.ts';
 import { addResult, print, printMessage, setExitCode } from '../output.ts';
 import { stopSignals } from '../stop-signals.ts';
 import { trialFields } from '../trades/trade-fields.ts';
-import { printTrial } from '../trades/trade-words.ts';
-import { chainIdOf } from './network-source.ts';
+import { printTrial } from '../trades/trade-text.ts';
+import { fetchChainId } from './external-chain-id.ts';
 
 const SAMPLE = new URL('../../../resources/sample/machine-temperature.csv', import.meta.url);
 /** The buyer asks for December 2013, which has the sample's lowest and highest readings. */
@@ -64,7 +64,7 @@ interface DemoOptions {
 export async function runDemo(options: DemoOptions): Promise<void> {
   const [low, high, ...more] = options.between.map((bound) => numberArgument(bound, '--between'));
   if (low === undefined || high === undefined || more.length > 0) throw argumentInvalid('--between takes two numbers');
-  const companies = companiesOf(options);
+  const companies = parseCompanyCount(options);
   const folder = options.keep ?? (await mkdtemp(join(tmpdir(), 'vouchsafe-demo-')));
   await writing(folder, () => mkdir(folder, { recursive: true }));
   // This passphrase is for this run only. With --keep it is printed, so the homes can be opened later.
@@ -87,7 +87,7 @@ export async function runDemo(options: DemoOptions): Promise<void> {
   };
   for (const signal of stopSignals) process.on(signal, interrupted);
   try {
-    const data = await dataOf(options, folder);
+    const data = await prepareDataFile(options, folder);
     const plan: StoryPlan = {
       folder,
       lock,
@@ -97,7 +97,7 @@ export async function runDemo(options: DemoOptions): Promise<void> {
       ...(options.data === undefined && companies === 1 ? { latest: SAMPLE_LATEST } : {}),
       ...(options.column === undefined ? {} : { column: options.column }),
     };
-    const network = await networkPlanOf(options, plan, report);
+    const network = await planNetwork(options, plan, report);
     if (companies === 1 && options.companies === undefined) {
       report.stage(0, 'Make the network');
       await createNetwork(network);
@@ -127,7 +127,7 @@ export async function runDemo(options: DemoOptions): Promise<void> {
   }
 }
 
-function companiesOf({ authorities = '1', chain, force }: DemoOptions): number {
+function parseCompanyCount({ authorities = '1', chain, force }: DemoOptions): number {
   const count = wholeNumber(authorities, '--authorities');
   if (count === 1) return count;
   if (count < COMPANIES_MIN || count > COMPANIES_MAX) throw argumentInvalid(`--authorities takes ${COMPANIES_MIN} to ${COMPANIES_MAX}`);
@@ -135,12 +135,12 @@ function companiesOf({ authorities = '1', chain, force }: DemoOptions): number {
   return count;
 }
 
-async function networkPlanOf({ chain }: DemoOptions, { folder, lock }: StoryPlan, report: Report): Promise<NetworkPlan> {
+async function planNetwork({ chain }: DemoOptions, { folder, lock }: StoryPlan, report: Report): Promise<NetworkPlan> {
   return {
     home: join(folder, 'network'),
     lock,
     name: 'Demo network',
-    chainId: chain === undefined ? OWN_CHAIN_ID : await chainIdOf(chain),
+    chainId: chain === undefined ? OWN_CHAIN_ID : await fetchChainId(chain),
     groups: smallestGroups,
     proxies: 4,
     threshold: 2,
@@ -152,7 +152,7 @@ async function networkPlanOf({ chain }: DemoOptions, { folder, lock }: StoryPlan
 }
 
 /** Returns the path of the file to sell. With --rows, this function copies the first rows to a new file, and returns that file's path. */
-async function dataOf(options: DemoOptions, folder: string): Promise<string> {
+async function prepareDataFile(options: DemoOptions, folder: string): Promise<string> {
   const source = options.data ?? fileURLToPath(SAMPLE);
   await access(source, constants.R_OK).catch(() => {
     throw argumentInvalid(`the file ${source} cannot be read`);

@@ -5,8 +5,12 @@ import { addResult, formatSeconds, print } from '../output.ts';
 import type { HomeOptions } from '../unlock.ts';
 import { withOperator } from './with-operator.ts';
 
-const tradingWords = { possible: 'Trading is possible.', stopped: 'Trading has stopped.', unknown: 'It is unknown whether trading works.' };
-const severityWords = { critical: 'Critical', warning: 'Warning', info: 'Note' };
+const tradingLabels = {
+  possible: 'Trading is possible.',
+  stopped: 'Trading has stopped.',
+  unknown: 'It is unknown whether trading works.',
+};
+const severityLabels = { critical: 'Critical', warning: 'Warning', info: 'Note' };
 
 export async function health(options: HomeOptions): Promise<void> {
   const seen = await withOperator(options, (call) => call('ownNetwork.health', {}));
@@ -22,12 +26,12 @@ function reachLine({ state, lastAtMs }: OutsideReach): string {
 }
 
 export function healthLines({ trading, waitedSeconds, toleratesCompanyFailure, reach, findings }: NetworkHealth): string[] {
-  const summary = [tradingWords[trading]];
+  const summary = [tradingLabels[trading]];
   if (trading === 'possible' && toleratesCompanyFailure === false) summary.push('The failure of a single company could now stop it.');
   if (waitedSeconds === 0) summary.push('No transaction is delayed.');
   else if (waitedSeconds !== null) summary.push(`The oldest transaction has waited ${waitedSeconds} s.`);
   const details = findings.flatMap(({ severity, company, what, remedy }) => [
-    `${severityWords[severity]}${company === null ? '' : ` about ${company}`}: ${english(what)}`,
+    `${severityLabels[severity]}${company === null ? '' : ` about ${company}`}: ${english(what)}`,
     `  ${english(remedy)}`,
   ]);
   return [summary.join(' '), ...(reach === null ? [] : [reachLine(reach)]), ...details];

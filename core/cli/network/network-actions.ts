@@ -18,14 +18,14 @@ import { readNetworkFile } from '../../sharing/network-file.ts';
 import { retiredProxies } from '../../sharing/network-proxies.ts';
 import { signerCode } from '../../sharing/signer-code.ts';
 import { addressArgument, argumentInvalid, formatCoins, parseCoins, reasonArgument, wholeNumber } from '../arguments.ts';
+import { command } from '../command-hints.ts';
 import type { MetricsOptions } from '../hosting/metrics-option.ts';
 import { type ChangeOptions, change } from '../hosting/proxy-actions.ts';
-import { type ReachOptions, reachOf } from '../hosting/reach-options.ts';
+import { parseReach, type ReachOptions } from '../hosting/reach-options.ts';
 import { serveUntilStopped } from '../hosting/service-actions.ts';
 import { addEntries, addResult, formatSeconds, print, printError, printFields, printMessage, warnIgnored } from '../output.ts';
-import { command } from '../turns.ts';
 import { type HomeOptions, newLockOf } from '../unlock.ts';
-import { chainIdOf } from './network-source.ts';
+import { fetchChainId } from './external-chain-id.ts';
 import { withOperator } from './with-operator.ts';
 
 interface CreateOptions extends HomeOptions, ReachOptions {
@@ -45,7 +45,7 @@ interface CreateOptions extends HomeOptions, ReachOptions {
 
 /** Makes a network. */
 export async function create(options: CreateOptions): Promise<void> {
-  const reach = reachOf(options);
+  const reach = parseReach(options);
   const { founders, company } = options;
   if (founders === undefined && company !== undefined) throw argumentInvalid('--company needs --founders');
   const founding = founders === undefined ? undefined : { company, founders: founders.split(',').map((address) => address.trim()) };
@@ -53,7 +53,7 @@ export async function create(options: CreateOptions): Promise<void> {
   await newLockOf(options, 'New passphrase for the homes of the network: ');
   const plan = {
     name: options.name,
-    chainId: options.chain === undefined ? wholeNumber(options.chainId, '--chain-id') : await chainIdOf(options.chain),
+    chainId: options.chain === undefined ? wholeNumber(options.chainId, '--chain-id') : await fetchChainId(options.chain),
     groups: new Array<number>(wholeNumber(options.groups, '--groups')).fill(wholeNumber(options.members, '--members')),
     proxies: wholeNumber(options.proxies, '--proxies'),
     threshold: wholeNumber(options.threshold, '--threshold'),

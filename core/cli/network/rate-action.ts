@@ -19,7 +19,7 @@ interface RateOptions extends HomeOptions {
 
 export async function rate(options: RateOptions): Promise<void> {
   const { home } = options;
-  const change = changeIn(options);
+  const change = parseRateChange(options);
   // Only an operator's file is renewed here. Renewing a member's file needs the member's passphrase.
   if (change === null) return printRates((await (existsSync(join(home, 'operator')) ? renewedNetwork : networkIn)(home)).network.rates);
   const { isNew } = await withOperator(options, (call) => call('ownNetwork.changeRate', { change }));
@@ -30,20 +30,20 @@ export async function rate(options: RateOptions): Promise<void> {
   await waitForServices(network);
 }
 
-function changeIn({ set, currency, from, remove }: RateOptions): RateChange | null {
+function parseRateChange({ set, currency, from, remove }: RateOptions): RateChange | null {
   const isSetting = (set ?? currency ?? from) !== undefined;
   if (remove !== undefined && isSetting) throw argumentInvalid('--remove excludes --set, --currency and --from');
-  if (remove !== undefined) return { from: dayIn(remove, '--remove'), to: null };
+  if (remove !== undefined) return { from: dayArgument(remove, '--remove'), to: null };
   if (!isSetting) return null;
   if (set === undefined || currency === undefined || from === undefined) throw argumentInvalid('a rate needs --set, --currency and --from');
   const number = readNumber(set);
   const value = number.ok ? rateFrom(number.value) : null;
   if (value === null) throw argumentInvalid('--set takes one clear number above 0 with at most 9 decimal places, such as 2.50');
   if (!currencyCode.safeParse(currency.toUpperCase()).success) throw argumentInvalid('--currency takes a code such as EUR');
-  return { from: dayIn(from, '--from'), to: { value, currency: currency.toUpperCase() } };
+  return { from: dayArgument(from, '--from'), to: { value, currency: currency.toUpperCase() } };
 }
 
-function dayIn(text: string, flag: string): string {
+function dayArgument(text: string, flag: string): string {
   if (dayText.safeParse(text).success) return text;
   throw argumentInvalid(`${flag} takes a day such as 2026-03-01`);
 }

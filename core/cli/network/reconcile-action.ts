@@ -3,9 +3,9 @@ import { resolve } from 'node:path';
 import { formatCoins } from '../../base/coins.ts';
 import { english } from '../../base/sentence.ts';
 import type { ReconciliationView, UnpaidView } from '../../operations/reconciliation.ts';
+import { command } from '../command-hints.ts';
 import { iso } from '../formats.ts';
 import { addResult, print, printFields, printMessage } from '../output.ts';
-import { command } from '../turns.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
 
 interface ReconcileOptions extends HomeOptions {
@@ -14,7 +14,7 @@ interface ReconcileOptions extends HomeOptions {
   readonly dismiss?: boolean;
 }
 
-export const reconciliationWords: Record<ReconciliationView['state'], string> = {
+export const reconciliationLabels: Record<ReconciliationView['state'], string> = {
   none: 'This home knows of no restore of the network.',
   checking: 'The network was restored from a backup. Trading waits until this home is compared with it.',
   'needs-consent': 'The network was restored from a backup. Trading waits until you accept its older network file.',
@@ -38,7 +38,7 @@ export async function reconcile(options: ReconcileOptions): Promise<void> {
   const problem = obstacle && `${english(obstacle.what)} ${english(obstacle.remedy)}`;
   addResult('network reconcile', { ...view, problem });
 
-  print(reconciliationWords[state]);
+  print(reconciliationLabels[state]);
   if (problem !== null) print(problem);
   if (olderFile !== null) printOlderFile(olderFile, options.home);
   else if (!isOnline && options.accept === undefined)

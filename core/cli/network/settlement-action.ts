@@ -7,7 +7,7 @@ import type { SettledMonthView } from '../../operations/statements.ts';
 import { monthPattern, noteLengthMax } from '../../sharing/settlement.ts';
 import { argumentInvalid } from '../arguments.ts';
 import { addEntries, print } from '../output.ts';
-import { checkOut, saveSheet } from '../statement-output.ts';
+import { checkOutOption, saveSheet } from '../statement-output.ts';
 import type { HomeOptions } from '../unlock.ts';
 import { withOperator } from './with-operator.ts';
 
@@ -35,7 +35,7 @@ export async function settlement(options: SettlementOptions): Promise<void> {
   if (note.length > noteLengthMax) throw argumentInvalid(`--note takes at most ${noteLengthMax} characters`);
   if (only === null) throw argumentInvalid(`"${options.member}" is not the id of an application`);
   if (only !== undefined && out === undefined) throw argumentInvalid('--member needs --out');
-  checkOut(out, month);
+  checkOutOption(out, month);
   await withOperator(options, async (call) => {
     const wanted = () => call('ownNetwork.settlement', month === undefined ? {} : { month });
     if (member !== undefined && month !== undefined) {

@@ -5,8 +5,8 @@ import type { ValidatorChange } from '../../ledger/validator-changes.ts';
 import { type ListedValidator, listedValidatorSchema } from '../../ledger/validators.ts';
 import type { MemberState } from '../../services/network/validator-survey.ts';
 import { argumentInvalid, hexArgument, jsonFile, wholeNumber } from '../arguments.ts';
+import { command } from '../command-hints.ts';
 import { addEntries, addResult, print, printMessage, warn } from '../output.ts';
-import { command } from '../turns.ts';
 import type { HomeOptions } from '../unlock.ts';
 import { withOperator } from './with-operator.ts';
 
@@ -30,7 +30,7 @@ export async function list(options: HomeOptions): Promise<void> {
 
 /** Adds a validator. */
 export async function add(file: string, options: HomeOptions & { readonly group: string }): Promise<void> {
-  const validator = await listedIn(file);
+  const validator = await readValidatorFile(file);
   const group = wholeNumber(options.group, '--group') - 1;
   await change(options, { kind: 'add', group, validator }, `${validator.key} is a member of group ${group + 1}`);
 }
@@ -44,7 +44,7 @@ export async function remove(text: string, options: HomeOptions): Promise<void> 
 /** Replaces a validator. */
 export async function replace(text: string, file: string, options: HomeOptions): Promise<void> {
   const key = hexArgument(text, 32, 'the key of a validator');
-  const by = await listedIn(file);
+  const by = await readValidatorFile(file);
   await change(options, { kind: 'replace', key, by }, `${by.key} took the place of ${key}`);
 }
 
@@ -60,7 +60,7 @@ async function change(options: HomeOptions, what: SingleChange, done: string): P
   if (checkpointError !== null) warn(`The next checkpoint was not published. ${english(checkpointError.what)} Run: ${publishing}`);
 }
 
-async function listedIn(file: string): Promise<ListedValidator> {
+async function readValidatorFile(file: string): Promise<ListedValidator> {
   const parsed = listedValidatorSchema.safeParse(await jsonFile(file, 'the file of a validator'));
   if (parsed.success) return parsed.data;
   throw argumentInvalid(`the file ${file} is not the validator.json that \`vouchsafe validator init\` wrote`);

@@ -13,11 +13,11 @@ import { admissionIdOf, admissionKeyOf } from '../../sharing/admission-proof.ts'
 import { invitationFileName, readJoiningFile } from '../../sharing/joining-file.ts';
 import { type Network, readNetworkFile } from '../../sharing/network-file.ts';
 import { argumentInvalid, hexArgument, parseCoins, statedNameArgument, wholeNumber } from '../arguments.ts';
+import { command } from '../command-hints.ts';
 import { coins } from '../formats.ts';
 import { warnOfAddress } from '../network/address-warning.ts';
 import { withOperator } from '../network/with-operator.ts';
 import { addEntries, addResult, formatSeconds, print, warn } from '../output.ts';
-import { command } from '../turns.ts';
 import type { HomeOptions } from '../unlock.ts';
 import type { Invitee } from './invitee-list.ts';
 
@@ -41,7 +41,7 @@ export async function invite(options: InviteOptions): Promise<void> {
     const issued = await call('ownNetwork.admissions', {});
     const kept = new Map<Planned, IssuedAdmissionView | undefined>();
     const { network } = await networkIn(home);
-    for (const each of planned) kept.set(each, await keptAt(each, issued, network));
+    for (const each of planned) kept.set(each, await findKeptInvitation(each, issued, network));
     if (planned.some(({ startingCoins }) => startingCoins !== '0') && !(await call('ownNetwork.admitsWithCoins', {})))
       throw needsHandOver();
     await warnOfAddress(home);
@@ -49,7 +49,7 @@ export async function invite(options: InviteOptions): Promise<void> {
     for (const [each, earlier] of kept) {
       const view = earlier ?? (await call('ownNetwork.invite', { ...each, days, from }));
       written.push({ ...view, path: each.path, isNew: earlier === undefined });
-      print(`${each.path}${earlier === undefined ? '' : '  (exists, and stays as it is)'}`, `  ${summaryOf(view)}`);
+      print(`${each.path}${earlier === undefined ? '' : '  (exists, and stays as it is)'}`, `  ${describeInvitation(view)}`);
       addResult('node invite', { invitations: written });
     }
   });
@@ -77,7 +77,7 @@ async function plannedFiles({ for: name, list, out }: InviteOptions): Promise<Pl
 }
 
 /** Returns the admission in an existing file that must stay. Only an own invitation that has ended unused may be replaced. */
-async function keptAt({ path, invitee }: Planned, issued: readonly IssuedAdmissionView[], present: Network) {
+async function findKeptInvitation({ path, invitee }: Planned, issued: readonly IssuedAdmissionView[], present: Network) {
   if (!existsSync(path)) return undefined;
   const { kind, admission, network } = readJoiningFile(await textFile(path, verbatim('the file for --out')));
   const id = kind === 'invitation' && admission !== undefined ? admissionIdOf(admissionKeyOf(admission)) : null;
@@ -97,10 +97,10 @@ export async function list(options: HomeOptions): Promise<void> {
   addEntries('node invitations', issued);
   if (issued.length === 0) print(`No invitation yet: ${command('node invite --for NAME --out FILE', options.home)}`);
   for (const view of issued) {
-    print(summaryOf(view));
+    print(describeInvitation(view));
     if (view.state === 'open') print(`  network's code ${view.networkCode}`);
-    if (view.usedBy !== null) print(`  used by ${applicantWords(view.usedBy)}`);
-    for (const use of view.refused) print(`  REFUSED ${applicantWords(use)}`);
+    if (view.usedBy !== null) print(`  used by ${describeApplicant(view.usedBy)}`);
+    for (const use of view.refused) print(`  REFUSED ${describeApplicant(use)}`);
   }
   if (issued.some(({ usedBy, refused }) => usedBy !== null && refused.length > 0))
     warn('Applicants type their own names. Call the company whose invitation was used twice. `vouchsafe pkg revoke` removes a stranger.');
@@ -114,23 +114,23 @@ export async function withdraw(typed: readonly string[], options: HomeOptions): 
       const view = await call('ownNetwork.withdrawAdmission', { admissionId });
       withdrawn.push(view);
       addResult('node withdraw', { invitations: withdrawn });
-      print(summaryOf(view));
+      print(describeInvitation(view));
     }
   });
 }
 
-const timeWords = (ms: number) => formatSeconds(BigInt(Math.floor(ms / 1000)));
+const formatMs = (ms: number) => formatSeconds(BigInt(Math.floor(ms / 1000)));
 
-function summaryOf({ admissionId, state, invitee, startingCoins, expiresAtMs }: IssuedAdmissionView): string {
+function describeInvitation({ admissionId, state, invitee, startingCoins, expiresAtMs }: IssuedAdmissionView): string {
   const terms = [
     ...(startingCoins === '0' ? [] : [`starting coins ${coins(startingCoins)}`]),
-    ...(state === 'open' ? [`until ${timeWords(expiresAtMs)}`] : []),
+    ...(state === 'open' ? [`until ${formatMs(expiresAtMs)}`] : []),
   ];
   return [admissionId, state.padEnd(9), `for ${JSON.stringify(invitee)}`, ...terms].join('  ');
 }
 
 type Use = IssuedAdmissionView['refused'][number];
 
-function applicantWords({ name, atMs, applicationId }: Use): string {
-  return `${JSON.stringify(name)} at ${timeWords(atMs)}, application ${applicationId}`;
+function describeApplicant({ name, atMs, applicationId }: Use): string {
+  return `${JSON.stringify(name)} at ${formatMs(atMs)}, application ${applicationId}`;
 }

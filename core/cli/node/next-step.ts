@@ -4,7 +4,7 @@ import { hostAndPort } from '../../base/hosts.ts';
 import type { NodeStatusView } from '../../operations/node-status.ts';
 import { isFounded, type NodeSettings } from '../../services/company/node-folder.ts';
 import { frontListenOf } from '../../services/company/node-place.ts';
-import { command, shellWord } from '../turns.ts';
+import { command, shellWord } from '../command-hints.ts';
 
 export function nextStep(membership: NodeStatusView['membership'], address: string, home: string): string[] {
   const steps = {

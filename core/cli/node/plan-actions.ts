@@ -8,7 +8,7 @@ import { addResult, print, printMessage } from '../output.ts';
 import { abortingOnStop } from '../stop-signals.ts';
 import { type HomeOptions, lockOf } from '../unlock.ts';
 import { firewallLines } from './next-step.ts';
-import { type PlaceFlags, placeFrom } from './up-action.ts';
+import { type PlaceFlags, parsePlace } from './up-action.ts';
 
 interface PlanOptions extends HomeOptions {
   readonly lockOutOlderMembers?: boolean;
@@ -30,7 +30,7 @@ export function remove(company: string, options: PlanOptions & { readonly succes
 }
 
 export async function move(options: PlanOptions & PlaceFlags & { readonly newCertificate?: boolean }): Promise<void> {
-  const place = { ...placeFrom(options), newCertificate: options.newCertificate };
+  const place = { ...parsePlace(options), newCertificate: options.newCertificate };
   await lockOf(options); // A stop signal must still end the prompt for the passphrase.
   await run(options, (plan) =>
     abortingOnStop((signal) => withOperator(options, (call) => call('ownNetwork.move', { ...plan, ...place }), signal)),

@@ -17,14 +17,14 @@ export async function runRole(role: string): Promise<void> {
   // A small heap saves a process about 40 MB, but executing blocks then takes up to a third longer. The other roles mostly wait.
   if (role !== 'validators') keepHeapSmall();
   if (process.send !== undefined) return runForManager(role);
-  const launch = launchOf(role, process.stdin.isTTY ? undefined : tryParseJson(await text(process.stdin)));
+  const launch = parseLaunch(role, process.stdin.isTTY ? undefined : tryParseJson(await text(process.stdin)));
   await runUntilStopped(() => startRole(launch, ({ event, data }) => printEvent(event, data ?? {})));
 }
 
 async function runForManager(role: string): Promise<void> {
   let starting: Promise<Stoppable> | undefined;
   const start = async (value: unknown) => {
-    starting ??= startRole(launchOf(role, value), (event) => link.notify('log', event));
+    starting ??= startRole(parseLaunch(role, value), (event) => link.notify('log', event));
     await starting;
     return null;
   };
@@ -40,7 +40,7 @@ async function runForManager(role: string): Promise<void> {
   if (outcome.status === 'fulfilled') await outcome.value?.stop();
 }
 
-function launchOf(role: string, value: unknown): RoleLaunch {
+function parseLaunch(role: string, value: unknown): RoleLaunch {
   const launch = launchSchema.safeParse(value).data;
   if (launch?.role !== role) throw argumentInvalid('this command lacks the keys of its role; start a node with `vouchsafe node up`');
   return launch;

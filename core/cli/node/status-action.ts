@@ -1,14 +1,14 @@
 /** Implements `vouchsafe node status`. */
 import { english } from '../../base/sentence.ts';
 import { type CompanyStatus, type DiskForecast, diskOutlook, shownState } from '../../operations/node-status.ts';
+import { command } from '../command-hints.ts';
 import { healthLines } from '../network/health-action.ts';
 import { withOperator } from '../network/with-operator.ts';
 import { addResult, alignedRows, print, printFields } from '../output.ts';
-import { command } from '../turns.ts';
 import type { HomeOptions } from '../unlock.ts';
 import { nextStep } from './next-step.ts';
 
-const answerWords = { no: 'No.', 'for-now': 'Yes, for a while.', 'for-good': 'Yes, for good.' };
+const switchOffLabels = { no: 'No.', 'for-now': 'Yes, for a while.', 'for-good': 'Yes, for good.' };
 const headers = ['company', 'state', 'release', 'height', 'validators', 'storage nodes', 'missing copies'];
 
 export async function status(options: HomeOptions): Promise<void> {
@@ -18,10 +18,10 @@ export async function status(options: HomeOptions): Promise<void> {
 
   // A lone node keeps the validators' port to itself.
   const ports = seen.reach === null ? `${seen.port} for members, ${seen.validatorPort} for validators` : `${seen.port} for members`;
-  printFields({ company: name, network: seen.network ?? 'none yet', address, ports, disk: diskWords(seen.disk) });
+  printFields({ company: name, network: seen.network ?? 'none yet', address, ports, disk: describeDisk(seen.disk) });
   if (seen.authorityError !== null)
     print('', english(seen.authorityError), `If your node is stopped, start it with: ${command('node up', options.home)}`);
-  if (companies.length > 0) print('', ...alignedRows([headers, ...companies.map(cellsOf)]));
+  if (companies.length > 0) print('', ...alignedRows([headers, ...companies.map(companyRow)]));
   if (seen.network !== null || seen.findings.length > 0) print('', ...healthLines(seen));
   if (limits.length > 0) print('', ...limits.map(english));
   for (const { id, code, step, error } of seen.changes) {
@@ -30,12 +30,12 @@ export async function status(options: HomeOptions): Promise<void> {
     if (error !== null) print(`${english(error)} Your node keeps trying.`);
   }
   if (seen.changes.length === 0 && seen.membership !== 'listed') print('', ...nextStep(seen.membership, address, options.home));
-  print('', `Can we switch off now? ${answerWords[switchOff.answer]}`, ...switchOff.reasons.map((reason) => `  ${english(reason)}`));
+  print('', `Can we switch off now? ${switchOffLabels[switchOff.answer]}`, ...switchOff.reasons.map((reason) => `  ${english(reason)}`));
 }
 
-function diskWords(disk: DiskForecast): string {
+function describeDisk(disk: DiskForecast): string {
   const days = Math.max(1, disk.daysUntilFull ?? 0);
-  const rate = `at ${sizeWords(disk.growthBytesPerDay ?? 0)} a day`;
+  const rate = `at ${formatSize(disk.growthBytesPerDay ?? 0)} a day`;
   const full = `full in about ${days} ${days === 1 ? 'day' : 'days'} ${rate}`;
   const outlooks = {
     unknown: 'the node must run for three days to estimate when it will be full',
@@ -45,14 +45,14 @@ function diskWords(disk: DiskForecast): string {
     later: full,
     distant: `enough for more than two years ${rate}`,
   };
-  return `${sizeWords(disk.freeBytes)} free; ${outlooks[diskOutlook(disk)]}`;
+  return `${formatSize(disk.freeBytes)} free; ${outlooks[diskOutlook(disk)]}`;
 }
 
-function sizeWords(bytes: number): string {
+function formatSize(bytes: number): string {
   return bytes < 1e9 ? `${Math.ceil(bytes / 1e6)} MB` : `${(bytes / 1e9).toFixed(1)} GB`;
 }
 
-function cellsOf(company: CompanyStatus): string[] {
+function companyRow(company: CompanyStatus): string[] {
   const { name, isOwn, release, height, validators, storage, missingCopies } = company;
   const counts = [validators, storage].map((count) => count && `${count.running} of ${count.all}`);
   return [isOwn ? `${name} (you)` : name, shownState(company), release, height, ...counts, missingCopies].map((cell) =>

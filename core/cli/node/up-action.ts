@@ -11,11 +11,11 @@ import { startNode } from '../../services/node-runtime/manager.ts';
 import { readNetworkFile } from '../../sharing/network-file.ts';
 import { type NodeCard, nodeAddress } from '../../sharing/nodes/card.ts';
 import { argumentInvalid, wholeNumber } from '../arguments.ts';
+import { command } from '../command-hints.ts';
 import type { MetricsOptions } from '../hosting/metrics-option.ts';
-import { type ReachOptions, reachOf } from '../hosting/reach-options.ts';
+import { parseReach, type ReachOptions } from '../hosting/reach-options.ts';
 import { withOperator } from '../network/with-operator.ts';
 import { addResult, print, printEvent, printFields, printLog } from '../output.ts';
-import { command } from '../turns.ts';
 import { type HomeOptions, lockOf, newLockOf } from '../unlock.ts';
 import { firewallLines, nextStep } from './next-step.ts';
 import { runUntilStopped } from './until-stopped.ts';
@@ -37,7 +37,7 @@ interface UpOptions extends HomeOptions, PlaceFlags, MetricsOptions {
 
 export async function up(options: UpOptions): Promise<void> {
   const { home, name, metrics, keysFolder } = options;
-  const place = placeFrom(options);
+  const place = parsePlace(options);
   const exists = await HomeStore.exists(join(home, 'operator'));
   if (!exists && name === undefined) throw argumentInvalid(`there is no node in ${home}; to create one, specify --name and --host`);
   const lock = await (exists ? lockOf(options) : newLockOf(options, 'New passphrase for the node: '));
@@ -63,10 +63,10 @@ export async function up(options: UpOptions): Promise<void> {
   });
 }
 
-export function placeFrom(flags: PlaceFlags) {
+export function parsePlace(flags: PlaceFlags) {
   const portOf = (text: string | undefined, flag: string) => (text === undefined ? undefined : wholeNumber(text, flag, 0, 65_535));
   return {
-    ...reachOf(flags),
+    ...parseReach(flags),
     port: portOf(flags.port, '--port'),
     validatorPort: portOf(flags.validatorPort, '--validator-port'),
     listen: flags.listen === undefined ? undefined : listenAddress(flags.listen),

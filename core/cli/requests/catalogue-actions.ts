@@ -17,21 +17,21 @@ import { listingNameIn } from '../../sharing/listings/link.ts';
 import { licenceOf } from '../../sharing/trade/terms-of-use.ts';
 import { whileOnline } from '../../sharing/while-online.ts';
 import { addressArgument, argumentInvalid, hexArgument, id32, parseCoins } from '../arguments.ts';
+import { command } from '../command-hints.ts';
 import {
-  deadlineWords,
-  hoursWords,
+  describeDeadline,
+  describeHours,
+  describeRows,
   ownListingFields,
   priceLine,
   printBuyers,
   printPromises,
   printTrackRecord,
-  rowWords,
-} from '../listings/listing-words.ts';
+} from '../listings/listing-text.ts';
 import { addEntries, addResult, print, printMessage, warn } from '../output.ts';
 import { type PartyNames, partyNames } from '../party-names.ts';
 import { printProgress } from '../progress.ts';
 import { previewLines } from '../trades/preview-actions.ts';
-import { command } from '../turns.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
 
 const hashOf = (terms: TermsOfUseView) => (terms?.hash ?? null) as Hex | null;
@@ -77,7 +77,7 @@ export async function list(words: readonly string[], options: ListOptions): Prom
 }
 
 /** Finds what an id or a link names: one of the user's listings, one of its datasets without a price, or another listing. */
-async function named(call: Call, typed: string) {
+async function findListing(call: Call, typed: string) {
   const id = listingNameIn(typed)?.listingId ?? id32(typed, 'dataset');
   const [ofDataset] = (await call('listing.mine', { datasetId: id })).items;
   const own = ofDataset ?? (await call('listing.mine', {})).items.find(({ priced }) => priced.listingId === id);
@@ -94,17 +94,17 @@ async function named(call: Call, typed: string) {
   }
 }
 
-function namesIn(call: Call, { owner, buyers = [] }: { owner: string; buyers?: ListingBuyerView[] }): Promise<PartyNames> {
+function listingPartyNames(call: Call, { owner, buyers = [] }: { owner: string; buyers?: ListingBuyerView[] }): Promise<PartyNames> {
   return partyNames(call, [owner, ...buyers.map(({ buyer }) => buyer)], { refresh: true });
 }
 
 /** Shows a listing, the entry of one of the user's datasets, or the entry that `catalogue add` would make. */
 export async function show(typed: string, options: HomeOptions): Promise<void> {
   await withMember(options, async (call) => {
-    const { own, other, datasetId, entry } = await named(call, typed);
+    const { own, other, datasetId, entry } = await findListing(call, typed);
     const listed = own ?? other;
     if (listed !== undefined) {
-      const names = await namesIn(call, listed);
+      const names = await listingPartyNames(call, listed);
       const trackRecord =
         listed.priced.feed && (await whileOnline(() => call('listing.trackRecord', { listing: listed.priced.link }), null));
       addResult('catalogue show', {
@@ -167,11 +167,11 @@ export async function add(dataset: string, options: AddOptions): Promise<void> {
   printListing(listing, options.home);
 }
 
-/** A new version keeps what the options leave out. Otherwise a new price would publish an unlisted listing. */
+/** Adds or changes a listing. A change keeps the settings that are not given. Otherwise a new price would make an unlisted listing public. */
 async function addPriced(datasetId: Hex, price: string, options: AddOptions): Promise<void> {
   const { conditions: file, keyword, askMe, unlisted, home } = options;
-  const { requirementAsked } = await import('./requirement-options.ts');
-  const promised = file === undefined ? undefined : await requirementAsked({ file, unit: '', minRows: '1', minDays: '0', keyword: [] });
+  const { readRequirement } = await import('./requirement-options.ts');
+  const promised = file === undefined ? undefined : await readRequirement({ file, unit: '', minRows: '1', minDays: '0', keyword: [] });
   const { listed, names } = await withMember(options, async (call) => {
     const [earlier] = (await call('listing.mine', { datasetId })).items;
     const preview = options.preview ?? earlier?.priced.preview ?? 'none';
@@ -190,7 +190,7 @@ async function addPriced(datasetId: Hex, price: string, options: AddOptions): Pr
     } as const;
     const added = await call('listing.add', asked, { onProgress: printProgress });
     await warnOfOriginal(call, datasetId);
-    return { listed: added, names: await namesIn(call, added) };
+    return { listed: added, names: await listingPartyNames(call, added) };
   });
   addResult('catalogue add', ownListingFields(listed, names));
   print(listed.priced.admits === 'link' ? 'Those who have the link now see:' : 'All members now see:');
@@ -213,7 +213,7 @@ async function warnOfOriginal(call: Call, datasetId: Hex): Promise<void> {
 
 export async function remove(typed: string, options: HomeOptions): Promise<void> {
   await withMember(options, async (call) => {
-    const { own, other, ...plain } = await named(call, typed);
+    const { own, other, ...plain } = await findListing(call, typed);
     const listed = own ?? other;
     if (listed !== undefined) await call('listing.end', { listingId: listed.priced.listingId });
     const datasetId = listed === undefined ? (plain.datasetId as Hex) : listed.datasetId;
@@ -262,7 +262,7 @@ export async function setTerms(
   const asked = { datasetId: id32(dataset, 'dataset'), text: licence === undefined ? own : licences[licence] };
   const terms = hashOf(await withMember(options, (call) => call('terms.attach', asked)));
   addResult('terms set', { terms });
-  print(termsWords(terms, home));
+  print(describeTerms(terms, home));
   printMessage(
     'Existing offers keep their old terms. If the dataset is in the catalogue, run `catalogue add` again to show the new terms.',
   );
@@ -277,16 +277,16 @@ export async function showTerms(typed: string, options: HomeOptions): Promise<vo
     });
     const text = hash === null ? null : (await call('terms.text', { hash })).text;
     addResult('terms show', { terms: hash, text });
-    print(...(text ?? termsWords(null, options.home)).split('\n'));
+    print(...(text ?? describeTerms(null, options.home)).split('\n'));
   });
 }
 
-export function termsWords(hash: Hex | null, home: string): string {
+export function describeTerms(hash: Hex | null, home: string): string {
   if (hash === null) return 'No terms of use.';
   return `Terms of use: ${licenceOf(hash) ?? "the owner's own"}. Read them with: ${command(`terms show ${hash}`, home)}`;
 }
 
-export function extentWords({ rows, period }: Extent): string {
+export function describeExtent({ rows, period }: Extent): string {
   return `${rows} ${rows === 1 ? 'row' : 'rows'}${period === null ? '' : `, ${period[0]} to ${period[1]}`}`;
 }
 
@@ -294,20 +294,20 @@ function printListing(listing: ListingView & { readonly priced?: PricedView | nu
   const { title, columns, moreColumns, keywords, terms, priced } = listing;
   const names = columns.map(nameForPeople);
   const lines = [
-    `${title}: ${priced?.feed ? 'a feed' : extentWords(listing)}`,
+    `${title}: ${priced?.feed ? 'a feed' : describeExtent(listing)}`,
     ...(priced ? [priceLine(priced)] : []),
     ...(priced?.sampleMs ? [`Sampling: about one row every ${Number((priced.sampleMs / 1000).toPrecision(3))} s`] : []),
     ...(priced?.feed
       ? [
-          `Rows: ${rowWords(priced.feed)}`,
-          `Working hours: ${hoursWords(priced.feed)}`,
-          `Deadline: ${deadlineWords(priced.recordWithinSeconds)}`,
+          `Rows: ${describeRows(priced.feed)}`,
+          `Working hours: ${describeHours(priced.feed)}`,
+          `Deadline: ${describeDeadline(priced.recordWithinSeconds)}`,
         ]
       : []),
     ...(priced?.description ? priced.description.split('\n').map((line) => `> ${line}`) : []),
     `Columns: ${names.join(', ')}${moreColumns === 0 ? '' : ` and ${moreColumns} more`}`,
     ...(keywords.length === 0 ? [] : [`Keywords: ${keywords.join(', ')}`]),
-    termsWords(hashOf(terms), home),
+    describeTerms(hashOf(terms), home),
   ];
   for (const line of lines) print(`  ${line}`);
 }

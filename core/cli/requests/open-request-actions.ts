@@ -4,21 +4,21 @@ import { AppError } from '../../base/app-error.ts';
 import { roundedCoins } from '../../base/coins.ts';
 import type { MatchView, RequirementView } from '../../operations/requests.ts';
 import { id32, wholeNumber } from '../arguments.ts';
+import { command } from '../command-hints.ts';
 import { coins } from '../formats.ts';
-import { askingOthers } from '../offline.ts';
-import { warnIfOld } from '../old-data.ts';
 import { addEntries, addResult, formatSeconds, print, printMessage } from '../output.ts';
+import { askingOthers } from '../partial-results.ts';
 import { type PartyNames, partyNames } from '../party-names.ts';
-import { priceInWords } from '../price-words.ts';
-import { printMisread, requirementLine } from '../trades/trade-words.ts';
-import { printBeforeFirstTrade } from '../trades/trust-words.ts';
-import { command } from '../turns.ts';
+import { describePrice } from '../price-text.ts';
+import { warnIfStale } from '../stale-index.ts';
+import { printMisread, requirementLine } from '../trades/trade-text.ts';
+import { printBeforeFirstTrade } from '../trades/trust-text.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
-import { checkWords } from './check-words.ts';
-import { closedWords } from './request-actions.ts';
-import { type ConditionOptions, requirementAsked } from './requirement-options.ts';
+import { describeReadingCheck } from './reading-check-text.ts';
+import { marketClosedNotice } from './request-actions.ts';
+import { type ConditionOptions, readRequirement } from './requirement-options.ts';
 
-const verdictWords: Readonly<Record<MatchView['verdict'], string>> = {
+const verdictLabels: Readonly<Record<MatchView['verdict'], string>> = {
   meets: 'meets all conditions',
   'other-names': 'meets all conditions, but a column has another name',
   'no-unit': 'meets all conditions if a column without a unit has the requested unit',
@@ -36,15 +36,15 @@ const verdictWords: Readonly<Record<MatchView['verdict'], string>> = {
 function printRequest({ requestId, publisher, terms, words }: RequirementView, names: PartyNames): void {
   const { price, deadline, exclusiveUntil, checkOnDelivery } = terms;
   const exclusive = exclusiveUntil === 0 ? '' : `, exclusive until ${formatSeconds(BigInt(exclusiveUntil))}`;
-  print(`${requestId}  ${priceInWords(price)}, until ${formatSeconds(BigInt(deadline))}${exclusive}`);
+  print(`${requestId}  ${describePrice(price)}, until ${formatSeconds(BigInt(deadline))}${exclusive}`);
   print(`Requested by ${names.words(publisher)}`);
   print(`  ${words === null ? 'Its conditions are unknown.' : requirementLine(words)}`);
   if (words !== null) printMisread(words);
-  if (checkOnDelivery) print(`  ${checkWords(true)}`);
+  if (checkOnDelivery) print(`  ${describeReadingCheck(true)}`);
 }
 
 function matchLine({ datasetId, datasetName, verdict, ready, onlyAsPart }: MatchView): string {
-  const line = `${datasetId}  "${datasetName}" ${verdictWords[verdict]}`;
+  const line = `${datasetId}  "${datasetName}" ${verdictLabels[verdict]}`;
   if (onlyAsPart) return `${line} (only as a part: use --only-asked)`;
   return ready || verdict === 'unchecked' ? line : `${line} (not published yet)`;
 }
@@ -91,8 +91,8 @@ export async function show(typed: string, options: HomeOptions): Promise<void> {
     });
     printRequest(view, names);
     print(`  State: ${state}. Offers: ${offers}. Deposit: ${roundedCoins(terms.deposit)} coins. Buyer: ${mine ? 'you' : view.publisher}`);
-    if (marketClosed) print(`  ${closedWords}`);
-    await warnIfOld(call);
+    if (marketClosed) print(`  ${marketClosedNotice}`);
+    await warnIfStale(call);
   });
 }
 
@@ -104,7 +104,7 @@ export async function matches(typed: string, options: HomeOptions): Promise<void
     print(...items.map(matchLine));
     if (items.length === 0) print('You have no dataset to offer for this request.');
     else printMessage(`See each condition with: ${command(`offer check ${requestId} DATASET`, options.home)}`);
-    await warnIfOld(call);
+    await warnIfStale(call);
   });
 }
 
@@ -125,13 +125,13 @@ export async function past(words: readonly string[], options: HomeOptions & { re
   const { items, total } = await withMember(options, (call) => call('market.requests', { search: words.join(' '), limit }));
   addEntries('request past', items);
   for (const { requestId, price, paid, words: requirement } of items)
-    print(`${requestId}  ${priceInWords(price)}, ${paid} paid ${paid === 1 ? 'sale' : 'sales'}`, `  ${requirementLine(requirement)}`);
+    print(`${requestId}  ${describePrice(price)}, ${paid} paid ${paid === 1 ? 'sale' : 'sales'}`, `  ${requirementLine(requirement)}`);
   if (total === 0) print(words.length === 0 ? 'No request has been published.' : 'No request has these words.');
   if (total > limit) print(`These are the latest ${limit} of ${total} requests. To see more, raise --limit.`);
 }
 
 export async function prices(options: HomeOptions & ConditionOptions): Promise<void> {
-  const words = await requirementAsked(options);
+  const words = await readRequirement(options);
   const found = await withMember(options, (call) => call('market.prices', { words }));
   const [low, median, high] = found === null ? [null, null, null] : [found.low, found.median, found.high].map(coins);
   addResult('request prices', { sales: found?.sales ?? 0, low, median, high });

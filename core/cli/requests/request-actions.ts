@@ -8,32 +8,33 @@ import { trySample } from '../../proofs/conditions/sample-trial.ts';
 import { isMet } from '../../proofs/conditions/trial.ts';
 import type { Requirement } from '../../proofs/conditions/words.ts';
 import type { Call } from '../../services/member/work/member.ts';
-import { argumentInvalid, id32, timeInWords } from '../arguments.ts';
+import { argumentInvalid, describeTime, id32 } from '../arguments.ts';
+import { command } from '../command-hints.ts';
 import { ownPseudonym } from '../member/person-actions.ts';
 import { addEntries, addResult, print, printMessage, setExitCode } from '../output.ts';
 import { printProgress } from '../progress.ts';
 import { trialFields } from '../trades/trade-fields.ts';
-import { notNeeded, printMisread, printTrial, requirementLine } from '../trades/trade-words.ts';
-import { printBeforeFirstTrade } from '../trades/trust-words.ts';
-import { command } from '../turns.ts';
+import { notNeeded, printMisread, printTrial, requirementLine } from '../trades/trade-text.ts';
+import { printBeforeFirstTrade } from '../trades/trust-text.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
 import * as version1 from '../version-1/commands.ts';
 import {
   type ConditionOptions,
   type PublishOptions,
+  parseTerms,
   printConditions,
   printTerms,
-  requirementAsked,
-  termsAsked,
+  readRequirement,
 } from './requirement-options.ts';
 
-export const closedWords = 'This request gets no more offers, because its market closed when the PKG was split. Publish a new request.';
+export const marketClosedNotice =
+  'This request gets no more offers, because its market closed when the PKG was split. Publish a new request.';
 
 export async function publish(options: PublishOptions): Promise<void> {
   await withMember(options, async (call) => {
-    const words = await requirementAsked(options);
+    const words = await readRequirement(options);
     const pseudonymIndex = ownPseudonym(await call('identity.stored', {}), options.pseudonym);
-    const { requestId, terms, lacksCoins } = await draft(call, { words, pseudonymIndex, ...termsAsked(options), draft: true });
+    const { requestId, terms, lacksCoins } = await draft(call, { words, pseudonymIndex, ...parseTerms(options), draft: true });
     addResult('request publish', { requestId, checkOnDelivery: terms.checkOnDelivery === true });
     print(`requirement ${requestId}`);
     printConditions(words);
@@ -54,7 +55,7 @@ async function draft(call: Call, asked: RequestOf<'requirement.publish'>) {
     return await call('requirement.publish', asked);
   } catch (error) {
     if (!isAppError(error, 'EXCLUSIVITY_TOO_SHORT')) throw error;
-    const deadline = timeInWords(Number(error.data.deadline) * 1000);
+    const deadline = describeTime(Number(error.data.deadline) * 1000);
     throw argumentInvalid(`--exclusive-until must be after the request's deadline, which is ${deadline}`);
   }
 }
@@ -71,7 +72,7 @@ async function finish(call: Call, typed: string, home: string): Promise<void> {
   const { requestId, publishedInBlock: block } = view;
   addResult('request continue', { requestId, state: block === null ? view.state : 'published', block });
   if (block === null) return;
-  if (view.marketClosed) return printMessage(closedWords);
+  if (view.marketClosed) return printMessage(marketClosedNotice);
   print(`Open since block ${block}. Owners can now make offers. List them with: ${command(`request offers ${typed}`, home)}`);
 }
 
@@ -96,7 +97,7 @@ export async function list(options: HomeOptions): Promise<void> {
       for (const { requestId, state, requirement, marketClosed } of entries) {
         print(`${requestId}  ${state.padEnd(9)}  ${requirementLine(requirement)}`);
         printMisread(requirement);
-        if (marketClosed) print(`  ${closedWords}`);
+        if (marketClosed) print(`  ${marketClosedNotice}`);
       }
     }),
   );
@@ -104,7 +105,7 @@ export async function list(options: HomeOptions): Promise<void> {
 
 /** Checks that some data can meet the conditions, and that each sample file does. Publishes nothing. */
 export async function check(options: HomeOptions & ConditionOptions & { readonly sample?: readonly string[] }): Promise<void> {
-  const words = await requirementAsked(options);
+  const words = await readRequirement(options);
   const { problem } = await withMember(options, (call) => call('requirement.check', { words }));
   addResult('request check', { possible: problem === null, problem, requirement: words });
   printConditions(words);

@@ -6,16 +6,16 @@ import type { ResponseOf } from '../../operations/table.ts';
 import { id32 } from '../arguments.ts';
 import { addEntries, print, printMessage } from '../output.ts';
 import { type PartyNames, partiesOf, partyNames } from '../party-names.ts';
-import { noteFields, offerLines } from '../trades/offer-words.ts';
+import { noteFields, offerLines } from '../trades/offer-text.ts';
 import { previewLine } from '../trades/preview-actions.ts';
 import { offerFields, partyNameFields } from '../trades/trade-fields.ts';
-import { printMisread, stateWord, turnWords } from '../trades/trade-words.ts';
-import { printBeforeFirstTrade } from '../trades/trust-words.ts';
+import { describeNextStep, printMisread, stateLabel } from '../trades/trade-text.ts';
+import { printBeforeFirstTrade } from '../trades/trust-text.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
 import * as version1 from '../version-1/commands.ts';
-import { extentWords, termsWords } from './catalogue-actions.ts';
-import { checkWords } from './check-words.ts';
-import { closedWords } from './request-actions.ts';
+import { describeExtent, describeTerms } from './catalogue-actions.ts';
+import { describeReadingCheck } from './reading-check-text.ts';
+import { marketClosedNotice } from './request-actions.ts';
 
 /** Shows the offers for a request, and remembers what the user has seen of the open ones. */
 export function listOffers(request: string, options: HomeOptions): Promise<void> {
@@ -29,7 +29,7 @@ export function listOffers(request: string, options: HomeOptions): Promise<void>
     );
     await call('purchase.read', { offers: read });
     if (words !== null) printMisread(words);
-    if (marketClosed) printMessage(closedWords);
+    if (marketClosed) printMessage(marketClosedNotice);
     else if (offers.length === 0) print('No offer yet: waiting for owners.');
     const trust = await call('offer.trust', {});
     const names = await partyNames(call, offers.flatMap(partiesOf), { refresh: true });
@@ -55,7 +55,7 @@ function entryFields(offer: RequestOffer, names: PartyNames) {
 
 function printOffer(offer: RequestOffer, names: PartyNames, trust: TradeTrustView, home: string): void {
   const { offerId, owner, words, sale, stated, sales, checkOnDelivery = false } = offer;
-  print(`${offerId}  ${stateWord(sale?.state ?? 'none', 'buyer')}, ${stated?.extent?.rows ?? 0} rows stated by ${owner}`);
+  print(`${offerId}  ${stateLabel(sale?.state ?? 'none', 'buyer')}, ${stated?.extent?.rows ?? 0} rows stated by ${owner}`);
   print(names.recordedBy(owner));
   if (!stated?.columns || !words || !sale || !sales) {
     print('  Do not buy this offer. Its description does not match the proved columns.');
@@ -65,10 +65,10 @@ function printOffer(offer: RequestOffer, names: PartyNames, trust: TradeTrustVie
   const { extent, preview = null } = stated;
   const terms = (stated.terms?.hash ?? null) as Hex | null;
   for (const line of offerLines(words, stated)) print(`  ${line}`);
-  if (extent !== null) print(`  Stated by the owner, not proved: ${extentWords(extent)}`);
-  print(`  ${checkWords(checkOnDelivery)}`);
+  if (extent !== null) print(`  Stated by the owner, not proved: ${describeExtent(extent)}`);
+  print(`  ${describeReadingCheck(checkOnDelivery)}`);
   print(`  Sales under this pseudonym: ${sales.paid} paid, ${sales.atFault} in which the data differed from its record`);
-  print(`  ${termsWords(terms, home)}`);
+  print(`  ${describeTerms(terms, home)}`);
 
   // Only the two sides of an offer have a next step.
   const side = sale.sides.includes('consumer') ? 'buyer' : sale.sides.includes('owner') ? 'owner' : null;
@@ -76,5 +76,5 @@ function printOffer(offer: RequestOffer, names: PartyNames, trust: TradeTrustVie
   if (side === 'buyer' && terms !== null && sale.state === 'open') print(`  To agree to them, buy with: --terms ${terms}`);
   if (words.named && sale.state === 'open' && names.of(owner) === null)
     print('  This offer cannot be bought, because the request is only for owners with a confirmed name.');
-  else if (side !== null) print(`  ${turnWords(offer, side, trust, home)}`);
+  else if (side !== null) print(`  ${describeNextStep(offer, side, trust, home)}`);
 }

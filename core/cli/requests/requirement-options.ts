@@ -9,18 +9,18 @@ import { boundOf, type Claim, parseRequirement, type Requirement, type Requireme
 import { readFirstRequirement } from '../../version-1/index.ts';
 import {
   argumentInvalid,
+  describeTime,
   formatCoins,
   jsonFile,
   numberArgument,
   parseCoins,
   timeArgument,
-  timeInWords,
   wholeNumber,
 } from '../arguments.ts';
 import { printMessage, warn, warnIgnored } from '../output.ts';
-import { claimWords, DAY_SECONDS, slotName } from '../trades/trade-words.ts';
+import { DAY_SECONDS, describeClaim, slotName } from '../trades/trade-text.ts';
 import type { HomeOptions } from '../unlock.ts';
-import { checkWords } from './check-words.ts';
+import { describeReadingCheck } from './reading-check-text.ts';
 
 /** Options that describe a requirement for one column. */
 export interface ConditionOptions {
@@ -54,7 +54,7 @@ export interface PublishOptions extends HomeOptions, ConditionOptions {
 }
 
 /** Reads the price and the periods, as `requirement.publish` takes them. */
-export function termsAsked(options: PublishOptions) {
+export function parseTerms(options: PublishOptions) {
   const days = wholeNumber(options.days, '--days', 1, DAYS_MAX);
   const exclusive = options.exclusiveUntil === undefined ? null : timeArgument(options.exclusiveUntil, '--exclusive-until', 'end');
   const price = parseCoins(options.price, '--price').toString();
@@ -67,17 +67,19 @@ export function printConditions({ title, slots, keywords, named }: Requirement):
   printMessage(`You ask for${title ? ` "${title}"` : ''}:`);
   for (const slot of slots) {
     printMessage(`  ${slotName(slot)}${slot.kind === 'number' && slot.unit === '' ? ', without a unit' : ''}`);
-    for (const claim of slot.claims) printMessage(`    ${claimWords(slot, claim)}`);
+    for (const claim of slot.claims) printMessage(`    ${describeClaim(slot, claim)}`);
   }
   if (keywords.length > 0) printMessage(`  Keywords: ${keywords.join(', ')}`);
   if (named) printMessage('  Only from owners with a confirmed name');
 }
 
 export function printTerms({ price, deadline, exclusiveUntil, checkOnDelivery }: Omit<TermsView, 'deposit'>, words: Requirement): void {
-  printMessage(`You offer ${formatCoins(BigInt(price))} coins for one dataset. The request is open until ${timeInWords(deadline * 1000)}.`);
-  if (exclusiveUntil > 0) printMessage(`Data that you buy may be sold to nobody else until ${timeInWords(exclusiveUntil * 1000)}.`);
+  printMessage(
+    `You offer ${formatCoins(BigInt(price))} coins for one dataset. The request is open until ${describeTime(deadline * 1000)}.`,
+  );
+  if (exclusiveUntil > 0) printMessage(`Data that you buy may be sold to nobody else until ${describeTime(exclusiveUntil * 1000)}.`);
   const { rows, seconds } = provingAsked(words);
-  if (checkOnDelivery) printMessage(checkWords(true));
+  if (checkOnDelivery) printMessage(describeReadingCheck(true));
   else if (rows >= LARGE_ROWS)
     printMessage(
       `An owner needs about ${Math.ceil(seconds / 60)} minutes to prove every reading of ${rows} rows.`,
@@ -88,21 +90,25 @@ export function printTerms({ price, deadline, exclusiveUntil, checkOnDelivery }:
 /**
  * Reads the requirement from the file given with `--file`, or builds it from the other options. Warns about options that have no effect.
  */
-export async function requirementAsked(options: ConditionOptions & Partial<PublishOptions>): Promise<Requirement> {
+export async function readRequirement(options: ConditionOptions & Partial<PublishOptions>): Promise<Requirement> {
   warnIgnored('--scale', options.scale, 'all decimal places are compared');
   warnIgnored('--width', options.width, 'all numbers have the same width');
   warnIgnored('--offers', options.offers, 'you can buy any number of offers, and the price is locked each time you buy');
   warnIgnored('--bond', options.bond, "the owner's deposit is a tenth of the price");
   for (const step of ['grant', 'deliver', 'confirm'] as const)
     warnIgnored(`--${step}-hours`, options[`${step}Hours`], 'the market sets the time limits');
-  const asked = await conditionsAsked(options);
-  const requirement = checked({ ...asked, slots: asked.slots.map(understood), ...(options.title ? { title: options.title } : {}) });
+  const asked = await parseConditions(options);
+  const requirement = validateRequirement({
+    ...asked,
+    slots: asked.slots.map(understood),
+    ...(options.title ? { title: options.title } : {}),
+  });
   if (requirement.keywords.length > 0) warn('Keywords only help owners find the request. Offered data is not checked against them.');
   return options.namedOwners ? { ...requirement, named: true } : requirement;
 }
 
 /** Reads the unit and the times of a slot as the app's form does. */
-function understood(slot: RequirementSlot): RequirementSlot {
+function normaliseSlot(slot: RequirementSlot): RequirementSlot {
   if (slot.kind !== 'number') return { ...slot, claims: slot.claims.map(withExactTime) };
   const { unit, choices, note } = askedUnit(slot.asks, slot.unit);
   if (choices.length > 0)
@@ -118,14 +124,14 @@ function withExactTime(claim: Claim): Claim {
   return 'atMost' in claim ? { fact, atMost: text } : { fact, atLeast: text };
 }
 
-async function conditionsAsked(options: ConditionOptions): Promise<Requirement> {
+async function parseConditions(options: ConditionOptions): Promise<Requirement> {
   const { column, unit, between, mean, timeFrom, timeTo, minRows, minDays } = options;
   if (options.file !== undefined) {
     const others = { column, unit: unit || undefined, between, mean, 'time-from': timeFrom, 'time-to': timeTo };
     for (const [name, value] of Object.entries(others)) warnIgnored(`--${name}`, value, 'the conditions come from --file');
     const content = await jsonFile(options.file, 'a request');
     if ((content as { version?: unknown } | null)?.version === 1) return fromFirstVersion(content);
-    return checked(content);
+    return validateRequirement(content);
   }
   if (column === undefined || between?.length !== 2)
     throw argumentInvalid('a request needs --column NAME and --between LOW HIGH, or --file');
@@ -140,7 +146,7 @@ async function conditionsAsked(options: ConditionOptions): Promise<Requirement> 
     mean: mean?.map((bound) => numberArgument(bound, '--mean')),
   };
   const number = numberSlot({ name: column, unit, ...bounds }, wholeNumber(minRows, '--min-rows'));
-  return checked({ version: 2, slots: [number, ...(time === null ? [] : [time])], keywords: options.keyword });
+  return validateRequirement({ version: 2, slots: [number, ...(time === null ? [] : [time])], keywords: options.keyword });
 }
 
 /** Converts a version 1 requirement to version 2. */
@@ -150,7 +156,7 @@ async function fromFirstVersion(content: unknown): Promise<Requirement> {
   return requirement;
 }
 
-function checked(content: unknown): Requirement {
+function validateRequirement(content: unknown): Requirement {
   const read = parseRequirement(content);
   if ('problem' in read) throw argumentInvalid(`this is not a request: ${read.problem}`);
   return read.requirement;

@@ -12,11 +12,11 @@ import type { Call } from '../../services/member/work/member.ts';
 import { type Invitation, readInvitation } from '../../sharing/listings/invitation.ts';
 import { readNetworkFile } from '../../sharing/network-file.ts';
 import { argumentInvalid, hexArgument, parseCoins, wholeNumber } from '../arguments.ts';
-import { nameOf } from '../feeds/feed-options.ts';
+import { shellWord } from '../command-hints.ts';
+import { nameArgument } from '../feeds/feed-options.ts';
 import { join } from '../member/person-actions.ts';
 import { addResult, print, printMessage, setExitCode, warn } from '../output.ts';
-import { type DestinationOptions, destinationIn, keepDaysWarning } from '../subscriptions/destination.ts';
-import { shellWord } from '../turns.ts';
+import { type DestinationOptions, keepDaysWarning, parseDestination } from '../subscriptions/destination.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
 import { invitationPath } from './share-actions.ts';
 import { printInvitation } from './share-output.ts';
@@ -44,7 +44,7 @@ export async function accept(file: string, options: AcceptOptions): Promise<void
   const hadHome = await HomeStore.exists(home);
   if (!hadHome) await joinNetwork(file, invited, options);
   await withMember(options, async (call) => {
-    let view = await call('invitation.accept', { invitation, pseudonymIndex, ...consent, ...(await destinationIn(options)) });
+    let view = await call('invitation.accept', { invitation, pseudonymIndex, ...consent, ...(await parseDestination(options)) });
     // Only now is it known that the invitation is for the home's network.
     if (hadHome && view.state === 'joining' && invited.admission !== undefined) {
       await call('identity.addAdmission', { admission: invited.admission });
@@ -106,7 +106,7 @@ async function handOver(call: Call, asked: RequestOf<'invitation.accept'>, optio
 }
 
 export async function leave(typed: string, options: HomeOptions): Promise<void> {
-  await withMember(options, (call) => call('invitation.remove', { shareId: nameOf(typed) }));
+  await withMember(options, (call) => call('invitation.remove', { shareId: nameArgument(typed) }));
   addResult('share leave', { removed: true });
   print('No more data of this share arrives. You keep what was delivered.');
 }

@@ -1,4 +1,4 @@
-/** Gets what the invitation of `share add` and `share save` carries beside the share: the sender's name, and an admission. */
+/** Adds the sender's name and an admission to the network to the invitation that `share add` and `share save` write. */
 import { readPassphrase } from '../../adapters/home/passphrase-input.ts';
 import { textFile } from '../../adapters/system/text-file.ts';
 import { AppError, isAppError } from '../../base/app-error.ts';
@@ -18,12 +18,12 @@ export type ExtrasOptions = HomeOptions & Partial<Record<TextOption, string>>;
 type Write<Saved> = (extras: InvitationExtras) => Promise<Saved>;
 
 /** Checks the options, and returns the function that writes an invitation with them. `partner` goes only into the operator's list. */
-export async function extrasFrom(options: ExtrasOptions) {
+export async function parseExtras(options: ExtrasOptions) {
   const { networkHome } = options;
   if (options.coins !== undefined && networkHome === undefined) throw argumentInvalid('--coins goes with --network-home');
   const startingCoins = String(parseCoins(options.coins ?? '0', '--coins'));
   const sender = options.sender ? statedNameArgument(options.sender, '--sender') : undefined;
-  const given = options.admission === undefined ? {} : await admissionIn(options.admission);
+  const given = options.admission === undefined ? {} : await readAdmission(options.admission);
   return async <Saved>(call: Call, partner: string, write: Write<Saved>): Promise<Saved> => {
     const from = options.sender === undefined ? statedName.safeParse((await call('identity.stored', {})).realName).data : sender;
     const writeAndReport: Write<Saved> = async (extras) => {
@@ -43,7 +43,7 @@ export async function extrasFrom(options: ExtrasOptions) {
   };
 }
 
-async function admissionIn(path: string): Promise<InvitationExtras> {
+async function readAdmission(path: string): Promise<InvitationExtras> {
   const { admission, invitee } = readJoiningFile(await textFile(path, verbatim('the file for --admission')));
   if (admission === undefined)
     throw argumentInvalid(`the file ${path} holds no admission; the operator makes one with: vouchsafe node invite`);
@@ -51,7 +51,7 @@ async function admissionIn(path: string): Promise<InvitationExtras> {
   return { admission, invitee };
 }
 
-/** One person often runs both, so the home's passphrase is tried first. */
+/** Returns the passphrase of the node's folder. One person often runs the node and the home, so the home's passphrase is tried first. */
 async function networkLock(options: ExtrasOptions, networkHome: string) {
   const { networkPassphraseFd: fd, networkPassphraseFile: file } = options;
   const read = async () => ({

@@ -12,15 +12,15 @@ import { findShare } from '../../services/member/market/shares/lookup.ts';
 import type { Call } from '../../services/member/work/member.ts';
 import { invitationIn } from '../../sharing/listings/invitation.ts';
 import { argumentInvalid, endArgument, idByPrefix, parseCoins, timeArgument } from '../arguments.ts';
-import { everyOf, positionOf } from '../datasets/cut-action.ts';
+import { command } from '../command-hints.ts';
+import { findColumnPosition, parseInterval } from '../datasets/cut-action.ts';
 import { currentId } from '../datasets/dataset-actions.ts';
-import { columnsOf, nameOf, secondsOf } from '../feeds/feed-options.ts';
+import { durationArgument, nameArgument, parseColumns } from '../feeds/feed-options.ts';
 import { warnOfAddress } from '../network/address-warning.ts';
 import { addEntries, addResult, print, warn } from '../output.ts';
 import { printProgress } from '../progress.ts';
-import { command } from '../turns.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
-import { type ExtrasOptions, extrasFrom } from './invitation-extras.ts';
+import { type ExtrasOptions, parseExtras } from './invitation-extras.ts';
 import { dataLines, indented, printInvitation, printShare } from './share-output.ts';
 
 interface AddOptions extends ExtrasOptions, Partial<Record<'out' | 'from' | 'until' | 'price' | 'period' | 'every' | 'take', string>> {
@@ -31,7 +31,7 @@ interface AddOptions extends ExtrasOptions, Partial<Record<'out' | 'from' | 'unt
   readonly dryRun?: boolean;
 }
 
-/** Only an earlier invitation may be replaced. */
+/** Resolves `--out`. It refuses to overwrite a file that is not an invitation. */
 export async function invitationPath(out: string | undefined): Promise<string> {
   if (!out) throw argumentInvalid('name the invitation to write, such as --out maker.vouchsafe-share');
   if (existsSync(out) && invitationIn(await textFile(out, verbatim('the file for --out'))) === null)
@@ -40,11 +40,11 @@ export async function invitationPath(out: string | undefined): Promise<string> {
 }
 
 export async function add(data: string, options: AddOptions): Promise<void> {
-  const partner = nameOf(options.with);
+  const partner = nameArgument(options.with);
   const path = options.dryRun ? undefined : await invitationPath(options.out);
-  const withExtras = await extrasFrom(options);
+  const withExtras = await parseExtras(options);
   await withMember(options, async (call) => {
-    const choice = await choiceOf(call, data, options);
+    const choice = await parseShareChoice(call, data, options);
     const plan = await call('share.plan', choice);
     addResult('share add', plan);
     warn(...plan.warnings.map(english));
@@ -59,7 +59,7 @@ export async function add(data: string, options: AddOptions): Promise<void> {
   });
 }
 
-/** A repeated command with narrower limits looks like a correction. */
+/** Warns of other running shares of the same data with the same partner. The user may believe that the new share replaces them. */
 async function warnOfEarlier(call: Call, added: ResponseOf<'share.save'>, home: string): Promise<void> {
   for (const { shareId, with: partner, datasetId, title, state } of await call('share.list', {})) {
     if (shareId === added.shareId || partner !== added.with || datasetId !== added.datasetId || ['ending', 'ended'].includes(state))
@@ -68,24 +68,24 @@ async function warnOfEarlier(call: Call, added: ResponseOf<'share.save'>, home: 
   }
 }
 
-async function choiceOf(call: Call, data: string, options: AddOptions): Promise<ShareChoice> {
+async function parseShareChoice(call: Call, data: string, options: AddOptions): Promise<ShareChoice> {
   const { from, until, price, period, original, ranges } = options;
-  const { zone: zoneName, ...subject } = await subjectOf(call, data, options);
+  const { zone: zoneName, ...subject } = await findSharedData(call, data, options);
   const zone = Zone.named(zoneName ?? 'UTC') ?? undefined;
   return {
     ...subject,
     fromMs: from === undefined ? undefined : timeArgument(from, '--from', 'start', zone).atMs,
     untilMs: until === undefined ? undefined : endArgument(until, '--until', zone),
     price: price === undefined ? undefined : String(parseCoins(price, '--price')),
-    periodSeconds: period === undefined ? undefined : secondsOf(period, '--period'),
-    every: everyOf(options),
+    periodSeconds: period === undefined ? undefined : durationArgument(period, '--period'),
+    every: parseInterval(options),
     original,
     ranges,
   };
 }
 
-/** `zone` is the one in which the data's days count. */
-async function subjectOf(call: Call, data: string, options: AddOptions): Promise<ShareChoice & { readonly zone: string | null }> {
+/** Finds the feed, source or dataset that `data` names. `zone` is the time zone for dates in `--from` and `--until`. */
+async function findSharedData(call: Call, data: string, options: AddOptions): Promise<ShareChoice & { readonly zone: string | null }> {
   const { columns, period, every, home } = options;
   const feeds = (await call('feed.list', {})).filter(({ state }) => state !== 'ended');
   const feed = feeds.find(({ name, listingId }) => [name, listingId].includes(data));
@@ -95,16 +95,16 @@ async function subjectOf(call: Call, data: string, options: AddOptions): Promise
   // A source's feed for partners has the source's name, and the command that made it must stay repeatable.
   if (feed !== undefined && !(feed.partnersOnly && feed.source === source))
     throw argumentInvalid(`a feed has its columns, period and rows; to choose others, share source:${feed.source}`);
-  if (source !== undefined) return { source, series: columns && (await columnsOf(call, source, columns, {})), zone: null };
+  if (source !== undefined) return { source, series: columns && (await parseColumns(call, source, columns, {})), zone: null };
   const digits = typedHexDigits(data);
   if (digits === null) throw argumentInvalid(`"${data}" is neither the id of a dataset, nor the name of a feed or source`);
   if (digits.length < 64) {
     const ids = async () => [...(await call('dataset.stored', {})).map((each) => each.datasetId), ...feeds.map((each) => each.listingId)];
-    return subjectOf(call, await idByPrefix(digits, 'dataset or feed', ids), options);
+    return findSharedData(call, await idByPrefix(digits, 'dataset or feed', ids), options);
   }
   const datasetId = await currentId(call, `0x${digits}`, home);
   const dataset = await call('dataset.get', { datasetId });
-  return { datasetId, columns: columns?.map((name) => positionOf(dataset.columns, name, '--columns')), zone: dataset.zone ?? null };
+  return { datasetId, columns: columns?.map((name) => findColumnPosition(dataset.columns, name, '--columns')), zone: dataset.zone ?? null };
 }
 
 function reportSaved(saved: ResponseOf<'share.save'>, home: string): void {
@@ -117,8 +117,8 @@ function reportSaved(saved: ResponseOf<'share.save'>, home: string): void {
 }
 
 export async function save(typed: string, options: ExtrasOptions & { readonly out: string }): Promise<void> {
-  const asked = { shareId: nameOf(typed), path: await invitationPath(options.out) };
-  const withExtras = await extrasFrom(options);
+  const asked = { shareId: nameArgument(typed), path: await invitationPath(options.out) };
+  const withExtras = await parseExtras(options);
   await withMember(options, async (call) => {
     await warnOfAddress(options.home);
     const share = findShare(await call('share.list', {}), asked.shareId, ({ shareId, with: label, state }) => {
@@ -152,13 +152,13 @@ export function list(options: HomeOptions): Promise<void> {
 export async function confirm(typed: string, options: HomeOptions & { code?: string; name?: string; again?: boolean }): Promise<void> {
   const { code, name, again, home } = options;
   if (!(code || name || again)) throw argumentInvalid("name your partner with --code, or with --name and the partner's confirmed name");
-  const share = await withMember(options, (call) => call('share.confirm', { shareId: nameOf(typed), code, name, again }));
+  const share = await withMember(options, (call) => call('share.confirm', { shareId: nameArgument(typed), code, name, again }));
   addResult('share confirm', { ...share, side: 'owner' });
   printShare(share, home);
 }
 
 export async function end(typed: string, options: HomeOptions): Promise<void> {
-  const share = await withMember(options, (call) => call('share.end', { shareId: nameOf(typed) }));
+  const share = await withMember(options, (call) => call('share.end', { shareId: nameArgument(typed) }));
   addResult('share end', { ...share, side: 'owner' });
   printShare(share, options.home);
   print('Delivered data stays delivered: you cannot take it back. Your partner hears of the end when it is next online.');

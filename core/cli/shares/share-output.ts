@@ -6,11 +6,11 @@ import { intervalText } from '../../dataset/table/intervals.ts';
 import { confirmedWords } from '../../operations/confirmed-names.ts';
 import { shownObstacle } from '../../operations/share-obstacle.ts';
 import type { InvitationView, SharePlanView, ShareView } from '../../operations/shares.ts';
-import { timeInWords } from '../arguments.ts';
+import { describeTime } from '../arguments.ts';
+import { command } from '../command-hints.ts';
 import { coins } from '../formats.ts';
 import { print } from '../output.ts';
-import { termsWords } from '../requests/catalogue-actions.ts';
-import { command } from '../turns.ts';
+import { describeTerms } from '../requests/catalogue-actions.ts';
 
 type SharedData = Pick<SharePlanView, 'kind' | 'title' | 'price' | 'periodSeconds' | 'fromMs' | 'untilMs'>;
 type Party = InvitationView['owner'];
@@ -20,14 +20,14 @@ export function dataLines({ kind, title, price, periodSeconds, fromMs, untilMs }
     price === '0'
       ? 'free'
       : `${coins(price)} coins${periodSeconds === null ? '' : ` for each period of ${intervalText(1000 * periodSeconds)}`}`;
-  const from = fromMs === null ? '' : ` from ${timeInWords(fromMs)}`;
-  const until = untilMs === null ? '' : ` until before ${timeInWords(untilMs)}`;
+  const from = fromMs === null ? '' : ` from ${describeTime(fromMs)}`;
+  const until = untilMs === null ? '' : ` until before ${describeTime(untilMs)}`;
   return [`The ${kind} ${JSON.stringify(title)}, ${cost}`, `All readings${from}${until}`];
 }
 
-const partyWords = ({ address, name }: Party) => `${address}, ${name === null ? 'no confirmed name' : english(confirmedWords(name))}`;
+const describeParty = ({ address, name }: Party) => `${address}, ${name === null ? 'no confirmed name' : english(confirmedWords(name))}`;
 
-/** The lines around these say what works, and what to do with a code. */
+/** Returns what delays or blocks a delivery. A missing confirmation is left out, because the next steps explain it. */
 function troubleLines(view: ShareView | InvitationView): string[] {
   const { delivery } = view;
   const obstacle = shownObstacle(view);
@@ -52,20 +52,20 @@ export function printShare(view: ShareView, home: string): void {
   };
   const lines = [
     ...dataLines(view),
-    ...(partner === null ? [] : [`Partner: ${partyWords(partner)}`]),
+    ...(partner === null ? [] : [`Partner: ${describeParty(partner)}`]),
     ...attempts.map(
       (attempt) =>
-        `Not confirmed, asked ${attempt.canBeConfirmed ? 'with' : 'without'} the invitation on ${timeInWords(attempt.atMs)}: ${partyWords(attempt)}`,
+        `Not confirmed, asked ${attempt.canBeConfirmed ? 'with' : 'without'} the invitation on ${describeTime(attempt.atMs)}: ${describeParty(attempt)}`,
     ),
-    `Delivered: ${deliveredWords(view)}`,
-    ...view.stretches.map(({ fromMs, untilMs }) => `  ${timeInWords(fromMs)} to ${timeInWords(untilMs)}`),
+    `Delivered: ${describeDelivered(view)}`,
+    ...view.stretches.map(({ fromMs, untilMs }) => `  ${describeTime(fromMs)} to ${describeTime(untilMs)}`),
     ...troubleLines(view),
     ...next[state],
   ];
   print(`${shareId}  ${state}${view.with && `  with ${view.with}`}`, ...indented(lines));
 }
 
-function deliveredWords({ kind, delivered }: ShareView | InvitationView): string {
+function describeDelivered({ kind, delivered }: ShareView | InvitationView): string {
   if (delivered === 0) return 'nothing';
   return kind === 'dataset' ? 'the dataset' : `${delivered} ${delivered === 1 ? 'period' : 'periods'}`;
 }
@@ -79,12 +79,12 @@ export function printInvitation(view: InvitationView, home: string, step = 'shar
   const lines = [
     ...dataLines(view),
     ...(code === null || state === 'ended' || view.isConfirmed || isTaken ? [] : [`Your code: ${code}`]),
-    `Delivered: ${deliveredWords(view)}${into === null || view.delivered === 0 ? '' : `, into ${into}`}`,
+    `Delivered: ${describeDelivered(view)}${into === null || view.delivered === 0 ? '' : `, into ${into}`}`,
     ...(subject === null || view.delivered === 0 ? [] : [`Look at it with: ${command(`view ${subject}`, home)}`]),
     ...troubleLines(view),
     ...(isTaken ? [`To leave, run: ${command(`share leave ${shareId}`, home)}`] : nextSteps(view, home, step)),
   ];
-  print(`${shareId}  ${state}  from ${sender}${partyWords(owner)}`, ...indented(lines));
+  print(`${shareId}  ${state}  from ${sender}${describeParty(owner)}`, ...indented(lines));
 }
 
 function nextSteps({ state, kind, price, terms, code, isConfirmed, delivered }: InvitationView, home: string, step: string): string[] {
@@ -101,7 +101,7 @@ function nextSteps({ state, kind, price, terms, code, isConfirmed, delivered }: 
     'needs-role': [`You need the buyer's role. Ask for it with: ${command('identity add-role buyer', home)}`, goOn],
     'needs-delegate': ['Repeat share accept with --delegate and --out.'],
     'needs-consent': [
-      ...(terms === null ? [] : [termsWords(terms.hash as Hex, home)]),
+      ...(terms === null ? [] : [describeTerms(terms.hash as Hex, home)]),
       `Nothing is ordered yet. To agree, repeat ${step} with:${priceFlags}${terms === null ? '' : ` --terms ${terms.hash}`}`,
     ],
     waiting: code === null ? [goOn] : [...phone, kind === 'feed' ? forFeed : meanwhile],

@@ -6,12 +6,12 @@ import { english } from '../../base/sentence.ts';
 import type { ConnectionView, LiveValueView, MachineItemView } from '../../operations/machines.ts';
 import type { Call } from '../../services/member/work/member.ts';
 import { argumentInvalid, wholeNumber } from '../arguments.ts';
+import { shellWord } from '../command-hints.ts';
 import { iso } from '../formats.ts';
 import { addEntries, addResult, print, printEvent, printStream, warn } from '../output.ts';
 import { stopSignals } from '../stop-signals.ts';
-import { shellWord } from '../turns.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
-import { accessOf, certificateLines, isUrl, type MachineOptions, timeFieldOf, withConnection } from './machine-options.ts';
+import { certificateLines, isUrl, type MachineOptions, parseTimeField, readAccess, withConnection } from './machine-options.ts';
 
 const ITEMS = 200;
 const WATCHED_MAX = 200;
@@ -33,14 +33,14 @@ interface BrowseOptions extends MachineOptions {
 export async function browse(where: string, words: readonly string[], options: BrowseOptions): Promise<void> {
   const limit = options.limit === undefined ? ITEMS : wholeNumber(options.limit, '--limit', 1, 100_000);
   const seconds = options.wait === undefined ? 5 : wholeNumber(options.wait, '--wait', 0, 540);
-  const { top, isWhole, notes } = await connected(where, options, async (call, { connectionId, address }) => {
+  const { top, isWhole, notes } = await withMachine(where, options, async (call, { connectionId, address }) => {
     if ((await kindAt(address))?.discoversByListening) {
       warn(`A broker shows only the topics that get messages. Listening for ${seconds} seconds.`);
       await wait(seconds * 1000);
     }
-    return treeOf(call, connectionId, { parent: options.under ?? null, search: words.join(' ') || undefined, limit });
+    return readTree(call, connectionId, { parent: options.under ?? null, search: words.join(' ') || undefined, limit });
   });
-  const rows = rowsOf(top);
+  const rows = flattenTree(top);
   addEntries(
     'source browse',
     rows.map(({ item, parent }) => ({ ...item, parent: parent ?? options.under ?? null })),
@@ -59,7 +59,7 @@ export async function browse(where: string, words: readonly string[], options: B
 export async function watch(where: string, ids: readonly string[], options: MachineOptions & { readonly seconds?: string }): Promise<void> {
   const seconds = options.seconds === undefined ? Infinity : wholeNumber(options.seconds, '--seconds', 1, 1e6);
   if (ids.length > WATCHED_MAX) throw argumentInvalid(`name at most ${WATCHED_MAX} values`);
-  await connected(where, options, async (call, { connectionId, address }) => {
+  await withMachine(where, options, async (call, { connectionId, address }) => {
     const named = ids.length > 0 || isUrl(where) ? ids : ((await call('source.get', { name: where })).machine?.picks ?? []);
     const units = new Map<string, string | null | undefined>(named.slice(0, WATCHED_MAX).map((id) => [id, undefined]));
     const shown = new Map<string, string>();
@@ -74,7 +74,7 @@ export async function watch(where: string, ids: readonly string[], options: Mach
       for (let round = 0; performance.now() < untilMs; round++) {
         // A broker's topics appear with their first messages.
         if (named.length === 0 && units.size < WATCHED_MAX && (round === 0 || (await kindAt(address))?.discoversByListening))
-          for (const { item } of rowsOf((await treeOf(call, connectionId, { parent: null, limit: SEARCHED_MAX })).top))
+          for (const { item } of flattenTree((await readTree(call, connectionId, { parent: null, limit: SEARCHED_MAX })).top))
             if (item.series !== null && units.size < WATCHED_MAX) units.set(item.id, item.series.unit);
         for (const live of await call('source.watch', { connectionId, ids: [...units.keys()] })) {
           const json = { id: live.id, value: live.value, at: timeOf(live.atMs), note: live.note && english(live.note) };
@@ -98,21 +98,21 @@ export async function certificate(options: HomeOptions & { readonly out?: string
   print(own.path === null ? 'Save it with --out.' : `It was saved to ${own.path}, without its private key.`);
 }
 
-async function connected<Result>(
+async function withMachine<Result>(
   where: string,
   options: MachineOptions,
   work: (call: Call, connection: ConnectionView) => Promise<Result>,
 ) {
   const request = {
     to: isUrl(where) ? { url: where } : { source: where },
-    timeField: timeFieldOf(options),
-    access: await accessOf(options),
+    timeField: parseTimeField(options),
+    access: await readAccess(options),
   };
   return withMember(options, (call) => withConnection(call, request, options.home, (connection) => work(call, connection)));
 }
 
 /** Reads the tree level by level, so the top is complete even if `limit` cuts the rest. A search gives a flat list. */
-async function treeOf(call: Call, connectionId: string, asked: { parent: string | null; search?: string | undefined; limit: number }) {
+async function readTree(call: Call, connectionId: string, asked: { parent: string | null; search?: string | undefined; limit: number }) {
   const top: Branch[] = [];
   const notes = new Set<string>();
   // An address space may have cycles, so each place is opened once.
@@ -142,8 +142,8 @@ interface Row {
   readonly depth: number;
 }
 
-function rowsOf(branches: readonly Branch[], parent: string | null = null, depth = 0): Row[] {
-  return branches.flatMap(({ item, children }) => [{ item, parent, depth }, ...rowsOf(children, item.id, depth + 1)]);
+function flattenTree(branches: readonly Branch[], parent: string | null = null, depth = 0): Row[] {
+  return branches.flatMap(({ item, children }) => [{ item, parent, depth }, ...flattenTree(children, item.id, depth + 1)]);
 }
 
 export const timeOf = (ms: number | null) => (ms === null ? null : iso(ms));

@@ -8,9 +8,9 @@ import type { RequestOf } from '../../operations/table.ts';
 import { errorOf } from '../../services/hosting/link.ts';
 import type { Call } from '../../services/member/work/member.ts';
 import { argumentInvalid, timeArgument } from '../arguments.ts';
+import { command } from '../command-hints.ts';
 import { warn } from '../output.ts';
 import { confirms } from '../questions.ts';
-import { command } from '../turns.ts';
 import { type HomeOptions, lockOf, secretFrom } from '../unlock.ts';
 
 export interface MachineOptions extends HomeOptions {
@@ -36,13 +36,13 @@ export interface ChoiceOptions extends MachineOptions {
 
 export const isUrl = (text: string) => /^[a-z][a-z.+]+:\/\//i.test(text);
 
-export function filesOf({ certificate, privateKey }: MachineOptions) {
+export function parseKeyPair({ certificate, privateKey }: MachineOptions) {
   if (certificate !== undefined && privateKey !== undefined) return { certificate: resolve(certificate), key: resolve(privateKey) };
   if (certificate !== privateKey) throw argumentInvalid('give both --certificate and --private-key, or neither');
   return undefined;
 }
 
-export function choiceOf({ pick, historyFrom, rebirth }: ChoiceOptions) {
+export function parseMachineChoice({ pick, historyFrom, rebirth }: ChoiceOptions) {
   return {
     picks: pick && [...pick],
     rebirth,
@@ -50,20 +50,20 @@ export function choiceOf({ pick, historyFrom, rebirth }: ChoiceOptions) {
   };
 }
 
-export function timeFieldOf({ timeField }: MachineOptions): string | null | undefined {
+export function parseTimeField({ timeField }: MachineOptions): string | null | undefined {
   if (timeField === '' || (timeField?.length ?? 0) > 300) throw argumentInvalid('--time-field takes a name of 1 to 300 characters');
   return timeField === 'auto' ? null : timeField;
 }
 
 /** Asks for the home's passphrase first, so one file descriptor can supply it and then the password. */
-export async function accessOf(options: MachineOptions): Promise<MachineAccess> {
+export async function readAccess(options: MachineOptions): Promise<MachineAccess> {
   const { user, authority, unencrypted, clientId, alpn } = options;
   const fingerprint = options.fingerprint?.replace(/[\s:]/g, '').toLowerCase();
   if (fingerprint !== undefined && !/^[0-9a-f]{64}$/.test(fingerprint))
     throw argumentInvalid("--fingerprint takes the certificate's SHA-256, which has 64 hexadecimal digits");
   if (user === '' || (user?.length ?? 0) > 256) throw argumentInvalid('--user takes a name of 1 to 256 characters');
-  const identity = filesOf(options);
-  const password = user === undefined && options.passwordFd === undefined ? undefined : await passwordOf(options);
+  const identity = parseKeyPair(options);
+  const password = user === undefined && options.passwordFd === undefined ? undefined : await readPassword(options);
   return {
     user,
     password,
@@ -76,7 +76,7 @@ export async function accessOf(options: MachineOptions): Promise<MachineAccess> 
   };
 }
 
-async function passwordOf(options: MachineOptions): Promise<string> {
+async function readPassword(options: MachineOptions): Promise<string> {
   if (options.passwordFd === undefined && !stdin.isTTY) throw argumentInvalid('without a terminal, --user needs --password-fd');
   const from = secretFrom(options.passwordFd, '--password-fd', 'Password at the machine: ');
   await lockOf(options);

@@ -1,8 +1,8 @@
 /** Implements `vouchsafe source answer`, `source reset` and `source continue`. */
 import type { SourceView } from '../../operations/sources.ts';
 import { argumentInvalid } from '../arguments.ts';
+import { shellWord } from '../command-hints.ts';
 import { addResult, print } from '../output.ts';
-import { shellWord } from '../turns.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
 import { printTrouble, sourceFields } from './source-output.ts';
 

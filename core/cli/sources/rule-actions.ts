@@ -7,9 +7,9 @@ import type { PreviewView, RuleView } from '../../operations/machines.ts';
 import type { RequestOf } from '../../operations/table.ts';
 import type { Call } from '../../services/member/work/member.ts';
 import { argumentInvalid, wholeNumber } from '../arguments.ts';
+import { shellWord } from '../command-hints.ts';
 import { iso } from '../formats.ts';
 import { addResult, print, warn } from '../output.ts';
-import { shellWord } from '../turns.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
 import { withConnection } from './machine-options.ts';
 import { ruleText } from './source-output.ts';
@@ -33,7 +33,7 @@ interface RuleOptions extends HomeOptions {
 
 export async function rule(name: string, options: RuleOptions): Promise<void> {
   const seconds = wholeNumber(options.wait, '--wait', 1, 86_400);
-  const changes = changesOf(options);
+  const changes = parseRuleChanges(options);
   const hasChanges = Object.keys(changes).length > 0;
   if (options.remove && (hasChanges || options.dryRun)) throw argumentInvalid('--remove takes no fields and no --dry-run');
   if (options.remove) return remove(name, options);
@@ -81,7 +81,7 @@ async function remove(name: string, options: RuleOptions): Promise<void> {
 }
 
 /** A field that is `auto` becomes undefined, which takes it out of the rule. */
-function changesOf({ timeField, sensorField, qualityField, good, lists, sampleRate }: RuleOptions): Omit<RuleView, 'match'> {
+function parseRuleChanges({ timeField, sensorField, qualityField, good, lists, sampleRate }: RuleOptions): Omit<RuleView, 'match'> {
   const named = <Value>(value: Value) => (String(value) === 'auto' ? undefined : value);
   const changes: Omit<RuleView, 'match'> = {};
   if (timeField !== undefined) changes.time = named(timeField);

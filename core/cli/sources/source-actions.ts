@@ -5,12 +5,20 @@ import { english } from '../../base/sentence.ts';
 import { matches } from '../../operations/page.ts';
 import type { SourceView } from '../../operations/sources.ts';
 import { argumentInvalid, wholeNumber } from '../arguments.ts';
-import { healthWords } from '../health-words.ts';
+import { command, shellWord } from '../command-hints.ts';
+import { describeHealth } from '../health-text.ts';
 import { addEntries, addResult, print, printFields } from '../output.ts';
-import { command, shellWord } from '../turns.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
 import { timeOf } from './machine-actions.ts';
-import { accessOf, type ChoiceOptions, choiceOf, filesOf, isUrl, timeFieldOf, withConnection } from './machine-options.ts';
+import {
+  type ChoiceOptions,
+  isUrl,
+  parseKeyPair,
+  parseMachineChoice,
+  parseTimeField,
+  readAccess,
+  withConnection,
+} from './machine-options.ts';
 import { printGaps, printProblems, printTrouble, ruleText, sourceFields } from './source-output.ts';
 
 interface AddOptions extends ChoiceOptions {
@@ -33,14 +41,14 @@ export async function add(name: string, address: string, options: AddOptions): P
     name,
     url,
     preset,
-    ...choiceOf(options),
-    timeField: timeFieldOf(options) ?? undefined,
+    ...parseMachineChoice(options),
+    timeField: parseTimeField(options) ?? undefined,
     keepDays: keepDays === undefined ? undefined : wholeNumber(keepDays, '--keep-days', 1, 36_500),
     keepBytes: keepMb === undefined ? undefined : wholeNumber(keepMb, '--keep-mb', 1, 1e7) * 1e6,
   };
   const isMachine = (await kindAt(url))?.explore !== undefined;
   if (!isMachine) refuseLogin(options);
-  const [access, tls] = isMachine ? [await accessOf(options), undefined] : [undefined, filesOf(options)];
+  const [access, tls] = isMachine ? [await readAccess(options), undefined] : [undefined, parseKeyPair(options)];
   const source = await withMember(options, (call) =>
     access === undefined || !options.test
       ? call('source.add', { ...request, access, tls })
@@ -62,10 +70,10 @@ export async function change(name: string, options: ChangeOptions): Promise<void
   if (options.all && options.pick !== undefined) throw argumentInvalid('give --all or --pick, but not both');
   const { address } = options;
   const url = address === undefined || isUrl(address) ? address : resolve(address);
-  const request = { name, url, ...choiceOf(options), ...(options.all && { picks: [] }), timeField: timeFieldOf(options) };
-  const access = await accessOf(options);
+  const request = { name, url, ...parseMachineChoice(options), ...(options.all && { picks: [] }), timeField: parseTimeField(options) };
+  const access = await readAccess(options);
   const source = await withMember(options, async (call) => {
-    const tls = filesOf(options);
+    const tls = parseKeyPair(options);
     if ((url !== undefined || tls !== undefined) && (await call('source.get', { name })).machine === null) {
       refuseLogin(options);
       return call('source.change', { ...request, tls });
@@ -89,7 +97,7 @@ export async function list(options: HomeOptions): Promise<void> {
   if (sources.length === 0) print('There are no sources.');
   for (const { name, state, address, series, readings, obstacle, health } of sources) {
     print(`${name}  ${state}  ${address}  ${series} series, ${readings} readings`);
-    print(`  ${healthWords(health)}`);
+    print(`  ${describeHealth(health)}`);
     if (obstacle !== null && health.cause === 'not-running') print(`  ${english(obstacle.what)}`);
   }
 }
@@ -105,7 +113,7 @@ export async function show(name: string, words: readonly string[], options: Home
     Address: source.address,
     ...(source.machine && machineFields(source.machine)),
     State: source.problems.some(({ isOpen }) => isOpen) ? `${source.state}, with open questions` : source.state,
-    Health: healthWords(source.health),
+    Health: describeHealth(source.health),
     Readings: source.readings === 0 ? 'none' : `${source.readings}, from ${timeOf(source.firstMs)} to ${timeOf(source.lastMs)}`,
     'Last arrival': timeOf(source.lastArrivalMs) ?? 'none',
     Journal: `${Math.ceil(source.bytes / 1e6)} MB of ${source.keepBytes / 1e6} MB, kept for ${source.keepDays} days`,

@@ -3,9 +3,9 @@ import { english } from '../../base/sentence.ts';
 import { holdsFileBack } from '../../dataset/readings/readings.ts';
 import type { RuleView } from '../../operations/machines.ts';
 import type { ProblemView, SourceView } from '../../operations/sources.ts';
+import { command, shellWord } from '../command-hints.ts';
 import { iso } from '../formats.ts';
 import { print, warn } from '../output.ts';
-import { command, shellWord } from '../turns.ts';
 
 const PROBLEMS_PRINTED = 3;
 const GAPS_PRINTED = 10;
@@ -13,33 +13,33 @@ const GAPS_PRINTED = 10;
 /** Adds to each problem the command that mends it, for JSON. */
 export function sourceFields<Source extends SourceView>(source: Source, home: string) {
   const problems = source.problems.map((problem) => {
-    const repair = repairOf(source, problem);
+    const repair = findRepair(source, problem);
     return { ...problem, command: repair && command(repair.words, home) };
   });
   return { ...source, problems };
 }
 
-/** A machine chooses the names, so none may be taken for an option or a home folder. */
+/** Formats an option. A machine chooses the values, so one that begins with `-` or `~` is joined with `=` to keep it literal. */
 const option = (flag: string, value: string) => `${flag}${/^[-~]/.test(value) ? '=' : ' '}${shellWord(value)}`;
 
 const seriesOption = (series: string | null) => (series === null ? '' : ` ${option('--series', series)}`);
 
-function answerWords({ name }: SourceView, { code, series }: ProblemView, answer: 'keep' | 'split' | 'replace'): string {
+function answerCommand({ name }: SourceView, { code, series }: ProblemView, answer: 'keep' | 'split' | 'replace'): string {
   return `source answer ${shellWord(name)} ${answer} --problem ${code}${seriesOption(series)}`;
 }
 
 /** Returns the command that mends an open problem, if there is one. */
-function repairOf(source: SourceView, problem: ProblemView): { label: string; words: string } | null {
+function findRepair(source: SourceView, problem: ProblemView): { label: string; words: string } | null {
   const { action, series } = problem;
   if (action === null || !problem.isOpen) return null;
   const name = shellWord(source.name);
   const which = seriesOption(series);
   if (problem.code === 'replaced') return { label: 'Stop continuing', words: `source continue ${name}${which} --undo` };
-  if (problem.code === 'same-stretch') return { label: 'They are other sensors', words: answerWords(source, problem, 'split') };
+  if (problem.code === 'same-stretch') return { label: 'They are other sensors', words: answerCommand(source, problem, 'split') };
   if (action === 'rule' && source.machine === null)
     return { label: 'Name the good codes', words: `source rule ${name} ${option('--for', series ?? '#')} --good CODES` };
   const repairs = {
-    answer: { label: 'Split the series', words: answerWords(source, problem, 'split') },
+    answer: { label: 'Split the series', words: answerCommand(source, problem, 'split') },
     rebirth: { label: 'Allow the request', words: `source change ${name} --rebirth --no-test` },
     pick: { label: 'See the values', words: `source browse ${name}` },
     rule: series && { label: 'See the messages and choose', words: `source rule ${name} ${option('--for', series)}` },
@@ -50,10 +50,10 @@ function repairOf(source: SourceView, problem: ProblemView): { label: string; wo
 }
 
 function commandLines(source: SourceView, problem: ProblemView, home: string): string[] {
-  const keep = problem.isOpen ? { label: 'Keep it as it is', words: answerWords(source, problem, 'keep') } : null;
+  const keep = problem.isOpen ? { label: 'Keep it as it is', words: answerCommand(source, problem, 'keep') } : null;
   const isFile = problem.isOpen && problem.code === 'same-stretch';
-  const replace = isFile ? { label: 'It is a correction', words: answerWords(source, problem, 'replace') } : null;
-  return [repairOf(source, problem), replace, keep].flatMap((step) =>
+  const replace = isFile ? { label: 'It is a correction', words: answerCommand(source, problem, 'replace') } : null;
+  return [findRepair(source, problem), replace, keep].flatMap((step) =>
     step === null ? [] : `    ${step.label}: ${command(step.words, home)}`,
   );
 }

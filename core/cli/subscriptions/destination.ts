@@ -14,12 +14,12 @@ export interface DestinationOptions extends BucketOptions {
   readonly endpoint?: string;
 }
 
-export async function destinationIn(
+export async function parseDestination(
   options: DestinationOptions,
 ): Promise<{ path?: string; compact?: boolean; keepDays?: number | null; bucket?: AskedAccess }> {
   const { into, compact, keepDays, endpoint, region, virtualHosted, credentialsFd, withSessionToken, awsProfile } = options;
   const chosen = {
-    ...(into !== undefined && { path: pathOf(into) }),
+    ...(into !== undefined && { path: parseDestinationPath(into) }),
     ...(compact !== undefined && { compact }),
     ...(keepDays !== undefined && { keepDays: keepDays === false ? null : wholeNumber(keepDays, '--keep-days', 1, KEEP_DAYS_MAX) }),
   };
@@ -28,7 +28,7 @@ export async function destinationIn(
   return { ...chosen, bucket: await readBucketAccess(endpoint, options) };
 }
 
-function pathOf(into: string): string {
+function parseDestinationPath(into: string): string {
   if (isBucketAddress(into)) return parseBucketAddress(into).address;
   requireLocalPath(into);
   return resolve(into);

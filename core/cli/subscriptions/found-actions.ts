@@ -3,10 +3,10 @@
 import { roundedCoins } from '../../base/coins.ts';
 import { english } from '../../base/sentence.ts';
 import type { FoundSubscriptionView } from '../../operations/subscriptions.ts';
-import { timeInWords } from '../arguments.ts';
+import { describeTime } from '../arguments.ts';
+import { command } from '../command-hints.ts';
 import { coins, iso } from '../formats.ts';
 import { addEntries, print } from '../output.ts';
-import { command } from '../turns.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
 
 type FoundOptions = HomeOptions & { readonly link?: string };
@@ -23,12 +23,12 @@ export function found(options: FoundOptions): Promise<void> {
   });
 }
 
-/** The lines do not repeat a link, because it holds a secret. */
+/** Says how to continue a found subscription. The lines show the placeholder LINK, because a real link holds a secret. */
 function steps(view: FoundSubscriptionView, { home, link }: FoundOptions): string[] {
   const { subscriptionId, listingId, delegate, problem, price, nextMs, untilMs } = view;
   if (nextMs === null || untilMs === null) return [english(problem ?? ''), 'If the feed is unlisted, add: --link LINK'];
   const hasLink = link?.toLowerCase().includes(listingId.slice(2));
-  const terms = `It pays ${coins(price)} coins for each period until ${timeInWords(untilMs)}.`;
+  const terms = `It pays ${coins(price)} coins for each period until ${describeTime(untilMs)}.`;
   if (delegate === null)
     return [
       terms,

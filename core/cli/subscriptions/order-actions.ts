@@ -4,15 +4,15 @@ import { AppError } from '../../base/app-error.ts';
 import { english } from '../../base/sentence.ts';
 import type { OrderView } from '../../operations/listings.ts';
 import { id32, wholeNumber } from '../arguments.ts';
+import { command } from '../command-hints.ts';
 import { coins } from '../formats.ts';
 import { addEntries, addResult, print, warn } from '../output.ts';
 import { type PartyNames, partyNames } from '../party-names.ts';
 import { printProgress } from '../progress.ts';
 import { purchaseFields } from '../trades/trade-fields.ts';
-import { printBeforeFirstTrade } from '../trades/trust-words.ts';
-import { command } from '../turns.ts';
+import { printBeforeFirstTrade } from '../trades/trust-text.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
-import { type AcceptingOptions, accepted, explainTerms } from './accepting.ts';
+import { type AcceptingOptions, acceptListing, explainTerms } from './listing-consent.ts';
 
 function printOrder(
   { requestId, state, title, owner, price, offerId, reason, obstacle }: OrderView,
@@ -28,7 +28,7 @@ export function buy(listing: string, options: AcceptingOptions & { readonly wait
   const { home } = options;
   const waitSeconds = wholeNumber(options.wait, '--wait');
   return withMember(options, async (call) => {
-    const asked = { ...(await accepted(call, listing, options)), waitSeconds };
+    const asked = { ...(await acceptListing(call, listing, options)), waitSeconds };
     await printBeforeFirstTrade(call);
     const order = await call('order.place', asked, { onProgress: printProgress }).catch((error: unknown) => explainTerms(error, home));
     const names = await partyNames(call, [order.owner]);

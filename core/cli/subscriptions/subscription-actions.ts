@@ -6,35 +6,35 @@ import { english } from '../../base/sentence.ts';
 import type { DeliveryView, SubscriptionView } from '../../operations/subscriptions.ts';
 import type { RequestOf } from '../../operations/table.ts';
 import type { Call } from '../../services/member/work/member.ts';
-import { argumentInvalid, hexArgument, parseCoins, timeArgument, timeInWords } from '../arguments.ts';
+import { argumentInvalid, describeTime, hexArgument, parseCoins, timeArgument } from '../arguments.ts';
+import { command } from '../command-hints.ts';
 import { coverageLines } from '../feeds/coverage-output.ts';
-import { recordWithinOf } from '../feeds/feed-options.ts';
+import { parseRecordWithin } from '../feeds/feed-options.ts';
 import { iso } from '../formats.ts';
-import { healthWords } from '../health-words.ts';
-import { deadlineWords, hoursWords, rowWords } from '../listings/listing-words.ts';
+import { describeHealth } from '../health-text.ts';
+import { describeDeadline, describeHours, describeRows } from '../listings/listing-text.ts';
 import { addEntries, addResult, print, printFields, printMessage, warn } from '../output.ts';
 import { partyNames } from '../party-names.ts';
-import { sumInWords } from '../price-words.ts';
+import { describeSum } from '../price-text.ts';
 import { printProgress } from '../progress.ts';
-import { printBeforeFirstTrade } from '../trades/trust-words.ts';
-import { command } from '../turns.ts';
+import { printBeforeFirstTrade } from '../trades/trust-text.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
-import { type AcceptingOptions, accepted, explainTerms } from './accepting.ts';
-import { type DestinationOptions, destinationIn, keepDaysWarning } from './destination.ts';
-import { type ExportOptions, exportIn, reportExport } from './exporting.ts';
-import { newVersionLines, priceWords } from './version-output.ts';
+import { type DestinationOptions, keepDaysWarning, parseDestination } from './destination.ts';
+import { type AcceptingOptions, acceptListing, explainTerms } from './listing-consent.ts';
+import { type ExportOptions, parseExport, reportExport } from './period-export.ts';
+import { describePeriodPrice, newVersionLines } from './version-output.ts';
 
 interface LimitOptions extends DestinationOptions {
   readonly budget?: string;
   readonly until?: string;
 }
 
-const untilMsOf = (until: string) => timeArgument(until, '--until', 'end').atMs;
+const parseUntil = (until: string) => timeArgument(until, '--until', 'end').atMs;
 
-export function limitsIn({ budget, from, until }: LimitOptions & { from?: string }) {
+export function parseLimits({ budget, from, until }: LimitOptions & { from?: string }) {
   return {
     ...(budget !== undefined && { budget: String(parseCoins(budget, '--budget')) }),
-    ...(until !== undefined && { untilMs: untilMsOf(until) }),
+    ...(until !== undefined && { untilMs: parseUntil(until) }),
     ...(from !== undefined && { fromMs: timeArgument(from, '--from', 'start').atMs }),
   };
 }
@@ -44,9 +44,9 @@ export function add(
   options: AcceptingOptions & LimitOptions & { until: string; from?: string; payAgain?: boolean; recordWithin?: string },
 ): Promise<void> {
   const { until, payAgain, home } = options;
-  const chosen = { ...limitsIn(options), untilMs: untilMsOf(until), payAgain, recordWithinSeconds: recordWithinOf(options) };
+  const chosen = { ...parseLimits(options), untilMs: parseUntil(until), payAgain, recordWithinSeconds: parseRecordWithin(options) };
   return withMember(options, async (call) => {
-    const asked = { ...(await destinationIn(options)), ...(await accepted(call, listing, options)), ...chosen };
+    const asked = { ...(await parseDestination(options)), ...(await acceptListing(call, listing, options)), ...chosen };
     await report(call, await subscribe(call, asked, home));
   });
 }
@@ -66,8 +66,8 @@ export function list(options: HomeOptions): Promise<void> {
     const owners = views.map(({ owner }) => owner);
     const names = await partyNames(call, owners);
     for (const view of views) {
-      print(`${view.subscriptionId}  ${view.state}  ${costWords(view)}  ${view.title}`, names.recordedBy(view.owner));
-      if (view.health.cause !== 'ended') print(`  ${healthWords(view.health)}`);
+      print(`${view.subscriptionId}  ${view.state}  ${describeCost(view)}  ${view.title}`, names.recordedBy(view.owner));
+      if (view.health.cause !== 'ended') print(`  ${describeHealth(view.health)}`);
       if (view.newVersion !== null) print(`  See its new version: ${command(`subscription show ${view.subscriptionId}`, options.home)}`);
       for (const message of [...view.warnings, ...(view.obstacle === null ? [] : [view.obstacle.what])]) print(`  ${english(message)}`);
     }
@@ -80,7 +80,7 @@ export function list(options: HomeOptions): Promise<void> {
 
 export function continueFound(subscriptionId: string, options: HomeOptions & DestinationOptions & { link?: string }): Promise<void> {
   return withMember(options, async (call) => {
-    const asked = { subscriptionId, listing: options.link, ...(await destinationIn(options)) };
+    const asked = { subscriptionId, listing: options.link, ...(await parseDestination(options)) };
     await report(call, await call('subscription.continue', asked, { onProgress: printProgress }));
   });
 }
@@ -90,7 +90,7 @@ export function show(subscriptionId: string, options: HomeOptions & { period?: s
   return withMember(options, async (call) => {
     const view = await call('subscription.get', { subscriptionId, refresh: true });
     const periods = await report(call, view, { atMs, withColumns: true });
-    for (const { month, paid, cost } of view.months) print(`${month}  ${paid} delivered, for ${sumInWords(cost)}`);
+    for (const { month, paid, cost } of view.months) print(`${month}  ${paid} delivered, for ${describeSum(cost)}`);
     for (const period of periods.slice(-view.recent.length)) print(periodLine(period));
     if (atMs !== undefined && periods.length === 0) print('No ended period of this subscription holds that time.');
     const latest = periods.findLast(({ columns }) => columns !== undefined);
@@ -101,10 +101,10 @@ export function show(subscriptionId: string, options: HomeOptions & { period?: s
 }
 
 export function change(subscriptionId: string, options: HomeOptions & LimitOptions): Promise<void> {
-  const limits = limitsIn(options);
+  const limits = parseLimits(options);
   const changesLimits = Object.keys(limits).length > 0;
   return withMember(options, async (call) => {
-    const destination = await destinationIn(options);
+    const destination = await parseDestination(options);
     const changesTable = Object.keys(destination).length > 0;
     if (!changesLimits && !changesTable) throw argumentInvalid('give --budget, --until, --into, --compact or --keep-days');
     const watch = { onProgress: printProgress };
@@ -122,7 +122,7 @@ export function accept(
   if (!/^\d{1,4}$/.test(version)) throw argumentInvalid(`"${version}" is not the number of a version`);
   const price = options.price === undefined ? undefined : String(parseCoins(options.price, '--price'));
   const terms = options.terms === undefined ? undefined : hexArgument(options.terms, 32, 'the hash of terms of use');
-  const asked = { subscriptionId, version: Number(version), terms, ...limitsIn(options) };
+  const asked = { subscriptionId, version: Number(version), terms, ...parseLimits(options) };
   return withMember(options, async (call) => {
     const view = await call('subscription.get', { subscriptionId, refresh: true });
     for (const line of newVersionLines(view, options.home)) printMessage(line);
@@ -131,7 +131,7 @@ export function accept(
 }
 
 export async function exportStretch(subscriptionId: string, file: string, options: ExportOptions): Promise<void> {
-  const asked = { subscriptionId, ...(await exportIn(file, options)) };
+  const asked = { subscriptionId, ...(await parseExport(file, options)) };
   await withMember(options, async (call) => reportExport(file, await call('subscription.export', asked, { onProgress: printProgress })));
 }
 
@@ -151,7 +151,7 @@ function periodLine({ startMs, state, inTable, rows, coverage, longestGapMs, rou
   return words.join('  ');
 }
 
-function costWords({ price, spent, budget }: SubscriptionView): string {
+function describeCost({ price, spent, budget }: SubscriptionView): string {
   if (price !== '0') return `${roundedCoins(spent)} of ${roundedCoins(budget)} coins`;
   return spent === '0' ? 'free' : `${roundedCoins(spent)} coins, now free`;
 }
@@ -173,16 +173,16 @@ async function report(
     feed: title,
     'recorded by': names.words(view.owner),
     state,
-    health: healthWords(view.health),
-    price: priceWords(price),
+    health: describeHealth(view.health),
+    price: describePeriodPrice(price),
     version: view.version,
-    rows: rowWords(view.cadence),
-    'working hours': hoursWords(view.cadence),
-    deadline: deadlineWords(view.recordWithinSeconds),
-    spent: costWords(view),
+    rows: describeRows(view.cadence),
+    'working hours': describeHours(view.cadence),
+    deadline: describeDeadline(view.recordWithinSeconds),
+    spent: describeCost(view),
     'paid periods': paid,
-    from: timeInWords(fromMs),
-    until: timeInWords(untilMs),
+    from: describeTime(fromMs),
+    until: describeTime(untilMs),
     ...(view.fleet !== null && { fleet: view.fleet.name, machine: view.fleet.machine }),
     ...(into !== null && { into }),
     ...(view.bucket !== null && { endpoint: view.bucket.endpoint, region: view.bucket.region }),

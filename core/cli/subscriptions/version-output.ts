@@ -1,23 +1,25 @@
 /** Describes a feed's new version beside the subscribed one. */
 import type { Hex } from '../../base/bytes.ts';
 import type { SubscriptionView } from '../../operations/subscriptions.ts';
+import { command } from '../command-hints.ts';
 import { coins } from '../formats.ts';
-import { termsWords } from '../requests/catalogue-actions.ts';
-import { claimWords, slotName } from '../trades/trade-words.ts';
-import { command } from '../turns.ts';
+import { describeTerms } from '../requests/catalogue-actions.ts';
+import { describeClaim, slotName } from '../trades/trade-text.ts';
 
-export const priceWords = (price: string) => (price === '0' ? 'free' : `${coins(price)} coins for each period`);
+export const describePeriodPrice = (price: string) => (price === '0' ? 'free' : `${coins(price)} coins for each period`);
 
 export function newVersionLines(view: SubscriptionView, home: string): string[] {
   const { newVersion: next } = view;
   if (next === null) return [];
   const { version, changes, price, terms } = next;
-  const lines = [`Price: ${priceWords(price)} (${changes.includes('price') ? `yours: ${priceWords(view.price)}` : 'unchanged'})`];
+  const lines = [
+    `Price: ${describePeriodPrice(price)} (${changes.includes('price') ? `yours: ${describePeriodPrice(view.price)}` : 'unchanged'})`,
+  ];
   if (changes.includes('title')) lines.push(`Name: ${next.title}`);
   if (next.addedColumns.length > 0) lines.push(`Added columns: ${next.addedColumns.join(', ')}`);
   if (changes.includes('conditions')) lines.push('New conditions:', ...conditionLines(next), 'Your conditions:', ...conditionLines(view));
   lines.push(
-    `The terms of use ${changes.includes('terms') ? 'change' : 'stay'}. ${terms === null ? 'There are none.' : termsWords(terms.hash as Hex, home)}`,
+    `The terms of use ${changes.includes('terms') ? 'change' : 'stay'}. ${terms === null ? 'There are none.' : describeTerms(terms.hash as Hex, home)}`,
   );
   const words = [`subscription accept ${view.subscriptionId} ${version}`];
   if (changes.includes('price')) words.push(`--price ${coins(price)}`);
@@ -29,6 +31,6 @@ export function newVersionLines(view: SubscriptionView, home: string): string[] 
 }
 
 function conditionLines({ conditions, everyReading }: Pick<SubscriptionView, 'conditions' | 'everyReading'>): string[] {
-  const lines = conditions.slots.map((slot) => `  ${slotName(slot)}: ${slot.claims.map((claim) => claimWords(slot, claim)).join(', ')}`);
+  const lines = conditions.slots.map((slot) => `  ${slotName(slot)}: ${slot.claims.map((claim) => describeClaim(slot, claim)).join(', ')}`);
   return [...lines, everyReading ? '  Every reading is proved before you buy.' : '  The readings are checked on delivery.'];
 }

@@ -8,8 +8,8 @@ import { addResult, print } from '../output.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
 import * as version1 from '../version-1/commands.ts';
 import { offerFields, purchaseFields } from './trade-fields.ts';
-import { notNeeded } from './trade-words.ts';
-import { checkClause } from './trust-words.ts';
+import { notNeeded } from './trade-text.ts';
+import { checkClause } from './trust-text.ts';
 
 export function takeStep(step: RequestOf<'offer.step'>['step'], offer: string, options: HomeOptions): Promise<void> {
   return withMember(options, async (call) => {

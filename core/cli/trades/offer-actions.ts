@@ -11,19 +11,19 @@ import type { Claim, RequirementSlot } from '../../proofs/conditions/words.ts';
 import type { Call } from '../../services/member/work/member.ts';
 import type { Progress } from '../../services/member/work/progress.ts';
 import { argumentInvalid, id32, offerIdArgument, wholeNumber } from '../arguments.ts';
+import { command } from '../command-hints.ts';
 import { currentId } from '../datasets/dataset-actions.ts';
 import { addEntries, addResult, print, printMessage, setExitCode, warnIgnored } from '../output.ts';
 import { partiesOf, partyNames } from '../party-names.ts';
 import { printProgress } from '../progress.ts';
-import { command } from '../turns.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
 import * as version1 from '../version-1/commands.ts';
 import { hintAtPart, printContents } from './offer-contents.ts';
 import { printPreview, showPlanned } from './preview-actions.ts';
 import { offerFields, partyNameFields, trialFields } from './trade-fields.ts';
 import { showRecords } from './trade-records.ts';
-import { printTrial, stateWord, turnWords, unanswered } from './trade-words.ts';
-import { printBeforeFirstTrade } from './trust-words.ts';
+import { describeNextStep, describeUnknownStep, printTrial, stateLabel } from './trade-text.ts';
+import { printBeforeFirstTrade } from './trust-text.ts';
 
 interface OfferOptions extends HomeOptions {
   readonly columns?: string;
@@ -127,7 +127,7 @@ export function resume(offer: string, options: HomeOptions): Promise<void> {
 async function printOffer(call: Call, offer: OfferView, home: string): Promise<void> {
   addResult('offer make', offerFields(offer));
   addResult('offer make', partyNameFields(offer, await partyNames(call, partiesOf(offer))));
-  print(turnWords(offer, 'owner', await call('offer.trust', {}), home));
+  print(describeNextStep(offer, 'owner', await call('offer.trust', {}), home));
 }
 
 /** Lists the offers that are stored in this home. */
@@ -147,12 +147,12 @@ async function listOffers(call: Call, home: string): Promise<void> {
       const entries = offers.map((offer) => {
         const { offerId, workState, datasetId, sale } = offer;
         if (failure !== null) {
-          print(`${offerId}  ${workState} (last known state)  dataset ${datasetId}`, `  ${unanswered(failure)}`);
+          print(`${offerId}  ${workState} (last known state)  dataset ${datasetId}`, `  ${describeUnknownStep(failure)}`);
           return { offerId, datasetId, error: failure };
         }
         print(
-          `${offerId}  ${stateWord(sale?.state ?? 'none', 'owner')}  dataset ${datasetId}`,
-          `  ${turnWords(offer, 'owner', trust, home)}`,
+          `${offerId}  ${stateLabel(sale?.state ?? 'none', 'owner')}  dataset ${datasetId}`,
+          `  ${describeNextStep(offer, 'owner', trust, home)}`,
         );
         if (sale !== undefined) print(`  Requested by ${names.words(offer.consumer)}`);
         return { ...offerFields(offer), ...partyNameFields(offer, names), datasetId };

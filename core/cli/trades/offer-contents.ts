@@ -4,7 +4,7 @@ import { isNoPart, titleList } from '../../dataset/table/cut-plan.ts';
 import type { RequestOf } from '../../operations/table.ts';
 import type { TriedSlot } from '../../proofs/conditions/trial.ts';
 import type { Call } from '../../services/member/work/member.ts';
-import { timeInWords } from '../arguments.ts';
+import { describeTime } from '../arguments.ts';
 import { print, printMessage, warn } from '../output.ts';
 
 type Offered = RequestOf<'offer.contents'>;
@@ -13,7 +13,7 @@ type Offered = RequestOf<'offer.contents'>;
 export async function printContents(call: Call, offered: Offered): Promise<void> {
   const { columns, rows, period, asked, original, notes } = await call('offer.contents', offered);
   if (offered.part !== undefined) {
-    const times = period === null ? '' : `, from ${timeInWords(period.firstMs)} to ${timeInWords(period.lastMs)}`;
+    const times = period === null ? '' : `, from ${describeTime(period.firstMs)} to ${describeTime(period.lastMs)}`;
     print(`The buyer gets ${rows} rows of ${titleList(columns.map(({ name }) => name))}${times}, and no original file.`);
     return printMessage(...notes.map((note) => `! ${english(note)}`));
   }

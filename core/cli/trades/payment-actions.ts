@@ -10,7 +10,7 @@ import { partiesOf, partyNames } from '../party-names.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
 import { partyNameFields } from './trade-fields.ts';
 
-const inWords = (amount: string) => `${amount} ${amount === '1' ? 'coin' : 'coins'}`;
+const withCoinUnit = (amount: string) => `${amount} ${amount === '1' ? 'coin' : 'coins'}`;
 const trades = (count: number) => `${count} paid ${count === 1 ? 'trade' : 'trades'}`;
 
 /** Shows the sum of each month and year, or the paid trades of `period`. */
@@ -23,7 +23,7 @@ async function printSums(call: Call, side: RoleName): Promise<void> {
   const sums = await call('offer.earnings', { side });
   addEntries('offer earnings', sums);
   if (sums.length === 0) print('No paid trade yet.');
-  for (const { period, count, wei } of sums) print(`${period.padEnd(7)}  ${inWords(roundedCoins(wei))}, ${trades(count)}`);
+  for (const { period, count, wei } of sums) print(`${period.padEnd(7)}  ${withCoinUnit(roundedCoins(wei))}, ${trades(count)}`);
 }
 
 async function printStatement(call: Call, side: RoleName, period: string): Promise<void> {
@@ -34,11 +34,11 @@ async function printStatement(call: Call, side: RoleName, period: string): Promi
     const { offerId, datasetId, owner, consumer: buyer, datasetName, words } = offer;
     const subject = datasetName ?? words?.title ?? `dataset ${datasetId}`;
     print(
-      `${formatSeconds(BigInt(atSeconds))}  ${isFree(offer.price) ? 'free' : inWords(roundedCoins(offer.price))}  ${subject}`,
+      `${formatSeconds(BigInt(atSeconds))}  ${isFree(offer.price) ? 'free' : withCoinUnit(roundedCoins(offer.price))}  ${subject}`,
       `  offer ${offerId}, ${side === 'owner' ? `buyer ${buyer}` : `owner ${owner}`}, ${names.words(side === 'owner' ? buyer : owner)}`,
     );
     return { ...offer, ...partyNameFields(offer, names), atSeconds };
   });
   addEntries('offer earnings', entries);
-  print(`${period}: ${inWords(roundedCoins(wei))}, ${trades(total)}`);
+  print(`${period}: ${withCoinUnit(roundedCoins(wei))}, ${trades(total)}`);
 }

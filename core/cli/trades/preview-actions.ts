@@ -1,4 +1,4 @@
-/** Implements `vouchsafe offer preview` and the option `--preview`, and words what needs an update. */
+/** Implements `vouchsafe offer preview` and `--preview`. Also names the storage nodes and judges that are too old for previews. */
 
 import { nameForPeople } from '../../dataset/table/exported.ts';
 import type { PreviewLevel } from '../../dataset/table/preview-shape.ts';
@@ -6,9 +6,9 @@ import type { PreviewView } from '../../operations/previews.ts';
 import type { RequestOf, ResponseOf } from '../../operations/table.ts';
 import type { Call } from '../../services/member/work/member.ts';
 import { offerIdArgument } from '../arguments.ts';
+import { command } from '../command-hints.ts';
 import { addResult, alignedRows, print } from '../output.ts';
-import { precisionWords } from '../precision-words.ts';
-import { command } from '../turns.ts';
+import { describePrecision } from '../precision-text.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
 
 type Runs = NonNullable<PreviewView['columns'][number]['runs']>;
@@ -73,7 +73,7 @@ function readingLines({ width, columns, sample, shown }: PreviewView): string[] 
   const lines: string[] = [];
   for (const [position, { kind, step, runs }] of columns.entries())
     lines.push(
-      `Column ${JSON.stringify(names[position])}: ${kind}${kind === 'number' && step !== null ? ` ${precisionWords(step)}` : ''}`,
+      `Column ${JSON.stringify(names[position])}: ${kind}${kind === 'number' && step !== null ? ` ${describePrecision(step)}` : ''}`,
       ...chartLines(runs ?? []),
     );
   if (shown < width) lines.push(`The preview has room for the content of the first ${shown} columns.`);

@@ -7,20 +7,20 @@ import { isDeleted } from '../../operations/offer-states.ts';
 import type { OfferView, TradeTrustView } from '../../operations/offers.ts';
 import type { Call } from '../../services/member/work/member.ts';
 import { hexArgument, offerIdArgument } from '../arguments.ts';
+import { command } from '../command-hints.ts';
 import { addEntries, addResult, print, printMessage } from '../output.ts';
 import { partyNames } from '../party-names.ts';
 import { printProgress } from '../progress.ts';
-import { termsWords } from '../requests/catalogue-actions.ts';
-import { checkWords } from '../requests/check-words.ts';
-import { command } from '../turns.ts';
+import { describeTerms } from '../requests/catalogue-actions.ts';
+import { describeReadingCheck } from '../requests/reading-check-text.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
 import * as version1 from '../version-1/commands.ts';
-import { differences, noteFields, offerLines } from './offer-words.ts';
+import { differences, noteFields, offerLines } from './offer-text.ts';
 import { previewLine } from './preview-actions.ts';
 import { purchaseFields } from './trade-fields.ts';
 import { showRecords } from './trade-records.ts';
-import { endWords, turnWords, unanswered } from './trade-words.ts';
-import { checkClause, judgesClause, printBeforeFirstTrade } from './trust-words.ts';
+import { describeEnd, describeNextStep, describeUnknownStep } from './trade-text.ts';
+import { checkClause, judgesClause, printBeforeFirstTrade } from './trust-text.ts';
 
 /** Runs the next steps of a purchase. Only `accept` buys, and only `confirm` confirms. */
 export function resume(
@@ -42,7 +42,7 @@ export function resume(
         : call(`purchase.${step}`, { offerId }, watch);
     const purchase = await running.catch((error: unknown) => {
       if (isAppError(error, 'TERMS_OF_USE_NOT_AGREED'))
-        printMessage(termsWords(error.data.terms as Hex, home), `To agree to them, buy with: --terms ${error.data.terms}`);
+        printMessage(describeTerms(error.data.terms as Hex, home), `To agree to them, buy with: --terms ${error.data.terms}`);
       throw error;
     });
     addResult('purchase accept', purchaseFields(purchase));
@@ -76,7 +76,7 @@ async function printOffer(call: Call, offerId: string, home: string): Promise<vo
   const names = await partyNames(call, [offer.owner], { refresh: true });
   addResult('purchase fetch', { ownerName: names.of(offer.owner), ...noteFields(stated.notes) });
   printMessage(names.recordedBy(offer.owner), ...offerLines(offer.words, stated).map((line) => `  ${line}`));
-  if (offer.checkOnDelivery) printMessage(checkWords(true));
+  if (offer.checkOnDelivery) printMessage(describeReadingCheck(true));
   if (stated.preview !== undefined) printMessage(previewLine(offerId, stated.preview, home));
 }
 
@@ -93,7 +93,7 @@ async function printDifferences(call: Call, offerId: string): Promise<void> {
 function nextStep(purchase: OfferView, trust: TradeTrustView, home: string): string {
   const { offerId, workState, record, sale } = purchase;
   if (record?.outcome != null) {
-    const end = endWords(record.outcome, 'buyer');
+    const end = describeEnd(record.outcome, 'buyer');
     if (isDeleted(purchase)) return `${end} The data is deleted from this computer.`;
     return record.received ? `${end} Copy the file with: ${command(`purchase save ${offerId} FILE`, home)}` : end;
   }
@@ -104,7 +104,7 @@ function nextStep(purchase: OfferView, trust: TradeTrustView, home: string): str
     const alone = "Do nothing: the operator of this network checks it, and you get your price and the owner's deposit.";
     return `The data is not as recorded: ${record?.reason}. ${judges === null ? alone : `If you do nothing, ${judges}.`}`;
   }
-  const turn = turnWords(purchase, 'buyer', trust, home);
+  const turn = describeNextStep(purchase, 'buyer', trust, home);
   return workState === 'fetched' && sale?.state === 'open' ? `The encrypted file is here and checked; nothing is paid. ${turn}` : turn;
 }
 
@@ -135,7 +135,7 @@ async function listPurchases(call: Call, home: string): Promise<void> {
       const error = needsChain(purchase) ? failure : null;
       print(
         `${purchase.offerId}  ${listedState(purchase)}  dataset ${purchase.datasetId}`,
-        `  ${error ? unanswered(error) : nextStep(purchase, trust, home)}`,
+        `  ${error ? describeUnknownStep(error) : nextStep(purchase, trust, home)}`,
         `  From ${names.words(purchase.owner)}`,
       );
       return { ...purchaseFields(purchase), ...(error && { error }) };

@@ -13,15 +13,15 @@ import type { RequirementWordsView } from '../../operations/requests.ts';
 import type { ResponseOf } from '../../operations/table.ts';
 import type { Call } from '../../services/member/work/member.ts';
 import { id32, offerIdArgument } from '../arguments.ts';
+import { command } from '../command-hints.ts';
 import { addEntries, addResult, print, setExitCode } from '../output.ts';
 import { partyNames } from '../party-names.ts';
-import { priceInWords } from '../price-words.ts';
-import { extentWords, termsWords } from '../requests/catalogue-actions.ts';
-import { command } from '../turns.ts';
+import { describePrice } from '../price-text.ts';
+import { describeExtent, describeTerms } from '../requests/catalogue-actions.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
 import * as version1 from '../version-1/commands.ts';
-import { differences, doubtLines } from './offer-words.ts';
-import { requirementLine } from './trade-words.ts';
+import { differences, doubtLines } from './offer-text.ts';
+import { requirementLine } from './trade-text.ts';
 
 /** Lists the data that this home has received. */
 export function list(options: HomeOptions): Promise<void> {
@@ -38,7 +38,7 @@ export function list(options: HomeOptions): Promise<void> {
     );
     for (const { offerId, owner, fileName, rows, columns } of items)
       print(
-        `${offerId}  ${fileName}, ${extentWords({ rows, period: null })}`,
+        `${offerId}  ${fileName}, ${describeExtent({ rows, period: null })}`,
         names.recordedBy(owner ?? ''),
         `  ${columns.map(({ name, unit }) => nameForPeople({ title: name, unit })).join(', ')}`,
       );
@@ -84,9 +84,9 @@ export function origin(offer: string, options: HomeOptions): Promise<void> {
       label === undefined ? english(recordedBy(confirmed)) : `Recorded by ${label}`,
       `Owner: ${owner}`,
       `Request: ${requirementLine(words)}`,
-      `Price: ${priceInWords(found.price)}`,
-      `Received: ${extentWords(extent)}`,
-      termsWords(terms, options.home),
+      `Price: ${describePrice(found.price)}`,
+      `Received: ${describeExtent(extent)}`,
+      describeTerms(terms, options.home),
     );
     print(...found.rounding.map(english), ...[...doubts, ...warnings].map((warning) => `WARNING  ${warning}`));
   });
@@ -96,7 +96,7 @@ export function origin(offer: string, options: HomeOptions): Promise<void> {
 export function save(offer: string, file: string, options: HomeOptions): Promise<void> {
   return withMember(options, async (call) => {
     if (await version1.savePurchase(call, offer, file)) return;
-    const saved = await call('received.save', await saving(call, offer, file));
+    const saved = await call('received.save', await buildSaveRequest(call, offer, file));
     const name = saved.name;
     const bytes = saved.bytes;
     const sha256 = saved.sha256?.slice(2);
@@ -118,7 +118,7 @@ export function exportTo(
     forPrograms: true,
   };
   return withMember(options, async (call) => {
-    printExported(file, await call('received.export', { ...(await saving(call, offer, file)), ...choices }));
+    printExported(file, await call('received.export', { ...(await buildSaveRequest(call, offer, file)), ...choices }));
   });
 }
 
@@ -136,7 +136,7 @@ export function exportAll(request: string, file: string, options: HomeOptions & 
       leftOut,
     });
     for (const [index, { seller, rows, offerId }] of purchases.entries())
-      print(`Purchase ${index + 1}: ${extentWords({ rows, period: null })} from ${visibleLine(seller)}, offer ${offerId}`);
+      print(`Purchase ${index + 1}: ${describeExtent({ rows, period: null })} from ${visibleLine(seller)}, offer ${offerId}`);
     for (const { text } of leftOut) print(`WARNING  ${english(text)}`);
     printExported(file, exported);
   });
@@ -157,7 +157,7 @@ export async function deleteData(offer: string, options: HomeOptions): Promise<v
   print('The received data is deleted from this home. Files that you saved and backups are unchanged.');
 }
 
-async function saving(call: Call, offer: string, file: string) {
+async function buildSaveRequest(call: Call, offer: string, file: string) {
   const offerId = String(offerIdArgument(offer));
   return { offerId, ...newFile(file, (await call('market.origin', { offerId }))?.words) };
 }

@@ -3,7 +3,7 @@ import { AppError } from '../../base/app-error.ts';
 import type { OfferView } from '../../operations/offers.ts';
 import type { RoleName } from '../../operations/shapes.ts';
 import type { Call } from '../../services/member/work/member.ts';
-import { askingOthers } from '../offline.ts';
+import { askingOthers } from '../partial-results.ts';
 
 /** Asks the chain only if a record `needsChain`. If that fails, `show` gets the stored records and the error. */
 export async function showRecords(

@@ -10,14 +10,14 @@ import type { RequestOf } from '../../operations/table.ts';
 import type { PurchaseView } from '../../operations/version-1.ts';
 import type { Call } from '../../services/member/work/member.ts';
 import { argumentInvalid, id32, offerIdArgument } from '../arguments.ts';
-import { askingOthers } from '../offline.ts';
+import { command } from '../command-hints.ts';
 import { addEntries, addResult, print } from '../output.ts';
+import { askingOthers } from '../partial-results.ts';
 import { printProgress } from '../progress.ts';
-import { printTimeline } from '../trades/timeline-words.ts';
+import { printTimeline } from '../trades/timeline-text.ts';
 import { unrecordedOfferFields } from '../trades/trade-fields.ts';
-import { reportFaultyProxy, unanswered } from '../trades/trade-words.ts';
-import { command } from '../turns.ts';
-import { turnOf } from './words.ts';
+import { describeUnknownStep, reportFaultyProxy } from '../trades/trade-text.ts';
+import { describeNextStep } from './next-step.ts';
 
 const watch = { onProgress: printProgress };
 
@@ -27,7 +27,7 @@ export function continueOffer(call: Call, offer: string, home: string): Promise<
     await call('offer.continue', { offerId }, watch);
     const held = await call('version1.offer', { offerId });
     addResult('offer continue', held ?? unrecordedOfferFields(offerId));
-    print(turnOf(held, offerId, 'owner', home));
+    print(describeNextStep(held, offerId, 'owner', home));
   });
 }
 
@@ -70,7 +70,7 @@ export function showActivity(call: Call, offer: string, home: string): Promise<b
     addResult('activity', found.offer);
     printTimeline(found.events);
     print(`now: ${found.offer.state}`);
-    if (found.side !== null) print(turnOf(found.offer, offerId, found.side, home));
+    if (found.side !== null) print(describeNextStep(found.offer, offerId, found.side, home));
   });
 }
 
@@ -99,7 +99,7 @@ export function listOffersFor(call: Call, request: string, home: string): Promis
     if (found.length === 0) print('No offer yet: waiting for owners.');
     for (const offer of found) {
       print(`${offer.offerId}  ${offer.state}, ${offer.provedRows} rows proved by ${offer.owner}`);
-      print(`  ${turnOf(offer, offer.offerId, 'consumer', home)}`);
+      print(`  ${describeNextStep(offer, offer.offerId, 'consumer', home)}`);
     }
   });
 }
@@ -119,11 +119,14 @@ export async function listOffers(call: Call, home: string, listNewer: () => Prom
       const offer = await ask(() => call('version1.offer', { offerId }));
       if (offer instanceof AppError) {
         addEntries('offer list', [{ offerId, datasetId, error: offer }]);
-        print(`${offerId}  ${state} (last known state)  dataset ${datasetId}`, `  ${unanswered(offer)}`);
+        print(`${offerId}  ${state} (last known state)  dataset ${datasetId}`, `  ${describeUnknownStep(offer)}`);
         continue;
       }
       addEntries('offer list', [{ ...(offer ?? unrecordedOfferFields(offerId)), datasetId }]);
-      print(`${offerId}  ${offer?.state ?? 'not on the chain yet'}  dataset ${datasetId}`, `  ${turnOf(offer, offerId, 'owner', home)}`);
+      print(
+        `${offerId}  ${offer?.state ?? 'not on the chain yet'}  dataset ${datasetId}`,
+        `  ${describeNextStep(offer, offerId, 'owner', home)}`,
+      );
     }
   });
 }
@@ -138,7 +141,7 @@ export async function listPurchases(call: Call, home: string, listNewer: () => P
       print(`${purchase.offerId}  ${purchase.state}  dataset ${purchase.datasetId}`);
       const next = await ask(() => nextStep(call, purchase, home));
       addEntries('purchase list', [{ ...purchase, reason: null, ...(next instanceof AppError && { error: next }) }]);
-      print(`  ${next instanceof AppError ? unanswered(next) : next}`);
+      print(`  ${next instanceof AppError ? describeUnknownStep(next) : next}`);
     }
   });
 }
@@ -194,6 +197,6 @@ function printFinal(step: string, { blockNumber }: { readonly blockNumber: numbe
 async function nextStep(call: Call, { offerId, state, outcome }: PurchaseView, home: string): Promise<string> {
   if (state === 'received') return `Received and checked against the chain. Your turn: ${command(`purchase confirm ${offerId}`, home)}`;
   if (state === 'ended') return `The trade is over: ${outcome}. Copy the file with: ${command(`purchase save ${offerId} FILE`, home)}`;
-  const turn = turnOf(await call('version1.offer', { offerId }), offerId, 'consumer', home);
+  const turn = describeNextStep(await call('version1.offer', { offerId }), offerId, 'consumer', home);
   return state === 'keyed' ? `Ciphertext, header and key are here and checked; nothing is paid. ${turn}` : turn;
 }

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { feedSettingList, settingText } from '../../../core/base/feed-settings.ts';
 import { feedCommand } from '../../../core/cli/feeds/feed-commands.ts';
-import { changeOf } from '../../../core/cli/feeds/feed-options.ts';
+import { parseFeedChange } from '../../../core/cli/feeds/feed-options.ts';
 import { feedOperations, feedSettings } from '../../../core/operations/feeds.ts';
 import { settingsOf, storedSettings } from '../../../core/services/member/selling/feeds/records.ts';
 import { readProjectFile } from '../../tidy/project.ts';
@@ -11,7 +11,7 @@ test.each(feedSettingList)('a change of %s is read, names no other setting, and 
   const value = setting.choices.find((choice) => choice !== setting.default) ?? expect.unreachable();
   const command = feedCommand().commands.find((each) => each.name() === 'change') ?? expect.unreachable();
   command.action(() => undefined).parse(['press', '--home', 'ada', setting.flag, settingText(setting, value)], { from: 'user' });
-  const request = feedOperations['feed.change'].request.parse({ name: 'press', ...(await changeOf(command.opts())) });
+  const request = feedOperations['feed.change'].request.parse({ name: 'press', ...(await parseFeedChange(command.opts())) });
   expect(request).toEqual({ name: 'press', [name]: value });
   expect(settingsOf(storedSettings(feedSettings.parse(request)))).toEqual({ ...feedSettings.parse({}), [name]: value });
 });

@@ -7,7 +7,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { type ImportChoices, TableDatasets } from '../../../../../core/adapters/datasets/table-datasets.ts';
 import { loadPoseidon } from '../../../../../core/adapters/proving/poseidon.ts';
 import { english } from '../../../../../core/base/sentence.ts';
-import { importOptionsIn } from '../../../../../core/cli/datasets/import-flags.ts';
+import { parseImportOptions } from '../../../../../core/cli/datasets/import-flags.ts';
 import { withOptions } from '../../../../../core/dataset/import/options.ts';
 import { testKeys } from '../../../../kit/crypto/folder-keys.ts';
 
@@ -25,7 +25,7 @@ async function imported(text: string, choices: Partial<ImportChoices>) {
 }
 
 test('renames columns by name or number, and keeps their units', async () => {
-  const { columns, titles } = await imported(wide, { answers: importOptionsIn({ rename: ['3= West ', 'time=When', 'state=Mode'] }) });
+  const { columns, titles } = await imported(wide, { answers: parseImportOptions({ rename: ['3= West ', 'time=When', 'state=Mode'] }) });
   expect(titles).toEqual(['When', 'Power (kW)', 'West', 'Mode']);
   expect(columns[2]).toMatchObject({ unit: 'kW', decimals: 2 });
 });

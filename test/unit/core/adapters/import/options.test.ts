@@ -8,7 +8,7 @@ import { text } from 'node:stream/consumers';
 import { afterAll, describe, expect, test } from 'vitest';
 import { inspectTable, readHeader } from '../../../../../core/adapters/import/inspect.ts';
 import { english } from '../../../../../core/base/sentence.ts';
-import { type ImportFlags, importOptionsIn } from '../../../../../core/cli/datasets/import-flags.ts';
+import { type ImportFlags, parseImportOptions } from '../../../../../core/cli/datasets/import-flags.ts';
 import { tableOf } from '../../../../../core/dataset/import/rows/filled-table.ts';
 import { csvOf } from '../../../../../core/dataset/table/csv.ts';
 import { workbookOf } from '../../../../kit/tables/zip.ts';
@@ -19,7 +19,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 async function read(content: string | Uint8Array, options: ImportFlags = {}) {
   writeFileSync(file, content);
-  return inspectTable(file, {}, importOptionsIn(options));
+  return inspectTable(file, {}, parseImportOptions(options));
 }
 
 /** Imports `content` and returns the resulting table as CSV. */

@@ -1,4 +1,4 @@
-/** What `subscription export` and `fleet export` have in common. */
+/** Parses the options of `subscription export` and `fleet export`, and prints their result. */
 import { resolve } from 'node:path';
 import { english } from '../../base/sentence.ts';
 import { requireLocalPath } from '../../operations/destination.ts';
@@ -9,7 +9,7 @@ import type { HomeOptions } from '../unlock.ts';
 
 export type ExportOptions = HomeOptions & { from?: string; until?: string; decimalComma?: boolean };
 
-export async function exportIn(file: string, { from, until, decimalComma = false }: ExportOptions) {
+export async function parseExport(file: string, { from, until, decimalComma = false }: ExportOptions) {
   const { exportFormatOf } = await import('../../adapters/export/export-table.ts');
   requireLocalPath(file);
   return {

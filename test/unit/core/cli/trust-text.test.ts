@@ -1,6 +1,6 @@
 /** Tests how the command line describes a network's judges and the contributors to the network's ceremony. */
 import { expect, test, vi } from 'vitest';
-import { checkClause, printBeforeFirstTrade, trustLines } from '../../../../core/cli/trades/trust-words.ts';
+import { checkClause, printBeforeFirstTrade, trustLines } from '../../../../core/cli/trades/trust-text.ts';
 import { trustIn } from '../../../../core/services/member/history/trades/handlers.ts';
 import type { Call } from '../../../../core/services/member/work/member.ts';
 import type { Network } from '../../../../core/sharing/network-file.ts';

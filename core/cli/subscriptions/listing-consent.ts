@@ -1,4 +1,4 @@
-/** What the commands that buy a listing have in common. */
+/** Gets the buyer's consent to a listing's price and terms of use, for orders, subscriptions and fleets. */
 import { isAppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { english } from '../../base/sentence.ts';
@@ -8,7 +8,7 @@ import { coins } from '../formats.ts';
 import { ownPseudonym } from '../member/person-actions.ts';
 import { printMessage } from '../output.ts';
 import { partyNames } from '../party-names.ts';
-import { termsWords } from '../requests/catalogue-actions.ts';
+import { describeTerms } from '../requests/catalogue-actions.ts';
 import type { HomeOptions } from '../unlock.ts';
 
 export interface AcceptingOptions extends HomeOptions {
@@ -19,7 +19,7 @@ export interface AcceptingOptions extends HomeOptions {
 }
 
 /** Shows the listing's price, and returns what the buyer accepts: that price, or the one that the buyer has typed. */
-export async function accepted(call: Call, listing: string, { terms, price, ownerName, pseudonym }: AcceptingOptions) {
+export async function acceptListing(call: Call, listing: string, { terms, price, ownerName, pseudonym }: AcceptingOptions) {
   const pseudonymIndex = ownPseudonym(await call('identity.stored', {}), pseudonym);
   const { title, owner, priced } = await call('listing.get', { listing });
   const names = await partyNames(call, [owner], { refresh: true });
@@ -41,6 +41,6 @@ export async function accepted(call: Call, listing: string, { terms, price, owne
 /** Says how to agree to terms of use, if that is what the error is about. */
 export function explainTerms(error: unknown, home: string): never {
   if (isAppError(error, 'TERMS_OF_USE_NOT_AGREED'))
-    printMessage(termsWords(error.data.terms as Hex, home), `To agree to them, add: --terms ${error.data.terms}`);
+    printMessage(describeTerms(error.data.terms as Hex, home), `To agree to them, add: --terms ${error.data.terms}`);
   throw error;
 }

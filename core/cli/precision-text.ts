@@ -1,7 +1,7 @@
 /** Says how precisely a column stores its numbers. */
 
 /** `step` is the smallest difference that the column stores, such as `0.01` or `100`. */
-export function precisionWords(step: string, isRounded = false): string {
+export function describePrecision(step: string, isRounded = false): string {
   const places = /^0\.0*1$/.test(step) ? step.length - 2 : 0;
   if (places > 0) return `${isRounded ? 'ROUNDED to' : 'with'} ${places} decimal place${places === 1 ? '' : 's'}`;
   return `${isRounded ? 'ROUNDED to' : 'in'} ${step === '1' ? 'whole numbers' : `multiples of ${step}`}`;

@@ -1,4 +1,4 @@
-/** Reads network settings from an external chain. */
+/** Finds the id of an external chain, for `network create --chain` and `demo --chain`. */
 
 import { chainFailure } from '../../adapters/chain/chain-failure.ts';
 import { ChainProvider } from '../../adapters/chain/ethers-provider.ts';
@@ -8,7 +8,7 @@ import { argumentInvalid } from '../arguments.ts';
 const UNKNOWN_CHAIN = 1;
 
 /** Asks an external chain for its id. @throws AppError `CHAIN_UNREACHABLE` */
-export async function chainIdOf(url: string): Promise<number> {
+export async function fetchChainId(url: string): Promise<number> {
   if (!URL.canParse(url)) throw argumentInvalid(`"${url}" is not an address such as http://127.0.0.1:8545`);
   const provider = new ChainProvider([url], UNKNOWN_CHAIN);
   try {

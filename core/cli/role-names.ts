@@ -1,4 +1,4 @@
-/** Names the roles of a member for display. */
+/** Converts a member's roles between bit masks, names in JSON, and the names that users type and read. */
 
 import { type RoleName, roleName } from '../operations/shapes.ts';
 import { entityRoles } from '../sharing/chain-reader.ts';
@@ -15,10 +15,10 @@ export function rolesText(roles: number): string {
 }
 
 /** Parses a role that the user has typed. */
-export function roleOf(name: string): RoleName {
+export function roleArgument(name: string): RoleName {
   const role = roleName.safeParse(name === 'buyer' ? 'consumer' : name).data;
   if (role === undefined) throw argumentInvalid(`"${name}" is not a role of a person; the roles are owner and buyer`);
   return role;
 }
 
-export const roleWord = (role: RoleName) => (role === 'consumer' ? 'buyer' : role);
+export const roleLabel = (role: RoleName) => (role === 'consumer' ? 'buyer' : role);

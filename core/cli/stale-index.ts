@@ -9,7 +9,7 @@ const reasons = {
   reading: "The network's history is still being read.",
 };
 
-export async function warnIfOld(call: Call): Promise<void> {
+export async function warnIfStale(call: Call): Promise<void> {
   const { state, checkedAtMs } = await call('network.freshness', {});
   if (state === 'current') return;
   const age = checkedAtMs === null ? 'incomplete' : `from ${formatSeconds(BigInt(Math.floor(checkedAtMs / 1000)))}`;

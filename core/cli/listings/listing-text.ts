@@ -6,12 +6,12 @@ import { intervalText } from '../../dataset/table/intervals.ts';
 import { daysOffText, shiftsText } from '../../dataset/typed/hours.ts';
 import type { CadenceView, OwnListingView, PricedView, TrackRecordView } from '../../operations/listings.ts';
 import type { FeedPromise } from '../../sharing/listings/coverage.ts';
-import { timeInWords } from '../arguments.ts';
+import { describeTime } from '../arguments.ts';
 import { coins } from '../formats.ts';
 import { print, warn } from '../output.ts';
 import type { PartyNames } from '../party-names.ts';
-import { checkWords } from '../requests/check-words.ts';
-import { claimWords, slotName } from '../trades/trade-words.ts';
+import { describeReadingCheck } from '../requests/reading-check-text.ts';
+import { describeClaim, slotName } from '../trades/trade-text.ts';
 
 /** Adds the confirmed names of the owner and the buyers, for JSON. */
 export function ownListingFields(own: OwnListingView, names: PartyNames) {
@@ -24,10 +24,10 @@ export function priceLine({ price, feed }: PricedView): string {
   if (feed === null) return `Price: ${amount}`;
   const minutes = feed.periodSeconds / 60;
   const length = minutes % 60 === 0 ? `${minutes / 60} h` : `${minutes} min`;
-  return `Price: ${amount} for each period of ${length}, from ${timeInWords(feed.firstMs)}`;
+  return `Price: ${amount} for each period of ${length}, from ${describeTime(feed.firstMs)}`;
 }
 
-const admitWords = {
+const admissionLabels = {
   all: 'Every member may buy.',
   approved: 'Only buyers whom the owner approves may buy.',
   link: 'Only those who have the link may see and buy it. Its trades are public.',
@@ -36,15 +36,15 @@ const admitWords = {
 export function printPromises(priced: PricedView): void {
   const { conditions, outliers, everyReading, admits, needsApproval, ended, listingId, version, link } = priced;
   print('  The owner promises:');
-  for (const slot of conditions.slots) print(`    ${slotName(slot)}`, ...slot.claims.map((claim) => `      ${claimWords(slot, claim)}`));
+  for (const slot of conditions.slots) print(`    ${slotName(slot)}`, ...slot.claims.map((claim) => `      ${describeClaim(slot, claim)}`));
   for (const note of outliers) print(`  WARNING  ${english(note)}`);
-  print(`  ${checkWords(!everyReading)}`, `  ${ended ? 'This listing has ended.' : admitWords[admits]}`);
-  if (admits === 'link' && needsApproval && !ended) print(`  ${admitWords.approved}`);
+  print(`  ${describeReadingCheck(!everyReading)}`, `  ${ended ? 'This listing has ended.' : admissionLabels[admits]}`);
+  if (admits === 'link' && needsApproval && !ended) print(`  ${admissionLabels.approved}`);
   print(`  Listing: ${listingId}, version ${version}`, `  Link: ${link}`);
 }
 
 export function printTrackRecord({ ordered, delivered, failed, deliveredUntilMs }: TrackRecordView): void {
-  print(`  Last delivery: ${deliveredUntilMs === null ? 'none' : `data until ${timeInWords(deliveredUntilMs)}`}`);
+  print(`  Last delivery: ${deliveredUntilMs === null ? 'none' : `data until ${describeTime(deliveredUntilMs)}`}`);
   print(`  Last 30 days: ${ordered === 0 ? 'nothing sold' : `${delivered} of ${ordered} ordered periods delivered, ${failed} failed`}.`);
 }
 
@@ -54,7 +54,7 @@ export function printBuyers({ buyers, obstacle }: OwnListingView, names: PartyNa
   if (obstacle !== null) warn(`${english(obstacle.what)} ${english(obstacle.remedy)}`);
 }
 
-export function completenessWords({ promise: { coverage, maxGapSeconds, minRows } }: { promise: FeedPromise }): string {
+export function describeCompleteness({ promise: { coverage, maxGapSeconds, minRows } }: { promise: FeedPromise }): string {
   const promises = [
     ...(coverage === null ? [] : [`at least ${coverage}% of the values`]),
     ...(maxGapSeconds === null ? [] : [`no gap above ${intervalText(1000 * maxGapSeconds)}`]),
@@ -63,17 +63,17 @@ export function completenessWords({ promise: { coverage, maxGapSeconds, minRows 
   return promises.join(', ') || 'not promised';
 }
 
-export function deadlineWords(recordWithinSeconds: number | null): string {
+export function describeDeadline(recordWithinSeconds: number | null): string {
   if (recordWithinSeconds === null) return 'none';
   return `each period is recorded within ${intervalText(1000 * recordWithinSeconds)} of its end, or is not sold`;
 }
 
-export function rowWords({ every, takes }: Pick<CadenceView, 'every' | 'takes'>): string {
+export function describeRows({ every, takes }: Pick<CadenceView, 'every' | 'takes'>): string {
   if (every === null) return 'every reading';
   return [`${every.take} of each ${intervalText(every.ms)}`, ...takes.map(({ title, take }) => `${take} for "${title}"`)].join(', ');
 }
 
-export function hoursWords({ hours }: CadenceView): string {
+export function describeHours({ hours }: CadenceView): string {
   if (hours === null) return 'around the clock';
   const daysOff = hours.daysOff.length === 0 ? '' : `, except ${daysOffText(hours.daysOff)}`;
   return `${shiftsText(hours.shifts)} (${hours.zone})${daysOff}`;

@@ -1,14 +1,16 @@
 /** Describes how far each storage node has deleted a dataset. */
 import { english } from '../../base/sentence.ts';
 import type { DeletionView, NodeDeletionView } from '../../operations/deletions.ts';
+import { command } from '../command-hints.ts';
 import { formatSeconds } from '../output.ts';
-import { command } from '../turns.ts';
 
 export function nodeLines({ nodes }: DeletionView): string[] {
-  return nodes.map((node) => `  ${node.retired ? `retired storage node ${node.url}` : `storage node ${node.number}`}: ${nodeWords(node)}`);
+  return nodes.map(
+    (node) => `  ${node.retired ? `retired storage node ${node.url}` : `storage node ${node.number}`}: ${describeNodeState(node)}`,
+  );
 }
 
-function nodeWords({ state, until, error }: NodeDeletionView): string {
+function describeNodeState({ state, until, error }: NodeDeletionView): string {
   return {
     deleted: 'deleted',
     kept: `kept for a buyer until ${formatSeconds(BigInt(until ?? 0))}`,

@@ -3,7 +3,7 @@ import { english } from '../base/sentence.ts';
 import type { HealthView } from '../operations/health.ts';
 import { formatSeconds } from './output.ts';
 
-export function healthWords({ state, sinceMs, cause, why, remedy }: HealthView): string {
+export function describeHealth({ state, sinceMs, cause, why, remedy }: HealthView): string {
   const since = sinceMs === null ? '' : ` since ${formatSeconds(BigInt(Math.floor(sinceMs / 1000)))}`;
   if (cause === 'flowing') return `${state}${since}`;
   return [

@@ -15,10 +15,10 @@ import { isMet, type TriedSlot } from '../../proofs/conditions/trial.ts';
 import { boundOf, type Claim, type Requirement, type RequirementSlot, unitAsked } from '../../proofs/conditions/words.ts';
 import type { SaleState } from '../../sharing/trade/market.ts';
 import { stateSentences, type TradeSide } from '../../sharing/trade/turn.ts';
-import { timeInWords } from '../arguments.ts';
+import { describeTime } from '../arguments.ts';
+import { command } from '../command-hints.ts';
 import { addResult, formatSeconds, print, printMessage } from '../output.ts';
-import { command } from '../turns.ts';
-import { checkClause, judgesClause } from './trust-words.ts';
+import { checkClause, judgesClause } from './trust-text.ts';
 
 /** Reports that a command has nothing to do. This is not a failure. */
 export function notNeeded(why: string): void {
@@ -30,7 +30,7 @@ export function notNeeded(why: string): void {
  * Translates a version 2 state to the name that version 1 uses, because users' scripts depend on the version 1 names.
  * For the state 'sold', an owner's script expects "accepted", and a buyer's script expects "granted".
  */
-export function stateWord(state: SaleState, side: TradeSide): string {
+export function stateLabel(state: SaleState, side: TradeSide): string {
   return {
     none: 'not on the chain yet',
     open: 'verified',
@@ -43,12 +43,12 @@ export function stateWord(state: SaleState, side: TradeSide): string {
 }
 
 /** Describes how a trade has ended. */
-export function endWords(state: SaleState, side: TradeSide): string {
-  return `The trade is over: ${stateWord(state, side)}.${state === 'paid' ? '' : ` ${english(stateSentences[state])}`}`;
+export function describeEnd(state: SaleState, side: TradeSide): string {
+  return `The trade is over: ${stateLabel(state, side)}.${state === 'paid' ? '' : ` ${english(stateSentences[state])}`}`;
 }
 
 /** Describes an offer's next step. `side` says whether the text is for the owner or for the buyer. */
-export function turnWords({ offerId, sale, price }: OfferView, side: TradeSide, trust: TradeTrustView, home: string): string {
+export function describeNextStep({ offerId, sale, price }: OfferView, side: TradeSide, trust: TradeTrustView, home: string): string {
   const run = (words: string) => command(`${words} ${offerId}`, home);
   if (sale === undefined) return `Not on the chain yet. ${side === 'owner' ? `Your turn: ${run('offer continue')}` : "The owner's turn."}`;
   const { state, hasTimedOut, isEarlierMarket } = sale;
@@ -62,7 +62,7 @@ export function turnWords({ offerId, sale, price }: OfferView, side: TradeSide, 
     return `Granted. The buyer's turn to confirm${by}. You may be offline. If the buyer does nothing, ${judgesClause(trust, isEarlierMarket) ?? 'the operator checks the data'}.`;
   }
   const paid = isFree(price) ? 'Delivered for free.' : 'Paid.';
-  const end = state === 'paid' ? paid : endWords(state, side);
+  const end = state === 'paid' ? paid : describeEnd(state, side);
   if (!isFree(price) && repaid[side].includes(state))
     return `${end} Withdraw your balance with: ${command('identity withdraw --to ADDRESS', home)}`;
   return state === 'paid' && side === 'buyer' ? `${end} Get the data with: ${run('purchase receive')}` : end;
@@ -76,7 +76,7 @@ const repaid: Readonly<Record<TradeSide, readonly SaleState[]>> = {
 
 export const DAY_SECONDS = 24 * 3600;
 
-const factWords: Readonly<Record<string, string>> = {
+const factLabels: Readonly<Record<string, string>> = {
   values: 'values',
   empty: 'empty cells',
   emptyPerMillion: 'empty cells per million',
@@ -101,18 +101,18 @@ const factWords: Readonly<Record<string, string>> = {
 };
 
 /** Formats a figure of a claim. A time gets its zone, and a measurement gets `unit`. */
-function figureWords(figure: string, { kind }: RequirementSlot, { fact }: Claim, unit: string): string {
-  if (fact === 'earliest' || fact === 'latest') return Number.isNaN(timeOfBound(figure)) ? figure : timeInWords(timeOfBound(figure));
+function formatFigure(figure: string, { kind }: RequirementSlot, { fact }: Claim, unit: string): string {
+  if (fact === 'earliest' || fact === 'latest') return Number.isNaN(timeOfBound(figure)) ? figure : describeTime(timeOfBound(figure));
   if ((placeOfFact(kind, fact) ?? 0) < FIRST_MEASURE || unit === '') return figure;
   const days = kind === 'time' ? Number(figure) / DAY_SECONDS : 0;
   return Number.isInteger(days) && days > 0 ? `${days} ${days === 1 ? 'day' : 'days'}` : `${figure} ${unitForPeople(unit)}`;
 }
 
 /** Describes one condition. If the column's `unit` gives another number, adds that number: "at most 3 bar (43.51 psi)". */
-export function claimWords(slot: RequirementSlot, claim: Claim, unit = unitAsked(slot), own = boundInUnit(slot, claim, unit)): string {
-  const bound = figureWords(boundOf(claim), slot, claim, unitAsked(slot));
-  const converted = own === null ? '' : ` (${figureWords(own, slot, claim, unit)})`;
-  return `${factWords[claim.fact] ?? claim.fact} ${'atMost' in claim ? 'at most' : 'at least'} ${bound}${converted}`;
+export function describeClaim(slot: RequirementSlot, claim: Claim, unit = unitAsked(slot), own = boundInUnit(slot, claim, unit)): string {
+  const bound = formatFigure(boundOf(claim), slot, claim, unitAsked(slot));
+  const converted = own === null ? '' : ` (${formatFigure(own, slot, claim, unit)})`;
+  return `${factLabels[claim.fact] ?? claim.fact} ${'atMost' in claim ? 'at most' : 'at least'} ${bound}${converted}`;
 }
 
 /** Names a requested column, with its unit. */
@@ -122,7 +122,7 @@ export function slotName(slot: RequirementSlot): string {
 
 /** Describes a requirement in one line. */
 export function requirementLine({ title, slots, keywords, named }: Requirement): string {
-  const lines = slots.map((slot) => `${slotName(slot)}: ${slot.claims.map((claim) => claimWords(slot, claim)).join(', ') || 'any'}`);
+  const lines = slots.map((slot) => `${slotName(slot)}: ${slot.claims.map((claim) => describeClaim(slot, claim)).join(', ') || 'any'}`);
   if (named) lines.push('only from owners with a confirmed name');
   return [...(title ? [title] : []), ...lines, ...(keywords.length === 0 ? [] : [`about ${keywords.join(', ')}`])]
     .map(visibleLine)
@@ -151,11 +151,11 @@ export function printTrial(tried: readonly TriedSlot[], unitsAccepted = false, i
         `column ${position + 1} (${inWords(unit)}) does not measure what "${slot.asks}" (${inWords(unitAsked(slot))}) asks for`,
       );
     for (const { claim, holds, found, own } of fits ? claims : []) {
-      const asked = found === null ? null : figureWords(found, slot, claim, unitAsked(slot));
-      const recorded = own === null ? null : figureWords(own.found, slot, claim, unit);
+      const asked = found === null ? null : formatFigure(found, slot, claim, unitAsked(slot));
+      const recorded = own === null ? null : formatFigure(own.found, slot, claim, unit);
       const value = recorded === null ? asked : doubt === null ? `${asked} (${recorded})` : recorded;
       const mark = !holds ? 'FAILS' : doubt === null || unitsAccepted ? 'meets' : 'DOUBT';
-      line(mark, `${slot.asks}: ${claimWords(slot, claim, unit, own?.bound ?? null)}${value === null ? '' : `; found: ${value}`}`);
+      line(mark, `${slot.asks}: ${describeClaim(slot, claim, unit, own?.bound ?? null)}${value === null ? '' : `; found: ${value}`}`);
     }
   }
   if (isForOwner && isMet(tried, true) && !isMet(tried, unitsAccepted))
@@ -163,7 +163,7 @@ export function printTrial(tried: readonly TriedSlot[], unitsAccepted = false, i
 }
 
 /** Returns the text to show if an offer's state could not be fetched. */
-export function unanswered(error: AppError): string {
+export function describeUnknownStep(error: AppError): string {
   return `The next step is unknown. ${error.text.what}`;
 }
 

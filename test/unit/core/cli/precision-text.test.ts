@@ -1,6 +1,6 @@
 /** Tests how commands describe a column's precision. */
 import { expect, test } from 'vitest';
-import { precisionWords } from '../../../../core/cli/precision-words.ts';
+import { describePrecision } from '../../../../core/cli/precision-text.ts';
 
 test.each([
   ['0.0000001', false, 'with 7 decimal places'],
@@ -8,5 +8,5 @@ test.each([
   ['1', false, 'in whole numbers'],
   ['100', true, 'ROUNDED to multiples of 100'],
 ])('describes a step of %s', (step, isRounded, words) => {
-  expect(precisionWords(step, isRounded)).toBe(words);
+  expect(describePrecision(step, isRounded)).toBe(words);
 });

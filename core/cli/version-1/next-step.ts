@@ -1,14 +1,14 @@
 /** Describes the next step of a trade of version 1 (docs/spec/version-1.md). */
 import type { RoleName } from '../../operations/shapes.ts';
 import type { MarketOfferView } from '../../operations/version-1.ts';
+import { command } from '../command-hints.ts';
 import { formatSeconds } from '../output.ts';
-import { command } from '../turns.ts';
 
 /**
  * Describes the next step of an offer to the owner or to the buyer, depending on `side`.
  * `offer` is null if the offer is not on the chain yet.
  */
-export function turnOf(offer: MarketOfferView | null, offerId: string, side: RoleName, home: string): string {
+export function describeNextStep(offer: MarketOfferView | null, offerId: string, side: RoleName, home: string): string {
   if (offer === null) return `Not on the chain yet. Your turn: ${command(`offer continue ${offerId}`, home)}`;
   const until = `until ${formatSeconds(BigInt(offer.dueAt))}`;
   const mine = (step: string) => `Your turn, ${until}: ${command(`${step} ${offerId}`, home)}`;

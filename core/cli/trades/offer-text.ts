@@ -6,19 +6,19 @@ import type { StatedView } from '../../operations/offers.ts';
 import type { ResponseOf } from '../../operations/table.ts';
 import { boundInUnit } from '../../proofs/conditions/in-unit.ts';
 import type { Requirement, RequirementSlot } from '../../proofs/conditions/words.ts';
-import { precisionWords } from '../precision-words.ts';
-import { claimWords } from './trade-words.ts';
+import { describePrecision } from '../precision-text.ts';
+import { describeClaim } from './trade-text.ts';
 
 /** Returns the offered columns with their precision and the bounds in their own units, then all doubts and all rounding. */
 export function offerLines({ slots }: Requirement, { columns: offered, notes }: StatedView): string[] {
   if (offered === null || notes === null) return [];
   const columns = offered.flatMap(({ title, unit, decimals, rounded }, index) => {
     const slot = slots[index] as RequirementSlot;
-    const precision = slot.kind === 'text' ? '' : `, ${precisionWords(decimalText(1n, decimals), rounded)}`;
+    const precision = slot.kind === 'text' ? '' : `, ${describePrecision(decimalText(1n, decimals), rounded)}`;
     const converted = slot.claims.filter((claim) => boundInUnit(slot, claim, unit) !== null);
     return [
       `${nameForPeople({ title, unit })}${precision}`,
-      ...converted.map((claim) => `  ${slot.asks}: ${claimWords(slot, claim, unit)}`),
+      ...converted.map((claim) => `  ${slot.asks}: ${describeClaim(slot, claim, unit)}`),
     ];
   });
   return [...columns, ...doubtLines(notes).map((doubt) => `WARNING  ${doubt}`), ...notes.rounding.map(english)];
