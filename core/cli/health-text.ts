@@ -1,10 +1,10 @@
 /** Prints the health of a source, a feed or a subscription. */
 import { english } from '../base/sentence.ts';
 import type { HealthView } from '../operations/health.ts';
-import { formatSeconds } from './output.ts';
+import { formatMs } from './output.ts';
 
 export function describeHealth({ state, sinceMs, cause, why, remedy }: HealthView): string {
-  const since = sinceMs === null ? '' : ` since ${formatSeconds(BigInt(Math.floor(sinceMs / 1000)))}`;
+  const since = sinceMs === null ? '' : ` since ${formatMs(sinceMs)}`;
   if (cause === 'flowing') return `${state}${since}`;
   return [
     `${cause === 'waiting' || cause === 'unknown' ? cause : state}${since}.`,

@@ -7,7 +7,7 @@
 import { AppError } from '../base/app-error.ts';
 import { isDiskFull } from '../base/file-failure.ts';
 import { visibleJson, visibleLine } from '../base/visible-text.ts';
-import { isoTime } from './formats.ts';
+import { iso } from './formats.ts';
 import { invocation, type OutputStream, type ReportedView } from './invocation.ts';
 import { convertFields } from './json-conversion.ts';
 import type { CommandName, JsonInput } from './json-fields.ts';
@@ -170,8 +170,9 @@ export function printFields(fields: Readonly<Record<string, string | number | bi
 
 /** Returns the lines of a table, with its columns aligned. */
 export function alignedRows(table: readonly (readonly string[])[]): string[] {
-  const widthOf = (position: number) => Math.max(...table.map((row) => row[position]?.length ?? 0));
-  const padded = (cell: string, position: number) => cell.padEnd(widthOf(position));
+  const widths: number[] = [];
+  for (const row of table) for (const [position, cell] of row.entries()) widths[position] = Math.max(widths[position] ?? 0, cell.length);
+  const padded = (cell: string, position: number) => cell.padEnd(widths[position] ?? 0);
   return table.map((row) => row.map(padded).join('  ').trimEnd());
 }
 
@@ -186,6 +187,6 @@ export function printError(error: unknown): void {
 }
 
 /** Formats a time from the chain, given in Unix seconds, for display. */
-export function formatSeconds(seconds: bigint): string {
-  return `${isoTime(seconds).slice(0, 16).replace('T', ' ')} UTC`;
-}
+export const formatSeconds = (seconds: bigint | number) => formatMs(Number(seconds) * 1000);
+
+export const formatMs = (ms: number) => `${iso(ms).slice(0, 16).replace('T', ' ')} UTC`;

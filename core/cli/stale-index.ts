@@ -1,6 +1,6 @@
 /** Warns if a command has printed data from an index that is not up to date. */
 import type { Call } from '../services/member/work/member.ts';
-import { formatSeconds, warn } from './output.ts';
+import { formatMs, warn } from './output.ts';
 
 const reasons = {
   offline: 'The chain does not answer.',
@@ -12,6 +12,6 @@ const reasons = {
 export async function warnIfStale(call: Call): Promise<void> {
   const { state, checkedAtMs } = await call('network.freshness', {});
   if (state === 'current') return;
-  const age = checkedAtMs === null ? 'incomplete' : `from ${formatSeconds(BigInt(Math.floor(checkedAtMs / 1000)))}`;
+  const age = checkedAtMs === null ? 'incomplete' : `from ${formatMs(checkedAtMs)}`;
   warn(`${reasons[state]} This output is ${age}.`);
 }

@@ -3,7 +3,7 @@ import { english } from '../../base/sentence.ts';
 import type { ProposalView } from '../../operations/operator-views.ts';
 import { argumentInvalid, hexArgument, reasonArgument } from '../arguments.ts';
 import { withOperator } from '../network/with-operator.ts';
-import { addEntries, addResult, formatSeconds, print } from '../output.ts';
+import { addEntries, addResult, formatMs, print } from '../output.ts';
 import type { HomeOptions } from '../unlock.ts';
 
 const stateLabels = {
@@ -39,7 +39,7 @@ export async function approve(
 function show({ id, state, words, proposer, signed, waitsFor, needed, untilMs, remarks }: ProposalView): void {
   print(`${id}  ${stateLabels[state]}`);
   for (const line of english(words).split('\n')) print(`  ${line}`);
-  const terms = `${needed} ${needed === 1 ? 'approval' : 'approvals'} by ${formatSeconds(BigInt(Math.floor(untilMs / 1000)))}`;
+  const terms = `${needed} ${needed === 1 ? 'approval' : 'approvals'} by ${formatMs(untilMs)}`;
   const progress = ` It ${state === 'expired' ? 'needed' : 'needs'} ${terms}. Approved by: ${signed.join(', ') || 'nobody'}.`;
   print(`  Proposed by ${proposer}.${state === 'done' || state === 'dropped' ? '' : progress}`);
   const awaited = state === 'waiting' ? ['you', ...waitsFor] : waitsFor;

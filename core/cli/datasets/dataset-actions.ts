@@ -8,7 +8,7 @@ import type { Call } from '../../services/member/work/member.ts';
 import type { Progress } from '../../services/member/work/progress.ts';
 import { id32 } from '../arguments.ts';
 import { command } from '../command-hints.ts';
-import { addEntries, addResult, formatSeconds, print, printFields, printMessage } from '../output.ts';
+import { addEntries, addResult, formatMs, formatSeconds, print, printFields, printMessage } from '../output.ts';
 import { printProgress } from '../progress.ts';
 import { warnIfStale } from '../stale-index.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
@@ -26,7 +26,7 @@ export async function show(text: string, options: HomeOptions): Promise<void> {
     name,
     state,
     owner,
-    imported: formatSeconds(BigInt(Math.floor(dataset.createdAtMs / 1000))),
+    imported: formatMs(dataset.createdAtMs),
     ...(part === null ? {} : { 'part of': `${part.sourceId} (${part.sourceName ?? 'deleted'})` }),
     ...(rows === 0 ? {} : { file: hasOriginal ? `${file.name}, ${file.bytes} bytes` : 'none; buyers get only the table', rows }),
     ...(block === null ? {} : { recorded: `in block ${block}` }),
@@ -56,7 +56,7 @@ export async function history(text: string, options: HomeOptions): Promise<void>
   addEntries('dataset history', events);
   if (events.length === 0) print('Nothing is recorded about this dataset yet.');
   for (const { event, blockNumber, atSeconds, offerId } of events)
-    print(`${formatSeconds(BigInt(atSeconds))}  block ${blockNumber}  ${event}${offerId === null ? '' : `  offer ${offerId}`}`);
+    print(`${formatSeconds(atSeconds)}  block ${blockNumber}  ${event}${offerId === null ? '' : `  offer ${offerId}`}`);
 }
 
 /** Returns the dataset's id for new trades, and warns of doubtful units. A version 1 dataset is imported again, and gets a new id. */

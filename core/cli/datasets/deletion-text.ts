@@ -13,7 +13,7 @@ export function nodeLines({ nodes }: DeletionView): string[] {
 function describeNodeState({ state, until, error }: NodeDeletionView): string {
   return {
     deleted: 'deleted',
-    kept: `kept for a buyer until ${formatSeconds(BigInt(until ?? 0))}`,
+    kept: `kept for a buyer until ${formatSeconds(until ?? 0)}`,
     away: 'not confirmed: it does not answer',
     refused: `not confirmed. ${english(error?.what ?? '')}`,
     outdated: 'not deleted: its operator must update Vouchsafe',

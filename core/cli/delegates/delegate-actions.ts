@@ -71,8 +71,7 @@ export async function deliveries(which: string, options: HomeOptions): Promise<v
   const latest = await withMember(options, async (call) => call('delegate.deliveries', { number: await findDelegateNumber(call, which) }));
   addEntries('delegate deliveries', latest);
   if (latest.length === 0) print('This delegate has no deliveries yet.');
-  for (const { atSeconds, side, partner } of latest)
-    print(`${formatSeconds(BigInt(atSeconds))}  ${side === 'owner' ? 'to' : 'from'} ${partner}`);
+  for (const { atSeconds, side, partner } of latest) print(`${formatSeconds(atSeconds)}  ${side === 'owner' ? 'to' : 'from'} ${partner}`);
 }
 
 export async function renew(options: HomeOptions): Promise<void> {
@@ -121,14 +120,14 @@ function printDelegate(view: DelegateView): void {
   printFields({
     // This home cannot see whether the delegate's computer runs.
     delegate: `${number}  ${name}  ${state === 'working' ? 'enrolled' : state}`,
-    'last trade': view.lastTradeSeconds === null ? 'none yet' : formatSeconds(BigInt(view.lastTradeSeconds)),
+    'last trade': view.lastTradeSeconds === null ? 'none yet' : formatSeconds(view.lastTradeSeconds),
     pseudonym: address,
     balance: `${roundedCoins(view.balance)} coins (working balance ${roundedCoins(view.workingBalance)})`,
     'top-ups': `${roundedCoins(view.toppedUp)} coins sent, at most ${roundedCoins(view.topUpsLeft)} more without asking you`,
     earned: `${roundedCoins(view.earned)} coins (sales: ${view.sales})`,
     spent: `${roundedCoins(view.spent)} coins (purchases: ${view.purchases})`,
     'pays out to': payout,
-    ...(expires !== null && { expires: formatSeconds(BigInt(expires)) }),
+    ...(expires !== null && { expires: formatSeconds(expires) }),
   });
   if (obstacle !== null) print(english(obstacle.what), english(obstacle.remedy));
 }

@@ -6,7 +6,7 @@ import { intervalText } from '../../dataset/table/intervals.ts';
 import { unitForPeople } from '../../dataset/units/for-people.ts';
 import type { FleetMachineView, FleetSummaryView, FleetView } from '../../operations/fleets.ts';
 import { describeCompleteness, describeDeadline, describeRows } from '../listings/listing-text.ts';
-import { addResult, alignedRows, formatSeconds, print, printFields, warn } from '../output.ts';
+import { addResult, alignedRows, formatMs, print, printFields, warn } from '../output.ts';
 import { describeSum } from '../price-text.ts';
 import { keepDaysWarning } from '../subscriptions/destination.ts';
 
@@ -65,7 +65,7 @@ function machineRow({ name, health, lastDeliveryMs, coverage, spent, budgetLeft,
   return [
     name,
     ['waiting', 'ended'].includes(health.cause) ? health.cause : health.state,
-    lastDeliveryMs === null ? 'none' : formatSeconds(BigInt(lastDeliveryMs / 1000)),
+    lastDeliveryMs === null ? 'none' : formatMs(lastDeliveryMs),
     coverage === null ? '-' : `${coverage} %`,
     roundedCoins(spent),
     budgetLeft === null ? '-' : roundedCoins(budgetLeft),

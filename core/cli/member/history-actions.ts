@@ -8,7 +8,7 @@ import { privateWords } from '../../operations/confirmed-names.ts';
 import { type ActivityView, activityKind } from '../../operations/history.ts';
 import { addressArgument, argumentInvalid, offerIdArgument, wholeNumber } from '../arguments.ts';
 import { command } from '../command-hints.ts';
-import { addEntries, addResult, formatSeconds, print } from '../output.ts';
+import { addEntries, addResult, formatMs, formatSeconds, print } from '../output.ts';
 import { type PartyNames, partiesOf, partyNames } from '../party-names.ts';
 import { warnIfStale } from '../stale-index.ts';
 import { printTimeline } from '../trades/timeline-text.ts';
@@ -76,7 +76,7 @@ function historyLine(item: ActivityView, names: PartyNames): string {
   const { atSeconds, step, offerId, requestId, datasetId, other, moved, isFree } = item;
   const title = titleOf(item);
   const parts = [
-    formatSeconds(BigInt(atSeconds)),
+    formatSeconds(atSeconds),
     step.padEnd(16),
     offerId === null ? (requestId ?? datasetId) : `offer ${offerId}`,
     title && `"${title}"`,
@@ -126,7 +126,6 @@ export async function namePerson(typedAddress: string, typed: string | undefined
 export async function listOutbox(options: HomeOptions): Promise<void> {
   const steps = await withMember(options, (call) => call('outbox.list', {}));
   addEntries('outbox', steps);
-  for (const { name, state, since } of steps)
-    print(`${state.padEnd(7)}  since ${formatSeconds(BigInt(Math.floor(since / 1000)))}  ${name}`);
+  for (const { name, state, since } of steps) print(`${state.padEnd(7)}  since ${formatMs(since)}  ${name}`);
   print(steps.length === 0 ? 'No step is waiting.' : `To finish these steps, run: ${command('run', options.home)}`);
 }

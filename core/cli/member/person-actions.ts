@@ -183,7 +183,7 @@ export async function renew(options: HomeOptions & { readonly pseudonym?: string
     const { pseudonyms } = await call('identity.renew', options.pseudonym === undefined ? {} : { pseudonymIndex: first });
     addResult('identity renew', { pseudonyms });
     for (const { index, address, expires, isRevoked, isRenewed } of pseudonyms) {
-      const words = isRevoked ? 'revoked' : `${isRenewed ? 'renewed' : 'unchanged'}, expires ${formatSeconds(BigInt(expires))}`;
+      const words = isRevoked ? 'revoked' : `${isRenewed ? 'renewed' : 'unchanged'}, expires ${formatSeconds(expires)}`;
       print(`pseudonym ${index}  ${address}  ${words}`);
     }
     if (pseudonyms.some(({ isRenewed, isRevoked }) => !isRenewed && !isRevoked))
@@ -259,7 +259,7 @@ function printPseudonyms({ pseudonyms, isRenewalDue, problem, roleRequest }: Ide
   for (const { index, address, balance, credit } of pseudonyms)
     print(`pseudonym ${index}  ${address}  ${roundedCoins(balance ?? 0n)} coins, ${roundedCoins(credit ?? 0n)} to withdraw`);
   const dateOf = ({ expires, isRevoked }: (typeof pseudonyms)[number]) =>
-    isRevoked ? 'revoked' : `expires  ${expires === null ? 'not known' : formatSeconds(BigInt(expires))}`;
+    isRevoked ? 'revoked' : `expires  ${expires === null ? 'not known' : formatSeconds(expires)}`;
   for (const [date, group] of Map.groupBy(pseudonyms, dateOf))
     print(`${date}  (${group.length === 1 ? 'pseudonym' : 'pseudonyms'} ${group.map(({ index }) => index).join(', ')})`);
   if (roleRequest !== undefined) printRoleRequest(roleRequest, home);

@@ -27,9 +27,7 @@ export async function statement(month: string | undefined, options: HomeOptions 
     entries.map((entry) => ({ ...entry, otherName: names.of(entry.other), currency })),
   );
   for (const { atSeconds, kind, wei, money, subject, other } of entries) {
-    print(
-      `${formatSeconds(BigInt(atSeconds))}  ${kind}  ${isFree(wei) ? 'free' : describeAmount(wei, money, currency)}  ${subject}`.trimEnd(),
-    );
+    print(`${formatSeconds(atSeconds)}  ${kind}  ${isFree(wei) ? 'free' : describeAmount(wei, money, currency)}  ${subject}`.trimEnd());
     print(`  With ${names.words(other)}`);
   }
   print(resultLine(found), ...debtLines(found));

@@ -6,7 +6,7 @@ import { needsAttention } from '../../operations/reconciliation.ts';
 import { command } from '../command-hints.ts';
 import { describeHealth } from '../health-text.ts';
 import { reconciliationLabels } from '../network/reconcile-action.ts';
-import { addResult, formatSeconds, print, printFields } from '../output.ts';
+import { addResult, formatMs, formatSeconds, print, printFields } from '../output.ts';
 import { updateLines } from '../trades/preview-actions.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
 import { connectionTestFields, problemLines, testHome } from './connection-test.ts';
@@ -52,15 +52,14 @@ export async function showStatus(options: HomeOptions & { readonly dismiss?: str
   });
 
   const { name, blockNumber, blockSeconds, makesBlocks, clockAheadSeconds, pkg, proxies, threshold, trust, connection } = status;
-  const lastRead =
-    state === 'current' || checkedAtMs === null ? '' : `; last read ${formatSeconds(BigInt(Math.floor(checkedAtMs / 1000)))}`;
+  const lastRead = state === 'current' || checkedAtMs === null ? '' : `; last read ${formatMs(checkedAtMs)}`;
   printFields({
     network: name,
     connection: connection.state,
     'connection test': test.problem === null ? 'passed' : `failed (${test.problem.cause})`,
     chain: `${chainLabels[state]}${makesBlocks === false ? ', but cannot make blocks' : ''}${lastRead}`,
     verification: english(verification.summary),
-    ...(blockSeconds !== null && { block: `${blockNumber}, made ${formatSeconds(BigInt(blockSeconds))}` }),
+    ...(blockSeconds !== null && { block: `${blockNumber}, made ${formatSeconds(blockSeconds)}` }),
     ...(clockAheadSeconds !== null && {
       'your clock': `${Math.abs(clockAheadSeconds)} s ${clockAheadSeconds < 0 ? 'behind' : 'ahead of'} the chain`,
     }),

@@ -9,7 +9,7 @@ import { ROWS_READ_MAX, SERIES_READ_MAX, type ViewerOutline, type ViewerSeries, 
 import type { Call } from '../../services/member/work/member.ts';
 import { argumentInvalid, endArgument, id32, offerIdArgument, timeArgument, wholeNumber } from '../arguments.ts';
 import { iso } from '../formats.ts';
-import { addResult, print, printFields, warn } from '../output.ts';
+import { addResult, alignedRows, print, printFields, warn } from '../output.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
 
 interface ViewOptions extends HomeOptions {
@@ -53,7 +53,7 @@ export async function view(kind: string, id: string, options: ViewOptions): Prom
       const page = await call('viewer.rows', { ...table, offset: 0, count });
       const titles = [...(outline.axis === 'time' ? ['time'] : []), ...chosen.map((series) => nameForPeople(series))];
       addResult('view', { titles, rows: page.rows, totalRows: page.totalRows });
-      print('', ...aligned([titles, ...page.rows]), `${page.rows.length} of ${page.totalRows} rows`);
+      print('', ...alignedRows([titles, ...page.rows]), `${page.rows.length} of ${page.totalRows} rows`);
       warnings.push(...page.warnings.map(english));
     }
     if (file !== null) {
@@ -194,12 +194,6 @@ async function showStatistics(
     const figures = [count, least, mean && Number(mean.toPrecision(MEAN_DIGITS)), greatest, coverage === null ? null : `${coverage} %`];
     return [ofMachine(machine, nameForPeople(column)), ...figures.map((figure) => String(figure ?? '-'))];
   });
-  if (lines.length > 0) print('', ...aligned([['series', 'readings', 'least', 'mean', 'greatest', 'coverage'], ...lines]));
+  if (lines.length > 0) print('', ...alignedRows([['series', 'readings', 'least', 'mean', 'greatest', 'coverage'], ...lines]));
   return all.flatMap(({ warnings }) => warnings);
-}
-
-function aligned(rows: readonly (readonly string[])[]): string[] {
-  const widths = (rows[0] ?? []).map((_, place) => rows.reduce((most, row) => Math.max(most, row[place]?.length ?? 0), 0));
-  const padded = (cell: string, place: number) => cell.padEnd(widths[place] ?? 0);
-  return rows.map((row) => row.map(padded).join('  ').trimEnd());
 }

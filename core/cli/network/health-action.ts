@@ -1,7 +1,7 @@
 /** Implements `vouchsafe network health`, whose lines are also part of `node status`. */
 import { english } from '../../base/sentence.ts';
 import type { NetworkHealth, OutsideReach } from '../../operations/network-health.ts';
-import { addResult, formatSeconds, print } from '../output.ts';
+import { addResult, formatMs, print } from '../output.ts';
 import type { HomeOptions } from '../unlock.ts';
 import { withOperator } from './with-operator.ts';
 
@@ -19,7 +19,7 @@ export async function health(options: HomeOptions): Promise<void> {
 }
 
 function reachLine({ state, lastAtMs }: OutsideReach): string {
-  if (lastAtMs !== null) return `Last reached from outside: ${formatSeconds(BigInt(Math.floor(lastAtMs / 1000)))}.`;
+  if (lastAtMs !== null) return `Last reached from outside: ${formatMs(lastAtMs)}.`;
   return state === 'local'
     ? 'Only this computer can reach the node. To change that, run `vouchsafe node move --host NAME`.'
     : 'Not yet reached from outside.';

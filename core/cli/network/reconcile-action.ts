@@ -4,7 +4,7 @@ import { formatCoins } from '../../base/coins.ts';
 import { english } from '../../base/sentence.ts';
 import type { ReconciliationView, UnpaidView } from '../../operations/reconciliation.ts';
 import { command } from '../command-hints.ts';
-import { iso } from '../formats.ts';
+import { isoOrNull } from '../formats.ts';
 import { addResult, print, printFields, printMessage } from '../output.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
 
@@ -21,8 +21,6 @@ export const reconciliationLabels: Record<ReconciliationView['state'], string> =
   repeating: 'The network was restored from a backup. This home is repeating what the network has lost.',
   done: 'The network was restored from a backup. This home is reconciled with it.',
 };
-
-const timeOf = (ms: number | null) => (ms === null ? null : iso(ms));
 
 export async function reconcile(options: ReconcileOptions): Promise<void> {
   const { view, isOnline } = await withMember(options, async (call) => {
@@ -45,7 +43,7 @@ export async function reconcile(options: ReconcileOptions): Promise<void> {
     printMessage('The chain cannot be read. If the operator has restored the network, pass its network file with --file.');
   if (state !== 'repeating' && state !== 'done') return;
   printFields({
-    noticed: timeOf(foundAtMs) ?? '',
+    noticed: isoOrNull(foundAtMs) ?? '',
     'lost records': lost.dataset,
     'lost requests': lost.request,
     'lost payments': lost.purchase,
@@ -71,6 +69,6 @@ function printOlderFile(file: NonNullable<ReconciliationView['olderFile']>, home
 }
 
 function unpaidLine({ title, datasetId, startMs, endMs, price, owner }: UnpaidView): string {
-  const what = startMs === null ? `dataset ${datasetId}` : `${timeOf(startMs)} to ${timeOf(endMs)}`;
+  const what = startMs === null ? `dataset ${datasetId}` : `${isoOrNull(startMs)} to ${isoOrNull(endMs)}`;
   return `  "${title}"  ${what}  ${price === null ? 'unknown price' : `${formatCoins(BigInt(price))} coins`}  to ${owner ?? 'its owner'}`;
 }

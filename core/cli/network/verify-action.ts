@@ -41,7 +41,7 @@ export async function verify(options: {
       block: `${height}  ${hash}`,
       final: `yes: ${signers.length} of ${committee.groups} groups signed it, which is a quorum`,
       parent: header.parentHash,
-      time: formatSeconds(BigInt(header.timestampSeconds)),
+      time: formatSeconds(header.timestampSeconds),
       'epoch, view': `${header.epoch}, ${header.view}`,
       transactions: transactions.length,
       'state root': header.stateRoot,

@@ -17,7 +17,7 @@ import { command } from '../command-hints.ts';
 import { coins } from '../formats.ts';
 import { warnOfAddress } from '../network/address-warning.ts';
 import { withOperator } from '../network/with-operator.ts';
-import { addEntries, addResult, formatSeconds, print, warn } from '../output.ts';
+import { addEntries, addResult, formatMs, print, warn } from '../output.ts';
 import type { HomeOptions } from '../unlock.ts';
 import type { Invitee } from './invitee-list.ts';
 
@@ -118,8 +118,6 @@ export async function withdraw(typed: readonly string[], options: HomeOptions): 
     }
   });
 }
-
-const formatMs = (ms: number) => formatSeconds(BigInt(Math.floor(ms / 1000)));
 
 function describeInvitation({ admissionId, state, invitee, startingCoins, expiresAtMs }: IssuedAdmissionView): string {
   const terms = [

@@ -35,8 +35,8 @@ const verdictLabels: Readonly<Record<MatchView['verdict'], string>> = {
 
 function printRequest({ requestId, publisher, terms, words }: RequirementView, names: PartyNames): void {
   const { price, deadline, exclusiveUntil, checkOnDelivery } = terms;
-  const exclusive = exclusiveUntil === 0 ? '' : `, exclusive until ${formatSeconds(BigInt(exclusiveUntil))}`;
-  print(`${requestId}  ${describePrice(price)}, until ${formatSeconds(BigInt(deadline))}${exclusive}`);
+  const exclusive = exclusiveUntil === 0 ? '' : `, exclusive until ${formatSeconds(exclusiveUntil)}`;
+  print(`${requestId}  ${describePrice(price)}, until ${formatSeconds(deadline)}${exclusive}`);
   print(`Requested by ${names.words(publisher)}`);
   print(`  ${words === null ? 'Its conditions are unknown.' : requirementLine(words)}`);
   if (words !== null) printMisread(words);

@@ -7,7 +7,7 @@ import type { ConnectionView, LiveValueView, MachineItemView } from '../../opera
 import type { Call } from '../../services/member/work/member.ts';
 import { argumentInvalid, wholeNumber } from '../arguments.ts';
 import { shellWord } from '../command-hints.ts';
-import { iso } from '../formats.ts';
+import { isoOrNull } from '../formats.ts';
 import { addEntries, addResult, print, printEvent, printStream, warn } from '../output.ts';
 import { stopSignals } from '../stop-signals.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
@@ -77,7 +77,7 @@ export async function watch(where: string, ids: readonly string[], options: Mach
           for (const { item } of flattenTree((await readTree(call, connectionId, { parent: null, limit: SEARCHED_MAX })).top))
             if (item.series !== null && units.size < WATCHED_MAX) units.set(item.id, item.series.unit);
         for (const live of await call('source.watch', { connectionId, ids: [...units.keys()] })) {
-          const json = { id: live.id, value: live.value, at: timeOf(live.atMs), note: live.note && english(live.note) };
+          const json = { id: live.id, value: live.value, at: isoOrNull(live.atMs), note: live.note && english(live.note) };
           const text = [json.at, shellWord(live.id), valueText(live, units.get(live.id))].filter(Boolean).join('  ');
           if (shown.get(live.id) !== text) printEvent('value', json, text);
           shown.set(live.id, text);
@@ -145,8 +145,6 @@ interface Row {
 function flattenTree(branches: readonly Branch[], parent: string | null = null, depth = 0): Row[] {
   return branches.flatMap(({ item, children }) => [{ item, parent, depth }, ...flattenTree(children, item.id, depth + 1)]);
 }
-
-export const timeOf = (ms: number | null) => (ms === null ? null : iso(ms));
 
 function valueText({ value, note }: LiveValueView, unit: string | null | undefined): string {
   return [value, value !== null && unit, note !== null && `(${english(note)})`].filter(Boolean).join(' ');

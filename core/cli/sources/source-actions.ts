@@ -6,10 +6,10 @@ import { matches } from '../../operations/page.ts';
 import type { SourceView } from '../../operations/sources.ts';
 import { argumentInvalid, wholeNumber } from '../arguments.ts';
 import { command, shellWord } from '../command-hints.ts';
+import { isoOrNull } from '../formats.ts';
 import { describeHealth } from '../health-text.ts';
 import { addEntries, addResult, print, printFields } from '../output.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
-import { timeOf } from './machine-actions.ts';
 import {
   type ChoiceOptions,
   isUrl,
@@ -114,8 +114,8 @@ export async function show(name: string, words: readonly string[], options: Home
     ...(source.machine && machineFields(source.machine)),
     State: source.problems.some(({ isOpen }) => isOpen) ? `${source.state}, with open questions` : source.state,
     Health: describeHealth(source.health),
-    Readings: source.readings === 0 ? 'none' : `${source.readings}, from ${timeOf(source.firstMs)} to ${timeOf(source.lastMs)}`,
-    'Last arrival': timeOf(source.lastArrivalMs) ?? 'none',
+    Readings: source.readings === 0 ? 'none' : `${source.readings}, from ${isoOrNull(source.firstMs)} to ${isoOrNull(source.lastMs)}`,
+    'Last arrival': isoOrNull(source.lastArrivalMs) ?? 'none',
     Journal: `${Math.ceil(source.bytes / 1e6)} MB of ${source.keepBytes / 1e6} MB, kept for ${source.keepDays} days`,
   });
   print(...source.facts.map(english));
@@ -124,7 +124,7 @@ export async function show(name: string, words: readonly string[], options: Home
   for (const { reason, count } of source.setAside) print(`${count} set aside: ${english(reason)}`);
   if (items.length > 0) print('');
   for (const { name, last, unit, lastMs, readings } of items.slice(0, SERIES_PRINTED))
-    print(`${shellWord(name)}  ${last}${unit === null ? '' : ` ${unit}`}  at ${timeOf(lastMs)}, ${readings} readings`);
+    print(`${shellWord(name)}  ${last}${unit === null ? '' : ` ${unit}`}  at ${isoOrNull(lastMs)}, ${readings} readings`);
   if (items.length > SERIES_PRINTED) print(`There are ${items.length - SERIES_PRINTED} more series. Add words to search for them.`);
   printGaps(source);
   const found = source.problems.filter(({ series }) => matches(words.join(' '), series ?? ''));

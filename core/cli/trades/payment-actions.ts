@@ -34,7 +34,7 @@ async function printStatement(call: Call, side: RoleName, period: string): Promi
     const { offerId, datasetId, owner, consumer: buyer, datasetName, words } = offer;
     const subject = datasetName ?? words?.title ?? `dataset ${datasetId}`;
     print(
-      `${formatSeconds(BigInt(atSeconds))}  ${isFree(offer.price) ? 'free' : withCoinUnit(roundedCoins(offer.price))}  ${subject}`,
+      `${formatSeconds(atSeconds)}  ${isFree(offer.price) ? 'free' : withCoinUnit(roundedCoins(offer.price))}  ${subject}`,
       `  offer ${offerId}, ${side === 'owner' ? `buyer ${buyer}` : `owner ${owner}`}, ${names.words(side === 'owner' ? buyer : owner)}`,
     );
     return { ...offer, ...partyNameFields(offer, names), atSeconds };

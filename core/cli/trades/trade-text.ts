@@ -54,7 +54,7 @@ export function describeNextStep({ offerId, sale, price }: OfferView, side: Trad
   const { state, hasTimedOut, isEarlierMarket } = sale;
   if (hasTimedOut) return `The offer has timed out. Settle it with: ${run(side === 'owner' ? 'offer continue' : 'purchase receive')}`;
   if (state === 'open' || state === 'sold') {
-    const by = `, until ${formatSeconds(BigInt(sale.atSeconds))}`;
+    const by = `, until ${formatSeconds(sale.atSeconds)}`;
     if (state === 'open' && side === 'buyer') return `Your turn${by}: ${run('purchase accept')}`;
     if (state === 'open')
       return `Verified by the contract. The buyer's turn${by}. You may be offline. To take it back: ${run('offer revoke')}`;

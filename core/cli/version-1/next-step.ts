@@ -10,7 +10,7 @@ import { formatSeconds } from '../output.ts';
  */
 export function describeNextStep(offer: MarketOfferView | null, offerId: string, side: RoleName, home: string): string {
   if (offer === null) return `Not on the chain yet. Your turn: ${command(`offer continue ${offerId}`, home)}`;
-  const until = `until ${formatSeconds(BigInt(offer.dueAt))}`;
+  const until = `until ${formatSeconds(offer.dueAt)}`;
   const mine = (step: string) => `Your turn, ${until}: ${command(`${step} ${offerId}`, home)}`;
   const after = (step: string) => `after that: ${command(`${step} ${offerId}`, home)}`;
   const turns: Record<RoleName, Partial<Record<MarketOfferView['state'], string>>> = {
