@@ -17,6 +17,7 @@ export async function list({ home }: Pick<HomeOptions, 'home'>): Promise<void> {
   const survey = await surveyAuthorities(home);
   const { members, threshold, mayFail } = survey;
   addResult('authorities list', survey);
+
   const width = Math.max(...members.map(({ name }) => name.length));
   for (const member of members)
     print(
@@ -27,6 +28,7 @@ export async function list({ home }: Pick<HomeOptions, 'home'>): Promise<void> {
       ? 'Too few authorities are working, so no keys, enrolments or verdicts can be issued.'
       : `Further failures that the network can survive: ${mayFail || 'none'}.`;
   print(`The majority is ${threshold} of ${members.length}. ${reserve}`);
+
   if (members.length > 1 && members.some(({ isOwn }) => isOwn) && existsSync(join(home, 'pkg')) && (await ownNodeOf(home)) === null)
     warn('Your authority trusts every chain node in the network file. Select a node of your company with `vouchsafe authorities node`.');
   if (survey.handOverPending) {

@@ -119,11 +119,13 @@ async function buildImportRequest(
   const { chosen, suggested } = await findPreset(await call('preset.list', {}), files, options.preset, parseImportOptions(options));
   if (suggested !== undefined) printMessage(presetHint(suggested));
   const importOptions = withOptions(chosen?.answers ?? {}, parseImportOptions(options));
+
   const requestId = options.for === undefined ? undefined : id32(options.for, 'request');
   warnIgnored('--scale', options.scale, 'every decimal place is kept');
   warnIgnored('--width', options.width, 'all numbers have the same width');
   warnIgnored('--keyword', options.keyword, 'requests do not check keywords. To help buyers find the data, use catalogue add --keyword');
   const pseudonymIndex = wholeNumber(options.pseudonym, '--pseudonym');
+
   // The files are checked here, so that an error names a missing file as the user typed it.
   await listInputs(files);
   const [path = '', ...morePaths] = files.map((file) => (typeof file === 'string' ? resolve(file) : { ...file, path: resolve(file.path) }));

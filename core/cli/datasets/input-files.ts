@@ -37,9 +37,11 @@ export async function withFiles<Result>(
     stopped.abort(cancelled());
   };
   for (const signal of stopSignals) process.once(signal, stop);
+
   const folder = await mkdtemp(join(largeTemporaryFolder(), 'vouchsafe-'));
   // A home removes leftover files with such names when it is opened.
   const copies = paths.map(() => resolve(home !== undefined && hasSocket(home) ? home : folder, `.piped.${randomUUID()}${partialSuffix}`));
+
   try {
     const files: (string | InputFile)[] = [];
     for (const [place, path] of paths.entries()) files.push(await throughPipe(path, copies[place] as string, stopped.signal));

@@ -37,6 +37,7 @@ export async function add(name: string, options: AddOptions): Promise<void> {
       : parseColumns(call, source, options.columns ?? [], options));
     const choice = { ...chosen, columns };
     const plan = await call('feed.plan', choice);
+
     const mustAgree = template !== undefined && !options.yes;
     // The owner must see what it agrees to, also if the output goes to a file.
     const show = options.dryRun ? print : mustAgree ? warn : printMessage;
@@ -46,6 +47,7 @@ export async function add(name: string, options: AddOptions): Promise<void> {
     if (options.dryRun) return addResult('feed add', plan);
     if (mustAgree && !(await confirms('Start this feed?')))
       throw answerNeeded('You have not agreed to the feed.', 'To agree without a question, add --yes.');
+
     const feed = await call('feed.add', choice);
     await report(call, feed, options);
     if (template) printMessage(...sendingLines(feed, options));
@@ -84,19 +86,23 @@ export async function change(name: string, options: ChangeOptions): Promise<void
     throw argumentInvalid('--column-take needs --add-columns. A column keeps its rule, so another rule needs a new feed');
   if (!changesHours && [...Object.values(changes), options.addColumns].every((value) => value === undefined))
     throw argumentInvalid('say what should change, for example with --price');
+
   await withMember(options, async (call) => {
     const { source, keepDays, cadence } = await call('feed.get', { name: nameArgument(name) });
     const addColumns = await parseColumns(call, source, options.addColumns ?? [], options);
     const hours = changesHours ? hoursOf(options, cadence.hours) : undefined;
     if (hours === null && options.zone !== undefined) throw argumentInvalid('--zone needs --hours. The zone of the periods cannot change');
     const feed = await call('feed.change', { name, ...changes, addColumns, hours });
+
     await report(call, feed, options);
     warn(...feed.warnings.map(english));
     if (hours) print(`The working hours apply from now on. ${english(readersOfHours(feed.admits))}`);
+
     const closed = feed.recent.filter(({ state }) => !['open', 'no-data', 'off-hours'].includes(state));
     const good = closed.filter(({ state, reason }) => reason === null || state === 'overdue').length;
     print(...conditionLines(feed));
     if (closed.length > 0) print(`Closed periods that meet them: ${good} of the latest ${closed.length}.`);
+
     const behind = feed.subscribers.filter(({ isActive, version }) => isActive && version < feed.version).length;
     if (behind > 0) print(`Subscribers who keep their earlier price, terms and conditions until they accept: ${behind}.`);
     if (feed.keepDays < keepDays) warn(`The running feed now deletes periods for good after ${feed.keepDays}d instead of ${keepDays}d.`);
@@ -164,10 +170,12 @@ export async function importStretch(
   if (options.columnTake !== undefined && options.columns === undefined) throw argumentInvalid('--column-take needs --columns');
   const asked = { name: nameArgument(source), fromMs, toMs, every: parseInterval(options), datasetName: options.name || undefined };
   const pseudonymIndex = wholeNumber(options.pseudonym, '--pseudonym');
+
   const { datasetId, name, rows, columns, rounded, warnings } = await withMember(options, async (call) => {
     const chosen = options.columns && (await parseColumns(call, source, options.columns, options));
     return call('source.import', { ...asked, columns: chosen, pseudonymIndex });
   });
+
   const markedColumns = columns.map((column) => ({ ...column, rounded: rounded.includes(column.name) }));
   addResult('source import', { datasetId, name, warnings, rows, columns: markedColumns });
   print(`dataset ${datasetId}`, `"${name}" has ${rows} ${rows === 1 ? 'row' : 'rows'} and ${columns.length} columns.`);

@@ -37,12 +37,14 @@ export async function add(name: string, feed: string, options: AddOptions): Prom
     throw argumentInvalid('--from, --until and --pay-again are only for a link; an invitation has its own times');
   const limits = parseLimits(options);
   const choice = { name: nameArgument(name), machine: nameArgument(options.as), listing, ownerName, replaces: options.replace };
+
   await withMember(options, async (call) => {
     const { subscriptionId, version, warnings } = await call('fleet.check', choice);
     warn(...warnings.map(english));
     if (subscriptionId !== null)
       for (const flag of ['budget', 'from', 'until', 'price', 'terms'] as const)
         warnIgnored(`--${flag}`, options[flag], `you buy this feed already; see: vouchsafe subscription show ${subscriptionId}`);
+
     if (invitation !== undefined) await acceptInvitation(call, invitation, options);
     else if (subscriptionId === null)
       await subscribe(
@@ -50,6 +52,7 @@ export async function add(name: string, feed: string, options: AddOptions): Prom
         { ...(await acceptListing(call, listing, options)), version, untilMs: OPEN_END_MS, ...limits, payAgain },
         options.home,
       );
+
     const machine = await call('fleet.add', choice).catch((error: unknown) => {
       warn(`You buy this feed, but outside the fleet. Repeat the command, or stop it: ${command('subscription list', options.home)}`);
       throw error;

@@ -39,6 +39,7 @@ export async function serveUntilStopped(
   const backedUp = folder === undefined ? [] : [folder];
   const scheduler = new ServiceScheduler(log).start();
   const running: Running[] = [];
+
   const stopped = Promise.withResolvers<void>();
   let isStopped = false;
   const stop = () => {
@@ -49,6 +50,7 @@ export async function serveUntilStopped(
   // With `process.once`, the second signal would kill the process before the services have stopped. So use `process.on`.
   for (const signal of stopSignals) process.on(signal, stop);
   process.once('disconnect', stop);
+
   printLog();
   try {
     const start = async (home: string): Promise<void> => {
@@ -192,11 +194,13 @@ export async function approve(
   const wei = options.coins === undefined ? undefined : parseCoins(options.coins, '--coins');
   const approved: Approved[] = [];
   const report = () => addResult('pkg approve', { ...approved[0], ...(texts.length > 1 && { applications: approved }) });
+
   await withOperator({ ...options, home: options.networkHome }, async (call) => {
     if (ids.length > 1) {
       const known = (await call('ownNetwork.applications', {})).map(({ applicationId }) => applicationId);
       for (const id of ids) if (!known.includes(id)) throw applicationUnknown(id);
     }
+
     for (const applicationId of ids) {
       const { state } = await call('ownNetwork.decide', { applicationId, outcome: 'approve', reason: options.reason });
       const member: Approved = { applicationId, state };
@@ -211,6 +215,7 @@ export async function approve(
         print(`Starting coins: ${member.coins}. The enrolled member gets them once, if a majority of the companies gives this amount.`);
       else if (!options.wait) print(`Starting coins: ${member.coins}, not sent yet. Repeat this command once the member has enrolled.`);
     }
+
     let unpaid = options.wait ? approved.filter(({ needsRepeat }) => needsRepeat) : [];
     if (unpaid.length > 0)
       printMessage('Waiting for the member to enrol, to send the coins. You can also stop this command, and repeat it later.');

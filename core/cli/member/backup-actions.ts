@@ -73,6 +73,7 @@ export async function restore(file: string, options: HomeOptions & BackupOptions
   const summary = await restoreBackup(file, passphrase, options.home, lock, { sameValidators: options.sameValidators });
   addResult('backup restore', { ...summary, file, home: options.home });
   printFields({ home: options.home, bytes: summary.bytes, ...contentsOf(summary) });
+
   if (isNode(options.home) && (options.sameValidators || !(await canReplaceValidators(options.home))))
     printMessage(
       'The validators keep their keys, because the chain cannot replace them without this node.',

@@ -17,6 +17,7 @@ export async function requestName(typed: string, options: NameOptions): Promise<
   const { pseudonym, delegate, dryRun } = options;
   if ((pseudonym === undefined) === (delegate === undefined))
     throw argumentInvalid('say what gets the name, with either --pseudonym or --delegate');
+
   await withMember(options, async (call) => {
     const request = {
       name: typed,
@@ -26,6 +27,7 @@ export async function requestName(typed: string, options: NameOptions): Promise<
     const [plan] = (await call('naming.plan', request)) as [NamingView];
     print('A confirmed name cannot be changed or removed. Every member can then link these to your company:');
     print(...plan.becomesPublic.map((line) => `  ${english(line)}`), '');
+
     const [view = plan] = dryRun ? [] : await call('naming.request', request);
     const { address, name, state, reason, needed, companies } = view;
     addResult('identity name', { ...view, becomesPublic: plan.becomesPublic });

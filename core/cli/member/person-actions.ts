@@ -51,6 +51,7 @@ export async function join(options: JoinOptions, { forShare = false } = {}): Pro
   const named = typed ?? (invitee === undefined || restored ? undefined : parseApplicant({ ...options, name: invitee }));
   if (named === undefined && !restored) throw argumentInvalid('this file does not name you; add --name with your real name');
   await testBeforeJoining(networkFile, { mustPass: admission !== undefined });
+
   const applicant = named && { ...named, admission };
   const lock = await newLockOf(options, 'New passphrase for this home: ');
   const phrase = restored ? await readPhrase(secretFrom(options.phraseFd, '--phrase-fd', 'Your 24 words: ')) : undefined;
@@ -63,6 +64,7 @@ export async function join(options: JoinOptions, { forShare = false } = {}): Pro
   addResult('join', { home: options.home, phrase: restored ? null : created.phrase });
   if (!restored)
     print('Write these 24 words down and keep them secret. They restore everything that is yours:', '', `  ${created.phrase}`, '');
+
   if (applicant !== undefined && forShare) {
     const { applicationId, admissionProblem } = await withMember(options, (call) => call('identity.apply', applicant));
     addResult('join', { applicationId });
@@ -71,6 +73,7 @@ export async function join(options: JoinOptions, { forShare = false } = {}): Pro
   }
   // Opening the home fetches the latest network file. Companies that have left the network must not receive the application.
   if (applicant !== undefined) return withMember(options, (call) => apply(call, applicant, options.home, restored));
+
   const opened = await openParticipant(joining);
   const participant = await withLatestNetwork(opened, joining, (error) => printMessage(error.message));
   try {
@@ -222,6 +225,7 @@ async function showIdentity(call: Call, ask: Ask, home: string): Promise<void> {
     if (identity instanceof AppError) throw identity;
     return printPseudonyms(identity, home);
   }
+
   const application = () => call('identity.application', {});
   // The error of a user whose application is missing or unconfirmed must end the command, and `ask` would catch it.
   const status = stored.applicationId === null ? await application() : await ask(application);
@@ -237,6 +241,7 @@ async function showIdentity(call: Call, ask: Ask, home: string): Promise<void> {
     printCompanies(status);
     if (status.admissionProblem !== undefined) warn(english(status.admissionProblem.what));
   }
+
   addResult('identity show', { expires: null, pseudonyms: [] });
   if (stored.pseudonyms.length === 0 && (status instanceof AppError || status.state !== 'approved')) return;
   const identity = await ask(() => call('identity.get', {}));

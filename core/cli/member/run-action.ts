@@ -14,11 +14,13 @@ export async function run(options: HomeOptions & MetricsOptions): Promise<void> 
   const started = Promise.withResolvers<Call>();
   // The port is taken first, so that a wrong one stops the command before any work begins.
   const metrics = options.metrics && (await serveMetrics(options.metrics, home, started.promise));
+
   const ended = Promise.withResolvers<void>();
   const failures: unknown[] = [];
   const stop = () => ended.resolve();
   // The same signal may arrive twice: once from the terminal and once from npm. The second one must not cut the stop short.
   for (const signal of stopSignals) process.on(signal, stop);
+
   printLog();
   try {
     const running = await runMember({ home, lock }, printEvent, (error) => {
@@ -28,6 +30,7 @@ export async function run(options: HomeOptions & MetricsOptions): Promise<void> 
     started.resolve(running.call);
     if (metrics !== undefined) printEvent('metrics', { url: metrics.url }, `metrics at ${metrics.url}`);
     if (failures.length === 0) printEvent('ready', { service: 'member', url: running.address }, `ready: member at ${running.address}`);
+
     await ended.promise;
     await running.stop();
     if (failures.length > 0) throw failures[0];

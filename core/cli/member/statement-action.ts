@@ -16,6 +16,7 @@ export async function statement(month: string | undefined, options: HomeOptions 
   if (month !== undefined && !monthPattern.test(month)) throw argumentInvalid('write a month as 2026-03');
   checkOutOption(options.out, month);
   if (month === undefined) return printMonths(await withMember(options, (call) => call('statement.list', {})));
+
   const { found, people } = await withMember(options, async (call) => ({
     found: await call('statement.get', { month }),
     people: await call('person.names', {}),
@@ -26,6 +27,7 @@ export async function statement(month: string | undefined, options: HomeOptions 
     'statement',
     entries.map((entry) => ({ ...entry, otherName: names.of(entry.other), currency })),
   );
+
   for (const { atSeconds, kind, wei, money, subject, other } of entries) {
     print(`${formatSeconds(atSeconds)}  ${kind}  ${isFree(wei) ? 'free' : describeAmount(wei, money, currency)}  ${subject}`.trimEnd());
     print(`  With ${names.words(other)}`);

@@ -37,6 +37,7 @@ export async function view(kind: string, id: string, options: ViewOptions): Prom
   const file = options.out === undefined ? null : await parseOutputFile(options.out, options.decimalComma === true);
   if (options.period !== undefined && (options.from ?? options.until) !== undefined)
     throw argumentInvalid('--period cannot be used with --from or --until');
+
   await withMember(options, async (call) => {
     const subjects = whole.kind === 'fleet' ? await findMachines(call, whole.id, options.machines) : [whole];
     const [subject = whole] = subjects;
@@ -46,9 +47,11 @@ export async function view(kind: string, id: string, options: ViewOptions): Prom
     const range = options.period === undefined ? parseRange(outline, options) : await showPeriod(call, subject, outline, options.period);
     const shown = { subject, ...range };
     const table = { ...shown, ...(options.series && { series: chosen.map((series) => series.id) }) };
+
     showRange(outline, shown);
     await showPeriods(call, shown);
     const warnings = await showStatistics(call, subjects, range, chosen);
+
     if (count !== null) {
       const page = await call('viewer.rows', { ...table, offset: 0, count });
       const titles = [...(outline.axis === 'time' ? ['time'] : []), ...chosen.map((series) => nameForPeople(series))];
@@ -56,6 +59,7 @@ export async function view(kind: string, id: string, options: ViewOptions): Prom
       print('', ...alignedRows([titles, ...page.rows]), `${page.rows.length} of ${page.totalRows} rows`);
       warnings.push(...page.warnings.map(english));
     }
+
     if (file !== null) {
       const written = await call('viewer.export', { ...table, ...file, replaces: false });
       addResult('view', { file: file.path, totalRows: written.rows });
@@ -63,6 +67,7 @@ export async function view(kind: string, id: string, options: ViewOptions): Prom
       printFields({ file: file.path, rows: written.rows });
       warnings.push(...written.warnings.map(english));
     }
+
     const texts = [...new Set(warnings)];
     addResult('view', { warnings: texts });
     warn(...texts);

@@ -71,6 +71,7 @@ export async function runDemo(options: DemoOptions): Promise<void> {
   const passphrase = randomBytes(18).toString('base64url');
   const lock = { passphrase, cost: leastCost };
   const report = new Report();
+
   const services: ChildProcess[] = [];
   const leave = async () => {
     await Promise.all(services.map(stopService));
@@ -86,6 +87,7 @@ export async function runDemo(options: DemoOptions): Promise<void> {
     void leave().finally(() => process.exit(1));
   };
   for (const signal of stopSignals) process.on(signal, interrupted);
+
   try {
     const data = await prepareDataFile(options, folder);
     const plan: StoryPlan = {
@@ -103,6 +105,7 @@ export async function runDemo(options: DemoOptions): Promise<void> {
       await createNetwork(network);
       await startServices(services, network.home, passphrase, report);
     }
+
     try {
       if (options.companies !== undefined)
         await playNodes({ folder, lock, operators: new NodeOperators(folder, passphrase, report, services), listener: report });
@@ -118,6 +121,7 @@ export async function runDemo(options: DemoOptions): Promise<void> {
       setExitCode(1);
       return;
     }
+
     report.end();
     addResult('demo', { holds: true, kept: options.keep === undefined ? null : { folder, passphrase } });
     if (options.keep !== undefined) print(`Everything is in ${folder}; the passphrase of its homes is ${passphrase}`);

@@ -51,6 +51,7 @@ export async function create(options: CreateOptions): Promise<void> {
   const founding = founders === undefined ? undefined : { company, founders: founders.split(',').map((address) => address.trim()) };
   warnIgnored('--templates', options.templates, 'every network supports all conditions');
   await newLockOf(options, 'New passphrase for the homes of the network: ');
+
   const plan = {
     name: options.name,
     chainId: options.chain === undefined ? wholeNumber(options.chainId, '--chain-id') : await fetchChainId(options.chain),
@@ -64,6 +65,7 @@ export async function create(options: CreateOptions): Promise<void> {
       ? { externalChain: { rpcUrl: options.chain, confirmations: wholeNumber(options.confirmations, '--confirmations') } }
       : {}),
   };
+
   const hint = 'They approve with `vouchsafe authorities approve`. You can interrupt this command and repeat it later.';
   const onProgress = ({ step }: ProgressView) => step === 'network-founders' && printMessage(hint);
   const created = await withOperator(options, (call) => call('ownNetwork.init', plan, { onProgress }));
@@ -81,10 +83,12 @@ export async function start(options: HomeOptions & MetricsOptions): Promise<void
     printMessage(`This authority has not joined a network yet. Its address: ${address}`);
     return serveUntilStopped([join(home, 'pkg')], options);
   }
+
   const folders = networkFolders(home, await networkShape(home));
   const { chain, checkpoint } = (await companyNetwork(home)).network;
   if (chain.genesisHash !== null && checkpoint === undefined)
     printMessage(`This network has no checkpoint against false answers. See the steps with: ${command('network checkpoint', home)}`);
+
   const validators = folders.validators.flat();
   const all = [...validators, folders.pkg, ...folders.proxies];
   const absent = all.filter((folder) => !existsSync(folder));
@@ -93,6 +97,7 @@ export async function start(options: HomeOptions & MetricsOptions): Promise<void
   if (address !== null && absent.length === all.length - 1) return serveUntilStopped([folders.pkg], options);
   // Homes can be missing after a validator was replaced, or after a partial restore.
   if (absent.length > 0) printMessage(`Not in this folder, and not started: ${absent.map((folder) => basename(folder)).join(', ')}`);
+
   await serveUntilStopped(validators.filter(existsSync), options, async () => {
     if (absent.length === 0 && validators.length > 0 && !(await isUpgraded(home))) await upgradeWhileStarting(options);
     const { pkg, proxies } = networkFolders(home, await networkShape(home));

@@ -36,6 +36,7 @@ export async function settlement(options: SettlementOptions): Promise<void> {
   if (only === null) throw argumentInvalid(`"${options.member}" is not the id of an application`);
   if (only !== undefined && out === undefined) throw argumentInvalid('--member needs --out');
   checkOutOption(out, month);
+
   await withOperator(options, async (call) => {
     const wanted = () => call('ownNetwork.settlement', month === undefined ? {} : { month });
     if (member !== undefined && month !== undefined) {
@@ -45,6 +46,7 @@ export async function settlement(options: SettlementOptions): Promise<void> {
       const outside = paid === undefined || line === undefined ? null : { paid: line.owed, note, ...money };
       await call('ownNetwork.markPaid', { month, applicationId: member, outside });
     }
+
     const statements = await wanted();
     const entries = statements.flatMap((statement) => statement.lines.map((line) => ({ ...statement, ...line })));
     addEntries('network settlement', entries);

@@ -20,6 +20,7 @@ export async function verify(options: {
   const height = wholeNumber(options.block, '--block');
   if (height < 1) throw argumentInvalid('--block must be at least 1, because the genesis block has no certificate');
   if (!URL.canParse(options.node)) throw argumentInvalid(`"${options.node}" is not an address such as http://127.0.0.1:17604`);
+
   const document = await readGenesisFile(options.genesis);
   const file = options.network === undefined ? undefined : readNetworkFile(await textFile(options.network, say`the network file`));
   const provider = new ChainProvider([options.node], document.chainId, { authority: file?.network.authority, nodes: file?.network.nodes });
@@ -37,6 +38,7 @@ export async function verify(options: {
       transactions: transactions.length,
       signers,
     });
+
     printFields({
       block: `${height}  ${hash}`,
       final: `yes: ${signers.length} of ${committee.groups} groups signed it, which is a quorum`,

@@ -36,6 +36,7 @@ export async function invite(options: InviteOptions): Promise<void> {
   const from = options.sender === undefined ? undefined : statedNameArgument(options.sender, '--sender');
   const wei = String(parseCoins(options.coins ?? '0', '--coins'));
   const planned = (await plannedFiles(options)).map((each) => ({ ...each, startingCoins: each.startingCoins ?? wei }));
+
   const written: Written[] = [];
   await withOperator(options, async (call) => {
     const issued = await call('ownNetwork.admissions', {});
@@ -44,6 +45,7 @@ export async function invite(options: InviteOptions): Promise<void> {
     for (const each of planned) kept.set(each, await findKeptInvitation(each, issued, network));
     if (planned.some(({ startingCoins }) => startingCoins !== '0') && !(await call('ownNetwork.admitsWithCoins', {})))
       throw needsHandOver();
+
     await warnOfAddress(home);
     if (options.list !== undefined) await writing(out, () => mkdir(out, { recursive: true, mode: 0o700 }));
     for (const [each, earlier] of kept) {
@@ -53,6 +55,7 @@ export async function invite(options: InviteOptions): Promise<void> {
       addResult('node invite', { invitations: written });
     }
   });
+
   const codes = new Set(written.map(({ networkCode }) => networkCode));
   const [networkCode] = codes;
   addResult('node invite', { networkCode: codes.size === 1 ? networkCode : null });

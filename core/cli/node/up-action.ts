@@ -46,12 +46,14 @@ export async function up(options: UpOptions): Promise<void> {
       ? call('ownNetwork.foundNode', { name, ...place, startsLater: options.start === false })
       : call('ownNetwork.initNode', { name, ...place }),
   );
+
   const card = await ownNodeCard(home);
   const result = { name: card.authority.name, address: nodeAddress(card) };
   if (options.start === false) {
     addResult('node up', result);
     return describe(home, card);
   }
+
   printLog();
   keepHeapSmall();
   const log: ServiceLog = ({ event, data }) => printEvent(event, data ?? {});

@@ -122,6 +122,7 @@ export async function show(typed: string, options: HomeOptions): Promise<void> {
       if (chart) print('', ...previewLines(chart));
       return;
     }
+
     const listing = entry ?? (await call('catalogue.proposal', { datasetId: datasetId as Hex }));
     addResult('catalogue show', { ...listing, datasetId, listed: entry !== null });
     print(entry === null ? 'The dataset is not in the catalogue. If you add it, all members see:' : 'All members see:');
@@ -192,6 +193,7 @@ async function addPriced(datasetId: Hex, price: string, options: AddOptions): Pr
     await warnOfOriginal(call, datasetId);
     return { listed: added, names: await listingPartyNames(call, added) };
   });
+
   addResult('catalogue add', ownListingFields(listed, names));
   print(listed.priced.admits === 'link' ? 'Those who have the link now see:' : 'All members now see:');
   print(names.recordedBy(listed.owner));

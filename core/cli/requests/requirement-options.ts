@@ -133,6 +133,7 @@ async function parseConditions(options: ConditionOptions): Promise<Requirement> 
     if ((content as { version?: unknown } | null)?.version === 1) return fromFirstVersion(content);
     return validateRequirement(content);
   }
+
   if (column === undefined || between?.length !== 2)
     throw argumentInvalid('a request needs --column NAME and --between LOW HIGH, or --file');
   if (mean !== undefined && mean.length !== 2) throw argumentInvalid('--mean takes two numbers');
@@ -141,6 +142,7 @@ async function parseConditions(options: ConditionOptions): Promise<Requirement> 
   const to = timeTo === undefined ? undefined : timeArgument(timeTo, '--time-to', 'end');
   if (from && to && from.atMs > to.atMs) throw argumentInvalid('--time-from must not be after --time-to');
   const time = timeSlot(from?.text, to?.text, days * DAY_SECONDS);
+
   const bounds = {
     between: between.map((bound) => numberArgument(bound, '--between')),
     mean: mean?.map((bound) => numberArgument(bound, '--mean')),

@@ -40,9 +40,11 @@ export async function accept(file: string, options: AcceptOptions): Promise<void
     budget: budget === undefined ? undefined : String(parseCoins(budget, '--budget')),
     terms: terms === undefined ? undefined : hexArgument(terms, 32, 'the hash of terms of use'),
   };
+
   if (delegate !== undefined) return withMember(options, (call) => handOver(call, { invitation }, options));
   const hadHome = await HomeStore.exists(home);
   if (!hadHome) await joinNetwork(file, invited, options);
+
   await withMember(options, async (call) => {
     let view = await call('invitation.accept', { invitation, pseudonymIndex, ...consent, ...(await parseDestination(options)) });
     // Only now is it known that the invitation is for the home's network.
@@ -50,6 +52,7 @@ export async function accept(file: string, options: AcceptOptions): Promise<void
       await call('identity.addAdmission', { admission: invited.admission });
       view = await call('invitation.consent', { shareId: view.shareId, ...consent });
     }
+
     let shown: string | null = null;
     const attempt = async () => {
       const message = waitingMessage(view);
@@ -59,6 +62,7 @@ export async function accept(file: string, options: AcceptOptions): Promise<void
       return isPending(view) ? undefined : true;
     };
     if (forMs > 0 && isPending(view)) await poll(attempt, { everyMs: 500, mostMs: 3000, forMs });
+
     addResult('share accept', { ...view, side: 'partner' });
     printInvitation(view, home);
     if (options.keepDays) warn(keepDaysWarning);

@@ -40,6 +40,7 @@ export async function browse(where: string, words: readonly string[], options: B
     }
     return readTree(call, connectionId, { parent: options.under ?? null, search: words.join(' ') || undefined, limit });
   });
+
   const rows = flattenTree(top);
   addEntries(
     'source browse',
@@ -63,6 +64,7 @@ export async function watch(where: string, ids: readonly string[], options: Mach
     const named = ids.length > 0 || isUrl(where) ? ids : ((await call('source.get', { name: where })).machine?.picks ?? []);
     const units = new Map<string, string | null | undefined>(named.slice(0, WATCHED_MAX).map((id) => [id, undefined]));
     const shown = new Map<string, string>();
+
     let untilMs = performance.now() + seconds * 1000;
     const stop = () => {
       untilMs = 0;

@@ -108,6 +108,7 @@ export async function withConnection<Result>(
       if (!connection.isEncrypted) warn('The connection is not encrypted. Others in the network can read and change the values.');
       return await work(connection);
     }
+
     warn(`The connection failed at this step: ${connection.failure.step}`);
     if (connection.toConfirm !== null) warn("To confirm the certificate, give the administrator's fingerprint with --fingerprint.");
     else if (connection.failure.step === 'certificate') {

@@ -39,6 +39,7 @@ export async function rule(name: string, options: RuleOptions): Promise<void> {
   if (options.remove) return remove(name, options);
   const saved = hasChanges && !options.dryRun;
   if (!options.test && !saved) throw argumentInvalid('--no-test needs a field to save, and no --dry-run');
+
   await withMember(options, async (call) => {
     const { machine, kind, rules } = await call('source.get', { name });
     const ruleAt = (match: string) => ({ ...ruleToEdit(rules, match), ...changes });
@@ -53,9 +54,11 @@ export async function rule(name: string, options: RuleOptions): Promise<void> {
       options.test && kind !== 'influx'
         ? await withConnection(call, { to: { source: name }, access: {} }, options.home, tryRule)
         : { match: options.for, fields: [], messages: [] };
+
     const rule = ruleAt(preview.match);
     if (saved) await call('source.change', { name, rules: withRule(rules, rule) });
     addResult('source rule', { rule, saved, fields: preview.fields, messages: preview.messages });
+
     printPreview(preview);
     if (saved) print(`The rule was saved, and applies to further readings: ${ruleText(rule)}`);
     else if (hasChanges) print('Nothing was saved. If this is right, repeat the command without --dry-run.');

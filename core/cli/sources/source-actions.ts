@@ -46,6 +46,7 @@ export async function add(name: string, address: string, options: AddOptions): P
     keepDays: keepDays === undefined ? undefined : wholeNumber(keepDays, '--keep-days', 1, 36_500),
     keepBytes: keepMb === undefined ? undefined : wholeNumber(keepMb, '--keep-mb', 1, 1e7) * 1e6,
   };
+
   const isMachine = (await kindAt(url))?.explore !== undefined;
   if (!isMachine) refuseLogin(options);
   const [access, tls] = isMachine ? [await readAccess(options), undefined] : [undefined, parseKeyPair(options)];
@@ -54,6 +55,7 @@ export async function add(name: string, address: string, options: AddOptions): P
       ? call('source.add', { ...request, access, tls })
       : withConnection(call, { to: { url }, access }, home, ({ connectionId }) => call('source.add', { ...request, connectionId })),
   );
+
   addResult('source add', sourceFields(source, options.home));
   print(`The source ${source.name} was added: ${source.address}`);
   printToken(source);

@@ -31,6 +31,7 @@ export function buy(listing: string, options: AcceptingOptions & { readonly wait
     const asked = { ...(await acceptListing(call, listing, options)), waitSeconds };
     await printBeforeFirstTrade(call);
     const order = await call('order.place', asked, { onProgress: printProgress }).catch((error: unknown) => explainTerms(error, home));
+
     const names = await partyNames(call, [order.owner]);
     const { offerId, requestId, listingId, price, state, reason } = order;
     const ownerName = names.of(order.owner);
@@ -38,6 +39,7 @@ export function buy(listing: string, options: AcceptingOptions & { readonly wait
     const waiting = { offerId, state, requestId, datasetId: null, outcome: null, reason };
     addResult('catalogue buy', { ...(purchase === null ? waiting : purchaseFields(purchase)), listingId, price, order: state, ownerName });
     printOrder(order, names, home);
+
     if (state === 'refunded' || (state === 'buying' && reason !== null))
       throw new AppError('PURCHASE_NOT_AS_RECORDED', {
         what: 'The data failed its check, or was not checked in time.',

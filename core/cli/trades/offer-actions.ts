@@ -95,6 +95,7 @@ export function make(requestId: string, datasetId: string, options: OfferOptions
       setExitCode(1);
       return hintAtPart(call, asked, slots);
     }
+
     await printContents(call, asked);
     await printBeforeFirstTrade(call);
     const onProgress = (progress: Progress) => {
@@ -108,6 +109,7 @@ export function make(requestId: string, datasetId: string, options: OfferOptions
       printMessage(`If this is interrupted, go on with: ${command(`offer continue ${offerId}`, home)}`);
       print(`Your deposit is ${deposit} coins. You lose it only if the data differs from what you recorded.`);
     };
+
     const offer = await call('offer.make', { ...asked, acceptUnits, acceptOverlap, ...(preview && { preview }) }, { onProgress });
     if (asked.part !== undefined) print(`The offer holds the dataset ${offer.datasetId}.`);
     await printOffer(call, offer, home);

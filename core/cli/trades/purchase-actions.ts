@@ -35,6 +35,7 @@ export function resume(
     await printBeforeFirstTrade(call);
     const agreed = options.terms === undefined ? {} : { terms: hexArgument(options.terms, 32, 'the hash of terms of use') };
     await printOffer(call, offerId, home);
+
     const watch = { onProgress: printProgress };
     const running =
       step === 'accept'
@@ -46,6 +47,7 @@ export function resume(
       throw error;
     });
     addResult('purchase accept', purchaseFields(purchase));
+
     const trust = await call('offer.trust', {});
     const checked = judgesClause(trust, purchase.sale?.isEarlierMarket) ?? 'the operator has checked the data';
     if (purchase.record?.reason === FALSE_PREVIEW)
