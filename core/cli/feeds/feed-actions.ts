@@ -116,10 +116,8 @@ export async function list(options: HomeOptions): Promise<void> {
     const all = await call('feed.list', {});
     return { feeds: all, names: await partyNames(call, all.flatMap(buyersOf)) };
   });
-  addEntries(
-    'feed list',
-    feeds.map((feed) => feedFields(feed, names)),
-  );
+  const entries = feeds.map((feed) => feedFields(feed, names));
+  addEntries('feed list', entries);
   if (feeds.length === 0) print('You have no feeds.');
   for (const feed of feeds) {
     const active = feed.subscribers.filter(({ isActive, state }) => isActive && state === 'admitted').length;

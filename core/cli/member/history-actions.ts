@@ -60,10 +60,8 @@ export async function listHistory(options: ListOptions & { readonly kind?: strin
     const { items } = await call('activity.list', asked);
     const others = items.flatMap(({ other }) => other?.address ?? []);
     const names = await partyNames(call, others);
-    addEntries(
-      'history list',
-      items.map((item) => ({ ...item, title: titleOf(item) })),
-    );
+    const entries = items.map((item) => ({ ...item, title: titleOf(item) }));
+    addEntries('history list', entries);
     for (const item of items) print(historyLine(item, names));
     if (items.length === 0) print('No events.');
     await warnIfStale(call);

@@ -23,10 +23,8 @@ export async function statement(month: string | undefined, options: HomeOptions 
   }));
   const { currency, entries } = found;
   const names = new PartyNames(found.confirmed, people);
-  addEntries(
-    'statement',
-    entries.map((entry) => ({ ...entry, otherName: names.of(entry.other), currency })),
-  );
+  const rows = entries.map((entry) => ({ ...entry, otherName: names.of(entry.other), currency }));
+  addEntries('statement', rows);
 
   for (const { atSeconds, kind, wei, money, subject, other } of entries) {
     print(`${formatSeconds(atSeconds)}  ${kind}  ${isFree(wei) ? 'free' : describeAmount(wei, money, currency)}  ${subject}`.trimEnd());
@@ -38,10 +36,8 @@ export async function statement(month: string | undefined, options: HomeOptions 
 }
 
 function printMonths(months: readonly OwnMonth[]): void {
-  addEntries(
-    'statement',
-    months.map((month) => ({ ...month, wei: month.owed, money: month.money.owed })),
-  );
+  const rows = months.map((month) => ({ ...month, wei: month.owed, money: month.money.owed }));
+  addEntries('statement', rows);
   if (months.length === 0) print('No paid trade yet.');
   for (const month of months) print(resultLine(month), ...debtLines(month));
 }

@@ -17,10 +17,8 @@ export async function list(options: HomeOptions): Promise<void> {
   const [{ epoch, sinceBlock, validators, clockWarning }, { state, summary }] = await withOperator(options, (call) =>
     Promise.all([call('ownNetwork.epoch', {}), call('ownNetwork.checkpoint', {})]),
   );
-  addEntries(
-    'network members list',
-    validators.map((validator) => ({ ...validator, epoch, sinceBlock })),
-  );
+  const entries = validators.map((validator) => ({ ...validator, epoch, sinceBlock }));
+  addEntries('network members list', entries);
   print(`epoch ${epoch}, since block ${sinceBlock}`);
   for (const { key, group, host, port, state } of validators)
     print(`group ${group}  ${key}  ${host} port ${port}  ${absences[state] ?? ''}`.trimEnd());

@@ -63,10 +63,8 @@ export async function list(words: readonly string[], options: ListOptions): Prom
     const text = [...listingTexts(entry), entry.priced?.description ?? '', names.of(entry.owner) ?? ''].join(' ').toLowerCase();
     return words.every((word) => text.includes(word.toLowerCase()));
   });
-  addEntries(
-    'catalogue list',
-    found.map((entry) => ({ ...entry, priced: entry.priced ?? undefined, ownerName: names.of(entry.owner) })),
-  );
+  const entries = found.map((entry) => ({ ...entry, priced: entry.priced ?? undefined, ownerName: names.of(entry.owner) }));
+  addEntries('catalogue list', entries);
   const hint = quantity === undefined ? '' : ` The catalogue has these quantities: ${quantities.join(', ') || 'none'}.`;
   if (found.length === 0 && Object.values(filters).some((filter) => filter !== undefined)) print(`No entry passes these filters.${hint}`);
   else if (found.length === 0) print(words.length === 0 ? 'The catalogue is empty.' : 'No entry has these words.');

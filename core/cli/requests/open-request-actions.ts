@@ -112,10 +112,8 @@ export async function wanted(typed: readonly string[], options: HomeOptions): Pr
   const datasetIds = typed.map((text) => id32(text, 'dataset'));
   await withMember(options, async (call) => {
     const counts = await call('requirement.wanted', { datasetIds });
-    addEntries(
-      'request wanted',
-      datasetIds.map((datasetId, at) => ({ datasetId, requests: counts[at] ?? 0 })),
-    );
+    const entries = datasetIds.map((datasetId, at) => ({ datasetId, requests: counts[at] ?? 0 }));
+    addEntries('request wanted', entries);
     for (const [at, count] of counts.entries()) print(`${datasetIds[at]}  meets ${count} open ${count === 1 ? 'request' : 'requests'}`);
   });
 }

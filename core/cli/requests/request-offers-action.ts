@@ -33,10 +33,8 @@ export function listOffers(request: string, options: HomeOptions): Promise<void>
     else if (offers.length === 0) print('No offer yet: waiting for owners.');
     const trust = await call('offer.trust', {});
     const names = await partyNames(call, offers.flatMap(partiesOf), { refresh: true });
-    addEntries(
-      'request offers',
-      offers.map((offer) => entryFields(offer, names)),
-    );
+    const entries = offers.map((offer) => entryFields(offer, names));
+    addEntries('request offers', entries);
     for (const offer of offers) printOffer(offer, names, trust, options.home);
     if (offers.length > 0) await printBeforeFirstTrade(call);
   });

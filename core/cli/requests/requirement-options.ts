@@ -100,7 +100,7 @@ export async function readRequirement(options: ConditionOptions & Partial<Publis
   const asked = await parseConditions(options);
   const requirement = validateRequirement({
     ...asked,
-    slots: asked.slots.map(understood),
+    slots: asked.slots.map(normaliseSlot),
     ...(options.title ? { title: options.title } : {}),
   });
   if (requirement.keywords.length > 0) warn('Keywords only help owners find the request. Offered data is not checked against them.');

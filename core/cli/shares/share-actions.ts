@@ -135,14 +135,10 @@ export function list(options: HomeOptions): Promise<void> {
     const shares = await call('share.list', {});
     const invitations = await call('invitation.list', {});
     // An entry has the fields of the command that made it.
-    addEntries(
-      'share confirm',
-      shares.map((share) => ({ ...share, side: 'owner' })),
-    );
-    addEntries(
-      'share accept',
-      invitations.map((invitation) => ({ ...invitation, side: 'partner' })),
-    );
+    const owned = shares.map((share) => ({ ...share, side: 'owner' as const }));
+    addEntries('share confirm', owned);
+    const received = invitations.map((invitation) => ({ ...invitation, side: 'partner' as const }));
+    addEntries('share accept', received);
     if (shares.length + invitations.length === 0) print('No share yet. Begin with share add, or with share accept.');
     for (const share of shares) printShare(share, options.home);
     for (const invitation of invitations) printInvitation(invitation, options.home);

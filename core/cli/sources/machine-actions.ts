@@ -42,10 +42,8 @@ export async function browse(where: string, words: readonly string[], options: B
   });
 
   const rows = flattenTree(top);
-  addEntries(
-    'source browse',
-    rows.map(({ item, parent }) => ({ ...item, parent: parent ?? options.under ?? null })),
-  );
+  const entries = rows.map(({ item, parent }) => ({ ...item, parent: parent ?? options.under ?? null }));
+  addEntries('source browse', entries);
   if (rows.length === 0) print('Nothing was found.');
   for (const { item, depth } of rows) {
     const { id, name, series, hasChildren, timeFields } = item;

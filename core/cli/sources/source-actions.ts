@@ -92,10 +92,8 @@ export async function change(name: string, options: ChangeOptions): Promise<void
 
 export async function list(options: HomeOptions): Promise<void> {
   const sources = await withMember(options, (call) => call('source.list', {}));
-  addEntries(
-    'source list',
-    sources.map((source) => sourceFields(source, options.home)),
-  );
+  const entries = sources.map((source) => sourceFields(source, options.home));
+  addEntries('source list', entries);
   if (sources.length === 0) print('There are no sources.');
   for (const { name, state, address, series, readings, obstacle, health } of sources) {
     print(`${name}  ${state}  ${address}  ${series} series, ${readings} readings`);

@@ -61,10 +61,8 @@ export function list(options: HomeOptions): Promise<void> {
     const owners = items.map(({ owner }) => owner);
     const names = await partyNames(call, owners);
     for (const order of items) printOrder(order, names, options.home);
-    addEntries(
-      'catalogue orders',
-      items.map((order) => ({ ...order, ownerName: names.of(order.owner) })),
-    );
+    const entries = items.map((order) => ({ ...order, ownerName: names.of(order.owner) }));
+    addEntries('catalogue orders', entries);
   });
 }
 

@@ -71,10 +71,8 @@ export function list(options: HomeOptions): Promise<void> {
       if (view.newVersion !== null) print(`  See its new version: ${command(`subscription show ${view.subscriptionId}`, options.home)}`);
       for (const message of [...view.warnings, ...(view.obstacle === null ? [] : [view.obstacle.what])]) print(`  ${english(message)}`);
     }
-    addEntries(
-      'subscription list',
-      views.map((view) => ({ ...view, ownerName: names.of(view.owner) })),
-    );
+    const entries = views.map((view) => ({ ...view, ownerName: names.of(view.owner) }));
+    addEntries('subscription list', entries);
   });
 }
 

@@ -32,10 +32,8 @@ export function list(options: HomeOptions): Promise<void> {
       call,
       items.flatMap(({ owner }) => owner ?? []),
     );
-    addEntries(
-      'purchase received',
-      items.map((item) => ({ ...item, sha256: item.fileSha256.slice(2) })),
-    );
+    const entries = items.map((item) => ({ ...item, sha256: item.fileSha256.slice(2) }));
+    addEntries('purchase received', entries);
     for (const { offerId, owner, fileName, rows, columns } of items)
       print(
         `${offerId}  ${fileName}, ${describeExtent({ rows, period: null })}`,

@@ -150,10 +150,8 @@ export async function listPurchases(call: Call, home: string, listNewer: () => P
 export async function listRequests(call: Call, home: string, listNewer: () => Promise<void>): Promise<void> {
   if (!(await isListedAfter(call, listNewer))) return;
   const all = await call('version1.requirements', {});
-  addEntries(
-    'request list',
-    all.map(({ requestId, state, document }) => ({ requestId, state, requirement: document })),
-  );
+  const entries = all.map(({ requestId, state, document }) => ({ requestId, state, requirement: document }));
+  addEntries('request list', entries);
   if (all.length === 0)
     print(`No request yet. Publish one with: ${command('request publish --column NAME --between LOW HIGH --price COINS', home)}`);
   for (const { requestId, state, sentence } of all) print(`${requestId}  ${state.padEnd(9)}  ${sentence}`);

@@ -6,10 +6,10 @@ import { afterEach, assert, expect, onTestFinished, test, vi } from 'vitest';
 import { consumerCommands } from '../../../../core/cli/requests/consumer-commands.ts';
 import {
   type PublishOptions,
+  parseTerms,
   printConditions,
   printTerms,
-  requirementAsked,
-  termsAsked,
+  readRequirement,
 } from '../../../../core/cli/requests/requirement-options.ts';
 import { encodeSlots } from '../../../../core/proofs/conditions/encoding.ts';
 
@@ -21,7 +21,7 @@ async function asked(options: string) {
   assert(publish !== undefined);
   expect(publish.parseOptions(`--column level --between -5 9 ${options}`.split(' ')).unknown).toEqual([]);
   const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true).mockClear();
-  const requirement = await requirementAsked(publish.opts());
+  const requirement = await readRequirement(publish.opts());
   return { requirement, options: publish.opts<PublishOptions>(), warnings: write.mock.calls.map(([text]) => text).join('') };
 }
 
@@ -91,7 +91,7 @@ test('reads the units and the days in a file like those in options', async () =>
   ];
   const file = join(folder, 'request.json');
   writeFileSync(file, JSON.stringify({ version: 2, slots, keywords: [] }));
-  const requirement = await requirementAsked({ ...(await asked('--min-rows 1')).options, file });
+  const requirement = await readRequirement({ ...(await asked('--min-rows 1')).options, file });
   expect(requirement.slots).toMatchObject([{ unit: 'm3/h' }, { claims: [{ atMost: '2024-03-31T23:59:59.999Z' }] }]);
 });
 
@@ -102,7 +102,7 @@ test('repeats the request in words, and includes the last day', async () => {
   expect(requirement.slots[0]).toMatchObject({ unit: 'kW.h' });
   const write = vi.spyOn(process.stdout, 'write').mockReturnValue(true);
   printConditions(requirement);
-  const { price, days, exclusiveUntil = 0 } = termsAsked(options);
+  const { price, days, exclusiveUntil = 0 } = parseTerms(options);
   printTerms({ price, deadline: Date.UTC(2027, 0, 1 + days) / 1000, exclusiveUntil }, requirement);
   expect(write.mock.calls.join('')).toBe(`You ask for:
   level (kWh)
@@ -121,7 +121,7 @@ Data that you buy may be sold to nobody else until 31 January 2027, 23:59:59 UTC
 test('suggests the check on delivery for many rows, and confirms that choice', async () => {
   const { requirement, options } = await asked('--min-rows 1500000 --price 1 --check-on-delivery');
   const write = vi.spyOn(process.stdout, 'write').mockReturnValue(true);
-  const terms = { ...termsAsked(options), deadline: 0, exclusiveUntil: 0 };
+  const terms = { ...parseTerms(options), deadline: 0, exclusiveUntil: 0 };
   printTerms({ ...terms, checkOnDelivery: false }, requirement);
   expect(write.mock.calls.join('')).toMatch(
     /about \d+ minutes to prove every reading of 1500000 rows.\nA request with --check-on-delivery/,
