@@ -1,17 +1,18 @@
+/** Implements `vouchsafe authorities init` and `authorities node`. */
 import { ownNodeOf, setOwnNode } from '../../services/authority/own-node.ts';
 import { argumentInvalid, wholeNumber } from '../arguments.ts';
-import { type ReachOptions, reachOf } from '../hosting/reach-options.ts';
+import { command } from '../command-hints.ts';
+import { parseReach, type ReachOptions } from '../hosting/reach-options.ts';
 import { withOperator } from '../network/with-operator.ts';
 import { addResult, print, printFields } from '../output.ts';
-import { command } from '../turns.ts';
 import { type HomeOptions, newLockOf } from '../unlock.ts';
 
 export async function init(options: HomeOptions & ReachOptions & { readonly name: string; readonly port: string }): Promise<void> {
   const { home, name } = options;
-  const plan = { name, port: wholeNumber(options.port, '--port'), ...reachOf(options) };
+  const plan = { name, port: wholeNumber(options.port, '--port'), ...parseReach(options) };
   await newLockOf(options, 'New passphrase for the folder of the company: ');
   const authority = await withOperator(options, (call) => call('ownNetwork.initAuthority', plan));
-  addResult<'authorities init'>(authority);
+  addResult('authorities init', authority);
   printFields({ company: authority.name, address: authority.address });
   print('', `Run the authority with: ${command('network start', home)}`);
   print('Then give the whole address to the company that invites you.');
@@ -24,7 +25,7 @@ export async function node(url: string | undefined, { home, reset }: { readonly 
   const isChange = url !== undefined || reset;
   if (isChange) await setOwnNode(home, url ?? null);
   const own = await ownNodeOf(home);
-  addResult<'authorities node'>({ node: own });
+  addResult('authorities node', { node: own });
   printFields({ node: own ?? 'the nodes in the network file' });
   if (isChange) print('Restart the authority to apply this setting.');
 }

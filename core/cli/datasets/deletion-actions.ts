@@ -1,10 +1,10 @@
 /** Implements `vouchsafe dataset rename|archive|unarchive|delete`. */
 import { errorOf } from '../../services/hosting/link.ts';
 import { id32 } from '../arguments.ts';
+import { command } from '../command-hints.ts';
 import { addResult, print } from '../output.ts';
-import { command } from '../turns.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
-import { deletionResult, nodeLines, repeatLine } from './deletion-words.ts';
+import { nodeLines, repeatLine } from './deletion-text.ts';
 
 export async function rename(text: string, typed: string, options: HomeOptions): Promise<void> {
   const datasetId = id32(text, 'dataset');
@@ -12,20 +12,20 @@ export async function rename(text: string, typed: string, options: HomeOptions):
     await call('dataset.rename', { datasetId, name: typed });
     return call('dataset.get', { datasetId });
   });
-  addResult<'dataset rename'>({ datasetId, name });
+  addResult('dataset rename', { datasetId, name });
   print(`The dataset is named "${name}". If it is in the catalogue, its entry keeps its title.`);
 }
 
 export async function archive(text: string, archived: boolean, options: HomeOptions): Promise<void> {
   const datasetId = id32(text, 'dataset');
   await withMember(options, (call) => call('dataset.archive', { datasetId, archived }));
-  addResult<'dataset archive'>({ datasetId, archived });
+  addResult('dataset archive', { datasetId, archived });
   if (!archived) return print('The dataset is in the list again.');
   print('The dataset and its parts are left out of the list and of the matches for requests. Offers and catalogue entries stay.');
   print(`To see it, run: ${command('dataset list --archived', options.home)}`);
 }
 
-/** A storage node that has not confirmed yet is no failure. It is one if the program could not take the offers back or ask the nodes. */
+/** Succeeds even if a storage node has not confirmed yet. Fails if the offers could not be revoked or the nodes could not be asked. */
 export async function deleteDataset(text: string, options: HomeOptions & { readonly withParts?: boolean }): Promise<void> {
   const datasetId = id32(text, 'dataset');
   const { deletion, kept } = await withMember(options, async (call) => ({
@@ -33,7 +33,7 @@ export async function deleteDataset(text: string, options: HomeOptions & { reado
     kept: (await call('deletion.plan', { datasetId })).parts,
   }));
   const all = [deletion, ...deletion.parts];
-  addResult<'dataset delete'>({ ...deletionResult(deletion), parts: deletion.parts.map(deletionResult), keptParts: kept });
+  addResult('dataset delete', { ...deletion, keptParts: kept });
   for (const each of all) {
     const done = each.nodes.length === 0 ? '' : ' It has no open offer.';
     if (each.obstacle === null || each.nodes.length > 0) print(`"${each.name}" is deleted from this home.${done}`, ...nodeLines(each));

@@ -12,12 +12,12 @@ import type { ResponseOf } from '../../operations/table.ts';
 import { isPresetName } from '../../services/member/data/datasets/import-presets.ts';
 import type { Call } from '../../services/member/work/member.ts';
 import { argumentInvalid, id32, wholeNumber } from '../arguments.ts';
+import { command } from '../command-hints.ts';
 import { addResult, print, printFields, printMessage, warn, warnIgnored } from '../output.ts';
-import { precisionWords } from '../precision-words.ts';
+import { describePrecision } from '../precision-text.ts';
 import { withStored } from '../stored-handlers.ts';
-import { command } from '../turns.ts';
 import { type HomeOptions, type PassphraseOptions, withMember } from '../unlock.ts';
-import { type ImportFlags, importOptionsIn, readingLines, readingView } from './import-flags.ts';
+import { type ImportFlags, parseImportOptions, readingLines } from './import-flags.ts';
 import { withFiles } from './input-files.ts';
 import { findPreset, presetHint } from './preset-actions.ts';
 
@@ -41,16 +41,16 @@ async function inspectFiles(files: Inputs, options: InspectOptions, signal: Abor
           await withStored({ ...options, home }, (handlers) => handlers['preset.list']()),
           files,
           preset,
-          importOptionsIn(options),
+          parseImportOptions(options),
         );
   const importOptions = withExpectedUnits(
-    withOptions(chosen?.answers ?? {}, importOptionsIn(options)),
+    withOptions(chosen?.answers ?? {}, parseImportOptions(options)),
     Object.entries(chosen?.units ?? {}),
   );
   const reading = await inspectTable(files, { signal }, importOptions);
   const { rows, columns, time, series } = reading;
-  const known = home === undefined ? {} : { preset: suggested ?? null };
-  addResult<'dataset inspect'>({ rows, columns, time, series, ...readingView(reading), ...known });
+  addResult('dataset inspect', { ...reading, preset: home === undefined ? undefined : (suggested ?? null) });
+
   printFields({ rows, ...(time === null ? {} : { time: `from ${time.first} to ${time.last}` }) });
   for (const [place, { name, unit, kind, missing, min, max }] of columns.entries())
     print(
@@ -78,7 +78,11 @@ interface ImportCommandOptions extends HomeOptions, ImportFlags {
 /** Imports one or more files into a single dataset. */
 export async function importFiles(paths: readonly string[], options: ImportCommandOptions): Promise<void> {
   const dataset = await withMember(options, (call) =>
-    withFiles(paths, async (files, signal) => call('dataset.import', await requestOf(call, files, options), { signal }), options.home),
+    withFiles(
+      paths,
+      async (files, signal) => call('dataset.import', await buildImportRequest(call, files, options), { signal }),
+      options.home,
+    ),
   );
   const { datasetId, report } = dataset;
   printNew(dataset);
@@ -99,23 +103,29 @@ export async function importFiles(paths: readonly string[], options: ImportComma
 export function printNew(dataset: ResponseOf<'dataset.import'>): void {
   const { datasetId, report } = dataset;
   printMessage(...readingLines({ decisions: [], questions: [], losses: report.losses }));
-  addResult<'dataset import'>({ datasetId, ...readingView(report) });
+  addResult('dataset import', dataset);
   print(`dataset ${datasetId}`);
   printColumns(dataset);
   printMessage(...readingLines({ ...report, losses: [] }));
 }
 
-async function requestOf(call: Call, files: readonly (string | InputFile)[], options: ImportCommandOptions): Promise<ImportRequest> {
+async function buildImportRequest(
+  call: Call,
+  files: readonly (string | InputFile)[],
+  options: ImportCommandOptions,
+): Promise<ImportRequest> {
   const { savePreset } = options;
   if (savePreset !== undefined && !isPresetName(savePreset)) throw argumentInvalid('the name of a preset must have 1 to 200 characters');
-  const { chosen, suggested } = await findPreset(await call('preset.list', {}), files, options.preset, importOptionsIn(options));
+  const { chosen, suggested } = await findPreset(await call('preset.list', {}), files, options.preset, parseImportOptions(options));
   if (suggested !== undefined) printMessage(presetHint(suggested));
-  const importOptions = withOptions(chosen?.answers ?? {}, importOptionsIn(options));
+  const importOptions = withOptions(chosen?.answers ?? {}, parseImportOptions(options));
+
   const requestId = options.for === undefined ? undefined : id32(options.for, 'request');
   warnIgnored('--scale', options.scale, 'every decimal place is kept');
   warnIgnored('--width', options.width, 'all numbers have the same width');
   warnIgnored('--keyword', options.keyword, 'requests do not check keywords. To help buyers find the data, use catalogue add --keyword');
   const pseudonymIndex = wholeNumber(options.pseudonym, '--pseudonym');
+
   // The files are checked here, so that an error names a missing file as the user typed it.
   await listInputs(files);
   const [path = '', ...morePaths] = files.map((file) => (typeof file === 'string' ? resolve(file) : { ...file, path: resolve(file.path) }));
@@ -134,14 +144,13 @@ async function requestOf(call: Call, files: readonly (string | InputFile)[], opt
 }
 
 function printColumns({ rows, report: { columns } }: ResponseOf<'dataset.import'>): void {
-  addResult<'dataset import'>({ rows, columns: columns.map(({ title, kind, unit, rounded }) => ({ title, kind, unit, rounded })) });
   print(`${rows} rows`);
   for (const [position, column] of columns.entries()) {
     const { kind, title, unit, rounded } = column;
     const details = [
       kind,
       ...(unit === '' || kind === 'time' ? [] : [unitForPeople(unit)]),
-      ...(rounded ? [precisionWords(decimalText(1n, column.decimals), true)] : []),
+      ...(rounded ? [describePrecision(decimalText(1n, column.decimals), true)] : []),
     ];
     print(`column ${position + 1} "${title}": ${details.join(', ')}`);
   }

@@ -3,7 +3,7 @@ import { english } from '../../base/sentence.ts';
 import { dateOrders, encodings, type ImportOptions, importOptionsSchema } from '../../dataset/import/options.ts';
 import type { ResponseOf } from '../../operations/table.ts';
 import { argumentInvalid, startArgument, wholeNumber, zoneArgument } from '../arguments.ts';
-import { shellWord } from '../turns.ts';
+import { shellWord } from '../command-hints.ts';
 
 type Single =
   | 'encoding'
@@ -66,7 +66,7 @@ const takes: Readonly<Record<Exclude<keyof ImportOptions, 'defaultsToUtc'>, stri
   repeatedHour: '--repeated-hour takes summer or standard',
 };
 
-export function importOptionsIn(options: ImportFlags): ImportOptions {
+export function parseImportOptions(options: ImportFlags): ImportOptions {
   const number = (text: string | undefined, option: string) => (text === 'none' ? 0 : text && wholeNumber(text, option));
   const table = (text: string | undefined, option: string) => (text === 'all' || text === 'none' ? text : number(text, option));
   const columns = (names?: readonly string[]) => (names?.join() === 'none' ? [] : names);
@@ -123,16 +123,6 @@ export function readingLines({ decisions, questions, losses }: Report): readonly
     ]),
     ...losses.map((loss) => `! ${english(loss)}`),
   ];
-}
-
-/** Returns the same report as JSON fields. */
-export function readingView({ decisions, questions, losses }: Report) {
-  const asked = questions.map(({ about, choices, suggested }) => ({
-    about: english(about),
-    choices: choices.map(english),
-    suggested: english(suggested),
-  }));
-  return { decisions: decisions.map(english), questions: asked, losses: losses.map(english) };
 }
 
 /** Spells out the options that answer a question. A long list of choices shows only its first options. */

@@ -10,7 +10,6 @@ import { createGateway } from '../../services/member/membership/delegates/gatewa
 import { grantOf } from '../../services/member/membership/delegates/grant.ts';
 import type { Call } from '../../services/member/work/member.ts';
 import { addressArgument, argumentInvalid, parseCoins } from '../arguments.ts';
-import { coins, isoTime } from '../json-views.ts';
 import { ownPseudonym } from '../member/person-actions.ts';
 import { addEntries, addResult, formatSeconds, print, printFields, printMessage } from '../output.ts';
 import { type HomeOptions, lockOf, secretFrom, withDocuments, withMember } from '../unlock.ts';
@@ -41,7 +40,7 @@ export async function create(folder: string, options: CreateOptions): Promise<vo
     { name, workingBalance, pseudonymIndex, payout },
     { home, lock },
   );
-  addResult<'delegate create'>({ home });
+  addResult('delegate create', { home });
   show(started);
   printMessage(`Move ${folder} to the computer that will use it, and start \`vouchsafe run\` on it there. Keep no second copy running.`);
 }
@@ -69,13 +68,10 @@ export async function list(options: HomeOptions): Promise<void> {
 }
 
 export async function deliveries(which: string, options: HomeOptions): Promise<void> {
-  const latest = await withMember(options, async (call) => call('delegate.deliveries', { number: await numberOf(call, which) }));
-  addEntries<'delegate deliveries'>(
-    latest.map(({ atSeconds, price, ...delivery }) => ({ ...delivery, offeredAt: isoTime(atSeconds), price: coins(price) })),
-  );
+  const latest = await withMember(options, async (call) => call('delegate.deliveries', { number: await findDelegateNumber(call, which) }));
+  addEntries('delegate deliveries', latest);
   if (latest.length === 0) print('This delegate has no deliveries yet.');
-  for (const { atSeconds, side, partner } of latest)
-    print(`${formatSeconds(BigInt(atSeconds))}  ${side === 'owner' ? 'to' : 'from'} ${partner}`);
+  for (const { atSeconds, side, partner } of latest) print(`${formatSeconds(atSeconds)}  ${side === 'owner' ? 'to' : 'from'} ${partner}`);
 }
 
 export async function renew(options: HomeOptions): Promise<void> {
@@ -84,18 +80,20 @@ export async function renew(options: HomeOptions): Promise<void> {
 
 export async function change(which: string, options: HomeOptions & { readonly coins: string }): Promise<void> {
   const workingBalance = String(parseCoins(options.coins, '--coins'));
-  show(await withMember(options, async (call) => call('delegate.change', { number: await numberOf(call, which), workingBalance })));
+  show(
+    await withMember(options, async (call) => call('delegate.change', { number: await findDelegateNumber(call, which), workingBalance })),
+  );
 }
 
 export async function end(which: string, options: HomeOptions): Promise<void> {
-  const ended = await withMember(options, async (call) => call('delegate.end', { number: await numberOf(call, which) }));
+  const ended = await withMember(options, async (call) => call('delegate.end', { number: await findDelegateNumber(call, which) }));
   show(ended);
   if (ended.state === 'ending')
     printMessage('Some of its trades are still running. Repeat this command later to collect their coins, or keep `vouchsafe run` going.');
 }
 
 /** A name means the delegate that has not been ended, or otherwise the newest one. */
-export async function numberOf(call: Call, which: string): Promise<number> {
+export async function findDelegateNumber(call: Call, which: string): Promise<number> {
   if (/^\d{1,9}$/.test(which)) return Number(which);
   const named = (await call('delegate.list', {})).filter(({ name, address }) => name === which || address === which.toLowerCase());
   const found = named.find(isLive) ?? named.at(-1);
@@ -103,35 +101,13 @@ export async function numberOf(call: Call, which: string): Promise<number> {
   return found.number;
 }
 
-function jsonOf(view: DelegateView) {
-  const { number, name, address, state, payout, sales, purchases, expires, obstacle } = view;
-  return {
-    number,
-    name,
-    address,
-    state,
-    payout,
-    sales,
-    purchases,
-    balance: coins(view.balance),
-    workingBalance: coins(view.workingBalance),
-    earned: coins(view.earned),
-    spent: coins(view.spent),
-    toppedUp: coins(view.toppedUp),
-    topUpsLeft: coins(view.topUpsLeft),
-    lastTrade: view.lastTradeSeconds === null ? null : isoTime(view.lastTradeSeconds),
-    expires: expires === null ? null : isoTime(expires),
-    obstacle: obstacle && { code: obstacle.code, what: english(obstacle.what), remedy: english(obstacle.remedy) },
-  };
-}
-
 function show(view: DelegateView): void {
-  addResult<'delegate change'>(jsonOf(view));
+  addResult('delegate change', view);
   printDelegate(view);
 }
 
 function showAll(views: readonly DelegateView[]): void {
-  addEntries<'delegate list'>(views.map(jsonOf));
+  addEntries('delegate list', views);
   if (views.length === 0) print('This home has no delegates.');
   for (const [position, view] of views.entries()) {
     if (position > 0) print('');
@@ -144,14 +120,14 @@ function printDelegate(view: DelegateView): void {
   printFields({
     // This home cannot see whether the delegate's computer runs.
     delegate: `${number}  ${name}  ${state === 'working' ? 'enrolled' : state}`,
-    'last trade': view.lastTradeSeconds === null ? 'none yet' : formatSeconds(BigInt(view.lastTradeSeconds)),
+    'last trade': view.lastTradeSeconds === null ? 'none yet' : formatSeconds(view.lastTradeSeconds),
     pseudonym: address,
     balance: `${roundedCoins(view.balance)} coins (working balance ${roundedCoins(view.workingBalance)})`,
     'top-ups': `${roundedCoins(view.toppedUp)} coins sent, at most ${roundedCoins(view.topUpsLeft)} more without asking you`,
     earned: `${roundedCoins(view.earned)} coins (sales: ${view.sales})`,
     spent: `${roundedCoins(view.spent)} coins (purchases: ${view.purchases})`,
     'pays out to': payout,
-    ...(expires !== null && { expires: formatSeconds(BigInt(expires)) }),
+    ...(expires !== null && { expires: formatSeconds(expires) }),
   });
   if (obstacle !== null) print(english(obstacle.what), english(obstacle.remedy));
 }

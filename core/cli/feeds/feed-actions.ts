@@ -10,44 +10,48 @@ import { refusalEffect } from '../../operations/listings.ts';
 import type { Call } from '../../services/member/work/member.ts';
 import { contentOf, type Template, takeOf } from '../../sharing/listings/template.ts';
 import { addressArgument, argumentInvalid, timeArgument, wholeNumber } from '../arguments.ts';
-import { everyOf } from '../datasets/cut-action.ts';
-import { healthJson, healthWords } from '../health-words.ts';
-import { blockingErrorJson, coins, iso } from '../json-views.ts';
-import { completenessWords, deadlineWords, hoursWords, rowWords } from '../listings/listing-words.ts';
+import { command } from '../command-hints.ts';
+import { parseInterval } from '../datasets/cut-action.ts';
+import { coins, iso } from '../formats.ts';
+import { describeHealth } from '../health-text.ts';
+import { describeCompleteness, describeDeadline, describeHours, describeRows } from '../listings/listing-text.ts';
 import { addEntries, addResult, print, printFields, printMessage, warn } from '../output.ts';
 import { type PartyNames, partyNames } from '../party-names.ts';
-import { sumInWords } from '../price-words.ts';
+import { describeSum } from '../price-text.ts';
 import { confirms } from '../questions.ts';
-import { termsWords } from '../requests/catalogue-actions.ts';
-import { claimWords, slotName } from '../trades/trade-words.ts';
-import { command } from '../turns.ts';
+import { describeTerms } from '../requests/catalogue-actions.ts';
+import { describeClaim, slotName } from '../trades/trade-text.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
-import { coverageJson, coverageLines } from './coverage-output.ts';
-import { type AddOptions, type ChangeOptions, changeOf, choiceOf, columnsOf, nameOf } from './feed-options.ts';
+import { coverageLines } from './coverage-output.ts';
+import { type AddOptions, type ChangeOptions, nameArgument, parseColumns, parseFeedChange, parseFeedChoice } from './feed-options.ts';
 import { hoursOf } from './hours-options.ts';
-import { templateColumns, unanswered } from './template-columns.ts';
+import { answerNeeded, templateColumns } from './template-columns.ts';
 
 export async function add(name: string, options: AddOptions): Promise<void> {
-  const chosen = await choiceOf(nameOf(name), options);
+  const chosen = await parseFeedChoice(nameArgument(name), options);
   await withMember(options, async (call) => {
     const { template } = chosen;
-    const source = nameOf(options.source);
-    const columns = await (template ? templateColumns(call, template, options) : columnsOf(call, source, options.columns ?? [], options));
+    const source = nameArgument(options.source);
+    const columns = await (template
+      ? templateColumns(call, template, options)
+      : parseColumns(call, source, options.columns ?? [], options));
     const choice = { ...chosen, columns };
     const plan = await call('feed.plan', choice);
+
     const mustAgree = template !== undefined && !options.yes;
     // The owner must see what it agrees to, also if the output goes to a file.
     const show = options.dryRun ? print : mustAgree ? warn : printMessage;
     if (template) show(...leavingLines(template, choice));
     show(...planLines(plan, chosen.between.length === 0));
     for (const line of adviceLines(plan, choice)) warn(line);
-    if (options.dryRun) return addResult<'feed add'>(planJson(plan));
+    if (options.dryRun) return addResult('feed add', plan);
     if (mustAgree && !(await confirms('Start this feed?')))
-      throw unanswered('You have not agreed to the feed.', 'To agree without a question, add --yes.');
+      throw answerNeeded('You have not agreed to the feed.', 'To agree without a question, add --yes.');
+
     const feed = await call('feed.add', choice);
     await report(call, feed, options);
     if (template) printMessage(...sendingLines(feed, options));
-    addResult<'feed add'>({ warnings: plan.warnings.map(english) });
+    addResult('feed add', { warnings: plan.warnings });
   });
 }
 
@@ -62,8 +66,8 @@ function leavingLines({ name, columns, cadence, recordWithinSeconds }: Template,
         `  ${choice.columns[place]?.series} as "${column.title}": ${english(contentOf(column))}, ${rule(takeOf(column, cadence))}`,
     ),
     `To: ${admits === 'link' ? 'every member who has the link' : 'every member'}${needsApproval ? ', after your approval' : ''}`,
-    `Price: ${priceWords({ price, cadence })}${price === '0' ? ' (--price sets one)' : ''}`,
-    ...(recordWithinSeconds === null ? [] : [`Deadline: ${deadlineWords(recordWithinSeconds)}`]),
+    `Price: ${describePeriodPrice({ price, cadence })}${price === '0' ? ' (--price sets one)' : ''}`,
+    ...(recordWithinSeconds === null ? [] : [`Deadline: ${describeDeadline(recordWithinSeconds)}`]),
   ];
 }
 
@@ -76,25 +80,29 @@ function sendingLines({ listingId, price }: FeedView, { home }: HomeOptions): st
 }
 
 export async function change(name: string, options: ChangeOptions): Promise<void> {
-  const changes = await changeOf(options);
+  const changes = await parseFeedChange(options);
   const changesHours = [options.hours, options.daysOff, options.zone].some((value) => value !== undefined);
   if (options.columnTake !== undefined && options.addColumns === undefined)
     throw argumentInvalid('--column-take needs --add-columns. A column keeps its rule, so another rule needs a new feed');
   if (!changesHours && [...Object.values(changes), options.addColumns].every((value) => value === undefined))
     throw argumentInvalid('say what should change, for example with --price');
+
   await withMember(options, async (call) => {
-    const { source, keepDays, cadence } = await call('feed.get', { name: nameOf(name) });
-    const addColumns = await columnsOf(call, source, options.addColumns ?? [], options);
+    const { source, keepDays, cadence } = await call('feed.get', { name: nameArgument(name) });
+    const addColumns = await parseColumns(call, source, options.addColumns ?? [], options);
     const hours = changesHours ? hoursOf(options, cadence.hours) : undefined;
     if (hours === null && options.zone !== undefined) throw argumentInvalid('--zone needs --hours. The zone of the periods cannot change');
     const feed = await call('feed.change', { name, ...changes, addColumns, hours });
+
     await report(call, feed, options);
     warn(...feed.warnings.map(english));
     if (hours) print(`The working hours apply from now on. ${english(readersOfHours(feed.admits))}`);
+
     const closed = feed.recent.filter(({ state }) => !['open', 'no-data', 'off-hours'].includes(state));
     const good = closed.filter(({ state, reason }) => reason === null || state === 'overdue').length;
     print(...conditionLines(feed));
     if (closed.length > 0) print(`Closed periods that meet them: ${good} of the latest ${closed.length}.`);
+
     const behind = feed.subscribers.filter(({ isActive, version }) => isActive && version < feed.version).length;
     if (behind > 0) print(`Subscribers who keep their earlier price, terms and conditions until they accept: ${behind}.`);
     if (feed.keepDays < keepDays) warn(`The running feed now deletes periods for good after ${feed.keepDays}d instead of ${keepDays}d.`);
@@ -108,40 +116,41 @@ export async function list(options: HomeOptions): Promise<void> {
     const all = await call('feed.list', {});
     return { feeds: all, names: await partyNames(call, all.flatMap(buyersOf)) };
   });
-  addEntries<'feed list'>(feeds.map((feed) => feedJson(feed, names)));
+  const entries = feeds.map((feed) => feedFields(feed, names));
+  addEntries('feed list', entries);
   if (feeds.length === 0) print('You have no feeds.');
   for (const feed of feeds) {
     const active = feed.subscribers.filter(({ isActive, state }) => isActive && state === 'admitted').length;
-    print(`${feed.name}  ${feed.state}  ${priceWords(feed)}  subscribers: ${active}  earned: ${sumInWords(feed.earned)}`);
-    if (feed.state !== 'ended') print(`  ${healthWords(feed.health)}`);
+    print(`${feed.name}  ${feed.state}  ${describePeriodPrice(feed)}  subscribers: ${active}  earned: ${describeSum(feed.earned)}`);
+    if (feed.state !== 'ended') print(`  ${describeHealth(feed.health)}`);
   }
 }
 
 export async function show(name: string, options: HomeOptions & { readonly all?: boolean; readonly coverage?: boolean }): Promise<void> {
   await withMember(options, async (call) => {
-    const feed = await call('feed.get', { name: nameOf(name) });
+    const feed = await call('feed.get', { name: nameArgument(name) });
     const page = { name, withColumns: options.coverage, ...(!options.all && { limit: Math.max(1, feed.recent.length) }) };
     const periods = options.all || options.coverage ? (await call('feed.periods', page)).items.toReversed() : feed.recent;
     const names = await report(call, feed, options);
     warn(...feed.warnings.map(english));
-    addResult<'feed show'>({ periods: periods.map(periodJson) });
-    print(termsWords((feed.terms?.hash ?? null) as Hex | null, options.home), ...conditionLines(feed));
+    addResult('feed show', { periods });
+    print(describeTerms((feed.terms?.hash ?? null) as Hex | null, options.home), ...conditionLines(feed));
     for (const { buyer, state, isActive, paid, earned, version } of feed.subscribers)
       print(
-        `Subscriber ${buyer}  ${isActive ? state : 'inactive'}  paid periods: ${paid}  earned: ${sumInWords(earned)}  version: ${version}  ${names.words(buyer)}`,
+        `Subscriber ${buyer}  ${isActive ? state : 'inactive'}  paid periods: ${paid}  earned: ${describeSum(earned)}  version: ${version}  ${names.words(buyer)}`,
       );
     for (const period of periods) print(periodLine(period), ...coverageLines(period.columns ?? []));
   });
 }
 
 export async function steer(step: 'pause' | 'resume' | 'end', name: string, options: HomeOptions): Promise<void> {
-  await withMember(options, async (call) => report(call, await call(`feed.${step}`, { name: nameOf(name) }), options));
+  await withMember(options, async (call) => report(call, await call(`feed.${step}`, { name: nameArgument(name) }), options));
 }
 
 export async function approve(name: string, buyer: string, options: HomeOptions & { readonly refuse?: boolean }): Promise<void> {
-  const asked = { name: nameOf(name), buyer: addressArgument(buyer), approved: options.refuse !== true };
+  const asked = { name: nameArgument(name), buyer: addressArgument(buyer), approved: options.refuse !== true };
   const feed = await withMember(options, (call) => call('feed.approve', asked));
-  addResult<'feed approve'>({ name: feed.name, buyer: asked.buyer, approved: asked.approved });
+  addResult('feed approve', { name: feed.name, buyer: asked.buyer, approved: asked.approved });
   print(`${asked.buyer} is ${asked.approved ? 'approved' : 'refused'} for the feed "${feed.name}".`);
   if (!asked.approved) printMessage(english(refusalEffect(feed.admits)));
   warnIfIdle(feed, options);
@@ -157,19 +166,16 @@ export async function importStretch(
   if (fromMs >= toMs) throw argumentInvalid('--to must lie after --from. A date alone means the start of that day');
   if (options.unit !== undefined && options.columns === undefined) throw argumentInvalid('--unit needs --columns');
   if (options.columnTake !== undefined && options.columns === undefined) throw argumentInvalid('--column-take needs --columns');
-  const asked = { name: nameOf(source), fromMs, toMs, every: everyOf(options), datasetName: options.name || undefined };
+  const asked = { name: nameArgument(source), fromMs, toMs, every: parseInterval(options), datasetName: options.name || undefined };
   const pseudonymIndex = wholeNumber(options.pseudonym, '--pseudonym');
+
   const { datasetId, name, rows, columns, rounded, warnings } = await withMember(options, async (call) => {
-    const chosen = options.columns && (await columnsOf(call, source, options.columns, options));
+    const chosen = options.columns && (await parseColumns(call, source, options.columns, options));
     return call('source.import', { ...asked, columns: chosen, pseudonymIndex });
   });
-  addResult<'source import'>({
-    datasetId,
-    name,
-    warnings: warnings.map(english),
-    rows,
-    columns: columns.map(({ name: title, type, unit }) => ({ title, kind: type, unit, rounded: rounded.includes(title) })),
-  });
+
+  const markedColumns = columns.map((column) => ({ ...column, rounded: rounded.includes(column.name) }));
+  addResult('source import', { datasetId, name, warnings, rows, columns: markedColumns });
   print(`dataset ${datasetId}`, `"${name}" has ${rows} ${rows === 1 ? 'row' : 'rows'} and ${columns.length} columns.`);
   warn(...warnings.map(english));
   for (const title of rounded) warn(`The column "${title}" was rounded, because a table cannot hold all its digits.`);
@@ -181,23 +187,23 @@ const buyersOf = ({ subscribers }: FeedView) => subscribers.map(({ buyer }) => b
 /** Prints a feed, and returns the names of its subscribers. */
 async function report(call: Call, feed: FeedView, options: HomeOptions): Promise<PartyNames> {
   const names = await partyNames(call, buyersOf(feed), { refresh: feed.subscribers.some(({ state }) => state === 'asking') });
-  addResult<'feed change'>(feedJson(feed, names));
+  addResult('feed change', feedFields(feed, names));
   printFields({
     Feed: `${feed.name} (${feed.state})`,
-    Health: healthWords(feed.health),
+    Health: describeHealth(feed.health),
     Source: feed.source,
     ...(feed.template !== null && { Template: feed.template }),
     Columns: feed.columns.map(({ title, unit }) => (unit === '' ? title : `${title} [${unitForPeople(unit)}]`)).join(', '),
-    Rows: rowWords(feed.cadence),
-    'Working hours': hoursWords(feed.cadence),
-    Price: priceWords(feed),
-    Completeness: completenessWords(feed),
-    Deadline: deadlineWords(feed.recordWithinSeconds),
+    Rows: describeRows(feed.cadence),
+    'Working hours': describeHours(feed.cadence),
+    Price: describePeriodPrice(feed),
+    Completeness: describeCompleteness(feed),
+    Deadline: describeDeadline(feed.recordWithinSeconds),
     Settings: feedSettingList.map(([name, setting]) => `${setting.flag} ${settingText(setting, feed[name])}`).join(' '),
     'First period': iso(feed.cadence.firstMs),
     Listing: `${feed.listingId}, version ${feed.version}`,
     Link: feed.partnersOnly ? 'none, only for partners (see share list)' : feed.link,
-    Earned: sumInWords(feed.earned),
+    Earned: describeSum(feed.earned),
     ...(feed.late > 0 && { 'Late readings': feed.late }),
   });
   if (feed.obstacle !== null) warn(`${english(feed.obstacle.what)} ${english(feed.obstacle.remedy)}`);
@@ -209,12 +215,12 @@ function warnIfIdle({ state, isKeptGoing }: FeedView, { home }: HomeOptions): vo
   if (state === 'running' && !isKeptGoing) warn(`The feed closes and sells periods only while this runs: ${command('run', home)}`);
 }
 
-function priceWords({ price, cadence: { periodSeconds, zone } }: Pick<FeedView, 'price'> & Pick<Template, 'cadence'>): string {
+function describePeriodPrice({ price, cadence: { periodSeconds, zone } }: Pick<FeedView, 'price'> & Pick<Template, 'cadence'>): string {
   return `${price === '0' ? 'free' : `${coins(price)} coins`} for each ${intervalText(1000 * periodSeconds)}${zone ? ` (${zone})` : ''}`;
 }
 
 function conditionLines({ conditions }: Pick<FeedView, 'conditions'>): string[] {
-  const lines = conditions.slots.map((slot) => `  ${slotName(slot)}: ${slot.claims.map((claim) => claimWords(slot, claim)).join(', ')}`);
+  const lines = conditions.slots.map((slot) => `  ${slotName(slot)}: ${slot.claims.map((claim) => describeClaim(slot, claim)).join(', ')}`);
   return ['A period is sold only if it meets these conditions:', ...lines];
 }
 
@@ -255,16 +261,6 @@ function adviceLines(
   return lines;
 }
 
-function planJson({ periods, suggestedEvery, warnings, becomesPublic, ...plan }: FeedPlanView) {
-  return {
-    ...plan,
-    periods: periods.map(periodJson),
-    suggestedEvery: suggestedEvery && { ...suggestedEvery, why: english(suggestedEvery.why) },
-    warnings: warnings.map((message) => english(message)),
-    becomesPublic: becomesPublic.map((message) => english(message)),
-  };
-}
-
 function periodLine({ startMs, state, rows, sales, late, reason, coverage, longestGapMs }: FeedPeriodView): string {
   const figures = Object.entries({ rows, sales, late }).flatMap(([name, count]) => (count > 0 ? `${name}: ${count}` : []));
   if (coverage !== null) figures.push(`coverage: ${coverage}%`);
@@ -272,33 +268,7 @@ function periodLine({ startMs, state, rows, sales, late, reason, coverage, longe
   return [iso(startMs), state, ...figures, ...(reason === null ? [] : [english(reason)])].join('  ');
 }
 
-function periodJson({ startMs, endMs, reason, columns, ...period }: FeedPeriodView) {
-  return {
-    start: iso(startMs),
-    end: iso(endMs),
-    ...period,
-    reason: reason && english(reason),
-    columns: columns?.map(coverageJson) ?? null,
-  };
-}
-
-function feedJson({ everyReading, cadence: { firstMs, ...cadence }, recent: _, isKeptGoing: __, ...feed }: FeedView, names: PartyNames) {
-  return {
-    ...feed,
-    ...cadence,
-    from: iso(firstMs),
-    price: coins(feed.price),
-    checkOnDelivery: !everyReading,
-    terms: feed.terms?.hash ?? null,
-    earned: coins(feed.earned),
-    subscribers: feed.subscribers.map(({ isActive, earned, ...buyer }) => ({
-      ...buyer,
-      buyerName: names.of(buyer.buyer),
-      active: isActive,
-      earned: coins(earned),
-    })),
-    warnings: feed.warnings.map(english),
-    obstacle: blockingErrorJson(feed.obstacle),
-    health: healthJson(feed.health),
-  };
+function feedFields(feed: FeedView, names: PartyNames) {
+  const subscribers = feed.subscribers.map((subscriber) => ({ ...subscriber, buyerName: names.of(subscriber.buyer) }));
+  return { ...feed, subscribers, checkOnDelivery: !feed.everyReading };
 }

@@ -7,23 +7,23 @@ import { changeProxies } from '../../services/operator/changes/proxies.ts';
 import { createProxy, type ProxyFile, proxyFileSchema } from '../../services/proxy/creation.ts';
 import { retiredProxies } from '../../sharing/network-proxies.ts';
 import { argumentInvalid, wholeNumber } from '../arguments.ts';
+import { command } from '../command-hints.ts';
 import { waitForServices } from '../network/network-file-actions.ts';
 import { addResult, print, printFields } from '../output.ts';
-import { command } from '../turns.ts';
 import { type HomeOptions, lockOf, newLockOf } from '../unlock.ts';
-import { type ReachOptions, reachOf } from './reach-options.ts';
+import { parseReach, type ReachOptions } from './reach-options.ts';
 
 /** Makes the home of a proxy. */
 export async function init(options: HomeOptions & ReachOptions & { readonly network: string; readonly port: string }): Promise<void> {
   const { proxy, networkSigner } = await createProxy({
     home: options.home,
     port: wholeNumber(options.port, '--port'),
-    reach: reachOf(options),
+    reach: parseReach(options),
     networkFile: await textFile(options.network, say`the network file`),
     lock: await newLockOf(options, 'New passphrase for the home of the storage node: '),
   });
   const file = join(options.home, 'proxy.json');
-  addResult<'proxy init'>({ url: proxy.url, signingKey: proxy.signingKey, networkSigner, file });
+  addResult('proxy init', { url: proxy.url, signingKey: proxy.signingKey, networkSigner, file });
   printFields({ address: proxy.url, key: proxy.signingKey, 'network signer': networkSigner });
   print('', `Run it with: ${command('proxy', options.home)}`);
   print(`Then give this file to the operator of the network: ${file}`);
@@ -45,7 +45,7 @@ export async function change(options: ChangeOptions): Promise<void> {
   const { network, isNew } = await changeProxies(options.home, await lockOf(options), wanted);
   const { contracts, proxies, threshold } = network;
   const retired = retiredProxies(network).map(({ url }) => url);
-  addResult<'network upgrade'>({ upgraded: isNew, market: contracts.tradeMarket, threshold, proxies, retired });
+  addResult('network upgrade', { upgraded: isNew, market: contracts.tradeMarket, threshold, proxies, retired });
   if (isNew) print(`New requests go to the market ${contracts.tradeMarket}. Earlier requests stay on their original market.`);
   else print('The network has these storage nodes already.');
   for (const { index, url, signingKey } of proxies) print(`${index}  ${url}  ${signingKey}`);

@@ -6,8 +6,8 @@ import { isAppError } from '../../base/app-error.ts';
 import { english } from '../../base/sentence.ts';
 import type { WebhookChange, WebhookView } from '../../operations/webhook.ts';
 import { argumentInvalid } from '../arguments.ts';
+import { command } from '../command-hints.ts';
 import { addResult, print, printFields } from '../output.ts';
-import { command } from '../turns.ts';
 import { type HomeOptions, lockOf, secretFrom, withMember } from '../unlock.ts';
 
 interface WebhookOptions extends HomeOptions {
@@ -22,7 +22,7 @@ export async function webhook(action: WebhookChange['action'] | 'show', options:
   const isOperator = existsSync(join(options.home, 'operator'));
   const { host, waiting, failure } = await (isOperator ? askOperator : askMember)(options, action === 'show' ? null : { action, url });
   const problem = failure && `${english(failure.what)} ${english(failure.remedy)}`;
-  addResult<'webhook show'>({ host, waiting, failure: problem });
+  addResult('webhook show', { host, waiting, failure: problem });
   if (host === null) return print(`No webhook is set. Set one with: ${command('webhook set', options.home)}`);
   if (action === 'show') printFields({ webhook: host, 'waiting changes': String(waiting) });
   else print(`The webhook at ${host} has accepted a test message.`);

@@ -1,18 +1,19 @@
 /** Implements `vouchsafe activity|history|people|outbox`. */
+
 import { resolve } from 'node:path';
 import { roundedCoins } from '../../base/coins.ts';
 import { english } from '../../base/sentence.ts';
 import { visibleLine } from '../../base/visible-text.ts';
 import { privateWords } from '../../operations/confirmed-names.ts';
-import { activityKind } from '../../operations/history.ts';
-import { addressArgument, argumentInvalid, formatCoins, offerIdArgument, wholeNumber } from '../arguments.ts';
-import { isoTime, offerView, partiesJson } from '../json-views.ts';
-import { warnIfOld } from '../old-data.ts';
-import { addEntries, addResult, formatSeconds, print } from '../output.ts';
-import { partiesOf, partyNames } from '../party-names.ts';
-import { printTimeline } from '../trades/timeline-words.ts';
-import { stateWord, turnWords } from '../trades/trade-words.ts';
-import { command } from '../turns.ts';
+import { type ActivityView, activityKind } from '../../operations/history.ts';
+import { addressArgument, argumentInvalid, offerIdArgument, wholeNumber } from '../arguments.ts';
+import { command } from '../command-hints.ts';
+import { addEntries, addResult, formatMs, formatSeconds, print } from '../output.ts';
+import { type PartyNames, partiesOf, partyNames } from '../party-names.ts';
+import { warnIfStale } from '../stale-index.ts';
+import { printTimeline } from '../trades/timeline-text.ts';
+import { offerFields, partyNameFields } from '../trades/trade-fields.ts';
+import { describeNextStep, stateLabel } from '../trades/trade-text.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
 import * as version1 from '../version-1/commands.ts';
 
@@ -22,7 +23,7 @@ interface ListOptions extends HomeOptions {
   readonly limit?: string;
 }
 
-function pageAsked({ search, offset, limit }: ListOptions) {
+function parsePage({ search, offset, limit }: ListOptions) {
   return {
     search,
     offset: offset === undefined ? undefined : wholeNumber(offset, '--offset'),
@@ -38,14 +39,14 @@ export async function showActivity(typed: string, options: HomeOptions): Promise
     const events = await call('activity.offer', { offerId });
     if (events === null) throw argumentInvalid(`there is no offer ${typed} on the chain`);
     const offer = await call('offer.get', { offerId, everybody: true });
-    addResult<'activity'>(offerView(offer));
-    addResult<'activity'>(partiesJson(offer, await partyNames(call, partiesOf(offer))));
+    addResult('activity', offerFields(offer));
+    addResult('activity', partyNameFields(offer, await partyNames(call, partiesOf(offer))));
     printTimeline(events);
     const { pseudonyms } = await call('identity.stored', {});
     const isOwn = (party: string) => pseudonyms.some(({ address }) => address === party);
     const side = isOwn(offer.owner) ? 'owner' : 'buyer';
-    print(`now: ${stateWord(offer.sale?.state ?? 'none', side)}`);
-    if (isOwn(offer.owner) || isOwn(offer.consumer)) print(turnWords(offer, side, await call('offer.trust', {}), options.home));
+    print(`now: ${stateLabel(offer.sale?.state ?? 'none', side)}`);
+    if (isOwn(offer.owner) || isOwn(offer.consumer)) print(describeNextStep(offer, side, await call('offer.trust', {}), options.home));
   });
 }
 
@@ -54,62 +55,47 @@ export async function listHistory(options: ListOptions & { readonly kind?: strin
   const kind = activityKind.optional().safeParse(options.kind === 'request' ? 'requirement' : options.kind);
   const kinds = activityKind.options.join(', ').replace('requirement', 'request');
   if (!kind.success) throw argumentInvalid(`--kind takes one of ${kinds}, not "${options.kind}"`);
-  const asked = { ...pageAsked(options), kind: kind.data };
+  const asked = { ...parsePage(options), kind: kind.data };
   await withMember(options, async (call) => {
     const { items } = await call('activity.list', asked);
     const others = items.flatMap(({ other }) => other?.address ?? []);
     const names = await partyNames(call, others);
-    addEntries<'history list'>(
-      items.map(
-        ({
-          atSeconds,
-          blockNumber,
-          event,
-          step,
-          transactionHash,
-          offerId,
-          requestId,
-          datasetId,
-          words,
-          datasetName,
-          other,
-          moved,
-          isFree,
-        }) => {
-          const coins = moved && { how: moved.how, coins: formatCoins(BigInt(moved.wei)) };
-          const title = words?.title || datasetName;
-          const subject = offerId === null ? (requestId ?? datasetId) : `offer ${offerId}`;
-          const parts = [
-            formatSeconds(BigInt(atSeconds)),
-            step.padEnd(16),
-            subject,
-            title && `"${title}"`,
-            other && names.privateWords(other.address) && `with ${names.words(other.address)}`,
-            isFree ? 'free' : moved && `${moved.how} ${roundedCoins(moved.wei)} coins`,
-          ];
-          print(parts.filter(Boolean).join('  ').trimEnd());
-          const ids = { transactionHash, offerId, requestId, datasetId };
-          return { time: isoTime(atSeconds), block: blockNumber, event, step, ...ids, title, other: other?.address ?? null, moved: coins };
-        },
-      ),
-    );
+    const entries = items.map((item) => ({ ...item, title: titleOf(item) }));
+    addEntries('history list', entries);
+    for (const item of items) print(historyLine(item, names));
     if (items.length === 0) print('No events.');
-    await warnIfOld(call);
+    await warnIfStale(call);
   });
+}
+
+const titleOf = ({ words, datasetName }: ActivityView) => words?.title || datasetName;
+
+function historyLine(item: ActivityView, names: PartyNames): string {
+  const { atSeconds, step, offerId, requestId, datasetId, other, moved, isFree } = item;
+  const title = titleOf(item);
+  const parts = [
+    formatSeconds(atSeconds),
+    step.padEnd(16),
+    offerId === null ? (requestId ?? datasetId) : `offer ${offerId}`,
+    title && `"${title}"`,
+    other && names.privateWords(other.address) && `with ${names.words(other.address)}`,
+    isFree ? 'free' : moved && `${moved.how} ${roundedCoins(moved.wei)} coins`,
+  ];
+  return parts.filter(Boolean).join('  ').trimEnd();
 }
 
 /** Saves the member's history as CSV. */
 export async function exportHistory(file: string, options: HomeOptions): Promise<void> {
   await withMember(options, (call) => call('activity.export', { path: resolve(file) }));
-  addResult<'history export'>({ file });
+  addResult('history export', { file });
   print(`The history is saved as ${file}`);
 }
 
 export async function listPeople(options: ListOptions): Promise<void> {
-  const asked = pageAsked(options);
+  const asked = parsePage(options);
   await withMember(options, async (call) => {
     const { items } = await call('person.list', asked);
-    addEntries<'people list'>(items);
+    addEntries('people list', items);
     for (const { address, name, unconfirmedName, confirmedName, mine, roles, trades } of items) {
       const label = privateWords({ name, unconfirmedName });
       const parts = [address, (roles.join('+') || 'no role').padEnd(14), `${trades} ${trades === 1 ? 'trade' : 'trades'}`];
@@ -120,7 +106,7 @@ export async function listPeople(options: ListOptions): Promise<void> {
       );
     }
     if (items.length === 0) print('Nobody.');
-    await warnIfOld(call);
+    await warnIfStale(call);
   });
 }
 
@@ -130,15 +116,14 @@ export async function namePerson(typedAddress: string, typed: string | undefined
   const name = visibleLine(typed ?? '').trim();
   if (name.length > 80) throw argumentInvalid('a name has at most 80 characters');
   await withMember(options, (call) => call('person.name', { address, name }));
-  addResult<'people name'>({ address, name: name || null });
+  addResult('people name', { address, name: name || null });
   print(name === '' ? `You have removed your name for ${address}.` : `${address} is named "${name}". Only this home knows the name.`);
 }
 
 /** Lists the steps that are not recorded yet. */
 export async function listOutbox(options: HomeOptions): Promise<void> {
   const steps = await withMember(options, (call) => call('outbox.list', {}));
-  addEntries<'outbox'>(steps.map(({ name, kind, state, since }) => ({ name, kind, state, since: new Date(since).toISOString() })));
-  for (const { name, state, since } of steps)
-    print(`${state.padEnd(7)}  since ${formatSeconds(BigInt(Math.floor(since / 1000)))}  ${name}`);
+  addEntries('outbox', steps);
+  for (const { name, state, since } of steps) print(`${state.padEnd(7)}  since ${formatMs(since)}  ${name}`);
   print(steps.length === 0 ? 'No step is waiting.' : `To finish these steps, run: ${command('run', options.home)}`);
 }

@@ -2,7 +2,7 @@
 import { english } from '../../base/sentence.ts';
 import type { NamingView } from '../../operations/naming.ts';
 import { argumentInvalid } from '../arguments.ts';
-import { numberOf } from '../delegates/delegate-actions.ts';
+import { findDelegateNumber } from '../delegates/delegate-actions.ts';
 import { addResult, print, printFields, printMessage } from '../output.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
 import { ownPseudonym } from './person-actions.ts';
@@ -17,19 +17,20 @@ export async function requestName(typed: string, options: NameOptions): Promise<
   const { pseudonym, delegate, dryRun } = options;
   if ((pseudonym === undefined) === (delegate === undefined))
     throw argumentInvalid('say what gets the name, with either --pseudonym or --delegate');
+
   await withMember(options, async (call) => {
     const request = {
       name: typed,
       pseudonyms: pseudonym === undefined ? [] : [ownPseudonym(await call('identity.stored', {}), pseudonym)],
-      delegates: delegate === undefined ? [] : [await numberOf(call, delegate)],
+      delegates: delegate === undefined ? [] : [await findDelegateNumber(call, delegate)],
     };
     const [plan] = (await call('naming.plan', request)) as [NamingView];
-    const becomesPublic = plan.becomesPublic.map(english);
     print('A confirmed name cannot be changed or removed. Every member can then link these to your company:');
-    print(...becomesPublic.map((line) => `  ${line}`), '');
+    print(...plan.becomesPublic.map((line) => `  ${english(line)}`), '');
+
     const [view = plan] = dryRun ? [] : await call('naming.request', request);
     const { address, name, state, reason, needed, companies } = view;
-    addResult<'identity name'>({ address, name, state, reason: reason || null, needed, companies, becomesPublic });
+    addResult('identity name', { ...view, becomesPublic: plan.becomesPublic });
     if (dryRun) return print('Nothing was sent. To ask for the name, repeat the command without --dry-run.');
     printFields({ name, pseudonym: address, state, ...(reason ? { reason } : {}) });
     if (needed > 1) {

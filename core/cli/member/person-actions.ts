@@ -19,11 +19,10 @@ import { readNetworkFile } from '../../sharing/network-file.ts';
 import { applicantSchema } from '../../sharing/pkg-messages.ts';
 import { isSameCode, signerCode } from '../../sharing/signer-code.ts';
 import { addressArgument, argumentInvalid, formatCoins, wholeNumber } from '../arguments.ts';
-import { errorView, isoTime } from '../json-views.ts';
-import { type Ask, askingOthers } from '../offline.ts';
-import { addResult, formatSeconds, print, printError, printFields, printMessage, warn } from '../output.ts';
-import { namesOfRoles, roleOf, rolesText, roleWord } from '../role-words.ts';
-import { command as commandLine } from '../turns.ts';
+import { command as commandLine } from '../command-hints.ts';
+import { addError, addResult, errorFields, formatSeconds, print, printError, printFields, printMessage, warn } from '../output.ts';
+import { type Ask, askingOthers } from '../partial-results.ts';
+import { namesOfRoles, roleArgument, roleLabel, rolesText } from '../role-names.ts';
 import { type HomeOptions, newLockOf, secretFrom, withDocuments, withMember } from '../unlock.ts';
 import { testBeforeJoining } from './connection-test.ts';
 
@@ -45,13 +44,14 @@ interface JoinOptions extends HomeOptions, Omit<ApplicantOptions, 'name'> {
 /** Creates a home and applies for membership. With `forShare`, the share's own steps enrol, and report the state. */
 export async function join(options: JoinOptions, { forShare = false } = {}): Promise<void> {
   const restored = options.restore || options.phraseFd !== undefined;
-  const typed = options.name === undefined ? undefined : applicantOf({ ...options, name: options.name });
+  const typed = options.name === undefined ? undefined : parseApplicant({ ...options, name: options.name });
   const file = readJoiningFile(await textFile(options.network, say`the network file`));
   const { network: networkFile, admission, invitee } = file;
   requireComparedCode(file, options.networkCode);
-  const named = typed ?? (invitee === undefined || restored ? undefined : applicantOf({ ...options, name: invitee }));
+  const named = typed ?? (invitee === undefined || restored ? undefined : parseApplicant({ ...options, name: invitee }));
   if (named === undefined && !restored) throw argumentInvalid('this file does not name you; add --name with your real name');
   await testBeforeJoining(networkFile, { mustPass: admission !== undefined });
+
   const applicant = named && { ...named, admission };
   const lock = await newLockOf(options, 'New passphrase for this home: ');
   const phrase = restored ? await readPhrase(secretFrom(options.phraseFd, '--phrase-fd', 'Your 24 words: ')) : undefined;
@@ -61,17 +61,19 @@ export async function join(options: JoinOptions, { forShare = false } = {}): Pro
   );
   const created = (await openUnfinishedParticipant(joining)) ?? (await createParticipant(joining)).participant;
   await created.close();
-  addResult<'join'>({ home: options.home, phrase: restored ? null : created.phrase });
+  addResult('join', { home: options.home, phrase: restored ? null : created.phrase });
   if (!restored)
     print('Write these 24 words down and keep them secret. They restore everything that is yours:', '', `  ${created.phrase}`, '');
+
   if (applicant !== undefined && forShare) {
     const { applicationId, admissionProblem } = await withMember(options, (call) => call('identity.apply', applicant));
-    addResult<'join'>({ applicationId });
+    addResult('join', { applicationId });
     if (admissionProblem !== undefined) printError(errorOf(admissionProblem));
     return print(`application ${applicationId}`);
   }
   // Opening the home fetches the latest network file. Companies that have left the network must not receive the application.
   if (applicant !== undefined) return withMember(options, (call) => apply(call, applicant, options.home, restored));
+
   const opened = await openParticipant(joining);
   const participant = await withLatestNetwork(opened, joining, (error) => printMessage(error.message));
   try {
@@ -103,16 +105,16 @@ function requireComparedCode({ kind, network: text }: JoiningFile, typed: string
 
 /** Submits the membership application again. This is needed if `join` could not submit it. */
 export async function applyAgain(options: HomeOptions & ApplicantOptions): Promise<void> {
-  const applicant = applicantOf(options);
+  const applicant = parseApplicant(options);
   await withMember(options, (call) => apply(call, applicant, options.home));
 }
 
 /** Asks for a further role, and enrols it if it is approved. */
 export async function addRole(name: string, options: HomeOptions & { readonly again?: boolean }): Promise<void> {
-  const role = roleOf(name);
+  const role = roleArgument(name);
   await withMember(options, async (call) => {
     const request = await call('identity.addRole', { role, again: options.again });
-    addResult<'identity add-role'>({ ...request, reason: request.reason || null });
+    addResult('identity add-role', request);
     printRoleRequest(request, options.home);
     if ((await call('identity.stored', {})).pseudonyms.length === 0)
       print(`No pseudonym yet: ${commandLine('identity enrol', options.home)}`);
@@ -120,8 +122,8 @@ export async function addRole(name: string, options: HomeOptions & { readonly ag
 }
 
 function printRoleRequest({ role, state, reason, undecided }: RoleRequestView, home: string): void {
-  const adding = `identity add-role ${roleWord(role)}`;
-  print(`role ${roleWord(role)} is ${state}${reason && `: ${reason}`}`);
+  const adding = `identity add-role ${roleLabel(role)}`;
+  print(`role ${roleLabel(role)} is ${state}${reason && `: ${reason}`}`);
   if (undecided.length > 0) print(`No decision yet from: ${undecided.join(', ')}`);
   if (state === 'refused') print(`To ask once more, run: ${commandLine(`${adding} --again`, home)}`);
   if (state === 'pending') print(`After the approval, \`vouchsafe run\` adds the role. Or run: ${commandLine(adding, home)}`);
@@ -132,7 +134,7 @@ export async function showPhrase(options: HomeOptions): Promise<void> {
   const identity = await withDocuments(options, (documents) => documents.load(identityDocument));
   assert(identity !== undefined, 'an open home must have an identity');
   if (identity.phrase === null) throw delegateCannot();
-  addResult<'identity phrase'>({ phrase: identity.phrase });
+  addResult('identity phrase', { phrase: identity.phrase });
   print(identity.phrase);
 }
 
@@ -165,12 +167,12 @@ async function enrolPseudonyms(call: Call, count: number, home: string): Promise
       : `Your starting coins are coming: ${startingCoins} for your first pseudonym.`;
   const { pseudonyms } = await call('identity.enrol', { count }).catch((error: unknown) => {
     if (!isAppError(error, 'CHAIN_INSUFFICIENT_FUNDS')) throw error;
-    addResult<'identity enrol'>({ needCoins: String(error.data.accounts).split(' ') });
+    addResult('identity enrol', { needCoins: String(error.data.accounts).split(' ') });
     if (granted !== null) printMessage(coming);
     printMessage(`When the coins have arrived, run: ${commandLine(`identity enrol --count ${error.data.left}`, home)}`);
     throw error;
   });
-  addResult<'identity enrol'>({ pseudonyms, startingCoins });
+  addResult('identity enrol', { pseudonyms, startingCoins });
   for (const { index, address } of pseudonyms) print(`pseudonym ${index}  ${address}`);
   if (granted !== null) print(coming, `See your balance with: ${commandLine('identity show', home)}`);
   return granted !== null;
@@ -182,13 +184,11 @@ export async function renew(options: HomeOptions & { readonly pseudonym?: string
     const stored = await call('identity.stored', {});
     const first = ownPseudonym(stored, options.pseudonym ?? String(stored.pseudonyms[0]?.index ?? 0));
     const { pseudonyms } = await call('identity.renew', options.pseudonym === undefined ? {} : { pseudonymIndex: first });
-    addResult<'identity renew'>({
-      pseudonyms: pseudonyms.map(({ index, address, expires, isRevoked, isRenewed }) => {
-        const words = isRevoked ? 'revoked' : `${isRenewed ? 'renewed' : 'unchanged'}, expires ${formatSeconds(BigInt(expires))}`;
-        print(`pseudonym ${index}  ${address}  ${words}`);
-        return { index, address, expires: isoTime(expires), revoked: isRevoked, renewed: isRenewed };
-      }),
-    });
+    addResult('identity renew', { pseudonyms });
+    for (const { index, address, expires, isRevoked, isRenewed } of pseudonyms) {
+      const words = isRevoked ? 'revoked' : `${isRenewed ? 'renewed' : 'unchanged'}, expires ${formatSeconds(expires)}`;
+      print(`pseudonym ${index}  ${address}  ${words}`);
+    }
     if (pseudonyms.some(({ isRenewed, isRevoked }) => !isRenewed && !isRevoked))
       print('An enrolment can be renewed only in its last six months.');
   });
@@ -207,8 +207,7 @@ export async function withdraw(options: HomeOptions & { readonly to: string; rea
         onProgress: ({ note }) => note !== undefined && printMessage(`Paying out ${roundedCoins(String(note.wei))} coins to ${to}.`),
       },
     );
-    const coins = formatCoins(BigInt(wei));
-    addResult<'identity withdraw'>({ to, coins, block: blockNumber });
+    addResult('identity withdraw', { to, wei, blockNumber });
     if (blockNumber !== null) print(`${roundedCoins(wei)} coins paid to ${to}, final in block ${blockNumber}`);
     else print(`The market holds nothing for ${stored.pseudonyms.find(({ index }) => index === pseudonymIndex)?.address}.`);
   });
@@ -221,26 +220,29 @@ async function showIdentity(call: Call, ask: Ask, home: string): Promise<void> {
     const { name, payout } = stored.delegate;
     const identity = await ask(() => call('identity.get', {}));
     const roles = identity instanceof AppError ? namesOfRoles(stored.roles) : identity.roles;
-    addResult<'identity show'>({ applicationId: null, state: 'delegate', roles, reason: null });
+    addResult('identity show', { applicationId: null, state: 'delegate', roles, reason: null });
     printFields({ delegate: name, roles: roles.join('+'), 'pays out to': payout });
     if (identity instanceof AppError) throw identity;
     return printPseudonyms(identity, home);
   }
+
   const application = () => call('identity.application', {});
   // The error of a user whose application is missing or unconfirmed must end the command, and `ask` would catch it.
   const status = stored.applicationId === null ? await application() : await ask(application);
   if (status instanceof AppError) {
     const { applicationId, roles } = stored;
-    addResult<'identity show'>({ applicationId, state: null, roles: namesOfRoles(roles), reason: null, error: errorView(status) });
+    addResult('identity show', { applicationId, state: null, roles: namesOfRoles(roles), reason: null });
+    addError(status);
     printFields({ application: String(applicationId), state: `not known. ${status.text.what}`, roles: rolesText(roles) });
   } else {
     const { applicationId, state, roles, reason } = status;
-    addResult<'identity show'>({ applicationId, state, roles: namesOfRoles(roles), reason: reason || null });
+    addResult('identity show', { applicationId, state, roles: namesOfRoles(roles), reason });
     printFields({ application: applicationId, state, roles: rolesText(roles), ...(reason ? { reason } : {}) });
     printCompanies(status);
     if (status.admissionProblem !== undefined) warn(english(status.admissionProblem.what));
   }
-  addResult<'identity show'>({ expires: null, pseudonyms: [] });
+
+  addResult('identity show', { expires: null, pseudonyms: [] });
   if (stored.pseudonyms.length === 0 && (status instanceof AppError || status.state !== 'approved')) return;
   const identity = await ask(() => call('identity.get', {}));
   if (stored.pseudonyms.length === 0) {
@@ -249,22 +251,20 @@ async function showIdentity(call: Call, ask: Ask, home: string): Promise<void> {
       print(`This recovery phrase has enrolled pseudonyms. Restore them with: ${commandLine('identity restore', home)}`);
     else print(`No pseudonym yet: ${commandLine('identity enrol', home)}`);
   } else if (identity instanceof AppError) {
-    addResult<'identity show'>({ pseudonyms: stored.pseudonyms.map((pseudonym) => ({ ...pseudonym, error: errorView(identity) })) });
+    addResult('identity show', { pseudonyms: stored.pseudonyms.map((pseudonym) => ({ ...pseudonym, error: errorFields(identity) })) });
     for (const { index, address } of stored.pseudonyms) print(`pseudonym ${index}  ${address}  coins not known. ${identity.text.what}`);
   } else printPseudonyms(identity, home);
 }
 
 function printPseudonyms({ pseudonyms, isRenewalDue, problem, roleRequest }: IdentityView, home: string): void {
-  const accounts = pseudonyms.map(({ index, address, balance, credit, expires, isRevoked }) => {
-    const [coins, toWithdraw] = [balance, credit].map((wei) => formatCoins(BigInt(wei ?? 0)));
-    return { index, address, coins, toWithdraw, expires: expires === null ? null : isoTime(expires), revoked: isRevoked };
-  });
+  const accounts = pseudonyms.map((account) => ({ ...account, balance: account.balance ?? '0', credit: account.credit ?? '0' }));
+  const expiries = pseudonyms.flatMap(({ expires, isRevoked }) => (isRevoked ? [] : (expires ?? [])));
+  addResult('identity show', { expires: expiries.length === 0 ? null : Math.min(...expiries), pseudonyms: accounts });
+
   for (const { index, address, balance, credit } of pseudonyms)
     print(`pseudonym ${index}  ${address}  ${roundedCoins(balance ?? 0n)} coins, ${roundedCoins(credit ?? 0n)} to withdraw`);
-  const [earliest = null] = accounts.flatMap(({ expires, revoked }) => (revoked ? [] : (expires ?? []))).sort();
-  addResult<'identity show'>({ expires: earliest, pseudonyms: accounts });
   const dateOf = ({ expires, isRevoked }: (typeof pseudonyms)[number]) =>
-    isRevoked ? 'revoked' : `expires  ${expires === null ? 'not known' : formatSeconds(BigInt(expires))}`;
+    isRevoked ? 'revoked' : `expires  ${expires === null ? 'not known' : formatSeconds(expires)}`;
   for (const [date, group] of Map.groupBy(pseudonyms, dateOf))
     print(`${date}  (${group.length === 1 ? 'pseudonym' : 'pseudonyms'} ${group.map(({ index }) => index).join(', ')})`);
   if (roleRequest !== undefined) printRoleRequest(roleRequest, home);
@@ -273,9 +273,7 @@ function printPseudonyms({ pseudonyms, isRenewalDue, problem, roleRequest }: Ide
 }
 
 function printNames(names: readonly NamingView[]): void {
-  addResult<'identity show'>({
-    names: names.map(({ address, name, state, reason }) => ({ address, name, state, reason: reason || null })),
-  });
+  addResult('identity show', { names });
   for (const { pseudonymIndex, delegate, name, state, reason } of names) {
     const holder = delegate === null ? `pseudonym ${pseudonymIndex}` : `delegate ${delegate}`;
     print(`name of ${holder}  ${JSON.stringify(name)}  ${state}${reason && `: ${reason}`}`);
@@ -285,14 +283,14 @@ function printNames(names: readonly NamingView[]): void {
 /** Prints each company's decision on the application, if the network has several authorities. */
 function printCompanies({ needed, companies }: AdmissionView): void {
   if (needed === 1) return;
-  addResult<'identity apply'>({ needed, companies });
+  addResult('identity apply', { needed, companies });
   print(`${needed} of these companies must approve:`);
   for (const { name, state } of companies) print(`  ${(state ?? 'no answer').padEnd(9)}  ${name}`);
 }
 
 /** Validates the applicant's details before a home is created. */
-function applicantOf({ name, contact, roles: names }: ApplicantOptions): RequestOf<'identity.apply'> {
-  const roles = names.map(roleOf);
+function parseApplicant({ name, contact, roles: names }: ApplicantOptions): RequestOf<'identity.apply'> {
+  const roles = names.map(roleArgument);
   const parsed = applicantSchema.omit({ roles: true }).safeParse({ name, contact });
   const place = parsed.error?.issues[0]?.path[0];
   if (place !== undefined) throw argumentInvalid(`--${String(place)} takes one line of visible characters, not too long and not empty`);
@@ -304,7 +302,7 @@ async function apply(call: Call, applicant: RequestOf<'identity.apply'>, home: s
   const { applicationId, state, admissionProblem } = status;
   if (applicant.admission === undefined || state !== 'approved' || restored) printAdmission(status, home, restored);
   else {
-    addResult<'join'>({ applicationId, state });
+    addResult('join', { applicationId, state });
     print(`application ${applicationId} is ${state}, as ${JSON.stringify(applicant.realName)}`);
     await enrolPseudonyms(call, ENROLMENT_BATCH, home);
     print('You are a member.');
@@ -314,7 +312,7 @@ async function apply(call: Call, applicant: RequestOf<'identity.apply'>, home: s
 
 function printAdmission(admission: AdmissionView, home: string, restored: boolean): void {
   const { applicationId, state } = admission;
-  addResult<'identity apply'>({ applicationId, state });
+  addResult('identity apply', { applicationId, state });
   print(`application ${applicationId} is ${state}`);
   printCompanies(admission);
   if (restored) print(`Restore your pseudonyms, datasets and trades with: ${commandLine('identity restore', home)}`);

@@ -8,8 +8,8 @@ import type { RequestOf } from '../../operations/table.ts';
 import { ROWS_READ_MAX, SERIES_READ_MAX, type ViewerOutline, type ViewerSeries, viewerSubject } from '../../operations/viewer.ts';
 import type { Call } from '../../services/member/work/member.ts';
 import { argumentInvalid, endArgument, id32, offerIdArgument, timeArgument, wholeNumber } from '../arguments.ts';
-import { iso } from '../json-views.ts';
-import { addResult, print, printFields, warn } from '../output.ts';
+import { iso } from '../formats.ts';
+import { addResult, alignedRows, print, printFields, warn } from '../output.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
 
 interface ViewOptions extends HomeOptions {
@@ -31,44 +31,50 @@ const MEAN_DIGITS = 10;
 const BUCKETS = 1024;
 
 export async function view(kind: string, id: string, options: ViewOptions): Promise<void> {
-  const whole = subjectOf(kind, id);
+  const whole = parseSubject(kind, id);
   checkFleetOptions(kind, options);
   const count = options.rows === undefined ? null : wholeNumber(options.rows, '--rows', 1, ROWS_READ_MAX);
-  const file = options.out === undefined ? null : await fileOf(options.out, options.decimalComma === true);
+  const file = options.out === undefined ? null : await parseOutputFile(options.out, options.decimalComma === true);
   if (options.period !== undefined && (options.from ?? options.until) !== undefined)
     throw argumentInvalid('--period cannot be used with --from or --until');
+
   await withMember(options, async (call) => {
-    const subjects = whole.kind === 'fleet' ? await machinesOf(call, whole.id, options.machines) : [whole];
+    const subjects = whole.kind === 'fleet' ? await findMachines(call, whole.id, options.machines) : [whole];
     const [subject = whole] = subjects;
     const outline = await describeAll(call, subject, subjects.slice(1));
-    const chosen = options.series === undefined ? outline.series : [...new Set(options.series.flatMap((title) => named(outline, title)))];
-    const range = options.period === undefined ? rangeOf(outline, options) : await showPeriod(call, subject, outline, options.period);
+    const chosen =
+      options.series === undefined ? outline.series : [...new Set(options.series.flatMap((title) => findSeries(outline, title)))];
+    const range = options.period === undefined ? parseRange(outline, options) : await showPeriod(call, subject, outline, options.period);
     const shown = { subject, ...range };
     const table = { ...shown, ...(options.series && { series: chosen.map((series) => series.id) }) };
+
     showRange(outline, shown);
     await showPeriods(call, shown);
     const warnings = await showStatistics(call, subjects, range, chosen);
+
     if (count !== null) {
       const page = await call('viewer.rows', { ...table, offset: 0, count });
       const titles = [...(outline.axis === 'time' ? ['time'] : []), ...chosen.map((series) => nameForPeople(series))];
-      addResult<'view'>({ titles, rows: page.rows, totalRows: page.totalRows });
-      print('', ...aligned([titles, ...page.rows]), `${page.rows.length} of ${page.totalRows} rows`);
+      addResult('view', { titles, rows: page.rows, totalRows: page.totalRows });
+      print('', ...alignedRows([titles, ...page.rows]), `${page.rows.length} of ${page.totalRows} rows`);
       warnings.push(...page.warnings.map(english));
     }
+
     if (file !== null) {
       const written = await call('viewer.export', { ...table, ...file, replaces: false });
-      addResult<'view'>({ file: file.path, totalRows: written.rows });
+      addResult('view', { file: file.path, totalRows: written.rows });
       print('');
       printFields({ file: file.path, rows: written.rows });
       warnings.push(...written.warnings.map(english));
     }
+
     const texts = [...new Set(warnings)];
-    addResult<'view'>({ warnings: texts });
+    addResult('view', { warnings: texts });
     warn(...texts);
   });
 }
 
-function subjectOf(kind: string, id: string): View['subject'] {
+function parseSubject(kind: string, id: string): View['subject'] {
   if (kind === 'dataset') return { kind, id: id32(id, 'dataset') };
   if (kind === 'purchase') return { kind, id: String(offerIdArgument(id)) };
   const subject = viewerSubject.safeParse({ kind, id }).data;
@@ -86,7 +92,7 @@ function checkFleetOptions(kind: string, { machines, rows, out, period }: ViewOp
     throw argumentInvalid('--rows and --out need --machines with one name. "vouchsafe fleet export" writes several machines to one file');
 }
 
-async function machinesOf(call: Call, fleet: string, chosen: readonly string[] | undefined): Promise<View['subject'][]> {
+async function findMachines(call: Call, fleet: string, chosen: readonly string[] | undefined): Promise<View['subject'][]> {
   const byName = new Intl.Collator('en', { numeric: true }).compare;
   const names = chosen ?? (await call('fleet.get', { name: fleet })).machines.map(({ name }) => name).sort(byName);
   return [...new Set(names)].map((machine) => {
@@ -96,7 +102,7 @@ async function machinesOf(call: Call, fleet: string, chosen: readonly string[] |
   });
 }
 
-/** The extent also holds the readings of the `others`, which have the same series. */
+/** Describes `subject`, and widens its time range to cover the `others`, which are machines of the same fleet. */
 async function describeAll(call: Call, subject: View['subject'], others: readonly View['subject'][]): Promise<ViewerOutline> {
   const outline = await call('viewer.describe', { subject });
   let { extent } = outline;
@@ -107,20 +113,20 @@ async function describeAll(call: Call, subject: View['subject'], others: readonl
   return { ...outline, extent };
 }
 
-async function fileOf(out: string, decimalComma: boolean) {
+async function parseOutputFile(out: string, decimalComma: boolean) {
   const { exportFormatOf } = await import('../../adapters/export/export-table.ts');
   requireLocalPath(out);
   return { path: resolve(out), format: exportFormatOf(out, decimalComma) };
 }
 
-function named({ series }: ViewerOutline, title: string): ViewerSeries[] {
+function findSeries({ series }: ViewerOutline, title: string): ViewerSeries[] {
   const found = series.filter((each) => each.title === title || nameForPeople(each) === title);
   if (found.length > 0) return found;
   const titles = series.slice(0, TITLES_NAMED).map((each) => `"${each.title}"`);
   throw argumentInvalid(`there is no series "${title}". The first titles are: ${titles.join(', ') || 'none'}`);
 }
 
-function rangeOf({ axis }: ViewerOutline, options: ViewOptions): Omit<View, 'subject'> {
+function parseRange({ axis }: ViewerOutline, options: ViewOptions): Omit<View, 'subject'> {
   const start = (text: string) => (axis === 'time' ? timeArgument(text, '--from', 'start').atMs : wholeNumber(text, '--from', 1));
   const end = (text: string) => (axis === 'time' ? endArgument(text, '--until') : wholeNumber(text, '--until', 1) + 1);
   const from = options.from === undefined ? null : start(options.from);
@@ -136,7 +142,7 @@ function showRange({ axis, extent }: ViewerOutline, shown: View): void {
   };
   const from = textOf(shown.from ?? extent?.from, 0);
   const until = textOf(shown.to ?? extent?.to, 1);
-  addResult<'view'>({ axis, from, until });
+  addResult('view', { axis, from, until });
   print(extent === null ? 'There are no readings yet.' : `${axis === 'time' ? 'From' : 'Rows'} ${from} to ${until}`);
 }
 
@@ -147,14 +153,14 @@ async function showPeriod(call: Call, subject: View['subject'], outline: ViewerO
   const reason = period.reason && english(period.reason);
   const { cause } = period;
   const series = outline.series.find(({ id }) => id === cause?.series)?.title ?? null;
-  addResult<'view'>({ reason, cause: cause && { ...cause, series, from: iso(cause.from), to: iso(cause.to) } });
+  addResult('view', { reason, cause: cause && { ...cause, series, from: iso(cause.from), to: iso(cause.to) } });
   if (reason !== null) print(reason);
   return { from: period.startMs, to: period.endMs };
 }
 
 async function showPeriods(call: Call, shown: View): Promise<void> {
   const { items } = await call('viewer.periods', shown);
-  addResult<'view'>({ periods: items.map(({ startMs, endMs, ...run }) => ({ start: iso(startMs), end: iso(endMs), ...run })) });
+  addResult('view', { periods: items });
   const byState = [...Map.groupBy(items, ({ state }) => state)];
   const counts = byState.map(([state, runs]) => `${runs.reduce((sum, { count }) => sum + count, 0)} ${state}`);
   if (counts.length > 0) print(`Periods: ${counts.join(', ')}`);
@@ -188,17 +194,11 @@ async function showStatistics(
 ): Promise<string[]> {
   const all = await mapConcurrently(subjects, 1, (subject) => readStatistics(call, { subject, ...range }, chosen));
   const series = all.flatMap((read) => read.series);
-  addResult<'view'>({ series });
+  addResult('view', { series });
   const lines = series.map(({ machine, count, least, mean, greatest, coverage, ...column }) => {
     const figures = [count, least, mean && Number(mean.toPrecision(MEAN_DIGITS)), greatest, coverage === null ? null : `${coverage} %`];
     return [ofMachine(machine, nameForPeople(column)), ...figures.map((figure) => String(figure ?? '-'))];
   });
-  if (lines.length > 0) print('', ...aligned([['series', 'readings', 'least', 'mean', 'greatest', 'coverage'], ...lines]));
+  if (lines.length > 0) print('', ...alignedRows([['series', 'readings', 'least', 'mean', 'greatest', 'coverage'], ...lines]));
   return all.flatMap(({ warnings }) => warnings);
-}
-
-function aligned(rows: readonly (readonly string[])[]): string[] {
-  const widths = (rows[0] ?? []).map((_, place) => rows.reduce((most, row) => Math.max(most, row[place]?.length ?? 0), 0));
-  const padded = (cell: string, place: number) => cell.padEnd(widths[place] ?? 0);
-  return rows.map((row) => row.map(padded).join('  ').trimEnd());
 }

@@ -27,11 +27,11 @@ import type { StoryListener, StoryPlan } from '../../demo/story-parts.ts';
 import { networkFolders, smallestGroups } from '../../services/network/folders.ts';
 import { createNetwork, type NetworkPlan, networkShape } from '../../services/operator/founding/creation.ts';
 import { argumentInvalid, numberArgument, wholeNumber } from '../arguments.ts';
-import { trialView } from '../json-views.ts';
 import { addResult, print, printMessage, setExitCode } from '../output.ts';
 import { stopSignals } from '../stop-signals.ts';
-import { printTrial } from '../trades/trade-words.ts';
-import { chainIdOf } from './network-source.ts';
+import { trialFields } from '../trades/trade-fields.ts';
+import { printTrial } from '../trades/trade-text.ts';
+import { fetchChainId } from './external-chain-id.ts';
 
 const SAMPLE = new URL('../../../resources/sample/machine-temperature.csv', import.meta.url);
 /** The buyer asks for December 2013, which has the sample's lowest and highest readings. */
@@ -64,13 +64,14 @@ interface DemoOptions {
 export async function runDemo(options: DemoOptions): Promise<void> {
   const [low, high, ...more] = options.between.map((bound) => numberArgument(bound, '--between'));
   if (low === undefined || high === undefined || more.length > 0) throw argumentInvalid('--between takes two numbers');
-  const companies = companiesOf(options);
+  const companies = parseCompanyCount(options);
   const folder = options.keep ?? (await mkdtemp(join(tmpdir(), 'vouchsafe-demo-')));
   await writing(folder, () => mkdir(folder, { recursive: true }));
   // This passphrase is for this run only. With --keep it is printed, so the homes can be opened later.
   const passphrase = randomBytes(18).toString('base64url');
   const lock = { passphrase, cost: leastCost };
   const report = new Report();
+
   const services: ChildProcess[] = [];
   const leave = async () => {
     await Promise.all(services.map(stopService));
@@ -86,8 +87,9 @@ export async function runDemo(options: DemoOptions): Promise<void> {
     void leave().finally(() => process.exit(1));
   };
   for (const signal of stopSignals) process.on(signal, interrupted);
+
   try {
-    const data = await dataOf(options, folder);
+    const data = await prepareDataFile(options, folder);
     const plan: StoryPlan = {
       folder,
       lock,
@@ -97,12 +99,13 @@ export async function runDemo(options: DemoOptions): Promise<void> {
       ...(options.data === undefined && companies === 1 ? { latest: SAMPLE_LATEST } : {}),
       ...(options.column === undefined ? {} : { column: options.column }),
     };
-    const network = await networkPlanOf(options, plan, report);
+    const network = await planNetwork(options, plan, report);
     if (companies === 1 && options.companies === undefined) {
       report.stage(0, 'Make the network');
       await createNetwork(network);
       await startServices(services, network.home, passphrase, report);
     }
+
     try {
       if (options.companies !== undefined)
         await playNodes({ folder, lock, operators: new NodeOperators(folder, passphrase, report, services), listener: report });
@@ -111,15 +114,16 @@ export async function runDemo(options: DemoOptions): Promise<void> {
     } catch (error) {
       if (!(error instanceof DataNotFitting)) throw error;
       report.done('dry run: the data does not meet the requirement');
-      addResult<'demo'>({ holds: false, trial: trialView(error.trial.slots) });
+      addResult('demo', { holds: false, trial: trialFields(error.trial.slots) });
       printTrial(error.trial.slots);
       if (options.force) await forceRefusals(plan, error, report);
       else printMessage('', 'Stopped before anything was offered. Use --force to see how the circuit and the contract refuse the data.');
       setExitCode(1);
       return;
     }
+
     report.end();
-    addResult<'demo'>({ holds: true, kept: options.keep === undefined ? null : { folder, passphrase } });
+    addResult('demo', { holds: true, kept: options.keep === undefined ? null : { folder, passphrase } });
     if (options.keep !== undefined) print(`Everything is in ${folder}; the passphrase of its homes is ${passphrase}`);
   } finally {
     await leave();
@@ -127,7 +131,7 @@ export async function runDemo(options: DemoOptions): Promise<void> {
   }
 }
 
-function companiesOf({ authorities = '1', chain, force }: DemoOptions): number {
+function parseCompanyCount({ authorities = '1', chain, force }: DemoOptions): number {
   const count = wholeNumber(authorities, '--authorities');
   if (count === 1) return count;
   if (count < COMPANIES_MIN || count > COMPANIES_MAX) throw argumentInvalid(`--authorities takes ${COMPANIES_MIN} to ${COMPANIES_MAX}`);
@@ -135,12 +139,12 @@ function companiesOf({ authorities = '1', chain, force }: DemoOptions): number {
   return count;
 }
 
-async function networkPlanOf({ chain }: DemoOptions, { folder, lock }: StoryPlan, report: Report): Promise<NetworkPlan> {
+async function planNetwork({ chain }: DemoOptions, { folder, lock }: StoryPlan, report: Report): Promise<NetworkPlan> {
   return {
     home: join(folder, 'network'),
     lock,
     name: 'Demo network',
-    chainId: chain === undefined ? OWN_CHAIN_ID : await chainIdOf(chain),
+    chainId: chain === undefined ? OWN_CHAIN_ID : await fetchChainId(chain),
     groups: smallestGroups,
     proxies: 4,
     threshold: 2,
@@ -152,7 +156,7 @@ async function networkPlanOf({ chain }: DemoOptions, { folder, lock }: StoryPlan
 }
 
 /** Returns the path of the file to sell. With --rows, this function copies the first rows to a new file, and returns that file's path. */
-async function dataOf(options: DemoOptions, folder: string): Promise<string> {
+async function prepareDataFile(options: DemoOptions, folder: string): Promise<string> {
   const source = options.data ?? fileURLToPath(SAMPLE);
   await access(source, constants.R_OK).catch(() => {
     throw argumentInvalid(`the file ${source} cannot be read`);
@@ -216,7 +220,7 @@ class Report implements StoryListener {
         remedy: 'This is a fault of the program: please report it with the output above.',
       });
     this.#checks.push(what);
-    addResult<'demo'>({ checks: this.#checks });
+    addResult('demo', { checks: this.#checks });
     printMessage(`  checked: ${what}`);
   }
 

@@ -3,9 +3,9 @@ import { resolve } from 'node:path';
 import { formatCoins } from '../../base/coins.ts';
 import { english } from '../../base/sentence.ts';
 import type { ReconciliationView, UnpaidView } from '../../operations/reconciliation.ts';
-import { isoTime } from '../json-views.ts';
+import { command } from '../command-hints.ts';
+import { isoOrNull } from '../formats.ts';
 import { addResult, print, printFields, printMessage } from '../output.ts';
-import { command } from '../turns.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
 
 interface ReconcileOptions extends HomeOptions {
@@ -14,15 +14,13 @@ interface ReconcileOptions extends HomeOptions {
   readonly dismiss?: boolean;
 }
 
-export const reconciliationWords: Record<ReconciliationView['state'], string> = {
+export const reconciliationLabels: Record<ReconciliationView['state'], string> = {
   none: 'This home knows of no restore of the network.',
   checking: 'The network was restored from a backup. Trading waits until this home is compared with it.',
   'needs-consent': 'The network was restored from a backup. Trading waits until you accept its older network file.',
   repeating: 'The network was restored from a backup. This home is repeating what the network has lost.',
   done: 'The network was restored from a backup. This home is reconciled with it.',
 };
-
-const timeOf = (ms: number | null) => (ms === null ? null : isoTime(ms / 1000));
 
 export async function reconcile(options: ReconcileOptions): Promise<void> {
   const { view, isOnline } = await withMember(options, async (call) => {
@@ -36,23 +34,16 @@ export async function reconcile(options: ReconcileOptions): Promise<void> {
   });
   const { state, foundAtMs, olderFile, lost, lostOffers, unpaid, obstacle } = view;
   const problem = obstacle && `${english(obstacle.what)} ${english(obstacle.remedy)}`;
-  addResult<'network reconcile'>({
-    state,
-    foundAt: timeOf(foundAtMs),
-    olderFile,
-    lost,
-    lostOffers,
-    unpaid: unpaid.map(({ startMs, endMs, ...facts }) => ({ ...facts, start: timeOf(startMs), end: timeOf(endMs) })),
-    problem,
-  });
-  print(reconciliationWords[state]);
+  addResult('network reconcile', { ...view, problem });
+
+  print(reconciliationLabels[state]);
   if (problem !== null) print(problem);
   if (olderFile !== null) printOlderFile(olderFile, options.home);
   else if (!isOnline && options.accept === undefined)
     printMessage('The chain cannot be read. If the operator has restored the network, pass its network file with --file.');
   if (state !== 'repeating' && state !== 'done') return;
   printFields({
-    noticed: timeOf(foundAtMs) ?? '',
+    noticed: isoOrNull(foundAtMs) ?? '',
     'lost records': lost.dataset,
     'lost requests': lost.request,
     'lost payments': lost.purchase,
@@ -78,6 +69,6 @@ function printOlderFile(file: NonNullable<ReconciliationView['olderFile']>, home
 }
 
 function unpaidLine({ title, datasetId, startMs, endMs, price, owner }: UnpaidView): string {
-  const what = startMs === null ? `dataset ${datasetId}` : `${timeOf(startMs)} to ${timeOf(endMs)}`;
+  const what = startMs === null ? `dataset ${datasetId}` : `${isoOrNull(startMs)} to ${isoOrNull(endMs)}`;
   return `  "${title}"  ${what}  ${price === null ? 'unknown price' : `${formatCoins(BigInt(price))} coins`}  to ${owner ?? 'its owner'}`;
 }

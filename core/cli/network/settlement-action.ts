@@ -1,5 +1,5 @@
 /** Implements `vouchsafe network settlement`. */
-import { formatCoins, roundedCoins } from '../../base/coins.ts';
+import { roundedCoins } from '../../base/coins.ts';
 import { english } from '../../base/sentence.ts';
 import { typedHex } from '../../base/typed-text.ts';
 import { settlementSheet } from '../../operations/statement-sheets.ts';
@@ -7,7 +7,7 @@ import type { SettledMonthView } from '../../operations/statements.ts';
 import { monthPattern, noteLengthMax } from '../../sharing/settlement.ts';
 import { argumentInvalid } from '../arguments.ts';
 import { addEntries, print } from '../output.ts';
-import { checkOut, saveSheet } from '../statement-output.ts';
+import { checkOutOption, saveSheet } from '../statement-output.ts';
 import type { HomeOptions } from '../unlock.ts';
 import { withOperator } from './with-operator.ts';
 
@@ -35,7 +35,8 @@ export async function settlement(options: SettlementOptions): Promise<void> {
   if (note.length > noteLengthMax) throw argumentInvalid(`--note takes at most ${noteLengthMax} characters`);
   if (only === null) throw argumentInvalid(`"${options.member}" is not the id of an application`);
   if (only !== undefined && out === undefined) throw argumentInvalid('--member needs --out');
-  checkOut(out, month);
+  checkOutOption(out, month);
+
   await withOperator(options, async (call) => {
     const wanted = () => call('ownNetwork.settlement', month === undefined ? {} : { month });
     if (member !== undefined && month !== undefined) {
@@ -45,21 +46,15 @@ export async function settlement(options: SettlementOptions): Promise<void> {
       const outside = paid === undefined || line === undefined ? null : { paid: line.owed, note, ...money };
       await call('ownNetwork.markPaid', { month, applicationId: member, outside });
     }
+
     const statements = await wanted();
-    addEntries<'network settlement'>(statements.flatMap(entriesOf));
+    const entries = statements.flatMap((statement) => statement.lines.map((line) => ({ ...statement, ...line })));
+    addEntries('network settlement', entries);
     if (statements.length === 0) print('There is nothing to settle.');
     for (const statement of statements) printStatement(statement);
     if (out === undefined || month === undefined) return;
     const detailed = await call('ownNetwork.statement', { month, ...(only && { applicationId: only }) });
     await saveSheet(out, settlementSheet(detailed, only !== undefined, english, Date.now()));
-  });
-}
-
-function entriesOf({ month, isOver, currency, lines }: SettledMonthView) {
-  return lines.map((line) => {
-    const { applicationId, name, contact, note, money } = line;
-    const figures = Object.fromEntries(amounts.map((amount) => [amount, formatCoins(BigInt(line[amount]))]));
-    return { month, isOver, applicationId, name, contact, ...figures, note, currency, money };
   });
 }
 

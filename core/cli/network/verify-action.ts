@@ -8,7 +8,6 @@ import { say } from '../../base/sentence.ts';
 import { verifyBlock } from '../../services/operator/inspection/block-verification.ts';
 import { readNetworkFile } from '../../sharing/network-file.ts';
 import { argumentInvalid, wholeNumber } from '../arguments.ts';
-import { isoTime } from '../json-views.ts';
 import { addResult, formatSeconds, print, printFields } from '../output.ts';
 
 /** Verifies and prints a block's certificate. */
@@ -21,6 +20,7 @@ export async function verify(options: {
   const height = wholeNumber(options.block, '--block');
   if (height < 1) throw argumentInvalid('--block must be at least 1, because the genesis block has no certificate');
   if (!URL.canParse(options.node)) throw argumentInvalid(`"${options.node}" is not an address such as http://127.0.0.1:17604`);
+
   const document = await readGenesisFile(options.genesis);
   const file = options.network === undefined ? undefined : readNetworkFile(await textFile(options.network, say`the network file`));
   const provider = new ChainProvider([options.node], document.chainId, { authority: file?.network.authority, nodes: file?.network.nodes });
@@ -29,23 +29,21 @@ export async function verify(options: {
     if (verified === null) throw argumentInvalid(`there is no final block ${height} yet`);
     const { hash, block, signers, committee } = verified;
     const { header, transactions } = block;
-    addResult<'verify'>({
+    addResult('verify', {
+      ...header,
       block: height,
       hash,
       final: true,
-      parentHash: header.parentHash,
-      time: isoTime(header.timestampSeconds),
-      epoch: header.epoch,
-      view: header.view,
+      time: header.timestampSeconds,
       transactions: transactions.length,
-      stateRoot: header.stateRoot,
-      signers: signers.map(({ group, keys }) => ({ group: group + 1, keys })),
+      signers,
     });
+
     printFields({
       block: `${height}  ${hash}`,
       final: `yes: ${signers.length} of ${committee.groups} groups signed it, which is a quorum`,
       parent: header.parentHash,
-      time: formatSeconds(BigInt(header.timestampSeconds)),
+      time: formatSeconds(header.timestampSeconds),
       'epoch, view': `${header.epoch}, ${header.view}`,
       transactions: transactions.length,
       'state root': header.stateRoot,

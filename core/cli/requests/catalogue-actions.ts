@@ -16,23 +16,22 @@ import type { Call } from '../../services/member/work/member.ts';
 import { listingNameIn } from '../../sharing/listings/link.ts';
 import { licenceOf } from '../../sharing/trade/terms-of-use.ts';
 import { whileOnline } from '../../sharing/while-online.ts';
-import { addressArgument, argumentInvalid, formatCoins, hexArgument, id32, parseCoins } from '../arguments.ts';
+import { addressArgument, argumentInvalid, hexArgument, id32, parseCoins } from '../arguments.ts';
+import { command } from '../command-hints.ts';
 import {
-  deadlineWords,
-  entryJson,
-  hoursWords,
-  ownListingJson,
+  describeDeadline,
+  describeHours,
+  describeRows,
+  ownListingFields,
   priceLine,
   printBuyers,
   printPromises,
   printTrackRecord,
-  rowWords,
-} from '../listings/listing-words.ts';
+} from '../listings/listing-text.ts';
 import { addEntries, addResult, print, printMessage, warn } from '../output.ts';
 import { type PartyNames, partyNames } from '../party-names.ts';
 import { printProgress } from '../progress.ts';
 import { previewLines } from '../trades/preview-actions.ts';
-import { command } from '../turns.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
 
 const hashOf = (terms: TermsOfUseView) => (terms?.hash ?? null) as Hex | null;
@@ -64,7 +63,8 @@ export async function list(words: readonly string[], options: ListOptions): Prom
     const text = [...listingTexts(entry), entry.priced?.description ?? '', names.of(entry.owner) ?? ''].join(' ').toLowerCase();
     return words.every((word) => text.includes(word.toLowerCase()));
   });
-  addEntries<'catalogue list'>(found.map((entry) => ({ ...entryJson(entry), ownerName: names.of(entry.owner) })));
+  const entries = found.map((entry) => ({ ...entry, priced: entry.priced ?? undefined, ownerName: names.of(entry.owner) }));
+  addEntries('catalogue list', entries);
   const hint = quantity === undefined ? '' : ` The catalogue has these quantities: ${quantities.join(', ') || 'none'}.`;
   if (found.length === 0 && Object.values(filters).some((filter) => filter !== undefined)) print(`No entry passes these filters.${hint}`);
   else if (found.length === 0) print(words.length === 0 ? 'The catalogue is empty.' : 'No entry has these words.');
@@ -75,7 +75,7 @@ export async function list(words: readonly string[], options: ListOptions): Prom
 }
 
 /** Finds what an id or a link names: one of the user's listings, one of its datasets without a price, or another listing. */
-async function named(call: Call, typed: string) {
+async function findListing(call: Call, typed: string) {
   const id = listingNameIn(typed)?.listingId ?? id32(typed, 'dataset');
   const [ofDataset] = (await call('listing.mine', { datasetId: id })).items;
   const own = ofDataset ?? (await call('listing.mine', {})).items.find(({ priced }) => priced.listingId === id);
@@ -92,21 +92,21 @@ async function named(call: Call, typed: string) {
   }
 }
 
-function namesIn(call: Call, { owner, buyers = [] }: { owner: string; buyers?: ListingBuyerView[] }): Promise<PartyNames> {
+function listingPartyNames(call: Call, { owner, buyers = [] }: { owner: string; buyers?: ListingBuyerView[] }): Promise<PartyNames> {
   return partyNames(call, [owner, ...buyers.map(({ buyer }) => buyer)], { refresh: true });
 }
 
 /** Shows a listing, the entry of one of the user's datasets, or the entry that `catalogue add` would make. */
 export async function show(typed: string, options: HomeOptions): Promise<void> {
   await withMember(options, async (call) => {
-    const { own, other, datasetId, entry } = await named(call, typed);
+    const { own, other, datasetId, entry } = await findListing(call, typed);
     const listed = own ?? other;
     if (listed !== undefined) {
-      const names = await namesIn(call, listed);
+      const names = await listingPartyNames(call, listed);
       const trackRecord =
         listed.priced.feed && (await whileOnline(() => call('listing.trackRecord', { listing: listed.priced.link }), null));
-      addResult<'catalogue show'>({
-        ...(own === undefined ? entryJson(listed) : ownListingJson(own, names)),
+      addResult('catalogue show', {
+        ...(own === undefined ? listed : ownListingFields(own, names)),
         ownerName: names.of(listed.owner),
         listed: !listed.priced.ended,
         trackRecord,
@@ -120,8 +120,9 @@ export async function show(typed: string, options: HomeOptions): Promise<void> {
       if (chart) print('', ...previewLines(chart));
       return;
     }
+
     const listing = entry ?? (await call('catalogue.proposal', { datasetId: datasetId as Hex }));
-    addResult<'catalogue show'>({ ...entryJson(listing), datasetId, listed: entry !== null });
+    addResult('catalogue show', { ...listing, datasetId, listed: entry !== null });
     print(entry === null ? 'The dataset is not in the catalogue. If you add it, all members see:' : 'All members see:');
     printListing(listing, options.home);
     if (entry === null) printMessage(`Add it with: ${command(`catalogue add ${datasetId}`, options.home)}`);
@@ -132,7 +133,7 @@ export async function show(typed: string, options: HomeOptions): Promise<void> {
 export async function sales(typed: string, options: HomeOptions): Promise<void> {
   const owner = hexArgument(typed, 20, 'the address of an owner');
   const { paid, buyers, atFault } = await withMember(options, (call) => call('market.pastTrades', { owner }));
-  addResult<'catalogue sales'>({ owner, paid, buyers, atFault });
+  addResult('catalogue sales', { owner, paid, buyers, atFault });
   print(`Paid sales: ${paid}`, `Different buyers: ${buyers}`, `Sales in which the data did not match its record: ${atFault}`);
 }
 
@@ -160,16 +161,16 @@ export async function add(dataset: string, options: AddOptions): Promise<void> {
   )
     throw argumentInvalid('these options need --price; use --price 0 to share the dataset for free');
   const listing = await withMember(options, (call) => call('catalogue.add', { datasetId, title, keywords }));
-  addResult<'catalogue add'>({ ...entryJson(listing), datasetId });
+  addResult('catalogue add', { ...listing, datasetId });
   print('All members now see:');
   printListing(listing, options.home);
 }
 
-/** A new version keeps what the options leave out. Otherwise a new price would publish an unlisted listing. */
+/** Adds or changes a listing. A change keeps the settings that are not given. Otherwise a new price would make an unlisted listing public. */
 async function addPriced(datasetId: Hex, price: string, options: AddOptions): Promise<void> {
   const { conditions: file, keyword, askMe, unlisted, home } = options;
-  const { requirementAsked } = await import('./requirement-options.ts');
-  const promised = file === undefined ? undefined : await requirementAsked({ file, unit: '', minRows: '1', minDays: '0', keyword: [] });
+  const { readRequirement } = await import('./requirement-options.ts');
+  const promised = file === undefined ? undefined : await readRequirement({ file, unit: '', minRows: '1', minDays: '0', keyword: [] });
   const { listed, names } = await withMember(options, async (call) => {
     const [earlier] = (await call('listing.mine', { datasetId })).items;
     const preview = options.preview ?? earlier?.priced.preview ?? 'none';
@@ -188,9 +189,10 @@ async function addPriced(datasetId: Hex, price: string, options: AddOptions): Pr
     } as const;
     const added = await call('listing.add', asked, { onProgress: printProgress });
     await warnOfOriginal(call, datasetId);
-    return { listed: added, names: await namesIn(call, added) };
+    return { listed: added, names: await listingPartyNames(call, added) };
   });
-  addResult<'catalogue add'>(ownListingJson(listed, names));
+
+  addResult('catalogue add', ownListingFields(listed, names));
   print(listed.priced.admits === 'link' ? 'Those who have the link now see:' : 'All members now see:');
   print(names.recordedBy(listed.owner));
   printListing(listed, home);
@@ -211,13 +213,13 @@ async function warnOfOriginal(call: Call, datasetId: Hex): Promise<void> {
 
 export async function remove(typed: string, options: HomeOptions): Promise<void> {
   await withMember(options, async (call) => {
-    const { own, other, ...plain } = await named(call, typed);
+    const { own, other, ...plain } = await findListing(call, typed);
     const listed = own ?? other;
     if (listed !== undefined) await call('listing.end', { listingId: listed.priced.listingId });
     const datasetId = listed === undefined ? (plain.datasetId as Hex) : listed.datasetId;
     if (datasetId !== null && (listed === undefined || (own !== undefined && (await call('catalogue.own', { datasetId })) !== null)))
       await call('catalogue.remove', { datasetId });
-    addResult<'catalogue remove'>({ datasetId, removed: true, ...(listed && { listingId: listed.priced.listingId }) });
+    addResult('catalogue remove', { datasetId, removed: true, ...(listed && { listingId: listed.priced.listingId }) });
     if (listed === undefined) return print('The entry was removed from the catalogue. Your offers are unchanged.');
     print('The listing has ended. Purchases that have begun still finish.');
     printMessage(`Its open offers are taken back while this runs: ${command('run', options.home)}`);
@@ -234,7 +236,7 @@ export async function approve(typed: string, address: string, options: HomeOptio
     const own = [...(await call('listing.mine', {})).items.map(({ priced }) => priced), ...(await call('feed.list', {}))];
     return { listingId: listing, admits: own.find((each) => each.listingId === listing)?.admits };
   });
-  addResult<'catalogue approve'>({ listingId, buyer, approved });
+  addResult('catalogue approve', { listingId, buyer, approved });
   print(approved ? 'The buyer may buy this listing.' : 'The buyer gets no more offers for this listing.');
   if (!approved && admits !== undefined) printMessage(english(refusalEffect(admits)));
   printMessage(`This takes effect while this runs: ${command('run', options.home)}`);
@@ -245,9 +247,7 @@ export async function deposits(options: HomeOptions & { readonly limit?: string 
   const found = await withMember(options, (call) =>
     limit === undefined ? call('listing.deposits', {}) : call('listing.limitDeposits', { limit }),
   );
-  const limitCoins = formatCoins(BigInt(found.limit));
-  const lockedCoins = formatCoins(BigInt(found.locked));
-  addResult<'catalogue deposits'>({ ...found, limitCoins, lockedCoins });
+  addResult('catalogue deposits', found);
   print(`Offers for your listings and feeds hold ${roundedCoins(found.locked)} coins as deposits.`);
   print(`The limit is ${roundedCoins(found.limit)} coins.`);
 }
@@ -261,8 +261,8 @@ export async function setTerms(
   const own = file === undefined ? null : await textFile(file, verbatim('the terms of use'));
   const asked = { datasetId: id32(dataset, 'dataset'), text: licence === undefined ? own : licences[licence] };
   const terms = hashOf(await withMember(options, (call) => call('terms.attach', asked)));
-  addResult<'terms set'>({ terms });
-  print(termsWords(terms, home));
+  addResult('terms set', { terms });
+  print(describeTerms(terms, home));
   printMessage(
     'Existing offers keep their old terms. If the dataset is in the catalogue, run `catalogue add` again to show the new terms.',
   );
@@ -276,17 +276,17 @@ export async function showTerms(typed: string, options: HomeOptions): Promise<vo
       throw error;
     });
     const text = hash === null ? null : (await call('terms.text', { hash })).text;
-    addResult<'terms show'>({ terms: hash, text });
-    print(...(text ?? termsWords(null, options.home)).split('\n'));
+    addResult('terms show', { terms: hash, text });
+    print(...(text ?? describeTerms(null, options.home)).split('\n'));
   });
 }
 
-export function termsWords(hash: Hex | null, home: string): string {
+export function describeTerms(hash: Hex | null, home: string): string {
   if (hash === null) return 'No terms of use.';
   return `Terms of use: ${licenceOf(hash) ?? "the owner's own"}. Read them with: ${command(`terms show ${hash}`, home)}`;
 }
 
-export function extentWords({ rows, period }: Extent): string {
+export function describeExtent({ rows, period }: Extent): string {
   return `${rows} ${rows === 1 ? 'row' : 'rows'}${period === null ? '' : `, ${period[0]} to ${period[1]}`}`;
 }
 
@@ -294,20 +294,20 @@ function printListing(listing: ListingView & { readonly priced?: PricedView | nu
   const { title, columns, moreColumns, keywords, terms, priced } = listing;
   const names = columns.map(nameForPeople);
   const lines = [
-    `${title}: ${priced?.feed ? 'a feed' : extentWords(listing)}`,
+    `${title}: ${priced?.feed ? 'a feed' : describeExtent(listing)}`,
     ...(priced ? [priceLine(priced)] : []),
     ...(priced?.sampleMs ? [`Sampling: about one row every ${Number((priced.sampleMs / 1000).toPrecision(3))} s`] : []),
     ...(priced?.feed
       ? [
-          `Rows: ${rowWords(priced.feed)}`,
-          `Working hours: ${hoursWords(priced.feed)}`,
-          `Deadline: ${deadlineWords(priced.recordWithinSeconds)}`,
+          `Rows: ${describeRows(priced.feed)}`,
+          `Working hours: ${describeHours(priced.feed)}`,
+          `Deadline: ${describeDeadline(priced.recordWithinSeconds)}`,
         ]
       : []),
     ...(priced?.description ? priced.description.split('\n').map((line) => `> ${line}`) : []),
     `Columns: ${names.join(', ')}${moreColumns === 0 ? '' : ` and ${moreColumns} more`}`,
     ...(keywords.length === 0 ? [] : [`Keywords: ${keywords.join(', ')}`]),
-    termsWords(hashOf(terms), home),
+    describeTerms(hashOf(terms), home),
   ];
   for (const line of lines) print(`  ${line}`);
 }

@@ -8,33 +8,34 @@ import { trySample } from '../../proofs/conditions/sample-trial.ts';
 import { isMet } from '../../proofs/conditions/trial.ts';
 import type { Requirement } from '../../proofs/conditions/words.ts';
 import type { Call } from '../../services/member/work/member.ts';
-import { argumentInvalid, id32, timeInWords } from '../arguments.ts';
-import { trialView } from '../json-views.ts';
+import { argumentInvalid, describeTime, id32 } from '../arguments.ts';
+import { command } from '../command-hints.ts';
 import { ownPseudonym } from '../member/person-actions.ts';
 import { addEntries, addResult, print, printMessage, setExitCode } from '../output.ts';
 import { printProgress } from '../progress.ts';
-import { notNeeded, printMisread, printTrial, requirementLine } from '../trades/trade-words.ts';
-import { printBeforeFirstTrade } from '../trades/trust-words.ts';
-import { command } from '../turns.ts';
+import { trialFields } from '../trades/trade-fields.ts';
+import { notNeeded, printMisread, printTrial, requirementLine } from '../trades/trade-text.ts';
+import { printBeforeFirstTrade } from '../trades/trust-text.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
 import * as version1 from '../version-1/commands.ts';
 import {
   type ConditionOptions,
   type PublishOptions,
+  parseTerms,
   printConditions,
   printTerms,
-  requirementAsked,
-  termsAsked,
+  readRequirement,
 } from './requirement-options.ts';
 
-export const closedWords = 'This request gets no more offers, because its market closed when the PKG was split. Publish a new request.';
+export const marketClosedNotice =
+  'This request gets no more offers, because its market closed when the PKG was split. Publish a new request.';
 
 export async function publish(options: PublishOptions): Promise<void> {
   await withMember(options, async (call) => {
-    const words = await requirementAsked(options);
+    const words = await readRequirement(options);
     const pseudonymIndex = ownPseudonym(await call('identity.stored', {}), options.pseudonym);
-    const { requestId, terms, lacksCoins } = await draft(call, { words, pseudonymIndex, ...termsAsked(options), draft: true });
-    addResult<'request publish'>({ requestId, checkOnDelivery: terms.checkOnDelivery === true });
+    const { requestId, terms, lacksCoins } = await draft(call, { words, pseudonymIndex, ...parseTerms(options), draft: true });
+    addResult('request publish', { requestId, checkOnDelivery: terms.checkOnDelivery === true });
     print(`requirement ${requestId}`);
     printConditions(words);
     printTerms(terms, words);
@@ -54,7 +55,7 @@ async function draft(call: Call, asked: RequestOf<'requirement.publish'>) {
     return await call('requirement.publish', asked);
   } catch (error) {
     if (!isAppError(error, 'EXCLUSIVITY_TOO_SHORT')) throw error;
-    const deadline = timeInWords(Number(error.data.deadline) * 1000);
+    const deadline = describeTime(Number(error.data.deadline) * 1000);
     throw argumentInvalid(`--exclusive-until must be after the request's deadline, which is ${deadline}`);
   }
 }
@@ -69,9 +70,9 @@ export async function resume(typed: string, options: HomeOptions): Promise<void>
 async function finish(call: Call, typed: string, home: string): Promise<void> {
   const view = await call('requirement.continue', { requestId: id32(typed, 'request') }, { onProgress: printProgress });
   const { requestId, publishedInBlock: block } = view;
-  addResult<'request continue'>({ requestId, state: block === null ? view.state : 'published', block });
+  addResult('request continue', { requestId, state: block === null ? view.state : 'published', block });
   if (block === null) return;
-  if (view.marketClosed) return printMessage(closedWords);
+  if (view.marketClosed) return printMessage(marketClosedNotice);
   print(`Open since block ${block}. Owners can now make offers. List them with: ${command(`request offers ${typed}`, home)}`);
 }
 
@@ -88,7 +89,7 @@ export async function list(options: HomeOptions): Promise<void> {
           requirement: words as Requirement,
           ...(marketClosed && { marketClosed }),
         }));
-      addEntries<'request list'>(entries);
+      addEntries('request list', entries);
       if (entries.length === 0)
         print(
           `No request yet. Publish one with: ${command('request publish --column NAME --between LOW HIGH --price COINS', options.home)}`,
@@ -96,7 +97,7 @@ export async function list(options: HomeOptions): Promise<void> {
       for (const { requestId, state, requirement, marketClosed } of entries) {
         print(`${requestId}  ${state.padEnd(9)}  ${requirementLine(requirement)}`);
         printMisread(requirement);
-        if (marketClosed) print(`  ${closedWords}`);
+        if (marketClosed) print(`  ${marketClosedNotice}`);
       }
     }),
   );
@@ -104,9 +105,9 @@ export async function list(options: HomeOptions): Promise<void> {
 
 /** Checks that some data can meet the conditions, and that each sample file does. Publishes nothing. */
 export async function check(options: HomeOptions & ConditionOptions & { readonly sample?: readonly string[] }): Promise<void> {
-  const words = await requirementAsked(options);
+  const words = await readRequirement(options);
   const { problem } = await withMember(options, (call) => call('requirement.check', { words }));
-  addResult<'request check'>({ possible: problem === null, problem: problem && english(problem), requirement: words });
+  addResult('request check', { possible: problem === null, problem, requirement: words });
   printConditions(words);
   print(problem === null ? 'Data can meet these conditions. Nothing was published.' : english(problem));
   if (problem !== null) setExitCode(1);
@@ -119,25 +120,25 @@ async function checkSamples(words: Requirement, files: readonly string[]): Promi
   for (const file of files) {
     const tried = trySample(words, await readSample(file));
     const holds = isMet(tried);
-    samples.push({ file, holds, trial: trialView(tried) });
+    samples.push({ file, holds, trial: trialFields(tried) });
     print(`${file} ${holds ? 'meets' : 'does not meet'} the conditions:`);
     printTrial(tried, false, false);
     if (!holds) setExitCode(1);
   }
-  addResult<'request check'>({ samples });
+  addResult('request check', { samples });
 }
 
 export async function close(typed: string, options: HomeOptions): Promise<void> {
   const requestId = id32(typed, 'request');
   await withMember(options, (call) => call('requirement.close', { requestId }));
-  addResult<'request close'>({ requestId, closed: true });
+  addResult('request close', { requestId, closed: true });
   print('The request is closed. Its open offers can no longer be bought. Purchases that have begun go on.');
 }
 
 export async function discard(typed: string, options: HomeOptions): Promise<void> {
   const requestId = id32(typed, 'request');
   await withMember(options, (call) => call('requirement.discard', { requestId }));
-  addResult<'request discard'>({ requestId, discarded: true });
+  addResult('request discard', { requestId, discarded: true });
   print('The draft was deleted. It was never published.');
 }
 

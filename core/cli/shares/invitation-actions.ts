@@ -12,14 +12,14 @@ import type { Call } from '../../services/member/work/member.ts';
 import { type Invitation, readInvitation } from '../../sharing/listings/invitation.ts';
 import { readNetworkFile } from '../../sharing/network-file.ts';
 import { argumentInvalid, hexArgument, parseCoins, wholeNumber } from '../arguments.ts';
-import { nameOf } from '../feeds/feed-options.ts';
+import { shellWord } from '../command-hints.ts';
+import { nameArgument } from '../feeds/feed-options.ts';
 import { join } from '../member/person-actions.ts';
 import { addResult, print, printMessage, setExitCode, warn } from '../output.ts';
-import { type DestinationOptions, destinationIn, keepDaysWarning } from '../subscriptions/destination.ts';
-import { shellWord } from '../turns.ts';
+import { type DestinationOptions, keepDaysWarning, parseDestination } from '../subscriptions/destination.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
 import { invitationPath } from './share-actions.ts';
-import { invitationJson, printInvitation } from './share-output.ts';
+import { printInvitation } from './share-output.ts';
 
 type TextOption = 'price' | 'budget' | 'terms' | 'pseudonym' | 'name' | 'networkCode' | 'delegate' | 'out';
 
@@ -40,16 +40,19 @@ export async function accept(file: string, options: AcceptOptions): Promise<void
     budget: budget === undefined ? undefined : String(parseCoins(budget, '--budget')),
     terms: terms === undefined ? undefined : hexArgument(terms, 32, 'the hash of terms of use'),
   };
+
   if (delegate !== undefined) return withMember(options, (call) => handOver(call, { invitation }, options));
   const hadHome = await HomeStore.exists(home);
   if (!hadHome) await joinNetwork(file, invited, options);
+
   await withMember(options, async (call) => {
-    let view = await call('invitation.accept', { invitation, pseudonymIndex, ...consent, ...(await destinationIn(options)) });
+    let view = await call('invitation.accept', { invitation, pseudonymIndex, ...consent, ...(await parseDestination(options)) });
     // Only now is it known that the invitation is for the home's network.
     if (hadHome && view.state === 'joining' && invited.admission !== undefined) {
       await call('identity.addAdmission', { admission: invited.admission });
       view = await call('invitation.consent', { shareId: view.shareId, ...consent });
     }
+
     let shown: string | null = null;
     const attempt = async () => {
       const message = waitingMessage(view);
@@ -59,7 +62,8 @@ export async function accept(file: string, options: AcceptOptions): Promise<void
       return isPending(view) ? undefined : true;
     };
     if (forMs > 0 && isPending(view)) await poll(attempt, { everyMs: 500, mostMs: 3000, forMs });
-    addResult<'share accept'>(invitationJson(view));
+
+    addResult('share accept', { ...view, side: 'partner' });
     printInvitation(view, home);
     if (options.keepDays) warn(keepDaysWarning);
     if (view.obstacle !== null || ['needs-role', 'needs-consent', 'ended'].includes(view.state)) setExitCode(1);
@@ -101,12 +105,12 @@ async function handOver(call: Call, asked: RequestOf<'invitation.accept'>, optio
   await writeFileAtomically(path, utf8(invitation));
   // A home that has asked for the share itself goes on receiving it.
   if (code === null) await call('invitation.remove', { shareId });
-  addResult<'share accept'>({ shareId, file: path });
+  addResult('share accept', { shareId, file: path });
   print(`In the home of the delegate "${delegate.name}", run: vouchsafe share accept ${shellWord(path)}`);
 }
 
 export async function leave(typed: string, options: HomeOptions): Promise<void> {
-  await withMember(options, (call) => call('invitation.remove', { shareId: nameOf(typed) }));
-  addResult<'share leave'>({ removed: true });
+  await withMember(options, (call) => call('invitation.remove', { shareId: nameArgument(typed) }));
+  addResult('share leave', { removed: true });
   print('No more data of this share arrives. You keep what was delivered.');
 }

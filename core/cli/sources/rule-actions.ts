@@ -7,9 +7,9 @@ import type { PreviewView, RuleView } from '../../operations/machines.ts';
 import type { RequestOf } from '../../operations/table.ts';
 import type { Call } from '../../services/member/work/member.ts';
 import { argumentInvalid, wholeNumber } from '../arguments.ts';
-import { iso } from '../json-views.ts';
+import { shellWord } from '../command-hints.ts';
+import { iso } from '../formats.ts';
 import { addResult, print, warn } from '../output.ts';
-import { shellWord } from '../turns.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
 import { withConnection } from './machine-options.ts';
 import { ruleText } from './source-output.ts';
@@ -33,12 +33,13 @@ interface RuleOptions extends HomeOptions {
 
 export async function rule(name: string, options: RuleOptions): Promise<void> {
   const seconds = wholeNumber(options.wait, '--wait', 1, 86_400);
-  const changes = changesOf(options);
+  const changes = parseRuleChanges(options);
   const hasChanges = Object.keys(changes).length > 0;
   if (options.remove && (hasChanges || options.dryRun)) throw argumentInvalid('--remove takes no fields and no --dry-run');
   if (options.remove) return remove(name, options);
   const saved = hasChanges && !options.dryRun;
   if (!options.test && !saved) throw argumentInvalid('--no-test needs a field to save, and no --dry-run');
+
   await withMember(options, async (call) => {
     const { machine, kind, rules } = await call('source.get', { name });
     const ruleAt = (match: string) => ({ ...ruleToEdit(rules, match), ...changes });
@@ -53,9 +54,11 @@ export async function rule(name: string, options: RuleOptions): Promise<void> {
       options.test && kind !== 'influx'
         ? await withConnection(call, { to: { source: name }, access: {} }, options.home, tryRule)
         : { match: options.for, fields: [], messages: [] };
+
     const rule = ruleAt(preview.match);
     if (saved) await call('source.change', { name, rules: withRule(rules, rule) });
-    addResult<'source rule'>({ rule, saved, fields: preview.fields, messages: preview.messages.map(messageJson) });
+    addResult('source rule', { rule, saved, fields: preview.fields, messages: preview.messages });
+
     printPreview(preview);
     if (saved) print(`The rule was saved, and applies to further readings: ${ruleText(rule)}`);
     else if (hasChanges) print('Nothing was saved. If this is right, repeat the command without --dry-run.');
@@ -76,12 +79,12 @@ async function remove(name: string, options: RuleOptions): Promise<void> {
     if (!rules.some(({ match }) => match === rule.match)) throw argumentInvalid('--for names none of the rules that `source show` lists');
     await call('source.change', { name, rules: withRule(rules, rule) });
   });
-  addResult<'source rule'>({ rule, saved: true, fields: [], messages: [] });
+  addResult('source rule', { rule, saved: true, fields: [], messages: [] });
   print('The rule was removed.');
 }
 
 /** A field that is `auto` becomes undefined, which takes it out of the rule. */
-function changesOf({ timeField, sensorField, qualityField, good, lists, sampleRate }: RuleOptions): Omit<RuleView, 'match'> {
+function parseRuleChanges({ timeField, sensorField, qualityField, good, lists, sampleRate }: RuleOptions): Omit<RuleView, 'match'> {
   const named = <Value>(value: Value) => (String(value) === 'auto' ? undefined : value);
   const changes: Omit<RuleView, 'match'> = {};
   if (timeField !== undefined) changes.time = named(timeField);
@@ -107,15 +110,6 @@ async function firstMessages(call: Call, request: RequestOf<'source.preview'>, s
     consequence: 'Nothing was changed.',
     remedy: 'Check the name, or wait longer with --wait. To save a rule without a message, give its topic with --for, and add --no-test.',
   });
-}
-
-function messageJson({ arrivalMs, text, readings, setAside }: PreviewView['messages'][number]) {
-  return {
-    arrivedAt: iso(arrivalMs),
-    text,
-    readings: readings.map(({ atMs, ...reading }) => ({ ...reading, at: iso(atMs) })),
-    setAside: setAside.map(({ series, why }) => ({ series, why: english(why) })),
-  };
 }
 
 function printPreview({ fields, messages }: PreviewView): void {

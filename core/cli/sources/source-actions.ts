@@ -5,14 +5,21 @@ import { english } from '../../base/sentence.ts';
 import { matches } from '../../operations/page.ts';
 import type { SourceView } from '../../operations/sources.ts';
 import { argumentInvalid, wholeNumber } from '../arguments.ts';
-import { healthWords } from '../health-words.ts';
-import { iso } from '../json-views.ts';
+import { command, shellWord } from '../command-hints.ts';
+import { isoOrNull } from '../formats.ts';
+import { describeHealth } from '../health-text.ts';
 import { addEntries, addResult, print, printFields } from '../output.ts';
-import { command, shellWord } from '../turns.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
-import { timeOf } from './machine-actions.ts';
-import { accessOf, type ChoiceOptions, choiceOf, filesOf, isUrl, timeFieldOf, withConnection } from './machine-options.ts';
-import { printGaps, printProblems, printTrouble, ruleText, sourceJson } from './source-output.ts';
+import {
+  type ChoiceOptions,
+  isUrl,
+  parseKeyPair,
+  parseMachineChoice,
+  parseTimeField,
+  readAccess,
+  withConnection,
+} from './machine-options.ts';
+import { printGaps, printProblems, printTrouble, ruleText, sourceFields } from './source-output.ts';
 
 interface AddOptions extends ChoiceOptions {
   readonly preset?: string;
@@ -34,20 +41,22 @@ export async function add(name: string, address: string, options: AddOptions): P
     name,
     url,
     preset,
-    ...choiceOf(options),
-    timeField: timeFieldOf(options) ?? undefined,
+    ...parseMachineChoice(options),
+    timeField: parseTimeField(options) ?? undefined,
     keepDays: keepDays === undefined ? undefined : wholeNumber(keepDays, '--keep-days', 1, 36_500),
     keepBytes: keepMb === undefined ? undefined : wholeNumber(keepMb, '--keep-mb', 1, 1e7) * 1e6,
   };
+
   const isMachine = (await kindAt(url))?.explore !== undefined;
   if (!isMachine) refuseLogin(options);
-  const [access, tls] = isMachine ? [await accessOf(options), undefined] : [undefined, filesOf(options)];
+  const [access, tls] = isMachine ? [await readAccess(options), undefined] : [undefined, parseKeyPair(options)];
   const source = await withMember(options, (call) =>
     access === undefined || !options.test
       ? call('source.add', { ...request, access, tls })
       : withConnection(call, { to: { url }, access }, home, ({ connectionId }) => call('source.add', { ...request, connectionId })),
   );
-  addResult<'source add'>({ ...sourceJson(source, options.home), token: source.token });
+
+  addResult('source add', sourceFields(source, options.home));
   print(`The source ${source.name} was added: ${source.address}`);
   printToken(source);
   printTrouble(source, options.home);
@@ -63,10 +72,10 @@ export async function change(name: string, options: ChangeOptions): Promise<void
   if (options.all && options.pick !== undefined) throw argumentInvalid('give --all or --pick, but not both');
   const { address } = options;
   const url = address === undefined || isUrl(address) ? address : resolve(address);
-  const request = { name, url, ...choiceOf(options), ...(options.all && { picks: [] }), timeField: timeFieldOf(options) };
-  const access = await accessOf(options);
+  const request = { name, url, ...parseMachineChoice(options), ...(options.all && { picks: [] }), timeField: parseTimeField(options) };
+  const access = await readAccess(options);
   const source = await withMember(options, async (call) => {
-    const tls = filesOf(options);
+    const tls = parseKeyPair(options);
     if ((url !== undefined || tls !== undefined) && (await call('source.get', { name })).machine === null) {
       refuseLogin(options);
       return call('source.change', { ...request, tls });
@@ -76,18 +85,19 @@ export async function change(name: string, options: ChangeOptions): Promise<void
       call('source.change', { ...request, connectionId }),
     );
   });
-  addResult<'source change'>(sourceJson(source, options.home));
+  addResult('source change', sourceFields(source, options.home));
   print(`The source ${source.name} was changed. Its readings stay.`);
   printTrouble(source, options.home);
 }
 
 export async function list(options: HomeOptions): Promise<void> {
   const sources = await withMember(options, (call) => call('source.list', {}));
-  addEntries<'source list'>(sources.map((source) => sourceJson(source, options.home)));
+  const entries = sources.map((source) => sourceFields(source, options.home));
+  addEntries('source list', entries);
   if (sources.length === 0) print('There are no sources.');
   for (const { name, state, address, series, readings, obstacle, health } of sources) {
     print(`${name}  ${state}  ${address}  ${series} series, ${readings} readings`);
-    print(`  ${healthWords(health)}`);
+    print(`  ${describeHealth(health)}`);
     if (obstacle !== null && health.cause === 'not-running') print(`  ${english(obstacle.what)}`);
   }
 }
@@ -96,18 +106,16 @@ export async function show(name: string, words: readonly string[], options: Home
   const [source, { items }] = await withMember(options, (call) =>
     Promise.all([call('source.get', { name }), call('source.series', { name, search: words.join(' ') })]),
   );
-  addResult<'source show'>({
-    ...sourceJson(source, options.home),
-    series: items.map(({ lastMs, ...series }) => ({ ...series, lastAt: iso(lastMs) })),
-  });
+  addResult('source show', { ...sourceFields(source, options.home), seriesList: items });
+
   printFields({
     Source: source.name,
     Address: source.address,
     ...(source.machine && machineFields(source.machine)),
     State: source.problems.some(({ isOpen }) => isOpen) ? `${source.state}, with open questions` : source.state,
-    Health: healthWords(source.health),
-    Readings: source.readings === 0 ? 'none' : `${source.readings}, from ${timeOf(source.firstMs)} to ${timeOf(source.lastMs)}`,
-    'Last arrival': timeOf(source.lastArrivalMs) ?? 'none',
+    Health: describeHealth(source.health),
+    Readings: source.readings === 0 ? 'none' : `${source.readings}, from ${isoOrNull(source.firstMs)} to ${isoOrNull(source.lastMs)}`,
+    'Last arrival': isoOrNull(source.lastArrivalMs) ?? 'none',
     Journal: `${Math.ceil(source.bytes / 1e6)} MB of ${source.keepBytes / 1e6} MB, kept for ${source.keepDays} days`,
   });
   print(...source.facts.map(english));
@@ -116,7 +124,7 @@ export async function show(name: string, words: readonly string[], options: Home
   for (const { reason, count } of source.setAside) print(`${count} set aside: ${english(reason)}`);
   if (items.length > 0) print('');
   for (const { name, last, unit, lastMs, readings } of items.slice(0, SERIES_PRINTED))
-    print(`${shellWord(name)}  ${last}${unit === null ? '' : ` ${unit}`}  at ${timeOf(lastMs)}, ${readings} readings`);
+    print(`${shellWord(name)}  ${last}${unit === null ? '' : ` ${unit}`}  at ${isoOrNull(lastMs)}, ${readings} readings`);
   if (items.length > SERIES_PRINTED) print(`There are ${items.length - SERIES_PRINTED} more series. Add words to search for them.`);
   printGaps(source);
   const found = source.problems.filter(({ series }) => matches(words.join(' '), series ?? ''));
@@ -127,14 +135,14 @@ export async function show(name: string, words: readonly string[], options: Home
 
 export async function token(name: string, options: HomeOptions): Promise<void> {
   const source = await withMember(options, (call) => call('source.renewToken', { name }));
-  addResult<'source token'>({ ...sourceJson(source, options.home), token: source.token });
+  addResult('source token', sourceFields(source, options.home));
   if (source.token === null) print('This source has no token.');
   printToken(source);
 }
 
 export async function remove(name: string, options: HomeOptions): Promise<void> {
   await withMember(options, (call) => call('source.remove', { name }));
-  addResult<'source remove'>({ name, removed: true });
+  addResult('source remove', { name, removed: true });
   print('The source was removed, and its readings were deleted.');
 }
 

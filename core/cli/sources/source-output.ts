@@ -1,74 +1,45 @@
-/** Prints a source as JSON, and its problems with the commands that mend them. */
+/** Prints a source's problems with the commands that mend them, its gaps and its rules. */
 import { english } from '../../base/sentence.ts';
 import { holdsFileBack } from '../../dataset/readings/readings.ts';
 import type { RuleView } from '../../operations/machines.ts';
 import type { ProblemView, SourceView } from '../../operations/sources.ts';
-import { healthJson } from '../health-words.ts';
-import { blockingErrorJson, iso } from '../json-views.ts';
+import { command, shellWord } from '../command-hints.ts';
+import { iso } from '../formats.ts';
 import { print, warn } from '../output.ts';
-import { command, shellWord } from '../turns.ts';
-import { timeOf } from './machine-actions.ts';
 
 const PROBLEMS_PRINTED = 3;
 const GAPS_PRINTED = 10;
 
-export function sourceJson(view: SourceView, home: string) {
-  const { address, hasTls, machine, series, firstMs, lastMs, lastArrivalMs, ...source } = view;
-  return {
-    ...source,
-    url: address,
-    tls: hasTls,
-    machine: machine && machineJson(machine),
-    seriesCount: series,
-    firstAt: timeOf(firstMs),
-    lastAt: timeOf(lastMs),
-    lastArrivalAt: timeOf(lastArrivalMs),
-    setAside: source.setAside.map(({ reason, count }) => ({ reason: english(reason), count })),
-    obstacle: blockingErrorJson(source.obstacle),
-    health: healthJson(source.health),
-    problems: source.problems.map((problem) => problemJson(view, problem, home)),
-    gaps: source.gaps.map(({ fromMs, toMs, why, ...gap }) => ({ ...gap, from: iso(fromMs), to: iso(toMs), why: english(why) })),
-    facts: source.facts.map(english),
-  };
+/** Adds to each problem the command that mends it, for JSON. */
+export function sourceFields<Source extends SourceView>(source: Source, home: string) {
+  const problems = source.problems.map((problem) => {
+    const repair = findRepair(source, problem);
+    return { ...problem, command: repair && command(repair.words, home) };
+  });
+  return { ...source, problems };
 }
 
-function machineJson({ historyFromMs, ...machine }: NonNullable<SourceView['machine']>) {
-  return { ...machine, historyFrom: timeOf(historyFromMs) };
-}
-
-function problemJson(source: SourceView, problem: ProblemView, home: string) {
-  const { lastMs, why, step, ...rest } = problem;
-  const words = repairOf(source, problem)?.words;
-  return {
-    ...rest,
-    lastAt: iso(lastMs),
-    why: english(why),
-    step: step === null ? null : english(step),
-    command: words === undefined ? null : command(words, home),
-  };
-}
-
-/** A machine chooses the names, so none may be taken for an option or a home folder. */
+/** Formats an option. A machine chooses the values, so one that begins with `-` or `~` is joined with `=` to keep it literal. */
 const option = (flag: string, value: string) => `${flag}${/^[-~]/.test(value) ? '=' : ' '}${shellWord(value)}`;
 
 const seriesOption = (series: string | null) => (series === null ? '' : ` ${option('--series', series)}`);
 
-function answerWords({ name }: SourceView, { code, series }: ProblemView, answer: 'keep' | 'split' | 'replace'): string {
+function answerCommand({ name }: SourceView, { code, series }: ProblemView, answer: 'keep' | 'split' | 'replace'): string {
   return `source answer ${shellWord(name)} ${answer} --problem ${code}${seriesOption(series)}`;
 }
 
 /** Returns the command that mends an open problem, if there is one. */
-function repairOf(source: SourceView, problem: ProblemView): { label: string; words: string } | null {
+function findRepair(source: SourceView, problem: ProblemView): { label: string; words: string } | null {
   const { action, series } = problem;
   if (action === null || !problem.isOpen) return null;
   const name = shellWord(source.name);
   const which = seriesOption(series);
   if (problem.code === 'replaced') return { label: 'Stop continuing', words: `source continue ${name}${which} --undo` };
-  if (problem.code === 'same-stretch') return { label: 'They are other sensors', words: answerWords(source, problem, 'split') };
+  if (problem.code === 'same-stretch') return { label: 'They are other sensors', words: answerCommand(source, problem, 'split') };
   if (action === 'rule' && source.machine === null)
     return { label: 'Name the good codes', words: `source rule ${name} ${option('--for', series ?? '#')} --good CODES` };
   const repairs = {
-    answer: { label: 'Split the series', words: answerWords(source, problem, 'split') },
+    answer: { label: 'Split the series', words: answerCommand(source, problem, 'split') },
     rebirth: { label: 'Allow the request', words: `source change ${name} --rebirth --no-test` },
     pick: { label: 'See the values', words: `source browse ${name}` },
     rule: series && { label: 'See the messages and choose', words: `source rule ${name} ${option('--for', series)}` },
@@ -79,10 +50,10 @@ function repairOf(source: SourceView, problem: ProblemView): { label: string; wo
 }
 
 function commandLines(source: SourceView, problem: ProblemView, home: string): string[] {
-  const keep = problem.isOpen ? { label: 'Keep it as it is', words: answerWords(source, problem, 'keep') } : null;
+  const keep = problem.isOpen ? { label: 'Keep it as it is', words: answerCommand(source, problem, 'keep') } : null;
   const isFile = problem.isOpen && problem.code === 'same-stretch';
-  const replace = isFile ? { label: 'It is a correction', words: answerWords(source, problem, 'replace') } : null;
-  return [repairOf(source, problem), replace, keep].flatMap((step) =>
+  const replace = isFile ? { label: 'It is a correction', words: answerCommand(source, problem, 'replace') } : null;
+  return [findRepair(source, problem), replace, keep].flatMap((step) =>
     step === null ? [] : `    ${step.label}: ${command(step.words, home)}`,
   );
 }

@@ -1,4 +1,4 @@
-/** Implements `vouchsafe offer preview` and the option `--preview`, and words what needs an update. */
+/** Implements `vouchsafe offer preview` and `--preview`. Also names the storage nodes and judges that are too old for previews. */
 
 import { nameForPeople } from '../../dataset/table/exported.ts';
 import type { PreviewLevel } from '../../dataset/table/preview-shape.ts';
@@ -6,9 +6,9 @@ import type { PreviewView } from '../../operations/previews.ts';
 import type { RequestOf, ResponseOf } from '../../operations/table.ts';
 import type { Call } from '../../services/member/work/member.ts';
 import { offerIdArgument } from '../arguments.ts';
+import { command } from '../command-hints.ts';
 import { addResult, alignedRows, print } from '../output.ts';
-import { precisionWords } from '../precision-words.ts';
-import { command } from '../turns.ts';
+import { describePrecision } from '../precision-text.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
 
 type Runs = NonNullable<PreviewView['columns'][number]['runs']>;
@@ -20,7 +20,7 @@ export function showPreview(offer: string, options: HomeOptions): Promise<void> 
   return withMember(options, async (call) => {
     const { preview, described, isChecked, judges } = await call('offer.preview', { offerId });
     if (described !== null) await call('purchase.read', { offers: [{ offerId, described }] });
-    addResult<'offer preview'>({ offerId, ...previewJson(preview), checked: isChecked, judges });
+    addResult('offer preview', { offerId, preview, isChecked, judges });
     print(...previewLines(preview), '');
     if (isChecked) print('Checked: if the delivered data gives another preview, the buyer gets the price and the deposit.');
     else print('NOT CHECKED: too few judges are known to compare the delivered data with this preview. A false one may be paid for.');
@@ -34,10 +34,7 @@ export function showPreview(offer: string, options: HomeOptions): Promise<void> 
 export async function showPlanned(call: Call, asked: RequestOf<'offer.contents'>, level: PreviewLevel): Promise<void> {
   const { cut } = await call('offer.contents', asked);
   const { preview, together } = await call('offer.planPreview', { datasetId: asked.datasetId, cut, level });
-  addResult<'offer check'>({
-    preview: previewJson(preview),
-    together: together && { ...together, preview: previewJson(together.preview) },
-  });
+  addResult('offer check', { preview, together });
   print('', 'The buyer would see this before paying:', ...previewLines(preview));
   if (together === null) return;
   const { earlier, leftOut } = together;
@@ -48,10 +45,6 @@ export async function showPlanned(call: Call, asked: RequestOf<'offer.contents'>
   );
   if (leftOut > 0) print(`  and ${leftOut} more, which are not included below`);
   print('Together they show:', ...readingLines(together.preview));
-}
-
-function previewJson({ shown: _, ...fields }: PreviewView) {
-  return fields;
 }
 
 /** Tells the owner where to see the preview of a new offer. */
@@ -80,7 +73,7 @@ function readingLines({ width, columns, sample, shown }: PreviewView): string[] 
   const lines: string[] = [];
   for (const [position, { kind, step, runs }] of columns.entries())
     lines.push(
-      `Column ${JSON.stringify(names[position])}: ${kind}${kind === 'number' && step !== null ? ` ${precisionWords(step)}` : ''}`,
+      `Column ${JSON.stringify(names[position])}: ${kind}${kind === 'number' && step !== null ? ` ${describePrecision(step)}` : ''}`,
       ...chartLines(runs ?? []),
     );
   if (shown < width) lines.push(`The preview has room for the content of the first ${shown} columns.`);

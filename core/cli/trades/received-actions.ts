@@ -4,7 +4,6 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { exportFormatOf } from '../../adapters/export/export-table.ts';
 import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
-import { formatCoins } from '../../base/coins.ts';
 import { english } from '../../base/sentence.ts';
 import { visibleLine } from '../../base/visible-text.ts';
 import { nameForPeople } from '../../dataset/table/exported.ts';
@@ -14,15 +13,15 @@ import type { RequirementWordsView } from '../../operations/requests.ts';
 import type { ResponseOf } from '../../operations/table.ts';
 import type { Call } from '../../services/member/work/member.ts';
 import { id32, offerIdArgument } from '../arguments.ts';
+import { command } from '../command-hints.ts';
 import { addEntries, addResult, print, setExitCode } from '../output.ts';
 import { partyNames } from '../party-names.ts';
-import { priceInWords } from '../price-words.ts';
-import { extentWords, termsWords } from '../requests/catalogue-actions.ts';
-import { command } from '../turns.ts';
+import { describePrice } from '../price-text.ts';
+import { describeExtent, describeTerms } from '../requests/catalogue-actions.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
 import * as version1 from '../version-1/commands.ts';
-import { differences, doubtLines } from './offer-words.ts';
-import { requirementLine } from './trade-words.ts';
+import { differences, doubtLines } from './offer-text.ts';
+import { requirementLine } from './trade-text.ts';
 
 /** Lists the data that this home has received. */
 export function list(options: HomeOptions): Promise<void> {
@@ -33,16 +32,14 @@ export function list(options: HomeOptions): Promise<void> {
       call,
       items.flatMap(({ owner }) => owner ?? []),
     );
-    const entries = items.map(({ offerId, requestId, datasetId, owner, fileName: name, fileBytes: bytes, fileSha256, rows, columns }) => {
-      const titled = columns.map(({ name: title, unit }) => ({ title, unit }));
+    const entries = items.map((item) => ({ ...item, sha256: item.fileSha256.slice(2) }));
+    addEntries('purchase received', entries);
+    for (const { offerId, owner, fileName, rows, columns } of items)
       print(
-        `${offerId}  ${name}, ${extentWords({ rows, period: null })}`,
+        `${offerId}  ${fileName}, ${describeExtent({ rows, period: null })}`,
         names.recordedBy(owner ?? ''),
-        `  ${titled.map(nameForPeople).join(', ')}`,
+        `  ${columns.map(({ name, unit }) => nameForPeople({ title: name, unit })).join(', ')}`,
       );
-      return { offerId, requestId, datasetId, name, bytes, sha256: fileSha256.slice(2), rows, columns: titled };
-    });
-    addEntries<'purchase received'>(entries);
   });
 }
 
@@ -51,10 +48,7 @@ export function check(offer: string, options: HomeOptions): Promise<void> {
   return withMember(options, async (call) => {
     const { checks } = await call('received.check', { offerId: String(offerIdArgument(offer)) });
     const holds = checks.every((each) => each.holds);
-    addResult<'purchase check'>({
-      holds,
-      checks: checks.map(({ what, local, chain, holds }) => ({ what, found: local, recorded: chain, holds })),
-    });
+    addResult('purchase check', { holds, checks });
     for (const { what, local, chain, holds } of checks)
       print(holds ? `  matches  ${what}: ${local}` : `  DIFFERS  ${what}: ${local}, recorded: ${chain}`);
     print(
@@ -79,22 +73,20 @@ export function origin(offer: string, options: HomeOptions): Promise<void> {
       });
     const { owner, confirmed, words, extent } = found;
     const label = confirmed === null ? (await partyNames(call, [])).privateWords(owner) : undefined;
-    const ownerName = confirmed?.name ?? null;
-    const price = formatCoins(BigInt(found.price));
     const terms = (found.terms?.hash ?? null) as Hex | null;
     const doubts = doubtLines(found);
-    const rounding = found.rounding.map(english);
     const warnings = differences(found);
-    addResult<'purchase origin'>({ offerId, owner, ownerName, requirement: words, price, extent, terms, doubts, rounding, warnings });
+    addResult('purchase origin', { ...found, offerId, ownerName: confirmed?.name ?? null, doubts, warnings });
+
     print(
       label === undefined ? english(recordedBy(confirmed)) : `Recorded by ${label}`,
       `Owner: ${owner}`,
       `Request: ${requirementLine(words)}`,
-      `Price: ${priceInWords(found.price)}`,
-      `Received: ${extentWords(extent)}`,
-      termsWords(terms, options.home),
+      `Price: ${describePrice(found.price)}`,
+      `Received: ${describeExtent(extent)}`,
+      describeTerms(terms, options.home),
     );
-    print(...rounding, ...[...doubts, ...warnings].map((warning) => `WARNING  ${warning}`));
+    print(...found.rounding.map(english), ...[...doubts, ...warnings].map((warning) => `WARNING  ${warning}`));
   });
 }
 
@@ -102,11 +94,11 @@ export function origin(offer: string, options: HomeOptions): Promise<void> {
 export function save(offer: string, file: string, options: HomeOptions): Promise<void> {
   return withMember(options, async (call) => {
     if (await version1.savePurchase(call, offer, file)) return;
-    const saved = await call('received.save', await saving(call, offer, file));
+    const saved = await call('received.save', await buildSaveRequest(call, offer, file));
     const name = saved.name;
     const bytes = saved.bytes;
     const sha256 = saved.sha256?.slice(2);
-    addResult<'purchase save'>({ file, name, bytes, sha256 });
+    addResult('purchase save', { file, name, bytes, sha256 });
     print(`File ${JSON.stringify(name)}: ${bytes} bytes, SHA-256 ${sha256}, saved as ${file}`);
     printNotePath(file);
   });
@@ -124,7 +116,7 @@ export function exportTo(
     forPrograms: true,
   };
   return withMember(options, async (call) => {
-    printExported(file, await call('received.export', { ...(await saving(call, offer, file)), ...choices }));
+    printExported(file, await call('received.export', { ...(await buildSaveRequest(call, offer, file)), ...choices }));
   });
 }
 
@@ -136,13 +128,13 @@ export function exportAll(request: string, file: string, options: HomeOptions & 
     const { words } = await call('requirement.get', { requestId });
     const exported = await call('requirement.export', { requestId, format, ...newFile(file, words) });
     const { purchases = [], leftOut = [] } = exported;
-    addResult<'request export'>({
+    addResult('request export', {
       rows: purchases.reduce((sum, { rows }) => sum + rows, 0),
       purchases: purchases.map((each, index) => ({ purchase: index + 1, ...each })),
-      leftOut: leftOut.map(({ text, ...each }) => ({ ...each, text: english(text) })),
+      leftOut,
     });
     for (const [index, { seller, rows, offerId }] of purchases.entries())
-      print(`Purchase ${index + 1}: ${extentWords({ rows, period: null })} from ${visibleLine(seller)}, offer ${offerId}`);
+      print(`Purchase ${index + 1}: ${describeExtent({ rows, period: null })} from ${visibleLine(seller)}, offer ${offerId}`);
     for (const { text } of leftOut) print(`WARNING  ${english(text)}`);
     printExported(file, exported);
   });
@@ -150,7 +142,7 @@ export function exportAll(request: string, file: string, options: HomeOptions & 
 
 function printExported(file: string, { bytes, notes = [], description: written }: ResponseOf<'received.export'>): void {
   const description = written ? join(dirname(file), basename(written)) : null;
-  addResult<'purchase export'>({ file, bytes, description, notes: notes.map(english) });
+  addResult('purchase export', { file, bytes, description, notes });
   print(`${bytes} bytes, saved as ${file}`, ...notes.map((note) => `  ${english(note)}`));
   if (description !== null) print(`Its columns are described in ${description}`);
   printNotePath(file);
@@ -159,11 +151,11 @@ function printExported(file: string, { bytes, notes = [], description: written }
 export async function deleteData(offer: string, options: HomeOptions): Promise<void> {
   const offerId = String(offerIdArgument(offer));
   await withMember(options, (call) => call('received.delete', { offerId }));
-  addResult<'purchase delete'>({ offerId, deleted: true });
+  addResult('purchase delete', { offerId, deleted: true });
   print('The received data is deleted from this home. Files that you saved and backups are unchanged.');
 }
 
-async function saving(call: Call, offer: string, file: string) {
+async function buildSaveRequest(call: Call, offer: string, file: string) {
   const offerId = String(offerIdArgument(offer));
   return { offerId, ...newFile(file, (await call('market.origin', { offerId }))?.words) };
 }
@@ -175,6 +167,6 @@ function newFile(file: string, words: RequirementWordsView | null | undefined) {
 }
 
 function printNotePath(file: string): void {
-  addResult<'purchase save'>({ origin: notePathOf(file) });
+  addResult('purchase save', { origin: notePathOf(file) });
   print(`Its origin and terms of use are in ${notePathOf(file)}`);
 }

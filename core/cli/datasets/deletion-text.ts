@@ -1,27 +1,19 @@
-/** Describes a deletion, as printed lines and as JSON. */
+/** Describes how far each storage node has deleted a dataset. */
 import { english } from '../../base/sentence.ts';
 import type { DeletionView, NodeDeletionView } from '../../operations/deletions.ts';
-import { isoTime } from '../json-views.ts';
+import { command } from '../command-hints.ts';
 import { formatSeconds } from '../output.ts';
-import { command } from '../turns.ts';
-
-export function deletionResult({ datasetId, name, state, askedAtMs, nodes }: DeletionView) {
-  const responses = nodes.map(({ until, error, ...node }) => ({
-    ...node,
-    until: until === null ? null : isoTime(until),
-    reason: error && english(error.what),
-  }));
-  return { datasetId, state, name, deletedAt: isoTime(Math.floor(askedAtMs / 1000)), nodes: responses };
-}
 
 export function nodeLines({ nodes }: DeletionView): string[] {
-  return nodes.map((node) => `  ${node.retired ? `retired storage node ${node.url}` : `storage node ${node.number}`}: ${nodeWords(node)}`);
+  return nodes.map(
+    (node) => `  ${node.retired ? `retired storage node ${node.url}` : `storage node ${node.number}`}: ${describeNodeState(node)}`,
+  );
 }
 
-function nodeWords({ state, until, error }: NodeDeletionView): string {
+function describeNodeState({ state, until, error }: NodeDeletionView): string {
   return {
     deleted: 'deleted',
-    kept: `kept for a buyer until ${formatSeconds(BigInt(until ?? 0))}`,
+    kept: `kept for a buyer until ${formatSeconds(until ?? 0)}`,
     away: 'not confirmed: it does not answer',
     refused: `not confirmed. ${english(error?.what ?? '')}`,
     outdated: 'not deleted: its operator must update Vouchsafe',
