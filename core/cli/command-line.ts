@@ -20,8 +20,6 @@ import { serviceCommands } from './hosting/service-commands.ts';
 import { webhookCommand } from './hosting/webhook-commands.ts';
 import { completeIds } from './id-prefixes.ts';
 import { invocation, type Terminal, withTerminal } from './invocation.ts';
-import type { CommandName } from './json-fields.ts';
-import { errorView } from './json-views.ts';
 import { backupCommand, identityRestoreCommand } from './member/backup-commands.ts';
 import { addFeesCommand } from './member/fees-command.ts';
 import { passphraseCommand } from './member/passphrase-command.ts';
@@ -33,7 +31,7 @@ import { demoCommand } from './network/demo-command.ts';
 import { networkCommand } from './network/network-commands.ts';
 import { verifyCommand } from './network/verify-command.ts';
 import { nodeCommand } from './node/node-commands.ts';
-import { addResult, chooseJson, fail, finishOutput, printError, setExitCode, warn, watchOutput } from './output.ts';
+import { addError, chooseJson, fail, finishOutput, printError, setExitCode, warn, watchOutput } from './output.ts';
 import { catalogueCommands } from './requests/catalogue-commands.ts';
 import { consumerCommands } from './requests/consumer-commands.ts';
 import { addHomeVariable, addPassphraseFiles, unsetEmptyVariables } from './shared-options.ts';
@@ -136,7 +134,7 @@ async function run(args: readonly string[]): Promise<void> {
     else fail(error);
   }
   for (const help of shownHelp) await appendJsonHelp(help);
-  finishOutput();
+  await finishOutput();
 }
 
 type ShownHelp = { readonly command: Command; write(text: string): void };
@@ -157,7 +155,7 @@ async function endUnparsed({ exitCode, code, message }: CommanderError, args: re
   const { argumentInvalid } = await import('./arguments.ts');
   const what = code === 'commander.help' ? 'a command is missing' : message.replace(/^error: |\.$|\n.*/gs, '');
   chooseJson();
-  addResult<CommandName>({ error: errorView(argumentInvalid(what)) });
+  addError(argumentInvalid(what));
 }
 
 // electron/headless.ts calls this function to load web-proxy-settings.ts.

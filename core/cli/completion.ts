@@ -23,7 +23,7 @@ export function completionCommand(program: Command): Command {
     .addArgument(new Argument('<shell>', 'your shell').choices(Object.keys(scripts)))
     .action((shell: keyof typeof scripts) => {
       const script = scripts[shell](completionsOf(program, program.name()));
-      addResult<'completion'>({ shell, script });
+      addResult('completion', { shell, script });
       print(...script.split('\n'));
     });
 }
