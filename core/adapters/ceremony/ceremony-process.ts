@@ -1,4 +1,5 @@
 /** The entry point of the process that ceremony.ts starts for one job. The process exits when its parent exits. */
+import { flushCompileCache } from 'node:module';
 import { constants, getPriority, setPriority } from 'node:os';
 import { type ErrorData, type ErrorText, isAppError } from '../../base/app-error.ts';
 import type { Sentence } from '../../base/sentence.ts';
@@ -29,6 +30,8 @@ async function perform({ job, input }: { job: JobName; input: never }): Promise<
   process.send?.({ result } satisfies Report);
 }
 
+// Node saves its compile cache only at a normal exit, but the parent kills this process.
+flushCompileCache();
 // A job can fill all cores for many minutes, and validators on this computer must still vote in time. Its threads inherit the priority.
 setPriority(Math.max(getPriority(), constants.priority.PRIORITY_BELOW_NORMAL));
 process.once('message', (request: Parameters<typeof perform>[0]) => void perform(request).catch(reportFailure));

@@ -1,4 +1,5 @@
 /** The entry point of the child process that prover.ts starts. The child exits when its parent exits. */
+import { flushCompileCache } from 'node:module';
 import { type ProofJob, ProofJobs, type ProofResponse } from './proof-jobs.ts';
 
 /** A job with its id, or the id of a job to cancel. */
@@ -7,6 +8,9 @@ export interface ProverResponse {
   readonly id: number;
   readonly answer: ProofResponse;
 }
+
+// Node saves its compile cache only at a normal exit, but the parent kills this process.
+flushCompileCache();
 
 const jobs = new ProofJobs();
 const running = new Map<number, AbortController>();

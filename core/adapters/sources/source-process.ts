@@ -5,6 +5,7 @@
  */
 
 import { mkdir } from 'node:fs/promises';
+import { flushCompileCache } from 'node:module';
 import { dirname } from 'node:path';
 import { isAppError } from '../../base/app-error.ts';
 import type { LocalizedText } from '../../base/sentence.ts';
@@ -113,6 +114,8 @@ async function start({ kind, place }: SourceOrder): Promise<JournalWriter> {
   tidy();
   setInterval(tidy, TIDY_MS);
   const source = await loadKind(kind);
+  // Node saves its compile cache only at a normal exit, but the parent kills this process.
+  flushCompileCache();
   await source.start({
     place,
     journal,

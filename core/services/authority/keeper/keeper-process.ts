@@ -5,6 +5,7 @@
  * An old share could otherwise be recovered from the parent's memory.
  */
 
+import { flushCompileCache } from 'node:module';
 import { homeDocuments } from '../../../adapters/home/home-documents.ts';
 import { type HomeLock, lockHome } from '../../../adapters/home/home-lock.ts';
 import { documentFile, type HomeAccess, HomeStore } from '../../../adapters/home/home-store.ts';
@@ -69,4 +70,6 @@ for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => undefined);
 process.on('disconnect', () => process.exit(0));
 // The parent may have exited while this process loaded its modules.
 if (!process.connected) process.exit(0);
+// Node saves its compile cache only at a normal exit, but the parent kills this process.
+flushCompileCache();
 process.send?.('ready');
