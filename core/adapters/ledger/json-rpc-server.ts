@@ -160,7 +160,7 @@ function acceptsGzip({ headers }: FastifyRequest): boolean {
 
 /** Packs in another thread, because the consensus runs in this one. The time counts against a guest's budget. */
 async function packed(response: string, guest: RpcGuest | null): Promise<Buffer> {
-  const bytes = await promisify(gzip)(response, { chunkSize: 262_144 });
+  const bytes = await promisify(gzip)(response, { chunkSize: Math.min(response.length, 262_144) });
   guest?.spend(response.length / packedLengthPerMs);
   return bytes;
 }
