@@ -1,7 +1,6 @@
 /** `npm run simulate -- --members --days 400 --seed N` plays the members' programs. It needs its own process, because it sets `Date`. */
 import { rmSync } from 'node:fs';
 import { inspect, parseArgs } from 'node:util';
-import { figure } from '../../bench/figures.ts';
 import { confineProductPorts } from '../../kit/runner/ports.ts';
 import { newRunFolder } from './folder.ts';
 import { installStandIns } from './stand-ins/install.ts';
@@ -65,5 +64,4 @@ async function run(): Promise<void> {
   const cost = `${Math.round((user + system) / 1e6)} s of processor time`;
   const measured = `${cost}; ${growth === '' ? 'too short to check growth' : `first and last third: ${growth}`}`;
   print(`seed ${seed}: all checks hold; ${played}\n  ${measured}`);
-  figure(`Seven simulated members and four companies, ${played}`, measured);
 }
