@@ -69,7 +69,7 @@ export default defineConfig({
     pool: 'forks',
     // A shared server would let one project decide how another loads its modules.
     sharedViteServer: false,
-    setupFiles: ['test/kit/runner/fixed-seeds.ts'],
+    setupFiles: ['test/kit/runner/processor-time.ts', 'test/kit/runner/fixed-seeds.ts'],
     // A command under test must never open the developer's own home.
     env: { VOUCHSAFE_HOME: '', VOUCHSAFE_PASSPHRASE_FILE: '' },
     allowOnly: false,

@@ -1,4 +1,4 @@
-/** Appends the time of each test file to build/test-timings.jsonl, and starts the slowest files first. */
+/** Appends the times of each test file to build/test-timings.jsonl, and starts the slowest files first. */
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { posix } from 'node:path';
 import { BaseSequencer, type Reporter, type TestCase, type TestModule, type TestSpecification } from 'vitest/node';
@@ -10,6 +10,10 @@ interface Timing {
   readonly run: string;
   readonly file: string;
   readonly seconds: number;
+  /** The part of `seconds` outside the tests: imports, `beforeAll` and `afterAll`. */
+  readonly setUpSeconds: number;
+  /** The work of the file's process and its children. The rest of `seconds` is waiting, also for a busy processor. */
+  readonly processorSeconds: number;
 }
 
 export default class TimingsReporter implements Reporter {
@@ -25,7 +29,15 @@ export default class TimingsReporter implements Reporter {
     // A file that ran only in part says little about its time.
     if (!module.ok() || [...module.children.allTests('skipped')].length > 0) return;
     const { collectDuration, duration } = module.diagnostic();
-    const timing: Timing = { run: this.#run, file: module.relativeModuleId, seconds: Math.round(collectDuration + duration) / 1000 };
+    const wallMs = collectDuration + duration;
+    const testsMs = [...module.children.allTests()].reduce((sum, test) => sum + (test.diagnostic()?.duration ?? 0), 0);
+    const timing: Timing = {
+      run: this.#run,
+      file: module.relativeModuleId,
+      seconds: Math.round(wallMs) / 1000,
+      setUpSeconds: Math.round(Math.max(0, wallMs - testsMs)) / 1000,
+      processorSeconds: Math.round(1000 * (module.meta().processorSeconds ?? 0)) / 1000,
+    };
     appendFileSync(log, `${JSON.stringify(timing)}\n`);
   }
 }
