@@ -10,6 +10,7 @@ import { fileURLToPath } from 'node:url';
 import { buildCircuits, circuitFolder, readDescription } from '../../../circuits/build.ts';
 import { defaultCircuits } from '../../../circuits/catalogue.ts';
 import { SECRET_BYTES, writeProvingKey } from '../../../circuits/proving-key-writer.ts';
+import { stopSharingProvers } from './shared-provers.ts';
 
 const quickCache = fileURLToPath(new URL('../../../build/quick-proofs', import.meta.url));
 const userCache = process.env.XDG_CACHE_HOME ?? '';
@@ -28,9 +29,10 @@ export async function enableQuickProofs(): Promise<void> {
   process.env.XDG_CACHE_HOME = quickCache;
 }
 
-/** Undoes {@link enableQuickProofs} for the networks that are created from now on. */
+/** Undoes {@link enableQuickProofs} for the networks that are created from now on. Each member then has its own prover too. */
 export function disableQuickProofs(): void {
   process.env.XDG_CACHE_HOME = userCache;
+  stopSharingProvers();
 }
 
 /** Writes the two files that circuits/development-keys.ts looks for. */
