@@ -15,6 +15,7 @@ import type { Notice } from '../../../core/services/member/work/member.ts';
 import { changeProxies, servicesBehind } from '../../../core/services/operator/changes/proxies.ts';
 import { columnsHash, deliveryOf } from '../../../core/sharing/listings/delivery.ts';
 import { periodRange } from '../../../core/sharing/listings/periods.ts';
+import { wakeOnBlocks } from '../../kit/networks/block-wake.ts';
 import { startTradeNetwork, type TradeNetwork } from '../../kit/networks/trade-network.ts';
 import { cheapCost } from '../../kit/runner/cheap-passphrase.ts';
 import { shiftDate } from '../../kit/runner/shifted-clock.ts';
@@ -52,6 +53,7 @@ async function open(name: string, participant?: Participant): Promise<MemberProg
   const notify = (event: string, value: unknown) => void (event === 'notice' && name === 'buyer' && notices.push(value as Notice));
   const host = { notify, log: (line: string) => void faults.push(`${name}: ${line}`), logHealth: () => undefined, translate: english };
   programs.set(name, await openProgram(participant ?? (await net.reopen(name)), host));
+  wakeOnBlocks(home(name).member, (error) => void faults.push(String(error)));
   return home(name);
 }
 
@@ -79,11 +81,6 @@ async function startOwner(participant?: Participant): Promise<void> {
   selling = openSelling(member, (error) => void faults.push(String(error)));
   link = (await publishFeed(draft, stock)).link;
   member.agenda.begin();
-  const follow = setInterval(
-    () => void member.participant.index.catchUp().catch((error) => member.closing.aborted || faults.push(String(error))),
-    500,
-  );
-  member.closing.addEventListener('abort', () => clearInterval(follow));
   selling.begin();
 }
 

@@ -16,6 +16,7 @@ import type { Notice } from '../../../core/services/member/work/member.ts';
 import { columnsHash, deliveryOf } from '../../../core/sharing/listings/delivery.ts';
 import { periodRange } from '../../../core/sharing/listings/periods.ts';
 import { HOUR_MS } from '../../kit/feeds/feed-scene.ts';
+import { wakeOnBlocks } from '../../kit/networks/block-wake.ts';
 import { startTradeNetwork, type TradeNetwork } from '../../kit/networks/trade-network.ts';
 import { shiftDate } from '../../kit/runner/shifted-clock.ts';
 
@@ -51,9 +52,11 @@ function linesOf(name: string): string[] {
   return lines.map((line) => line.slice(line.indexOf(',') + 1));
 }
 
-function open(participant: Participant): Promise<MemberProgram> {
+async function open(participant: Participant): Promise<MemberProgram> {
   const notify = (event: string, value: unknown) => void (event === 'notice' && notices.push(english((value as Notice).body)));
-  return openProgram(participant, { notify, log: () => undefined, translate: english });
+  const program = await openProgram(participant, { notify, log: () => undefined, translate: english });
+  wakeOnBlocks(program.member, (error) => void faults.push(error));
+  return program;
 }
 
 /** Records one row, whose values are the number of its hour. */
@@ -138,8 +141,6 @@ beforeAll(async () => {
   selling = openSelling(member, onFault);
   member.agenda.begin();
   selling.begin();
-  const follow = setInterval(() => void net.owner.index.catchUp().catch(onFault), 500);
-  member.closing.addEventListener('abort', () => clearInterval(follow));
   buyer = await open(net.buyer);
   await buyer.begin();
 });
