@@ -42,14 +42,16 @@ const pure = globSync('test/{vectors,unit/core/{base,consensus,crypto,dataset,op
   .map((file) => file.replaceAll('\\', '/'))
   .filter((file) => !file.includes('.long.') && !/\bvi\.|\bprocess\.|globalThis/.test(readFileSync(`${root}/${file}`, 'utf8')));
 
+/** Network tests spend much of their time waiting, and the long ones most of all. So there are more workers than cores. */
+const workers = { long: Math.min(2 * availableParallelism(), workersMax), other: Math.min(availableParallelism() + 1, 4) };
+
 /** Returns two projects. The second has the files that replace a module or its exports, which only Vite's loader allows. */
 function suite(name: string, include: string[], exclude: string[], timeoutMs: number, groupOrder = 1): TestProjectInlineConfiguration[] {
   const files = globSync(include, { cwd: root }).map((file) => file.replaceAll('\\', '/'));
   const mocking = files.filter((file) => /\bvi\.mock\(|^import \* as /m.test(readFileSync(`${root}/${file}`, 'utf8')));
   const shared = {
     setupFiles: ['test/kit/runner/set-up.ts'],
-    // Network tests spend much of their time waiting, so there is one more worker than cores.
-    maxWorkers: Math.min(availableParallelism() + 1, workersMax),
+    maxWorkers: name.startsWith('long') ? workers.long : workers.other,
     isolate: include !== pure,
     testTimeout: timeoutMs,
     hookTimeout: timeoutMs,

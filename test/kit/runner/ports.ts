@@ -5,19 +5,19 @@
 import crypto from 'node:crypto';
 import { syncBuiltinESMExports } from 'node:module';
 
-export const workersMax = 4;
+export const workersMax = 6;
 const worker = (Number(process.env.VITEST_POOL_ID ?? 1) - 1) % workersMax;
 
 /** Returns this worker's part of a range of ports. */
 export function workerPorts(from: number, to: number): { readonly first: number; readonly count: number } {
-  const count = (to - from) / workersMax;
+  const count = Math.floor((to - from) / workersMax);
   return { first: from + worker * count, count };
 }
 
 /** The range of core/adapters/system/free-ports.ts, which begins each search at a random port. */
 const productFrom = 20_000;
 const productTo = 32_000;
-const portsPerSearch = 50;
+const portsPerSearch = 40;
 
 /** Makes each search of the product begin at unused ports of this worker. Child processes still begin at random. */
 export function confineProductPorts(): void {

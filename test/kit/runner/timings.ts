@@ -1,5 +1,5 @@
 /** Appends the times of each test file to build/test-timings.jsonl, and starts the slowest files first. */
-import { appendFileSync, existsSync, readFileSync } from 'node:fs';
+import { appendFileSync, existsSync, readFileSync, statSync } from 'node:fs';
 import { posix } from 'node:path';
 import { BaseSequencer, type Reporter, type TestCase, type TestModule, type TestSpecification } from 'vitest/node';
 
@@ -42,6 +42,15 @@ export default class TimingsReporter implements Reporter {
   }
 }
 
+/** A long file of this size only starts a simulator, a demo or a crash run. These take long, yet vitest starts small files last. */
+const LAUNCHER_BYTES_MAX = 2048;
+
+/** Stands in for a measurement, which a fresh clone lacks. */
+function guessSeconds(project: string, file: string): number {
+  if (project.startsWith('light')) return 1;
+  return project.startsWith('long') && statSync(file).size <= LAUNCHER_BYTES_MAX ? 600 : 60;
+}
+
 /** Vitest's own order finishes one project before it begins the next, so a slow file could begin last. */
 export class SlowestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
@@ -50,8 +59,7 @@ export class SlowestFirst extends BaseSequencer {
     const secondsOf = ({ moduleId, project }: TestSpecification): number => {
       // Vitest reuses a process only for files that follow each other.
       if (!project.config.isolate) return 0;
-      const guess = project.name.startsWith('light') ? 1 : 60;
-      return latest.get(posix.relative(project.config.root, moduleId)) ?? guess;
+      return latest.get(posix.relative(project.config.root, moduleId)) ?? guessSeconds(project.name, moduleId);
     };
     return (await super.sort(files)).toSorted((left, right) => secondsOf(right) - secondsOf(left));
   }
