@@ -7,6 +7,7 @@
 import { appendFileSync, cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
+import { watchProcessorTime } from './processor-time.mjs';
 import { SetUpError } from './setup/failure.mjs';
 import { buildFolder, cacheFolder, electronFolder, executableName, projectRoot } from './setup/places.mjs';
 import { electronNodeEnvironment, run, runElectronNode } from './setup/processes.mjs';
@@ -42,6 +43,9 @@ const isolation = [
 /** These files start first, so that none of them runs alone at the end. */
 const slowFiles = /\/(?:feeds|growing-network|imports|kills|lock|operator|overlays|owner|screens|three-companies|two-installations)\./;
 
+/** Sets up the sample once for all files of a run. */
+const sampleProgram = 'test/e2e/sample-app.ts';
+
 /** Runs the end-to-end tests. Resolves to the exit code. */
 export async function runEndToEnd(args) {
   return printVerdict([await countEndToEnd(args)]);
@@ -64,13 +68,14 @@ export async function countEndToEnd(args) {
       VOUCHSAFE_E2E_PICTURES: String(pictures),
       VOUCHSAFE_E2E_QUICK_CACHE: await usableCache(path.join(buildFolder, 'quick-proofs'), path.join(place, 'quick-proofs')),
     };
-    // Starting a copy of the sample costs about 60 % of a new set-up, so a few files are quicker without one.
-    if (files.length > 3) {
-      variables.VOUCHSAFE_E2E_SAMPLE = path.join(place, 'sample');
-      if ((await runNode(['test/e2e/sample-app.ts'], { isolated, variables })) !== 0)
-        return { passed: 0, failures: ['window tests: the sample was not set up; see the message above'] };
-    }
     const runStart = new Date().toISOString();
+    // A single file is quicker without a copy of the sample.
+    if (files.filter(usesSample).length > 1) {
+      variables.VOUCHSAFE_E2E_SAMPLE = path.join(place, 'sample');
+      const { code, ...times } = await timed((onStart) => runNode([sampleProgram], { isolated, variables, onStart }));
+      if (code !== 0) return { passed: 0, failures: ['window tests: the sample was not set up; see the message above'] };
+      recordTiming({ run: runStart, file: sampleProgram, ...times, setUpSeconds: times.seconds });
+    }
     const testResults = [];
     let worstCode = 0;
 
@@ -88,15 +93,17 @@ export async function countEndToEnd(args) {
         '--reporter=json',
         `--outputFile.json=${report}`,
       ];
-      const startTime = Date.now();
-      const code = await runNode([...vitest, ...options], { isolated, worker, variables });
+      const keyrings = variables.VOUCHSAFE_E2E_SAMPLE && usesSample(file) ? path.join(place, 'sample', 'keyrings') : undefined;
+      const { code, ...times } = await timed((onStart) =>
+        runNode([...vitest, ...options], { isolated, worker, variables, keyrings, onStart }),
+      );
       worstCode = Math.max(worstCode, code);
       const result = existsSync(report) ? JSON.parse(readFileSync(report, 'utf8')).testResults[0] : undefined;
       testResults.push(result ?? { name: file, assertionResults: [] });
       // A file that ran only in part says little about its time.
       if (code !== 0 || !result?.assertionResults.every(({ status }) => status === 'passed')) return;
-      const timing = { run: runStart, file, seconds: (Date.now() - startTime) / 1000 };
-      appendFileSync(path.join(buildFolder, 'test-timings.jsonl'), `${JSON.stringify(timing)}\n`);
+      const testsMs = result.assertionResults.reduce((sum, { duration }) => sum + duration, 0);
+      recordTiming({ run: runStart, file, ...times, setUpSeconds: Math.round(1000 * times.seconds - testsMs) / 1000 });
     }
 
     await Promise.all(
@@ -112,6 +119,26 @@ export async function countEndToEnd(args) {
     writeFileSync(report, JSON.stringify({ testResults }));
     return countReport('window tests', worstCode, report, args);
   });
+}
+
+function usesSample(file) {
+  const source = path.resolve(projectRoot, file.replace(/:\d+$/, ''));
+  return existsSync(source) && readFileSync(source, 'utf8').includes('launchSample(');
+}
+
+/** Runs a program, whose process id `start` must pass to its argument. Only Linux gives `processorSeconds`. */
+async function timed(start) {
+  const startTime = Date.now();
+  let endWatch;
+  const code = await start((processId) => {
+    if (process.platform === 'linux') endWatch = watchProcessorTime(processId);
+  });
+  return { code, seconds: (Date.now() - startTime) / 1000, processorSeconds: endWatch?.() };
+}
+
+/** test/kit/runner/timings.ts describes the fields. */
+function recordTiming(timing) {
+  appendFileSync(path.join(buildFolder, 'test-timings.jsonl'), `${JSON.stringify(timing)}\n`);
 }
 
 /** The words before the first of vitest's options select files, by a part of the path or as `PATH:LINE`. */
@@ -177,13 +204,13 @@ export async function inSession(work) {
       await run('chown', [testUser, place]);
     }
     const program = path.join(electron, executableName());
-    return await work(place, async (args, { variables, isolated, worker } = {}) => {
+    return await work(place, async (args, { variables, ...desktop } = {}) => {
       const home = mkdtempSync(path.join(place, 'h'));
       const environment = { ...shared, ...variables, VOUCHSAFE_E2E_FOLDER: home };
       try {
         if (process.platform !== 'linux') return (await run(program, args, { env: environment })).code;
         const temporary = path.dirname(place);
-        return await runOnDesktop([program, ...args], { place: home, temporary, environment, owned: [home], cwd, isolated, worker });
+        return await runOnDesktop([program, ...args], { place: home, temporary, environment, owned: [home], cwd, ...desktop });
       } finally {
         rmSync(home, { recursive: true, force: true, maxRetries: 5 });
       }
@@ -208,10 +235,11 @@ export async function ensureSession() {
 /**
  * Runs a command on Linux with a virtual display, a message bus and an unlocked keyring. Resolves to the exit code.
  * If the current user is root, the command runs as the test user. The test user then also becomes the owner of the folders in `owned`.
+ * The keyring is empty, or a copy of the folder `keyrings`.
  */
 export async function runOnDesktop(
   args,
-  { place, temporary = path.dirname(place), environment, owned, cwd, isolated = false, worker = 0 },
+  { place, temporary = path.dirname(place), environment, owned, cwd, isolated = false, worker = 0, keyrings, onStart },
 ) {
   await ensureSession();
   // Workers that start together would otherwise choose the same free display.
@@ -219,21 +247,23 @@ export async function runOnDesktop(
   // The keyring starts inside the D-Bus session. The app then finds the keyring in the same way as on a real desktop.
   // "-s 0" turns off the screen saver, which would lock the app after ten minutes.
   const session = `printf test | gnome-keyring-daemon --unlock --components=secrets >/dev/null && exec xvfb-run -n ${firstDisplay} -a -s "-screen 0 1600x1000x24 -s 0" "$@"`;
-  const command = [...(isolated ? isolation : []), 'dbus-run-session', '--', 'bash', '-c', session, 'bash', ...args];
+  const copy = keyrings === undefined ? '' : 'mkdir -p ~/.local/share && cp -R "$VOUCHSAFE_E2E_KEYRINGS" ~/.local/share/keyrings && ';
+  const command = [...(isolated ? isolation : []), 'dbus-run-session', '--', 'bash', '-c', copy + session, 'bash', ...args];
   // The session has its own home and display, so it never touches the user's real keyring or desktop.
   const env = {
     ...environment,
     HOME: place,
     LANGUAGE: 'en_US',
     TMPDIR: temporary,
+    VOUCHSAFE_E2E_KEYRINGS: keyrings,
     XDG_CONFIG_HOME: undefined,
     XDG_DATA_HOME: undefined,
     XDG_RUNTIME_DIR: place,
     XDG_SESSION_TYPE: undefined,
     WAYLAND_DISPLAY: undefined,
   };
-  if (!isRoot) return (await run(command[0], command.slice(1), { env, cwd })).code;
+  if (!isRoot) return (await run(command[0], command.slice(1), { env, cwd, onStart })).code;
   await run('chown', [testUser, ...owned]);
   const runuserArgs = ['-u', testUser, '--preserve-environment', '--', ...command];
-  return (await run('runuser', runuserArgs, { env: { ...env, USER: testUser, LOGNAME: testUser }, cwd })).code;
+  return (await run('runuser', runuserArgs, { env: { ...env, USER: testUser, LOGNAME: testUser }, cwd, onStart })).code;
 }

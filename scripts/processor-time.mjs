@@ -1,0 +1,43 @@
+/**
+ * Measures the processor time of a program and all its descendants, on Linux.
+ * The kernel's total for children lacks the renderers, because nobody waits for their parent. This file therefore samples /proc.
+ */
+import { readdirSync, readFileSync } from 'node:fs';
+
+/** A process loses at most its last second. */
+const SAMPLE_MS = 1000;
+const TICKS_PER_SECOND = 100;
+
+/** Starts sampling. Returns a function that ends it, and returns the seconds. */
+export function watchProcessorTime(rootId) {
+  const living = new Set([rootId]);
+  const ticksById = new Map();
+  const timer = setInterval(() => {
+    const all = [...processes()];
+    // The loop also visits the ids that it adds. An ended process leaves `living`, because the kernel may reuse its id.
+    for (const wanted of living) {
+      const own = all.find(({ id }) => id === wanted);
+      if (own === undefined) living.delete(wanted);
+      else ticksById.set(wanted, own.ticks);
+      for (const { id, parentId } of all) if (parentId === wanted) living.add(id);
+    }
+  }, SAMPLE_MS);
+  return () => {
+    clearInterval(timer);
+    return [...ticksById.values()].reduce((sum, ticks) => sum + ticks, 0) / TICKS_PER_SECOND;
+  };
+}
+
+function* processes() {
+  for (const name of readdirSync('/proc').filter((each) => /^\d+$/.test(each))) {
+    try {
+      // See proc(5). The fields after the program's name begin with the third.
+      const fields = readFileSync(`/proc/${name}/stat`, 'utf8').split(') ').at(-1).split(' ');
+      const field = (number) => Number(fields[number - 3]);
+      yield { id: Number(name), parentId: field(4), ticks: field(14) + field(15) };
+    } catch (error) {
+      // The process has ended since it was listed.
+      if (error.code !== 'ENOENT' && error.code !== 'ESRCH') throw error;
+    }
+  }
+}
