@@ -11,15 +11,15 @@ import { ask, until } from './bridge.ts';
 import { drop } from './drop.ts';
 import { resetKeyring } from './keyring.ts';
 import { saveTo } from './message-boxes.ts';
-import { trySample } from './sample-trade.ts';
+import { launchSample } from './sample-app.ts';
 import { givePassphrase } from './secret-window.ts';
 import { willChoose } from './system-dialogs.ts';
 import { checkWindow } from './window-checks.ts';
 
-const userData = newFolder();
 const backupFolder = newFolder();
 const backup = join(backupFolder, 'Ada.vouchsafe-backup');
 const passphrase = 'four small words, a comma';
+let userData: string;
 let running: RunningApp | undefined;
 let datasets: readonly string[];
 
@@ -30,10 +30,9 @@ const kept = (name = 'installation.json') => JSON.parse(readFileSync(join(userDa
 const setAside = () => readdirSync(userData).filter((name) => name.startsWith('installation.locked-'));
 
 beforeAll(async () => {
-  running = await launch({ userData });
+  running = await launchSample();
+  ({ userData } = running);
   const { app, window } = running;
-  const { owner } = await trySample(window);
-  await ask(window, 'profile.switch', { profileId: owner });
   datasets = (await ask(window, 'dataset.list', {})).items.map(({ datasetId }) => datasetId);
   await saveTo(app, backup);
   const saved = ask(window, 'backup.save', {});

@@ -5,6 +5,9 @@
 import { globSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { ClockWatch } from '../../core/adapters/system/clock-watch.ts';
+import { systemClock } from '../../core/adapters/system/system-clock.ts';
+import { jumpedDaysIn } from '../../core/services/hosting/clock-jumps.ts';
 import { start as startValidator, type Validator } from '../../core/services/validator/validator.ts';
 import { alone } from '../kit/ledger/local-proposer.ts';
 import { alertOf } from './alert.ts';
@@ -15,6 +18,7 @@ import { handsAt } from './hands.ts';
 import { launchSample, type SampleApp } from './sample-app.ts';
 import type { Sample } from './sample-trade.ts';
 import { heightOf, rpcPortOf } from './validators.ts';
+import { checkWindow } from './window-checks.ts';
 
 let running: SampleApp;
 let sample: Sample;
@@ -29,6 +33,22 @@ afterAll(() => running.close());
 
 const stateOf = async (id: string) => (await ask(running.window, 'app.services', {})).find((service) => service.id === id);
 const open = (screen: string) => running.window.getByRole('navigation').getByRole('link', { name: screen, exact: true }).click();
+
+test('after a jump of the clock, the app asks whether the date is right, and confirms it', async () => {
+  const { window, userData } = running;
+  const folder = join(userData, 'networks', network);
+  // A storage node's last reading was a year ago, and it has just seen today's date.
+  const home = join(folder, 'proxy-1');
+  await new ClockWatch(home, { ...systemClock, nowMs: () => Date.now() - 365 * 86_400_000 }).confirm();
+  await new ClockWatch(home, systemClock).save();
+
+  const question = window.getByText('jumped ahead by about 365 days');
+  await question.waitFor({ timeout: 120_000 });
+  expect.soft(await checkWindow(running, 'clock-jumped')).toEqual([]);
+  await handsAt(window).press('The date is right');
+  await question.waitFor({ state: 'hidden', timeout: 120_000 });
+  expect(await jumpedDaysIn(folder)).toBe(0);
+});
 
 describe('a service that crashes at each start', () => {
   test('the vault process of a profile is reported as failing after four crashes, and a button restarts it', async () => {

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { launch, type RunningApp } from './app.ts';
 import { ask } from './bridge.ts';
 import { handsAt } from './hands.ts';
-import { trySample } from './sample-trade.ts';
+import { launchSample } from './sample-app.ts';
 import { checkWindow } from './window-checks.ts';
 
 let running: RunningApp;
@@ -50,8 +50,9 @@ test('the Help menu opens the manual on the first screen, with its pictures and 
 });
 
 test('Ctrl+K finds a section by its title, by its text, and by the German title of its page', async () => {
+  await running.close();
+  running = await launchSample();
   const { window } = running;
-  await trySample(window);
   await handsAt(window).press('Help');
   await at('Start');
   await leave();
