@@ -12,12 +12,12 @@ directories:
 electronDist: node_modules/electron/dist
 electronLanguages: [en-US, de]
 
-# Electron's Node runs the TypeScript sources directly. Main, pages and preload scripts are bundled (electron/build.ts).
+# Main, services, pages and preload scripts are bundled. Threads and some child processes run the TypeScript sources directly.
 files:
   - package.json
   - LICENSE
   - electron/**/*.{ts,json}
-  - "!electron/build.ts"
+  - "!electron/build*.ts"
   - "!electron/preload/**"
   - "!electron/main/**"
   - core/**/*.{ts,mjs}
@@ -27,6 +27,7 @@ files:
   - circuits/groth16/{ceremony,poseidon,poseidon-plain,prover}.wasm
   - build/app/**
   - build/main/**
+  - build/services/**
   - build/artifacts.json
   - resources/sample/**
   # Bundled into the pages by Vite.

@@ -1,16 +1,15 @@
 /**
- * Builds the pages, the sandboxed preload scripts, the icons and the main process. Services run from source (ARCHITECTURE.md).
- * A build does not break a running app, because an output folder is replaced only when the new folder is complete.
- * The build also keeps the chunks of earlier builds for a day, because a running app may still load them.
- * With `--package`, the build removes the old chunks at once, and adds the bundle of the command line.
+ * Builds the pages, the sandboxed preload scripts, the icons and the main process. build-services.ts bundles the services.
+ * With `--package`, the build adds the bundle of the command line.
  */
-import { cpSync, existsSync, linkSync, readdirSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { cpSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import react from '@vitejs/plugin-react';
 import { type RolldownOutput, rolldown } from 'rolldown';
 import { build, type Plugin } from 'vite';
 import { bundleCommands } from '../core/cli/build.ts';
+import { begin, settle } from './build-output.ts';
 import { contract, events, secretContract } from './ipc-contract.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
@@ -21,7 +20,6 @@ const folders = {
   preload: join(root, 'build', 'app', 'preload'),
   pages: join(root, 'build', 'app', 'renderer'),
 } as const;
-const dayMs = 86_400_000;
 /** The main process loads the command line, the prover, the ceremony, the share keeper and the sources from source, on demand. */
 const runFromSource = /[\\/]core[\\/](?:cli[\\/]command-line|(?:\w+[\\/])+(?:prover|ceremony|keeper|source)-process)\.ts$/;
 
@@ -118,31 +116,6 @@ export async function buildPages(plugins: readonly Plugin[] = []): Promise<strin
 
 function modulesOf(output: RolldownOutput['output']): string[] {
   return output.flatMap((chunk) => (chunk.type === 'chunk' ? chunk.moduleIds : []));
-}
-
-/** Returns an empty staging folder for the next version of `folder`. */
-function begin(folder: string): string {
-  rmSync(`${folder}.new`, { recursive: true, force: true });
-  return `${folder}.new`;
-}
-
-/**
- * Replaces `folder` with its staging folder (see `begin`). Old files in the subfolder `parts` are kept for a day.
- * The file names in that subfolder must include a hash of the content, so that two different files never have the same name.
- */
-function settle(folder: string, parts?: string): void {
-  const earlier = parts === undefined ? undefined : join(folder, parts);
-  const kept = earlier !== undefined && existsSync(earlier) && !process.argv.includes('--package') ? readdirSync(earlier) : [];
-  for (const name of kept) {
-    const source = join(folder, parts as string, name);
-    const target = join(`${folder}.new`, parts as string, name);
-    const status = statSync(source);
-    if (status.isFile() && !existsSync(target) && Date.now() - status.mtimeMs < dayMs) linkSync(source, target);
-  }
-  rmSync(`${folder}.old`, { recursive: true, force: true });
-  if (existsSync(folder)) renameSync(folder, `${folder}.old`);
-  renameSync(`${folder}.new`, folder);
-  rmSync(`${folder}.old`, { recursive: true, force: true });
 }
 
 /**

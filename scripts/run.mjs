@@ -54,11 +54,11 @@ async function completeArchive() {
 }
 
 const headlessSteps = [...commandLineSteps, 'circuits'];
-const allSteps = [...headlessSteps, 'windows'];
+const allSteps = [...headlessSteps, 'services', 'windows'];
 
 const commands = {
   // The app opens before the circuits are built (start.mjs).
-  start: script(['contracts', 'windows'], './start.mjs', 'openApp'),
+  start: script(['contracts', 'services', 'windows'], './start.mjs', 'openApp'),
   dev: program(['contracts', 'windows'], 'scripts/dev/main.mjs'),
   demo: commandLine('demo'),
   vouchsafe: commandLine(),

@@ -29,6 +29,7 @@ const projectParts = [
   'build/circuits',
   'build/contracts',
   'build/main',
+  'build/services',
   'circuits',
   'contracts',
   'core',

@@ -46,7 +46,7 @@ export async function checkTypes() {
 /** The window tests need a virtual display and a keyring. This runs before all tests, so that a missing package shows early. */
 async function prepareWindow() {
   await ensureSession();
-  await prepare({ steps: ['windows'] });
+  await prepare({ steps: ['services', 'windows'] });
 }
 
 async function runCheck(name, check) {

@@ -44,14 +44,19 @@ async function buildForCheckout(): Promise<void> {
 }
 
 /** Writes `main.js`, `command-line.js`, `source-process.js` and their chunks to `folder`, which must be inside the project. */
-export async function bundleCommands(folder: string): Promise<void> {
-  await writeBundle(folder, ['cli/main.ts', 'cli/command-line.ts'], { codeSplitting: { groups: chunks } });
-  await writeBundle(folder, ['adapters/sources/source-process.ts'], { chunkFileNames: 'source-[name]-[hash].js' });
+export function bundleCommands(folder: string): Promise<void> {
+  return bundlePrograms(folder, ['core/cli/main.ts', 'core/cli/command-line.ts'], { codeSplitting: { groups: chunks } });
+}
+
+/** Bundles the entry files, and the source's process that they start. */
+export async function bundlePrograms(folder: string, entries: readonly string[], output: OutputOptions = {}): Promise<void> {
+  await writeBundle(folder, entries, output);
+  await writeBundle(folder, ['core/adapters/sources/source-process.ts'], { chunkFileNames: 'source-[name]-[hash].js' });
 }
 
 async function writeBundle(folder: string, entries: readonly string[], output: OutputOptions): Promise<void> {
   const bundle = await rolldown({
-    input: entries.map((file) => join(core, file)),
+    input: entries.map((file) => join(root, file)),
     cwd: root,
     platform: 'node',
     preserveEntrySignatures: 'allow-extension',

@@ -20,7 +20,7 @@ export function preloadScript(window: 'main' | 'secret'): string {
 
 /** Returns the entry file of a utility process. */
 export function serviceProgram(kind: ServiceKind | 'node-role' | 'unseal' | 'backup' | 'connection-test'): string {
-  return join(root, 'electron', 'processes', `${kind}.ts`);
+  return join(root, 'build', 'services', `${kind}.js`);
 }
 
 /** Returns the paths inside Electron's `userData` folder. */

@@ -12,18 +12,20 @@ import { app, BrowserWindow, utilityProcess } from 'electron';
  */
 const debuggerPorts = { vault: 9230, data: 9231, prover: 9232, operator: 9233, pkg: 9234, proxy: 9235, validator: 9236 };
 
-if (inspector.url() !== undefined) {
-  const { fork } = utilityProcess;
-  const taken = new Set();
-  utilityProcess.fork = (program, words, options) => {
-    const port = debuggerPorts[path.basename(program, '.ts')];
-    const own = port === undefined || taken.has(port) ? 0 : port;
-    const service = fork(program, words, { ...options, execArgv: [`--inspect=127.0.0.1:${own}`] });
-    taken.add(own);
-    service.once('exit', () => taken.delete(own));
-    return service;
-  };
-}
+const { fork } = utilityProcess;
+const taken = new Set();
+// Services run from source, so a restart applies an edit without a build.
+utilityProcess.fork = (bundle, words, options) => {
+  const kind = path.basename(bundle, '.js');
+  const program = path.join(import.meta.dirname, '../../electron/processes', `${kind}.ts`);
+  if (inspector.url() === undefined) return fork(program, words, options);
+  const port = debuggerPorts[kind];
+  const own = port === undefined || taken.has(port) ? 0 : port;
+  const service = fork(program, words, { ...options, execArgv: [`--inspect=127.0.0.1:${own}`] });
+  taken.add(own);
+  service.once('exit', () => taken.delete(own));
+  return service;
+};
 
 process.on('message', async ({ main, pages, services }) => {
   if (main) return app.quit();

@@ -40,6 +40,7 @@ export async function packageApp(words) {
   rmSync(outputFolder, { recursive: true, force: true });
 
   await ended('building the desktop app', () => runElectronNode(['electron/build.ts', '--package']));
+  await ended("bundling the app's services", () => runElectronNode(['electron/build-services.ts', '--package']));
   await ended('collecting circuits, keys and contracts', () => runElectronNode(['scripts/package/collect-artifacts.ts']));
   if (process.platform === 'linux') makeLinuxFiles();
   await ended(`packaging for ${process.platform}: ${targets.join(', ')}`, async () => {
@@ -176,7 +177,7 @@ async function requireArchive({ resources }) {
     /^(?:test|scripts|renderer|contracts|docs|\.)|^node_modules\/(?:circom2|vite|vitest|typescript)\//.test(name),
   );
   if (foreign.length > 0) throw failed(`the archive holds development files, such as ${foreign[0]}`);
-  const programs = ['build/main/main.js', 'build/main/cli/source-process.js', 'core/cli/main.ts'];
+  const programs = ['build/main/main.js', 'build/main/cli/source-process.js', 'build/services/vault.js', 'core/cli/main.ts'];
   for (const needed of [...programs, 'build/app/renderer/index.html', 'build/app/preload/main.cjs'])
     if (!names.includes(needed)) throw failed(`the archive has no ${needed}`);
   const manifest = JSON.parse(extractFile(archive, path.join('build', 'artifacts.json')).toString('utf8'));

@@ -1,5 +1,5 @@
 /**
- * Runs the build steps: the contracts, the circuits with their development keys, the command line, and the app's windows.
+ * Runs the build steps: the contracts, the circuits with their development keys, the command line, and the app's services and windows.
  * A step is skipped if its inputs and outputs have not changed since the last build.
  * Invariant: a step's inputs are package-lock.json and every file that the step's program reads or imports, directly or indirectly.
  */
@@ -11,7 +11,7 @@ import { cacheFolder, projectRoot, setUpFolder } from './places.mjs';
 import { runElectronNode } from './processes.mjs';
 import { step } from './progress.mjs';
 
-/** @typedef {'contracts' | 'circuits' | 'commands' | 'windows'} BuildStep */
+/** @typedef {'contracts' | 'circuits' | 'commands' | 'services' | 'windows'} BuildStep */
 
 /**
  * Each step has a program. The field `reads` holds the paths that the program reads without importing them.
@@ -35,6 +35,13 @@ const buildSteps = {
     program: 'core/cli/build.ts',
     reads: ['core/cli/main.ts', 'core/adapters/sources/source-process.ts'],
     writes: ['build/cli/main.js'],
+  },
+  services: {
+    text: "bundling the app's services",
+    program: 'electron/build-services.ts',
+    reads: ['electron/processes', 'core/adapters/sources/source-process.ts'],
+    // The folder appears whole, so one file stands for all.
+    writes: ['build/services/vault.js'],
   },
   windows: {
     text: 'building the desktop app',

@@ -25,6 +25,7 @@ describe('the inputs of a step', () => {
   test.each([
     ['contracts', ['contracts/']],
     ['circuits', ['circuits/', 'core/base/']],
+    ['services', ['electron/processes/', 'core/cli/', 'circuits/', 'core/base/']],
     ['windows', ['renderer/', 'core/base/']],
   ])('come only from its own source folders (step "%s")', async (name, expected) => {
     const inputs = (await stepsOf(project)).inputsOf(name);
