@@ -20,7 +20,7 @@ import {
   requests,
   saveBought,
 } from '../../../core/services/member/buying/purchases/purchases.ts';
-import { writeOriginNote } from '../../../core/services/member/buying/received/origin.ts';
+import { writeOriginNote } from '../../../core/services/member/buying/received/joined-note.ts';
 import { datasets } from '../../../core/services/member/data/datasets/datasets.ts';
 import { lineageOf } from '../../../core/services/member/data/datasets/lineage.ts';
 import { advanceTable, importTable } from '../../../core/services/member/data/datasets/tables.ts';

@@ -15,81 +15,77 @@ import { checkedPath, chooseDestination, fleetTable } from '../subscriptions/des
 import { exportMachines, requireOutsideTables } from '../subscriptions/exporting.ts';
 import { type FleetRecord, type Machine, tableIdOf } from '../subscriptions/fleet-records.ts';
 import type { OpenSubscriptions } from '../subscriptions/subscriptions.ts';
-import { checkMachine, findNamed, fleetNamed, machineNamed, readFeed, subscriptionsOf } from './machines.ts';
-import { type FleetParts, fleetSummaryOf, fleetViewOf, machineViewOf } from './views.ts';
+import { checkMachine, findByName, fleetNamed, machineNamed, readFeed, subscriptionsOf } from './machines.ts';
+import { type FleetContext, fleetSummaryView, fleetView, machineView } from './views.ts';
 
 export class Fleets implements Feature<'fleet.'> {
   readonly #member: Member;
   readonly #subscriptions: OpenSubscriptions;
-  readonly #parts: FleetParts;
+  readonly #context: FleetContext;
 
-  constructor(parts: FleetParts) {
-    this.#member = parts.member;
-    this.#subscriptions = parts.subscriptions;
-    this.#parts = parts;
+  constructor(context: FleetContext) {
+    this.#member = context.member;
+    this.#subscriptions = context.subscriptions;
+    this.#context = context;
   }
 
   readonly handlers: Handlers<'fleet.'> = {
-    'fleet.create': (asked) => this.#change(asked.name, () => this.#create(asked)),
-    'fleet.list': () => Promise.all(this.#subscriptions.fleets.all.map((fleet) => fleetSummaryOf(this.#parts, fleet))),
-    'fleet.get': ({ name }) => fleetViewOf(this.#parts, this.#named(name)),
+    'fleet.create': (request) => this.#change(request.name, () => this.#create(request)),
+    'fleet.list': () => Promise.all(this.#subscriptions.fleets.all.map((fleet) => fleetSummaryView(this.#context, fleet))),
+    'fleet.get': ({ name }) => fleetView(this.#context, this.#require(name)),
     'fleet.saveTemplate': async ({ name, path }) => {
-      const text = templateText(this.#named(name).template);
+      const text = templateText(this.#require(name).template);
       requireOutsideTables(this.#subscriptions.tables(), path);
       await writing(path, () => writeFileAtomically(path, utf8(text)));
       return { path };
     },
-    'fleet.check': async (asked) => {
-      const { subscriptionId, version, warnings } = await checkMachine(this.#member, this.#subscriptions, asked);
+    'fleet.check': async (request) => {
+      const { subscriptionId, version, warnings } = await checkMachine(this.#member, this.#subscriptions, request);
       return { subscriptionId, version, warnings };
     },
-    'fleet.add': async (asked) => machineViewOf(this.#parts, await this.#subscriptions.changing(() => this.#add(asked))),
-    'fleet.remove': async (asked, caller) => {
-      // An invitation that is still trying would subscribe later. It can be waiting for the queue of changes, so it goes first.
-      await this.#parts.invitations.leave(machineNamed(this.#named(asked.name), asked.machine).listingId, caller);
-      return this.#change(asked.name, () => this.#remove(asked, caller));
+    'fleet.add': async (request) => machineView(this.#context, await this.#subscriptions.mutex(() => this.#add(request))),
+    'fleet.remove': async (request, caller) => {
+      // The machine's invitation would subscribe again later. Remove it before taking the mutex, for which it may be waiting.
+      await this.#context.invitations.leave(machineNamed(this.#require(request.name), request.machine).listingId, caller);
+      return this.#change(request.name, () => this.#remove(request, caller));
     },
-    'fleet.into': (asked) => this.#change(asked.name, () => this.#changeTable(asked)),
-    'fleet.export': (asked, caller) => {
-      const fleet = this.#named(asked.name);
-      requireOutsideTables(this.#subscriptions.tables(), asked.path);
-      const chosen = asked.machines?.map((name) => machineNamed(fleet, name)) ?? fleet.machines;
+    'fleet.into': (request) => this.#change(request.name, () => this.#changeTable(request)),
+    'fleet.export': (request, caller) => {
+      const fleet = this.#require(request.name);
+      requireOutsideTables(this.#subscriptions.tables(), request.path);
+      const chosen = request.machines?.map((name) => machineNamed(fleet, name)) ?? fleet.machines;
       const machines = new Map(chosen.map((machine) => [machine.name, subscriptionsOf(this.#subscriptions, machine)]));
-      return exportMachines(this.#member, fleet, machines, asked, caller);
+      return exportMachines(this.#member, fleet, machines, request, caller);
     },
     'fleet.dissolve': ({ name }) =>
-      this.#subscriptions.changing(async () => {
-        const fleet = this.#named(name);
+      this.#subscriptions.mutex(async () => {
+        const fleet = this.#require(name);
         await this.#subscriptions.fleets.remove(fleet);
-        this.#redirect(fleet.machines);
+        this.#refill(fleet.machines);
         return {};
       }),
   };
 
-  begin(): void {
-    // A fleet has no background work of its own.
-  }
-
-  #named(name: string): FleetRecord {
+  #require(name: string): FleetRecord {
     return fleetNamed(this.#subscriptions, name);
   }
 
   async #change(name: string, work: () => Promise<void>) {
-    await this.#subscriptions.changing(work);
-    return fleetViewOf(this.#parts, this.#named(name));
+    await this.#subscriptions.mutex(work);
+    return fleetView(this.#context, this.#require(name));
   }
 
-  /** A repeated command gets the fleet that it has made. */
-  async #create(asked: RequestOf<'fleet.create'>): Promise<void> {
-    const { name } = asked;
-    const template = await this.#templateOf(asked);
-    const known = findNamed(this.#subscriptions.fleets.all, name);
+  /** Repeating the command with the same template and table is no error. */
+  async #create(request: RequestOf<'fleet.create'>): Promise<void> {
+    const { name } = request;
+    const template = await this.#templateOf(request);
+    const known = findByName(this.#subscriptions.fleets.all, name);
     if (known !== undefined) {
-      if (isDeepStrictEqual(known.template, template) && known.into === checkedPath(asked.path)) return this.#changeTable(asked);
+      if (isDeepStrictEqual(known.template, template) && known.into === checkedPath(request.path)) return this.#changeTable(request);
       throw cannotBuy('FLEET_EXISTS', say`You have a fleet "${known.name}" already.`, say`Choose another name.`);
     }
     const shape = { template, tableId: tableIdOf(template) };
-    const destination = await this.#chooseTable(shape, { ...asked, compact: asked.compact ?? 'if-new' });
+    const destination = await this.#chooseTable(shape, { ...request, compact: request.compact ?? 'if-new' });
     await this.#save({ version: 1, name, sinceMs: this.#member.participant.clock.nowMs(), ...shape, ...destination, machines: [] }, []);
   }
 
@@ -100,33 +96,33 @@ export class Fleets implements Feature<'fleet.'> {
     throw cannotBuy('FLEET_INVALID', say`A fleet takes its shape either from a feed or from a template.`);
   }
 
-  async #changeTable(asked: RequestOf<'fleet.into'>): Promise<void> {
-    const fleet = this.#named(asked.name);
-    const compact = asked.compact ?? (fleet.compact ? 'if-new' : undefined);
-    await this.#save({ ...fleet, ...(await this.#chooseTable(fleet, { ...asked, compact }, fleet)) }, fleet.machines);
-    this.#subscriptions.cleaning.wake();
+  async #changeTable(request: RequestOf<'fleet.into'>): Promise<void> {
+    const fleet = this.#require(request.name);
+    const compact = request.compact ?? (fleet.compact ? 'if-new' : undefined);
+    await this.#save({ ...fleet, ...(await this.#chooseTable(fleet, { ...request, compact }, fleet)) }, fleet.machines);
+    this.#subscriptions.cleanup.wake();
   }
 
-  async #chooseTable(shape: Pick<FleetRecord, 'template' | 'tableId'>, asked: RequestOf<'fleet.into'>, current?: FleetRecord) {
-    const into = checkedPath(asked.path ?? current?.into ?? '');
+  async #chooseTable(shape: Pick<FleetRecord, 'template' | 'tableId'>, request: RequestOf<'fleet.into'>, current?: FleetRecord) {
+    const into = checkedPath(request.path ?? current?.into ?? '');
     if (isCsvPath(into))
       throw invalidDestination(say`A fleet's table cannot be a CSV file.`, say`Choose a folder or a bucket for the deliveries.`);
-    // An empty table does not show yet whose it is.
+    // Compare the paths too, because an empty table does not show which feed it belongs to.
     if (into !== current?.into && this.#subscriptions.tables().includes(into))
       throw invalidDestination(say`Another fleet or subscription keeps its table there.`);
-    return { ...(await chooseDestination(this.#member, fleetTable(shape, null), asked, current)), into };
+    return { ...(await chooseDestination(this.#member, fleetTable(shape, null), request, current)), into };
   }
 
-  async #add(asked: RequestOf<'fleet.add'>): Promise<Machine> {
-    const { fleet, machine } = await checkMachine(this.#member, this.#subscriptions, asked);
+  async #add(request: RequestOf<'fleet.add'>): Promise<Machine> {
+    const { fleet, machine } = await checkMachine(this.#member, this.#subscriptions, request);
     const others = fleet.machines.filter(({ name }) => name !== machine.name);
     await this.#save({ ...fleet, machines: [...others, machine] }, [machine]);
     return machine;
   }
 
-  async #remove(asked: RequestOf<'fleet.remove'>, caller: CallContext): Promise<void> {
-    const fleet = this.#named(asked.name);
-    const machine = machineNamed(fleet, asked.machine);
+  async #remove(request: RequestOf<'fleet.remove'>, caller: CallContext): Promise<void> {
+    const fleet = this.#require(request.name);
+    const machine = machineNamed(fleet, request.machine);
     let hasDeliveries = false;
     for (const subscription of subscriptionsOf(this.#subscriptions, machine)) {
       const { subscriptionId } = subscription;
@@ -134,16 +130,17 @@ export class Fleets implements Feature<'fleet.'> {
       const { books } = await subscription.snapshot();
       hasDeliveries ||= books.paidCount() > 0 || books.chargedWei(subscriptionId) > 0n;
     }
-    // A repair of the table needs the machine's subscriptions.
+    // A machine with deliveries stays in the fleet, because a repair of the table needs its subscriptions.
     if (!hasDeliveries) await this.#save({ ...fleet, machines: fleet.machines.filter((other) => other !== machine) }, [machine]);
   }
 
   async #save(fleet: FleetRecord, changed: readonly Machine[]): Promise<void> {
     await this.#subscriptions.fleets.save(fleet);
-    this.#redirect(changed);
+    this.#refill(changed);
   }
 
-  #redirect(machines: readonly Machine[]): void {
+  /** Makes the machines' subscriptions write into their new table. */
+  #refill(machines: readonly Machine[]): void {
     for (const machine of machines) for (const subscription of subscriptionsOf(this.#subscriptions, machine)) subscription.refill();
     this.#member.changed('subscriptions', 'shares');
   }

@@ -18,30 +18,30 @@ import { holdsFeed } from '../subscriptions/snapshot.ts';
 import type { Subscription } from '../subscriptions/subscription.ts';
 import type { OpenSubscriptions } from '../subscriptions/subscriptions.ts';
 
-export function findNamed<One extends { readonly name: string }>(all: readonly One[], typed: string): One | undefined {
+export function findByName<One extends { readonly name: string }>(all: readonly One[], typed: string): One | undefined {
   return all.find(({ name }) => folded(name) === folded(typed));
 }
 
 export function fleetNamed({ fleets }: OpenSubscriptions, name: string): FleetRecord {
-  const found = findNamed(fleets.all, name);
+  const found = findByName(fleets.all, name);
   if (found === undefined) throw cannotBuy('FLEET_UNKNOWN', say`You have no fleet "${name}".`);
   return found;
 }
 
 export function machineNamed(fleet: FleetRecord, name: string): Machine {
-  const found = findNamed(fleet.machines, name);
+  const found = findByName(fleet.machines, name);
   if (found === undefined) throw cannotBuy('MACHINE_UNKNOWN', say`The fleet "${fleet.name}" has no machine "${name}".`);
   return found;
 }
 
-/** Those of its present feed come first, and within a feed the newest. */
+/** Returns a machine's subscriptions, ordered from its current feed to its earliest, and newest first within a feed. */
 export function subscriptionsOf({ all }: OpenSubscriptions, machine: Machine): Subscription[] {
   return listingsOf(machine)
     .reverse()
     .flatMap((listingId) => all.filter((subscription) => subscription.listingId === listingId));
 }
 
-async function stillBuying(subscriptions: readonly Subscription[]): Promise<Subscription | undefined> {
+async function findActive(subscriptions: readonly Subscription[]): Promise<Subscription | undefined> {
   for (const subscription of subscriptions) if (holdsFeed(await subscription.snapshot())) return subscription;
   return undefined;
 }
@@ -50,13 +50,13 @@ async function stillBuying(subscriptions: readonly Subscription[]): Promise<Subs
 export async function readFeed({ participant }: Member, { all }: OpenSubscriptions, idOrLink: string) {
   const wanted = listingNameIn(idOrLink)?.listingId;
   const subscribed = all.filter(({ listingId }) => listingId === wanted);
-  const buying = await stillBuying(subscribed);
+  const buying = await findActive(subscribed);
   const { listing, owner } = buying?.record ?? (await readListing(participant, subscribed[0]?.versions.link ?? idOrLink));
   if (listing.feed === null) throw cannotBuy('LISTING_IS_DATASET', say`This listing is a dataset, and not a feed.`);
   return { listing, owner, subscribed, buying };
 }
 
-/** A fleet that was created again continues its table, which knows the earlier names. Returns a warning if it cannot be read. */
+/** A fleet that is created again continues its table, so a feed must use its earlier name. Only warns if the table is unreadable. */
 async function checkNameInTable({ participant }: Member, target: GrowingTarget): Promise<Sentence[]> {
   let otherName: string | null;
   try {
@@ -69,23 +69,24 @@ async function checkNameInTable({ participant }: Member, target: GrowingTarget):
   return [];
 }
 
-/** Returns the machine to store. @throws AppError `FEED_DOES_NOT_FIT`, `MACHINE_EXISTS`, `FLEET_FULL`, `LISTING_*` */
-export async function checkMachine(member: Member, subscriptions: OpenSubscriptions, asked: RequestOf<'fleet.add'>) {
-  const fleet = fleetNamed(subscriptions, asked.name);
-  const { listing, owner, subscribed, buying } = await readFeed(member, subscriptions, asked.listing);
+/** Returns the machine to store, if its feed may join. @throws AppError `FEED_DOES_NOT_FIT`, `MACHINE_EXISTS`, `FLEET_FULL`, `LISTING_*` */
+export async function checkMachine(member: Member, subscriptions: OpenSubscriptions, request: RequestOf<'fleet.add'>) {
+  const fleet = fleetNamed(subscriptions, request.name);
+  const { listing, owner, subscribed, buying } = await readFeed(member, subscriptions, request.listing);
   const { listingId, title } = listing;
-  const known = findNamed(fleet.machines, asked.machine);
+  const known = findByName(fleet.machines, request.machine);
   const place = subscriptions.fleets.destinationOf(listingId)?.fleet;
+
   if (place !== undefined && (place.name !== fleet.name || place.machine !== known?.name))
     throw cannotBuy('MACHINE_EXISTS', say`This feed is the machine "${place.machine}" of the fleet "${place.name}" already.`);
   if (known === undefined && fleet.machines.length >= MACHINES_MAX)
     throw cannotBuy('FLEET_FULL', say`A fleet has at most ${MACHINES_MAX} machines.`, say`Create another fleet.`);
   requireFit(fleet.template, listing, buying && say`Ask the owner for a feed from the fleet's template, or accept a version that fits.`);
-  if (asked.ownerName !== undefined) await requireOwnerName(member.participant, owner, asked);
+  if (request.ownerName !== undefined) await requireOwnerName(member.participant, owner, request);
 
   const warnings: Sentence[] = [];
   if (known !== undefined && known.listingId !== listingId) {
-    if (!asked.replaces || (await stillBuying(subscriptionsOf(subscriptions, known))))
+    if (!request.replaces || (await findActive(subscriptionsOf(subscriptions, known))))
       throw cannotBuy(
         'MACHINE_EXISTS',
         say`The machine "${known.name}" has another feed.`,
@@ -94,6 +95,7 @@ export async function checkMachine(member: Member, subscriptions: OpenSubscripti
     if (known.owner !== owner) warnings.push(say`The new feed comes from another pseudonym than the earlier one.`);
     warnings.push(say`If both feeds deliver a period, you pay for both, and the table takes only one.`);
   }
+
   const ownTables = place === undefined ? subscribed.flatMap(({ record }) => record.into ?? []) : [];
   for (const into of new Set(ownTables))
     warnings.push(say`The table ${into} stays, but gets no further deliveries. They go to the fleet's table.`);
@@ -101,7 +103,7 @@ export async function checkMachine(member: Member, subscriptions: OpenSubscripti
   if (further.length > 0) warnings.push(say`These columns stay out of the fleet's table: ${further.join(', ')}.`);
 
   const earlier = known === undefined ? [] : listingsOf(known).filter((other) => other !== listingId);
-  const machine: Machine = { name: known?.name ?? asked.machine, listingId, title, owner, earlier };
+  const machine: Machine = { name: known?.name ?? request.machine, listingId, title, owner, earlier };
   const target = targetOf(listing, { ...fleet, fleet: { ...fleet, machine: machine.name } });
   if (target !== null) warnings.push(...(await checkNameInTable(member, target)));
   return { fleet, machine, subscriptionId: buying?.subscriptionId ?? null, version: listing.version, warnings };

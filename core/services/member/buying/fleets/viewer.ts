@@ -1,4 +1,4 @@
-/** Shows the columns of a fleet's template, with the deliveries of one machine. */
+/** Builds the viewer of one machine. It has the columns of the fleet's template, and the data of the machine's deliveries. */
 import type { Chunk, Series } from '../../../../adapters/viewer/subject.ts';
 import { Viewer } from '../../../../adapters/viewer/viewer.ts';
 import type { Listing } from '../../../../sharing/listings/listing.ts';
@@ -22,6 +22,7 @@ export function machineViewer(participant: ReadingHome, { template, tableId }: F
     const accepted = deliveredChunks(participant, snapshot).filter(({ number }) => !snapshot.gaps.get(number));
     for (const chunk of accepted) byPeriod.set(chunk.number, { ...chunk, summaries });
   }
+
   return new Viewer({
     axis: 'time',
     zone: template.cadence.zone,
@@ -32,7 +33,7 @@ export function machineViewer(participant: ReadingHome, { template, tableId }: F
   });
 }
 
-/** The interval is measured if the machine's feeds promise different ones. */
+/** A series has no promised interval if the machine's feeds disagree about it. The viewer then measures the interval. */
 function templateSeries({ columns, promise, cadence }: Template, listings: readonly Listing[]): Series[] {
   return columns.map(({ kind, title, unit }, place) => {
     const [interval, ...others] = new Set(listings.map(({ sampling }) => sampling?.intervalsMs[place]));

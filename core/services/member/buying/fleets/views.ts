@@ -1,5 +1,6 @@
-/** Builds the views of a fleet. They read the subscriptions' books, and no delivery. */
+/** Builds the views of a fleet and its machines. They come from the subscriptions' books, so no delivery's data is read. */
 
+import type { Hex } from '../../../../base/bytes.ts';
 import { say } from '../../../../base/sentence.ts';
 import { DAY_MS } from '../../../../dataset/table/intervals.ts';
 import type { FleetMachineView, FleetSummaryView, FleetView } from '../../../../operations/fleets.ts';
@@ -7,25 +8,26 @@ import type { HealthView } from '../../../../operations/health.ts';
 import { limitsOf, uncountedWei } from '../../../../sharing/listings/buyer-rules.ts';
 import { isExpected } from '../../../../sharing/listings/calendar.ts';
 import { promiseOf } from '../../../../sharing/listings/coverage.ts';
+import type { FeedBooks } from '../../../../sharing/listings/feed-books.ts';
 import { periodAt, periodRange } from '../../../../sharing/listings/periods.ts';
 import type { Member } from '../../work/member.ts';
-import type { OpenInvitations } from '../invitations/invitations.ts';
+import type { Invitations } from '../invitations/invitations.ts';
 import type { FleetRecord, Machine } from '../subscriptions/fleet-records.ts';
 import { restingState, subscriptionSubject } from '../subscriptions/health.ts';
 import { holdsFeed, type Snapshot, stateOf } from '../subscriptions/snapshot.ts';
 import type { Subscription } from '../subscriptions/subscription.ts';
 import type { OpenSubscriptions } from '../subscriptions/subscriptions.ts';
-import { lastShown, settled } from '../subscriptions/views.ts';
+import { lastShownPeriod, settled } from '../subscriptions/views.ts';
 import { subscriptionsOf } from './machines.ts';
 
-export interface FleetParts {
+export interface FleetContext {
   readonly member: Member;
   readonly subscriptions: OpenSubscriptions;
-  readonly invitations: OpenInvitations;
+  readonly invitations: Invitations;
 }
 
 const COVERAGE_DAYS = 30;
-const names = new Intl.Collator('en', { numeric: true });
+const nameOrder = new Intl.Collator('en', { numeric: true });
 
 const unsubscribed: HealthView = {
   state: 'stopped',
@@ -38,30 +40,29 @@ const unsubscribed: HealthView = {
 
 const sum = (counts: readonly number[]) => counts.reduce((total, count) => total + count, 0);
 const sumWei = (amounts: readonly bigint[]) => String(amounts.reduce((total, wei) => total + wei, 0n));
-const spentIn = (snapshot: Snapshot) => snapshot.books.paidWei(snapshot.subscribed.subscriptionId) - uncountedWei(snapshot);
 
-export async function fleetSummaryOf(parts: FleetParts, fleet: FleetRecord): Promise<FleetSummaryView> {
-  return summaryOf(fleet, await readMachines(parts, fleet, readMachine));
+export async function fleetSummaryView(context: FleetContext, fleet: FleetRecord): Promise<FleetSummaryView> {
+  return summaryOf(fleet, await readMachines(context, fleet, readMachine));
 }
 
-export async function fleetViewOf(parts: FleetParts, fleet: FleetRecord): Promise<FleetView> {
-  const machines = await readMachines(parts, fleet, machineViewOf);
+export async function fleetView(context: FleetContext, fleet: FleetRecord): Promise<FleetView> {
+  const machines = await readMachines(context, fleet, machineView);
   return { ...summaryOf(fleet, machines), template: fleet.template, machines: machines.sort(worstFirst) };
 }
 
-function readMachines<View>(parts: FleetParts, fleet: FleetRecord, read: (parts: FleetParts, machine: Machine) => Promise<View>) {
-  const { index } = parts.member.participant;
+function readMachines<View>(context: FleetContext, fleet: FleetRecord, read: (context: FleetContext, machine: Machine) => Promise<View>) {
+  const { index } = context.member.participant;
   const readAll = async () => {
     // Catching up wakes the subscriptions that have changed.
     await index.revision();
-    return Promise.all(fleet.machines.map((machine) => read(parts, machine)));
+    return Promise.all(fleet.machines.map((machine) => read(context, machine)));
   };
   return index.reading(readAll, { orOld: true });
 }
 
-type Counted = Pick<FleetMachineView, 'health' | 'needsAttention' | 'paid' | 'spent'>;
+type MachineTotals = Pick<FleetMachineView, 'health' | 'needsAttention' | 'paid' | 'spent'>;
 
-function summaryOf(fleet: FleetRecord, machines: readonly Counted[]): FleetSummaryView {
+function summaryOf(fleet: FleetRecord, machines: readonly MachineTotals[]): FleetSummaryView {
   const { name, sinceMs, into, compact = false, keepDays = null, bucket } = fleet;
   return {
     name,
@@ -79,7 +80,7 @@ function summaryOf(fleet: FleetRecord, machines: readonly Counted[]): FleetSumma
 }
 
 /** Reads what a fleet's summary needs. `current` is the newest subscription of the machine's present feed. */
-async function readMachine({ member, subscriptions }: FleetParts, machine: Machine) {
+async function readMachine({ member, subscriptions }: FleetContext, machine: Machine) {
   const all = subscriptionsOf(subscriptions, machine);
   const resting = all.map((subscription) => restingState(member, subscription));
   const readings: Awaited<ReturnType<typeof settled>>[] = [];
@@ -93,37 +94,36 @@ async function readMachine({ member, subscriptions }: FleetParts, machine: Machi
   return { current, snapshots, error, health, needsAttention, notInTable: gaps.size, ...costOf(snapshots) };
 }
 
-export async function machineViewOf(parts: FleetParts, machine: Machine): Promise<FleetMachineView> {
-  const { invitations } = parts;
+export async function machineView(context: FleetContext, machine: Machine): Promise<FleetMachineView> {
   const { name, listingId, title, owner } = machine;
-  const { current, snapshots, error, health, needsAttention, notInTable, paid, spent } = await readMachine(parts, machine);
+  const { current, snapshots, error, health, needsAttention, notInTable, paid, spent } = await readMachine(context, machine);
   const common = { name, listingId, owner, health, needsAttention, notInTable, paid, spent, lastDeliveryMs: lastDeliveryMs(snapshots) };
   const [snapshot] = snapshots;
   if (current === undefined || snapshot === undefined)
     return { ...common, title, subscriptionId: null, state: null, code: null, coverage: null, budgetLeft: null, warnings: [] };
-  const left = (limitsOf(snapshot).budget ?? 0n) - spentIn(snapshot);
+
+  const { books } = snapshot;
+  const { subscriptionId } = current;
+  const left = (limitsOf(snapshot).budget ?? 0n) - books.paidWei(subscriptionId) + uncountedWei(snapshot);
   return {
     ...common,
     title: current.record.listing.title,
-    subscriptionId: current.subscriptionId,
+    subscriptionId,
     state: stateOf(snapshot),
-    code: holdsFeed(snapshot) && snapshot.books.paidCount(current.subscriptionId) === 0 ? invitations.codeOf(current.subscriptionId) : null,
+    code: holdsFeed(snapshot) && books.paidCount(subscriptionId) === 0 ? context.invitations.codeOf(subscriptionId) : null,
     coverage: coverageOf(current, snapshot, snapshots),
     budgetLeft: snapshot.subscribed.isFree || !holdsFeed(snapshot) ? null : String(left > 0n ? left : 0n),
     warnings: [...current.warnings(snapshot).values(), ...(error && health.cause !== 'error' ? [error.what, error.remedy] : [])],
   };
 }
 
-/** The books also have the subscriptions that a restored home has forgotten. */
+/** Adds up the payments of every subscription in the books, including those that a restored home has no record of. */
 function costOf(snapshots: readonly Snapshot[]) {
-  const all = [
-    ...new Map(
-      snapshots.flatMap(({ books }) => [...books.requests.values()].map(({ subscriptionId }) => [subscriptionId, books] as const)),
-    ),
-  ];
+  const booksById = new Map<Hex, FeedBooks>();
+  for (const { books } of snapshots) for (const { subscriptionId } of books.requests.values()) booksById.set(subscriptionId, books);
   return {
-    paid: sum(all.map(([id, books]) => books.paidCount(id))),
-    spent: sumWei(all.map(([id, books]) => books.paidWei(id) - books.freeWei(id))),
+    paid: sum([...booksById].map(([id, books]) => books.paidCount(id))),
+    spent: sumWei([...booksById].map(([id, books]) => books.paidWei(id) - books.freeWei(id))),
   };
 }
 
@@ -134,28 +134,23 @@ function lastDeliveryMs(snapshots: readonly Snapshot[]): number | null {
   return ends.length === 0 ? null : Math.max(...ends);
 }
 
-/** Working hours make counting slow, so the result is kept until one of its inputs changes. */
-const counted = new WeakMap<Subscription, { readonly inputs: string; readonly coverage: number | null }>();
+/** Counting periods against working hours is slow, so the result is cached until one of its inputs changes. */
+const coverageCache = new WeakMap<Subscription, { readonly inputs: string; readonly coverage: number | null }>();
 
+/** Returns the percentage of the expected periods that were delivered in the last 30 days. */
 function coverageOf(current: Subscription, snapshot: Snapshot, all: readonly Snapshot[]): number | null {
   const { cadence, version } = snapshot.subscribed;
   const { calendar } = current.versions;
   const nowMs = 1000 * snapshot.nowSeconds;
   const first = Math.max(periodAt(cadence, nowMs - COVERAGE_DAYS * DAY_MS), Math.min(...all.map(({ subscribed }) => subscribed.first)));
-  const last = lastShown(snapshot);
+  const last = lastShownPeriod(snapshot);
   // The period that has just ended may still be on its way.
   const lastDue = periodAt(cadence, nowMs) - 2;
-  const inputs = [
-    first,
-    last,
-    lastDue,
-    version,
-    calendar.length,
-    calendar.at(-1)?.fromMs,
-    ...all.map(({ books }) => books.paidCount()),
-  ].join();
-  const known = counted.get(current);
+  const paidCounts = all.map(({ books }) => books.paidCount());
+  const inputs = [first, last, lastDue, version, calendar.length, calendar.at(-1)?.fromMs, ...paidCounts].join();
+  const known = coverageCache.get(current);
   if (known?.inputs === inputs) return known.coverage;
+
   const timetable = { cadence, calendar, promise: promiseOf(current.record.listing) };
   let delivered = 0;
   let missing = 0;
@@ -163,7 +158,7 @@ function coverageOf(current: Subscription, snapshot: Snapshot, all: readonly Sna
     if (all.some(({ books }) => books.paidFor(period) !== undefined)) delivered++;
     else if (period <= lastDue && isExpected(timetable, period)) missing++;
   const coverage = delivered + missing === 0 ? null : Math.floor((1000 * delivered) / (delivered + missing)) / 10;
-  counted.set(current, { inputs, coverage });
+  coverageCache.set(current, { inputs, coverage });
   return coverage;
 }
 
@@ -174,5 +169,5 @@ function rankOf({ health, needsAttention, warnings }: FleetMachineView): number 
 }
 
 function worstFirst(left: FleetMachineView, right: FleetMachineView): number {
-  return rankOf(left) - rankOf(right) || (left.coverage ?? 100) - (right.coverage ?? 100) || names.compare(left.name, right.name);
+  return rankOf(left) - rankOf(right) || (left.coverage ?? 100) - (right.coverage ?? 100) || nameOrder.compare(left.name, right.name);
 }

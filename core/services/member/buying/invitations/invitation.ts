@@ -1,4 +1,4 @@
-/** One accepted invitation at work: it waits for the membership, orders or subscribes, and notices the end of its share. */
+/** Runs one accepted invitation. It waits for the membership, then orders or subscribes, and notices when the owner ends the share. */
 import { mkdir } from 'node:fs/promises';
 import { dirname, extname, join } from 'node:path';
 import { writing } from '../../../../adapters/system/atomic-file.ts';
@@ -36,14 +36,14 @@ import { confirmedNames } from '../../membership/names/directory.ts';
 import { privateLabel } from '../../membership/names/private-names.ts';
 import { type Member, whileOnline } from '../../work/member.ts';
 import { awaitsApproval } from '../orders/order.ts';
-import type { OpenOrders } from '../orders/orders.ts';
+import type { Orders } from '../orders/orders.ts';
 import { exportReceived } from '../purchases/purchases.ts';
 import { subscriptionSubject } from '../subscriptions/health.ts';
 import { stateOf } from '../subscriptions/snapshot.ts';
 import type { OpenSubscriptions } from '../subscriptions/subscriptions.ts';
 
 export interface Buying {
-  readonly orders: OpenOrders;
+  readonly orders: Orders;
   readonly subscriptions: OpenSubscriptions;
 }
 
@@ -61,8 +61,9 @@ export class Invitation {
   readonly #member: Member;
   readonly #buying: Buying;
   #readAtMs = 0;
-  #shown = '';
-  /** Checking a mandate takes milliseconds, and a fleet's page shows many codes. */
+  /** The state and the number of deliveries after the last round. Windows are notified when it changes. */
+  #lastProgress = '';
+  /** Cached, because checking a mandate takes milliseconds and a fleet's page shows many codes. */
   #code: string | undefined;
 
   constructor(member: Member, buying: Buying, record: InvitationRecord) {
@@ -95,7 +96,7 @@ export class Invitation {
     return this.#subscription?.isAffectedBy(changes) ?? (changes.everything || changes.accounts.has(this.buyer));
   }
 
-  /** Run it under the task's mutex. */
+  /** The caller must hold the task's mutex. */
   async save(change: Partial<InvitationRecord>): Promise<void> {
     const record = { ...this.record, ...change };
     await this.#member.participant.documents.save(invitationDocument(record.share.shareId), record);
@@ -116,6 +117,7 @@ export class Invitation {
     const outcome = isEnded ? null : (progress.delivery ?? null);
     const readDelivery = () => (isRunning ? this.#delivery({ isConfirmed, offer, refusal, obstacle }, progress.price ?? price) : outcome);
     const [name = null] = await confirmedNames(participant, { addresses: [owner] });
+
     return {
       shareId,
       inDelegate: participant.delegate !== undefined,
@@ -145,7 +147,7 @@ export class Invitation {
   #delivery(facts: Omit<PartnerFacts, 'isOffline' | 'health'>, price: string): Promise<ShareDeliveryView> {
     const { participant } = this.#member;
     const subscription = this.#subscription;
-    const read = async () => {
+    return whileOnline(async () => {
       const health = subscription && (await subscriptionSubject(this.#member, subscription).examine(participant.clock.nowMs()));
       return partnerDelivery(
         { ...facts, health: health ?? null, isOffline: participant.connection.view().chain.state !== 'working' },
@@ -154,31 +156,32 @@ export class Invitation {
           partner: () => shortageOf(participant, 'partner', this.buyer, price),
         },
       );
-    };
-    return whileOnline(read, unknown);
+    }, unknown);
   }
 
   /** Takes the next steps, and returns the pause before the next round. */
   async round(caller: CallContext): Promise<number | null> {
     const { participant, changed, throttles } = this.#member;
     if (!(await this.#isMember())) return PAUSE_MS.joining;
+
     const isStale = Math.abs(participant.clock.nowMs() - this.#readAtMs) >= this.#pauseMs;
     if (caller.isCommand || this.record.askedWith === null) await this.refresh();
     else if (isStale) await throttles.listings(caller.signal, () => this.refresh());
     if (this.record.isEnded) await this.stop(caller);
-    else if (await this.#shouldAsk()) await this.#ask(caller);
+    else if (await this.#shouldOrder()) await this.#orderOrSubscribe(caller);
     const order = this.#order;
     if (order !== undefined && !order.task.isActive && !this.task.isActive) await order.task.mutex(() => order.round(caller));
+
     const progress = await this.#progress();
     if (progress.offerId) await this.#writeDataset(progress.offerId, caller);
-    const shown = `${progress.state} ${progress.delivered}`;
-    if (shown !== this.#shown) changed('shares');
-    this.#shown = shown;
+    const summary = `${progress.state} ${progress.delivered}`;
+    if (summary !== this.#lastProgress) changed('shares');
+    this.#lastProgress = summary;
     if (this.record.isEnded) return null;
     return isOver(progress) ? PAUSE_MS.over : this.#pauseMs;
   }
 
-  /** Reads the signed listing, which overrules the file. Run it under the task's mutex. */
+  /** Updates the record from the owner's signed listing, which overrules the invitation file. The caller must hold the task's mutex. */
   async refresh(): Promise<void> {
     const { participant, host } = this.#member;
     const { share, isEnded } = this.record;
@@ -192,6 +195,7 @@ export class Invitation {
         say`The invitation differs from what its owner has signed.`,
         say`Ask the owner to send it again.`,
       );
+
     const { title, price, terms } = listing;
     if (title !== share.title || price !== share.price || terms !== share.terms)
       await this.save({ share: { ...share, title, price, terms } });
@@ -201,6 +205,7 @@ export class Invitation {
         await this.save({ isConfirmed: confirmation === 'own', hasOtherPartner: confirmation === 'other' });
       return;
     }
+
     await this.save({ isEnded: true });
     const name = (await privateLabel(participant, owner)) ?? say`The owner`;
     host.notify('notice', {
@@ -210,7 +215,7 @@ export class Invitation {
     });
   }
 
-  /** Closes the requests. A purchase that has begun still finishes. */
+  /** Cancels the order or stops the subscription. A purchase that has begun still finishes. */
   async stop(caller: CallContext): Promise<void> {
     const { orders, subscriptions } = this.#buying;
     const { askedWith } = this.record;
@@ -233,13 +238,13 @@ export class Invitation {
     return this.#buying.subscriptions.all.find(({ subscriptionId }) => subscriptionId === askedWith);
   }
 
-  /** The machines of a fleet can be hundreds, so they read their listings less often. */
+  /** A fleet can have hundreds of machines, so their invitations read the listing less often. */
   get #pauseMs(): number {
     if (this.#subscription?.record.fleet !== undefined) return PAUSE_MS.machine;
-    return confirmationOf(this.record) !== 'none' || !this.#shown.startsWith('waiting') ? PAUSE_MS.running : PAUSE_MS.unconfirmed;
+    return confirmationOf(this.record) !== 'none' || !this.#lastProgress.startsWith('waiting') ? PAUSE_MS.running : PAUSE_MS.unconfirmed;
   }
 
-  /** A running program enrols by itself. A single command does it here. */
+  /** Returns whether the home has a pseudonym. A single command enrols the first one here; a running program has a task for that. */
   async #isMember(): Promise<boolean> {
     const { participant } = this.#member;
     if (participant.pseudonyms.length > 0) return true;
@@ -256,12 +261,12 @@ export class Invitation {
     return true;
   }
 
-  async #shouldAsk(): Promise<boolean> {
+  async #shouldOrder(): Promise<boolean> {
     const isUnasked = this.record.askedWith === null || (await this.#order?.view())?.state === 'lapsed';
     return isUnasked && (await this.#readiness()) === 'waiting';
   }
 
-  /** Says what is missing before the home can ask. */
+  /** Returns what the home lacks before it can order or subscribe, or `waiting` if it lacks nothing. */
   async #readiness(): Promise<InvitationView['state']> {
     const { pseudonyms, chain, applied } = this.#member.participant;
     const { share, consent, viaDelegate } = this.record;
@@ -274,8 +279,8 @@ export class Invitation {
     return viaDelegate ? 'needs-delegate' : 'waiting';
   }
 
-  /** After a crash, both operations return what they have made before. */
-  async #ask(caller: CallContext): Promise<void> {
+  /** Orders the dataset or subscribes to the feed. Safe to repeat after a crash, because both operations return their earlier result. */
+  async #orderOrSubscribe(caller: CallContext): Promise<void> {
     const { orders, subscriptions } = this.#buying;
     const { share, consent, pseudonymIndex, destination } = this.record;
     const accepted = { listing: linkOf(share), price: share.price, terms: consent.terms, pseudonymIndex };
@@ -283,11 +288,12 @@ export class Invitation {
       const { requestId } = await orders.handlers['order.place']({ ...accepted, waitSeconds: 0 }, caller);
       return this.save({ askedWith: requestId as Hex });
     }
+
     const limits = { fromMs: share.fromMs ?? 0, untilMs: Math.min(share.untilMs ?? Infinity, OPEN_END_MS), budget: consent.budget };
     const table = subscriptions.fleets.destinationOf(share.listingId) === undefined ? destination : {};
-    const asked = { ...accepted, ...limits, ...table, payAgain: share.price === '0' };
-    const { subscriptionId } = await subscriptions.handlers['subscription.add'](asked, caller);
-    // From here on, only the subscription says what to delete. A later acceptance must not bring an old limit back.
+    const request = { ...accepted, ...limits, ...table, payAgain: share.price === '0' };
+    const { subscriptionId } = await subscriptions.handlers['subscription.add'](request, caller);
+    // The subscription owns `keepDays` now. Without it in the record, accepting the invitation again cannot bring back an old limit.
     await this.save({ askedWith: subscriptionId as Hex, destination: { ...destination, keepDays: undefined } });
   }
 
@@ -305,6 +311,7 @@ export class Invitation {
       if (state === 'buying') return { state: 'receiving', offer: offerId === null ? 'open' : 'sold', refusal, obstacle };
       return { state: 'waiting', refusal, obstacle };
     }
+
     const subscription = this.#subscription;
     if (subscription === undefined) return { state: 'stopped' };
     const snapshot = await subscription.snapshot();
@@ -322,7 +329,7 @@ export class Invitation {
     return { ...facts, state: delivered > 0 ? 'receiving' : 'waiting', offer: openOffers(snapshot).length > 0 ? 'open' : sold };
   }
 
-  /** A path without the ending of a format is a folder. The owner chose the title, so no file is replaced. */
+  /** Saves a delivered dataset. A path without a format's extension is a folder. The owner chose the title, so no file is replaced. */
   async #writeDataset(offerId: string, { signal }: CallContext): Promise<void> {
     const { destination, savedAs, share } = this.record;
     const { path: into } = destination;
@@ -331,12 +338,8 @@ export class Invitation {
     const name = plainFileName(share.title).replace(/\.(csv|xlsx|parquet)$/i, '') || 'data';
     const path = format === undefined ? join(into, `${name}.csv`) : into;
     await writing(path, () => mkdir(dirname(path), { recursive: true }));
-    await exportReceived(
-      this.#member.participant,
-      offerId,
-      { path, format: format ?? 'csv', replaces: false, forPeople: true },
-      { signal },
-    );
+    const target = { path, format: format ?? 'csv', replaces: false, forPeople: true };
+    await exportReceived(this.#member.participant, offerId, target, { signal });
     await this.save({ savedAs: path });
   }
 }

@@ -1,4 +1,4 @@
-/** Handles the partner's operations on shares, and keeps the accepted invitations going (docs/spec/shares.md). */
+/** Handles a partner's operations on shares, and runs the accepted invitations (docs/spec/shares.md). */
 import { isDeepStrictEqual } from 'node:util';
 import { isAppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
@@ -10,8 +10,7 @@ import type { RequestOf } from '../../../../operations/table.ts';
 import { type InvitedShare, invitationText, readInvitation } from '../../../../sharing/listings/invitation.ts';
 import { principalOf, signMandate } from '../../../../sharing/listings/share-rules.ts';
 import { readNetworkFile } from '../../../../sharing/network-file.ts';
-import type { CallContext } from '../../../hosting/link.ts';
-import { viewOfError } from '../../../hosting/link.ts';
+import { type CallContext, viewOfError } from '../../../hosting/link.ts';
 import { networkTextOf } from '../../home/person-home.ts';
 import { confirmationOf, type InvitationRecord, invitationDocument, invitationRecords } from '../../market/shares/accepted-invitations.ts';
 import { findShare, shareError } from '../../market/shares/lookup.ts';
@@ -24,23 +23,16 @@ import { type Buying, Invitation, isOver } from './invitation.ts';
 type Acceptance = RequestOf<'invitation.accept'>;
 type Consent = InvitationRecord['consent'];
 
-export interface OpenInvitations extends Feature<'invitation.'> {
-  /** Returns null unless an invitation has made this subscription, and the owner may still need its code. */
-  codeOf(subscriptionId: Hex): string | null;
-  /** Does `invitation.remove` for all invitations to a listing. */
-  leave(listingId: Hex, caller: CallContext): Promise<void>;
-}
-
-export async function openInvitations(member: Member, buying: Buying): Promise<OpenInvitations> {
+export async function openInvitations(member: Member, buying: Buying): Promise<Invitations> {
   return new Invitations(member, buying, await invitationRecords(member.participant));
 }
 
-class Invitations implements OpenInvitations {
+export class Invitations implements Feature<'invitation.'> {
   readonly #member: Member;
   readonly #buying: Buying;
   /** Newest first. */
   #all: readonly Invitation[];
-  readonly #changing = createQueue();
+  readonly #mutex = createQueue();
   #hasBegun = false;
 
   constructor(member: Member, buying: Buying, records: readonly InvitationRecord[]) {
@@ -50,17 +42,17 @@ class Invitations implements OpenInvitations {
   }
 
   readonly handlers: Handlers<'invitation.'> = {
-    'invitation.accept': async (asked, caller) => this.#advance(await this.#changing(() => this.#store(asked, caller)), caller),
-    'invitation.consent': async (asked, caller) => {
-      const invitation = this.#named(asked.shareId);
-      await invitation.task.mutex(() => invitation.save({ consent: consentOf(asked, invitation.record.consent) }));
+    'invitation.accept': async (request, caller) => this.#advance(await this.#mutex(() => this.#store(request, caller)), caller),
+    'invitation.consent': async (request, caller) => {
+      const invitation = this.#require(request.shareId);
+      await invitation.task.mutex(() => invitation.save({ consent: consentOf(request, invitation.record.consent) }));
       return this.#advance(invitation, caller);
     },
-    'invitation.handOver': ({ shareId, delegate }) => this.#handOver(this.#named(shareId).record, delegate as Hex),
-    'invitation.list': (asked, { isCommand }) =>
-      mapConcurrently(this.#listed(asked), 4, (each) => (isCommand ? refreshedView(each) : each.view())),
+    'invitation.handOver': ({ shareId, delegate }) => this.#handOver(this.#require(shareId).record, delegate as Hex),
+    'invitation.list': (request, { isCommand }) =>
+      mapConcurrently(this.#listed(request), 4, (each) => (isCommand ? refreshedView(each) : each.view())),
     'invitation.remove': async ({ shareId }, caller) => {
-      await this.#changing(() => this.#remove(this.#named(shareId), caller));
+      await this.#mutex(() => this.#remove(this.#require(shareId), caller));
       return {};
     },
   };
@@ -74,6 +66,7 @@ class Invitations implements OpenInvitations {
     for (const { task } of this.#all) task.start();
   }
 
+  /** Returns the partner code of the invitation that made a subscription, or null if there is none or the owner has confirmed a partner. */
   codeOf(subscriptionId: Hex): string | null {
     return this.#all.find(({ record }) => record.askedWith === subscriptionId && confirmationOf(record) === 'none')?.code ?? null;
   }
@@ -86,13 +79,14 @@ class Invitations implements OpenInvitations {
     });
   }
 
+  /** Removes all invitations to a listing, as `invitation.remove` does. */
   leave(listingId: Hex, caller: CallContext): Promise<void> {
-    return this.#changing(async () => {
+    return this.#mutex(async () => {
       for (const invitation of this.#all) if (invitation.record.share.listingId === listingId) await this.#remove(invitation, caller);
     });
   }
 
-  #named(typed: string): Invitation {
+  #require(typed: string): Invitation {
     return findShare(this.#all, typed, ({ record: { share, isEnded } }) => ({ shareId: share.shareId, label: share.title, isEnded }));
   }
 
@@ -102,29 +96,31 @@ class Invitations implements OpenInvitations {
     await task
       .runNow(() => invitation.round(caller))
       .catch((error: unknown) => {
-        // The invitation is stored and goes on, so its view shows the error.
+        // The invitation is stored and will be retried. Its view shows the error.
         if (!isAppError(error) || caller.signal.aborted) throw error;
       });
     return invitation.view();
   }
 
-  async #store(asked: Acceptance, caller: CallContext): Promise<Invitation> {
-    const share = this.#checked(asked);
+  async #store(request: Acceptance, caller: CallContext): Promise<Invitation> {
+    const share = this.#readShare(request);
     await this.#requireOwnMandate(share);
     const known = this.#all.find(({ record }) => record.share.shareId === share.shareId);
     if (known?.record.isEnded) return known;
+
     const rivals = this.#all.filter((other) => other !== known && other.record.share.listingId === share.listingId);
     for (const rival of rivals) {
       if (!isOver(await refreshedView(rival))) throw acceptedAlready(rival);
       await rival.task.mutex(() => rival.stop(caller));
     }
-    const { path, compact, bucket, keepDays, viaDelegate = false, pseudonymIndex = known?.record.pseudonymIndex ?? 0 } = asked;
+
+    const { path, compact, bucket, keepDays, viaDelegate = false, pseudonymIndex = known?.record.pseudonymIndex ?? 0 } = request;
     const table = path === undefined ? (known?.record.destination ?? {}) : { path, compact, bucket };
     const record: InvitationRecord = {
       version: 1,
       number: (this.#all[0]?.record.number ?? 0) + 1,
       share,
-      consent: consentOf(asked, known?.record.share.listingId === share.listingId ? known.record.consent : {}),
+      consent: consentOf(request, known?.record.share.listingId === share.listingId ? known.record.consent : {}),
       pseudonymIndex,
       viaDelegate,
       destination: keepDays === undefined ? table : { ...table, keepDays },
@@ -132,15 +128,16 @@ class Invitations implements OpenInvitations {
       savedAs: null,
       isEnded: false,
     };
+
     await this.#member.participant.membership.noteShares();
-    await rememberSender(this.#member.participant, share.owner, readInvitation(asked.invitation).from ?? '');
+    await rememberSender(this.#member.participant, share.owner, readInvitation(request.invitation).from ?? '');
     const invitation = known ?? new Invitation(this.#member, this.#buying, record);
     await invitation.task.mutex(() => this.#update(invitation, record, caller));
     this.#all = [...new Set([invitation, ...this.#all])].sort((left, right) => right.record.number - left.record.number);
     return invitation;
   }
 
-  /** An invitation that has asked keeps its request, and can only get another destination. */
+  /** Stores a repeated acceptance. If the invitation has already ordered or subscribed, only its destination can change. */
   async #update(invitation: Invitation, next: InvitationRecord, caller: CallContext): Promise<void> {
     const { askedWith, share, pseudonymIndex, destination } = invitation.record;
     if (askedWith === null || (await invitation.view()).state === 'stopped') return invitation.save(next);
@@ -148,15 +145,14 @@ class Invitations implements OpenInvitations {
     if (!isSame || next.pseudonymIndex !== pseudonymIndex) throw acceptedAlready(invitation);
     const { keepDays, ...table } = next.destination;
     const isChanged = table.path !== destination.path || !isDeepStrictEqual(table.bucket, destination.bucket);
-    if (share.kind === 'feed' && (isChanged || keepDays !== undefined))
-      await this.#buying.subscriptions.handlers['subscription.into'](
-        { subscriptionId: askedWith, keepDays, ...(isChanged && table) },
-        caller,
-      );
+    if (share.kind === 'feed' && (isChanged || keepDays !== undefined)) {
+      const change = { subscriptionId: askedWith, keepDays, ...(isChanged && table) };
+      await this.#buying.subscriptions.handlers['subscription.into'](change, caller);
+    }
     if (isChanged) await invitation.save({ destination: table, savedAs: null });
   }
 
-  #checked({ invitation, path, keepDays, pseudonymIndex = 0 }: Acceptance): InvitedShare {
+  #readShare({ invitation, path, keepDays, pseudonymIndex = 0 }: Acceptance): InvitedShare {
     const { network: own, pseudonyms, keysOf } = this.#member.participant;
     const { share, network: text } = readInvitation(invitation);
     const { network } = readNetworkFile(text);
@@ -166,6 +162,7 @@ class Invitations implements OpenInvitations {
         say`This invitation is for another network, "${network.name}".`,
         say`Accept it with a new home or profile, which then joins that network.`,
       );
+
     if (pseudonyms.some(({ address }) => address === share.owner))
       throw shareError('INVITATION_OWN', say`This is your own invitation.`, say`Send the file to your partner.`);
     if (pseudonymIndex > 0 && !pseudonyms.some(({ index }) => index === pseudonymIndex))
@@ -181,7 +178,7 @@ class Invitations implements OpenInvitations {
     return share;
   }
 
-  /** With a stranger's mandate, this home would show the stranger's code, and the owner would confirm the stranger. */
+  /** Refuses a mandate that this delegate's member has not signed. The home would show a stranger's code, which the owner would confirm. */
   async #requireOwnMandate({ key, mandate }: InvitedShare): Promise<void> {
     if (mandate === undefined) return;
     const { documents, delegate } = this.#member.participant;
@@ -195,7 +192,7 @@ class Invitations implements OpenInvitations {
     );
   }
 
-  /** The delegate's funder signs, because the delegate knows no other pseudonym of its member. */
+  /** Signs the invitation over to a delegate. The pseudonym that funds the delegate signs, because the delegate knows no other. */
   async #handOver({ share, consent, destination }: InvitationRecord, delegate: Hex) {
     const { participant } = this.#member;
     const record = (await delegatesIn(participant.documents)).find(({ address, state }) => address === delegate && state === 'working');
@@ -219,12 +216,12 @@ class Invitations implements OpenInvitations {
   }
 }
 
-function consentOf(asked: Consent, earlier: Consent): Consent {
-  const { price = earlier.price, terms = earlier.terms, budget = earlier.budget } = asked;
+function consentOf(request: Consent, earlier: Consent): Consent {
+  const { price = earlier.price, terms = earlier.terms, budget = earlier.budget } = request;
   return { price, terms, budget };
 }
 
-/** Asks the storage nodes whether the share has ended. */
+/** Returns an invitation's view, after asking the storage nodes whether its share has ended. */
 async function refreshedView(invitation: Invitation): Promise<InvitationView> {
   try {
     await invitation.task.mutex(() => invitation.refresh());

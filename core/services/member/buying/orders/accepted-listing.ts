@@ -10,28 +10,22 @@ import type { Listing } from '../../../../sharing/listings/listing.ts';
 import { chainPrice } from '../../../../sharing/listings/order.ts';
 import type { StoredTerms } from '../../../../sharing/trade/request-workflow.ts';
 import { requireUpgraded } from '../../../network/upgraded.ts';
+import { agreeToTerms } from '../../data/terms-of-use.ts';
+import type { TradingHome } from '../../home/ports.ts';
 import { type KnownListing, readListing } from '../../market/catalogue/read-listings.ts';
 import { renewFirst } from '../../membership/identity/renewal.ts';
 import { requireOwnerName } from '../../membership/names/demands.ts';
 import type { Member } from '../../work/member.ts';
 
-function otherPrice(listedWei: string, acceptedWei: string): AppError {
-  const listed = { decimal: formatCoins(BigInt(listedWei)) };
-  const accepted = { decimal: formatCoins(BigInt(acceptedWei)) };
-  return new AppError('LISTING_CHANGED', {
-    what: say`The listing costs ${listed} coins, but you accepted ${accepted}.`,
-    consequence: 'Nothing was paid.',
-    remedy: 'Read the listing again. If you still want the data, repeat the step.',
-  });
-}
+type Accepted = z.infer<typeof acceptedListing>;
 
 /** @throws AppError `LISTING_*`, `TERMS_OF_USE_NOT_AGREED`, `IDENTITY_NOT_LIVE`, `OWNER_NAME_DIFFERS` */
-export async function readAccepted(member: Member, asked: z.infer<typeof acceptedListing>, signal: AbortSignal): Promise<KnownListing> {
+export async function readAcceptedListing(member: Member, accepted: Accepted, signal: AbortSignal): Promise<KnownListing> {
   const { participant } = member;
   requireUpgraded(participant);
   await renewFirst(member, signal);
-  await participant.membership.requireLive(asked.pseudonymIndex, 'consumer');
-  const known = await readListing(participant, asked.listing);
+  await participant.membership.requireLive(accepted.pseudonymIndex, 'consumer');
+  const known = await readListing(participant, accepted.listing);
   const { ended, version, price, terms } = known.listing;
   if (ended || (await isRevoked(member, known.owner)))
     throw new AppError('LISTING_ENDED', {
@@ -39,17 +33,15 @@ export async function readAccepted(member: Member, asked: z.infer<typeof accepte
       consequence: 'Nothing was paid.',
       remedy: 'Look for other data in the catalogue.',
     });
-  if (asked.price !== undefined && asked.price !== price) throw otherPrice(price, asked.price);
-  const isAsRead =
-    version === (asked.version ?? version) ||
-    (asked.version === version - 1 && keepsVersion((await readListing(participant, asked.listing, asked.version)).listing, known.listing));
-  if (!isAsRead)
-    throw new AppError('LISTING_CHANGED', {
-      what: 'The owner has changed this listing since you read it.',
-      consequence: 'Nothing was paid.',
-      remedy: 'Read the listing again. If you still want the data, repeat the step.',
-    });
-  if (terms !== null && terms !== asked.terms)
+
+  if (accepted.price !== undefined && accepted.price !== price)
+    throw listingChanged(say`The listing costs ${inCoins(price)} coins, but you accepted ${inCoins(accepted.price)}.`);
+  const readVersion = accepted.version ?? version;
+  const previous = readVersion === version - 1 ? (await readListing(participant, accepted.listing, readVersion)).listing : undefined;
+  const isAsRead = readVersion === version || (previous !== undefined && keepsVersion(previous, known.listing));
+  if (!isAsRead) throw listingChanged(say`The owner has changed this listing since you read it.`);
+
+  if (terms !== null && terms !== accepted.terms)
     throw new AppError(
       'TERMS_OF_USE_NOT_AGREED',
       {
@@ -59,20 +51,35 @@ export async function readAccepted(member: Member, asked: z.infer<typeof accepte
       },
       { data: { terms } },
     );
-  if (asked.ownerName !== undefined) await requireOwnerName(participant, known.owner, asked);
+  if (accepted.ownerName !== undefined) await requireOwnerName(participant, known.owner, accepted);
   return known;
+}
+
+const inCoins = (wei: string) => ({ decimal: formatCoins(BigInt(wei)) });
+
+function listingChanged(what: Sentence): AppError {
+  return new AppError('LISTING_CHANGED', {
+    what,
+    consequence: 'Nothing was paid.',
+    remedy: 'Read the listing again. If you still want the data, repeat the step.',
+  });
+}
+
+/** Stores the buyer's agreement to a listing's terms of use, if it has any. */
+export async function agreeToListing(participant: TradingHome, { listingId, terms }: Listing): Promise<void> {
+  if (terms !== null) await agreeToTerms(participant, listingId.slice(2), terms);
 }
 
 export async function isRevoked({ participant }: Member, owner: Hex): Promise<boolean> {
   return (await participant.chain.entity(owner))?.revoked === true;
 }
 
-/** Returns the terms of a request that the listing's owner answers (O1, O2). */
+/** Returns the terms for a request. The owner answers only a request with the listing's price and proofs, and no exclusivity (O1, O2). */
 export function termsFor({ price, everyReading }: Listing, deadline: number): StoredTerms {
   return { price: String(chainPrice(price)), deadline, exclusiveUntil: 0, everyReading };
 }
 
-/** The error for a choice of the user that cannot be followed. */
+/** Returns the error with which an operation of the buyer refuses its input. */
 export function cannotBuy(code: string, what: Sentence, remedy = say`Correct it and try again.`): AppError {
   return new AppError(code, { what, consequence: 'Nothing was changed.', remedy });
 }

@@ -13,7 +13,7 @@ import type { Member } from '../../work/member.ts';
 import type { Caller } from '../../work/progress.ts';
 import { boughtNamed } from '../purchases/purchases.ts';
 
-/** B9: returns a guard that asks `refusal` only after the index holds every transaction below the nonce. */
+/** Returns a guard for signing. It calls `refusal` only once the index has every earlier transaction of the account (rule B9). */
 export function guardOf({ participant }: Member, account: Hex, signal: AbortSignal, refusal: () => Promise<LocalizedText | null>): Guard {
   return async () => {
     const nonce = await finalNonce(participant.index, account, signal);
@@ -23,17 +23,18 @@ export function guardOf({ participant }: Member, account: Hex, signal: AbortSign
   };
 }
 
-/** A refusal of a guard is no failure: the chain has moved on, and the next round decides again. */
-export function unlessObjected(error: unknown): void {
+/** Rethrows any error but a guard's refusal. A refusal means that the chain has changed, so the next round decides again. */
+export function ignoreRefusal(error: unknown): void {
   if (!isAppError(error, 'RULE_OBJECTS')) throw error;
 }
 
 /** Receives and checks a purchase, and confirms it if it passes. Buys only with a `rule`. */
 export function runPurchase({ agenda }: Member, offerId: string, caller: Caller, rule?: BuyingRule): Promise<void> {
-  // As for a command, every error comes back, and a failed job is dropped unless money is locked.
+  // `isCommand` makes the agenda throw every error, and drop a failed job unless money is locked.
   return agenda.attend({ kind: 'purchase', id: offerId }, { ...caller, isCommand: true, rule }, { confirm: true });
 }
 
+/** Whether the data of a purchase has arrived and passed its check. */
 export function hasPassed(work: BoughtWork | undefined): boolean {
   return work?.state === 'received' || (work?.state === 'ended' && work.received);
 }
@@ -44,22 +45,23 @@ export async function isStillServed({ trade }: ReadingHome, offerId: string): Pr
   return offer !== null && isServed(offer, await trade.timeSeconds());
 }
 
-/** Receives a paid purchase that this home lacks: another computer bought it, or the judges have overruled the check here (B12). */
-export async function collect(member: Member, offerId: string, caller: Caller): Promise<void> {
+/** Receives a paid purchase that this home lacks: another computer bought it, or the judges have overruled the check here (rule B12). */
+export async function fetchPaid(member: Member, offerId: string, caller: Caller): Promise<void> {
   const { participant } = member;
   const stored = () => boughtNamed(participant, offerId);
   if (hasPassed(await stored()) || !(await isStillServed(participant, offerId))) return;
   await member.throttles.purchases(caller.signal, async () => {
-    await rememberNonce(member, offerId, caller.signal);
+    await saveUsedNonces(member, offerId, caller.signal);
     if ((await stored())?.state === 'refused') await runPurchase(member, offerId, caller);
     const work = await stored();
+    // Removing only the record restarts the purchase. Its other documents, such as the owner's name at payment, must stay.
     if (work?.state === 'ended' && !work.received) await participant.documents.remove(boughtDocument(offerId));
     await runPurchase(member, offerId, caller);
   });
 }
 
-/** After a restore of the network, this home must also void the purchases that another computer has signed (L4). */
-async function rememberNonce({ participant: { index, trade, memory } }: Member, offerId: string, signal: AbortSignal): Promise<void> {
+/** Records the nonces that another computer has used. After a restore of the network, this home must use them up too (rule L4). */
+async function saveUsedNonces({ participant: { index, trade, memory } }: Member, offerId: string, signal: AbortSignal): Promise<void> {
   const offer = (await index.provider.follower?.requiresProofs()) ? await trade.offer(BigInt(offerId)) : null;
   if (offer === null) return;
   const next = await finalNonce(index, offer.buyer, signal);

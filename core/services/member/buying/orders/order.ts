@@ -5,8 +5,7 @@
 
 import { isAppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
-import type { LocalizedText } from '../../../../base/sentence.ts';
-import { say } from '../../../../base/sentence.ts';
+import { type LocalizedText, say } from '../../../../base/sentence.ts';
 import type { OrderView } from '../../../../operations/listings.ts';
 import type { IndexedOffer } from '../../../../sharing/chain-index.ts';
 import { offerReplaced, refusalOfOrdered } from '../../../../sharing/listings/buyer-rules.ts';
@@ -23,7 +22,7 @@ import type { Member } from '../../work/member.ts';
 import type { Caller } from '../../work/progress.ts';
 import { boughtNamed, publishRequest } from '../purchases/purchases.ts';
 import { closeRequest } from '../requests/closing.ts';
-import { collect, guardOf, hasPassed, runPurchase, unlessObjected, whyAbsent } from './automatic-purchase.ts';
+import { fetchPaid, guardOf, hasPassed, ignoreRefusal, runPurchase, whyAbsent } from './automatic-purchase.ts';
 import { type OrderRecord, orderDocument, requestsOf } from './record.ts';
 import { draftSuccessor, hasRetiredNodes } from './successor.ts';
 
@@ -35,7 +34,7 @@ export class Order {
   record: OrderRecord;
   readonly task: Task;
   readonly #member: Member;
-  #isCollected = false;
+  #isFetched = false;
 
   constructor(member: Member, record: OrderRecord) {
     this.#member = member;
@@ -51,10 +50,6 @@ export class Order {
   async view(): Promise<OrderView> {
     const { requestId, listing, owner, deadline } = this.record;
     const { state, bought, open } = await this.#read();
-    const isRefused =
-      bought?.state === 'sold' && (await boughtNamed(this.#member.participant, String(bought.offerId)))?.state === 'refused';
-    const refusals = open.filter((offer) => offer.owner === owner).map((offer) => refusalOfOrdered(offer, this.record));
-    const absence = bought?.state === 'paid' ? await whyAbsent(this.#member.participant, String(bought.offerId)) : null;
     return {
       requestId,
       listingId: listing.listingId,
@@ -64,13 +59,19 @@ export class Order {
       state,
       deadline,
       offerId: bought === undefined ? null : String(bought.offerId),
-      reason: isRefused
-        ? failedCheck
-        : state === 'waiting'
-          ? (refusals.find((message) => message !== null) ?? (await this.#whyWaiting()))
-          : absence,
+      reason: await this.#reason(state, bought, open),
       obstacle: this.task.blockingError,
     };
+  }
+
+  /** Returns why the order waits, or why the home lacks its data. */
+  async #reason(state: OrderView['state'], bought: IndexedOffer | undefined, open: IndexedOffer[]): Promise<LocalizedText | null> {
+    const { participant } = this.#member;
+    if (bought?.state === 'paid') return whyAbsent(participant, String(bought.offerId));
+    if (bought?.state === 'sold') return (await boughtNamed(participant, String(bought.offerId)))?.state === 'refused' ? failedCheck : null;
+    if (state !== 'waiting') return null;
+    const refusals = open.filter(({ owner }) => owner === this.record.owner).map((offer) => refusalOfOrdered(offer, this.record));
+    return refusals.find((message) => message !== null) ?? this.#whyWaiting();
   }
 
   async #announce(offerId: string): Promise<void> {
@@ -89,7 +90,7 @@ export class Order {
     const { listing, owner, pseudonymIndex } = this.record;
     const buyers = [keysOf(pseudonymIndex).account.address];
     if ((await confirmationFor(this.#member.participant, this.record.requestId)) === 'other') return otherPartner.why;
-    // O4: the deliveries that a subscription leaves open count against the buyer's limit.
+    // An owner limits the open offers to one buyer, and a subscription's unbought deliveries count too (rule O4).
     const hasRoom = await index.read((tables) => {
       const offers = tables.offers({ buyers, owners: [owner], states: ['open'] }).items;
       const open = offers.filter(({ requestId }) => orderIn(tables.request(requestId)?.words ?? '')?.subscription !== undefined);
@@ -103,7 +104,7 @@ export class Order {
     return needsApproval(listing) ? awaitsApproval : say`The owner must be online.`;
   }
 
-  /** Stores the user's wish first, so that nothing is bought even if the request cannot be closed now. */
+  /** Only stores the cancellation, so nothing is bought even while the request cannot be closed. The next round closes it. */
   cancel(): Promise<void> {
     return this.#save({ isCancelled: true });
   }
@@ -125,7 +126,7 @@ export class Order {
     // A backup may hold the draft of a request that was published later.
     if (isOnChain && !(await participant.outbox.has(`publish-${requestId.slice(2)}`))) return;
     if (this.record.successors !== undefined) {
-      // The earlier request is closed first. A backup that knows only that one then buys nothing.
+      // Close the earlier requests first, so that a restored backup which knows only those buys nothing.
       await this.#close((await this.#read()).openRequests.filter((id) => id !== requestId));
       if ((await this.#read()).bought !== undefined) return;
     }
@@ -138,20 +139,22 @@ export class Order {
     const { participant, agenda, changed } = member;
     const before = await this.#read();
     if (before.state === 'waiting' && !before.isOpen) await this.publish(caller);
-    if (before.state === 'waiting') await this.#move(caller);
+    if (before.state === 'waiting') await this.#moveToNewestMarket(caller);
     if (before.bought === undefined && before.wanted !== undefined)
       await this.#buy(before.wanted, caller).catch(async (error: unknown) => {
         const isLost = isAppError(error) && LOST_OFFER.test(error.code);
-        if (!isLost || !(await this.#move(caller))) throw error;
+        if (!isLost || !(await this.#moveToNewestMarket(caller))) throw error;
       });
     const work = before.bought && (await boughtNamed(participant, String(before.bought.offerId)));
     if (before.bought?.state === 'sold' && work?.state !== 'refused') await runPurchase(member, String(before.bought.offerId), caller);
+
     const { state, bought, openRequests } = await this.#read();
-    if (bought?.state === 'paid' && !this.#isCollected) await collect(member, String(bought.offerId), caller);
-    this.#isCollected = bought?.state === 'paid';
+    if (bought?.state === 'paid' && !this.#isFetched) await fetchPaid(member, String(bought.offerId), caller);
+    this.#isFetched = bought?.state === 'paid';
     if (state !== before.state) changed('orders', 'received');
     if (state === 'paid' && before.state !== 'paid' && bought && hasPassed(await boughtNamed(participant, String(bought.offerId))))
       await this.#announce(String(bought.offerId));
+
     const isRunning = state === 'waiting' || state === 'buying';
     agenda.expect(this.record.requestId, isRunning);
     if (isRunning) return POLL_MS;
@@ -168,8 +171,8 @@ export class Order {
     }
   }
 
-  /** Asks again on the newest market, if the order's market has lost storage nodes. Returns whether it has asked. */
-  async #move(caller: Caller): Promise<boolean> {
+  /** Publishes the request again on the newest market, if the order's market has lost storage nodes. Returns whether it did. */
+  async #moveToNewestMarket(caller: Caller): Promise<boolean> {
     const { participant } = this.#member;
     if (participant.network.markets.length === 1) return false;
     const { isOpen, bought, market } = await this.#read();
@@ -188,7 +191,7 @@ export class Order {
       return wanted?.offerId === offer.offerId && describedHash(wanted.answer, wanted.words) === described ? null : offerReplaced;
     };
     const rule = (described: Hex) => guardOf(this.#member, offer.buyer, caller.signal, () => refusal(described))();
-    await runPurchase(this.#member, String(offer.offerId), caller, rule).catch(unlessObjected);
+    await runPurchase(this.#member, String(offer.offerId), caller, rule).catch(ignoreRefusal);
   }
 
   /** Reads the order's requests and offers from one block. */
@@ -203,6 +206,7 @@ export class Order {
       const isPast = Math.max(cursor.seconds, clock.nowMs() / 1000) > deadline;
       const openRequests = requestIds.filter((id) => tables.request(id) !== undefined && !isClosed(id) && !isPast);
       const isOpen = openRequests.includes(newest);
+
       const bought = offers.findLast(({ state }) => state !== 'open' && state !== 'unsold');
       const open = isOpen && !isCancelled ? offers.filter(({ state, requestId }) => state === 'open' && requestId === newest) : [];
       const wanted = open.find((offer) => refusalOfOrdered(offer, this.record) === null);

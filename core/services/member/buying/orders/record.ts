@@ -1,4 +1,4 @@
-/** The stored record of an order. */
+/** Defines the document in which a home stores an order. The order's state is not in it, because the chain has that. */
 import { z } from 'zod';
 import type { Hex } from '../../../../base/bytes.ts';
 import { documentFamily } from '../../../../sharing/documents.ts';
@@ -14,7 +14,7 @@ export const acceptedShape = {
   pseudonymIndex: z.int().min(0),
 };
 
-export const orderRecordSchema = z.strictObject({
+const orderRecordSchema = z.strictObject({
   version: z.literal(1),
   ...acceptedShape,
   /** The first request, which names the order. */

@@ -20,7 +20,7 @@ export function hasRetiredNodes({ markets, proxies }: Network, address: Hex | un
   return markets.some((market) => market.address === address && market.proxies.some(({ signingKey }) => !current.has(signingKey)));
 }
 
-/** Returns the id of the stored draft. Returns null if the listing has changed, because its owner would not answer (O6). */
+/** Stores the draft, and returns its id. Returns null if the listing has a new version, because the owner would not answer (rule O6). */
 export async function draftSuccessor(participant: TradingHome, record: OrderRecord): Promise<Hex | null> {
   const { listing, secret, requestId, deadline, pseudonymIndex } = record;
   const { listing: newest } = await readListing(participant, linkOf({ listingId: listing.listingId, secret }));

@@ -1,4 +1,4 @@
-/** Reads a request's offers from the index, without the many that the home has archived. */
+/** Reads a request's offers from the index. It skips the archived ones, of which a subscriber has thousands. */
 import type { IndexTables } from '../../../../adapters/chain/index/index-tables.ts';
 import type { Archive } from '../../../../adapters/home/archive.ts';
 import type { Hex } from '../../../../base/bytes.ts';
@@ -7,7 +7,7 @@ import { marketOutcomes } from '../../../../sharing/trade/market.ts';
 
 const unpaidStates = (['open', 'sold', ...marketOutcomes] as const).filter((state) => state !== 'paid');
 
-/** Returns the archived periods, and all other offers. The chain decides: if it lacks an archived payment, the archive is not used. */
+/** Returns a request's archived periods, and all its other offers. If the chain lacks an archived payment, the archive is ignored. */
 export function splitOffers(tables: IndexTables, archive: Archive, requestId: Hex): { periods: number[]; offers: IndexedOffer[] } {
   const archived = archive.periodsOf(requestId);
   if (archived === undefined || !isAmong(archived.periods, tables.paidPeriods(archived.owner, requestId)))
@@ -16,13 +16,13 @@ export function splitOffers(tables: IndexTables, archive: Archive, requestId: He
   const total = tables.offerCounts(filter).paid ?? 0;
   const others = total - archived.periods.length;
   const paid: IndexedOffer[] = [];
-  // The other payments are almost always the newest.
+  // The unarchived payments are almost always the newest, so the first page usually has them all.
   for (let offset = 0, limit = others; paid.length < others && offset < total; offset += limit, limit *= 2)
     for (const offer of tables.offers(filter, { offset, limit }).items) if (!archive.has(String(offer.offerId))) paid.push(offer);
   return { periods: archived.periods, offers: [...tables.offers({ requestId, states: unpaidStates }).items, ...paid].reverse() };
 }
 
-/** Both lists are ascending. */
+/** Whether `paid` includes all of `periods`. Both lists must be ascending. */
 function isAmong(periods: readonly number[], paid: readonly (number | null)[]): boolean {
   let found = 0;
   for (const period of paid) if (period === periods[found]) found++;

@@ -11,7 +11,7 @@ export function isFinished(work: BoughtWork | undefined): boolean {
   return work?.state === 'ended' && work.outcome === 'paid' && work.received;
 }
 
-/** Deletes the ciphertexts of these purchases. That of an own dataset or of another running purchase stays. */
+/** Deletes the ciphertexts of these purchases, except those that an own dataset or another running purchase needs. */
 export async function dropCiphertexts(
   participant: LocalHome,
   ended: readonly Pick<BoughtWork, 'offerId' | 'datasetId'>[],
@@ -19,9 +19,8 @@ export async function dropCiphertexts(
 ): Promise<void> {
   const offerIds = new Set(ended.map(({ offerId }) => offerId));
   const works = await participant.records(boughtDocument);
-  const needed = new Set(
-    works.filter(({ offerId, state }) => state !== 'ended' && !offerIds.has(offerId)).map(({ datasetId }) => datasetId),
-  );
+  const running = works.filter(({ offerId, state }) => state !== 'ended' && !offerIds.has(offerId));
+  const needed = new Set(running.map(({ datasetId }) => datasetId));
   for (const { datasetId } of ended) {
     signal?.throwIfAborted();
     if (needed.has(datasetId) || (await hasDocument(participant.documents, datasetDocument(datasetId)))) continue;

@@ -24,7 +24,7 @@ export type LostPayment = z.infer<typeof lostPaymentSchema>;
 
 export const lostPaymentDocument = documentFamily('unpaid-', lostPaymentSchema);
 
-/** Includes those that have been paid again. */
+/** Lists all lost payments, including those that have been paid again. */
 export function lostPayments(participant: LocalHome): Promise<LostPayment[]> {
   return participant.records(lostPaymentDocument);
 }

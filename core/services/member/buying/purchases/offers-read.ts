@@ -10,8 +10,7 @@ import { hexOfLength } from '../../../../sharing/enrolment.ts';
 import { offerChanged } from '../../../../sharing/trade/purchase-workflow.ts';
 import type { LocalHome } from '../../home/ports.ts';
 
-const readSchema = z.strictObject({ version: z.literal(1), described: hexOfLength(32) });
-const readDocument = documentFamily('read-offer-', readSchema);
+const readDocument = documentFamily('read-offer-', z.strictObject({ version: z.literal(1), described: hexOfLength(32) }));
 
 /** Records that the user has seen an offer. `described` is the hash of the offer's description (see `describedHash`). */
 export function noteOfferRead({ documents }: LocalHome, offerId: string, described: Hex): Promise<void> {

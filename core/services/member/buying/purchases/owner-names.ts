@@ -1,4 +1,4 @@
-/** Stores the name that the buyer demands for a purchase, and the entry that its owner had at payment. */
+/** Stores two names for a purchase: the one that the buyer demands of the owner, and the confirmed one that the owner had at payment. */
 import { z } from 'zod';
 import type { Hex } from '../../../../base/bytes.ts';
 import { companyName } from '../../../../base/company-name.ts';
@@ -9,31 +9,29 @@ import type { LocalHome, TradingHome } from '../../home/ports.ts';
 import { requireOwnerName } from '../../membership/names/demands.ts';
 import { authorityCount, confirmedNames, nameViewOf } from '../../membership/names/directory.ts';
 
-const demandSchema = z.strictObject({ version: z.literal(1), name: z.string() });
-const demandDocument = documentFamily('demanded-name-', demandSchema);
-const keptSchema = z.strictObject({ version: z.literal(1), entry: nameEntrySchema, authorities: z.int() });
-const keptDocument = documentFamily('owner-name-', keptSchema);
+const demandDocument = documentFamily('demanded-name-', z.strictObject({ version: z.literal(1), name: z.string() }));
+const nameDocument = documentFamily('owner-name-', z.strictObject({ version: z.literal(1), entry: nameEntrySchema, authorities: z.int() }));
 
-/** The demand belongs to the latest decision to buy, which may be carried out after a restart. @throws AppError `NAME_INVALID` */
+/** Stores or clears the demand, because the decision to buy may be carried out after a restart. @throws AppError `NAME_INVALID` */
 export async function demandName({ documents }: LocalHome, offerId: string, name: string | undefined): Promise<void> {
   if (name === undefined) await documents.remove(demandDocument(offerId));
   else await documents.save(demandDocument(offerId), { version: 1, name: companyName(name) });
 }
 
-/** Runs just before the price is locked. @throws AppError of {@link requireOwnerName} */
+/** Checks and stores the owner's name, just before the price is locked. @throws AppError of {@link requireOwnerName} */
 export async function checkNameAtPayment(participant: TradingHome, offerId: string, owner: Hex, named = false): Promise<void> {
   const { documents } = participant;
   const demand = await documents.load(demandDocument(offerId));
   const entry = await requireOwnerName(participant, owner, { named, ownerName: demand?.name });
-  const document = keptDocument(offerId);
+  const document = nameDocument(offerId);
   if (entry !== undefined) await documents.save(document, { version: 1, entry, authorities: authorityCount(participant) });
   else if ((await keptName(participant, offerId)) !== null) await documents.remove(document);
 }
 
-/** A damaged record is reported, and does not keep the buyer from the data. */
+/** Returns the owner's name at payment. A damaged record is only reported, so the buyer can still use the data. */
 export async function keptName(participant: LocalHome, offerId: string): Promise<ConfirmedNameView | null> {
-  const kept = await participant.record(keptDocument(offerId));
-  return kept === undefined ? null : nameViewOf(kept.entry, kept.authorities);
+  const stored = await participant.record(nameDocument(offerId));
+  return stored === undefined ? null : nameViewOf(stored.entry, stored.authorities);
 }
 
 /** Returns the name at payment, or otherwise the current one. Another computer may have paid. Works offline. */

@@ -45,7 +45,7 @@ import {
 import { requireStatedPrice } from '../../../../sharing/trade/stated-price.ts';
 import { type Stated, statedIn } from '../../../../sharing/trade/terms-of-use.ts';
 import type { TradeTools } from '../../../../sharing/trade/tools.ts';
-import { transferOf, type Watch } from '../../../../sharing/watch.ts';
+import { supervision, transferOf, type Watch } from '../../../../sharing/watch.ts';
 import { advance } from '../../../../sharing/workflow.ts';
 import { requireAgreed } from '../../data/terms-of-use.ts';
 import type { Participant } from '../../home/participant.ts';
@@ -54,7 +54,7 @@ import { provingKeyOf, tradeTools } from '../../home/trade-tools.ts';
 import { isAsPreviewed } from '../../market/previews/previews.ts';
 import { marketOfRequest, requestNamed, requestOfPurchase } from '../../market/requests/published-requests.ts';
 import { requirementProblem } from '../../market/requests/requirement-check.ts';
-import { keepOrigin, provedPositions } from '../received/origin.ts';
+import { provedPositions, saveOrigin } from '../received/origin.ts';
 import { dropCiphertexts, isFinished } from './bought-ciphertexts.ts';
 import { isAsDelivered } from './delivery-check.ts';
 import { deliveredPeriod } from './lost-payments.ts';
@@ -77,18 +77,22 @@ export async function askFor(
   return work;
 }
 
-/** Publishes a drafted request, together with a proof that its conditions can be met. @throws AppError `REQUIREMENT_UNKNOWN` */
-export async function publishRequest(participant: TradingHome, requestId: Hex, watch: Watch = {}): Promise<RequestWork> {
-  const work = await participant.documents.load(requestDocument(requestId));
+/** Returns one of the user's own requests. @throws AppError `REQUIREMENT_UNKNOWN` */
+export async function requireOwnRequest({ documents }: LocalHome, requestId: Hex): Promise<RequestWork> {
+  const work = await documents.load(requestDocument(requestId));
   if (work === undefined) throw unknownHere('REQUIREMENT_UNKNOWN', say`request`, requestId);
-  return publishDraft(participant, work, watch);
+  return work;
 }
 
-/** With a `guard`, only the published request is stored. So nothing can resume the draft without the guard. */
+/** Publishes a drafted request, together with a proof that its conditions can be met. @throws AppError `REQUIREMENT_UNKNOWN` */
+export async function publishRequest(participant: TradingHome, requestId: Hex, watch: Watch = {}): Promise<RequestWork> {
+  return publishDraft(participant, await requireOwnRequest(participant, requestId), watch);
+}
+
+/** With a `guard`, the request is stored only once it is published. Nothing can then resume the draft without the guard. */
 export async function publishDraft(participant: TradingHome, work: RequestWork, watch: Watch, guard?: Guard): Promise<RequestWork> {
   const { requestId } = work;
-  // The request's id is derived from the market's address.
-  // So publish the request on the market that was current when the request was drafted.
+  // The request's id derives from a market's address, so publish on the market for which the request was drafted.
   const tools = tradeTools(participant, watch, marketOfRequest(participant, work));
   const prove = async () => {
     const hash = await loadPoseidon();
@@ -98,6 +102,7 @@ export async function publishDraft(participant: TradingHome, work: RequestWork, 
     const statement = requirementStatement(example, encodeSlots(requirement), [...requirement.slots.keys()], tradeBinding(requestId), hash);
     return proveStatement(participant.prover, 'requirement', statement, { signal: watch.signal, key: provingKeyOf(tools, 'requirement') });
   };
+
   const machine = requestMachine(guarded(tools, 'publish', guard), prove);
   const save = async (next: RequestWork) => (guard === undefined || next.state === 'published' ? machine.save(next) : undefined);
   return advance({ ...machine, save }, work, { onState: ({ state }) => watch.onState?.(state) });
@@ -110,10 +115,7 @@ function guarded(tools: TradeTools, method: 'publish' | 'buy', guard: Guard | un
   return { ...tools, outbox: { ...tools.outbox, perform } };
 }
 
-/**
- * Whether the request is on a market that was deployed before the PKG was split into authorities.
- * A request on such a market gets no more offers. This function works offline.
- */
+/** Whether a request is on a market from before the PKG was split into authorities, where it gets no more offers. Works offline. */
 export function isMarketClosed(participant: LocalHome, work: RequestWork): boolean {
   const market = marketOfRequest(participant, work);
   return market !== undefined && isEarlierMarket(participant.network, market);
@@ -144,10 +146,11 @@ export async function offerSeen({ trade }: ReadingHome, offer: TradeOffer, requi
 }
 
 /** Starts the purchase of an offer, or returns the existing purchase. The offer must be for one of the user's own requests. */
-async function beginBuying(participant: ReadingHome, offerId: bigint): Promise<BoughtWork> {
+async function startPurchase(participant: ReadingHome, offerId: bigint): Promise<BoughtWork> {
   const { documents, trade, pseudonyms } = participant;
   const known = await documents.load(boughtDocument(offerId.toString()));
   if (known !== undefined && (known.state !== 'ended' || known.outcome !== 'unsold')) return known;
+
   const offer = await trade.offer(offerId);
   if (offer === null) throw unknownHere('OFFER_UNKNOWN', say`offer`, offerId.toString());
   const pseudonym = pseudonyms.find(({ address }) => address === offer.buyer);
@@ -158,14 +161,7 @@ async function beginBuying(participant: ReadingHome, offerId: bigint): Promise<B
       remedy: 'Use the home that published the request.',
     });
   const { requestId, datasetId } = offer;
-  const work: BoughtWork = {
-    version: 2,
-    state: 'found',
-    offerId: offerId.toString(),
-    requestId,
-    datasetId,
-    pseudonymIndex: pseudonym.index,
-  };
+  const work: BoughtWork = { version: 2, state: 'found', offerId: String(offerId), requestId, datasetId, pseudonymIndex: pseudonym.index };
   await documents.save(boughtDocument(work.offerId), work);
   return work;
 }
@@ -175,14 +171,14 @@ export function boughtNamed({ documents }: LocalHome, offerId: string): Promise<
   return documents.load(boughtDocument(offerId));
 }
 
-/** Reads all purchases, which takes long for a subscriber. */
+/** Lists all purchases, including the archived ones. This takes long for a subscriber. */
 export async function boughtOffers(participant: LocalHome): Promise<BoughtWork[]> {
   const { prefix } = boughtDocument;
   const names = new Set([...(await participant.documents.list(prefix)), ...archivedDocuments(participant.home, prefix)]);
   return participant.records(boughtDocument, [...names].sort());
 }
 
-/** Leaves out only finished deliveries of subscriptions. */
+/** Lists all purchases, except the finished deliveries in the archive. */
 export function unarchivedPurchases(participant: LocalHome): Promise<BoughtWork[]> {
   return participant.records(boughtDocument);
 }
@@ -198,7 +194,7 @@ export async function advanceBuying(
   { rule, ...decided }: { readonly buy: boolean; readonly confirm: boolean; readonly rule?: BuyingRule | undefined },
   watch: Watch = {},
 ): Promise<BoughtWork> {
-  const work = await beginBuying(participant, offerId);
+  const work = await startPurchase(participant, offerId);
   const tables = await participant.tables;
   const { request, requirement } = await requestNamed(participant, work.requestId);
   const { words, answer: proved } = await participant.trade.offerWords(offerId);
@@ -211,6 +207,7 @@ export async function advanceBuying(
       consequence: 'Nothing was paid.',
       remedy: 'Do not buy this offer.',
     });
+
   const asked = mapping === null ? null : { requirement, positions: mapping.columns.map(({ position }) => position) };
   const described = describedHash(proved, words);
   const machine = boughtMachine(guarded(tradeTools(participant, watch, request.market), 'buy', rule && (() => rule(described))), {
@@ -236,35 +233,33 @@ export async function advanceBuying(
       const checkClaims = async () => {
         if (!(await isAsDelivered(participant, id, sold))) return FALSE_DELIVERY;
         if (await isAsPreviewed(participant, id, sold, watch.signal)) return null;
-        await keepOrigin(participant, id, { ...origin, hasFalsePreview: true });
+        await saveOrigin(participant, id, { ...origin, hasFalsePreview: true });
         return FALSE_PREVIEW;
       };
       // `tables.receive` creates a folder at this path only after it has unpacked and checked the data.
       // So if the folder exists, only the offer's claims are left to check.
       if (hasReceived(participant, id)) return checkClaims();
-      await keepOrigin(participant, id, origin);
+
+      await saveOrigin(participant, id, origin);
       await provedPositions(participant, id, requirement);
       const expected = { datasetId, datasetRoot, ciphertextHash, asked };
       const verdict = await tables.receive(id, datasetId, key, label, expected, transferOf(participant, watch));
       return verdict.ok ? checkClaims() : verdict.reason;
     },
   });
-  const { signal, onState } = watch;
+
   const save = async (next: BoughtWork) => {
-    // The ciphertext goes first, because no job returns to a purchase that has ended.
+    // Delete the ciphertext before saving, because no job resumes an ended purchase after a crash.
     if (isFinished(next) && hasReceived(participant, next.offerId)) await dropCiphertexts(participant, [next]);
     await machine.save(next);
   };
-  return advance({ ...machine, save }, work, {
-    ...(signal ? { signal } : {}),
-    ...(onState ? { onState: ({ state }) => onState(state) } : {}),
-  });
+  return advance({ ...machine, save }, work, supervision(watch));
 }
 
-/** After a restore of the network, an offer can return with the id of data that has arrived. That data would pass for the new one. */
+/** Refuses an offer that returns after a restore of the network with other data. The data received earlier would pass for the new. */
 async function requireSameData(participant: ReadingHome, offerId: string, watch: Watch): Promise<void> {
   if (!hasReceived(participant, offerId)) return;
-  if ((await checkBought(participant, offerId, watch)).every(({ local, chain }) => local === chain)) return;
+  if ((await checkReceived(participant, offerId, watch)).every(({ local, chain }) => local === chain)) return;
   throw new AppError('OFFER_OTHER_DATA', {
     what: 'This offer has other data than you received for it before the network was restored.',
     consequence: 'Nothing was paid.',
@@ -276,11 +271,7 @@ async function requireSameData(participant: ReadingHome, offerId: string, watch:
  * Recomputes the hashes of received data. Returns each hash next to its expected value, for the caller to compare.
  * @throws AppError `PURCHASE_NOT_RECEIVED`
  */
-export async function checkBought(
-  participant: ReadingHome,
-  offerId: string,
-  watch: Watch = {},
-): Promise<readonly { readonly what: string; readonly local: string; readonly chain: string }[]> {
+export async function checkReceived(participant: ReadingHome, offerId: string, watch: Watch = {}) {
   const work = await boughtNamed(participant, offerId);
   const tables = await participant.tables;
   const record = work && (await participant.chain.dataRecord(work.datasetId));
@@ -293,16 +284,8 @@ export async function checkBought(
   ];
 }
 
-/**
- * Writes received data to a new file. The new file is either the owner's original file or the table as CSV.
- * @throws AppError `PURCHASE_NOT_RECEIVED`, `FILE_*`
- */
-export async function saveBought(
-  participant: LocalHome,
-  offerId: string,
-  path: string,
-  watch: Watch = {},
-): Promise<{ readonly sha256: Hex; readonly bytes: number; readonly name: string }> {
+/** Writes the owner's original file, or otherwise the table as CSV, to a new file. @throws AppError `PURCHASE_NOT_RECEIVED`, `FILE_*` */
+export async function saveBought(participant: LocalHome, offerId: string, path: string, watch: Watch = {}) {
   const tables = await participant.tables;
   if (hasReceived(participant, offerId)) return tables.save(offerId, path, transferOf(participant, watch));
   throw notReceived(offerId);

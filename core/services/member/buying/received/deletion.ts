@@ -14,7 +14,7 @@ import { dropCiphertexts } from '../purchases/bought-ciphertexts.ts';
 import { noteDataDeleted } from '../purchases/lost-payments.ts';
 import { boughtNamed } from '../purchases/purchases.ts';
 
-/** Safe to repeat. @throws AppError `PURCHASE_NOT_ENDED`, `PURCHASE_NOT_RECEIVED` */
+/** Deletes all data of an ended purchase. Safe to repeat. @throws AppError `PURCHASE_NOT_ENDED`, `PURCHASE_NOT_RECEIVED` */
 export async function deleteReceived(
   participant: ReadingHome,
   { offerId, side, workState, ...offer }: Pick<OfferView, 'offerId' | 'side' | 'workState' | 'datasetId'>,
@@ -32,6 +32,7 @@ export async function deleteReceived(
       consequence: 'Nothing was deleted, because you need the data until then.',
       remedy: 'Confirm the purchase, or wait until it has been checked. Then delete the data.',
     });
+
   await dropCiphertexts(participant, [{ offerId, datasetId }]);
   await removeData(participant, [offerId]);
   await deletePeriodSummaries(participant, offerId);
@@ -46,7 +47,7 @@ export async function removeData(participant: LocalHome, offerIds: readonly stri
   }
   archive.removeData(offerIds);
   for (const offerId of offerIds.filter((each) => !archive.has(each))) {
-    // The lists remember an ended purchase until its document is saved.
+    // Lists cache the view of an ended purchase. Saving its unchanged document clears that cache.
     const work = await boughtNamed(participant, offerId);
     if (work !== undefined) await participant.documents.save(boughtDocument(offerId), work);
   }
@@ -59,7 +60,7 @@ async function deletePeriodSummaries({ index, folders }: ReadingHome, offerId: s
   if (delivery !== null) deleteSummaries(folders.periodSummaries('received', delivery.listing), delivery.period, delivery.period);
 }
 
-/** Deleted data cannot be received again, so the usual advice for missing data would not work. @throws AppError `PURCHASE_NOT_RECEIVED` */
+/** Refuses deleted data with advice of its own, because it cannot be received again. @throws AppError `PURCHASE_NOT_RECEIVED` */
 export async function requireReceivedKept(participant: LocalHome, offerId: string): Promise<void> {
   const work = await boughtNamed(participant, offerId);
   if (work?.state !== 'ended' || !work.received || hasReceived(participant, offerId)) return;

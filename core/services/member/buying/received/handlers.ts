@@ -15,31 +15,32 @@ import { searchedNames } from '../../membership/names/searched-names.ts';
 import type { Handlers, Member } from '../../work/member.ts';
 import { watchFor } from '../../work/progress.ts';
 import { orderDocument, requestsOf } from '../orders/record.ts';
-import { checkBought, exportReceived, saveBought } from '../purchases/purchases.ts';
+import { checkReceived, exportReceived, saveBought } from '../purchases/purchases.ts';
 import { requireReceivedKept } from './deletion.ts';
-import { columnNotes, originOf, type SavedFile, writeOriginNote } from './origin.ts';
+import { type SavedFile, writeOriginNote } from './joined-note.ts';
+import { columnNotes, originOf } from './origin.ts';
 
 export function receivedHandlers(member: Member): Omit<Handlers<'received.' | 'market.origin'>, 'received.delete'> {
   const { participant } = member;
   return {
-    'received.list': (asked) => listReceived(member, asked),
+    'received.list': (request) => listReceived(member, request),
     'received.check': async ({ offerId }, caller) => {
       await requireReceivedKept(participant, offerId);
-      const lines = await checkBought(participant, offerId, watchFor(caller, 'check'));
+      const lines = await checkReceived(participant, offerId, watchFor(caller, 'check'));
       return { checks: lines.map((line) => ({ ...line, holds: line.local === line.chain })) };
     },
-    'received.save': async (asked, caller) => {
-      const { offerId, path, keepsExisting = false } = asked;
+    'received.save': async (request, caller) => {
+      const { offerId, path, keepsExisting = false } = request;
       await requireReceivedKept(participant, offerId);
       const save = (target: string) => saveBought(participant, offerId, target, watchFor(caller, 'copy'));
-      return withNote(member, asked, { path, ...(await (keepsExisting ? save(path) : replacing(path, save))) });
+      return withNote(member, request, { path, ...(await (keepsExisting ? save(path) : replacing(path, save))) });
     },
-    'received.export': async (asked, caller) => {
-      const { offerId, path, format, asRequested = false, keepsExisting = false, forPrograms = false } = asked;
+    'received.export': async (request, caller) => {
+      const { offerId, path, format, asRequested = false, keepsExisting = false, forPrograms = false } = request;
       await requireReceivedKept(participant, offerId);
       const target = { path, format, replaces: !keepsExisting, forPeople: !forPrograms, asRequested };
       const { bytes, description, notes } = await exportReceived(participant, offerId, target, watchFor(caller, 'copy'));
-      return withNote(member, asked, { path, bytes, description, notes: [...notes] });
+      return withNote(member, request, { path, bytes, description, notes: [...notes] });
     },
     'market.origin': async ({ offerId }) => {
       const origin = isReceived(member, offerId) ? await originOf(participant, offerId) : null;
@@ -64,11 +65,11 @@ export function receivedHandlers(member: Member): Omit<Handlers<'received.' | 'm
 /** Lists received data, newest first. `older` is the data from an earlier market. Works offline. */
 export async function listReceived(
   member: Member,
-  asked: RequestOf<'received.list'>,
+  request: RequestOf<'received.list'>,
   older: readonly ReceivedView[] = [],
 ): Promise<ResponseOf<'received.list'>> {
-  const { offerId, search } = asked;
-  const { entries: trades, rest } = await listedTrades(member, { ...asked, side: 'consumer', onlyWithData: true }, {});
+  const { offerId, search } = request;
+  const { entries: trades, rest } = await listedTrades(member, { ...request, side: 'consumer', onlyWithData: true }, {});
   const all = [...trades, ...older.filter((view) => view.offerId === (offerId ?? view.offerId))];
   const orders = await member.participant.records(orderDocument);
   const titles = new Map<string, string>(orders.flatMap((order) => requestsOf(order).map((id) => [id, order.listing.title] as const)));
@@ -78,33 +79,25 @@ export async function listReceived(
       views.push('view' in entry ? await receivedView(member, entry.view, titles.get(entry.view.requestId)) : entry);
     return views;
   };
-  if (!search) return { items: await viewsOf(pageOf(all, asked).items), total: all.length + rest.count };
+
+  if (!search) return { items: await viewsOf(pageOf(all, request).items), total: all.length + rest.count };
   const names = await searchedNames(member);
-  const found = (await viewsOf(all)).filter(({ listingTitle, fileName, owner, words, datasetId, columns }) =>
-    matches(
-      search,
-      listingTitle,
-      fileName,
-      owner,
-      names.get(owner as Hex),
-      words?.title,
-      datasetId,
-      ...columns.map(({ name }) => name),
-      ...(words?.slots ?? []).map(({ asks }) => asks),
-    ),
-  );
-  return pageOf(found, asked);
+  const found = (await viewsOf(all)).filter(({ listingTitle, fileName, owner, words, datasetId, columns }) => {
+    const columnTexts = [...columns.map(({ name }) => name), ...(words?.slots ?? []).map(({ asks }) => asks)];
+    return matches(search, listingTitle, fileName, owner, names.get(owner as Hex), words?.title, datasetId, ...columnTexts);
+  });
+  return pageOf(found, request);
 }
 
 type FileFacts = Pick<ReceivedView, 'fileName' | 'fileBytes' | 'fileSha256' | 'rows' | 'columns'>;
-/** The description of received data never changes, and a search needs all of them. */
-const described = new WeakMap<Member, Map<string, FileFacts>>();
+/** Cached by offer id, because these facts never change and a search needs those of every purchase. */
+const factsCache = new WeakMap<Member, Map<string, FileFacts>>();
 
 async function receivedView(member: Member, brief: OfferView, listingTitle: string | undefined): Promise<ReceivedView> {
   const { offerId, requestId, datasetId, owner, workState, words } = await listedView(member, brief);
-  const known = described.get(member) ?? new Map<string, FileFacts>();
+  const known = factsCache.get(member) ?? new Map<string, FileFacts>();
   const facts = known.get(offerId) ?? (await fileFacts(member, offerId));
-  described.set(member, known.set(offerId, facts));
+  factsCache.set(member, known.set(offerId, facts));
   return { offerId, requestId, datasetId, ...facts, owner, state: workState ?? '', words, ...(listingTitle && { listingTitle }) };
 }
 

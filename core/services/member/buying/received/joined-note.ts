@@ -1,12 +1,29 @@
-/** Writes the note beside a table of several purchases. It gives the origin and the terms of use of each purchase. */
+/** Writes the note next to a saved file of bought data. It gives the origin and the terms of use of each purchase in the file. */
 
 import { basename } from 'node:path';
 import { writeFileAtomically } from '../../../../adapters/system/atomic-file.ts';
-import { utf8 } from '../../../../base/bytes.ts';
-import { say } from '../../../../base/sentence.ts';
+import { isAppError } from '../../../../base/app-error.ts';
+import { type Hex, utf8 } from '../../../../base/bytes.ts';
+import { isFree, roundedCoins } from '../../../../base/coins.ts';
+import { type LocalizedText, say, verbatim } from '../../../../base/sentence.ts';
+import { visibleLine, visibleText } from '../../../../base/visible-text.ts';
+import { recordedBy } from '../../../../operations/confirmed-names.ts';
 import { notePathOf } from '../../../../operations/purchases.ts';
+import { termsText } from '../../data/terms-of-use.ts';
 import type { TradingHome } from '../../home/ports.ts';
-import { checkLines, indentedTerms, type NoteWords, noteText, type Origin, roundingLines, type SavedFile, tradeLines } from './origin.ts';
+import { columnNotes, type Origin, originOf } from './origin.ts';
+
+/** The parts of a note that depend on the user's language. */
+interface NoteWords {
+  readonly spoken: (message: LocalizedText) => string;
+  readonly conditions: string;
+}
+
+/** A file with bought data. `notes` says how the file differs from the received table. */
+export interface SavedFile {
+  readonly path: string;
+  readonly notes?: readonly LocalizedText[];
+}
 
 export interface JoinedPurchase {
   readonly offerId: string;
@@ -15,7 +32,23 @@ export interface JoinedPurchase {
   readonly origin: Origin;
 }
 
-/** @throws AppError `DISK_FULL`, `DISK_NOT_WRITABLE` */
+/** Writes the note for a file with one purchase. @throws AppError `DISK_FULL`, `DISK_NOT_WRITABLE` */
+export async function writeOriginNote(participant: TradingHome, offerId: string, file: SavedFile, words: NoteWords): Promise<void> {
+  const origin = await originOf(participant, offerId);
+  const terms = origin?.stated.terms ?? null;
+  const paragraphs = [
+    [say`${basename(file.path)} was bought with Vouchsafe in the network "${participant.network.name}".`],
+    [...(origin === null ? [] : tradeLines(origin)), say`Offer: ${offerId}`],
+    [...(origin === null ? [] : [say`Conditions that the data meets: ${words.conditions}`]), ...checkLines(origin)],
+    origin === null ? [] : roundingLines(origin),
+    file.notes ?? [],
+    [terms === null ? say`The owner attached no terms of use.` : say`Terms of use (SHA-256 ${terms.slice(2)}):`],
+  ];
+  const ending = terms === null ? '' : `${await indentedTerms(participant, terms, words)}\n`;
+  await writeFileAtomically(notePathOf(file.path), utf8(`${noteText(paragraphs, words)}\n${ending}`));
+}
+
+/** Writes the note for a table of several purchases. @throws AppError `DISK_FULL`, `DISK_NOT_WRITABLE` */
 export async function writeJoinedNote(
   participant: TradingHome,
   purchases: readonly JoinedPurchase[],
@@ -46,4 +79,58 @@ export async function writeJoinedNote(
     parts.push(`${words.spoken(say`Terms of use (SHA-256 ${terms.slice(2)}):`)}\n${text}`);
   }
   await writeFileAtomically(notePathOf(file.path), utf8(`${parts.join('\n\n')}\n`));
+}
+
+/** Joins paragraphs into a text. It removes line breaks within a line, because a title could otherwise forge a line of the note. */
+function noteText(paragraphs: readonly (readonly LocalizedText[])[], { spoken }: NoteWords): string {
+  return paragraphs
+    .filter((lines) => lines.length > 0)
+    .map((lines) => lines.map((line) => visibleLine(spoken(line))).join('\n'))
+    .join('\n\n');
+}
+
+function checkLines(origin: Origin | null): LocalizedText[] {
+  return [
+    say`Checked after delivery: the data is exactly what the owner recorded.`,
+    ...(origin?.isAsStated === true ? [say`Rows and time range are as the offer stated.`] : []),
+    ...(origin?.isAsStated === false ? [say`Rows or time range differ from what the offer stated.`] : []),
+    ...(origin?.hasFalsePreview ? [say`The data differs from the preview of the offer.`] : []),
+    ...(origin === null ? [] : columnNotes(origin).doubts),
+    ...(origin === null ? [] : columnNotes(origin).outliers),
+    say`A proof cannot show that readings are genuine.`,
+  ];
+}
+
+function roundingLines(origin: Origin): LocalizedText[] {
+  const { rounding, concealed } = columnNotes(origin);
+  if (rounding.length === 0) return [say`According to the owner's record, no column is rounded.`];
+  return [
+    ...rounding,
+    say`The proof and all exported tables use the rounded values. The owner's original file is not rounded.`,
+    ...(concealed.length === 0 ? [] : [say`The offer did not state this rounding:`, ...concealed]),
+  ];
+}
+
+function tradeLines({ owner, confirmed, requirement, request, datasetId, receivedAtMs, extent }: Origin): LocalizedText[] {
+  const { rows, period } = extent;
+  return [
+    say`Request: ${requirement.title ?? request.requestId}`,
+    say`Received: ${new Date(receivedAtMs)}`,
+    isFree(request.price) ? say`Price: free` : say`Price in coins: ${roundedCoins(request.price)}`,
+    say`Rows: ${rows}`,
+    ...(period === null ? [] : [say`Time range: ${period[0]} to ${period[1]} (UTC)`]),
+    say`Owner: ${owner}`,
+    recordedBy(confirmed),
+    say`Dataset: ${datasetId}`,
+  ];
+}
+
+/** Returns the text of terms of use. The indent stops an owner's text from passing for a line of the note, such as a confirmed name. */
+async function indentedTerms(participant: TradingHome, terms: Hex, { spoken }: NoteWords): Promise<string> {
+  const text = await termsText(participant, terms).then(verbatim, (error: unknown) => {
+    // A restored home must fetch the text again. If that fails, the buyer still gets the file, and the note has only the terms' hash.
+    if (!isAppError(error, 'TERMS_OF_USE_MISSING')) throw error;
+    return error.sentences.what;
+  });
+  return visibleText(spoken(text)).replaceAll(/^/gm, '    ');
 }

@@ -1,7 +1,4 @@
-/**
- * Lets a buyer close a request before its deadline.
- * Closing the request ends each of its open offers as unsold. Sales in progress continue.
- */
+/** Closes a buyer's request before its deadline. Its open offers end as unsold, and sales in progress continue. */
 
 import { setTimeout as wait } from 'node:timers/promises';
 import { isPast } from '../../../../sharing/terms.ts';
@@ -15,12 +12,8 @@ export async function closeRequest(participant: TradingHome, { requestId, pseudo
   const { request } = await requestNamed(participant, requestId);
   if (isPast(request.deadline, await participant.trade.timeSeconds())) return;
   const { outbox, keysOf } = tradeTools(participant, {}, request.market);
-  await outbox.performAgain(`close-${requestId.slice(2)}`, keysOf(pseudonymIndex).account, {
-    contract: 'tradeMarket',
-    method: 'close',
-    arguments: [requestId],
-  });
-  // The contract closes the request by setting its deadline to the current second.
-  // Wait for that second to pass, so that the request is closed by the time this function returns.
+  const call = { contract: 'tradeMarket', method: 'close', arguments: [requestId] } as const;
+  await outbox.performAgain(`close-${requestId.slice(2)}`, keysOf(pseudonymIndex).account, call);
+  // The contract sets the deadline to the current second, so the request counts as closed only once that second has passed.
   await wait(1000);
 }

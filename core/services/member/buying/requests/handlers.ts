@@ -1,52 +1,119 @@
-/** Handles the operations on a buyer's own requests. */
+/** Handles the operations on a buyer's own requests: publishing, listing, discarding and closing. */
 
 import { AppError, isAppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
+import { requirementWordsView } from '../../../../operations/requests.ts';
+import type { RequestOf } from '../../../../operations/table.ts';
+import { DAY_SECONDS } from '../../../../sharing/listings/periods.ts';
+import { requestDocument } from '../../../../sharing/trade/request-workflow.ts';
+import type { CallContext } from '../../../hosting/link.ts';
 import { requireUpgraded } from '../../../network/upgraded.ts';
 import { exportPurchases } from '../../history/trades/request-export.ts';
+import { requirementProblem } from '../../market/requests/requirement-check.ts';
+import { timeNow } from '../../market/requests/views.ts';
 import type { Handlers, Member } from '../../work/member.ts';
-import {
-  ownRequests,
-  requestCheck,
-  requestClose,
-  requestContinue,
-  requestDiscard,
-  requestGet,
-  requestPublish,
-  requireOwn,
-} from './own-requests.ts';
+import { askFor, requireOwnRequest } from '../purchases/purchases.ts';
+import { closeRequest } from './closing.ts';
+import { listOwnRequests, loadOwnRequest, requestJob, requestView, storedRequestView } from './own-requests.ts';
 
 export function requestHandlers(member: Member) {
   const { participant } = member;
   return {
-    'requirement.export': (asked, caller) => exportPurchases(member, asked, caller),
-    'requirement.mine': (asked, { isCommand }) => {
+    'requirement.export': (request, caller) => exportPurchases(member, request, caller),
+    'requirement.mine': (request, { isCommand }) => {
       if (isCommand) requireUpgraded(participant);
-      return ownRequests(member, asked);
+      return listOwnRequests(member, request);
     },
-    'requirement.get': async ({ requestId }, { isCommand }) => {
-      try {
-        return await requestGet(member, requestId as Hex);
-      } catch (error) {
+    'requirement.get': ({ requestId }, { isCommand }) =>
+      requestView(member, requestId as Hex).catch((error: unknown) => {
         throw !isCommand && isAppError(error, 'REQUIREMENT_UNKNOWN') ? unknownRequirement(requestId as Hex) : error;
-      }
-    },
-    'requirement.check': ({ words }) => requestCheck(member, words),
-    'requirement.publish': async (request, context) => {
-      requireUpgraded(participant);
-      return requestPublish(member, request, context);
-    },
-    'requirement.continue': async ({ requestId }, context) => {
-      requireUpgraded(participant);
-      return requestContinue(member, requestId as Hex, context);
-    },
-    'requirement.discard': async ({ requestId }) => {
-      await requireOwn(member, requestId as Hex);
-      await requestDiscard(member, requestId as Hex);
-      return {};
-    },
-    'requirement.close': ({ requestId }) => requestClose(member, requestId as Hex),
+      }),
+    'requirement.check': async ({ words }) => ({ problem: (await requirementProblem(participant, words))?.sentences.what ?? null }),
+    'requirement.publish': (request, context) => publish(member, request, context),
+    'requirement.continue': (request, context) => resume(member, request.requestId as Hex, context),
+    'requirement.discard': ({ requestId }) => discard(member, requestId as Hex),
+    'requirement.close': ({ requestId }) => close(member, requestId as Hex),
   } satisfies Partial<Handlers>;
+}
+
+/** Saves a request, and publishes it unless it is only a draft. @throws AppError `EXCLUSIVITY_TOO_SHORT` */
+async function publish(member: Member, request: RequestOf<'requirement.publish'>, context: CallContext) {
+  const { participant } = member;
+  requireUpgraded(participant);
+  const { price, pseudonymIndex, checkOnDelivery } = request;
+  const now = context.isCommand ? await participant.trade.timeSeconds() : await timeNow(member);
+  const deadline = Number(now) + request.days * DAY_SECONDS;
+  if (request.exclusiveUntil !== undefined && request.exclusiveUntil <= deadline)
+    throw new AppError(
+      'EXCLUSIVITY_TOO_SHORT',
+      {
+        what: "The exclusive period must end after the request's deadline.",
+        consequence: 'Nothing was published.',
+        remedy: 'Correct it and try again.',
+      },
+      { data: { deadline } },
+    );
+
+  const exclusiveUntil = request.exclusiveUntil ?? (request.exclusiveDays === 0 ? 0 : deadline + request.exclusiveDays * DAY_SECONDS);
+  // Text that was pasted into a form can contain invisible characters.
+  const words = context.isCommand ? request.words : requirementWordsView.parse(request.words);
+  const lacksCoins = request.draft === true && (await balanceOf(member, pseudonymIndex)) < BigInt(price);
+  const work = await askFor(participant, words, { price, deadline, exclusiveUntil, everyReading: !checkOnDelivery }, pseudonymIndex);
+  member.changed('requirements');
+  return request.draft ? { ...storedRequestView(member, work, now), lacksCoins } : resume(member, work.requestId, context);
+}
+
+async function balanceOf({ participant }: Member, pseudonymIndex: number): Promise<bigint> {
+  const { address } = participant.keysOf(pseudonymIndex).account;
+  return (await participant.coins(address)) + (await participant.trade.balanceOf(address));
+}
+
+/** Runs the job that publishes a saved request. @throws AppError `REQUIREMENT_UNKNOWN` */
+async function resume(member: Member, requestId: Hex, context: CallContext) {
+  requireUpgraded(member.participant);
+  await requireOwnRequest(member.participant, requestId);
+  await member.agenda.attend(requestJob(requestId), context);
+  return requestView(member, requestId);
+}
+
+/** Deletes a draft. @throws AppError `REQUIREMENT_UNKNOWN`, `REQUIREMENT_NOT_A_DRAFT` */
+async function discard(member: Member, requestId: Hex) {
+  await requireOwnRequest(member.participant, requestId);
+  // Check before removing the job, so that a refusal leaves it running. Check again, because it may send the request while it stops.
+  await requireDraft(member, requestId);
+  await member.agenda.remove(requestJob(requestId));
+  await requireDraft(member, requestId);
+  await member.participant.documents.remove(requestDocument(requestId));
+  member.changed('requirements');
+  return {};
+}
+
+async function requireDraft(member: Member, requestId: Hex): Promise<void> {
+  const isSent = await member.participant.outbox.has(`publish-${requestId.slice(2)}`);
+  if (isSent || (await loadOwnRequest(member, requestId))?.state === 'published')
+    throw new AppError(
+      'REQUIREMENT_NOT_A_DRAFT',
+      {
+        what: 'The request is published, or is being published.',
+        consequence: 'Nothing was removed.',
+        remedy: 'You can close the request, or let it end at its deadline. You pay nothing unless you buy.',
+      },
+      { data: { requestId } },
+    );
+}
+
+/** Closes a published request before its deadline. @throws AppError `REQUIREMENT_UNKNOWN` */
+async function close(member: Member, requestId: Hex) {
+  const work = await loadOwnRequest(member, requestId);
+  if (work?.state !== 'published')
+    throw new AppError('REQUIREMENT_UNKNOWN', {
+      what: 'You have published no such request.',
+      consequence: 'Nothing was changed.',
+      remedy: 'Look up the id in the list, and try again.',
+    });
+  await closeRequest(member.participant, work);
+  await member.participant.documents.save(requestDocument(requestId), { ...work, isClosed: true });
+  return {};
 }
 
 export function unknownRequirement(requestId: Hex): AppError {

@@ -1,6 +1,6 @@
-/** Chooses the deliveries for the home's archive (docs/spec/formats-files.md, "The archive"). */
+/** Moves the finished deliveries of subscriptions into the home's archive (docs/spec/formats-files.md, "The archive"). */
 
-import { setImmediate as breathe } from 'node:timers/promises';
+import { setImmediate } from 'node:timers/promises';
 import type { FinishedDelivery } from '../../../../adapters/datasets/archiving.ts';
 import { archiveOf } from '../../../../adapters/home/archive.ts';
 import { isAppError } from '../../../../base/app-error.ts';
@@ -15,7 +15,7 @@ import type { Subscription } from './subscription.ts';
 
 /** A home with fewer deliveries gets no archive, so earlier releases can still open it. */
 const BATCH = 200;
-/** The user sees a task for this many deliveries. That takes some seconds, and happens after an update. */
+/** From this many deliveries on, archiving takes seconds, so the user sees its progress. That happens after an update. */
 const SHOWN_MIN = 1000;
 
 /** Archives the finished deliveries of all subscriptions, if at least `least` are waiting. */
@@ -23,10 +23,11 @@ export async function archiveFinished(member: Member, all: readonly Subscription
   const { participant } = member;
   const archive = archiveOf(participant.home);
   const works = await unarchivedPurchases(participant);
-  // A crash after a commit leaves a delivery in both places, and so can a backup.
+  // A crash or a restored backup can leave a delivery in both the archive and the documents.
   if (archive.reopen(works.map(({ offerId }) => offerId))) for (const subscription of all) await subscription.reloadBooks();
-  // Earlier releases keep every ciphertext. This comes first, because it makes room on a full disk.
+  // Earlier releases left the ciphertexts of finished purchases. Deleting them first makes room on a full disk.
   await dropCiphertexts(participant, works.filter(isFinished), signal);
+
   const waiting = [...(await participant.index.reading(() => waitingPeriods(member, all)))];
   if (waiting.length < least) return;
   await participant.prepareFolders();
@@ -36,17 +37,18 @@ export async function archiveFinished(member: Member, all: readonly Subscription
       signal.throwIfAborted();
       task?.onProgress(done, waiting.length);
       await participant.archive(await deliveriesOf(member, waiting.slice(done, done + BATCH)));
-      await breathe();
+      await setImmediate();
     }
   } catch (error) {
     if (isAppError(error) && !signal.aborted) task?.onFailure(error);
     throw error;
   }
+
   for (const subscription of all) await subscription.reloadBooks();
   task?.onProgress(waiting.length, waiting.length);
 }
 
-/** Returns the periods by their offers. An offer that the user has bought from another owner or feed is left out. */
+/** Returns the period of each offer that can be archived. An offer that the user bought from another owner or feed is left out. */
 async function waitingPeriods({ participant }: Member, all: readonly Subscription[]): Promise<Map<string, number>> {
   const archive = archiveOf(participant.home);
   const waiting = new Map<string, number>();
@@ -56,12 +58,12 @@ async function waitingPeriods({ participant }: Member, all: readonly Subscriptio
     for (const { offerId, period } of books.unarchived) {
       if (!delivered.has(offerId) || archive.has(offerId)) continue;
       const work = await participant.record(boughtDocument(offerId));
-      // After a restore from the phrase, old deliveries have at most a first record, and their data has left the storage nodes.
+      // After a restore from the phrase, an old delivery was never fetched. It is finished once the storage nodes stop serving it.
       const isUnfetched = work ? work.state === 'found' : !(await hasDocument(participant.documents, boughtDocument(offerId)));
       const unfetched = isUnfetched ? await participant.trade.offer(BigInt(offerId)) : null;
       if (isFinished(work) || (unfetched !== null && !isServed(unfetched, BigInt(blockSeconds)))) waiting.set(offerId, period);
     }
-    await breathe();
+    await setImmediate();
   }
   return waiting;
 }

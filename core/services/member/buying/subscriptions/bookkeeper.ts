@@ -1,4 +1,7 @@
-/** Keeps the books of one pseudonym and one feed in step with the index. After the first reading, it reads only what new blocks name. */
+/**
+ * Maintains the books of one pseudonym for one feed: its requests, offers and payments, as the index has them.
+ * After the first reading, it reads only the requests and offers that new blocks name.
+ */
 
 import type { IndexTables } from '../../../../adapters/chain/index/index-tables.ts';
 import { type Archive, archiveOf } from '../../../../adapters/home/archive.ts';
@@ -95,7 +98,7 @@ export class Bookkeeper {
     this.#books = undefined;
   }
 
-  /** The guard relies on this: each request for the feed is in the books, waits for the next reading, or is published in these blocks. */
+  /** Returns the changed requests for this feed. The guard needs all: those in the books, those not yet read, and those just published. */
   #requestsIn(changes: ChainChanges): Hex[] {
     if (!changes.accounts.has(this.#account.address)) return [];
     const published = listingsOrderedIn(changes);
@@ -103,7 +106,7 @@ export class Bookkeeper {
     return [...changes.requests].filter((requestId) => isKnown(requestId) || published.get(requestId) === this.#listingId);
   }
 
-  /** Returns the request's other offers. */
+  /** Adds a request's archived periods to the books, and returns its unarchived offers. */
   #noteArchived(books: FeedBooks, tables: IndexTables, request: FeedRequest): IndexedOffer[] {
     const { periods, offers } = splitOffers(tables, this.#archive, request.requestId);
     books.noteArchived(request, periods, (period) => this.#archive.offerOf(request.requestId, period));
@@ -131,7 +134,7 @@ export class Bookkeeper {
 type ListingIds = ReadonlyMap<string | undefined, Hex | undefined>;
 const orderedListings = new WeakMap<ChainChanges, ListingIds>();
 
-/** Returns the listing that each new request names. All subscriptions share one parsing. */
+/** Returns the listing that each new request names. The result is cached, so all subscriptions share one parsing. */
 function listingsOrderedIn(changes: ChainChanges): ListingIds {
   const known = orderedListings.get(changes);
   if (known !== undefined) return known;
@@ -144,7 +147,7 @@ function listingsOrderedIn(changes: ChainChanges): ListingIds {
 type RequestIds = ReadonlyMap<Hex | undefined, readonly Hex[]>;
 const lastRequests = new WeakMap<IndexTables, { readonly stamp: string; readonly ids: RequestIds }>();
 
-/** Returns a buyer's requests, oldest first. All its subscriptions start at the same block, so they share one reading. */
+/** Returns a buyer's requests by listing, oldest first. The result is cached, because all subscriptions start at the same block. */
 function requestsByListing(tables: IndexTables, block: Hex, buyer: Hex): RequestIds {
   const stamp = `${block} ${buyer} ${tables.revisionOf(buyer)}`;
   const last = lastRequests.get(tables);

@@ -3,13 +3,12 @@ import { say } from '../../../../base/sentence.ts';
 import type { RequestOf } from '../../../../operations/table.ts';
 import { isStoppedOnChain, limitsOf } from '../../../../sharing/listings/buyer-rules.ts';
 import type { Listing } from '../../../../sharing/listings/listing.ts';
-import { agreeToTerms } from '../../data/terms-of-use.ts';
 import { requirementProblem } from '../../market/requests/requirement-check.ts';
 import type { Member } from '../../work/member.ts';
 import type { Caller } from '../../work/progress.ts';
-import { cannotBuy, readAccepted } from '../orders/accepted-listing.ts';
+import { agreeToListing, cannotBuy, readAcceptedListing } from '../orders/accepted-listing.ts';
 import { budgetOf, lastPeriodOf } from './choices.ts';
-import { requireUnbought } from './earlier-buyers.ts';
+import { requireNotBoughtBefore } from './earlier-buyers.ts';
 import { requireFit } from './fleet-records.ts';
 import type { SubscriptionRecord } from './record.ts';
 import type { Snapshot } from './snapshot.ts';
@@ -23,22 +22,24 @@ export function requireNotStopped(snapshot: Snapshot): Snapshot {
   throw cannotBuy('SUBSCRIPTION_STOPPED', say`The subscription has stopped.`, say`Subscribe again.`);
 }
 
-export async function changeLimits({ participant }: Member, subscription: Subscription, asked: Change, caller: Caller): Promise<void> {
+export async function changeLimits({ participant }: Member, subscription: Subscription, request: Change, caller: Caller): Promise<void> {
   const snapshot = requireNotStopped(await subscription.adoptVersion());
-  const limits = changedLimits(snapshot, subscription.record.listing, asked);
-  await requireUnbought(participant, { ...subscription.record, first: limitsOf(snapshot).last + 1, limits });
+  const limits = changedLimits(snapshot, subscription.record.listing, request);
+  await requireNotBoughtBefore(participant, { ...subscription.record, first: limitsOf(snapshot).last + 1, limits });
   await subscription.save({ limits });
   await subscription.task.mutex(() => subscription.reconcileRequests(caller));
 }
 
-/** Accepting the same version again changes nothing. */
-export async function acceptVersion(member: Member, subscription: Subscription, asked: RequestOf<'subscription.accept'>, caller: Caller) {
+/** Switches to a newer version of the listing. For the current version, it changes only the limits. */
+export async function acceptVersion(member: Member, subscription: Subscription, request: RequestOf<'subscription.accept'>, caller: Caller) {
   const { participant } = member;
   const snapshot = requireNotStopped(await subscription.adoptVersion());
   const { listing: current, pseudonymIndex, fleet } = subscription.record;
-  if (asked.version === current.version && asked.price === current.price) return changeLimits(member, subscription, asked, caller);
-  const terms = asked.terms ?? current.terms ?? undefined;
-  const { listing } = await readAccepted(member, { ...asked, terms, pseudonymIndex, listing: subscription.versions.link }, caller.signal);
+  if (request.version === current.version && request.price === current.price) return changeLimits(member, subscription, request, caller);
+
+  const terms = request.terms ?? current.terms ?? undefined;
+  const accepted = { ...request, terms, pseudonymIndex, listing: subscription.versions.link };
+  const { listing } = await readAcceptedListing(member, accepted, caller.signal);
   if (!isSuccessor(current, listing))
     throw cannotBuy(
       'LISTING_CHANGED',
@@ -48,20 +49,21 @@ export async function acceptVersion(member: Member, subscription: Subscription, 
   if (fleet !== undefined) requireFit(fleet.template, listing, say`Keep your version.`);
   const problem = await requirementProblem(participant, listing.conditions);
   if (problem !== null) throw problem;
+
   // A feed that was free needs a budget now.
-  const limits = changedLimits(snapshot, listing, current.price === '0' ? { budget: asked.budget ?? '0' } : asked);
-  if (listing.terms !== null) await agreeToTerms(participant, listing.listingId.slice(2), listing.terms);
+  const limits = changedLimits(snapshot, listing, current.price === '0' ? { budget: request.budget ?? '0' } : request);
+  await agreeToListing(participant, listing);
   await subscription.save({ listing, limits });
   await subscription.task.mutex(() => subscription.reconcileRequests(caller));
 }
 
-function changedLimits(snapshot: Snapshot, listing: Listing, asked: Omit<Change, 'subscriptionId'>): SubscriptionRecord['limits'] {
+function changedLimits(snapshot: Snapshot, listing: Listing, request: Omit<Change, 'subscriptionId'>): SubscriptionRecord['limits'] {
   const { cadence, first } = snapshot.subscribed;
   const old = limitsOf(snapshot);
   const oldBudget = old.budget === null ? null : String(old.budget);
-  // A feed that has become free keeps its budget, which still binds an older program that buys at the old price.
-  const budget = asked.budget === undefined ? oldBudget : (budgetOf(listing, asked.budget) ?? oldBudget);
-  const last = asked.untilMs === undefined ? old.last : lastPeriodOf(cadence, first, asked.untilMs);
+  // A feed that has become free retains its budget, because an older program may still buy at the old price.
+  const budget = request.budget === undefined ? oldBudget : (budgetOf(listing, request.budget) ?? oldBudget);
+  const last = request.untilMs === undefined ? old.last : lastPeriodOf(cadence, first, request.untilMs);
   const isChanged = budget !== oldBudget || last !== old.last;
   return { revision: isChanged ? old.revision + 1 : old.revision, last, budget };
 }

@@ -23,14 +23,14 @@ import type { Task } from '../../../scheduler/task.ts';
 import { readListing } from '../../market/catalogue/read-listings.ts';
 import { type Member, progressOf } from '../../work/member.ts';
 import type { Caller } from '../../work/progress.ts';
-import { collect, whyAbsent } from '../orders/automatic-purchase.ts';
+import { fetchPaid, whyAbsent } from '../orders/automatic-purchase.ts';
 import { feedOffer } from './bookkeeper.ts';
 import { withTableLock, writeDeliveries } from './delivery-table.ts';
 import { type Destination, targetOf } from './destination.ts';
 import type { SubscriptionRecord } from './record.ts';
 import { TableWatcher, type TableWriter } from './table-watcher.ts';
 
-/** The limits of one fill. The next check takes up the remaining steps of a compaction. */
+/** The most writes and steps in one fill. A compaction that needs more steps continues after the table's next check. */
 const WRITES_MAX = 4;
 const STEPS_MAX = 100;
 
@@ -46,7 +46,7 @@ export class Collector implements TableWriter {
   readonly failures = new Map<string, LocalizedText>();
   /** The paid periods that the table lacks, each with its reason. A period without a reason only waits to be written. */
   readonly gaps = new Map<number, LocalizedText | null>();
-  /** The periods whose writing has begun since their last event. A write that fails may have added some of them. */
+  /** The periods that were written, or perhaps written by a failed attempt, and have not been announced since. */
   readonly written = new Set<number>();
   readonly #member: Member;
   /** The paid periods that the table has. */
@@ -57,30 +57,30 @@ export class Collector implements TableWriter {
   readonly #versions = new Map<number, Listing | AppError>();
   readonly #beforeUpkeep: (standing: Standing) => Promise<void>;
   #watched: Watched | undefined;
-  /** The snapshot of the table that has all of `#held`. */
+  /** The id of the table's last snapshot that was seen to have all of `#held`. */
   #snapshotId: string | undefined;
-  /** The table that was compared last, and its own setting. */
+  /** The table that was compared last, and whether that table is set to be compacted. */
   #table: { readonly target: GrowingTarget; readonly compact: boolean } | undefined;
   /** Whether the next fill must compare the table, even if nothing new is paid. */
   #isStale = true;
-  #filling: Task | undefined;
+  #fillTask: Task | undefined;
   /** How many payments the books had when the table was last filled. */
-  #filled = 0;
+  #filledCount = 0;
 
-  /** `beforeUpkeep` runs while each new delivery still has a file of its own. */
+  /** `beforeUpkeep` runs before a compaction, while each new delivery still has a file of its own. */
   constructor(member: Member, beforeUpkeep: (standing: Standing) => Promise<void>) {
     this.#member = member;
     this.#beforeUpkeep = beforeUpkeep;
   }
 
-  /** From the next {@link fill} on, the table is checked regularly, and `filling` is woken if it needs another. */
-  watch(filling: Task): void {
-    this.#filling = filling;
+  /** Starts regular checks of the table with the next {@link fill}. A check wakes `fillTask` if the table needs another fill. */
+  watch(fillTask: Task): void {
+    this.#fillTask = fillTask;
   }
 
   wake(): void {
     this.#isStale = true;
-    this.#filling?.wake();
+    this.#fillTask?.wake();
   }
 
   async findLosses(snapshotId: string, signal?: AbortSignal): Promise<boolean> {
@@ -112,7 +112,7 @@ export class Collector implements TableWriter {
   }
 
   isBehind(books: FeedBooks): boolean {
-    return this.#filled < books.paidCount();
+    return this.#filledCount < books.paidCount();
   }
 
   /** Returns null for a period that has not been compared with a table. */
@@ -130,7 +130,7 @@ export class Collector implements TableWriter {
     if (target?.path !== into || !this.#held.has(period)) return null;
     if (isCsvPath(into)) return [into];
     const { participant, closing: signal } = this.#member;
-    // The file of a delivery that an earlier program has written may have been merged and deleted.
+    // Ask the table about a delivery from an earlier run, because a compaction may have merged its file into another.
     const names = this.written.has(period)
       ? [periodFileName(period, machineKey(target.fleet?.machine))]
       : await withTableLock(participant, target, (tables) => tables.deliveryFiles(target, period, { signal }));
@@ -153,13 +153,14 @@ export class Collector implements TableWriter {
     const unarchived = standing.books.unarchived.filter((payment) => isWanted(payment, covered));
     this.#fetched = new Set(unarchived.map(({ offerId }) => offerId).filter((offerId) => this.#fetched.has(offerId)));
     for (const payment of unarchived) if (!this.#fetched.has(payment.offerId)) await this.#fetch(payment, caller);
+
     const watched = await this.#follow(record);
-    if (this.#filling !== undefined) watched?.watcher.start();
+    if (this.#fillTask !== undefined) watched?.watcher.start();
     const fresh = watched === undefined ? [] : this.#lacking(standing).filter(({ period }) => !this.gaps.get(period));
-    // They count as lacking even if the table cannot be reached.
+    // Mark the new periods as gaps first, so that they show even if the table cannot be reached.
     if (this.#table !== undefined) for (const { period } of fresh) this.gaps.set(period, null);
     if (watched !== undefined && (this.#isStale || fresh.length > 0)) await this.#reconcile(watched, standing, record, caller);
-    this.#filled = count;
+    this.#filledCount = count;
   }
 
   /** Finds the gaps without fetching or writing data, for a command that runs no background work. */
@@ -181,7 +182,7 @@ export class Collector implements TableWriter {
     return this.#watched;
   }
 
-  /** The books may have got further payments since the fetch, which wait for the next fill. */
+  /** Returns the fetched payments that the table is not known to have. Those paid since the fetch wait for the next fill. */
   #lacking(standing: Standing): PaidPeriod[] {
     return paymentsCovered(standing, this.#held).filter((payment) => this.#isFetched(payment));
   }
@@ -190,7 +191,7 @@ export class Collector implements TableWriter {
     return payment.isArchived ?? this.#fetched.has(payment.offerId);
   }
 
-  /** Deliveries come before upkeep, so a compaction that finds no room holds up none of them. */
+  /** Writes the missing deliveries, and then repairs or compacts the table. In this order, a failed compaction holds up no delivery. */
   async #reconcile(watched: Watched, standing: Standing, record: SubscriptionRecord, caller: Caller): Promise<void> {
     const { target, watcher } = watched;
     const { participant } = this.#member;
@@ -203,6 +204,7 @@ export class Collector implements TableWriter {
       const { damaged, needsUpkeep, snapshotId } = await this.#compare(watched, payments, standing, record, signal);
       if (damaged.length > 0) watcher.reportDamage(damaged);
       if (await this.findLosses(snapshotId, signal)) continue;
+
       const paid = payments.filter(({ period }) => this.gaps.get(period) === null);
       if (paid.length > 0 || damaged.length > 0) writes++;
       if (writes > WRITES_MAX) throw keepsChanging(target.path);
@@ -220,18 +222,18 @@ export class Collector implements TableWriter {
   async #fetch({ offerId, period }: PaidPeriod, caller: Caller): Promise<void> {
     caller.signal.throwIfAborted();
     try {
-      await collect(this.#member, offerId, caller);
+      await fetchPaid(this.#member, offerId, caller);
     } catch (error) {
       // One delivery that is lost for good must not hold up the later ones.
       if (!isAppError(error) || transientErrors.includes(error.code) || error.code.startsWith('DISK_')) throw error;
       this.failures.set(offerId, error.sentences.what);
     }
     this.#fetched.add(offerId);
-    // An inspection may have found the data absent.
+    // `inspect` may have recorded the data as absent before this fetch.
     this.gaps.delete(period);
   }
 
-  /** Sorts the payments into those that the table has and the gaps. */
+  /** Looks the payments up in the table, and adds each to either `#held` or `gaps`. */
   async #compare(
     { target, watcher }: Watched,
     payments: readonly PaidPeriod[],
@@ -244,6 +246,7 @@ export class Collector implements TableWriter {
     const missing = new Set(holdings.missing);
     this.#table = { target, compact: holdings.compact };
     if (this.#held.size === 0) this.#snapshotId = holdings.snapshotId;
+
     for (const period of periods.filter((each) => !missing.has(each))) {
       this.#held.add(period);
       this.gaps.delete(period);
@@ -263,7 +266,7 @@ export class Collector implements TableWriter {
     this.#isStale = true;
   }
 
-  /** Leaves out absent data, offers that the user has bought by hand against the rules, and what does not fit `template`. */
+  /** Returns why no table may have a paid period: its data is absent, was bought against the rules, or does not fit `template`. */
   async whyLeftOut(
     { offerId, subscriptionId }: PaidPeriod,
     standing: Standing,
@@ -275,6 +278,7 @@ export class Collector implements TableWriter {
     if (absence !== null) return this.failures.get(offerId) ?? absence;
     const title = template === undefined ? null : await (await participant.tables).misfitColumn(offerId, template.columns);
     if (title !== null) return say`The delivery lacks the column "${title}" with the kind and unit of the fleet's template.`;
+
     const { offer, version } = await participant.index.read((tables) => {
       const indexed = tables.offer(BigInt(offerId));
       const order = indexed && orderIn(tables.request(indexed.requestId)?.words ?? '');
@@ -282,7 +286,7 @@ export class Collector implements TableWriter {
       return { offer: feedOffer(tables, indexed, subscriptionId), version: order.version };
     });
     const refusalUnder = (listing: Listing) => refusalOfPaid(offer, standing, listing) ?? (template ? misfitOf(template, listing) : null);
-    // Most versions differ only in price or terms. Their deliveries need no answer from the storage nodes.
+    // Most versions differ only in price or terms. So try the current one first, which needs no call to the storage nodes.
     const refusal = refusalUnder(record.listing);
     if ((refusal === null && template === undefined) || version === record.listing.version) return refusal;
     const bought = await this.#readVersion(record, version);

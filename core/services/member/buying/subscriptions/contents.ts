@@ -1,4 +1,4 @@
-/** Says what a paid delivery holds. The figures come from the received table, and not from the owner's offer. */
+/** Measures a paid delivery's rows, rounding and coverage. The figures come from the received table, and not from the owner's offer. */
 import type { Sentence } from '../../../../base/sentence.ts';
 import { roundingNote } from '../../../../dataset/table/rounding.ts';
 import type { ColumnCoverage } from '../../../../sharing/listings/coverage.ts';
@@ -7,10 +7,10 @@ import type { Cadence } from '../../../../sharing/listings/periods.ts';
 import type { LocalHome } from '../../home/ports.ts';
 import type { Versions } from './versions.ts';
 
-/** Measuring reads every cell, so the results for this many deliveries are kept. */
+/** Measuring coverage reads every cell, so the results for this many deliveries are cached. */
 const MEASURED_MAX = 100;
 
-/** The data of each delivery that is asked for must be in the home. */
+/** The caller must check first that a delivery's data is in the home. */
 export class Contents {
   readonly #participant: LocalHome;
   readonly #versions: Versions;
@@ -26,7 +26,7 @@ export class Contents {
     return { rows, rounding: columns.flatMap((column) => roundingNote(column) ?? []) };
   }
 
-  /** The version under which the period was bought says what is proved. */
+  /** Measures each column against the promise of the version under which the period was bought. */
   async coverage({ offerId, period, version }: PaidPeriod, cadence: Cadence): Promise<ColumnCoverage[]> {
     const known = this.#measured.get(offerId);
     if (known !== undefined) return known;

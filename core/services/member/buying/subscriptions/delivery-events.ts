@@ -1,5 +1,5 @@
 /**
- * Tells the host of each delivery. `vouchsafe run` writes these events to its log (docs/manual/scripts.md).
+ * Notifies the host of each delivery. `vouchsafe run` writes these events to its log (docs/manual/scripts.md).
  * Invariant: a period is stored as announced only after its event. A crash can therefore repeat an event, but loses none.
  */
 
@@ -15,7 +15,7 @@ import type { Collector } from './collector.ts';
 import type { Contents } from './contents.ts';
 import type { SubscriptionRecord } from './record.ts';
 
-interface SubscriptionParts {
+interface SubscriptionPort {
   readonly record: SubscriptionRecord;
   readonly task: Task;
   readonly collector: Collector;
@@ -26,14 +26,14 @@ interface SubscriptionParts {
 export class DeliveryEvents {
   isLatestRounded = false;
   readonly #member: Member;
-  readonly #subscription: SubscriptionParts;
+  readonly #subscription: SubscriptionPort;
 
-  constructor(member: Member, subscription: SubscriptionParts) {
+  constructor(member: Member, subscription: SubscriptionPort) {
     this.#member = member;
     this.#subscription = subscription;
   }
 
-  /** Call this before a purchase. The periods that were paid before the subscription's first round are no news. */
+  /** Marks the periods paid before the subscription's first round as announced. Call it before buying, or a new period gets no event. */
   async begin({ books }: Standing): Promise<void> {
     if (this.#subscription.record.announced === undefined) await this.#save(PeriodSet.of(books.payments().map(({ period }) => period)));
   }
@@ -44,12 +44,14 @@ export class DeliveryEvents {
     // A single command has no log, so new deliveries wait for the next `run`.
     if (!task.isActive) return;
     await this.begin(standing);
+
     const { record } = this.#subscription;
     const announced = new PeriodSet(record.announced);
     const countBefore = announced.size;
     const unchanged = new PeriodSet(record.announced);
     for (const period of collector.written) unchanged.delete(period);
     const due = paymentsCovered(standing, unchanged);
+
     for (const payment of due.sort((left, right) => left.period - right.period)) {
       const files = await collector.filesOf(payment, record);
       if (files === null) continue;

@@ -13,7 +13,7 @@ import { keptName } from '../purchases/owner-names.ts';
 const BATCH = 200;
 const mutex = createKeyedQueue<string>();
 
-/** Two subscriptions may share a table, even under two paths. A bucket has a lock of its own, because it can be silent for long. */
+/** Runs `work` under a mutex. All local tables share one, because two paths can name one table. Each bucket has its own, as it may hang. */
 export function withTableLock<Result>(
   participant: LocalHome,
   { bucket, path }: GrowingTarget,
@@ -36,12 +36,12 @@ export async function writeDeliveries(
   for (let done = 0; done < sorted.length; done += BATCH) {
     onProgress?.(done, sorted.length);
     const batch: PaidDelivery[] = [];
-    for (const { offerId, period } of sorted.slice(done, done + BATCH)) batch.push(await described(participant, offerId, period));
+    for (const { offerId, period } of sorted.slice(done, done + BATCH)) batch.push(await describeDelivery(participant, offerId, period));
     await withTableLock(participant, target, (tables) => tables.addDeliveries(target, batch, signal ? { signal } : {}));
   }
 }
 
-async function described(participant: ReadingHome, offerId: string, period: number): Promise<PaidDelivery> {
+async function describeDelivery(participant: ReadingHome, offerId: string, period: number): Promise<PaidDelivery> {
   const { trade, chain } = participant;
   const offer = await trade.offer(BigInt(offerId));
   const record = offer && (await chain.dataRecord(offer.datasetId));

@@ -1,4 +1,4 @@
-/** Checks the table that a user chooses for a subscription. */
+/** Describes and checks the destination of deliveries: the table that a user chooses for a subscription or a fleet. */
 import { isAbsolute } from 'node:path';
 import { serviceSettings, settingsProblem, withDefaults } from '../../../../adapters/blobs/bucket-settings.ts';
 import type { GrowingTarget, Series } from '../../../../adapters/export/growing/shapes.ts';
@@ -29,7 +29,7 @@ export interface FleetPlace {
 
 export interface Destination {
   readonly into: string | null;
-  /** The setting with which a deleted table is written again. An existing table has its own. */
+  /** Whether to compact the table if it is deleted and written again. An existing table stores its own setting. */
   readonly compact?: boolean | undefined;
   readonly bucket?: BucketAccess | null | undefined;
   readonly keepDays?: number | undefined;
@@ -64,22 +64,24 @@ export function targetOf(listing: Listing, { into, compact = false, bucket = nul
   return { ...content, listingId: listing.listingId, path: into, compact, bucket };
 }
 
-/** Returns what to store. Without a path, the choice is about the `current` table. @throws AppError if deliveries cannot go there */
-export async function chooseDestination({ participant }: Member, content: TableContent, asked: Choice, current?: Destination) {
-  const into = asked.path === undefined ? (current?.into ?? null) : checkedPath(asked.path);
-  const kept = into === current?.into ? current : undefined;
-  const bucket = checkedAccess(into, asked.bucket, kept?.bucket ?? null);
-  if (asked.compact === true && (into === null || isCsvPath(into)))
+/** Checks a choice, and returns the fields to store. Without a path, it applies to the `current` table. @throws AppError if that fails */
+export async function chooseDestination({ participant }: Member, content: TableContent, choice: Choice, current?: Destination) {
+  const into = choice.path === undefined ? (current?.into ?? null) : checkedPath(choice.path);
+  const unchanged = into === current?.into ? current : undefined;
+  const bucket = checkedAccess(into, choice.bucket, unchanged?.bucket ?? null);
+  if (choice.compact === true && (into === null || isCsvPath(into)))
     throw invalidDestination(say`Only a Delta table can be compacted.`, say`Choose a folder or a bucket for the deliveries.`);
-  const keepDays = asked.keepDays === null ? undefined : (asked.keepDays ?? current?.keepDays);
+
+  const keepDays = choice.keepDays === null ? undefined : (choice.keepDays ?? current?.keepDays);
   if (keepDays !== undefined && into === null)
     throw invalidDestination(
       say`Without a table, this computer has the only copy of the deliveries.`,
       say`Choose a folder or a bucket for the deliveries.`,
     );
+
   if (into === null) return { into, compact: false, bucket };
-  const target = { ...content, path: into, bucket, compact: kept?.compact ?? false };
-  const compact = await withTableLock(participant, target, (tables) => tables.chooseTable(target, asked.compact ?? null, {}));
+  const target = { ...content, path: into, bucket, compact: unchanged?.compact ?? false };
+  const compact = await withTableLock(participant, target, (tables) => tables.chooseTable(target, choice.compact ?? null, {}));
   return { into, compact, bucket, keepDays };
 }
 
@@ -90,8 +92,8 @@ export function checkedPath(path: string): string {
   return path;
 }
 
-function checkedAccess(into: string | null, asked: AskedAccess | undefined, stored: BucketAccess | null): BucketAccess | null {
-  const access = asked ?? stored;
+function checkedAccess(into: string | null, choice: AskedAccess | undefined, stored: BucketAccess | null): BucketAccess | null {
+  const access = choice ?? stored;
   if (into === null || !isBucketAddress(into)) {
     if (access === null) return null;
     throw invalidDestination(say`An endpoint and keys are only for an address of the form s3://bucket/path.`);

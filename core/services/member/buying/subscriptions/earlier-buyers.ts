@@ -1,4 +1,7 @@
-/** Rule B3 knows the purchases of one pseudonym. This file keeps a member from paying again for what its other accounts have bought. */
+/**
+ * Stops a member from paying for periods of a feed that another of its accounts has bought: a pseudonym, a delegate or a predecessor.
+ * The purchase rules cannot do this, because they see only the subscribing pseudonym (rule B3 in docs/spec/subscriptions.md).
+ */
 import type { Hex } from '../../../../base/bytes.ts';
 import { say } from '../../../../base/sentence.ts';
 import { deliveryIn } from '../../../../sharing/listings/delivery.ts';
@@ -9,7 +12,7 @@ import { ownAddresses, predecessorsIn } from '../../membership/delegates/records
 import { cannotBuy } from '../orders/accepted-listing.ts';
 import { type SubscriptionRecord, subscribedIn } from './record.ts';
 
-/** Returns the requests of the accounts' subscriptions, newest first. */
+/** Returns every request that these accounts have published for a subscription, newest first. */
 export async function subscriptionRequests({ index }: Participant, buyers: readonly Hex[]) {
   return (await index.requests({ buyers })).items.flatMap(({ requestId, buyer, words }) => {
     const order = orderIn(words);
@@ -23,7 +26,7 @@ export async function buyersOf(participant: Participant, listingId: Hex | undefi
   return [...new Set(requests.filter((request) => request.listingId === listingId).map(({ buyer }) => buyer))];
 }
 
-/** Returns the periods of a feed that are sold to the accounts or paid by them, oldest first. */
+/** Returns the periods of a feed that these accounts have bought, oldest first. A sale that has not ended counts too. */
 export async function periodsBought(participant: Participant, buyers: readonly Hex[], listingId: Hex): Promise<number[]> {
   const periods = new Set<number>();
   for (const request of await subscriptionRequests(participant, buyers)) {
@@ -34,23 +37,26 @@ export async function periodsBought(participant: Participant, buyers: readonly H
   return [...periods].sort((left, right) => left - right);
 }
 
-/** Skipping such periods would not work: the owner offers the oldest first, and waits until it is bought. */
-export async function requireUnbought(participant: Participant, record: SubscriptionRecord): Promise<void> {
+/**
+ * Refuses a subscription that includes periods which another of the member's accounts has bought, unless the user chose to pay again.
+ * It cannot skip those periods, because the owner offers the oldest period first and waits until it is bought.
+ * @throws AppError `PERIODS_BOUGHT_BEFORE`
+ */
+export async function requireNotBoughtBefore(participant: Participant, record: SubscriptionRecord): Promise<void> {
   if (record.paysAgain) return;
   const { listingId, cadence, first, limits } = subscribedIn(record);
-  const own = new Set(await periodsBought(participant, [participant.keysOf(record.pseudonymIndex).account.address], listingId));
-  const accounts = new Set([
-    ...(await ownAddresses(participant)),
-    ...(await predecessorsIn(participant.documents)),
-    ...(record.otherBuyers ?? []),
-  ]);
-  const bought = await periodsBought(participant, [...accounts], listingId);
-  const again = bought.filter((period) => period >= first && period <= limits.last && !own.has(period));
-  const latest = again.at(-1);
+
+  const subscriber = participant.keysOf(record.pseudonymIndex).account.address;
+  const boughtBySubscriber = new Set(await periodsBought(participant, [subscriber], listingId));
+  const accounts = [...(await ownAddresses(participant)), ...(await predecessorsIn(participant.documents)), ...(record.otherBuyers ?? [])];
+  const bought = await periodsBought(participant, [...new Set(accounts)], listingId);
+
+  const repeated = bought.filter((period) => period >= first && period <= limits.last && !boughtBySubscriber.has(period));
+  const latest = repeated.at(-1);
   if (latest === undefined) return;
   throw cannotBuy(
     'PERIODS_BOUGHT_BEFORE',
-    say`You have bought ${again.length} of these periods before, on another computer, with another pseudonym or before a restore.`,
+    say`You have bought ${repeated.length} of these periods before, on another computer, with another pseudonym or before a restore.`,
     say`Subscribe from ${new Date(periodRange(cadence, latest).toMs)} or later, or choose to pay for them again.`,
   );
 }

@@ -1,4 +1,4 @@
-/** Writes a stretch of a subscription's or a fleet's paid deliveries to one file. It reads the home, and leaves the table alone. */
+/** Exports the paid deliveries of a subscription or a fleet for a time range, into one file. It reads the home, and not the table. */
 import { resolve, sep } from 'node:path';
 import type { FeedStretch } from '../../../../adapters/export/deliveries.ts';
 import { english, type LocalizedText, say, sentenceOf } from '../../../../base/sentence.ts';
@@ -13,7 +13,7 @@ import { nameOfPurchase } from '../purchases/owner-names.ts';
 import type { FleetRecord } from './fleet-records.ts';
 import type { Subscription } from './subscription.ts';
 
-type Asked = Omit<RequestOf<'subscription.export'>, 'subscriptionId'>;
+type ExportRequest = Omit<RequestOf<'subscription.export'>, 'subscriptionId'>;
 type Exported = ResponseOf<'subscription.export'>;
 
 /** The offers to export, oldest period first, and why each other paid period is left out. */
@@ -22,21 +22,21 @@ interface Selection {
   readonly reasons: LocalizedText[];
 }
 
-const rangeOf = ({ fromMs = 0, untilMs = Number.MAX_SAFE_INTEGER }: Asked) => ({ fromMs, untilMs });
+const rangeOf = ({ fromMs = 0, untilMs = Number.MAX_SAFE_INTEGER }: ExportRequest) => ({ fromMs, untilMs });
 
-/** A file inside a Delta table would give its rows twice to a script that lists the folder. */
+/** Refuses a path inside a table. A script that reads every file in the table's folder would get the exported rows twice. */
 export function requireOutsideTables(tables: readonly string[], path: string): void {
   if (tables.some((into) => `${resolve(path)}${sep}`.startsWith(`${resolve(into)}${sep}`)))
     throw cannotBuy('EXPORT_NOT_POSSIBLE', say`A subscription keeps its table there.`, say`Choose another place for the file.`);
 }
 
-export async function exportStretch(member: Member, subscription: Subscription, asked: Asked, caller: Caller): Promise<Exported> {
+export async function exportFeed(member: Member, subscription: Subscription, request: ExportRequest, caller: Caller): Promise<Exported> {
   const { listing, owner } = subscription.record;
-  const selection = await select(member, [subscription], asked, caller);
+  const selection = await select(member, [subscription], request, caller);
   const latest = selection.offerIds.at(-1);
   const confirmed = latest === undefined ? null : await nameOfPurchase(member.participant, latest, owner);
   const source = `Feed ${listing.listingId}, received with Vouchsafe. ${english(recordedBy(confirmed))}`;
-  return write(member, selection, { columns: listing.columns, source }, asked, caller);
+  return write(member, selection, { columns: listing.columns, source }, request, caller);
 }
 
 /** `machines` has the subscriptions of each machine, newest first. */
@@ -44,27 +44,27 @@ export async function exportMachines(
   member: Member,
   { name, template }: FleetRecord,
   machines: ReadonlyMap<string, readonly Subscription[]>,
-  asked: Asked,
+  request: ExportRequest,
   caller: Caller,
 ): Promise<Exported> {
   const parts = [];
   for (const [machine, subscriptions] of machines)
-    parts.push({ machine, ...(await select(member, subscriptions.toReversed(), asked, caller, template)) });
+    parts.push({ machine, ...(await select(member, subscriptions.toReversed(), request, caller, template)) });
   const selection = { offerIds: parts.flatMap(({ offerIds }) => offerIds), reasons: parts.flatMap(({ reasons }) => reasons) };
   const names = parts.flatMap(({ machine, offerIds }) => offerIds.map(() => machine));
   const shape = { columns: template.columns, machines: names, source: `Fleet "${name}", received with Vouchsafe` };
-  return write(member, selection, shape, asked, caller);
+  return write(member, selection, shape, request, caller);
 }
 
 /** Takes each period once, from the first subscription that can supply it. */
 async function select(
   { participant }: Member,
   subscriptions: readonly Subscription[],
-  asked: Asked,
+  request: ExportRequest,
   { signal }: Caller,
   template?: FleetRecord['template'],
 ): Promise<Selection> {
-  const { fromMs, untilMs } = rangeOf(asked);
+  const { fromMs, untilMs } = rangeOf(request);
   const offers = new Map<number, string>();
   const reasons = new Map<number, LocalizedText>();
   await participant.index.reading(async () => {
@@ -90,16 +90,16 @@ async function write(
   { participant }: Member,
   { offerIds, reasons }: Selection,
   shape: Omit<FeedStretch, 'fromMs' | 'untilMs'>,
-  asked: Asked,
+  request: ExportRequest,
   { signal, onProgress }: Caller,
 ): Promise<Exported> {
-  const { path, format, replaces = true } = asked;
+  const { path, format, replaces = true } = request;
   const lacking = [...Map.groupBy(reasons, (reason) => english(reason)).values()].map(
     (same) => say`The export lacks ${same.length} of the paid periods. ${sentenceOf(same[0] as LocalizedText)}`,
   );
   if (offerIds.length === 0)
     throw cannotBuy('EXPORT_NOT_POSSIBLE', lacking[0] ?? say`No paid period lies in this time.`, say`Choose another time.`);
-  const stretch = { ...shape, ...rangeOf(asked) };
+  const stretch = { ...shape, ...rangeOf(request) };
   const options = { signal, onProgress: progressOf('copy', onProgress) };
   const { rows, notes } = await (await participant.tables).exportDeliveries(offerIds, stretch, { path, format, replaces }, options);
   return { path, periods: offerIds.length, rows, warnings: [...lacking, ...notes] };

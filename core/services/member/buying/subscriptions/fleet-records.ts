@@ -1,5 +1,5 @@
 /**
- * The fleets as their home stores them (docs/spec/fleets.md). One document decides where all its machines write, so a change is atomic.
+ * Stores the fleets (docs/spec/fleets.md). One document names the table of all of a fleet's machines, so a change of table is atomic.
  * Invariant: a listing belongs to at most one machine.
  */
 
@@ -13,7 +13,6 @@ import { type Documents, documentFamily } from '../../../../sharing/documents.ts
 import { hexOfLength } from '../../../../sharing/enrolment.ts';
 import type { Listing } from '../../../../sharing/listings/listing.ts';
 import { misfitOf, type Template, takeOf, templateSchema } from '../../../../sharing/listings/template.ts';
-import type { LocalHome } from '../../home/ports.ts';
 import { cannotBuy } from '../orders/accepted-listing.ts';
 import type { Destination, FleetPlace } from './destination.ts';
 
@@ -22,7 +21,7 @@ const machineSchema = z.strictObject({
   listingId: hexOfLength(32),
   title: z.string(),
   owner: hexOfLength(20),
-  /** The listings of the feeds that it had before, oldest first. */
+  /** The listings of the machine's earlier feeds, oldest first. */
   earlier: z.array(hexOfLength(32)),
 });
 export type Machine = z.infer<typeof machineSchema>;
@@ -39,11 +38,11 @@ const fleetSchema = z.strictObject({
 });
 export type FleetRecord = z.infer<typeof fleetSchema>;
 
-const fleetDocument = documentFamily('fleet-', fleetSchema);
+export const fleetDocument = documentFamily('fleet-', fleetSchema);
 
 export const listingsOf = ({ earlier, listingId }: Machine): Hex[] => [...earlier, listingId];
 
-/** A fleet that is created again with the same name and shape continues its table. */
+/** Derives the id from the name and the shape, so a fleet that is created again with both continues its table. */
 export function tableIdOf({ name, columns, cadence }: Template): Hex {
   const { periodSeconds, zone, every } = cadence;
   const shape = columns.map(({ title, unit, kind, take }) => [title, unit, kind, takeOf({ kind, take }, cadence)]);
@@ -61,16 +60,12 @@ export class FleetRecords {
   readonly #documents: Documents;
   readonly #destinations = new Map<Hex, Destination & { readonly fleet: FleetPlace }>();
 
-  private constructor(documents: Documents, records: readonly FleetRecord[]) {
+  constructor(documents: Documents, records: readonly FleetRecord[]) {
     this.#documents = documents;
     this.#set(records);
   }
 
-  static async open(participant: LocalHome): Promise<FleetRecords> {
-    return new FleetRecords(participant.documents, await participant.records(fleetDocument));
-  }
-
-  /** Returns undefined unless the feed is a machine. */
+  /** Returns the fleet's table for a machine's feed, or undefined for any other feed. */
   destinationOf(listingId: Hex) {
     return this.#destinations.get(listingId);
   }

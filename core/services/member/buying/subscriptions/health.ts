@@ -24,7 +24,7 @@ export function subscriptionSubject(member: Member, subscription: Subscription):
   };
 }
 
-/** Returns what the monitor saw some seconds ago, if the subscription has rested since. Every change wakes it, once the index has caught up. */
+/** Returns the health monitor's last result if the subscription's task has not run since. Any change on the chain would have woken it. */
 export function restingState(
   member: Member,
   subscription: Subscription,
@@ -44,6 +44,10 @@ async function factsOf(member: Member, subscription: Subscription): Promise<Subs
   const latest = snapshot.books.lastPayments(first);
   const offeredSeconds = await index.read((tables) => latest.flatMap(({ offerId }) => tables.offer(BigInt(offerId))?.atSeconds ?? []));
   const isUndeliveredShare = subscription.record.listing.partnersOnly && offeredSeconds.length === 0;
+  const [firstRequest] = snapshot.books.requestsOf(subscription.subscriptionId);
+  // Prefer the chain's time, because this computer's clock may have been ahead when the user subscribed.
+  const subscribedMs = firstRequest === undefined ? subscription.record.sinceMs : 1000 * firstRequest.publishedAt;
+
   return {
     state: stateOf(snapshot),
     isFeedEnded: snapshot.isFeedEnded,
@@ -53,14 +57,8 @@ async function factsOf(member: Member, subscription: Subscription): Promise<Subs
     isRestored: memory.loss !== null,
     error: subscription.task.blockingError ?? (await forkErrorOf(index.provider)),
     timetable: { cadence, calendar: subscription.versions.calendar, promise: promiseOf(subscription.record.listing) },
-    // The clock may have been ahead at the time of subscribing. The first request has the chain's time.
-    startMs: Math.max(periodRange(cadence, first).fromMs, subscribedMs(subscription, snapshot)),
+    startMs: Math.max(periodRange(cadence, first).fromMs, subscribedMs),
     deliveredMs: offeredSeconds.length === 0 ? null : 1000 * Math.max(...offeredSeconds),
     confirmation: isUndeliveredShare ? await confirmationFor(member.participant, subscription.subscriptionId) : undefined,
   };
-}
-
-function subscribedMs({ record }: Subscription, { books }: Snapshot): number {
-  const [request] = books.requestsOf(record.subscriptionId);
-  return request === undefined ? record.sinceMs : 1000 * request.publishedAt;
 }

@@ -1,4 +1,4 @@
-/** Keeps a subscriber's home small in the background. */
+/** Defines the hourly task that limits the size of a subscriber's home. It archives finished deliveries, and deletes expired ones. */
 
 import { ClockWatch } from '../../../../adapters/system/clock-watch.ts';
 import { isAppError } from '../../../../base/app-error.ts';
@@ -12,7 +12,7 @@ import type { Subscription } from './subscription.ts';
 
 const PAUSE_MS = 3_600_000;
 
-export function housekeeping(member: Member, all: readonly Subscription[]): Task {
+export function cleanupTask(member: Member, all: readonly Subscription[]): Task {
   const { home, clock, index } = member.participant;
   const clockWatch = new ClockWatch(home, clock);
   /** Each step runs even if another fails: one unreachable table must not let the disk fill up. */
@@ -20,10 +20,10 @@ export function housekeeping(member: Member, all: readonly Subscription[]): Task
     const failures: unknown[] = [];
     const attempt = (step: Promise<void>) => step.catch((error: unknown) => void failures.push(error));
     await attempt(archiveFinished(member, all, signal));
-    // The watch cannot see every jump, so the chain's time has to agree too.
+    // The clock watch can miss a jump forwards, so the chain's time is an upper limit.
     const nowMs = Math.min(clockWatch.trustedMs(), 1000 * (index.status().blockSeconds ?? 0));
     for (const subscription of [...all]) await attempt(dropExpired(member, subscription, all, nowMs, signal));
-    // A backup that copies the archive is no failure.
+    // `HOME_BUSY` only means that a backup is copying the archive.
     const failure = failures.find((error) => !isAppError(error, 'HOME_BUSY'));
     if (failure !== undefined) throw failure;
     return failures.length > 0 ? SLOW_RETRY_MS : PAUSE_MS;

@@ -1,10 +1,11 @@
+/** Adds up a subscription's payments by month. */
 import type { SubscriptionView } from '../../../../operations/subscriptions.ts';
 import type { PaidRun } from '../../../../sharing/listings/feed-books.ts';
 
-/** An offer that was bought by hand can name a period beyond the calendar. */
+/** Later periods count in this month. An offer that was bought by hand can name a period that is too late for a Date. */
 const LAST_MONTH_MS = Date.UTC(9999, 0);
 
-/** Oldest month first. The number of a period counts days or hours on the feed's own calendar, so these are the months in its zone. */
+/** Returns the oldest month first. Period numbers count days or hours of the feed's own calendar, so the UTC functions give its months. */
 export function monthlyCosts(runs: readonly PaidRun[], periodSeconds: number): SubscriptionView['months'] {
   const periodMs = 1000 * periodSeconds;
   const sums = new Map<number, { paid: number; wei: bigint }>();

@@ -17,7 +17,7 @@ import { periodsBought, subscriptionRequests } from './earlier-buyers.ts';
 import { type SubscriptionRecord, subscriptionDocument } from './record.ts';
 import { readRequested } from './versions.ts';
 
-export interface Found {
+interface Found {
   readonly subscriptionId: Hex;
   readonly listingId: Hex;
   readonly buyer: Hex;
@@ -33,18 +33,20 @@ export interface Found {
 /** Reads only the chain, so the result includes subscriptions whose time has passed. */
 export async function findSubscriptions(participant: Participant): Promise<Found[]> {
   const known = await participant.records(subscriptionDocument);
-  // A user who ends one of this home's own delegates stops its subscriptions on purpose.
+  // Only delegates that a restore has found count. A user who ends any other delegate stops its subscriptions on purpose.
   const lost = (await delegatesIn(participant.documents)).filter(isFoundByRestore);
   const requests = await subscriptionRequests(participant, await ownAddresses(participant));
+
   const found: Found[] = [];
   for (const [listingId, ofFeed] of Map.groupBy(requests, (request) => request.listingId))
     for (const [buyer, [newest]] of Map.groupBy(ofFeed, (request) => request.buyer)) {
       const delegate = lost.find(({ address }) => address === buyer);
       const holder = delegate ?? participant.pseudonyms.find(({ address }) => address === buyer)?.index;
       if (newest === undefined || holder === undefined || known.some(({ subscriptionId }) => subscriptionId === newest.id)) continue;
-      // A subscription that began after this one's last request has taken its place.
+      // Skip a subscription if another one for the feed began after its last request, and so has replaced it.
       const earlier = new Set(ofFeed.slice(ofFeed.indexOf(newest)).map(({ id }) => id));
       if (ofFeed.some(({ id }) => !earlier.has(id))) continue;
+
       const { account } = typeof holder === 'number' ? participant.keysOf(holder) : participant.delegateKeys(holder.number);
       const books = await readBooks(participant, account, listingId);
       const own = books.requestsOf(newest.id);
@@ -56,7 +58,7 @@ export async function findSubscriptions(participant: Participant): Promise<Found
   return found;
 }
 
-/** Ending a lost delegate closes its requests too, after its revocation. That is not the buyer's wish to stop. */
+/** Whether the buyer has closed a request to stop. Ending a lost delegate also closes its requests, but only after its revocation. */
 function wasStopped({ index }: Participant, buyer: Hex, requestId: Hex): Promise<boolean> {
   return index.read((tables) => {
     const [closed] = tables.named('Closed', requestId);
@@ -70,7 +72,7 @@ async function readBooks(participant: Participant, account: ChainAccount, listin
   return (await bookkeeper.read().finally(bookkeeper.close)).books;
 }
 
-/** The chain has the id of an unlisted feed, but not the secret of its link. */
+/** Returns the user's link if it is for this feed. An unlisted feed needs it, because the chain lacks the link's secret. */
 const linkFor = ({ listingId }: Found, link = '') => (listingNameIn(link)?.listingId === listingId ? link : listingId);
 
 export async function foundViews(participant: Participant, link?: string): Promise<FoundSubscriptionView[]> {
@@ -84,6 +86,7 @@ async function foundView(participant: Participant, found: Found, link: string | 
   const bought = await periodsBought(participant, await ownAddresses(participant), listingId);
   const next = Math.max(first, (bought.findLast((period) => period <= limits.last) ?? -1) + 1);
   if (next > limits.last) return null;
+
   const budget = limits.budget ?? 0n;
   const spent = books.chargedWei(subscriptionId) - books.freeWei(subscriptionId);
   const onChain = {
@@ -97,6 +100,7 @@ async function foundView(participant: Participant, found: Found, link: string | 
     budgetLeft: String(budget > spent ? budget - spent : 0n),
     paid: books.paidCount(subscriptionId),
   };
+
   try {
     const { title, feed, ended } = (await readListing(participant, linkFor(found, link))).listing;
     if (ended || feed === null) return null;

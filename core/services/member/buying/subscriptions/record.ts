@@ -1,4 +1,4 @@
-/** A subscription as its home stores it. What was bought and paid is not in it, because the chain says that. */
+/** Defines the document in which a home stores a subscription. Purchases and payments are not in it, because the chain has them. */
 
 import { z } from 'zod';
 import { runShape } from '../../../../adapters/export/growing/shapes.ts';
@@ -13,7 +13,7 @@ import { chainPrice } from '../../../../sharing/listings/order.ts';
 import { acceptedShape } from '../orders/record.ts';
 import type { Destination } from './destination.ts';
 
-export const recordSchema = z.strictObject({
+const recordSchema = z.strictObject({
   version: z.literal(1),
   subscriptionId: hexOfLength(32),
   ...acceptedShape,
@@ -31,7 +31,7 @@ export const recordSchema = z.strictObject({
   announced: z.array(runShape).optional(),
   /** The offers whose failed deliveries the buyer has looked at. */
   acknowledged: z.array(z.string()),
-  /** The latest warnings of which the user has had a notice. */
+  /** The keys of the latest warnings of which the user has been notified. */
   told: z.array(z.string()),
 });
 export type StoredSubscription = z.infer<typeof recordSchema>;
@@ -40,6 +40,7 @@ export type SubscriptionRecord = StoredSubscription & Pick<Destination, 'fleet'>
 
 export const subscriptionDocument = documentFamily('subscription-', recordSchema);
 
+/** Converts a record to the form that the purchase rules read. */
 export function subscribedIn({ subscriptionId, listing, owner, first, limits, isStopped }: SubscriptionRecord): Subscribed {
   const { listingId, terms, price, feed } = listing;
   assert(feed !== null, 'a subscription is for a feed');

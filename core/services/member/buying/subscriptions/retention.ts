@@ -3,10 +3,11 @@
  * The record of a purchase stays, so its data is never fetched again.
  */
 
-import { setImmediate as breathe } from 'node:timers/promises';
+import { setImmediate } from 'node:timers/promises';
 import { hasReceived } from '../../../../adapters/datasets/received-files.ts';
 import { archiveOf } from '../../../../adapters/home/archive.ts';
 import { deleteSummaries } from '../../../../adapters/viewer/summaries.ts';
+import { DAY_MS } from '../../../../dataset/table/intervals.ts';
 import { coveredRange } from '../../../../sharing/listings/buyer-rules.ts';
 import { isWanted } from '../../../../sharing/listings/feed-books.ts';
 import { PeriodSet } from '../../../../sharing/listings/period-set.ts';
@@ -20,8 +21,7 @@ import { targetOf } from './destination.ts';
 import type { Snapshot } from './snapshot.ts';
 import type { Subscription } from './subscription.ts';
 
-const DAY_MS = 86_400_000;
-/** One deletion blocks the process, and needs as much free space as it frees. */
+/** Deleting from the archive blocks the process, and temporarily needs as much space as it frees. So a batch is small. */
 const BATCH = 20;
 
 interface Copy {
@@ -29,7 +29,7 @@ interface Copy {
   readonly period: number;
 }
 
-/** `nowMs` must be a time that is not ahead. Subscriptions of one feed share their copies, so each that covers a period must let it go. */
+/** Deletes the expired copies of `own` that no other subscription of the feed needs. `nowMs` must not be ahead of the true time. */
 export async function dropExpired(member: Member, own: Subscription, all: readonly Subscription[], nowMs: number, signal: AbortSignal) {
   const { participant } = member;
   if (own.record.keepDays === undefined) return;
@@ -39,6 +39,7 @@ export async function dropExpired(member: Member, own: Subscription, all: readon
   const checkedSettings = settings();
   let expired = await expiredCopies(member, own, nowMs);
   for (const subscription of sharing()) if (expired.length > 0) expired = await releasedBy(member, subscription, expired, nowMs, signal);
+
   for (let done = 0; done < expired.length && settings() === checkedSettings; done += BATCH) {
     signal.throwIfAborted();
     const copies = expired.slice(done, done + BATCH);
@@ -47,31 +48,27 @@ export async function dropExpired(member: Member, own: Subscription, all: readon
     await removeData(participant, offerIds);
     deleteSummaries(participant.folders.periodSummaries('received', listingId), Math.min(...periods), Math.max(...periods));
     member.changed('subscriptions', 'received');
-    await breathe();
+    await setImmediate();
   }
 }
 
-/** The periods before this one have ended at least `keepDays` ago. */
-function firstKept({ record: { keepDays } }: Subscription, { subscribed }: Snapshot, nowMs: number): number {
+/** Returns the first period to retain. All earlier ones ended at least `keepDays` ago. */
+function firstRetained({ record: { keepDays } }: Subscription, { subscribed }: Snapshot, nowMs: number): number {
   return keepDays === undefined ? 0 : periodAt(subscribed.cadence, Math.max(0, nowMs - keepDays * DAY_MS));
 }
 
 async function expiredCopies({ participant }: Member, subscription: Subscription, nowMs: number): Promise<Copy[]> {
   const snapshot = await subscription.snapshot();
   const { books, subscribed } = snapshot;
-  const before = firstKept(subscription, snapshot, nowMs);
+  const before = firstRetained(subscription, snapshot, nowMs);
   const archived = [...books.requests.keys()].flatMap((requestId) => archiveOf(participant.home).withData(requestId, before));
   const copies: Copy[] = archived.filter(({ period }) => books.paidFor(period)?.isArchived);
-  // What the user has bought from another owner is not in the table, even if its period is.
+  // An offer that the user bought from another owner is not in the table, even if its period is. So its copy stays.
   const delivered = books.paidOffersOf(subscribed.owner, subscribed.listingId);
-  for (const { offerId, period } of books.unarchived)
-    if (
-      period < before &&
-      delivered.has(offerId) &&
-      hasReceived(participant, offerId) &&
-      isFinished(await boughtNamed(participant, offerId))
-    )
-      copies.push({ offerId, period });
+  for (const { offerId, period } of books.unarchived) {
+    if (period >= before || !delivered.has(offerId) || !hasReceived(participant, offerId)) continue;
+    if (isFinished(await boughtNamed(participant, offerId))) copies.push({ offerId, period });
+  }
   const covered = periodsCovered(snapshot, copies);
   return copies.filter(({ period }) => covered.has(period));
 }
@@ -82,13 +79,13 @@ function periodsCovered(snapshot: Snapshot, copies: readonly Copy[]): Set<number
   return new Set(payments.filter((payment) => isWanted(payment, covered)).map(({ period }) => period));
 }
 
-/** Returns the copies that a subscription does not need. It looks at the table now, because an earlier comparison may be outdated. */
+/** Returns the copies that a subscription does not need. It reads the table again, because the collector's comparison may be outdated. */
 async function releasedBy({ participant }: Member, subscription: Subscription, copies: Copy[], nowMs: number, signal: AbortSignal) {
   const snapshot = await subscription.snapshot();
   const { record } = subscription;
   const needed = periodsCovered(snapshot, copies);
-  const before = firstKept(subscription, snapshot, nowMs);
-  // The event of a delivery reads its data.
+  const before = firstRetained(subscription, snapshot, nowMs);
+  // A copy stays until its delivery is announced, because the event reads the data.
   const announced = new PeriodSet(record.announced);
   const old = [...needed].filter((period) => period < before && announced.has(period));
   const target = targetOf(record.listing, record);

@@ -1,4 +1,4 @@
-/** Says which state a subscription is in, and what its buyer should know. */
+/** Derives a subscription's state and warnings from a snapshot of its books and its record. */
 import { english, type LocalizedText, type Sentence, say, sentenceOf } from '../../../../base/sentence.ts';
 import type { SubscriptionView } from '../../../../operations/subscriptions.ts';
 import {
@@ -40,7 +40,7 @@ export function stateOf(snapshot: Snapshot): SubscriptionView['state'] {
   const isBuying =
     books.unpaidOf(subscribed.subscriptionId).some(({ state, offerId }) => state === 'sold' && !snapshot.refused.has(offerId)) ||
     openOffers(snapshot).some((offer) => refusalOf(offer, snapshot) === null);
-  // The owner offers the oldest period first, so little follows the last one.
+  // The owner offers the oldest period first, so a paid last period means that no further offers are expected.
   const isDone = isOver(snapshot) || (books.paidFor(limitsOf(snapshot).last) !== undefined && !isBuying);
   if (isDone || snapshot.isOwnerRevoked) return 'ended';
   if (isStoppedOnChain(snapshot)) return 'stopped';
@@ -48,13 +48,13 @@ export function stateOf(snapshot: Snapshot): SubscriptionView['state'] {
   return periodsLeft(snapshot) === 0 && !isBuying ? 'used-up' : 'running';
 }
 
-/** Whether a subscription keeps its feed from getting another. A used-up one does, or a repeated command would renew its budget. */
+/** Whether a subscription blocks a second one to its feed. A used-up one does, or a repeated command would renew its budget. */
 export function holdsFeed(snapshot: Snapshot): boolean {
   return !['stopped', 'ended'].includes(stateOf(snapshot));
 }
 
 /** Returns the last period of the subscription that has ended. It is below `first` if none has. */
-export function lastEnded(standing: Standing): number {
+export function lastEndedPeriod(standing: Standing): number {
   return Math.min(limitsOf(standing).last, periodAt(standing.subscribed.cadence, 1000 * standing.nowSeconds) - 1);
 }
 
@@ -62,15 +62,14 @@ export function lastEnded(standing: Standing): number {
 function gapWarnings({ gaps }: Snapshot): Map<string, Sentence> {
   const reasons = [...gaps.values()].filter((reason) => reason !== null);
   const warnings = new Map<string, Sentence>();
-  for (const [text, same] of Map.groupBy(reasons, (reason) => english(reason)))
-    warnings.set(
-      `gaps ${same.length} ${text}`,
-      say`Your table lacks ${same.length} of the paid periods. ${sentenceOf(same[0] as LocalizedText)}`,
-    );
+  for (const [text, same] of Map.groupBy(reasons, (reason) => english(reason))) {
+    const reason = sentenceOf(same[0] as LocalizedText);
+    warnings.set(`gaps ${same.length} ${text}`, say`Your table lacks ${same.length} of the paid periods. ${reason}`);
+  }
   return warnings;
 }
 
-/** Returns the warnings by a key that stays the same until the user has changed something. */
+/** Returns the warnings by key. A key stays the same until the user changes something, so each warning gets only one notice. */
 export function warningsOf(snapshot: Snapshot): Map<string, Sentence> {
   const { subscribed, books, nowSeconds } = snapshot;
   const { revision, last } = limitsOf(snapshot);
@@ -78,6 +77,7 @@ export function warningsOf(snapshot: Snapshot): Map<string, Sentence> {
   const left = periodsLeft(snapshot);
   const end = endSeconds(snapshot);
   const warnings = gapWarnings(snapshot);
+
   if (state === 'stopped') return warnings;
   if (snapshot.isOwnerRevoked) return warnings.set('revoked', say`The owner of this feed is not a member any more. No deliveries follow.`);
   if (snapshot.isFeedEnded && state !== 'ended') warnings.set('ended', say`The owner has ended this feed.`);
@@ -85,6 +85,7 @@ export function warningsOf(snapshot: Snapshot): Map<string, Sentence> {
     warnings.set(`paused ${failedDeliveries(snapshot)[0]?.offerId}`, say`A delivery failed its check. Nothing is bought until you resume.`);
   if (state === 'used-up') warnings.set(`used-up ${revision}`, say`The budget is used up. Raise it to get further periods.`);
   if (state !== 'running') return warnings;
+
   const newest = books.requestsOf(subscribed.subscriptionId).at(-1);
   if (newest !== undefined && isRefused(newest))
     warnings.set(`clock ${revision}`, say`The clock of this computer was days ahead, so the owner makes no offers. Set the clock right.`);
@@ -94,6 +95,7 @@ export function warningsOf(snapshot: Snapshot): Map<string, Sentence> {
   const affordable = bought + left;
   if (left > 0 && left < Math.min(toCome, affordable) && left <= Math.ceil(WARNING_SHARE * affordable))
     warnings.set(`budget ${revision}`, say`The budget is almost used up. Periods that it still pays for: ${left}.`);
+
   const length = end - periodRange(subscribed.cadence, subscribed.first).fromMs / 1000;
   if (nowSeconds < end && end - nowSeconds <= Math.min(WARNING_SHARE * length, WARNING_SECONDS_MAX))
     warnings.set(`time ${last}`, say`The subscription ends soon: ${new Date(1000 * end)}.`);

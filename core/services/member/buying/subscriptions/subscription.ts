@@ -1,5 +1,5 @@
 /**
- * One subscription at work (docs/spec/subscriptions.md). A round reconciles its requests, buys at most one period, and fills its folder.
+ * Runs one subscription (docs/spec/subscriptions.md). A round reconciles its requests, buys at most one period, and fills its table.
  * Invariant: it publishes and buys only through a guard, which reads the rules again at the moment of signing.
  */
 
@@ -29,14 +29,13 @@ import { periodAt, periodRange } from '../../../../sharing/listings/periods.ts';
 import { transientErrors } from '../../../../sharing/service-ports.ts';
 import { draftRequest } from '../../../../sharing/trade/request-workflow.ts';
 import type { Task } from '../../../scheduler/task.ts';
-import { agreeToTerms } from '../../data/terms-of-use.ts';
 import { tradeTools } from '../../home/trade-tools.ts';
 import { claimFor } from '../../market/shares/accepted-invitations.ts';
 import { renewFirst } from '../../membership/identity/renewal.ts';
 import type { Member } from '../../work/member.ts';
 import type { Caller } from '../../work/progress.ts';
-import { isRevoked, termsFor } from '../orders/accepted-listing.ts';
-import { guardOf, hasPassed, runPurchase, unlessObjected } from '../orders/automatic-purchase.ts';
+import { agreeToListing, isRevoked, termsFor } from '../orders/accepted-listing.ts';
+import { guardOf, hasPassed, ignoreRefusal, runPurchase } from '../orders/automatic-purchase.ts';
 import { judgesKnowDeliveries } from '../purchases/delivery-check.ts';
 import { boughtNamed, publishDraft } from '../purchases/purchases.ts';
 import { Bookkeeper } from './bookkeeper.ts';
@@ -45,7 +44,7 @@ import { Contents } from './contents.ts';
 import { DeliveryEvents } from './delivery-events.ts';
 import type { FleetRecords } from './fleet-records.ts';
 import { type StoredSubscription, type SubscriptionRecord, subscribedIn, subscriptionDocument } from './record.ts';
-import { holdsFeed, lastEnded, type Snapshot, stateOf, warningsOf } from './snapshot.ts';
+import { holdsFeed, lastEndedPeriod, type Snapshot, stateOf, warningsOf } from './snapshot.ts';
 import { changesBetween, isOvertaken, isSuccessor, readRequested, Versions } from './versions.ts';
 
 /** The pauses between two rounds: at rest, and while an offer waits for something that no event announces. */
@@ -62,7 +61,7 @@ export class Subscription {
   readonly collector: Collector;
   readonly versions: Versions;
   readonly contents: Contents;
-  /** The open offers whose purchase failed through their own fault. They wait, so that they do not hold up the others. */
+  /** The open offers whose purchase failed because of the offer. They are skipped for a while, so that they hold up no others. */
   readonly setAside = new Map<string, { readonly reason: LocalizedText; readonly atMs: number }>();
   readonly #member: Member;
   readonly #account: ChainAccount;
@@ -141,12 +140,12 @@ export class Subscription {
     return this.#bookkeeper.isAffectedBy(changes) || changes.events.some(isOfParty);
   }
 
-  /** Call it after the archive has changed. */
+  /** Makes the next snapshot read the books again. Call it after the archive has changed. */
   reloadBooks(): Promise<void> {
     return this.task.mutex(async () => this.#bookkeeper.reset());
   }
 
-  /** Reads the chain and the home. The books in the result follow later readings. @throws AppError `CHAIN_UNREACHABLE` */
+  /** Reads the chain and the home. Later readings update the returned books in place. @throws AppError `CHAIN_UNREACHABLE` */
   snapshot(): Promise<Snapshot> {
     const { participant } = this.#member;
     return participant.index.reading(async () => {
@@ -159,6 +158,7 @@ export class Subscription {
         if (hasPassed(work)) cleared.add(offerId);
         else if (work?.state === 'refused') refused.add(offerId);
       }
+
       this.lastSnapshot = {
         subscribed: subscribedIn(this.record),
         books,
@@ -183,7 +183,7 @@ export class Subscription {
     const request = acceptedElsewhere(snapshot);
     if (request === undefined || this.record.isStopped || isStoppedOnChain(snapshot)) return snapshot;
     const { listing } = await readRequested(participant, this.versions.link, request, current);
-    if (listing.terms !== null) await agreeToTerms(participant, listing.listingId.slice(2), listing.terms);
+    await agreeToListing(participant, listing);
     await this.save({ listing });
     return this.snapshot();
   }
@@ -197,7 +197,7 @@ export class Subscription {
     return changesBetween(listing, newest).length > 0 || isOvertaken(snapshot, newest) ? newest : null;
   }
 
-  /** Adds the news of the listing and of the latest delivery to {@link warningsOf}. */
+  /** Returns {@link warningsOf}, and the warnings about a new version and about rounded values. */
   warnings(snapshot: Snapshot): Map<string, Sentence> {
     const warnings = warningsOf({ ...snapshot, isFeedEnded: this.versions.newest.ended });
     const next = this.newVersion(snapshot);
@@ -211,7 +211,7 @@ export class Subscription {
     return warnings;
   }
 
-  /** Publishes the next request if it is due, and closes those of a stopped subscription. Run it under the task's mutex. */
+  /** Publishes the next request if it is due, and closes those of a stopped subscription. The caller must hold the task's mutex. */
   async reconcileRequests(caller: Caller): Promise<void> {
     const { participant } = this.#member;
     for (let hasPublished = false; ; ) {
@@ -219,7 +219,7 @@ export class Subscription {
       const step = requestStep(snapshot);
       if (step === null || (step.kind === 'publish' && (hasPublished || snapshot.isOwnerRevoked))) return;
       hasPublished ||= step.kind === 'publish';
-      if (step.kind === 'publish') await this.#publish(snapshot, caller).catch(unlessObjected);
+      if (step.kind === 'publish') await this.#publish(snapshot, caller).catch(ignoreRefusal);
       else {
         const { requestId, market } = step.request;
         const call = { contract: 'tradeMarket', method: 'close', arguments: [requestId] } as const;
@@ -228,8 +228,8 @@ export class Subscription {
     }
   }
 
-  /** Fetches the paid periods that the home lacks, and writes them into the folder. Run it under the task's mutex. */
-  async fillFolder(caller: Caller): Promise<void> {
+  /** Fetches the paid periods that the home lacks, and writes them into the table. The caller must hold the task's mutex. */
+  async fillTable(caller: Caller): Promise<void> {
     const snapshot = await this.snapshot();
     if (this.#mustRefill) this.collector.reset();
     this.#mustRefill = false;
@@ -244,10 +244,12 @@ export class Subscription {
     const limits = limitsOf(snapshot);
     await renewFirst(this.#member, signal);
     await participant.membership.requireLive(pseudonymIndex, 'consumer');
+
     const order = orderWords({ listing, secret }, address, { id, first, last: limits.last }, await claimFor(participant, listing, address));
     const words = { ...order, limits: limitsField(participant.random, privateKey, limits) };
     const terms = termsFor(listing, nextDeadline(snapshot));
     const draft = draftRequest(tradeTools(participant), participant.keysOf(pseudonymIndex), words, terms);
+
     const guard = guardOf(this.#member, address, signal, async () => {
       const now = await this.snapshot();
       const isDue = requestStep(now)?.kind === 'publish' && limitsOf(now).revision === limits.revision;
@@ -256,20 +258,20 @@ export class Subscription {
     await publishDraft(participant, draft, { signal, onState: (step) => onProgress({ step, fraction: null }) }, guard);
   }
 
-  /** Each step runs even if another fails: a folder that cannot be written must not let a request lapse. */
+  /** Each step runs even if another fails, because an unwritable table must not let a request lapse. */
   async #round(caller: Caller): Promise<number | null> {
     this.collector.watch(this.task);
     const failures: unknown[] = [];
     const attempt = <Result>(step: Promise<Result>) => step.catch((error: unknown) => void failures.push(error));
     await attempt(this.reconcileRequests(caller));
     const hasTried = await attempt(this.#buyNext(caller));
-    await attempt(this.fillFolder(caller));
-    const pauseMs = await attempt(this.#rest());
+    await attempt(this.fillTable(caller));
+    const pauseMs = await attempt(this.#finishRound());
     if (failures.length > 0) throw failures[0];
     return hasTried ? 0 : (pauseMs ?? null);
   }
 
-  /** Finishes what is sold, and then buys the oldest period that the rules allow. Returns whether there was one. */
+  /** Finishes the purchases in progress, and then tries to buy the oldest period that the rules allow. Returns whether there was one. */
   async #buyNext(caller: Caller): Promise<boolean> {
     const { participant, throttles } = this.#member;
     let snapshot = await this.snapshot();
@@ -279,6 +281,7 @@ export class Subscription {
         await throttles.purchases(caller.signal, () => runPurchase(this.#member, offerId, caller));
         snapshot = await this.snapshot();
       }
+
     for (const [offerId, { atMs }] of this.setAside)
       if (Math.abs(participant.clock.nowMs() - atMs) >= PAUSE_MS.rest) this.setAside.delete(offerId);
     const offer = openOffers(snapshot).find((open) => !this.setAside.has(open.offerId) && refusalOf(open, snapshot) === null);
@@ -297,13 +300,15 @@ export class Subscription {
         consequence: 'Nothing was paid.',
         remedy: 'The subscription goes on by itself afterwards.',
       });
+
     const work = await boughtNamed(this.#member.participant, offerId);
-    // An external chain can go back without a reconciliation. The purchase would do nothing, and each round would try it again at once.
+    // An external chain can lose a purchase without a reconciliation. Buying would then do nothing, and the rounds would never pause.
     if (work?.state === 'ended' && work.outcome !== 'unsold') {
       const reason = say`This computer has bought this offer, but the chain shows it as open.`;
       this.setAside.set(offerId, { reason, atMs: this.#member.participant.clock.nowMs() });
       return;
     }
+
     const rule = (described: Hex) =>
       guardOf(this.#member, this.#account.address, caller.signal, async () => {
         const now = await this.snapshot();
@@ -314,39 +319,27 @@ export class Subscription {
       await runPurchase(this.#member, offerId, caller, rule);
     } catch (error) {
       if (!isAppError(error) || transientErrors.includes(error.code) || !/^(OFFER|HEADER|DOWNLOAD)_/.test(error.code))
-        return unlessObjected(error);
+        return ignoreRefusal(error);
       this.setAside.set(offerId, { reason: error.sentences.what, atMs: this.#member.participant.clock.nowMs() });
     }
   }
 
-  /** Tells the user what is new, and returns the pause before the next round. */
-  async #rest(): Promise<number | null> {
-    const { agenda, participant, host, throttles, closing } = this.#member;
+  /** Notifies the user of new warnings, and returns the pause before the next round. */
+  async #finishRound(): Promise<number | null> {
+    const { agenda, participant, throttles, closing } = this.#member;
     const snapshot = await this.snapshot();
     const { subscribed, books } = snapshot;
     const state = stateOf(snapshot);
-    const period = lastEnded(snapshot);
+    const period = lastEndedPeriod(snapshot);
     const nowMs = participant.clock.nowMs();
     const isOverdue = state === 'running' && period >= subscribed.first && books.paidFor(period) === undefined;
     agenda.expect(subscribed.subscriptionId, isOverdue && !snapshot.isFeedEnded);
+
     const { version } = this.versions.newest;
     if (holdsFeed(snapshot) && this.versions.isOlderThan(PAUSE_MS.rest)) await throttles.listings(closing, () => this.versions.refresh());
     if (this.versions.newest.version !== version) this.#member.changed('subscriptions');
-    const warnings = this.warnings(snapshot);
-    // A new version gets a notice. The view has no warning for it, because the buyer may keep its own for good.
-    const next = this.newVersion(snapshot);
-    if (next !== null && !isOvertaken(snapshot, next))
-      warnings.set(
-        `version ${next.version}`,
-        say`The owner has changed this feed. You keep your price and conditions until you accept the new version.`,
-      );
-    const fresh = [...warnings].filter(([key]) => !this.record.told.includes(key) && !HEALTH_WARNINGS.test(key));
-    if (fresh.length > 0) await this.save({ told: [...new Set([...this.record.told, ...warnings.keys()])].slice(-NOTIFIED_MAX) });
-    for (const [, warning] of fresh) {
-      // The log of `vouchsafe run` shows only the title of a notice.
-      host.log(english(warning));
-      host.notify('notice', { ...this.#notice, body: warning });
-    }
+    await this.#notifyWarnings(snapshot);
+
     if (state === 'stopped') return null;
     const isEarly = ({ delivery }: FeedOffer) => delivery !== null && delivery.to > 1000 * snapshot.blockSeconds && delivery.to <= nowMs;
     if (openOffers(snapshot).some(isEarly)) return PAUSE_MS.waiting;
@@ -354,8 +347,24 @@ export class Subscription {
     return Math.min(PAUSE_MS.rest, toMs - nowMs + 1000);
   }
 
-  get #notice() {
-    const title = say`Subscription "${this.name}"`;
-    return { about: { kind: 'subscription', id: this.subscriptionId, side: 'consumer' }, title } as const;
+  async #notifyWarnings(snapshot: Snapshot): Promise<void> {
+    const { host } = this.#member;
+    const warnings = this.warnings(snapshot);
+    // A new version gets only a notice, and no lasting warning in the view, because the buyer may stay with its own version.
+    const next = this.newVersion(snapshot);
+    if (next !== null && !isOvertaken(snapshot, next))
+      warnings.set(
+        `version ${next.version}`,
+        say`The owner has changed this feed. You keep your price and conditions until you accept the new version.`,
+      );
+
+    const fresh = [...warnings].filter(([key]) => !this.record.told.includes(key) && !HEALTH_WARNINGS.test(key));
+    if (fresh.length > 0) await this.save({ told: [...new Set([...this.record.told, ...warnings.keys()])].slice(-NOTIFIED_MAX) });
+    const about = { kind: 'subscription', id: this.subscriptionId, side: 'consumer' } as const;
+    for (const [, warning] of fresh) {
+      // The log of `vouchsafe run` shows only the title of a notice.
+      host.log(english(warning));
+      host.notify('notice', { about, title: say`Subscription "${this.name}"`, body: warning });
+    }
   }
 }

@@ -1,4 +1,4 @@
-/** Handles the operations on subscriptions, and keeps the subscriptions going (docs/spec/subscriptions.md). */
+/** Handles the operations on subscriptions, and runs the subscriptions in the background (docs/spec/subscriptions.md). */
 
 import { type Hex, toHex } from '../../../../base/bytes.ts';
 import { say } from '../../../../base/sentence.ts';
@@ -8,123 +8,181 @@ import { limitsOf } from '../../../../sharing/listings/buyer-rules.ts';
 import { recordsWithin } from '../../../../sharing/listings/deadline.ts';
 import { listingNameIn } from '../../../../sharing/listings/link.ts';
 import type { Task } from '../../../scheduler/task.ts';
-import { agreeToTerms } from '../../data/terms-of-use.ts';
 import { requirementProblem } from '../../market/requests/requirement-check.ts';
 import type { Feature } from '../../work/feature.ts';
-import type { Member } from '../../work/member.ts';
+import type { Handlers, Member } from '../../work/member.ts';
 import type { Caller } from '../../work/progress.ts';
-import { cannotBuy, readAccepted } from '../orders/accepted-listing.ts';
+import { agreeToListing, cannotBuy, readAcceptedListing } from '../orders/accepted-listing.ts';
 import { acceptVersion, changeLimits, requireNotStopped } from './changes.ts';
 import { budgetOf, firstPeriodOf, lastPeriodOf, requireDeadline } from './choices.ts';
 import { chooseDestination, type FleetPlace, feedTable } from './destination.ts';
-import { buyersOf, requireUnbought } from './earlier-buyers.ts';
-import { exportStretch, requireOutsideTables } from './exporting.ts';
-import { FleetRecords, requireFit } from './fleet-records.ts';
+import { buyersOf, requireNotBoughtBefore } from './earlier-buyers.ts';
+import { exportFeed, requireOutsideTables } from './exporting.ts';
+import { FleetRecords, fleetDocument, requireFit } from './fleet-records.ts';
 import { subscriptionSubject } from './health.ts';
-import { housekeeping } from './housekeeping.ts';
+import { cleanupTask } from './housekeeping.ts';
 import { findSubscriptions, foundViews, recordOfFound } from './orphaned.ts';
 import { type SubscriptionRecord, subscriptionDocument } from './record.ts';
 import { failedDeliveries, holdsFeed } from './snapshot.ts';
 import { Subscription } from './subscription.ts';
-import { periodsOf, refreshedView, viewOf } from './views.ts';
-
-export interface OpenSubscriptions extends Feature<'subscription.'> {
-  readonly all: readonly Subscription[];
-  readonly fleets: FleetRecords;
-  /** Runs one change of the subscriptions or fleets at a time. */
-  readonly changing: ReturnType<typeof createQueue>;
-  /** Archives and deletes old deliveries. */
-  readonly cleaning: Task;
-  /** Returns the paths and addresses of all tables. */
-  tables(): string[];
-  /** @throws AppError `SUBSCRIPTION_UNKNOWN` */
-  find(id: string): Subscription;
-}
-
-interface Subscriptions {
-  readonly all: Subscription[];
-  readonly fleets: FleetRecords;
-}
+import { periodsView, refreshedView, subscriptionView } from './views.ts';
 
 export async function openSubscriptions(member: Member): Promise<OpenSubscriptions> {
-  const records = await member.participant.records(subscriptionDocument);
-  const fleets = await FleetRecords.open(member.participant);
-  const all = records.sort((left, right) => right.sinceMs - left.sinceMs).map((record) => new Subscription(member, record, fleets));
-  const tables = () => [...all.map(({ record }) => record), ...fleets.all].flatMap(({ into }) => into ?? []);
-  member.health.watch(() => all.map((subscription) => subscriptionSubject(member, subscription)));
-  const changing = createQueue();
-  const cleaning = housekeeping(member, all);
-  let hasBegun = false;
-  /** Runs a user's change, and lets the background work go on from there, also after a failure. */
-  const change = async (id: string, work: (subscription: Subscription) => Promise<void>) => {
-    const subscription = named(all, id);
-    await work(subscription).finally(() => subscription.task.wake());
-    return viewOf(member, subscription);
-  };
-  const start = async (make: () => Promise<Subscription>) => {
-    const subscription = await changing(make);
-    if (hasBegun) subscription.task.start();
-    return viewOf(member, subscription);
-  };
-  return {
-    all,
-    fleets,
-    changing,
-    cleaning,
-    tables,
-    find: (id) => named(all, id),
-    handlers: {
-      'subscription.add': (asked, caller) => start(() => add(member, asked, { all, fleets }, caller)),
-      'subscription.continue': (asked, caller) => start(() => continueFound(member, asked, { all, fleets }, caller)),
-      'subscription.found': ({ listing }) => foundViews(member.participant, listing),
-      'subscription.buyers': ({ listing }) => buyersOf(member.participant, listingNameIn(listing)?.listingId),
-      'subscription.list': ({ withoutFleets, listingId, brief }) => {
-        const chosen = all.filter((one) => one.listingId === (listingId ?? one.listingId) && !(withoutFleets && one.record.fleet));
-        return Promise.all(chosen.map((subscription) => viewOf(member, subscription, brief)));
-      },
-      'subscription.get': ({ subscriptionId, refresh }) => (refresh ? refreshedView : viewOf)(member, named(all, subscriptionId)),
-      'subscription.periods': ({ subscriptionId, ...page }) => periodsOf(member, named(all, subscriptionId), page),
-      'subscription.change': (asked, caller) =>
-        change(asked.subscriptionId, (one) => changing(() => changeLimits(member, one, asked, caller))),
-      'subscription.accept': (asked, caller) =>
-        change(asked.subscriptionId, (one) => changing(() => acceptVersion(member, one, asked, caller))),
-      'subscription.export': (asked, caller) => {
-        requireOutsideTables(tables(), asked.path);
-        return exportStretch(member, named(all, asked.subscriptionId), asked, caller);
-      },
-      'subscription.into': ({ subscriptionId, ...asked }, caller) =>
-        change(subscriptionId, async (subscription) => {
-          const { record } = subscription;
-          if (record.fleet !== undefined) throw usesFleetTable(record.fleet);
-          await subscription.save(await chooseDestination(member, feedTable(record.listing), asked, record));
-          await subscription.task.mutex(() => {
-            subscription.collector.reset();
-            return subscription.fillFolder(caller);
-          });
-          cleaning.wake();
-        }),
-      'subscription.resume': ({ subscriptionId }) =>
-        change(subscriptionId, async (subscription) => {
-          const failed = failedDeliveries(requireNotStopped(await subscription.snapshot())).map(({ offerId }) => offerId);
-          await subscription.save({ acknowledged: [...subscription.record.acknowledged, ...failed] });
-          subscription.setAside.clear();
-        }),
-      'subscription.stop': ({ subscriptionId }, caller) =>
-        change(subscriptionId, async (subscription) => {
-          // From here on this home buys nothing, even if the chain is away.
-          await subscription.save({ isStopped: true });
-          await subscription.task.mutex(() => subscription.reconcileRequests(caller));
-        }),
-    },
-    begin() {
-      hasBegun = true;
-      for (const { task } of all) task.start();
-      cleaning.start();
-    },
-  };
+  const { participant } = member;
+  const records = await participant.records(subscriptionDocument);
+  return new OpenSubscriptions(member, records, new FleetRecords(participant.documents, await participant.records(fleetDocument)));
 }
 
-function named<One extends { readonly subscriptionId: Hex }>(all: readonly One[], typed: string): One {
+export class OpenSubscriptions implements Feature<'subscription.'> {
+  /** Newest first. */
+  readonly all: Subscription[];
+  readonly fleets: FleetRecords;
+  /** Runs one change of the subscriptions or fleets at a time. */
+  readonly mutex = createQueue();
+  readonly cleanup: Task;
+  readonly #member: Member;
+  #hasBegun = false;
+
+  constructor(member: Member, records: readonly SubscriptionRecord[], fleets: FleetRecords) {
+    this.#member = member;
+    this.fleets = fleets;
+    this.all = records.toSorted((left, right) => right.sinceMs - left.sinceMs).map((record) => new Subscription(member, record, fleets));
+    member.health.watch(() => this.all.map((subscription) => subscriptionSubject(member, subscription)));
+    this.cleanup = cleanupTask(member, this.all);
+  }
+
+  readonly handlers: Handlers<'subscription.'> = {
+    'subscription.add': (request, caller) => this.#start(() => this.#add(request, caller)),
+    'subscription.continue': (request, caller) => this.#start(() => this.#continueFound(request, caller)),
+    'subscription.found': ({ listing }) => foundViews(this.#member.participant, listing),
+    'subscription.buyers': ({ listing }) => buyersOf(this.#member.participant, listingNameIn(listing)?.listingId),
+    'subscription.list': ({ withoutFleets, listingId, brief }) => {
+      const chosen = this.all.filter((one) => one.listingId === (listingId ?? one.listingId) && !(withoutFleets && one.record.fleet));
+      return Promise.all(chosen.map((subscription) => subscriptionView(this.#member, subscription, brief)));
+    },
+    'subscription.get': ({ subscriptionId, refresh }) =>
+      (refresh ? refreshedView : subscriptionView)(this.#member, this.find(subscriptionId)),
+    'subscription.periods': ({ subscriptionId, ...page }) => periodsView(this.#member, this.find(subscriptionId), page),
+    'subscription.change': (request, caller) =>
+      this.#change(request.subscriptionId, (one) => this.mutex(() => changeLimits(this.#member, one, request, caller))),
+    'subscription.accept': (request, caller) =>
+      this.#change(request.subscriptionId, (one) => this.mutex(() => acceptVersion(this.#member, one, request, caller))),
+    'subscription.export': (request, caller) => {
+      requireOutsideTables(this.tables(), request.path);
+      return exportFeed(this.#member, this.find(request.subscriptionId), request, caller);
+    },
+    'subscription.into': ({ subscriptionId, ...request }, caller) =>
+      this.#change(subscriptionId, async (subscription) => {
+        const { record } = subscription;
+        if (record.fleet !== undefined) throw usesFleetTable(record.fleet);
+        await subscription.save(await chooseDestination(this.#member, feedTable(record.listing), request, record));
+        await subscription.task.mutex(() => {
+          subscription.collector.reset();
+          return subscription.fillTable(caller);
+        });
+        this.cleanup.wake();
+      }),
+    'subscription.resume': ({ subscriptionId }) =>
+      this.#change(subscriptionId, async (subscription) => {
+        const failed = failedDeliveries(requireNotStopped(await subscription.snapshot())).map(({ offerId }) => offerId);
+        await subscription.save({ acknowledged: [...subscription.record.acknowledged, ...failed] });
+        subscription.setAside.clear();
+      }),
+    'subscription.stop': ({ subscriptionId }, caller) =>
+      this.#change(subscriptionId, async (subscription) => {
+        // Save first, so this home buys nothing more even if the chain is unreachable.
+        await subscription.save({ isStopped: true });
+        await subscription.task.mutex(() => subscription.reconcileRequests(caller));
+      }),
+  };
+
+  begin(): void {
+    this.#hasBegun = true;
+    for (const { task } of this.all) task.start();
+    this.cleanup.start();
+  }
+
+  /** Returns the paths and addresses of all tables. */
+  tables(): string[] {
+    return [...this.all.map(({ record }) => record), ...this.fleets.all].flatMap(({ into }) => into ?? []);
+  }
+
+  /** @throws AppError `SUBSCRIPTION_UNKNOWN` */
+  find(id: string): Subscription {
+    return requireById(this.all, id);
+  }
+
+  /** Runs a user's change, and then wakes the subscription's task, also after a failure. */
+  async #change(id: string, work: (subscription: Subscription) => Promise<void>) {
+    const subscription = this.find(id);
+    await work(subscription).finally(() => subscription.task.wake());
+    return subscriptionView(this.#member, subscription);
+  }
+
+  async #start(create: () => Promise<Subscription>) {
+    const subscription = await this.mutex(create);
+    if (this.#hasBegun) subscription.task.start();
+    return subscriptionView(this.#member, subscription);
+  }
+
+  /** Repeating the command with the same choices returns the existing subscription. */
+  async #add(request: RequestOf<'subscription.add'>, caller: Caller): Promise<Subscription> {
+    const record = await newRecord(this.#member, request, caller);
+    const fleet = checkFleet(this.fleets, record);
+    for (const known of this.all.filter(({ listingId }) => listingId === record.listing.listingId)) {
+      const snapshot = await known.snapshot();
+      if (!holdsFeed(snapshot)) continue;
+
+      const { last, budget } = limitsOf(snapshot);
+      const isSameTime = last === record.limits.last && (request.fromMs === undefined || known.record.first === record.first);
+      const isSameTable = fleet !== undefined || known.record.into === record.into;
+      if (!isSameTime || (budget === null ? null : String(budget)) !== record.limits.budget || !isSameTable) throw subscribedAlready(known);
+      if (!recordsWithin(known.record.listing.feed, request.recordWithinSeconds)) throw subscribedAlready(known);
+
+      const { compact, bucket, keepDays } = record;
+      if (fleet === undefined) await known.save({ compact, bucket, ...(request.keepDays !== undefined && { keepDays }) });
+      await known.task.mutex(() => known.reconcileRequests(caller));
+      return known;
+    }
+    return this.#store(record, caller);
+  }
+
+  async #continueFound(request: RequestOf<'subscription.continue'>, caller: Caller): Promise<Subscription> {
+    const member = this.#member;
+    const found = requireById([...this.all, ...(await findSubscriptions(member.participant))], request.subscriptionId);
+    if (found instanceof Subscription) {
+      if (request.path === undefined || request.path === found.record.into) return found;
+      throw subscribedAlready(found);
+    }
+    const record = await recordOfFound(member.participant, found, request.listing);
+    return this.#store({ ...record, ...(await chooseDestination(member, feedTable(record.listing), request)) }, caller);
+  }
+
+  /** Stores a subscription, and publishes its request if one is due. */
+  async #store(record: SubscriptionRecord, caller: Caller): Promise<Subscription> {
+    const { participant } = this.#member;
+    checkFleet(this.fleets, record);
+    await requireNotBoughtBefore(participant, record);
+    await agreeToListing(participant, record.listing);
+    await participant.documents.save(subscriptionDocument(record.subscriptionId), record);
+
+    const subscription = new Subscription(this.#member, record, this.fleets);
+    try {
+      await subscription.reconcileRequests(caller);
+    } catch (error) {
+      // The user has seen the subscription fail, so it must not buy later.
+      await subscription.close();
+      await participant.documents.remove(subscriptionDocument(record.subscriptionId));
+      throw error;
+    }
+    this.all.unshift(subscription);
+    this.#member.changed('subscriptions');
+    return subscription;
+  }
+}
+
+/** Returns the only subscription whose id begins with `typed`. */
+function requireById<One extends { readonly subscriptionId: Hex }>(all: readonly One[], typed: string): One {
   const start = `0x${typed.toLowerCase().replace(/^0x/, '')}`;
   const [found, other] = start === '0x' ? [] : all.filter(({ subscriptionId }) => subscriptionId.startsWith(start));
   if (found !== undefined && other === undefined) return found;
@@ -132,102 +190,37 @@ function named<One extends { readonly subscriptionId: Hex }>(all: readonly One[]
   throw cannotBuy('SUBSCRIPTION_UNKNOWN', what, say`Look up the id in the list, and try again.`);
 }
 
-/** A repeated command gets the subscription that it has made. */
-async function add(
-  member: Member,
-  asked: RequestOf<'subscription.add'>,
-  { all, fleets }: Subscriptions,
-  caller: Caller,
-): Promise<Subscription> {
-  const record = await newRecord(member, asked, caller);
-  const { listing } = record;
-  const fleet = checkFleet(fleets, record);
-  for (const known of all.filter((one) => one.listingId === listing.listingId)) {
-    const snapshot = await known.snapshot();
-    if (!holdsFeed(snapshot)) continue;
-    const { last, budget } = limitsOf(snapshot);
-    const isSameTime = last === record.limits.last && (asked.fromMs === undefined || known.record.first === record.first);
-    const isSameTable = fleet !== undefined || known.record.into === record.into;
-    if (!isSameTime || (budget === null ? null : String(budget)) !== record.limits.budget || !isSameTable) throw subscribedAlready(known);
-    if (!recordsWithin(known.record.listing.feed, asked.recordWithinSeconds)) throw subscribedAlready(known);
-    if (fleet === undefined)
-      await known.save({
-        compact: record.compact,
-        bucket: record.bucket,
-        ...(asked.keepDays !== undefined && { keepDays: record.keepDays }),
-      });
-    await known.task.mutex(() => known.reconcileRequests(caller));
-    return known;
-  }
-  return store(member, record, { all, fleets }, caller);
-}
-
-async function continueFound(
-  member: Member,
-  asked: RequestOf<'subscription.continue'>,
-  { all, fleets }: Subscriptions,
-  caller: Caller,
-): Promise<Subscription> {
-  const found = named([...all, ...(await findSubscriptions(member.participant))], asked.subscriptionId);
-  if (found instanceof Subscription) {
-    if (asked.path === undefined || asked.path === found.record.into) return found;
-    throw subscribedAlready(found);
-  }
-  const record = await recordOfFound(member.participant, found, asked.listing);
-  return store(member, { ...record, ...(await chooseDestination(member, feedTable(record.listing), asked)) }, { all, fleets }, caller);
-}
-
-/** Stores a subscription, and publishes its request if one is due. */
-async function store(member: Member, record: SubscriptionRecord, { all, fleets }: Subscriptions, caller: Caller): Promise<Subscription> {
+async function newRecord(member: Member, request: RequestOf<'subscription.add'>, { signal }: Caller): Promise<SubscriptionRecord> {
   const { participant } = member;
-  const { listing } = record;
-  checkFleet(fleets, record);
-  await requireUnbought(participant, record);
-  if (listing.terms !== null) await agreeToTerms(participant, listing.listingId.slice(2), listing.terms);
-  await participant.documents.save(subscriptionDocument(record.subscriptionId), record);
-  const subscription = new Subscription(member, record, fleets);
-  try {
-    await subscription.reconcileRequests(caller);
-  } catch (error) {
-    // The user has seen the subscription fail, so it must not buy later.
-    await subscription.close();
-    await participant.documents.remove(subscriptionDocument(record.subscriptionId));
-    throw error;
-  }
-  all.unshift(subscription);
-  member.changed('subscriptions');
-  return subscription;
-}
-
-async function newRecord(member: Member, asked: RequestOf<'subscription.add'>, { signal }: Caller): Promise<SubscriptionRecord> {
-  const { participant } = member;
-  const known = await readAccepted(member, asked, signal);
+  const known = await readAcceptedListing(member, request, signal);
   const { listing } = known;
   if (listing.feed === null) throw cannotBuy('LISTING_IS_DATASET', say`This listing is a dataset, and not a feed.`, say`Buy it instead.`);
-  requireDeadline(listing.feed, asked.recordWithinSeconds);
+  requireDeadline(listing.feed, request.recordWithinSeconds);
+
   const sinceMs = participant.clock.nowMs();
-  const first = firstPeriodOf(listing.feed, asked.fromMs ?? sinceMs);
-  const limits = { revision: 1, last: lastPeriodOf(listing.feed.cadence, first, asked.untilMs), budget: budgetOf(listing, asked.budget) };
+  const first = firstPeriodOf(listing.feed, request.fromMs ?? sinceMs);
+  const last = lastPeriodOf(listing.feed.cadence, first, request.untilMs);
+  const limits = { revision: 1, last, budget: budgetOf(listing, request.budget) };
   const problem = await requirementProblem(participant, listing.conditions);
   if (problem !== null) throw problem;
   return {
     version: 1,
     subscriptionId: toHex(participant.random.bytes(32)),
     ...known,
-    pseudonymIndex: asked.pseudonymIndex,
+    pseudonymIndex: request.pseudonymIndex,
     sinceMs,
     first,
     limits,
     isStopped: false,
-    ...(await chooseDestination(member, feedTable(listing), asked)),
-    ...(asked.otherBuyers && { otherBuyers: asked.otherBuyers as Hex[] }),
-    ...(asked.payAgain && { paysAgain: true }),
+    ...(await chooseDestination(member, feedTable(listing), request)),
+    ...(request.otherBuyers && { otherBuyers: request.otherBuyers as Hex[] }),
+    ...(request.payAgain && { paysAgain: true }),
     acknowledged: [],
     told: [],
   };
 }
 
-/** A machine's feed must fit its fleet, and has no table of its own. Returns that fleet. */
+/** Returns the fleet of which the feed is a machine, if any. Such a feed must fit the template, and can have no table of its own. */
 function checkFleet(fleets: FleetRecords, { listing, into }: SubscriptionRecord): FleetPlace | undefined {
   const fleet = fleets.destinationOf(listing.listingId)?.fleet;
   if (fleet === undefined) return undefined;

@@ -11,13 +11,13 @@ import type { SubscriptionRecord } from './record.ts';
 
 /** Each request to a bucket costs money. */
 const CHECK_MS = { disk: 40_000, bucket: 30 * 60_000 };
-/** Longer than the pause before a subscription's retry. */
+/** How long a failure counts for the other writers. It is longer than the pause before the failed writer's retry. */
 const FAILURE_MS = 120_000;
 
 export interface TableWriter {
-  /** Asks whether the table still has the writer's periods, unless it has asked this snapshot. Returns whether some are lost. */
+  /** Returns whether the table has lost any of the writer's periods. A snapshot that the writer has checked before is skipped. */
   findLosses(snapshotId: string, signal: AbortSignal): Promise<boolean>;
-  /** Asks for a fill, which also does the table's upkeep and shows its errors. */
+  /** Asks the writer for a fill, which also does the table's upkeep and shows its errors. */
   wake(): void;
 }
 
@@ -38,7 +38,7 @@ export class TableWatcher {
   #snapshotId: string | undefined;
   /** How often damage was reported since the last check that found none. */
   #reports = 0;
-  #turn = 0;
+  #wakeCount = 0;
 
   private constructor(member: Member, target: GrowingTarget, { subscriptionId: id, listing, fleet }: SubscriptionRecord) {
     this.#member = member;
@@ -84,7 +84,7 @@ export class TableWatcher {
     return holdings;
   }
 
-  /** Does one step of the upkeep. Returns false if another writer has failed at it, and shows that error. */
+  /** Does one step of the upkeep. Returns false if another writer has just failed at it, because that writer shows the error. */
   maintain(writer: TableWriter, target: GrowingTarget, signal: AbortSignal): Promise<boolean> {
     return withTableLock(this.#member.participant, target, async (tables) => {
       if (this.#failureOfOther('upkeep', writer) !== undefined) return false;
@@ -126,10 +126,10 @@ export class TableWatcher {
     if (needsUpkeep) this.#nextWriter()?.wake();
   }
 
-  /** They take turns, because a writer's fill can fail before it reaches the table. */
+  /** Picks the writers in rotation, because one writer's fill can fail before it reaches the table. */
   #nextWriter(): TableWriter | undefined {
-    this.#turn++;
-    return [...this.#writers][this.#turn % this.#writers.size];
+    this.#wakeCount++;
+    return [...this.#writers][this.#wakeCount % this.#writers.size];
   }
 
   #failureOfOther(step: Step, writer: TableWriter): AppError | undefined {

@@ -1,4 +1,4 @@
-/** The versions of a subscribed listing: the newest, and those under which periods were bought (docs/spec/subscriptions.md). */
+/** Reads and compares the versions of a subscribed listing: the newest, and those under which periods were bought. */
 
 import { isDeepStrictEqual } from 'node:util';
 import { AppError, isAppError } from '../../../../base/app-error.ts';
@@ -18,7 +18,7 @@ import { type KnownListing, readListing } from '../../market/catalogue/read-list
 export class Versions {
   readonly link: string;
   newest: Listing;
-  /** Working hours need no acceptance. Until the storage nodes have answered, those of the accepted version count. */
+  /** The newest working hours, which apply without acceptance. Until the first refresh, they are those of the accepted version. */
   calendar: Calendar;
   readonly #participant: TradingHome;
   readonly #known = new Map<number, Listing>();
@@ -37,7 +37,7 @@ export class Versions {
     return Math.abs(this.#participant.clock.nowMs() - this.#readAtMs) >= ageMs;
   }
 
-  /** Reads the newest version. Returns a failure, because no delivery depends on it. */
+  /** Reads the newest version. Returns an error instead of throwing it, because no delivery depends on this read. */
   async refresh(): Promise<AppError | null> {
     this.#readAtMs = this.#participant.clock.nowMs();
     try {
@@ -91,7 +91,7 @@ export function changesBetween(current: Listing, next: Listing): (typeof version
   );
 }
 
-/** Whether the owner had replaced the accepted version before the first request for it. That request gets no offers (O6). */
+/** Whether the owner had replaced the accepted version before the first request for it. Such a request gets no offers (rule O6). */
 export function isOvertaken({ subscribed, books }: Standing, next: Listing): boolean {
   const first = books.requestsOf(subscribed.subscriptionId).find(({ version }) => version === subscribed.version);
   return first !== undefined && first.publishedAt > next.sinceSeconds;

@@ -1,4 +1,4 @@
-/** Shows a subscription: the paid periods whose checked data is in the home. */
+/** Supplies the viewer with a subscription's data: the paid periods whose checked data is in the home. */
 import { stat } from 'node:fs/promises';
 import { hasReceived } from '../../../../adapters/datasets/received-files.ts';
 import { archiveOf } from '../../../../adapters/home/archive.ts';
@@ -15,16 +15,16 @@ import type { Member } from '../../work/member.ts';
 import { whyAbsent } from '../orders/automatic-purchase.ts';
 import type { Snapshot } from './snapshot.ts';
 import type { Subscription } from './subscription.ts';
-import { lastShown, pageIn, periodStates } from './views.ts';
+import { lastShownPeriod, periodPage, periodStates } from './views.ts';
 
 export interface Viewed {
   readonly subscription: Subscription;
   readonly snapshot: Snapshot;
 }
 
-/** Listing a year of periods takes longer than a zoom, so the result is kept until something changes. Least recently used first. */
+/** Listing a year of periods takes longer than a zoom, so each viewer is cached until its data changes. Least recently used first. */
 const viewers = new WeakMap<ReadingHome, Map<object, { readonly stamp: string; readonly viewer: Viewer }>>();
-/** Enough for one chart. A user may look through all machines of a fleet. */
+/** Enough for one chart. The cache needs a limit, because a user may look through all machines of a fleet. */
 const VIEWERS_MAX = 2 * SERIES_READ_MAX;
 
 /** `subject` is the subscription or machine, and `viewed` is what `create` reads. */
@@ -71,6 +71,7 @@ export function deliveredChunks(participant: ReadingHome, snapshot: Snapshot): C
     if (paid.isArchived) return byPeriod.get(paid.period);
     return delivered.has(paid.offerId) && hasReceived(participant, paid.offerId) ? paid : undefined;
   };
+
   const chunkOf = ({ offerId, period }: Pick<PaidPeriod, 'offerId' | 'period'>): Chunk => ({
     number: period,
     ...timeOfPeriod(cadence, period),
@@ -92,12 +93,12 @@ export function deliveredChunks(participant: ReadingHome, snapshot: Snapshot): C
 export function subscriptionPeriods(subscription: Subscription, snapshot: Snapshot, range: Range): ViewerPeriods[] {
   const { cadence, first } = snapshot.subscribed;
   const stateOf = periodStates(subscription, snapshot);
-  const periods = periodsWithin(cadence, first, lastShown(snapshot), range).map((period) => ({ period, state: stateOf(period) }));
+  const periods = periodsWithin(cadence, first, lastShownPeriod(snapshot), range).map((period) => ({ period, state: stateOf(period) }));
   return joinPeriods(cadence, periods);
 }
 
 /** A buyer has no readings of an unsold period, so there is no cause to show. */
 export async function subscriptionPeriod(member: Member, subscription: Subscription, atMs: number): Promise<ViewerPeriod | null> {
-  const [view] = (await pageIn(member, subscription, await subscription.snapshot(), { atMs })).items;
+  const [view] = (await periodPage(member, subscription, await subscription.snapshot(), { atMs })).items;
   return view === undefined ? null : { startMs: view.startMs, endMs: view.endMs, state: view.state, reason: view.reason, cause: null };
 }

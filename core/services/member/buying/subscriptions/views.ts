@@ -4,7 +4,6 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { isAppError } from '../../../../base/app-error.ts';
 import { say, sentenceOf } from '../../../../base/sentence.ts';
 import type { Page } from '../../../../operations/page.ts';
-import type { ErrorView } from '../../../../operations/shapes.ts';
 import type { DeliveryView, SubscriptionView } from '../../../../operations/subscriptions.ts';
 import type { RequestOf } from '../../../../operations/table.ts';
 import {
@@ -29,15 +28,17 @@ import { failedCheck } from '../orders/order.ts';
 import { lostPayments } from '../purchases/lost-payments.ts';
 import { subscriptionSubject } from './health.ts';
 import { monthlyCosts } from './monthly-costs.ts';
-import { failedDeliveries, lastEnded, type Snapshot, stateOf } from './snapshot.ts';
+import { failedDeliveries, lastEndedPeriod, type Snapshot, stateOf } from './snapshot.ts';
 import type { Subscription } from './subscription.ts';
 import { changesBetween } from './versions.ts';
 
 type PageRequest = Omit<RequestOf<'subscription.periods'>, 'subscriptionId'>;
 
-const RECENT = 48;
+/** The number of latest periods in a subscription's view. */
+const RECENT_COUNT = 48;
 const MEASURED_MAX = 50;
 const PAGE_MAX = 10_000;
+/** How long a view waits for a delivery that is being written. */
 const WRITING_MS = 3000;
 const noDetails = {
   offerId: null,
@@ -51,13 +52,10 @@ const noDetails = {
 };
 
 /**
- * Gives a delivery that has just been paid a moment to reach the folder. A script that sees "paid" then finds its rows.
- * Without background work, it looks up which periods the table lacks.
+ * Takes a snapshot for a view. It waits briefly for a paid delivery to reach the table, so a script that sees "paid" finds its rows.
+ * Without background work, it looks up which periods the table lacks instead.
  */
-export async function settled(
-  subscription: Subscription,
-  { waits = true } = {},
-): Promise<{ snapshot: Snapshot; obstacle: ErrorView | null }> {
+export async function settled(subscription: Subscription, { waits = true } = {}) {
   const snapshot = await subscription.snapshot();
   const { task, collector, record } = subscription;
   try {
@@ -71,7 +69,7 @@ export async function settled(
   }
 }
 
-export function viewOf(member: Member, subscription: Subscription, isBrief = false): Promise<SubscriptionView> {
+export function subscriptionView(member: Member, subscription: Subscription, isBrief = false): Promise<SubscriptionView> {
   return member.participant.index.reading(async () => {
     const { snapshot, obstacle } = await settled(subscription);
     const { subscribed, books } = snapshot;
@@ -84,6 +82,7 @@ export function viewOf(member: Member, subscription: Subscription, isBrief = fal
     const state = stateOf(snapshot);
     const runs = books.paidRuns(subscriptionId).map((run) => (uncounted > 0n && run.price === FREE_WEI ? { ...run, price: 0n } : run));
     const needsRun = (state === 'running' || [...snapshot.gaps.values()].includes(null)) && !subscription.task.isActive;
+
     return {
       subscriptionId,
       listingId,
@@ -119,17 +118,17 @@ export function viewOf(member: Member, subscription: Subscription, isBrief = fal
       health: await member.health.of(subscriptionSubject(member, subscription)),
       recent: isBrief
         ? recentStates(subscription, snapshot)
-        : (await pageIn(member, subscription, snapshot, { limit: RECENT })).items.reverse(),
+        : (await periodPage(member, subscription, snapshot, { limit: RECENT_COUNT })).items.reverse(),
     };
   });
 }
 
 function recentStates(subscription: Subscription, snapshot: Snapshot): DeliveryView[] {
   const { cadence, first } = snapshot.subscribed;
-  const last = lastShown(snapshot);
+  const last = lastShownPeriod(snapshot);
   const stateIn = periodStates(subscription, snapshot);
   const views: DeliveryView[] = [];
-  for (let period = Math.max(first, last - RECENT + 1); period <= last; period++) {
+  for (let period = Math.max(first, last - RECENT_COUNT + 1); period <= last; period++) {
     const { fromMs: startMs, toMs: endMs } = periodRange(cadence, period);
     views.push({ startMs, endMs, state: stateIn(period), ...noDetails });
   }
@@ -142,10 +141,10 @@ export function periodStates(subscription: Subscription, snapshot: Snapshot): (p
   return (period) => (snapshot.books.paidFor(period) ? 'paid' : unpaidOutcome(subscription, snapshot, period, offers.get(period)).state);
 }
 
-/** Like {@link viewOf}, but first asks the storage nodes for the newest version. */
+/** Like {@link subscriptionView}, but first asks the storage nodes for the newest version. */
 export async function refreshedView(member: Member, subscription: Subscription): Promise<SubscriptionView> {
   const failure = await subscription.versions.refresh();
-  const view = await viewOf(member, subscription);
+  const view = await subscriptionView(member, subscription);
   if (failure === null) return view;
   return { ...view, warnings: [...view.warnings, say`The feed may have a new version. ${sentenceOf(failure.sentences.what)}`] };
 }
@@ -157,10 +156,10 @@ function versionView(listing: Listing) {
 }
 
 /** Returns the periods that have ended, newest first. */
-export function periodsOf(member: Member, subscription: Subscription, page: PageRequest): Promise<Page<DeliveryView>> {
+export function periodsView(member: Member, subscription: Subscription, page: PageRequest): Promise<Page<DeliveryView>> {
   return member.participant.index.reading(async () => {
     const { snapshot } = await settled(subscription);
-    const periods = await pageIn(member, subscription, snapshot, page);
+    const periods = await periodPage(member, subscription, snapshot, page);
     await measure(subscription, snapshot, periods.items, page.withColumns === true);
     return periods;
   });
@@ -185,7 +184,7 @@ async function measure({ collector, contents, record }: Subscription, snapshot: 
   }
 }
 
-export async function pageIn(
+export async function periodPage(
   member: Member,
   subscription: Subscription,
   snapshot: Snapshot,
@@ -194,12 +193,14 @@ export async function pageIn(
   const { offset = 0, limit = PAGE_MAX } = page;
   const { subscribed, books } = snapshot;
   const only = page.atMs === undefined ? undefined : periodAt(subscribed.cadence, page.atMs);
-  const newest = Math.min(lastShown(snapshot), only ?? Number.POSITIVE_INFINITY);
+  const newest = Math.min(lastShownPeriod(snapshot), only ?? Number.POSITIVE_INFINITY);
   const total = Math.max(0, newest - Math.max(subscribed.first, only ?? 0) + 1);
+
   const byPeriod = unpaidOffers(snapshot);
   const later = laterSubscriptions(snapshot);
   const lost = (await lostPayments(member.participant)).filter(({ listingId }) => listingId === subscribed.listingId);
   const received = new Set(lost.map(({ delivery }) => delivery?.period));
+
   const items: DeliveryView[] = [];
   for (let place = offset; place < Math.min(total, offset + Math.min(limit, PAGE_MAX)); place++) {
     const period = newest - place;
@@ -212,13 +213,13 @@ export async function pageIn(
     if (offerId === null && received.has(period))
       outcome.reason = say`You have received this period, but the restored network has lost its payment.`;
     const inTable = subscription.collector.isInTable(period);
-    const facts = await factsOf(member, offerId, endMs);
+    const facts = await offerFacts(member, offerId, endMs);
     items.push({ startMs, endMs, offerId, ...outcome, inTable, ...facts, coverage: null, longestGapMs: null, rounding: [] });
   }
   return { items, total };
 }
 
-/** By period. */
+/** Returns the owner's open offers and the bought but unpaid ones, by period. */
 function unpaidOffers(snapshot: Snapshot): Map<number | undefined, FeedOffer> {
   const { subscribed, books } = snapshot;
   const bought = books.unpaidOf(subscribed.subscriptionId).filter(({ state }) => state !== 'open');
@@ -227,10 +228,10 @@ function unpaidOffers(snapshot: Snapshot): Map<number | undefined, FeedOffer> {
   return new Map(offers.map((offer) => [offer.delivery?.period, offer]));
 }
 
-export const lastShown = (snapshot: Snapshot): number => Math.min(lastEnded(snapshot), stoppedIn(snapshot));
+export const lastShownPeriod = (snapshot: Snapshot): number => Math.min(lastEndedPeriod(snapshot), lastPeriodBeforeStop(snapshot));
 
-/** Periods after a stop are not missing. */
-function stoppedIn({ subscribed, books }: Snapshot): number {
+/** Returns the last period before the subscription was stopped. Later periods must not show as missing. */
+function lastPeriodBeforeStop({ subscribed, books }: Snapshot): number {
   const newest = books.requestsOf(subscribed.subscriptionId).at(-1);
   return newest?.isClosed ? periodAt(subscribed.cadence, 1000 * newest.deadline) - 1 : Number.POSITIVE_INFINITY;
 }
@@ -254,15 +255,17 @@ function unpaidOutcome({ setAside, versions }: Subscription, snapshot: Snapshot,
   if (offer.state === 'no-verdict') return { state: 'refused', reason: say`Nobody checked the data in time. You have the price back.` };
   if (offer.state === 'sold')
     return snapshot.refused.has(offer.offerId) ? { state: 'refused', reason: failedCheck } : { state: 'waiting', reason: null };
+
+  // These rules refuse an offer for good: wrong owner, version, contents or terms, a missed deadline, or a stopped subscription.
   const { B1, B15, B4, B5, B16, B13 } = purchaseRules;
   const lasting = refusalOf(offer, snapshot, { B1, B15, B4, B5, B16, B13 }) ?? setAside.get(offer.offerId)?.reason ?? null;
   if (lasting !== null) return { state: 'missing', reason: lasting };
-  // While another period is being bought, B7 objects without anything being wrong.
+  // Rule B7 refuses every offer while another period is being bought. That is normal, unless a delivery has failed its check.
   const { B7: _, ...others } = purchaseRules;
   return { state: 'waiting', reason: refusalOf(offer, snapshot, failedDeliveries(snapshot).length > 0 ? purchaseRules : others) };
 }
 
-async function factsOf({ participant }: Member, offerId: string | null, endMs: number) {
+async function offerFacts({ participant }: Member, offerId: string | null, endMs: number) {
   if (offerId === null) return { rows: null, recordedAfterSeconds: null };
   return participant.index.read((tables) => {
     const offer = tables.offer(BigInt(offerId));
