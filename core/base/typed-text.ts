@@ -41,7 +41,7 @@ export function typedHexDigits(text: string): string | null {
  * Splits a recovery phrase into words. Accepts tabs, line breaks, numbering, commas and capitals.
  * If every word has its own number, the numbers give the order, because a phrase that is written in columns gets copied row by row.
  */
-export function wordsOf(text: string): string[] {
+export function splitPhraseWords(text: string): string[] {
   const plain = text
     .normalize('NFKD')
     .replace(/\p{Cf}/gu, '')

@@ -2,9 +2,9 @@
 
 import { HomeFolders } from '../adapters/datasets/home-folders.ts';
 import type { RequestOf, ResponseOf } from '../operations/table.ts';
-import { hasBacklog } from '../services/member/data/datasets/backlog.ts';
 import { listDeletions } from '../services/member/data/datasets/deletion-records.ts';
 import { storedHandlers } from '../services/member/data/datasets/offline-handlers.ts';
+import { hasBacklog } from '../services/member/data/datasets/restore-backlog.ts';
 import { otherDatasetDocuments } from '../services/member/home/period-names.ts';
 import { datasetDocument } from '../sharing/dataset-record.ts';
 import { recordReader } from '../sharing/documents.ts';

@@ -17,7 +17,7 @@ import { type Hex, toHex, utf8 } from '../base/bytes.ts';
 import { phraseWordCount } from '../base/limits.ts';
 import type { Random } from '../base/ports.ts';
 import { say } from '../base/sentence.ts';
-import { wordsOf } from '../base/typed-text.ts';
+import { splitPhraseWords } from '../base/typed-text.ts';
 import { type MessageKey, messageKeyFrom } from './message-box.ts';
 import { type RequestKey, requestKeyFrom } from './request-key.ts';
 
@@ -54,7 +54,7 @@ export function createPhrase(random: Random): string {
  * For an unknown word, `data.wordNumber` is the word's position, starting at 1.
  */
 export function parsePhrase(text: string): string {
-  const words = wordsOf(text);
+  const words = splitPhraseWords(text);
   const consequence = say`No keys were made from the phrase.`;
   if (words.length !== phraseWordCount) {
     throw new AppError(

@@ -3,7 +3,8 @@ import { join } from 'node:path';
 import { assert } from '../base/assert.ts';
 import type { Hex } from '../base/bytes.ts';
 import { english } from '../base/sentence.ts';
-import { advanceBuying, askFor, publishRequest, saveBought } from '../services/member/buying/purchases/purchases.ts';
+import { advanceBuying, saveBought } from '../services/member/buying/purchases/purchases.ts';
+import { publishRequest, saveRequestDraft } from '../services/member/buying/requests/publish-request.ts';
 import { advanceTable, importTable } from '../services/member/data/datasets/tables.ts';
 import type { Participant } from '../services/member/home/participant.ts';
 import { createParticipant } from '../services/member/home/participant-home.ts';
@@ -11,7 +12,7 @@ import { advanceSale, draftSale, tryRequest } from '../services/member/selling/o
 import { networkIn } from '../services/network/renewal.ts';
 import type { NetworkPlan } from '../services/operator/founding/creation.ts';
 import { surveyAuthorities } from '../services/operator/inspection/authorities.ts';
-import { isInTurn, judgesOf, turnOf } from '../sharing/authorities/judges.ts';
+import { isInTurn, judgesOf, judgingStartSeconds } from '../sharing/authorities/judges.ts';
 import { entityRoles } from '../sharing/chain-reader.ts';
 import { playCeremony } from './ceremony.ts';
 import { type Company, DemoCompanies, isWaiting } from './companies.ts';
@@ -115,7 +116,7 @@ async function playVerdict(trading: Trading): Promise<void> {
   const { accounts } = await companies.state();
   assert(offer !== null, 'a sold offer must be on the chain');
   for (const { name, home, account } of companies.present) {
-    if (!isInTurn(turnOf(network, accounts, offer, account), offer, now)) continue;
+    if (!isInTurn(judgingStartSeconds(network, accounts, offer, account), offer, now)) continue;
     listener.done(`${name} checked the data and ${(await isWaiting(judge(home))) ? 'waits for other judges' : 'sent the verdict'}`);
   }
   const ended = await whenVisible(
@@ -131,7 +132,7 @@ async function playVerdict(trading: Trading): Promise<void> {
 async function sell({ plan, listener, owner, buyer, datasetId }: Trading, { confirm }: { confirm: boolean }): Promise<bigint> {
   const deadline = Number(await buyer.trade.timeSeconds()) + 7 * DAY_SECONDS;
   const terms = { price: PRICE.toString(), deadline, exclusiveUntil: 0, everyReading: false };
-  const { requestId } = await askFor(buyer, await requirementFor(plan), terms, 0);
+  const { requestId } = await saveRequestDraft(buyer, await requirementFor(plan), terms, 0);
   await publishRequest(buyer, requestId);
   await whenVisible(() => owner.trade.request(requestId));
   const trial = await tryRequest(owner, requestId, datasetId);

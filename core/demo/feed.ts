@@ -12,7 +12,7 @@ import { formatCoins } from '../base/coins.ts';
 import { english } from '../base/sentence.ts';
 import type { FeedView } from '../operations/feeds.ts';
 import type { Participant } from '../services/member/home/participant.ts';
-import { KeptProgram } from '../services/member/program/reopening-program.ts';
+import { ReopeningProgram } from '../services/member/program/reopening-program.ts';
 import type { Call } from '../services/member/work/member.ts';
 import { entityRoles } from '../sharing/chain-reader.ts';
 import { person } from './story.ts';
@@ -53,12 +53,12 @@ export async function withPrograms(
   listener: StoryListener,
   work: (running: (participant: Participant) => Promise<Call>) => Promise<void>,
 ): Promise<void> {
-  const programs: KeptProgram[] = [];
+  const programs: ReopeningProgram[] = [];
   const failed = Promise.withResolvers<never>();
   const host = { notify: () => undefined, log: (line: string) => listener.progress(line), translate: english };
   const running = async (participant: Participant): Promise<Call> => {
     await participant.close();
-    const program = new KeptProgram({ home: participant.home, lock }, host, new Map(), failed.reject);
+    const program = new ReopeningProgram({ home: participant.home, lock }, host, new Map(), failed.reject);
     programs.push(program);
     await program.open();
     return (name, request) => program.use(({ call }) => call(name, request));

@@ -11,9 +11,9 @@ import { encodeSlots } from '../proofs/conditions/encoding.ts';
 import { tradeBinding, tradeOfferId } from '../proofs/conditions/identifiers.ts';
 import { requirementStatement } from '../proofs/conditions/statements.ts';
 import type { Requirement } from '../proofs/conditions/words.ts';
-import { datasetNamed } from '../services/member/data/datasets/datasets.ts';
+import { requireDataset } from '../services/member/data/datasets/datasets.ts';
 import { openParticipant } from '../services/member/home/participant-home.ts';
-import { requestNamed } from '../services/member/market/requests/published-requests.ts';
+import { requirePublishedRequest } from '../services/member/market/requests/published-requests.ts';
 import { sendSale } from '../services/member/selling/offers/offers.ts';
 import type { DataNotFitting } from './sale.ts';
 import type { StoryListener, StoryPlan } from './story-parts.ts';
@@ -26,8 +26,8 @@ export async function forceRefusals(
 ): Promise<void> {
   const owner = await openParticipant({ home: join(plan.folder, 'owner'), lock: plan.lock });
   try {
-    const commitment = await (await owner.tables).commitment(await datasetNamed(owner, datasetId));
-    const { requirement } = await requestNamed(owner, requestId);
+    const commitment = await (await owner.tables).commitment(await requireDataset(owner, datasetId));
+    const { requirement } = await requirePublishedRequest(owner, requestId);
     const hash = await loadPoseidon();
     const prove = (asked: Requirement) => {
       const binding = tradeBinding(tradeOfferId(requestId, datasetId));

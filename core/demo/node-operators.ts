@@ -95,7 +95,7 @@ export class NodeOperators {
   }
 
   #begin(company: string, words: readonly string[], more: readonly string[] = []): ChildProcess {
-    const homeOption = words[0] === 'pkg' ? '--network-home' : '--home';
+    const homeOption = words[0] === 'member' ? '--network-home' : '--home';
     const shown = words.join(' ').replaceAll(/([0-9a-f]{8})[0-9a-f]{16,}/g, '$1...');
     this.#listener.done(`$ vouchsafe ${shown} ${homeOption} ${company.toLowerCase()}`);
     const child = this.spawn(company, [...words, homeOption, this.homeOf(company), ...more], this.#passphrase);

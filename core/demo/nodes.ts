@@ -86,7 +86,7 @@ export async function admit(story: NodeStory, companies: readonly string[], name
   try {
     const { applicationId } = await participant.membership.apply({ name, contact: `${name}@example.org`, roles });
     for (const company of companies.slice(0, majorityOf(companies.length)))
-      await operators.run(company, ['pkg', 'approve', applicationId, '--coins', String(STARTING_COINS)]);
+      await operators.run(company, ['member', 'approve', applicationId, '--coins', String(STARTING_COINS)]);
     await participant.membership.enrol(1);
     const { address } = participant.keysOf(0).account;
     const wei = await poll(async () => (await participant.coins(address)) || undefined, { everyMs: 500, forMs: 5 * 60_000 });

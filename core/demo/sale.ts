@@ -13,7 +13,8 @@ import { formatCoins } from '../base/coins.ts';
 import { csvOf } from '../dataset/table/csv.ts';
 import { readUnit } from '../dataset/units/spelling.ts';
 import type { Requirement } from '../proofs/conditions/words.ts';
-import { advanceBuying, askFor, publishRequest, requests, saveBought } from '../services/member/buying/purchases/purchases.ts';
+import { advanceBuying, saveBought } from '../services/member/buying/purchases/purchases.ts';
+import { publishRequest, requests, saveRequestDraft } from '../services/member/buying/requests/publish-request.ts';
 import { datasets } from '../services/member/data/datasets/datasets.ts';
 import { knownParts } from '../services/member/data/datasets/lineage.ts';
 import { makePart } from '../services/member/data/datasets/parts.ts';
@@ -223,7 +224,7 @@ async function published(
   const deadline = now + 7 * DAY_SECONDS;
   const exclusiveUntil = kind === 'exclusive' ? deadline + EXCLUSIVE_DAYS * DAY_SECONDS : 0;
   const terms = { price: PRICE.toString(), deadline, exclusiveUntil, everyReading: true };
-  const { requestId } = (await requests(buyer)).find(isKind) ?? (await askFor(buyer, requirement, terms, 0));
+  const { requestId } = (await requests(buyer)).find(isKind) ?? (await saveRequestDraft(buyer, requirement, terms, 0));
   await publishRequest(buyer, requestId, { onState: (state) => listener.done(`the request, ${kind}, is ${state}`) });
   return requestId;
 }

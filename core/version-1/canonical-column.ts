@@ -41,7 +41,7 @@ export function readStored(view: DataView, width: ColumnWidth, index: number): b
 
 /** Decodes all stored values in a column's bytes. */
 export function storedValues(width: ColumnWidth, bytes: Uint8Array): bigint[] {
-  const view = viewOf(bytes);
+  const view = dataViewOf(bytes);
   return Array.from({ length: bytes.length / storedBytes(width) }, (_, index) => readStored(view, width, index));
 }
 
@@ -58,7 +58,7 @@ export function segmentPacks(width: ColumnWidth, bytes: Uint8Array): bigint[] {
   const padded = new Uint8Array(columnLength(width, SEGMENT_ROWS));
   assert(bytes.length <= padded.length && bytes.length % storedBytes(width) === 0, 'a segment must hold whole rows, at most SEGMENT_ROWS');
   padded.set(bytes);
-  const view = viewOf(padded);
+  const view = dataViewOf(padded);
   const packBytes = valuesPerPack(width) * storedBytes(width);
   const packs: bigint[] = [];
   for (let offset = 0; offset < padded.length; offset += packBytes) {
@@ -70,6 +70,6 @@ export function segmentPacks(width: ColumnWidth, bytes: Uint8Array): bigint[] {
   return packs;
 }
 
-export function viewOf(bytes: Uint8Array): DataView {
+export function dataViewOf(bytes: Uint8Array): DataView {
   return new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
 }

@@ -11,7 +11,7 @@ import { AppError } from '../base/app-error.ts';
 import { type Sentence, say } from '../base/sentence.ts';
 import { formatDecimal } from '../dataset/decimal.ts';
 import { unreadable } from '../dataset/import/refusals.ts';
-import { storedBytes, viewOf, writeStored } from './canonical-column.ts';
+import { dataViewOf, storedBytes, writeStored } from './canonical-column.ts';
 import { columnRange } from './cell.ts';
 import { ROWS_MAX } from './constants.ts';
 import { type CsvRecord, csvRecords, csvText } from './csv-records.ts';
@@ -97,7 +97,8 @@ async function writeRows(writer: DatasetFolderWriter, encoder: RowEncoder, recor
   };
   for await (const record of records) {
     const stored = encodeRecord(encoder, record);
-    for (const [position, { width, bytes }] of batches.entries()) writeStored(viewOf(bytes), width, batched, stored[position] as bigint);
+    for (const [position, { width, bytes }] of batches.entries())
+      writeStored(dataViewOf(bytes), width, batched, stored[position] as bigint);
     rows++;
     if (++batched === BATCH_ROWS) await flush();
   }

@@ -9,7 +9,7 @@ import { ByteSource } from '../base/byte-source.ts';
 import { equalBytes, fromBigEndian, type Hex, utf8 } from '../base/bytes.ts';
 import { english, type Sentence, say } from '../base/sentence.ts';
 import { isKeyword } from '../dataset/keywords.ts';
-import { columnLength, readStored, storedBytes, viewOf } from './canonical-column.ts';
+import { columnLength, dataViewOf, readStored, storedBytes } from './canonical-column.ts';
 import { STORED_MIN, STORED_MISSING, TAGS_MAX } from './constants.ts';
 import { type DatasetDescription, descriptionMembers, hexOf } from './description.ts';
 import { type ColumnStatistics, StatisticsCounter, timeOrderProblem } from './row-encoder.ts';
@@ -159,7 +159,7 @@ async function readColumn(
   for (let row = 0; row < rows; ) {
     const count = Math.min(rows - row, COLUMN_CHUNK_ROWS);
     const bytes = await source.exactly(count * storedBytes(column.width));
-    const view = viewOf(bytes);
+    const view = dataViewOf(bytes);
     for (let index = 0; index < count; index++) {
       const stored = readStored(view, column.width, index);
       const canonical =

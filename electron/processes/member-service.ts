@@ -14,7 +14,7 @@ import { warnOfAuthority } from '../../core/services/member/membership/network/h
 import type { MemberProgram } from '../../core/services/member/program/program.ts';
 import { sealingTask } from '../../core/services/member/work/conversion-task.ts';
 import type { Member, MemberHost } from '../../core/services/member/work/member.ts';
-import { progressShown } from '../../core/services/member/work/progress.ts';
+import { describeProgress } from '../../core/services/member/work/progress.ts';
 import { inLanguage } from '../language.ts';
 import type { Surroundings } from './service-process.ts';
 
@@ -61,7 +61,7 @@ export function operationHandlers(
   const handlerOf =
     (name: OperationName) =>
     (request: object, { signal, onProgress }: CallContext) =>
-      program.call(name, complete(name, request) as never, { signal, onProgress: (progress) => onProgress(progressShown(progress)) });
+      program.call(name, complete(name, request) as never, { signal, onProgress: (progress) => onProgress(describeProgress(progress)) });
   return {
     ...Object.fromEntries(names.map((name) => [name, handlerOf(name)])),
     cancelWork: async (value: unknown) => {

@@ -75,7 +75,7 @@ export async function startNetworkService(kind: ServiceName, config: unknown, su
       ...handlers,
       ...(kind === 'validator' && {
         standing: async ({ authority }: Pick<Network, 'authority'>): Promise<JoinedValidatorView['standing']> =>
-          (await joiningValidator()).standingOf(first?.url as string, authority),
+          (await joiningValidator()).fetchValidatorStatus(first?.url as string, authority),
         copyLedger: async ({ folder }: { readonly folder: string }) => first?.copyLedger?.(folder),
       }),
     },

@@ -6,7 +6,7 @@ import { z } from 'zod';
 import type { ServiceLog } from '../../core/adapters/http/server/http-service.ts';
 import { path } from '../../core/operations/shapes.ts';
 import { openForBackup } from '../../core/services/backup/backup.ts';
-import { keepBackingUp } from '../../core/services/backup/scheduled-backups.ts';
+import { scheduleBackups } from '../../core/services/backup/scheduled-backups.ts';
 import { ServiceScheduler } from '../../core/services/scheduler/service-scheduler.ts';
 import { runService } from './service-process.ts';
 
@@ -22,6 +22,6 @@ runService(async (config, { main, log }) => {
   };
   const scheduler = new ServiceScheduler(logEvent).start();
   // In the app, a network gains homes only while it starts, and this process starts after that.
-  keepBackingUp(scheduler, { home, open: async () => opened, log: logEvent });
+  scheduleBackups(scheduler, { home, open: async () => opened, log: logEvent });
   return { handlers: {}, stop: () => scheduler.close() };
 });

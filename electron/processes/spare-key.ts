@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { z } from 'zod';
 import { HomeStore } from '../../core/adapters/home/home-store.ts';
-import { keepSpareKeys } from '../../core/adapters/home/spare-key.ts';
+import { saveSpareKeys } from '../../core/adapters/home/spare-key.ts';
 import { isAppError } from '../../core/base/app-error.ts';
 import type { StartedService, Surroundings } from './service-process.ts';
 
@@ -16,7 +16,7 @@ export function withSpareKeys(start: Start, inner = ''): Start {
     const { home, key } = homeAndKey.parse(config);
     try {
       // The process that creates a network starts before the home exists. It starts again afterwards.
-      if (await HomeStore.exists(join(home, inner))) await keepSpareKeys(join(home, inner), key);
+      if (await HomeStore.exists(join(home, inner))) await saveSpareKeys(join(home, inner), key);
     } catch (error) {
       if (!isAppError(error)) throw error;
       // A full disk must not keep the user from the data.

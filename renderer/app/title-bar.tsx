@@ -4,7 +4,7 @@ import { Button as AriaButton } from 'react-aria-components';
 import { useLocation } from 'wouter';
 import { useAction, useCall } from '../api/client.ts';
 import { useHelp } from '../features/help/help.tsx';
-import { useStanding } from '../features/network/use-standing.ts';
+import { useConnectionState } from '../features/network/use-connection-state.ts';
 import { classNames, IconButton, Identicon, Menu, Tooltip, toastError } from '../ui/index.ts';
 import { operatorPath } from './routes.tsx';
 import styles from './shell.module.css';
@@ -106,7 +106,7 @@ function NetworkState() {
   const t = useTexts('app');
   const profile = useTrader();
   const [, navigate] = useLocation();
-  const { standing, hasFailed } = useStanding();
+  const { standing, hasFailed } = useConnectionState();
   const unknown = hasFailed ? 'unknown' : 'asking';
   const words = t(`network.${standing ?? unknown}`);
   return (

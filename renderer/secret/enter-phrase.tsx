@@ -1,6 +1,6 @@
 /** The form for entering a recovery phrase word by word. Pasting the whole phrase fills all fields. */
 import { type ClipboardEvent, type KeyboardEvent, useRef, useState } from 'react';
-import { wordsOf } from '../../core/base/typed-text.ts';
+import { splitPhraseWords } from '../../core/base/typed-text.ts';
 import { useTexts } from '../app/texts.ts';
 import { classNames } from '../ui/class-names.ts';
 import { Frame, useGiving } from './frame.tsx';
@@ -21,7 +21,7 @@ export function EnterPhrase({ area }: { readonly area: 'enter' | 'rehearse' }) {
     setWords((before) => before.map((word, at) => given[at - place] ?? word));
   };
   const onPaste = (place: number, event: ClipboardEvent) => {
-    const given = wordsOf(event.clipboardData.getData('text'));
+    const given = splitPhraseWords(event.clipboardData.getData('text'));
     if (given.length < 2) return;
     event.preventDefault();
     const first = given.length === count ? 0 : place;
@@ -66,7 +66,7 @@ export function EnterPhrase({ area }: { readonly area: 'enter' | 'rehearse' }) {
               autoComplete="off"
               autoCapitalize="none"
               spellCheck={false}
-              onChange={(event) => put(place, [wordsOf(event.target.value)[0] ?? ''])}
+              onChange={(event) => put(place, [splitPhraseWords(event.target.value)[0] ?? ''])}
               onPaste={(event) => onPaste(place, event)}
               onKeyDown={(event) => onKeyDown(place, event)}
             />

@@ -127,12 +127,12 @@ groups:
         expr: vouchsafe_stored_bytes / vouchsafe_quota_bytes >= 0.8
         for: 10m
         annotations:
-          summary: "{{ $labels.home }} has used 80 % of its quota. Raise it with `vouchsafe proxy quota --total`."
+          summary: "{{ $labels.home }} has used 80 % of its quota. Raise it with `vouchsafe storage-node quota --total`."
       - alert: VouchsafePseudonymQuotaNearlyUsed
         expr: vouchsafe_largest_pseudonym_bytes / vouchsafe_pseudonym_quota_bytes >= 0.8
         for: 10m
         annotations:
-          summary: "A member has used 80 % of its quota on {{ $labels.home }}. Raise it with `vouchsafe proxy quota --per-pseudonym`."
+          summary: "A member has used 80 % of its quota on {{ $labels.home }}. Raise it with `vouchsafe storage-node quota --per-pseudonym`."
       - alert: VouchsafeCopiesMissing
         expr: vouchsafe_missing_copies + vouchsafe_damaged_files > 0
         for: 6h

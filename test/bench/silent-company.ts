@@ -11,7 +11,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { freePorts } from '../../core/adapters/system/free-ports.ts';
 import { readServiceDescription, writeServiceDescription } from '../../core/services/hosting/service-description.ts';
 import { networkFolders, smallestGroups } from '../../core/services/network/folders.ts';
-import { FOLLOW_MS } from '../../core/services/network/following.ts';
+import { FOLLOW_MS } from '../../core/services/network/followed-network.ts';
 import { begin, vouchsafe } from '../kit/commands/command-line.ts';
 import { projectRoot } from '../tidy/project.ts';
 import { figure } from './figures.ts';

@@ -17,7 +17,7 @@ import { HomeStore } from '../../core/adapters/home/home-store.ts';
 import { assert } from '../../core/base/assert.ts';
 import type { Hex } from '../../core/base/bytes.ts';
 import { parseGenesisDocument } from '../../core/ledger/genesis.ts';
-import { boughtOffers } from '../../core/services/member/buying/purchases/purchases.ts';
+import { loadAllPurchases } from '../../core/services/member/buying/purchases/purchases.ts';
 import { datasets } from '../../core/services/member/data/datasets/datasets.ts';
 import type { Participant } from '../../core/services/member/home/participant.ts';
 import { openParticipant } from '../../core/services/member/home/participant-home.ts';
@@ -105,7 +105,7 @@ async function examineOutbox({ outbox }: Participant, provider: JsonRpcProvider,
 async function examineTrade(network: Network, story: string, owner: Participant, consumer: Participant, found: Aftermath): Promise<Traces> {
   const allDatasets = await datasets(owner);
   const allOffers = await sales(owner);
-  const allPurchases = await boughtOffers(consumer);
+  const allPurchases = await loadAllPurchases(consumer);
   const dataset = allDatasets.find(({ state }) => state === 'ready');
   const purchase = allPurchases[0];
   if (allDatasets.length !== 2 || allOffers.length !== 2 || allPurchases.length !== 1)

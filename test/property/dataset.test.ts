@@ -5,7 +5,7 @@ import { describe, expect, test } from 'vitest';
 import { compareDecimals, type Decimal, decimalPlaces, formatDecimal, parseDecimal, toFixedPoint } from '../../core/dataset/decimal.ts';
 import { normalizeKeyword } from '../../core/dataset/keywords.ts';
 import { parseTimestamp } from '../../core/dataset/timestamp.ts';
-import { segmentPacks, viewOf, writeStored } from '../../core/version-1/canonical-column.ts';
+import { dataViewOf, segmentPacks, writeStored } from '../../core/version-1/canonical-column.ts';
 import { encodeCell, formatStored } from '../../core/version-1/cell.ts';
 import { SEGMENT_ROWS } from '../../core/version-1/constants.ts';
 import { type CsvRecord, csvRecords, csvText } from '../../core/version-1/csv-records.ts';
@@ -99,7 +99,7 @@ describe('stored values', () => {
         (width, drawn) => {
           const values = drawn.map((value) => value % 2n ** BigInt(width));
           const bytes = new Uint8Array((values.length * width) / 8);
-          for (const [index, value] of values.entries()) writeStored(viewOf(bytes), width, index, value);
+          for (const [index, value] of values.entries()) writeStored(dataViewOf(bytes), width, index, value);
           const perPack = Math.floor(224 / width);
           const packs = segmentPacks(width, bytes);
           expect(packs).toHaveLength(SEGMENT_ROWS / perPack);

@@ -11,7 +11,7 @@ import type { TransferOptions } from '../../sharing/service-ports.ts';
 import { KeyedFile } from '../system/keyed-file.ts';
 import { type KeyedFolder, storedFile } from './keyed-folder.ts';
 import { withTable, writeTableFolder } from './table-folder.ts';
-import { keepMisreadUnits, misreadUnitsIn } from './unit-check.ts';
+import { misreadUnitsIn, saveMisreadUnits } from './unit-check.ts';
 
 const FIRST_ROWS = 5;
 
@@ -70,7 +70,7 @@ export function writeCut(
     const inherited = plan.columns.flatMap(({ source: position, column: { title } }) =>
       misread.filter((unit) => unit.title === table.columns[position]?.title).map((unit) => ({ ...unit, title })),
     );
-    await keepMisreadUnits(target, inherited);
+    await saveMisreadUnits(target, inherited);
   });
 }
 

@@ -30,15 +30,15 @@ export async function misreadUnitsIn(folder: KeyedFolder): Promise<readonly Misr
     if (!isAppError(error)) throw error;
   }
   const found = misreadUnits(columns, (title) => stated.get(title) ?? []);
-  await ifWritable(() => keepMisreadUnits(folder, found));
+  await ifWritable(() => saveMisreadUnits(folder, found));
   return found;
 }
 
 /** Records that the units of a dataset are right. */
 export function confirmUnitsIn(folder: KeyedFolder): Promise<void> {
-  return keepMisreadUnits(folder, []);
+  return saveMisreadUnits(folder, []);
 }
 
-export function keepMisreadUnits(folder: KeyedFolder, found: readonly MisreadUnit[]): Promise<void> {
+export function saveMisreadUnits(folder: KeyedFolder, found: readonly MisreadUnit[]): Promise<void> {
   return writeNote(folder, resultName, JSON.stringify(found));
 }

@@ -9,7 +9,7 @@ import type { ReadStream, WriteStream } from 'node:tty';
 import { AppError } from '../../base/app-error.ts';
 import { phraseWordCount } from '../../base/limits.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
-import { wordsOf } from '../../base/typed-text.ts';
+import { splitPhraseWords } from '../../base/typed-text.ts';
 import { passphraseLengthMax } from '../../crypto/sealed-document.ts';
 
 /** The maximum size in bytes of a line read from a file descriptor. One character needs up to 4 bytes in UTF-8. */
@@ -58,7 +58,7 @@ export async function readNewPassphrase(request: PassphraseRequest = {}): Promis
 /** Reads a recovery phrase, which may span several lines. Throws the same errors as {@link readPassphrase}. */
 export async function readPhrase(request: Omit<PassphraseRequest, 'file'> = {}): Promise<string> {
   let text = '';
-  for (let count = 0; count < phraseWordCount && text.length <= lineBytesMax(passphraseLengthMax); count = wordsOf(text).length) {
+  for (let count = 0; count < phraseWordCount && text.length <= lineBytesMax(passphraseLengthMax); count = splitPhraseWords(text).length) {
     const prompt = `${count} words so far. Enter the remaining words: `;
     const line = await readSecretLine(count === 0 ? request : { ...request, prompt }, 'separate');
     // An empty line ends the phrase only if a person typed it. A file or a pasted text may have empty lines between the words.

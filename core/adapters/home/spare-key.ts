@@ -25,7 +25,7 @@ const spareSchema = z.strictObject({ version: z.literal(1), key: hash32 });
 const phraseHolder = z.object({ phrase: z.string().nullable() });
 
 /** Writes the copies of `key` that are missing or damaged. Another process may use the home meanwhile. */
-export async function keepSpareKeys(home: string, key: Uint8Array): Promise<void> {
+export async function saveSpareKeys(home: string, key: Uint8Array): Promise<void> {
   const store = await HomeStore.openToRead(home, { key });
   try {
     const phrase = (await store.read('identity', phraseHolder))?.phrase;

@@ -82,7 +82,7 @@ export async function publish(text: string, options: HomeOptions & { readonly pr
   addResult('dataset publish', dataset);
   if (dataset.engine === undefined) print('No reading was proved now. If a request needs proofs, the offer makes them for its columns.');
   else print(`Every reading is proved, once for all buyers. ${proverLabels[dataset.engine]}`);
-  print(`To list the open requests, run: ${command('request open', options.home)}`);
+  print(`To list the open requests, run: ${command('request browse', options.home)}`);
 }
 
 interface Recorded {
@@ -132,6 +132,6 @@ export async function confirm(text: string, options: HomeOptions): Promise<void>
 /** Deletes a dataset. This is possible only if the dataset is not recorded on the chain. */
 export async function remove(text: string, options: HomeOptions): Promise<void> {
   await withMember(options, (call) => call('dataset.remove', { datasetId: id32(text, 'dataset') }));
-  addResult('dataset remove', { datasetId: id32(text, 'dataset'), removed: true });
+  addResult('dataset discard', { datasetId: id32(text, 'dataset'), removed: true });
   print('The dataset was removed from this home.');
 }

@@ -1,6 +1,6 @@
 /** Implements `vouchsafe dataset list`. The command has its own file, so that it starts without loading the chain and proof modules. */
 
-import { backlogWarning } from '../../services/member/data/datasets/backlog.ts';
+import { backlogWarning } from '../../services/member/data/datasets/restore-backlog.ts';
 import { command } from '../command-hints.ts';
 import { addEntries, print, warn } from '../output.ts';
 import { withStored } from '../stored-handlers.ts';

@@ -94,7 +94,7 @@ export async function importFiles(paths: readonly string[], options: ImportComma
     );
   if (report.questions.length + report.losses.length > 0)
     print(
-      `If you disagree with a line that begins with ? or !, import the file again and run: ${command(`dataset remove ${datasetId}`, options.home)}`,
+      `If you disagree with a line that begins with ? or !, import the file again and run: ${command(`dataset discard ${datasetId}`, options.home)}`,
     );
   print(`It is imported. Publish it with: ${command(`dataset publish ${datasetId}`, options.home)}`);
 }
@@ -123,7 +123,7 @@ async function buildImportRequest(
   const requestId = options.for === undefined ? undefined : id32(options.for, 'request');
   warnIgnored('--scale', options.scale, 'every decimal place is kept');
   warnIgnored('--width', options.width, 'all numbers have the same width');
-  warnIgnored('--keyword', options.keyword, 'requests do not check keywords. To help buyers find the data, use catalogue add --keyword');
+  warnIgnored('--keyword', options.keyword, 'requests do not check keywords. To help buyers find the data, use listing add --keyword');
   const pseudonymIndex = wholeNumber(options.pseudonym, '--pseudonym');
 
   // The files are checked here, so that an error names a missing file as the user typed it.

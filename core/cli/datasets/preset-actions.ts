@@ -4,7 +4,7 @@ import type { Inputs } from '../../adapters/import/input-file.ts';
 import { readHeader } from '../../adapters/import/inspect.ts';
 import type { ImportOptions } from '../../dataset/import/options.ts';
 import { type Preset, presetFor } from '../../dataset/import/preset.ts';
-import { presetNamed } from '../../services/member/data/datasets/import-presets.ts';
+import { requirePreset } from '../../services/member/data/datasets/import-presets.ts';
 import { command, shellWord } from '../command-hints.ts';
 import { addEntries, addResult, print } from '../output.ts';
 import { withStored } from '../stored-handlers.ts';
@@ -32,7 +32,7 @@ export async function findPreset(
   named: string | undefined,
   importOptions: ImportOptions,
 ): Promise<{ readonly chosen?: Preset; readonly suggested?: string }> {
-  if (named !== undefined) return { chosen: presetNamed(all, named) };
+  if (named !== undefined) return { chosen: requirePreset(all, named) };
   const found = all.length === 0 ? undefined : presetFor(all, await readHeader(files, importOptions));
   return found === undefined ? {} : { suggested: found.name };
 }

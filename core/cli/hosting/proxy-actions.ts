@@ -1,4 +1,4 @@
-/** Implements `vouchsafe proxy init` and `network upgrade --proxy`. */
+/** Implements `vouchsafe storage-node init` and `network upgrade --storage-node`. */
 
 import { join } from 'node:path';
 import { textFile } from '../../adapters/system/text-file.ts';
@@ -23,9 +23,9 @@ export async function init(options: HomeOptions & ReachOptions & { readonly netw
     lock: await newLockOf(options, 'New passphrase for the home of the storage node: '),
   });
   const file = join(options.home, 'proxy.json');
-  addResult('proxy init', { url: proxy.url, signingKey: proxy.signingKey, networkSigner, file });
+  addResult('storage-node init', { url: proxy.url, signingKey: proxy.signingKey, networkSigner, file });
   printFields({ address: proxy.url, key: proxy.signingKey, 'network signer': networkSigner });
-  print('', `Run it with: ${command('proxy', options.home)}`);
+  print('', `Run it with: ${command('storage-node', options.home)}`);
   print(`Then give this file to the operator of the network: ${file}`);
 }
 
@@ -59,6 +59,6 @@ async function proxyFileAt(path: string): Promise<ProxyFile> {
   try {
     return proxyFileSchema.parse(JSON.parse(text));
   } catch {
-    throw argumentInvalid(`${path} is not a proxy.json that \`vouchsafe proxy init\` wrote`);
+    throw argumentInvalid(`${path} is not a proxy.json that \`vouchsafe storage-node init\` wrote`);
   }
 }

@@ -1,4 +1,4 @@
-/** Implements `vouchsafe proxy quota`. */
+/** Implements `vouchsafe storage-node quota`. */
 import { quotaBytes } from '../../operations/unattended.ts';
 import { changeQuotas } from '../../services/hosting/quotas.ts';
 import { argumentInvalid } from '../arguments.ts';
@@ -12,7 +12,7 @@ export async function quota(options: { readonly home: string; readonly total?: s
     ...(options.perPseudonym !== undefined && { ownerBytesMax: sizeArgument(options.perPseudonym, '--per-pseudonym') }),
   };
   const { totalBytesMax, ownerBytesMax } = await changeQuotas(options.home, change);
-  addResult('proxy quota', { totalBytes: totalBytesMax, perPseudonymBytes: ownerBytesMax });
+  addResult('storage-node quota', { totalBytes: totalBytesMax, perPseudonymBytes: ownerBytesMax });
   printFields({ total: formatSize(totalBytesMax), 'per pseudonym': formatSize(ownerBytesMax) });
   if (Object.keys(change).length > 0) printMessage('A running node applies the quotas within ten seconds. It keeps all stored files.');
 }

@@ -9,7 +9,7 @@ import { english } from '../../base/sentence.ts';
 import type { DocumentLock } from '../../crypto/sealed-document.ts';
 import { backupHoursMax, backupsKeptMax, defaultRhythm } from '../../operations/unattended.ts';
 import { openForBackup } from '../../services/backup/backup.ts';
-import { keepBackingUp, setSchedule } from '../../services/backup/scheduled-backups.ts';
+import { scheduleBackups, setSchedule } from '../../services/backup/scheduled-backups.ts';
 import { endSchedule, readSchedule, scheduleView } from '../../services/company/backup-schedule.ts';
 import { isNode } from '../../services/company/node-folder.ts';
 import { readServiceDescription } from '../../services/hosting/service-description.ts';
@@ -86,5 +86,5 @@ export function followSchedules(
 ): void {
   const copyRunning = (folder: string) => copyLongestLedger(running, folder);
   for (const home of new Set(homes.map((each) => resolve(each))))
-    keepBackingUp(scheduler, { home, open: () => openForBackup(home, lock, copyRunning), log: logOf(home) });
+    scheduleBackups(scheduler, { home, open: () => openForBackup(home, lock, copyRunning), log: logOf(home) });
 }

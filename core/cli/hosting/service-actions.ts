@@ -1,4 +1,4 @@
-/** Implements `vouchsafe validator|pkg|proxy`. */
+/** Implements `vouchsafe validator|pkg|storage-node`. */
 
 import { join } from 'node:path';
 import type { ServiceLog } from '../../adapters/http/server/http-service.ts';
@@ -139,7 +139,7 @@ type OperatorOptions = PassphraseOptions & { readonly networkHome: string };
 export async function listApplications(options: OperatorOptions): Promise<void> {
   await withOperator({ ...options, home: options.networkHome }, async (call) => {
     const applications = await call('ownNetwork.applications', {});
-    addEntries('pkg list', applications);
+    addEntries('member list', applications);
     if (applications.length === 0) print('Nobody has applied yet.');
     for (const application of applications) {
       const { applicationId, state, roles, name, contact, pseudonyms, publicName, publicNameState } = application;
@@ -151,10 +151,10 @@ export async function listApplications(options: OperatorOptions): Promise<void> 
       if (publicNameState === 'pending') warnOfMixedScripts(applicationId, publicName);
     }
     if (applications.some(({ requestedRoleState }) => requestedRoleState === 'pending'))
-      printMessage('Decide on a further role with `vouchsafe pkg role`.');
+      printMessage('Decide on a further role with `vouchsafe member role`.');
     if (applications.some(({ publicNameState }) => publicNameState === 'pending'))
       printMessage(
-        "Members type their own names. Check the company's register entry, and call a number from an independent source. Then decide with `vouchsafe pkg name`.",
+        "Members type their own names. Check the company's register entry, and call a number from an independent source. Then decide with `vouchsafe member name`.",
       );
   });
 }
@@ -162,7 +162,7 @@ export async function listApplications(options: OperatorOptions): Promise<void> 
 export async function revokePseudonym(text: string, options: OperatorOptions): Promise<void> {
   const address = addressArgument(text);
   await withOperator({ ...options, home: options.networkHome }, (call) => call('ownNetwork.revokePseudonym', { address }));
-  addResult('pkg revoke-pseudonym', { address });
+  addResult('member revoke-pseudonym', { address });
   print(`${address} is revoked`);
 }
 
@@ -175,7 +175,7 @@ export async function decide(
   const applicationId = hexArgument(text, 16, 'the id of an application');
   await withOperator({ ...options, home: options.networkHome }, async (call) => {
     const { state } = await call('ownNetwork.decide', { applicationId, outcome, reason: options.reason });
-    addResult('pkg refuse', { applicationId, state });
+    addResult('member refuse', { applicationId, state });
     print(`${applicationId} is ${state}`);
   });
 }
@@ -193,7 +193,7 @@ export async function approve(
   const ids = [...new Set(texts.map((text) => hexArgument(text, 16, 'the id of an application')))];
   const wei = options.coins === undefined ? undefined : parseCoins(options.coins, '--coins');
   const approved: Approved[] = [];
-  const report = () => addResult('pkg approve', { ...approved[0], ...(texts.length > 1 && { applications: approved }) });
+  const report = () => addResult('member approve', { ...approved[0], ...(texts.length > 1 && { applications: approved }) });
 
   await withOperator({ ...options, home: options.networkHome }, async (call) => {
     if (ids.length > 1) {
@@ -244,7 +244,7 @@ export async function decideName(
   requireReason(reason);
   await withOperator({ ...options, home: options.networkHome }, async (call) => {
     const decided = await call('ownNetwork.decideName', { applicationId, name, outcome: refuse ? 'refuse' : 'confirm', reason });
-    addResult('pkg name', decided);
+    addResult('member name', decided);
     print(`The name ${JSON.stringify(decided.name)} of ${applicationId} is ${decided.state}.`);
     if (!refuse) warnOfMixedScripts(applicationId, decided.name);
   });
@@ -262,7 +262,7 @@ export async function decideRole(
   requireReason(reason);
   await withOperator({ ...options, home: options.networkHome }, async (call) => {
     const decided = await call('ownNetwork.decideRole', { applicationId, role, outcome: refuse ? 'refuse' : 'approve', reason });
-    addResult('pkg role', decided);
+    addResult('member role', decided);
     print(`The role ${roleLabel(role)} of ${applicationId} is ${decided.state}.`);
   });
 }
@@ -301,7 +301,7 @@ export async function compare(first: string, second: string, options: OperatorOp
     for (const { titles, compared, equal } of columns)
       print(`"${titles[0]}" and "${titles[1]}": ${equal} of ${compared} readings are equal`);
     if (columns.length === 0) print('No pair of columns has equal values in at least half of the readings.');
-    else print('If an owner broke an exclusive sale, `pkg revoke` stops them from starting new trades.');
+    else print('If an owner broke an exclusive sale, `member revoke` stops them from starting new trades.');
   });
 }
 

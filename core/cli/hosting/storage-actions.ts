@@ -1,4 +1,4 @@
-/** Implements `vouchsafe proxy storage ...`. */
+/** Implements `vouchsafe storage-node storage ...`. */
 import { join } from 'node:path';
 import { homeDocuments } from '../../adapters/home/home-documents.ts';
 import { HomeStore } from '../../adapters/home/home-store.ts';
@@ -19,7 +19,7 @@ interface StorageOptions extends HomeOptions, BucketOptions {
 export function show(options: HomeOptions): Promise<void> {
   return inProxyHome(options, async (documents) => {
     const place = await describeStorage(options.home, documents);
-    addResult('proxy storage show', place);
+    addResult('storage-node storage show', place);
     printFields(place);
   });
 }
@@ -40,7 +40,7 @@ async function move(home: string, documents: Documents, choice: BucketChoice | n
   const before = await bucketOf(documents);
   const { files, lost } = await moveStorage({ home, documents }, choice, (sha256) => printMessage(`copied: ${sha256}`));
   const place = await describeStorage(home, documents);
-  addResult('proxy storage s3', { ...place, files, lost });
+  addResult('storage-node storage s3', { ...place, files, lost });
   printFields({ ...place, files });
   for (const sha256 of lost) printMessage(`Missing or damaged before the move, and not copied: ${sha256}`);
   if (before !== null && (before.name !== choice?.name || before.endpoint !== choice.endpoint))

@@ -5,7 +5,7 @@ import { documentFile } from '../../adapters/home/home-store.ts';
 import { readNewPassphrase, readPassphrase } from '../../adapters/home/passphrase-input.ts';
 import { type BackupSummary, openForBackup, rehearseBackup, restoreBackup, saveBackup } from '../../services/backup/backup.ts';
 import { isNode } from '../../services/company/node-folder.ts';
-import { backlogDocument, backlogWarning } from '../../services/member/data/datasets/backlog.ts';
+import { backlogDocument, backlogWarning } from '../../services/member/data/datasets/restore-backlog.ts';
 import type { RestoreProgress } from '../../services/member/recovery/restore/restore.ts';
 import { canReplaceValidators } from '../../services/node/restore.ts';
 import { command as commandLine, shellWord } from '../command-hints.ts';
@@ -27,7 +27,7 @@ const kinds: Readonly<Record<BackupSummary['kind'], { readonly holds: string; re
     holds: "the operator's keys, including the treasury's key, and the files of the network",
     next: (home) =>
       basename(resolve(home)) === 'operator'
-        ? `Use it with: vouchsafe pkg list --network-home ${shellWord(dirname(home))}`
+        ? `Use it with: vouchsafe member list --network-home ${shellWord(dirname(home))}`
         : "Move the restored home into the network's folder and name it `operator`. The operator's commands expect it there.",
   },
   pkg: {
@@ -36,7 +36,7 @@ const kinds: Readonly<Record<BackupSummary['kind'], { readonly holds: string; re
   },
   proxy: {
     holds: 'everything of the proxy: its keys and its shares; ciphertexts and proving keys unless they were left out',
-    next: (home) => `Never run the original proxy at the same time. Run this one with: ${commandLine('proxy', home)}`,
+    next: (home) => `Never run the original proxy at the same time. Run this one with: ${commandLine('storage-node', home)}`,
   },
   network: {
     holds: 'everything of the network in this folder: operator, PKG, and any proxies, validators and chain',

@@ -38,6 +38,8 @@ export async function requestName(typed: string, options: NameOptions): Promise<
       for (const company of companies) print(`  ${(company.state ?? 'no answer').padEnd(9)}  ${company.name}`);
     }
     if (state === 'pending')
-      printMessage('Ask the operators to confirm the name (vouchsafe pkg name). Then repeat this command, or keep `vouchsafe run` going.');
+      printMessage(
+        'Ask the operators to confirm the name (vouchsafe member name). Then repeat this command, or keep `vouchsafe run` going.',
+      );
   });
 }

@@ -55,8 +55,8 @@ export async function create(options: CreateOptions): Promise<void> {
   const plan = {
     name: options.name,
     chainId: options.chain === undefined ? wholeNumber(options.chainId, '--chain-id') : await fetchChainId(options.chain),
-    groups: new Array<number>(wholeNumber(options.groups, '--groups')).fill(wholeNumber(options.members, '--members')),
-    proxies: wholeNumber(options.proxies, '--proxies'),
+    groups: new Array<number>(wholeNumber(options.groups, '--groups')).fill(wholeNumber(options.members, '--group-size')),
+    proxies: wholeNumber(options.proxies, '--storage-nodes'),
     threshold: wholeNumber(options.threshold, '--threshold'),
     firstPort: wholeNumber(options.firstPort, '--first-port'),
     ...reach,
@@ -116,7 +116,7 @@ async function upgradeWhileStarting(options: HomeOptions): Promise<void> {
 }
 
 /**
- * With `--proxy`, `--retire` or `--threshold`, changes the proxies or the threshold.
+ * With `--storage-node`, `--retire` or `--threshold`, changes the proxies or the threshold.
  * Without these options, upgrades a running network to version 2.
  */
 export async function upgrade(options: ChangeOptions): Promise<void> {

@@ -1,4 +1,4 @@
-/** Implements `vouchsafe network nodes`. After the network file has changed, this code also reports which services lack the new file. */
+/** Implements `vouchsafe network chain-nodes`. After the network file has changed, this code also reports which services lack the new file. */
 import { changeNodes, listNodes } from '../../services/operator/changes/chain-node-change.ts';
 import { servicesBehind } from '../../services/operator/changes/proxies.ts';
 import type { Network } from '../../sharing/network-file.ts';
@@ -17,17 +17,17 @@ export async function nodes(options: NodeOptions): Promise<void> {
   const agreement = options.agreement === undefined ? undefined : wholeNumber(options.agreement, '--agreement');
   if (add.length + remove.length === 0 && agreement === undefined) return printNodes(await listNodes(home));
   const { network, isNew } = await changeNodes(home, await lockOf(options), { add, remove, agreement });
-  addResult('network nodes', { changed: isNew });
+  addResult('network chain-nodes', { changed: isNew });
   print(isNew ? 'The network file now lists these chain nodes:' : 'Nothing was changed. The network file lists these chain nodes:');
   printNodes(network);
   await waitForServices(network);
 }
 
 function printNodes({ chain, agreement = 1 }: Network): void {
-  addResult('network nodes', { nodes: chain.rpcUrls });
+  addResult('network chain-nodes', { nodes: chain.rpcUrls });
   print(...chain.rpcUrls);
   if (chain.genesisHash !== null) return;
-  addResult('network nodes', { agreement });
+  addResult('network chain-nodes', { agreement });
   if (agreement > 1) printMessage(`An answer counts if ${agreement} of these nodes give it.`);
   else printMessage('Programs trust any one of these nodes. List three nodes of different providers, and set --agreement 2.');
 }
@@ -35,7 +35,7 @@ function printNodes({ chain, agreement = 1 }: Network): void {
 export async function waitForServices(network: Network): Promise<void> {
   printMessage('Waiting until the services have the new network file.');
   const behind = await servicesBehind(network);
-  addResult('network nodes', { behind });
+  addResult('network chain-nodes', { behind });
   for (const url of behind)
     printMessage(`${url} has not confirmed the new file. It will fetch the file once it is running and can reach the other services.`);
   if (behind.length === 0) print('All services have the new file. Members receive it automatically.');

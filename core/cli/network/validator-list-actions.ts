@@ -1,4 +1,4 @@
-/** Implements `vouchsafe network members ...`. */
+/** Implements `vouchsafe network validators ...`. */
 import { isAppError } from '../../base/app-error.ts';
 import { english } from '../../base/sentence.ts';
 import type { ValidatorChange } from '../../ledger/validator-changes.ts';
@@ -18,7 +18,7 @@ export async function list(options: HomeOptions): Promise<void> {
     Promise.all([call('ownNetwork.epoch', {}), call('ownNetwork.checkpoint', {})]),
   );
   const entries = validators.map((validator) => ({ ...validator, epoch, sinceBlock }));
-  addEntries('network members list', entries);
+  addEntries('network validators list', entries);
   print(`epoch ${epoch}, since block ${sinceBlock}`);
   for (const { key, group, host, port, state } of validators)
     print(`group ${group}  ${key}  ${host} port ${port}  ${absences[state] ?? ''}`.trimEnd());
@@ -53,7 +53,7 @@ async function change(options: HomeOptions, what: SingleChange, done: string): P
     if (isAppError(error, 'AUTHORITIES_WAITING')) printMessage(`Once the change is approved, run: ${publishing}`);
     throw error;
   });
-  addResult('network members add', { epoch, sinceBlock: blockNumber });
+  addResult('network validators add', { epoch, sinceBlock: blockNumber });
   print(`${done}. The change is final: epoch ${epoch} began after block ${blockNumber}.`);
   if (checkpointError !== null) warn(`The next checkpoint was not published. ${english(checkpointError.what)} Run: ${publishing}`);
 }
@@ -64,7 +64,7 @@ async function readValidatorFile(file: string): Promise<ListedValidator> {
   throw argumentInvalid(`the file ${file} is not the validator.json that \`vouchsafe validator init\` wrote`);
 }
 
-/** Labels for validators that are not taking part in the consensus. The command `network members list` prints these labels. */
+/** Labels for validators that are not taking part in the consensus. The command `network validators list` prints these labels. */
 const absences: Readonly<Partial<Record<MemberState, string>>> = {
   behind: 'is still catching up',
   alone: 'NOT CONNECTED to the other validators',

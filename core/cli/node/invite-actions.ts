@@ -106,7 +106,9 @@ export async function list(options: HomeOptions): Promise<void> {
     for (const use of view.refused) print(`  REFUSED ${describeApplicant(use)}`);
   }
   if (issued.some(({ usedBy, refused }) => usedBy !== null && refused.length > 0))
-    warn('Applicants type their own names. Call the company whose invitation was used twice. `vouchsafe pkg revoke` removes a stranger.');
+    warn(
+      'Applicants type their own names. Call the company whose invitation was used twice. `vouchsafe member revoke` removes a stranger.',
+    );
 }
 
 export async function withdraw(typed: readonly string[], options: HomeOptions): Promise<void> {

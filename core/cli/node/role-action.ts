@@ -6,7 +6,7 @@ import { tryParseJson } from '../../base/json.ts';
 import { Link } from '../../services/hosting/link.ts';
 import { launchSchema, type RoleLaunch } from '../../services/node-runtime/roles/context.ts';
 import { startRole } from '../../services/node-runtime/roles/role.ts';
-import type { Stoppable } from '../../services/scheduler/kept-service.ts';
+import type { Stoppable } from '../../services/scheduler/supervised-service.ts';
 import { argumentInvalid } from '../arguments.ts';
 import { printEvent, printLog, warn } from '../output.ts';
 import { exitIfStartLingers, stopSignals } from '../stop-signals.ts';

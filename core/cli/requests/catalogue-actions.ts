@@ -96,7 +96,7 @@ function listingPartyNames(call: Call, { owner, buyers = [] }: { owner: string; 
   return partyNames(call, [owner, ...buyers.map(({ buyer }) => buyer)], { refresh: true });
 }
 
-/** Shows a listing, the entry of one of the user's datasets, or the entry that `catalogue add` would make. */
+/** Shows a listing, the entry of one of the user's datasets, or the entry that `listing add` would make. */
 export async function show(typed: string, options: HomeOptions): Promise<void> {
   await withMember(options, async (call) => {
     const { own, other, datasetId, entry } = await findListing(call, typed);
@@ -125,7 +125,7 @@ export async function show(typed: string, options: HomeOptions): Promise<void> {
     addResult('catalogue show', { ...listing, datasetId, listed: entry !== null });
     print(entry === null ? 'The dataset is not in the catalogue. If you add it, all members see:' : 'All members see:');
     printListing(listing, options.home);
-    if (entry === null) printMessage(`Add it with: ${command(`catalogue add ${datasetId}`, options.home)}`);
+    if (entry === null) printMessage(`Add it with: ${command(`listing add ${datasetId}`, options.home)}`);
   });
 }
 
@@ -161,7 +161,7 @@ export async function add(dataset: string, options: AddOptions): Promise<void> {
   )
     throw argumentInvalid('these options need --price; use --price 0 to share the dataset for free');
   const listing = await withMember(options, (call) => call('catalogue.add', { datasetId, title, keywords }));
-  addResult('catalogue add', { ...listing, datasetId });
+  addResult('listing add', { ...listing, datasetId });
   print('All members now see:');
   printListing(listing, options.home);
 }
@@ -192,7 +192,7 @@ async function addPriced(datasetId: Hex, price: string, options: AddOptions): Pr
     return { listed: added, names: await listingPartyNames(call, added) };
   });
 
-  addResult('catalogue add', ownListingFields(listed, names));
+  addResult('listing add', ownListingFields(listed, names));
   print(listed.priced.admits === 'link' ? 'Those who have the link now see:' : 'All members now see:');
   print(names.recordedBy(listed.owner));
   printListing(listed, home);
@@ -207,7 +207,7 @@ async function warnOfOriginal(call: Call, datasetId: Hex): Promise<void> {
   warn(
     `Buyers also get the original file "${original.name}", which holds more than the table:`,
     ...original.beyond.map((words) => `  ${english(words)}`),
-    'To prevent that, end the listing with catalogue remove, and add it again with --no-original.',
+    'To prevent that, end the listing with listing remove, and add it again with --no-original.',
   );
 }
 
@@ -219,7 +219,7 @@ export async function remove(typed: string, options: HomeOptions): Promise<void>
     const datasetId = listed === undefined ? (plain.datasetId as Hex) : listed.datasetId;
     if (datasetId !== null && (listed === undefined || (own !== undefined && (await call('catalogue.own', { datasetId })) !== null)))
       await call('catalogue.remove', { datasetId });
-    addResult('catalogue remove', { datasetId, removed: true, ...(listed && { listingId: listed.priced.listingId }) });
+    addResult('listing remove', { datasetId, removed: true, ...(listed && { listingId: listed.priced.listingId }) });
     if (listed === undefined) return print('The entry was removed from the catalogue. Your offers are unchanged.');
     print('The listing has ended. Purchases that have begun still finish.');
     printMessage(`Its open offers are taken back while this runs: ${command('run', options.home)}`);
@@ -236,7 +236,7 @@ export async function approve(typed: string, address: string, options: HomeOptio
     const own = [...(await call('listing.mine', {})).items.map(({ priced }) => priced), ...(await call('feed.list', {}))];
     return { listingId: listing, admits: own.find((each) => each.listingId === listing)?.admits };
   });
-  addResult('catalogue approve', { listingId, buyer, approved });
+  addResult('listing approve', { listingId, buyer, approved });
   print(approved ? 'The buyer may buy this listing.' : 'The buyer gets no more offers for this listing.');
   if (!approved && admits !== undefined) printMessage(english(refusalEffect(admits)));
   printMessage(`This takes effect while this runs: ${command('run', options.home)}`);
@@ -247,7 +247,7 @@ export async function deposits(options: HomeOptions & { readonly limit?: string 
   const found = await withMember(options, (call) =>
     limit === undefined ? call('listing.deposits', {}) : call('listing.limitDeposits', { limit }),
   );
-  addResult('catalogue deposits', found);
+  addResult('listing deposits', found);
   print(`Offers for your listings and feeds hold ${roundedCoins(found.locked)} coins as deposits.`);
   print(`The limit is ${roundedCoins(found.limit)} coins.`);
 }
@@ -263,9 +263,7 @@ export async function setTerms(
   const terms = hashOf(await withMember(options, (call) => call('terms.attach', asked)));
   addResult('terms set', { terms });
   print(describeTerms(terms, home));
-  printMessage(
-    'Existing offers keep their old terms. If the dataset is in the catalogue, run `catalogue add` again to show the new terms.',
-  );
+  printMessage('Existing offers keep their old terms. If the dataset is in the catalogue, run `listing add` again to show the new terms.');
 }
 
 export async function showTerms(typed: string, options: HomeOptions): Promise<void> {

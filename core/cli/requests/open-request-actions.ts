@@ -1,4 +1,4 @@
-/** Implements the commands on the requests of all buyers: `vouchsafe request open|show|matches|wanted|past|prices`. */
+/** Implements the commands on the requests of all buyers: `vouchsafe request browse|show|matches|wanted|past|prices`. */
 
 import { AppError } from '../../base/app-error.ts';
 import { roundedCoins } from '../../base/coins.ts';
@@ -55,18 +55,18 @@ export async function listOpen(options: HomeOptions & { readonly canMeet?: boole
     const { items } = await call('requirement.open', canMeet ? { filter: 'can-meet' } : { unranked: true });
     const buyers = items.map(({ requirement }) => requirement.publisher);
     const names = await partyNames(call, buyers);
-    addEntries('request open', []);
+    addEntries('request browse', []);
     await askingOthers(async (ask) => {
       for (const { requirement, best } of items) {
         const { requestId } = requirement;
         // The list has no words for a request that contradicts its hash. Asking for that request gives the error.
         const view = requirement.words === null ? await ask(() => call('requirement.get', { requestId })) : requirement;
         if (view instanceof AppError) {
-          addEntries('request open', [{ requestId, error: view }]);
+          addEntries('request browse', [{ requestId, error: view }]);
           print(`${requestId}  Its conditions are unknown. ${view.text.what}`);
           continue;
         }
-        addEntries('request open', [{ ...view, buyerName: names.of(view.publisher), match: best ?? undefined }]);
+        addEntries('request browse', [{ ...view, buyerName: names.of(view.publisher), match: best ?? undefined }]);
         printRequest(view, names);
         if (best !== null) print(`  ${matchLine(best)}`);
         else if (view.mine) print(`  This is your request. See its offers with: ${command(`request offers ${requestId}`, home)}`);

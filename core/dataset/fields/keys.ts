@@ -130,12 +130,12 @@ export function keyOf(text: string): Key {
   return cache.get(text) ?? cache.set(text, classify(text));
 }
 
-export function wordsOf(text: string): string[] {
+export function splitKeyWords(text: string): string[] {
   return (text.slice(-KEY_LENGTH_MAX).match(WORD) ?? []).map((each) => each.toLowerCase());
 }
 
 function classify(text: string): Key {
-  const words = wordsOf(text);
+  const words = splitKeyWords(text);
   const word = words.join('');
   // `ai_status1` describes `ai1`.
   const suffixAt = words.length - (/\d$/.test(word) ? 2 : 1);

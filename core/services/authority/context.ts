@@ -13,7 +13,7 @@ import type { Outbox } from '../../sharing/outbox.ts';
 import type { Markets } from '../../sharing/trade/markets.ts';
 import type { RequestAuthentication } from '../hosting/request-authentication.ts';
 import type { Freshness } from '../hosting/service-chain.ts';
-import type { FollowedNetwork } from '../network/following.ts';
+import type { FollowedNetwork } from '../network/followed-network.ts';
 import type { ServiceScheduler } from '../scheduler/service-scheduler.ts';
 import type { Keeper } from './keeper/share-keeper.ts';
 import type { AuthorityKeys } from './keys.ts';

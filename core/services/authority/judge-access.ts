@@ -14,7 +14,7 @@ import { english } from '../../base/sentence.ts';
 import type { IdentityKey } from '../../crypto/scheme-algebra.ts';
 import { decodeIdentityKey } from '../../crypto/scheme-encodings.ts';
 import { approvalsMissing } from '../../sharing/authorities/approvals.ts';
-import { isInTurn, notInTurn, turnOf } from '../../sharing/authorities/judges.ts';
+import { isInTurn, judgingStartSeconds, notInTurn } from '../../sharing/authorities/judges.ts';
 import type { KeyPurpose } from '../../sharing/authorities/key-part-messages.ts';
 import { panelOf } from '../../sharing/authorities/panel.ts';
 import type { AuthoritiesState } from '../../sharing/authorities/reader.ts';
@@ -101,7 +101,7 @@ export class JudgeAccess {
 
   #turn(offer: TradeOffer, state: AuthoritiesState | null): bigint | null {
     const { followed, keys } = this.#context;
-    return turnOf(followed.network, state?.accounts ?? [], offer, keys.account.address);
+    return judgingStartSeconds(followed.network, state?.accounts ?? [], offer, keys.account.address);
   }
 
   #key(identity: string, purpose: KeyPurpose, state: AuthoritiesState | null): Promise<IdentityKey> {

@@ -11,7 +11,7 @@ import { DecodeError } from '../../base/codec.ts';
 import { say } from '../../base/sentence.ts';
 import { type Identity, parseIdentity } from '../../crypto/identity.ts';
 import { approvalsMissing } from '../../sharing/authorities/approvals.ts';
-import { isInTurn, notInTurn, turnOf } from '../../sharing/authorities/judges.ts';
+import { isInTurn, judgingStartSeconds, notInTurn } from '../../sharing/authorities/judges.ts';
 import type { KeyPurpose } from '../../sharing/authorities/key-part-messages.ts';
 import { panelOf } from '../../sharing/authorities/panel.ts';
 import type { AuthoritiesState } from '../../sharing/authorities/reader.ts';
@@ -77,7 +77,7 @@ export class KeyRights {
     if (offer !== null && (await this.#isRecorded(offer.datasetId, text))) {
       await requireStatedPrice(trade, offer);
       if (offer.buyer === requester && isServed(offer, await trade.blockSeconds())) return;
-      const turn = turnOf(followed.network, state?.accounts ?? [], offer, requester);
+      const turn = judgingStartSeconds(followed.network, state?.accounts ?? [], offer, requester);
       if (isInTurn(turn, offer, await trade.timeSeconds())) return;
       if (turn !== null) throw notInTurn(turn, offer);
     }

@@ -449,6 +449,6 @@ function ofValidator(): AppError {
   return new AppError('BACKUP_OF_VALIDATOR', {
     what: 'A validator cannot be backed up. A validator restored from an old copy could vote twice, which counts as fraud.',
     consequence: 'No backup was made. The other validators have all of its blocks.',
-    remedy: 'If a validator is lost, create a new one with `vouchsafe validator init`. Then run `vouchsafe network members replace`.',
+    remedy: 'If a validator is lost, create a new one with `vouchsafe validator init`. Then run `vouchsafe network validators replace`.',
   });
 }

@@ -89,7 +89,7 @@ export async function setSchedule(
 }
 
 /** Makes each backup when it is due, until the scheduler closes. The schedule may be set or changed meanwhile. */
-export function keepBackingUp(scheduler: ServiceScheduler, work: Omit<ScheduledWork, 'signal' | 'clock'>): void {
+export function scheduleBackups(scheduler: ServiceScheduler, work: Omit<ScheduledWork, 'signal' | 'clock'>): void {
   let opened: Opened | undefined;
   // Opening takes half a second for each home, so it is repeated only if the network's homes have changed.
   const open = async () => {

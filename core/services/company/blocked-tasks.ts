@@ -6,8 +6,8 @@ import { setResponseTimeout } from '../../adapters/system/timeout.ts';
 import { isAppError } from '../../base/app-error.ts';
 import { tryParseJson } from '../../base/json.ts';
 import { type BlockedTask, blockedTask } from '../../operations/blocked-task.ts';
-import { keepService, type Stoppable } from '../scheduler/kept-service.ts';
 import type { ServiceScheduler } from '../scheduler/service-scheduler.ts';
+import { type Stoppable, superviseService } from '../scheduler/supervised-service.ts';
 import { homesOf, type RoleName, readNode, roleNames } from './node-folder.ts';
 
 const RESPONSE_MS = 5000;
@@ -19,7 +19,7 @@ export function serveBlockedTasks(folder: string, scheduler: ServiceScheduler, l
     const { close } = await listenInHome(folder, (socket) => socket.resume().end(JSON.stringify(scheduler.blockedTasks())));
     return { stop: close };
   };
-  return keepService({ name: 'status', log, world: scheduler.world, start });
+  return superviseService({ name: 'status', log, world: scheduler.world, start });
 }
 
 /** `tasks` is null if the process does not answer. This needs no key and takes no lock. @throws AppError `NODE_*` */

@@ -109,7 +109,7 @@ export const problems = {
       quota: problem(
         'storage-full',
         say`The storage node at ${url} has used up its quota.`,
-        say`Raise the quota under Storage, or with \`vouchsafe proxy quota --total\`.`,
+        say`Raise the quota under Storage, or with \`vouchsafe storage-node quota --total\`.`,
       ),
       bucket: problem(
         'service-blocked',
@@ -127,7 +127,7 @@ export const problems = {
   validatorUnreported: problem(
     'unknown',
     say`A validator does not report whether it can vote.`,
-    say`If it runs an older release, update it. If the network file lacks its address, add it with \`vouchsafe network nodes --add\`.`,
+    say`If it runs an older release, update it. If the network file lacks its address, add it with \`vouchsafe network chain-nodes --add\`.`,
   ),
   taskBlocked: (name: string, sinceMs: number, what: Sentence, remedy: LocalizedText) =>
     problem('task-blocked', say`A background task (${name}) has been failing since ${new Date(sinceMs)}. ${what}`, remedy),

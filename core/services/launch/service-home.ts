@@ -33,14 +33,14 @@ import { copyKeyFiles } from '../ceremony/key-copies.ts';
 import { freshnessOf, serviceChainReader } from '../hosting/service-chain.ts';
 import { readServiceDescription, type ServiceDescription, type ServiceName, type ServicePlace } from '../hosting/service-description.ts';
 import { artifactsOf } from '../network/folders.ts';
-import { FOLLOW_MS, FollowedNetwork } from '../network/following.ts';
+import { FOLLOW_MS, FollowedNetwork } from '../network/followed-network.ts';
 import { trustIn } from '../network/home-trust.ts';
 import { networkIn } from '../network/renewal.ts';
 import { servedCertificate } from '../network/served-certificate.ts';
 import { verificationOf } from '../network/verification-view.ts';
 import type { ProxyStorage } from '../proxy/proxy.ts';
-import { keepService } from '../scheduler/kept-service.ts';
 import { ServiceScheduler, type ServiceWorld, systemWorld } from '../scheduler/service-scheduler.ts';
+import { superviseService } from '../scheduler/supervised-service.ts';
 import { sharedLedgerFolders } from '../validator/ledger-sharing.ts';
 import { loadSeeds } from '../validator/seeds.ts';
 import type { ValidatorConfig } from '../validator/validator.ts';
@@ -213,10 +213,12 @@ async function startPkgOrProxy(
   const stopKeeper = async () => (kind.service === 'pkg' ? kind.keeper.stop() : undefined);
   const start = async (_: unknown, restart: () => void) =>
     (await startWithoutNetwork(kind, store, log, restart, world)) ?? startInNetwork(kind, store, log, restart, world);
-  const service = await keepService({ name: basename(store.folder), log, world, start, mustStart: true }).catch(async (error: unknown) => {
-    await stopKeeper();
-    throw error;
-  });
+  const service = await superviseService({ name: basename(store.folder), log, world, start, mustStart: true }).catch(
+    async (error: unknown) => {
+      await stopKeeper();
+      throw error;
+    },
+  );
   const { name, url, storage } = service.first as Started;
   return {
     name,

@@ -17,8 +17,8 @@ import { homesOf, type NodeSettings, readNode, roleNames } from '../company/node
 import { recordDiskUse } from '../health/disk-forecast.ts';
 import { relayLocalFindings } from '../health/local-findings.ts';
 import { homeKeys } from '../node/home-keys.ts';
-import { POLL_MS, type Stoppable } from '../scheduler/kept-service.ts';
 import { failureLog, ServiceScheduler, type ServiceWorld } from '../scheduler/service-scheduler.ts';
+import { POLL_MS, type Stoppable } from '../scheduler/supervised-service.ts';
 import { relayIn } from './relay.ts';
 import { superviseRole } from './role-process.ts';
 import type { RoleLaunch } from './roles/context.ts';
@@ -109,8 +109,8 @@ function followSchedule(home: string, { lock, log }: NodeStart, scheduler: Servi
   scheduler.repeat('backup-failed', POLL_MS, async () => {
     if (!hasSchedule(home)) return POLL_MS;
     const { openForBackup } = await import('../backup/backup.ts');
-    const { keepBackingUp } = await import('../backup/scheduled-backups.ts');
-    keepBackingUp(scheduler, { home, open: () => openForBackup(home, lock), log });
+    const { scheduleBackups } = await import('../backup/scheduled-backups.ts');
+    scheduleBackups(scheduler, { home, open: () => openForBackup(home, lock), log });
     return null;
   });
 }

@@ -5,8 +5,8 @@ import { startOwnProcess } from '../../adapters/system/own-process.ts';
 import { AppError } from '../../base/app-error.ts';
 import { say, verbatim } from '../../base/sentence.ts';
 import { Link } from '../hosting/link.ts';
-import { keepService, type Stoppable } from '../scheduler/kept-service.ts';
 import type { ServiceWorld } from '../scheduler/service-scheduler.ts';
+import { type Stoppable, superviseService } from '../scheduler/supervised-service.ts';
 import type { RoleLaunch } from './roles/context.ts';
 
 /** A role that has not stopped after this time is killed. */
@@ -15,7 +15,7 @@ const STOP_MS = 30_000;
 const eventSchema = z.custom<Parameters<ServiceLog>[0]>((value) => z.object({ event: z.string() }).safeParse(value).success);
 
 export function superviseRole(launch: RoleLaunch, log: ServiceLog, world: ServiceWorld): Promise<Stoppable> {
-  return keepService({ name: launch.role, log, world, start: (onFailure) => startProcess(launch, log, onFailure), mustStart: true });
+  return superviseService({ name: launch.role, log, world, start: (onFailure) => startProcess(launch, log, onFailure), mustStart: true });
 }
 
 async function startProcess(launch: RoleLaunch, log: ServiceLog, onFailure: (error: unknown) => void): Promise<Stoppable> {

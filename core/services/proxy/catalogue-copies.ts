@@ -4,10 +4,10 @@ import { previewHash } from '../../dataset/table/preview.ts';
 import { entityRoles } from '../../sharing/chain-reader.ts';
 import { isListingSigned, openListing, openWithLink, type SignedListing } from '../../sharing/listings/listing.ts';
 import { termsHash } from '../../sharing/trade/terms-of-use.ts';
-import { type CatalogueStore, isOwnersEntry, keepCopiedTerms, keepEntry, storedEntry, storedTerms } from './catalogue.ts';
+import { type CatalogueStore, isOwnersEntry, storeCopiedTerms, storedEntry, storedTerms, storeEntry } from './catalogue.ts';
 import type { CopyKind } from './copier.ts';
 import type { DeletionOrders } from './deletion-orders.ts';
-import { fitsVersions, keepListing, keepListingPreview, type ListingStore, storedListing, storedListingPreview } from './listings.ts';
+import { fitsVersions, type ListingStore, storedListing, storedListingPreview, storeListing, storeListingPreview } from './listings.ts';
 
 export type CatalogueCopyOptions = CatalogueStore & ListingStore & { readonly orders: DeletionOrders };
 
@@ -17,7 +17,7 @@ export function termsCopies(options: CatalogueCopyOptions, signal: AbortSignal):
     async copy({ id }, { client, signingKey }) {
       const text = await client.terms(id, signal);
       if (termsHash(text) !== id) return 'invalid';
-      keepCopiedTerms(options, signingKey, text);
+      storeCopiedTerms(options, signingKey, text);
       return 'settled';
     },
   };
@@ -35,7 +35,7 @@ export function entryCopies(options: CatalogueCopyOptions, signal: AbortSignal):
       if (entry === null) return 'absent';
       if (entry.datasetId !== id || entry.serial < revision || !(await isOwnersEntry(options, entry))) return 'invalid';
       // The withdrawal of a deleted dataset still overrules its entry at other proxies.
-      if (entry.words === '' || !orders.has(id)) keepEntry(options, entry);
+      if (entry.words === '' || !orders.has(id)) storeEntry(options, entry);
       return 'settled';
     },
   };
@@ -52,7 +52,7 @@ export function listingCopies(options: CatalogueCopyOptions, signal: AbortSignal
       const owner = await chain.entity(listing.owner);
       // This proxy may not have seen the owner's enrolment yet.
       if (owner === null || (owner.roles & entityRoles.owner) === 0) return 'absent';
-      if (fitsVersions(database, listing)) keepListing(options, listing);
+      if (fitsVersions(database, listing)) storeListing(options, listing);
       return 'settled';
     },
   };
@@ -73,7 +73,7 @@ export function previewCopies(options: CatalogueCopyOptions, signal: AbortSignal
       const hash = listing && (await checkedHash(listing, box));
       if (!listing || !hash) return 'invalid';
       // The owner may have sent a version or a preview meanwhile.
-      if (need(id, revision) === 'missing') keepListingPreview(options, listing, hash, box);
+      if (need(id, revision) === 'missing') storeListingPreview(options, listing, hash, box);
       return 'settled';
     },
   };

@@ -59,7 +59,7 @@ const selectEntries = 'SELECT 2 AS version, dataset_id AS datasetId, owner, seri
 export function addCatalogueRoutes(app: FastifyInstance, options: CatalogueOptions): void {
   const { database, authenticateOwner, authenticateParty, authenticateReader } = options;
   app.put('/v2/catalogue', async (request, reply) => {
-    keepEntry(options, await entryIn(options, request));
+    storeEntry(options, await entryIn(options, request));
     return reply.code(204).send();
   });
   app.get<{ Params: { from: string } }>('/v2/catalogue/:from', async (request): Promise<CataloguePage> => {
@@ -104,7 +104,7 @@ export function storedTerms(database: DatabaseSync, hash: string): string | unde
 }
 
 /** Nobody signs terms. A copy therefore counts against the proxy that it came from, and takes no room from members. */
-export function keepCopiedTerms({ database, limits }: CatalogueStore, signingKey: Hex, text: string): void {
+export function storeCopiedTerms({ database, limits }: CatalogueStore, signingKey: Hex, text: string): void {
   const source = `proxy ${signingKey}`;
   const copied = Number(database.prepare('SELECT COUNT(*) AS count FROM terms WHERE owner = ?').get(source)?.count);
   if (copied >= limits.totalEntriesMax) throw noRoom();
@@ -132,7 +132,7 @@ async function entryIn(options: CatalogueOptions, request: FastifyRequest): Prom
   });
 }
 
-export function keepEntry(options: CatalogueStore, { datasetId, owner, serial, words, signature }: Entry): void {
+export function storeEntry(options: CatalogueStore, { datasetId, owner, serial, words, signature }: Entry): void {
   const { database } = options;
   if (words !== '') options.requireKept(datasetId);
   const known = storedEntry(database, datasetId);

@@ -16,7 +16,7 @@ import {
 import type { CataloguePlace } from '../../sharing/trade/catalogue.ts';
 import { newPreviewSchema, PREVIEW_BOX_BYTES_MAX } from '../../sharing/trade/preview-claim.ts';
 import type { CatalogueLimits } from './catalogue.ts';
-import { deletePreviews, keepPreview, type PreviewLimits } from './previews.ts';
+import { deletePreviews, type PreviewLimits, storePreview } from './previews.ts';
 
 /** The tables added in version 6 of the proxy's database. `shown` is 1 if any version of the listing was public. */
 export const listingTables = `
@@ -56,7 +56,7 @@ export function addListingRoutes(app: FastifyInstance, options: ListingOptions):
     const isEnd = listing.ended && storedListing(database, listing.listingId) !== undefined;
     const { pseudonym } = await (isEnd ? authenticateParty : authenticateOwner)(request);
     if (pseudonym !== listing.owner || !isListingSigned(listing, network)) throw notTheOwner();
-    keepListing(options, listing);
+    storeListing(options, listing);
     return reply.code(204).send();
   });
   app.get<{ Params: { id: string; version: string } }>('/v2/listings/:id/:version', async (request) => {
@@ -84,7 +84,7 @@ export function addListingRoutes(app: FastifyInstance, options: ListingOptions):
     const listing = storedListing(database, request.params.id) ?? unknown();
     if (listing.owner !== pseudonym) throw notTheOwner();
     if (listing.ended) throw outdated();
-    keepListingPreview(options, listing, hash, fromHex(box));
+    storeListingPreview(options, listing, hash, fromHex(box));
     return reply.code(204).send();
   });
   app.get<{ Params: { id: string } }>('/v2/listing-previews/:id', async (request) => {
@@ -100,13 +100,13 @@ export function storedListingPreview(database: DatabaseSync, listingId: string):
 }
 
 /** The preview outlives the period that it shows, so it belongs to the listing and not to a dataset. */
-export function keepListingPreview(
+export function storeListingPreview(
   { database, limits }: ListingStore,
   { listingId, owner }: SignedListing,
   hash: Hex,
   content: Uint8Array,
 ): void {
-  keepPreview(database, limits, { name: previewName(listingId), datasetId: listingId, owner, hash, content });
+  storePreview(database, limits, { name: previewName(listingId), datasetId: listingId, owner, hash, content });
 }
 
 export function storedListing(database: DatabaseSync, listingId: string, version?: number): SignedListing | undefined {
@@ -123,7 +123,7 @@ export function fitsVersions(database: DatabaseSync, { listingId, version, ended
   return !followsEnd && storedListing(database, listingId, version) === undefined;
 }
 
-export function keepListing(options: ListingStore, listing: SignedListing): void {
+export function storeListing(options: ListingStore, listing: SignedListing): void {
   const { database } = options;
   const { listingId, owner, version, sealed, ended } = listing;
   const same = storedListing(database, listingId, version);

@@ -32,7 +32,11 @@ interface StoredPreview {
 }
 
 /** Stores a preview, or replaces the one with its name. @throws AppError `PROXY_QUOTA_EXCEEDED` */
-export function keepPreview(database: DatabaseSync, limits: PreviewLimits, { name, datasetId, owner, hash, content }: StoredPreview): void {
+export function storePreview(
+  database: DatabaseSync,
+  limits: PreviewLimits,
+  { name, datasetId, owner, hash, content }: StoredPreview,
+): void {
   const used = database
     .prepare('SELECT TOTAL(length(content)) AS total, TOTAL(length(content) * (owner = ?)) AS own FROM preview WHERE name != ?')
     .get(owner, name);

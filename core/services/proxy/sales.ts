@@ -33,7 +33,7 @@ import { nodeRules } from '../../sharing/trade/rules.ts';
 import type { Freshness } from '../hosting/service-chain.ts';
 import type { DeletionOrders } from './deletion-orders.ts';
 import { decoded, type ProxyHeaders } from './headers.ts';
-import { deletePreviews, keepPreview, type PreviewLimits, storedPreview } from './previews.ts';
+import { deletePreviews, type PreviewLimits, storedPreview, storePreview } from './previews.ts';
 import type { ProxyShares } from './shares.ts';
 import type { ProxyKeys } from './state.ts';
 
@@ -326,7 +326,7 @@ export class ProxySales {
     const { hash, box } = readJsonBody(bodyBytes(request), newPreviewSchema);
     const granted = parseIdentity(decodeGrantContext(this.#row(offerName).context).ownerIdentity);
     if (granted.kind !== 'dataset' || granted.pseudonym !== owner) throw refused(say`the dataset is not recorded for the signer`);
-    keepPreview(database, limits, { name: offerName, datasetId: granted.datasetId, owner, hash, content: fromHex(box) });
+    storePreview(database, limits, { name: offerName, datasetId: granted.datasetId, owner, hash, content: fromHex(box) });
   }
 
   /** Serves a preview only to the buyer, and only if the recorded offer names it. The preview of an abandoned draft stays hidden. */

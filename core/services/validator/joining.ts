@@ -31,7 +31,7 @@ export async function makeJoiningValidator(home: string, key: Uint8Array, joinin
 }
 
 /** Returns the status of the validator at `url`. @throws AppError `SERVICE_*` */
-export async function standingOf(url: string, authority?: NetworkAuthority) {
+export async function fetchValidatorStatus(url: string, authority?: NetworkAuthority) {
   const { key, height, groups, isMute, isCaughtUp = true, peers } = await new ValidatorClient(url, timeoutMs, authority).status();
   const group = groups.findIndex((members) => members.includes(key));
   const others = new Set(groups.flat().filter((member) => member !== key));

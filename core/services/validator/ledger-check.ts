@@ -3,8 +3,8 @@ import type { ServiceLog } from '../../adapters/http/server/http-service.ts';
 import { type LedgerChoice, removeSpare } from '../../adapters/ledger/spare-ledgers.ts';
 import { isStoreFailure } from '../../ledger/head-record.ts';
 import type { CheckedStore } from '../../ledger/ledger-store.ts';
-import type { Stoppable } from '../scheduler/kept-service.ts';
 import { ServiceScheduler, type ServiceWorld } from '../scheduler/service-scheduler.ts';
+import type { Stoppable } from '../scheduler/supervised-service.ts';
 
 /** Lets the validators start first. */
 export const CHECK_AFTER_MS = 10_000;

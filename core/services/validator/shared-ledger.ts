@@ -10,8 +10,8 @@ import { isAppError } from '../../base/app-error.ts';
 import { once } from '../../base/once.ts';
 import { createQueue } from '../../base/task-queue.ts';
 import { genesisHash } from '../../ledger/genesis.ts';
-import { type Stoppable, stopAll } from '../scheduler/kept-service.ts';
 import { failureLog } from '../scheduler/service-scheduler.ts';
+import { type Stoppable, stopAll } from '../scheduler/supervised-service.ts';
 import { type LedgerSettings, type OpenLedger, openLedger } from './open-ledger.ts';
 
 /** What one run of a validator may ask for. */

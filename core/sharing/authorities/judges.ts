@@ -49,7 +49,7 @@ export function soleJudgeOf(network: Network, market: Hex): Hex | null {
  * Returns the start of the judge's turn: the Unix time after which `judge` may read the data.
  * Returns null if the offer is not in the state `sold`, or if `judge` is not one of the offer's judges.
  */
-export function turnOf(network: Network, authorities: readonly Hex[], offer: TradeOffer, judge: Hex): bigint | null {
+export function judgingStartSeconds(network: Network, authorities: readonly Hex[], offer: TradeOffer, judge: Hex): bigint | null {
   const sole = soleJudgeOf(network, offer.market);
   const judges = sole === null ? authorities : [sole];
   if (offer.state !== 'sold' || !judges.includes(judge)) return null;

@@ -15,7 +15,7 @@ import type { Outbox } from '../outbox.ts';
 import type { TransferOptions } from '../service-ports.ts';
 import { type MarketOutcome, marketOutcomes, type TradeReader } from './market.ts';
 import type { SaleProxies, TradePkg } from './ports.ts';
-import { turnOf } from './turn.ts';
+import { nextTurn } from './turn.ts';
 
 export interface TradePlace extends RecordAddresses {
   readonly chainId: bigint;
@@ -59,7 +59,7 @@ export async function endOf(
   if (offer === null) return undefined;
   if (offer.state !== 'open' && offer.state !== 'sold') return marketOutcomes.find((outcome) => outcome === offer.state);
   // This code also runs for buyers. The argument 'owner' is still correct, because both sides may settle an offer from the same moment on.
-  if (!turnOf('owner', offer, await trade.timeSeconds()).actions.includes('settle')) return undefined;
+  if (!nextTurn('owner', offer, await trade.timeSeconds()).actions.includes('settle')) return undefined;
   // An offer can be made again under the same id, and can then expire a second time.
   // The step's name includes `dueAt`, so the outbox treats each expiry as a separate step.
   const name = `end-${offerId}-${offer.dueAt}`;

@@ -22,7 +22,7 @@ export interface Turn {
 const over: Turn = { waitsFor: 'nobody', actions: [], until: null, silence: null };
 
 /** Returns the next step of an offer. `now` is in Unix seconds. */
-export function turnOf(side: TradeSide, { state, dueAt }: { readonly state: SaleState; readonly dueAt: bigint }, now: bigint): Turn {
+export function nextTurn(side: TradeSide, { state, dueAt }: { readonly state: SaleState; readonly dueAt: bigint }, now: bigint): Turn {
   if (state !== 'open' && state !== 'sold') return over;
   const silence = state === 'open' ? 'unsold' : 'no-verdict';
   if (isPast(dueAt, now)) return { waitsFor: side, actions: ['settle'], until: null, silence };

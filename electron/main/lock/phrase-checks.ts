@@ -4,7 +4,7 @@
  */
 import { isAppError } from '../../../core/base/app-error.ts';
 import { type LocalizedText, listed, say } from '../../../core/base/sentence.ts';
-import { wordsOf } from '../../../core/base/typed-text.ts';
+import { splitPhraseWords } from '../../../core/base/typed-text.ts';
 
 /** Checks a new passphrase. */
 export async function passphraseProblem(text: string): Promise<LocalizedText | null> {
@@ -24,7 +24,7 @@ export async function phraseProblem(text: string): Promise<LocalizedText | null>
  */
 export function confirmationProblem(phrase: string, positions: readonly number[], text: string): LocalizedText | null {
   const words = phrase.split(' ');
-  const given = wordsOf(text);
+  const given = splitPhraseWords(text);
   const wrong = positions.findIndex((position, index) => given[index] !== words[position]);
   if (given.length === positions.length && wrong === -1) return null;
   const position = positions[wrong === -1 ? 0 : wrong] as number;
@@ -34,7 +34,7 @@ export function confirmationProblem(phrase: string, positions: readonly number[]
 /** Checks that `text` equals the whole recovery phrase. The user types `text` from their written copy of the phrase. */
 export function rehearsalProblem(phrase: string, text: string): LocalizedText | null {
   const words = phrase.split(' ');
-  const given = wordsOf(text);
+  const given = splitPhraseWords(text);
   if (given.length !== words.length) return say`The recovery phrase has ${words.length} words, but you entered ${given.length}.`;
   const wrong = words.findIndex((word, position) => given[position] !== word);
   return wrong === -1 ? null : say`Word ${wrong + 1} is wrong. If you wrote it down wrongly, correct your copy.`;

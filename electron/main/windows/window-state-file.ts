@@ -38,7 +38,7 @@ function screenIn(address: string): string {
   return /#\/[a-z-]{1,40}/.exec(address)?.[0] ?? '';
 }
 
-export function keepWindow(userData: string, place: WindowPlace, address: string): void {
+export function saveWindowState(userData: string, place: WindowPlace, address: string): void {
   try {
     writeFileSync(fileIn(userData), JSON.stringify({ main: place, screen: screenIn(address) }), { mode: 0o600 });
   } catch {

@@ -3,7 +3,7 @@ import { type BrowserWindow, dialog, nativeTheme } from 'electron';
 import { type LocalizedText, say } from '../../../core/base/sentence.ts';
 import { type EventName, type EventOf, events } from '../../ipc-contract.ts';
 import { backgroundColor, openFrame, type WindowFrame } from './window-frame.ts';
-import { keepWindow, smallestWindow } from './window-state-file.ts';
+import { saveWindowState, smallestWindow } from './window-state-file.ts';
 
 /** After this many page crashes within {@link pageEndsWindowMs}, the app shows a warning before it reloads the page. */
 const pageEndsMax = 3;
@@ -96,7 +96,7 @@ export class MainWindow {
         height: Math.max(height, smallestWindow.height),
         maximized: window.isMaximized(),
       };
-      keepWindow(this.#userData, place, window.webContents.getURL());
+      saveWindowState(this.#userData, place, window.webContents.getURL());
     });
     window.on('closed', () => {
       this.#window = undefined;

@@ -3,7 +3,7 @@ import type { AboutView } from '../../../core/operations/shapes.ts';
 import type { OperationName } from '../../../core/operations/table.ts';
 import type { CallContext, Handlers } from '../../../core/services/hosting/link.ts';
 import type { LocalHome } from '../../../core/services/member/home/ports.ts';
-import type { KeptProgram } from '../../../core/services/member/program/reopening-program.ts';
+import type { ReopeningProgram } from '../../../core/services/member/program/reopening-program.ts';
 import {
   copyOf,
   deleteCopies,
@@ -26,15 +26,15 @@ export const listingNames: readonly OperationName[] = [
   'listing.limitDeposits',
 ];
 
-const inHome = <Result>(kept: KeptProgram, work: (home: LocalHome) => Promise<Result>) =>
+const inHome = <Result>(kept: ReopeningProgram, work: (home: LocalHome) => Promise<Result>) =>
   kept.use(({ member }) => work(member.participant));
 
-async function sourcesIn(kept: KeptProgram): Promise<ReadonlyMap<string, string>> {
+async function sourcesIn(kept: ReopeningProgram): Promise<ReadonlyMap<string, string>> {
   return new Map((await inHome(kept, heldCopies)).map(({ datasetId, sourceId }) => [datasetId, sourceId]));
 }
 
 /** Returns a `call` whose listings and shares name the profile's datasets. */
-export function withProfileIds(kept: KeptProgram, call: Call): Call {
+export function withProfileIds(kept: ReopeningProgram, call: Call): Call {
   return async (name, request, caller) => {
     if (!name.startsWith('listing.') && !name.startsWith('share.')) return call(name, request, caller);
     const { datasetId } = request as { readonly datasetId?: string };
@@ -53,12 +53,12 @@ function translated(response: unknown, sources: ReadonlyMap<unknown, string>): u
 }
 
 /** Returns what a window opens for a notice about one of the delegate's datasets. It cannot open a feed's period. */
-export async function aboutInProfile(kept: KeptProgram, about: AboutView): Promise<AboutView> {
+export async function aboutInProfile(kept: ReopeningProgram, about: AboutView): Promise<AboutView> {
   const id = (await sourcesIn(kept)).get(about.id);
   return id === undefined ? { ...about, kind: 'membership' } : { ...about, id };
 }
 
-export function copyHandlers(kept: KeptProgram, call: Call): Handlers {
+export function copyHandlers(kept: ReopeningProgram, call: Call): Handlers {
   return {
     takeCopy: (grant: unknown) => inHome(kept, (home) => takeCopy(home, copyGrant.parse(grant))),
     reportCopies: () => inHome(kept, reportCopies),

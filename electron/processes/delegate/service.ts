@@ -13,7 +13,7 @@ import { type OperationName, operations } from '../../../core/operations/table.t
 import { type CallContext, type Handlers, viewOfError } from '../../../core/services/hosting/link.ts';
 import { savePreset } from '../../../core/services/member/data/datasets/import-presets.ts';
 import { createDelegateHome, delegateGrantSchema, keepOnly } from '../../../core/services/member/membership/delegates/creation.ts';
-import { KeptProgram } from '../../../core/services/member/program/reopening-program.ts';
+import { ReopeningProgram } from '../../../core/services/member/program/reopening-program.ts';
 import type { Call, MemberEvents, MemberHost } from '../../../core/services/member/work/member.ts';
 import { collectingReporter } from '../collecting-report.ts';
 import { homeConfig, hostingOf, operationHandlers } from '../member-service.ts';
@@ -49,7 +49,7 @@ export async function startDelegate(config: unknown, surroundings: Surroundings)
     );
   };
   let hasStarted = false;
-  const kept = new KeptProgram({ ...place, store }, { ...host, notify }, warnings, (error) => {
+  const kept = new ReopeningProgram({ ...place, store }, { ...host, notify }, warnings, (error) => {
     if (!hasStarted) throw error;
     // The supervisor starts a new process.
     main.notify('failed', viewOfError(error));
@@ -74,7 +74,7 @@ export async function startDelegate(config: unknown, surroundings: Surroundings)
   }
 }
 
-async function handlersOf(kept: KeptProgram, call: Call, machine: SampleMachine | undefined): Promise<Handlers> {
+async function handlersOf(kept: ReopeningProgram, call: Call, machine: SampleMachine | undefined): Promise<Handlers> {
   const pseudonyms = await kept.use(async ({ member }) => member.participant.pseudonyms);
   const { index: pseudonymIndex, address } = pseudonyms[0] as (typeof pseudonyms)[number];
   const cancelTask = (id: string) => kept.use((program) => program.cancelTask(id));
@@ -100,7 +100,7 @@ async function handlersOf(kept: KeptProgram, call: Call, machine: SampleMachine 
     },
     tableOfStretch: async (value: unknown) => {
       const request = operations['source.import'].request.parse(value);
-      const { fitForMessage, tableOfStretch } = await import('../../../core/services/member/selling/feeds/importing.ts');
+      const { fitForMessage, tableOfStretch } = await import('../../../core/services/member/selling/feeds/source-import.ts');
       return kept.use(async ({ journalOf }) => fitForMessage(await tableOfStretch(await journalOf(request.name), request)));
     },
     setUpSample: async (price: unknown, { signal }: CallContext) => {

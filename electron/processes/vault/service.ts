@@ -19,13 +19,13 @@ import { importPresets } from '../../../core/services/member/data/datasets/impor
 import { notApplied } from '../../../core/services/member/home/membership-errors.ts';
 import type { Participant } from '../../../core/services/member/home/participant.ts';
 import { createParticipant, openParticipant, withLatestNetwork } from '../../../core/services/member/home/participant-home.ts';
-import { holdings } from '../../../core/services/member/membership/delegates/maintenance.ts';
+import { totalBalance } from '../../../core/services/member/membership/delegates/maintenance.ts';
 import { enrolFirst } from '../../../core/services/member/membership/identity/renewal.ts';
 import { roleNames } from '../../../core/services/member/membership/identity/roles.ts';
 import { type MemberProgram, openProgram } from '../../../core/services/member/program/program.ts';
 import { grantCopy, noteCopies } from '../../../core/services/member/selling/copies/member-copies.ts';
 import { copyReport, datasetIds } from '../../../core/services/member/selling/copies/messages.ts';
-import { readingsUnderWay } from '../../../core/services/member/selling/offers/readings-needed.ts';
+import { readingsBeingProved } from '../../../core/services/member/selling/offers/unproved-readings.ts';
 import type { Agenda } from '../../../core/services/member/work/agenda/agenda.ts';
 import { admissionSchema } from '../../../core/sharing/admission.ts';
 import { serviceWords } from '../../service-words.ts';
@@ -95,7 +95,7 @@ function serve(program: MemberProgram, surroundings: Surroundings): StartedServi
       presets: () => importPresets(participant.documents),
       addStretch: async (value: unknown, { signal }: CallContext) => {
         const { request, table } = z.strictObject({ request: operations['source.import'].request, table: madeTable }).parse(value);
-        const { addStretch } = await import('../../../core/services/member/selling/feeds/importing.ts');
+        const { addStretch } = await import('../../../core/services/member/selling/feeds/source-import.ts');
         return addStretch(member, request, table, signal);
       },
       copiedDatasets: () => copiedDatasets(participant),
@@ -104,7 +104,7 @@ function serve(program: MemberProgram, surroundings: Surroundings): StartedServi
         const { reports, starting } = z.strictObject({ reports: z.array(copyReport), starting: datasetIds }).parse(value);
         return noteCopies(participant, reports, starting);
       },
-      coinsForDelegate: async () => String(await holdings(participant, participant.keysOf(0).account.address)),
+      coinsForDelegate: async () => String(await totalBalance(participant, participant.keysOf(0).account.address)),
       grantDelegate: async (value: unknown) => {
         const { name, coins } = z.strictObject({ name: shortName, coins: wei }).parse(value);
         const { grantDelegate } = await import('../../../core/services/member/membership/delegates/creation.ts');
@@ -120,7 +120,7 @@ function serve(program: MemberProgram, surroundings: Surroundings): StartedServi
  * In the result, `left` is true if the vault gave the data process any such work.
  */
 async function leaveReadings(participant: Participant, agenda: Agenda, data: () => Promise<Link>): Promise<{ left: boolean }> {
-  const open = await readingsUnderWay(participant, agenda);
+  const open = await readingsBeingProved(participant, agenda);
   const files = open.length === 0 ? undefined : await participant.filesForReadings();
   if (files === undefined) return { left: false };
   const facts = open.map(({ dataset: { datasetId, seed }, ...columns }) => ({

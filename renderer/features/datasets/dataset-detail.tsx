@@ -24,7 +24,7 @@ import {
 import { DatasetSale } from '../catalogue/dataset-sale.tsx';
 import { AskingBuyers } from '../listings/buyers.tsx';
 import { useOwnListing } from '../listings/dataset-price.tsx';
-import { useStanding } from '../network/use-standing.ts';
+import { useConnectionState } from '../network/use-connection-state.ts';
 import { MakePart } from '../parts/make-part.tsx';
 import { SourceLink } from '../parts/part-names.tsx';
 import { ShareButton, ShareDataset } from '../shares/share-dialog.tsx';
@@ -223,5 +223,9 @@ function Progress({ dataset, publish }: Recording) {
 /** This computer makes each offer, so a listing sells only while the network answers. */
 function ListedBadge() {
   const t = useTexts('listings');
-  return useStanding().standing === 'online' ? <Badge tone="success">{t('sell.running')}</Badge> : <Badge>{t('sell.waiting')}</Badge>;
+  return useConnectionState().standing === 'online' ? (
+    <Badge tone="success">{t('sell.running')}</Badge>
+  ) : (
+    <Badge>{t('sell.waiting')}</Badge>
+  );
 }

@@ -3,7 +3,7 @@
 import { isDeleted } from '../../../core/operations/offer-states.ts';
 import type { OfferView } from '../../../core/operations/offers.ts';
 import { isPast } from '../../../core/sharing/terms.ts';
-import { turnOf } from '../../../core/sharing/trade/turn.ts';
+import { nextTurn } from '../../../core/sharing/trade/turn.ts';
 
 /** Everything that a buyer can do with an offer. */
 export type BuyerAction = 'buy' | 'fetch' | 'accept' | 'receive' | 'confirm' | 'refund' | 'notDelivered' | 'acknowledge';
@@ -95,11 +95,11 @@ export function buyerTurn(offer: OfferView, nowSeconds: number): BuyerTurn {
 
 /**
  * Returns the buyer's status for an open or sold offer.
- * `turnOf` says which actions the market allows. `workState` says how far the purchase has progressed on this computer.
+ * `nextTurn` says which actions the market allows. `workState` says how far the purchase has progressed on this computer.
  */
 function saleTurn({ workState, dueAt, received }: OfferView, state: 'open' | 'sold', nowSeconds: number): BuyerTurn {
   const now = Math.floor(nowSeconds);
-  const { actions } = turnOf('buyer', { state, dueAt: BigInt(dueAt ?? now) }, BigInt(now));
+  const { actions } = nextTurn('buyer', { state, dueAt: BigInt(dueAt ?? now) }, BigInt(now));
   if (actions.includes('settle')) return waiting(state === 'open' ? 'openLate' : 'soldLate');
   // Once the buyer has decided to buy, the purchase continues automatically.
   if (actions.includes('buy')) return workState === null || workState === 'fetched' ? mine('open', 'buy', []) : waiting('sold');

@@ -11,7 +11,7 @@ import { MemberKeys } from '../ceremony/contribute.tsx';
 import { Disclosure } from '../my-requests/disclosure.tsx';
 import { type NetworkProblem, networkProblems, partsBehind } from './network-health.ts';
 import { RestoreSection } from './restore-section.tsx';
-import { useStanding } from './use-standing.ts';
+import { useConnectionState } from './use-connection-state.ts';
 import { Verification } from './verification.tsx';
 
 export function JoinedNetwork({ isOwn }: { readonly isOwn: boolean }) {
@@ -20,7 +20,7 @@ export function JoinedNetwork({ isOwn }: { readonly isOwn: boolean }) {
   // The title bar keeps this query current.
   const polled = useCall('network.status', {});
   const status = polled.dataUpdatedAt > asked.dataUpdatedAt ? polled : asked;
-  const { standing } = useStanding();
+  const { standing } = useConnectionState();
   const restore = useCall('reconciliation.get', {}).data?.state;
   const isWaiting = restore === 'checking' || restore === 'needs-consent';
   return (

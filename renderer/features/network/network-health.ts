@@ -40,7 +40,7 @@ export function partsBehind(problem: NetworkProblem, connection: ConnectionView)
  * Summarises the connection, or returns null while it is unknown. `halted` means that the chain answers but makes no blocks.
  * A silent host delays `status`, so `freshness` has the later word on the chain.
  */
-export function standingOf(
+export function connectionStateOf(
   status: NetworkStatusView | undefined,
   freshness: FreshnessView['state'] | undefined,
 ): 'online' | 'impaired' | 'halted' | 'offline' | null {

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import type { Hex } from '../../../core/base/bytes.ts';
 import { english } from '../../../core/base/sentence.ts';
-import { guardOf, runPurchase } from '../../../core/services/member/buying/orders/automatic-purchase.ts';
+import { runPurchase, signingGuard } from '../../../core/services/member/buying/orders/automatic-purchase.ts';
 import { createParticipant, openParticipant } from '../../../core/services/member/home/participant-home.ts';
 import { readListing } from '../../../core/services/member/market/catalogue/read-listings.ts';
 import { type MemberProgram, openProgram } from '../../../core/services/member/program/program.ts';
@@ -134,7 +134,7 @@ async function awaitOffers(member: Member, seller: Program, link: string, count:
   await untilOpen(1);
   if (count === 1) return;
   const [offerId = ''] = await openOffers(member, [owner]);
-  const rule = guardOf(member, participant.keysOf(0).account.address, signal, async () => null);
+  const rule = signingGuard(member, participant.keysOf(0).account.address, signal, async () => null);
   await runPurchase(member, offerId, { signal, onProgress: () => undefined }, rule);
   await untilOpen(count - 1);
 }

@@ -7,7 +7,8 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import type { Hex } from '../../../core/base/bytes.ts';
 import type { Requirement } from '../../../core/proofs/conditions/words.ts';
-import { advanceBuying, askFor, publishRequest, saveBought } from '../../../core/services/member/buying/purchases/purchases.ts';
+import { advanceBuying, saveBought } from '../../../core/services/member/buying/purchases/purchases.ts';
+import { publishRequest, saveRequestDraft } from '../../../core/services/member/buying/requests/publish-request.ts';
 import { scheduleNewKeys } from '../../../core/services/member/data/datasets/outdated-proofs.ts';
 import { advanceTable, importTable, proveReadings } from '../../../core/services/member/data/datasets/tables.ts';
 import type { Participant } from '../../../core/services/member/home/participant.ts';
@@ -49,7 +50,7 @@ async function killedAt(step: string, home: string, ...words: string[]): Promise
 
 async function drafted(): Promise<Hex> {
   const deadline = Number(await buyer.trade.timeSeconds()) + 5 * 24 * 3600;
-  return (await askFor(buyer, warm, { price: String(10n ** 18n), deadline, exclusiveUntil: 0, everyReading: true }, 0)).requestId;
+  return (await saveRequestDraft(buyer, warm, { price: String(10n ** 18n), deadline, exclusiveUntil: 0, everyReading: true }, 0)).requestId;
 }
 
 /** Adds a false contributor to the member's network file, and expects `step` to fail. Then removes that entry and runs `step` again. */

@@ -9,11 +9,12 @@ import type { Hex } from '../../../core/base/bytes.ts';
 import type { Requirement } from '../../../core/proofs/conditions/words.ts';
 import { Shares } from '../../../core/services/authority/keeper/shares.ts';
 import { verdictDocument } from '../../../core/services/authority/verdicts.ts';
-import { advanceBuying, askFor, publishRequest } from '../../../core/services/member/buying/purchases/purchases.ts';
-import { datasetNamed } from '../../../core/services/member/data/datasets/datasets.ts';
+import { advanceBuying } from '../../../core/services/member/buying/purchases/purchases.ts';
+import { publishRequest, saveRequestDraft } from '../../../core/services/member/buying/requests/publish-request.ts';
+import { requireDataset } from '../../../core/services/member/data/datasets/datasets.ts';
 import { importTable } from '../../../core/services/member/data/datasets/tables.ts';
 import { advanceSale, draftSale } from '../../../core/services/member/selling/offers/offers.ts';
-import { turnOf } from '../../../core/sharing/authorities/judges.ts';
+import { judgingStartSeconds } from '../../../core/sharing/authorities/judges.ts';
 import { type DatasetFiles, datasetMachine } from '../../../core/sharing/dataset-workflow.ts';
 import type { Documents } from '../../../core/sharing/documents.ts';
 import type { TradeOffer } from '../../../core/sharing/trade/market.ts';
@@ -55,14 +56,14 @@ async function recorded(quality: 'good' | 'bad'): Promise<Hex> {
     ciphertextPath: (id) => tables.ciphertextPath(id),
   };
   const { clock, random, tools, transfer } = owner;
-  await advance(datasetMachine({ ...tools, clock, random, files, transfer }), await datasetNamed(owner, datasetId));
+  await advance(datasetMachine({ ...tools, clock, random, files, transfer }), await requireDataset(owner, datasetId));
   return datasetId;
 }
 
 async function offered(quality: 'good' | 'bad'): Promise<bigint> {
   const { owner, buyer } = net;
   const deadline = Number(await buyer.trade.timeSeconds()) + 48 * HOUR;
-  const { requestId } = await askFor(buyer, requirement, { price: '1000', deadline, exclusiveUntil: 0, everyReading: false }, 0);
+  const { requestId } = await saveRequestDraft(buyer, requirement, { price: '1000', deadline, exclusiveUntil: 0, everyReading: false }, 0);
   await publishRequest(buyer, requestId);
   const { offerId } = await draftSale(owner, requestId, await recorded(quality));
   await advanceSale(owner, offerId);
@@ -76,7 +77,7 @@ async function sold(quality: 'good' | 'bad') {
   const offer = async () => (await net.buyer.trade.offer(offerId)) as TradeOffer;
   const sale = await offer();
   const accounts = net.companies.map(({ card }) => card.account);
-  const turn = ({ card }: Company) => Number(turnOf(net.network, accounts, sale, card.account));
+  const turn = ({ card }: Company) => Number(judgingStartSeconds(net.network, accounts, sale, card.account));
   const judges = net.companies.toSorted((left, right) => turn(left) - turn(right)) as Five;
   const decide = (company: Company) => codeOf(net.withOperator((operator) => operator.judge(offerId, true), company));
   return { offerId, offer, judges, decide };

@@ -19,14 +19,13 @@ import type { Requirement } from '../../../core/proofs/conditions/words.ts';
 import { accountDocument } from '../../../core/services/authority/account.ts';
 import { createAuthorityHome } from '../../../core/services/authority/home.ts';
 import { openForBackup, saveBackup } from '../../../core/services/backup/backup.ts';
+import { advanceBuying, saveBought } from '../../../core/services/member/buying/purchases/purchases.ts';
 import {
-  advanceBuying,
-  askFor,
   isMarketClosed,
   publishRequest,
   requests,
-  saveBought,
-} from '../../../core/services/member/buying/purchases/purchases.ts';
+  saveRequestDraft,
+} from '../../../core/services/member/buying/requests/publish-request.ts';
 import { advanceTable, importTable, tableOfDataset } from '../../../core/services/member/data/datasets/tables.ts';
 import type { Participant } from '../../../core/services/member/home/participant.ts';
 import { createParticipant } from '../../../core/services/member/home/participant-home.ts';
@@ -107,7 +106,7 @@ async function importCopy(): Promise<Hex> {
 async function offer(datasetId: Hex): Promise<{ requestId: Hex; offerId: bigint }> {
   const slots: Requirement['slots'] = [{ asks: 'temperature', kind: 'number', unit: '', claims: [{ fact: 'least', atLeast: '0' }] }];
   const terms = { price: String(PRICE), deadline: Number(await buyer.trade.timeSeconds()) + DAY, exclusiveUntil: 0, everyReading: false };
-  const { requestId } = await askFor(buyer, { version: 2, slots, keywords: [] }, terms, 0);
+  const { requestId } = await saveRequestDraft(buyer, { version: 2, slots, keywords: [] }, terms, 0);
   await publishRequest(buyer, requestId);
   const { offerId } = await draftSale(owner, requestId, datasetId);
   await advanceSale(owner, offerId);

@@ -11,10 +11,11 @@ import { commitPath } from '../../../core/adapters/export/growing/delta-log.ts';
 import { checkTable, deliveriesHeld } from '../../../core/adapters/export/growing/growing-table.ts';
 import type { Requirement } from '../../../core/proofs/conditions/words.ts';
 import { judgesKnowDeliveries } from '../../../core/services/member/buying/purchases/delivery-check.ts';
-import { advanceBuying, askFor, publishRequest } from '../../../core/services/member/buying/purchases/purchases.ts';
+import { advanceBuying } from '../../../core/services/member/buying/purchases/purchases.ts';
+import { publishRequest, saveRequestDraft } from '../../../core/services/member/buying/requests/publish-request.ts';
 import { writeDeliveries } from '../../../core/services/member/buying/subscriptions/delivery-table.ts';
 import { advanceTable, importTable } from '../../../core/services/member/data/datasets/tables.ts';
-import { advanceSale, draftSale, saleNamed } from '../../../core/services/member/selling/offers/offers.ts';
+import { advanceSale, draftSale, requireSale } from '../../../core/services/member/selling/offers/offers.ts';
 import { deliveryOf, FALSE_DELIVERY } from '../../../core/sharing/listings/delivery.ts';
 import { periodRange } from '../../../core/sharing/listings/periods.ts';
 import { saleDocument } from '../../../core/sharing/trade/offer-workflow.ts';
@@ -130,12 +131,17 @@ test('the judge refunds an hour that is sold as another one, after an honest sal
   const warm: Requirement = { version: 2, slots: [{ asks: 'temperature', kind: 'number', unit: '', claims: [] }], keywords: [] };
   const soldAs = async (period: number) => {
     const deadline = Number(await buyer.trade.timeSeconds()) + 7 * 86_400;
-    const { requestId } = await askFor(buyer, warm, { price: String(10n ** 18n), deadline, exclusiveUntil: 0, everyReading: false }, 0);
+    const { requestId } = await saveRequestDraft(
+      buyer,
+      warm,
+      { price: String(10n ** 18n), deadline, exclusiveUntil: 0, everyReading: false },
+      0,
+    );
     await publishRequest(buyer, requestId);
     const { offerId } = await draftSale(owner, requestId, datasetId);
     const stopped = new AbortController();
     await advanceSale(owner, offerId, { signal: stopped.signal, onState: () => stopped.abort() }).catch(() => undefined); // checked below
-    const work = await saleNamed(owner, offerId);
+    const work = await requireSale(owner, offerId);
     if (work.state !== 'proved') throw new Error('the offer must be proved');
     const delivery = deliveryOf(id('11'), period, periodRange({ periodSeconds: 3600, zone: null }, period), columns);
     const words = JSON.stringify({ ...JSON.parse(work.words), delivery });

@@ -8,7 +8,7 @@ import { english } from '../../../core/base/sentence.ts';
 import { openForBackup, restoreBackup, saveBackup } from '../../../core/services/backup/backup.ts';
 import { archiveFinished } from '../../../core/services/member/buying/subscriptions/archiving.ts';
 import { dropExpired } from '../../../core/services/member/buying/subscriptions/retention.ts';
-import { type OpenSubscriptions, openSubscriptions } from '../../../core/services/member/buying/subscriptions/subscriptions.ts';
+import { openSubscriptions, type Subscriptions } from '../../../core/services/member/buying/subscriptions/subscriptions.ts';
 import { openParticipant } from '../../../core/services/member/home/participant-home.ts';
 import { type MemberProgram, openProgram } from '../../../core/services/member/program/program.ts';
 import { type Service, serve } from '../../kit/commands/command-line.ts';
@@ -219,7 +219,7 @@ test('days off reach a subscriber without acceptance, and excuse no past period'
 });
 
 /** Opens the stopped buyer's home. Its housekeeping would otherwise wait for hundreds of deliveries, and for days. */
-async function inHome<Result>(work: (program: MemberProgram, all: OpenSubscriptions) => Promise<Result>): Promise<Result> {
+async function inHome<Result>(work: (program: MemberProgram, all: Subscriptions) => Promise<Result>): Promise<Result> {
   const participant = await openParticipant({ home: buyer.home, lock: net.lock });
   const program = await openProgram(participant, { notify: () => undefined, log: () => undefined, translate: english });
   return work(program, await openSubscriptions(program.member)).finally(() => program.close());

@@ -2,7 +2,7 @@
 import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { keptListings, newestOf } from '../../../core/services/member/home/listing-records.ts';
+import { newestListing, storedListings } from '../../../core/services/member/home/listing-records.ts';
 import { saltOf, storeDraft } from '../../../core/services/member/selling/listings/own-listings.ts';
 import { type Service, serve } from '../../kit/commands/command-line.ts';
 import { type Member, memberAt } from '../../kit/commands/typing-member.ts';
@@ -82,8 +82,14 @@ test('a subscriber gets only the periods that meet its own version', async () =>
 test('a restored owner adopts the newer version, and puts its unsent price on top', async () => {
   for (const name of ['owner', 'buyer']) await stop(name);
   const restored = await net.reopen('backup');
-  for (const kept of await keptListings(restored))
-    await storeDraft(restored, { ...newestOf(kept), salt: saltOf(kept), pseudonymIndex: 0, preview: null, price: String(2n * 10n ** 18n) });
+  for (const kept of await storedListings(restored))
+    await storeDraft(restored, {
+      ...newestListing(kept),
+      salt: saltOf(kept),
+      pseudonymIndex: 0,
+      preview: null,
+      price: String(2n * 10n ** 18n),
+    });
   await restored.close();
   owner = memberAt(restored.home, net.lock);
   await startOwner();

@@ -6,7 +6,7 @@ import type { Hex } from '../../../core/base/bytes.ts';
 import { english } from '../../../core/base/sentence.ts';
 import { openForBackup, restoreBackup, saveBackup } from '../../../core/services/backup/backup.ts';
 import { advanceTable, importTable } from '../../../core/services/member/data/datasets/tables.ts';
-import { keepTerms } from '../../../core/services/member/data/terms-of-use.ts';
+import { saveTerms } from '../../../core/services/member/data/terms-of-use.ts';
 import type { Participant } from '../../../core/services/member/home/participant.ts';
 import { type MemberProgram, openProgram } from '../../../core/services/member/program/program.ts';
 import { openSelling, type Selling } from '../../../core/services/member/selling/listings/listings.ts';
@@ -277,7 +277,7 @@ describe('a free feed with terms of use', () => {
   };
 
   test('needs agreement to its terms, and no budget', async () => {
-    const terms = await keepTerms(home('owner').member.participant, 'For research only.');
+    const terms = await saveTerms(home('owner').member.participant, 'For research only.');
     free = { ...draft, salt: `0x${'02'.repeat(32)}`, price: '0', terms };
     own = await publishFeed(free, periods);
     const add = (more: object) => home('restored').call('subscription.add', { ...asked(), ...more });

@@ -5,7 +5,7 @@ import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest
 import type { Participant } from '../../../core/services/member/home/participant.ts';
 import { prepare } from '../../../core/services/member/recovery/reconciliation/preparation.ts';
 import { stepBack } from '../../../core/services/member/recovery/reconciliation/step-back.ts';
-import { FOLLOW_MS } from '../../../core/services/network/following.ts';
+import { FOLLOW_MS } from '../../../core/services/network/followed-network.ts';
 import { replaceValidator } from '../../kit/ledger/certified-proposer.ts';
 import { releasedValidator } from '../../kit/ledger/lies.ts';
 import { halted } from '../../kit/ledger/lying/cases.ts';

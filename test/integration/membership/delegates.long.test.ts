@@ -11,14 +11,15 @@ import { keySigner } from '../../../core/adapters/http/request-signature.ts';
 import type { Hex } from '../../../core/base/bytes.ts';
 import { english } from '../../../core/base/sentence.ts';
 import type { Requirement } from '../../../core/proofs/conditions/words.ts';
-import { advanceBuying, askFor, publishRequest } from '../../../core/services/member/buying/purchases/purchases.ts';
+import { advanceBuying } from '../../../core/services/member/buying/purchases/purchases.ts';
+import { publishRequest, saveRequestDraft } from '../../../core/services/member/buying/requests/publish-request.ts';
 import { advanceTable, importTable } from '../../../core/services/member/data/datasets/tables.ts';
 import type { Participant } from '../../../core/services/member/home/participant.ts';
 import { createParticipant } from '../../../core/services/member/home/participant-home.ts';
 import { createDelegateHome, grantDelegate, keepOnly } from '../../../core/services/member/membership/delegates/creation.ts';
 import { topUp } from '../../../core/services/member/membership/delegates/maintenance.ts';
-import { passOn } from '../../../core/services/member/membership/delegates/own-work.ts';
-import { delegateNumbered } from '../../../core/services/member/membership/delegates/records.ts';
+import { payOutEarnings } from '../../../core/services/member/membership/delegates/own-work.ts';
+import { requireDelegate } from '../../../core/services/member/membership/delegates/records.ts';
 import { type MemberProgram, openProgram } from '../../../core/services/member/program/program.ts';
 import { restoreParticipant } from '../../../core/services/member/recovery/restore/restore.ts';
 import { advanceSale, draftSale } from '../../../core/services/member/selling/offers/offers.ts';
@@ -81,7 +82,7 @@ describe('with one authority', () => {
   test('a delegate that loses its coins again and again gets one more working balance, until its member decides', async () => {
     const { number, view, home } = await newDelegate('leaky', 4n * COIN);
     const { account } = home.keysOf(0);
-    const poll = async () => topUp(net.owner, await delegateNumbered(net.owner.documents, number), 'if-low', signal);
+    const poll = async () => topUp(net.owner, await requireDelegate(net.owner.documents, number), 'if-low', signal);
     // The first top-up is interrupted after it is final, and before it is counted.
     const perform = net.owner.outbox.perform.bind(net.owner.outbox);
     vi.spyOn(net.owner.outbox, 'perform').mockImplementationOnce((...call) =>
@@ -108,7 +109,7 @@ describe('with one authority', () => {
     await advanceTable(home, datasetId);
     const offered = async () => {
       const terms = { price: String(10n * COIN), deadline: Math.floor(Date.now() / 1000) + DAY, exclusiveUntil: 0, everyReading: false };
-      const { requestId } = await askFor(net.buyer, warm, terms, 0);
+      const { requestId } = await saveRequestDraft(net.buyer, warm, terms, 0);
       await publishRequest(net.buyer, requestId);
       const { offerId } = await draftSale(home, requestId, datasetId);
       await advanceSale(home, offerId);
@@ -118,7 +119,7 @@ describe('with one authority', () => {
     await advanceBuying(net.buyer, BigInt(offerId), { buy: true, confirm: true });
     const payout = () => net.owner.coins(grant.payout);
     const before = await payout();
-    expect([await passOn(home, signal), await passOn(home, signal)]).toEqual([true, false]);
+    expect([await payOutEarnings(home, signal), await payOutEarnings(home, signal)]).toEqual([true, false]);
     expect(inCoins((await payout()) - before)).toBeCloseTo(10, 1);
     expect(await view()).toMatchObject({ sales: 1, earned: String(10n * COIN) });
     expect(await ada.call('offer.earnings', { side: 'owner' })).toMatchObject([{ count: 1, wei: String(10n * COIN) }]);

@@ -9,7 +9,7 @@ import { createParticipant } from '../../../core/services/member/home/participan
 import { createDelegateHome, grantDelegate } from '../../../core/services/member/membership/delegates/creation.ts';
 import { Payments } from '../../../core/services/member/membership/delegates/payments.ts';
 import { ownAddresses } from '../../../core/services/member/membership/delegates/records.ts';
-import { keepRoles } from '../../../core/services/member/membership/identity/roles.ts';
+import { maintainRoles } from '../../../core/services/member/membership/identity/roles.ts';
 import { type MemberProgram, openProgram } from '../../../core/services/member/program/program.ts';
 import { memberAt, typist } from '../../kit/commands/typing-member.ts';
 import { type AuthoritiesNetwork, type Company, startAuthoritiesNetwork } from '../../kit/networks/authorities-network.ts';
@@ -94,7 +94,7 @@ test('a restore does not take over a role that only a minority has approved', as
 
 test('after a majority has approved, the background work gives the role to all pseudonyms and delegates', async () => {
   expect(await ask(true)).toMatchObject({ state: 'pending', undecided: [b.name, c.name] });
-  keepRoles(ada.member);
+  maintainRoles(ada.member);
   await pkg(c, 'role', adaId, 'buyer');
   await expect.poll(() => notify.mock.calls.map(([event]) => event), patiently).toContain('notice');
   expect(notify).toHaveBeenCalledWith('roles', ['owner', 'consumer']);

@@ -11,7 +11,8 @@ import type { Hex } from '../../../core/base/bytes.ts';
 import { english } from '../../../core/base/sentence.ts';
 import type { Requirement } from '../../../core/proofs/conditions/words.ts';
 import { noteOfferRead } from '../../../core/services/member/buying/purchases/offers-read.ts';
-import { advanceBuying, askFor, publishRequest, saveBought } from '../../../core/services/member/buying/purchases/purchases.ts';
+import { advanceBuying, saveBought } from '../../../core/services/member/buying/purchases/purchases.ts';
+import { publishRequest, saveRequestDraft } from '../../../core/services/member/buying/requests/publish-request.ts';
 import { advanceTable, importTable } from '../../../core/services/member/data/datasets/tables.ts';
 import type { Participant } from '../../../core/services/member/home/participant.ts';
 import { createParticipant } from '../../../core/services/member/home/participant-home.ts';
@@ -61,7 +62,7 @@ async function recorded(name: string, rows: number): Promise<Hex> {
 async function drafted(isExclusive = false): Promise<Hex> {
   const deadline = Number(await buyer.trade.timeSeconds()) + 5 * DAY;
   const terms = { price: String(PRICE), deadline, exclusiveUntil: isExclusive ? deadline + DAY : 0, everyReading: true };
-  return (await askFor(buyer, warm, terms, 0)).requestId;
+  return (await saveRequestDraft(buyer, warm, terms, 0)).requestId;
 }
 
 async function offered(requestId: Hex, datasetId: Hex, breaksExclusive = false): Promise<bigint> {

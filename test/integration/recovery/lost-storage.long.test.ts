@@ -7,7 +7,8 @@ import type { Hex } from '../../../core/base/bytes.ts';
 import { english } from '../../../core/base/sentence.ts';
 import type { Requirement } from '../../../core/proofs/conditions/words.ts';
 import { noteOfferRead } from '../../../core/services/member/buying/purchases/offers-read.ts';
-import { advanceBuying, askFor, publishRequest, saveBought } from '../../../core/services/member/buying/purchases/purchases.ts';
+import { advanceBuying, saveBought } from '../../../core/services/member/buying/purchases/purchases.ts';
+import { publishRequest, saveRequestDraft } from '../../../core/services/member/buying/requests/publish-request.ts';
 import type { Participant } from '../../../core/services/member/home/participant.ts';
 import { createParticipant } from '../../../core/services/member/home/participant-home.ts';
 import { type MemberProgram, openProgram } from '../../../core/services/member/program/program.ts';
@@ -56,7 +57,7 @@ async function renewed(name: string): Promise<Participant> {
 
 async function offered(): Promise<bigint> {
   const deadline = Number(await net.buyer.trade.timeSeconds()) + 86_400;
-  const { requestId } = await askFor(net.buyer, any, { price, deadline, exclusiveUntil: 0, everyReading: false }, 0);
+  const { requestId } = await saveRequestDraft(net.buyer, any, { price, deadline, exclusiveUntil: 0, everyReading: false }, 0);
   await publishRequest(net.buyer, requestId);
   const { offerId } = await draftSale(net.owner, requestId, datasetId);
   await advanceSale(net.owner, offerId);
@@ -143,7 +144,7 @@ test('a new computer gets the data that its buyer has paid for, and the proving 
     await saveBought(buyer, String(sold), at('bought.csv'));
     expect(readFileSync(at('bought.csv'))).toEqual(readFileSync(at('data.csv')));
     const deadline = Number(await buyer.trade.timeSeconds()) + 86_400;
-    const { requestId } = await askFor(buyer, any, { price, deadline, exclusiveUntil: 0, everyReading: false }, 0);
+    const { requestId } = await saveRequestDraft(buyer, any, { price, deadline, exclusiveUntil: 0, everyReading: false }, 0);
     expect(await publishRequest(buyer, requestId)).toMatchObject({ state: 'published' });
   } finally {
     await buyer.close();

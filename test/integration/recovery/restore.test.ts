@@ -12,15 +12,9 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { Hex } from '../../../core/base/bytes.ts';
 import { english } from '../../../core/base/sentence.ts';
 import type { Requirement } from '../../../core/proofs/conditions/words.ts';
-import {
-  advanceBuying,
-  askFor,
-  boughtOffers,
-  publishRequest,
-  requests,
-  saveBought,
-} from '../../../core/services/member/buying/purchases/purchases.ts';
-import { writeOriginNote } from '../../../core/services/member/buying/received/joined-note.ts';
+import { advanceBuying, loadAllPurchases, saveBought } from '../../../core/services/member/buying/purchases/purchases.ts';
+import { writeOriginNote } from '../../../core/services/member/buying/received/origin-note.ts';
+import { publishRequest, requests, saveRequestDraft } from '../../../core/services/member/buying/requests/publish-request.ts';
 import { datasets } from '../../../core/services/member/data/datasets/datasets.ts';
 import { lineageOf } from '../../../core/services/member/data/datasets/lineage.ts';
 import { advanceTable, importTable } from '../../../core/services/member/data/datasets/tables.ts';
@@ -84,7 +78,7 @@ describe('restoring a lost home', () => {
   async function offered(owner: Participant, buyer: Participant): Promise<string> {
     const deadline = Number(await buyer.trade.timeSeconds()) + 7 * 24 * 3600;
     const terms = { price: ETHER.toString(), deadline, exclusiveUntil: 0, everyReading: false };
-    ({ requestId } = await askFor(buyer, warm, terms, 0));
+    ({ requestId } = await saveRequestDraft(buyer, warm, terms, 0));
     await publishRequest(buyer, requestId);
     const { offerId } = await draftSale(owner, requestId, datasetId, { preview: 'rows' });
     await advanceSale(owner, offerId);
@@ -218,7 +212,7 @@ describe('restoring a lost home', () => {
       expect(readFileSync(at('received.csv.about.txt'), 'utf8')).toContain(TERMS);
       expect(readFileSync(at('received.csv'), 'utf8')).toBe(readFileSync(at('readings.csv'), 'utf8'));
       expect(await advanceBuying(participant, BigInt(sold), { buy: false, confirm: true })).toMatchObject({ outcome: 'paid' });
-      expect(await boughtOffers(participant)).toHaveLength(2);
+      expect(await loadAllPurchases(participant)).toHaveLength(2);
     } finally {
       await participant.close();
     }

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { indexFileName } from '../../../core/adapters/chain/index/chain-index.ts';
 import type { Hex } from '../../../core/base/bytes.ts';
-import { askFor, publishDraft } from '../../../core/services/member/buying/purchases/purchases.ts';
+import { publishDraft, saveRequestDraft } from '../../../core/services/member/buying/requests/publish-request.ts';
 import { advanceTable, importTable } from '../../../core/services/member/data/datasets/tables.ts';
 import { tradeTools } from '../../../core/services/member/home/trade-tools.ts';
 import { advanceSale, draftSale } from '../../../core/services/member/selling/offers/offers.ts';
@@ -300,7 +300,7 @@ test('a buyer who replays lost offers gets no key below their price, and no refu
   const asking = await thief.open();
   const asked = { price: terms.price, deadline: Math.floor(Date.now() / 1000) + 86_400, exclusiveUntil: 0, everyReading: false };
   const getOffer = async (first: number) => {
-    const draft = await askFor(asking, anyTemperature, asked, 0);
+    const draft = await saveRequestDraft(asking, anyTemperature, asked, 0);
     await publishDraft(asking, draft, {});
     const file = writeReadings(join(net.folder, 'seller.csv'), 10, first);
     const { datasetId } = await importTable(selling, file, { pseudonymIndex: 0, units: new Map() });

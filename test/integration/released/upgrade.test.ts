@@ -9,7 +9,8 @@ import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { english } from '../../../core/base/sentence.ts';
 import { operations } from '../../../core/operations/table.ts';
 import type { Requirement } from '../../../core/proofs/conditions/words.ts';
-import { advanceBuying, askFor, publishRequest, saveBought } from '../../../core/services/member/buying/purchases/purchases.ts';
+import { advanceBuying, saveBought } from '../../../core/services/member/buying/purchases/purchases.ts';
+import { publishRequest, saveRequestDraft } from '../../../core/services/member/buying/requests/publish-request.ts';
 import { advanceTable, tableOfDataset } from '../../../core/services/member/data/datasets/tables.ts';
 import type { Participant } from '../../../core/services/member/home/participant.ts';
 import { openProgram } from '../../../core/services/member/program/program.ts';
@@ -115,7 +116,7 @@ test('version 1 data can be sold on the new market', async () => {
   const claims = [{ fact: 'least', atLeast: '0' }] as const;
   const words: Requirement = { version: 2, slots: [{ asks: 'temperature', kind: 'number', unit: '', claims: [...claims] }], keywords: [] };
   const deadline = Number(await buyer.trade.timeSeconds()) + DAY;
-  const { requestId } = await askFor(buyer, words, { price: String(PRICE), deadline, exclusiveUntil: 0, everyReading: true }, 0);
+  const { requestId } = await saveRequestDraft(buyer, words, { price: String(PRICE), deadline, exclusiveUntil: 0, everyReading: true }, 0);
   await publishRequest(buyer, requestId);
   const { offerId } = await draftSale(owner, requestId, datasetId);
   await advanceSale(owner, offerId);

@@ -6,15 +6,15 @@ import { isAppError } from '../../../core/base/app-error.ts';
 import type { Hex } from '../../../core/base/bytes.ts';
 import { english } from '../../../core/base/sentence.ts';
 import type { Requirement } from '../../../core/proofs/conditions/words.ts';
-import { askFor, publishRequest } from '../../../core/services/member/buying/purchases/purchases.ts';
-import { keptListings } from '../../../core/services/member/home/listing-records.ts';
+import { publishRequest, saveRequestDraft } from '../../../core/services/member/buying/requests/publish-request.ts';
+import { storedListings } from '../../../core/services/member/home/listing-records.ts';
 import type { Participant } from '../../../core/services/member/home/participant.ts';
 import { createParticipant } from '../../../core/services/member/home/participant-home.ts';
 import { readListing } from '../../../core/services/member/market/catalogue/read-listings.ts';
 import { type MemberProgram, openProgram } from '../../../core/services/member/program/program.ts';
 import { restoreHome } from '../../../core/services/member/recovery/restore/restore.ts';
 import { openSelling } from '../../../core/services/member/selling/listings/listings.ts';
-import { knownOf } from '../../../core/services/member/selling/listings/own-listings.ts';
+import { knownListing } from '../../../core/services/member/selling/listings/own-listings.ts';
 import { sales } from '../../../core/services/member/selling/offers/offers.ts';
 import { networkFolders } from '../../../core/services/network/folders.ts';
 import { entityRoles } from '../../../core/sharing/chain-reader.ts';
@@ -56,7 +56,12 @@ async function imported(): Promise<Hex> {
 
 async function ask(person: Participant, words: Requirement, price = COIN): Promise<Hex> {
   const deadline = Number(await person.trade.timeSeconds()) + 86_400;
-  const { requestId } = await askFor(person, words, { price: String(price), deadline, exclusiveUntil: 0, everyReading: false }, 0);
+  const { requestId } = await saveRequestDraft(
+    person,
+    words,
+    { price: String(price), deadline, exclusiveUntil: 0, everyReading: false },
+    0,
+  );
   await publishRequest(person, requestId);
   return requestId;
 }
@@ -218,7 +223,7 @@ test('restores the listings and their links from the recovery phrase, and adopts
   const networkFile = readFileSync(networkFolders(folder, { groups: [], proxies: 4 }).networkFile, 'utf8');
   await (await createParticipant({ ...config, networkFile, phrase: participant.phrase })).participant.close();
   const restored = (await restoreHome(config)).participant;
-  const listingsOf = async (home: Participant) => (await keptListings(home)).map((kept) => [knownOf(home, kept), kept.versions]);
+  const listingsOf = async (home: Participant) => (await storedListings(home)).map((kept) => [knownListing(home, kept), kept.versions]);
   expect(await listingsOf(restored)).toHaveLength(4);
   expect(await listingsOf(restored)).toEqual(await listingsOf(participant));
 

@@ -11,9 +11,10 @@ import { english } from '../../../core/base/sentence.ts';
 import { csvOf } from '../../../core/dataset/table/csv.ts';
 import type { CutChoice } from '../../../core/dataset/table/cut-choice.ts';
 import type { Claim, Requirement } from '../../../core/proofs/conditions/words.ts';
-import { advanceBuying, askFor, publishRequest } from '../../../core/services/member/buying/purchases/purchases.ts';
+import { advanceBuying } from '../../../core/services/member/buying/purchases/purchases.ts';
+import { publishRequest, saveRequestDraft } from '../../../core/services/member/buying/requests/publish-request.ts';
 import { saveCopied } from '../../../core/services/member/data/datasets/copy-records.ts';
-import { datasetNamed } from '../../../core/services/member/data/datasets/datasets.ts';
+import { requireDataset } from '../../../core/services/member/data/datasets/datasets.ts';
 import { lineageOf } from '../../../core/services/member/data/datasets/lineage.ts';
 import { overlapFinder } from '../../../core/services/member/data/datasets/overlaps.ts';
 import { overlapAcceptedDocument } from '../../../core/services/member/home/obsolete-documents.ts';
@@ -69,7 +70,7 @@ async function asked(column: string, from: number, to: number, { exclusive = fal
   ];
   const deadline = Number(await net.buyer.trade.timeSeconds()) + 7 * DAY;
   const terms = { price: String(10n ** 18n), deadline, exclusiveUntil: exclusive ? deadline + 30 * DAY : 0, everyReading: false };
-  const { requestId } = await askFor(net.buyer, { version: 2, slots, keywords: [] }, terms, 0);
+  const { requestId } = await saveRequestDraft(net.buyer, { version: 2, slots, keywords: [] }, terms, 0);
   await publishRequest(net.buyer, requestId);
   return requestId;
 }
@@ -162,7 +163,7 @@ describe('an offer of only what was asked', () => {
       ),
     );
     const all = [...decrypted, ...stored, ...(await transactions())];
-    const { seed } = await datasetNamed(owner, datasetId);
+    const { seed } = await requireDataset(owner, datasetId);
     const hashes = [datasetId, seed, ...(await lineageOf(owner, datasetId)).files].map((hex) => hex.slice(2));
     const secrets = [MARK, '.xlsx', ...hashes, ...hashes.map((hex) => Buffer.from(hex, 'hex'))];
     expect(secrets.filter((secret) => all.some((bytes) => bytes.includes(secret)))).toEqual([]);

@@ -8,7 +8,8 @@ import { z } from 'zod';
 import type { Hex } from '../../../core/base/bytes.ts';
 import { english } from '../../../core/base/sentence.ts';
 import type { Requirement } from '../../../core/proofs/conditions/words.ts';
-import { advanceBuying, askFor, publishRequest } from '../../../core/services/member/buying/purchases/purchases.ts';
+import { advanceBuying } from '../../../core/services/member/buying/purchases/purchases.ts';
+import { publishRequest, saveRequestDraft } from '../../../core/services/member/buying/requests/publish-request.ts';
 import { advanceTable, importTable } from '../../../core/services/member/data/datasets/tables.ts';
 import type { Participant } from '../../../core/services/member/home/participant.ts';
 import { openParticipant } from '../../../core/services/member/home/participant-home.ts';
@@ -39,7 +40,7 @@ const ids = {} as Record<'cool' | 'hot' | 'frozen' | 'mild' | 'warm' | 'forged' 
 
 async function drafted(words: Requirement, days: number): Promise<Hex> {
   const deadline = Number(await net.buyer.trade.timeSeconds()) + days * DAY;
-  return (await askFor(net.buyer, words, { price, deadline, exclusiveUntil: 0, everyReading: false }, 0)).requestId;
+  return (await saveRequestDraft(net.buyer, words, { price, deadline, exclusiveUntil: 0, everyReading: false }, 0)).requestId;
 }
 const published = async (words: Requirement, days: number) => (await publishRequest(net.buyer, await drafted(words, days))).requestId;
 

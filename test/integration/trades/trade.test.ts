@@ -32,21 +32,22 @@ import { leafHash, rootOver } from '../../../core/dataset/table/commitment.ts';
 import { previewHash } from '../../../core/dataset/table/preview.ts';
 import { FALSE_PREVIEW } from '../../../core/dataset/table/preview-shape.ts';
 import type { Requirement } from '../../../core/proofs/conditions/words.ts';
-import { advanceBuying, askFor, publishRequest, saveBought } from '../../../core/services/member/buying/purchases/purchases.ts';
+import { advanceBuying, saveBought } from '../../../core/services/member/buying/purchases/purchases.ts';
 import { originOf } from '../../../core/services/member/buying/received/origin.ts';
-import { datasetNamed } from '../../../core/services/member/data/datasets/datasets.ts';
+import { publishRequest, saveRequestDraft } from '../../../core/services/member/buying/requests/publish-request.ts';
+import { requireDataset } from '../../../core/services/member/data/datasets/datasets.ts';
 import { makePart, planPart } from '../../../core/services/member/data/datasets/parts.ts';
 import { advanceTable, importTable, proveReadings } from '../../../core/services/member/data/datasets/tables.ts';
 import { agreeToTerms, attachTerms } from '../../../core/services/member/data/terms-of-use.ts';
-import { offerGet } from '../../../core/services/member/history/trades/offer-views.ts';
+import { requireOfferView } from '../../../core/services/member/history/trades/offer-views.ts';
 import { exportPurchases } from '../../../core/services/member/history/trades/request-export.ts';
 import type { Participant } from '../../../core/services/member/home/participant.ts';
 import { readCatalogue, unlistDataset } from '../../../core/services/member/market/catalogue/entries.ts';
 import { previewHandlers } from '../../../core/services/member/market/previews/handlers.ts';
 import { ownPreview } from '../../../core/services/member/market/previews/previews.ts';
-import { viewOfOwn } from '../../../core/services/member/market/previews/views.ts';
+import { ownPreviewView } from '../../../core/services/member/market/previews/views.ts';
 import { feeHandlers } from '../../../core/services/member/membership/fees/handlers.ts';
-import { advanceSale, draftSale, saleNamed, takeBack } from '../../../core/services/member/selling/offers/offers.ts';
+import { advanceSale, draftSale, requireSale, takeBack } from '../../../core/services/member/selling/offers/offers.ts';
 import { planPreview } from '../../../core/services/member/selling/offers/preview-plan.ts';
 import type { Member } from '../../../core/services/member/work/member.ts';
 import { datasetDocument } from '../../../core/sharing/dataset-record.ts';
@@ -115,7 +116,7 @@ async function asked({ everyReading = true, days = 7, exclusiveDays = 0, require
   const now = Number(await buyer.trade.timeSeconds());
   const deadline = now + days * DAY;
   const terms = { price: String(PRICE), deadline, exclusiveUntil: exclusiveDays === 0 ? 0 : deadline + exclusiveDays * DAY, everyReading };
-  const { requestId } = await askFor(buyer, requirement, terms, 0);
+  const { requestId } = await saveRequestDraft(buyer, requirement, terms, 0);
   await publishRequest(buyer, requestId);
   return requestId;
 }
@@ -149,7 +150,7 @@ function encapsulated(context: Hex, identity?: string) {
 }
 
 async function headerOfAnother(): Promise<Header> {
-  const dataset = await datasetNamed(owner, datasetId);
+  const dataset = await requireDataset(owner, datasetId);
   if (dataset.state !== 'ready') throw new Error('the dataset must be ready');
   return decodeHeader(owner.engine, fromHex(dataset.header));
 }
@@ -164,7 +165,7 @@ async function withFalseFact(): Promise<Hex> {
   const id = await imported();
   const tables = await owner.tables;
   const hash = await loadPoseidon();
-  const honest = await tables.commitment(await datasetNamed(owner, id));
+  const honest = await tables.commitment(await requireDataset(owner, id));
   const columns = honest.columns.map((column) => {
     const changed = column.summary === null ? { ...column, facts: column.facts.with(5, 1_000_000n) } : column;
     return { ...changed, leaf: leafHash(changed, hash) };
@@ -220,8 +221,8 @@ async function recorded(
   const stopped = new AbortController();
   if (headerFor !== undefined) {
     const onState = ({ state }: { state: string }) => state === 'encrypted' && stopped.abort();
-    await advance(machine, await datasetNamed(owner, id), { signal: stopped.signal, onState }).catch(() => undefined); // stopped on purpose
-    const work = await datasetNamed(owner, id);
+    await advance(machine, await requireDataset(owner, id), { signal: stopped.signal, onState }).catch(() => undefined); // stopped on purpose
+    const work = await requireDataset(owner, id);
     if (!('context' in work)) throw new Error('the dataset must be encrypted');
     const { engine, documents } = owner;
     const other = await headerFor(work.context);
@@ -232,7 +233,7 @@ async function recorded(
       headerHash: hash,
     });
   }
-  await advance(machine, await datasetNamed(owner, id));
+  await advance(machine, await requireDataset(owner, id));
   return id;
 }
 
@@ -342,7 +343,7 @@ describe('a sale', () => {
     });
     expect(await codeOf(buyer.pkg.identityKey(keys, identity))).toBe('PKG_IDENTITY_NOT_OWNED');
     for (const proxy of buyer.proxies(keys)) expect(await codeOf(proxy.saleFragment(offerId))).toBe('PROXY_OFFER_NOT_SOLD');
-    const dataset = await datasetNamed(owner, datasetId);
+    const dataset = await requireDataset(owner, datasetId);
     if (dataset.state !== 'ready') throw new Error('the dataset must be ready');
     const { ownerIdentity } = decodeSourceContext(fromHex(dataset.context));
     expect(await codeOf(buyer.pkg.datasetKey(keys, ownerIdentity, offerId))).toBe('PKG_OFFER_NOT_YOURS');
@@ -352,7 +353,7 @@ describe('a sale', () => {
     const requestId = await asked({ days: 3 });
     const offerId = await offered(requestId);
     const member = { participant: owner, agenda: { view: () => undefined } } as unknown as Member;
-    const isTakenBack = async () => (await offerGet(member, String(offerId), {}, { isCommand: true })).sale?.isTakenBack;
+    const isTakenBack = async () => (await requireOfferView(member, String(offerId), {}, { isCommand: true })).sale?.isTakenBack;
     expect((await gains(() => takeBack(owner, String(offerId)))).owner).toBe(DEPOSIT);
     expect(await isTakenBack()).toBe(true);
     expect(await offered(requestId)).toBe(offerId);
@@ -641,7 +642,7 @@ describe('a preview', () => {
     const { offerId } = await draftSale(owner, await asked({ everyReading: false }), datasetId);
     const stopped = new AbortController();
     await codeOf(advanceSale(owner, offerId, { signal: stopped.signal, onState: () => stopped.abort() }));
-    const work = await saleNamed(owner, offerId);
+    const work = await requireSale(owner, offerId);
     if (work.state !== 'proved') throw new Error('the offer must be proved');
     const preview = { version: 1, level: 'rows', ...claim };
     await owner.documents.save(saleDocument(offerId), {
@@ -680,7 +681,7 @@ describe('a preview', () => {
 
   test.each<[string, (honest: string) => Promise<string>]>([
     ['one changed digit', async (honest) => honest.replace('"242"', '"243"')],
-    ['another dataset', async () => (await owner.tables).preview(await datasetNamed(owner, await imported()), 'rows', {})],
+    ['another dataset', async () => (await owner.tables).preview(await requireDataset(owner, await imported()), 'rows', {})],
   ])('with %s is refunded after an honest sale of the same dataset, and the buyer keeps the table', async (_, falsify) => {
     const shown = await falsify(await ownPreview(owner, datasetId, 'rows'));
     const offerId = await offeredAs({ hash: previewHash(shown) }, shown);
@@ -700,8 +701,8 @@ describe('a preview', () => {
     const minute = (count: number) => Date.UTC(2026, 0, 1, 0, count);
     const cut = { columns: [1], fromMs: minute(10), toMs: minute(110), rename: [{ column: 1, title: 'oven' }] };
     const { preview, together } = await planPreview(owner, { datasetId, cut, level: 'rows' });
-    const { work } = await makePart(owner, await planPart(owner, await datasetNamed(owner, datasetId), cut), {});
-    expect(viewOfOwn(await (await owner.tables).preview(work, 'rows', {}))).toEqual(preview);
+    const { work } = await makePart(owner, await planPart(owner, await requireDataset(owner, datasetId), cut), {});
+    expect(ownPreviewView(await (await owner.tables).preview(work, 'rows', {}))).toEqual(preview);
     expect(together).toMatchObject({ earlier: [{ level: 'rows' }], leftOut: 0 });
     const joined = together?.preview;
     expect([joined?.columns[1]?.title, joined?.columns[1]?.runs?.length, joined?.sample.length]).toEqual(['oven', 15 + 5, 15 + 5]);

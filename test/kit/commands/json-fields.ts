@@ -1,5 +1,7 @@
 /** Compares what a command printed with `--json` to its schema in core/cli/json-fields.ts. */
 import { z } from 'zod';
+import { commandLine } from '../../../core/cli/command-line.ts';
+import { fullName } from '../../../core/cli/command-names.ts';
 import { type CommandName, jsonFields } from '../../../core/cli/json-fields.ts';
 
 /** Returns the schema of the command's object or of its list. A command may have both. */
@@ -14,8 +16,7 @@ export function schemaOf(name: string, isList: boolean): z.ZodType {
  */
 export function requireDeclaredFields(args: readonly string[], output: string): void {
   const words = args.filter((word) => word !== '--json');
-  if (words[0] === 'requirement') words[0] = 'request';
-  const name = [3, 2, 1].map((count) => words.slice(0, count).join(' ')).find((candidate) => Object.hasOwn(jsonFields, candidate));
+  const name = nameOf(words);
   if (name === undefined || !args.includes('--json') || !/^[[{]/.test(output)) return;
   const isList = output.startsWith('[');
   const schema = schemaOf(name, isList);
@@ -42,4 +43,13 @@ function faultsOf(entry: object, schema: z.ZodType): string[] {
     if (issue.input !== undefined) return `${path.join('.')} is wrong (${issue.message})`;
     return 'error' in entry && path.length === 1 ? [] : `${path.join('.')} is missing`;
   });
+}
+
+const program = commandLine();
+
+/** Returns the name of the command that the words choose in any spelling, or undefined if they choose none that prints JSON. */
+function nameOf(words: readonly string[], command = program): string | undefined {
+  const below = command.commands.find((each) => [each.name(), ...each.aliases()].includes(words[0] ?? ''));
+  if (below !== undefined) return nameOf(words.slice(1), below);
+  return Object.hasOwn(jsonFields, fullName(command)) ? fullName(command) : undefined;
 }

@@ -12,7 +12,7 @@ import type { Timers } from '../../../core/base/ports.ts';
 import { english } from '../../../core/base/sentence.ts';
 import { startService } from '../../../core/services/launch/service-home.ts';
 import { createParticipant, openParticipant } from '../../../core/services/member/home/participant-home.ts';
-import { KeptProgram } from '../../../core/services/member/program/reopening-program.ts';
+import { ReopeningProgram } from '../../../core/services/member/program/reopening-program.ts';
 import type { Call, MemberEvents } from '../../../core/services/member/work/member.ts';
 import { networkIn } from '../../../core/services/network/renewal.ts';
 import { openNetworkOperator } from '../../../core/services/operator/operator.ts';
@@ -144,8 +144,9 @@ export async function startRestorableNetwork() {
           if (event === 'notice') notices.push(english((value as MemberEvents['notice']).title));
         },
       };
-      let program: KeptProgram | undefined;
-      const call: Call = (operation, request) => (program as KeptProgram).use((open) => open.call(operation, request, { isCommand: true }));
+      let program: ReopeningProgram | undefined;
+      const call: Call = (operation, request) =>
+        (program as ReopeningProgram).use((open) => open.call(operation, request, { isCommand: true }));
       const member = {
         home: place.home,
         applicationId,
@@ -157,7 +158,7 @@ export async function startRestorableNetwork() {
         restore: () => replaceFolder(`${place.home}.backup`, place.home),
         sentIn: (lost: readonly Transaction[]) => lost.filter(({ from }) => from?.toLowerCase() === address),
         async start(): Promise<void> {
-          program = new KeptProgram(place, host, new Map(), onFailure);
+          program = new ReopeningProgram(place, host, new Map(), onFailure);
           await program.open();
         },
         async stop(): Promise<void> {

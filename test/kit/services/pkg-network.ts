@@ -13,7 +13,7 @@ import { decodeMasterSecret, encodeMasterSecret, encodePublicParameters } from '
 import { publicParametersHash } from '../../../core/crypto/scheme-hashes.ts';
 import { accountDocument } from '../../../core/services/authority/account.ts';
 import { openAuthorityKeys } from '../../../core/services/authority/keys.ts';
-import { FollowedNetwork } from '../../../core/services/network/following.ts';
+import { FollowedNetwork } from '../../../core/services/network/followed-network.ts';
 import type { Documents } from '../../../core/sharing/documents.ts';
 import { type Network, readNetworkFile, signNetworkFile } from '../../../core/sharing/network-file.ts';
 import { operatorKey, paperNetwork } from '../networks/network-file.ts';

@@ -9,8 +9,8 @@ import type { JournalPlace } from '../../../core/adapters/journal/segment.ts';
 import type { SeriesSettings } from '../../../core/adapters/journal/series-register.ts';
 import { reasons } from '../../../core/adapters/journal/set-aside.ts';
 import { randomKey } from '../../../core/adapters/system/keyed-file.ts';
-import { Holding } from '../../../core/dataset/readings/holding.ts';
 import { type DecoderOptions, MessageDecoder } from '../../../core/dataset/readings/messages/decoder.ts';
+import { ValueHolder } from '../../../core/dataset/readings/value-holder.ts';
 import { messageOf, NOW } from './decoded.ts';
 
 /** Whole minutes, about an hour before the messages arrive. */
@@ -33,7 +33,7 @@ export function messageJournal(options: DecoderOptions & SeriesSettings = {}) {
   return {
     async send(topic: string, ...contents: unknown[]) {
       const batch = source.writer.batch();
-      const sink = new Holding().into(batch);
+      const sink = new ValueHolder().into(batch);
       for (const content of contents) source.decoder.decode({ ...messageOf(topic, content), arrivalMs: arrivalMs++ }, sink);
       await source.writer.store(batch);
     },

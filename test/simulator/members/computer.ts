@@ -11,7 +11,7 @@ import type { HealthView } from '../../../core/operations/health.ts';
 import { openForBackup, restoreBackup, saveBackup } from '../../../core/services/backup/backup.ts';
 import type { ParticipantConfig } from '../../../core/services/member/home/participant.ts';
 import { createParticipant } from '../../../core/services/member/home/participant-home.ts';
-import { KeptProgram, restored } from '../../../core/services/member/program/reopening-program.ts';
+import { ReopeningProgram, restored } from '../../../core/services/member/program/reopening-program.ts';
 import { runEnded } from '../../../core/services/member/program/run/messages.ts';
 import type { Call, Member, MemberEvents, MemberHost } from '../../../core/services/member/work/member.ts';
 import { proveByTrapdoor } from '../../bench/trapdoor.ts';
@@ -50,7 +50,7 @@ export class Computer {
   readonly #environment: Environment;
   readonly #config: ParticipantConfig;
   readonly #phrase: string;
-  #program: KeptProgram | undefined;
+  #program: ReopeningProgram | undefined;
 
   constructor(name: string, environment: Environment) {
     const random = seededRandom(`${environment.seed} ${name}`);
@@ -114,7 +114,7 @@ export class Computer {
         story.add(`${this.name} is notified: ${english(title)}. ${english(body)}`);
       },
     };
-    this.#program = new KeptProgram(this.#config, host, new Map(), (error) => story.addFault(`${this.name} cannot start: ${error}`));
+    this.#program = new ReopeningProgram(this.#config, host, new Map(), (error) => story.addFault(`${this.name} cannot start: ${error}`));
     await this.#program.open();
   }
 
@@ -153,7 +153,7 @@ export class Computer {
     return (await createParticipant({ ...this.#config, networkFile, phrase: this.#phrase })).participant;
   }
 
-  #running(): KeptProgram {
+  #running(): ReopeningProgram {
     if (this.#program === undefined) throw runEnded();
     return this.#program;
   }

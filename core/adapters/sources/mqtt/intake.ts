@@ -1,8 +1,9 @@
 /** Brings a broker's messages into the journal, and records the time between connections. No value holds beyond a connection's end. */
-import { Holding } from '../../../dataset/readings/holding.ts';
+
 import type { ChangeSink, Message } from '../../../dataset/readings/machine-readings.ts';
 import { MessageDecoder } from '../../../dataset/readings/messages/decoder.ts';
 import { SparkplugNodes } from '../../../dataset/readings/messages/sparkplug.ts';
+import { ValueHolder } from '../../../dataset/readings/value-holder.ts';
 import type { Batch } from '../../journal/batch.ts';
 import type { JournalWriter } from '../../journal/journal-writer.ts';
 import type { MachineSettings } from '../source-kind.ts';
@@ -17,7 +18,7 @@ export class Intake implements Receiver {
   readonly #picks: Picks;
   readonly #sparkplug = new SparkplugNodes(inflate);
   readonly #decoder: MessageDecoder;
-  readonly #holding = new Holding();
+  readonly #holding = new ValueHolder();
   #open: { readonly batch: Batch; readonly sink: ChangeSink } | null = null;
   /** After a failure it stays rejected until the connection ends, so nothing later is acknowledged either. */
   #stored = Promise.resolve();

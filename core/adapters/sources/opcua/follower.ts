@@ -6,8 +6,8 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { AttributeIds, type ClientSession, type DataValue } from 'node-opcua-client';
 import { AppError } from '../../../base/app-error.ts';
 import { say } from '../../../base/sentence.ts';
-import { Holding } from '../../../dataset/readings/holding.ts';
 import type { ChangeSink } from '../../../dataset/readings/machine-readings.ts';
+import { ValueHolder } from '../../../dataset/readings/value-holder.ts';
 import type { SourceContext } from '../source-kind.ts';
 import { connectionLost } from './failures.ts';
 import { type Followed, History } from './history.ts';
@@ -39,7 +39,7 @@ export class Follower {
   readonly #context: SourceContext;
   readonly #ticks: Ticks;
   readonly #marks: Marks;
-  readonly #holding = new Holding();
+  readonly #holding = new ValueHolder();
   readonly #history: History;
   readonly #subscriptions: Subscriptions<Live>;
   readonly #followed = new Map<Tick, Live>();

@@ -13,8 +13,8 @@ import {
 } from 'node-opcua-client';
 import { AppError, isAppError } from '../../../base/app-error.ts';
 import { say } from '../../../base/sentence.ts';
-import type { Holding } from '../../../dataset/readings/holding.ts';
 import { NS_PER_MS } from '../../../dataset/readings/readings.ts';
+import type { ValueHolder } from '../../../dataset/readings/value-holder.ts';
 import type { JournalWriter } from '../../journal/journal-writer.ts';
 import { connectionLost, statusIn } from './failures.ts';
 import { type Gap, isPlausible, type Mark, type Marks, nsOf, reach } from './marks.ts';
@@ -39,11 +39,11 @@ export interface Followed extends Variable {
 export class History {
   readonly #session: ClientSession;
   readonly #journal: JournalWriter;
-  readonly #holding: Holding;
+  readonly #holding: ValueHolder;
   readonly #marks: Marks;
   readonly #refused = new Map<string, AppError>();
 
-  constructor(session: ClientSession, journal: JournalWriter, holding: Holding, marks: Marks) {
+  constructor(session: ClientSession, journal: JournalWriter, holding: ValueHolder, marks: Marks) {
     this.#session = session;
     this.#journal = journal;
     this.#holding = holding;

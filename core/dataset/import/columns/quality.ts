@@ -1,6 +1,6 @@
 /** Finds the columns that mark values as good or bad, and says what their codes mean (docs/spec/import.md, "Quality"). */
 
-import { keyOf, type QualityRole, wordsOf } from '../../fields/keys.ts';
+import { keyOf, type QualityRole, splitKeyWords } from '../../fields/keys.ts';
 import { CLASSIC_BAD, CLASSIC_GOOD, CODE, isUaFailure, STATE, type Verdict, verdictOfFlag, verdictOfText } from '../../fields/quality.ts';
 import { titleWithoutUnit } from '../../units/titles.ts';
 import { columnNamed } from '../layout/layout.ts';
@@ -46,7 +46,7 @@ function roleOf(words: readonly string[]): QualityRole | null {
 
 /** Splits a name such as `Temp.Quality`, `QC_Temp` or `Status 2` into the role and the rest. */
 export function markIn(name: string): { readonly role: QualityRole; readonly word: string; readonly stem: string } | null {
-  const words = wordsOf(name);
+  const words = splitKeyWords(name);
   for (let length = Math.min(3, words.length); length > 0; length--) {
     const last = words.length - length;
     for (const at of [last, 0, ...(last > 0 && /\d$/.test(name) ? [last - 1] : [])]) {
@@ -105,7 +105,7 @@ function usualCode(quality: QualityColumn, counts: CodeCounts): string | null {
 /** Pairs each column that is named like a mark with the values that it describes. */
 function marksOf({ layout, time }: Table, values: readonly number[], chosen: readonly number[] | undefined): Mark[] {
   const { names, sample, units } = layout;
-  const titles = new Set(names.map((name) => wordsOf(name).join('')));
+  const titles = new Set(names.map((name) => splitKeyWords(name).join('')));
   const found = names.map((name, column) => markIn(name) ?? (units[column] !== '°F' ? affixIn(name, titles) : null));
   const mayMark = (column: number) =>
     found[column] !== null &&
@@ -115,7 +115,7 @@ function marksOf({ layout, time }: Table, values: readonly number[], chosen: rea
     !sample.some((cells) => /^-?\d*[.,]\d*[1-9]\d*$/.test(cells[column] ?? ''));
   const columns = chosen ?? [...names.keys()].filter(mayMark);
   if (columns.length === 0) return [];
-  const isId = (column: number) => values.length > 1 && /^(id|row|record)$/.test(wordsOf(names[column] ?? '').at(-1) ?? '');
+  const isId = (column: number) => values.length > 1 && /^(id|row|record)$/.test(splitKeyWords(names[column] ?? '').at(-1) ?? '');
   const others = values.filter((column) => !columns.includes(column));
   const has = (column: number, kind: string) => sample.some((cells) => classOf(cells[column] ?? '') === kind);
   const measured = others
@@ -146,7 +146,7 @@ function marksOf({ layout, time }: Table, values: readonly number[], chosen: rea
 
 /** Recognizes `F_Turb` or `Turb_cd` beside a column `Turb`. */
 function affixIn(name: string, titles: ReadonlySet<string>): ReturnType<typeof markIn> {
-  const words = wordsOf(name);
+  const words = splitKeyWords(name);
   for (const at of words.length > 1 ? [0, words.length - 1] : []) {
     const word = words[at] as string;
     const stem = words.toSpliced(at, 1).join('');
@@ -163,9 +163,9 @@ export function codeIn(cell = ''): string {
 
 /** Returns the stems by which a mark may refer to a column such as `Temp.Value (°C)`. */
 function spellingsOf(name: string): readonly string[] {
-  const words = wordsOf(titleWithoutUnit(name));
-  return [wordsOf(name), words, words.filter((word) => !keyOf(word).isValue && !/^(pv|cv|avg|mean|istwert)$/.test(word))].map((each) =>
-    each.join(''),
+  const words = splitKeyWords(titleWithoutUnit(name));
+  return [splitKeyWords(name), words, words.filter((word) => !keyOf(word).isValue && !/^(pv|cv|avg|mean|istwert)$/.test(word))].map(
+    (each) => each.join(''),
   );
 }
 

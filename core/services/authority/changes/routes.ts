@@ -10,7 +10,7 @@ import type { Hex } from '../../../base/bytes.ts';
 import { changeRequestSchema, type Proposal, rounds } from '../../../sharing/authorities/changes/document.ts';
 import { type ChangeProgress, changeProposalSchema } from '../../../sharing/authorities/changes/progress.ts';
 import { requireSignedBody } from '../../hosting/request-authentication.ts';
-import { FOLLOW_MS } from '../../network/following.ts';
+import { FOLLOW_MS } from '../../network/followed-network.ts';
 import type { Approvals } from '../approvals.ts';
 import type { AuthorityBase, AuthorityContext } from '../context.ts';
 import type { BackgroundTask } from '../server.ts';

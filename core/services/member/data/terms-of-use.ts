@@ -15,24 +15,24 @@ import { lineageDocument } from '../../../sharing/lineage.ts';
 import { resultsOf } from '../../../sharing/service-ports.ts';
 import { licenceOf, statedIn, termsHash, termsSchema } from '../../../sharing/trade/terms-of-use.ts';
 import type { LocalHome, TradingHome } from '../home/ports.ts';
-import { catalogueSources, leaveAtProxies } from '../home/storage-nodes.ts';
-import { datasetNamed } from './datasets/datasets.ts';
+import { catalogueSources, sendToProxies } from '../home/storage-nodes.ts';
+import { requireDataset } from './datasets/datasets.ts';
 
 const termsChoiceSchema = z.strictObject({ version: z.literal(1), terms: hexOfLength(32).nullable() });
-export const attachedDocument = documentFamily('terms-of-', termsChoiceSchema);
+export const attachedTermsDocument = documentFamily('terms-of-', termsChoiceSchema);
 const agreedDocument = documentFamily('terms-agreed-', termsChoiceSchema);
 const textDocument = documentFamily('terms-text-', termsSchema);
 
 /** Sets the terms for future offers of a dataset. Passing null removes them. Works offline. @throws AppError `TERMS_OF_USE_INVALID` */
 export async function attachTerms(participant: LocalHome, datasetId: Hex, typed: string | null): Promise<Hex | null> {
-  await requireTable(participant, datasetId);
-  const terms = await keepTerms(participant, typed);
-  await participant.documents.save(attachedDocument(datasetId), { version: 1, terms });
+  await requireVersion2Dataset(participant, datasetId);
+  const terms = await saveTerms(participant, typed);
+  await participant.documents.save(attachedTermsDocument(datasetId), { version: 1, terms });
   return terms;
 }
 
 /** Stores the text of an owner's terms, and returns its hash. @throws AppError `TERMS_OF_USE_INVALID` */
-export async function keepTerms(participant: LocalHome, typed: string | null): Promise<Hex | null> {
+export async function saveTerms(participant: LocalHome, typed: string | null): Promise<Hex | null> {
   // Text copied from a word processor can contain unusual line breaks and invisible characters, so normalize it.
   const text = typed
     ?.replace(/\r\n?|[\v\f\u2028\u2029]/g, '\n')
@@ -51,8 +51,8 @@ export async function keepTerms(participant: LocalHome, typed: string | null): P
  * Refuses a version 1 dataset. An offer uses a version 2 copy with another id, so the terms of the original would not apply to it.
  * @throws AppError `DATASET_OF_VERSION_1`
  */
-export async function requireTable(participant: LocalHome, datasetId: Hex): Promise<void> {
-  if ((await datasetNamed(participant, datasetId)).version === 2) return;
+export async function requireVersion2Dataset(participant: LocalHome, datasetId: Hex): Promise<void> {
+  if ((await requireDataset(participant, datasetId)).version === 2) return;
   throw new AppError('DATASET_OF_VERSION_1', {
     what: 'This dataset was imported with the first version of Vouchsafe.',
     consequence: 'It can have neither terms of use nor an entry in the catalogue.',
@@ -63,7 +63,7 @@ export async function requireTable(participant: LocalHome, datasetId: Hex): Prom
 /** A part has the current terms of its source, until its own are set or removed. */
 export async function termsOfDataset(participant: LocalHome, datasetId: Hex): Promise<Hex | null> {
   const { documents } = participant;
-  const own = await documents.load(attachedDocument(datasetId));
+  const own = await documents.load(attachedTermsDocument(datasetId));
   if (own !== undefined) return own.terms;
   const part = (await documents.load(lineageDocument(datasetId)))?.part;
   return part ? termsOfDataset(participant, part.sourceId) : null;
@@ -72,8 +72,8 @@ export async function termsOfDataset(participant: LocalHome, datasetId: Hex): Pr
 /** Gives a dataset the terms of the first predecessor whose terms were set or removed. */
 export async function inheritTerms({ documents }: LocalHome, datasetId: Hex, predecessors: readonly Hex[]): Promise<void> {
   for (const predecessor of predecessors) {
-    const choice = await documents.load(attachedDocument(predecessor));
-    if (choice !== undefined) return documents.save(attachedDocument(datasetId), choice);
+    const choice = await documents.load(attachedTermsDocument(predecessor));
+    if (choice !== undefined) return documents.save(attachedTermsDocument(datasetId), choice);
   }
 }
 
@@ -109,7 +109,7 @@ export async function termsText(participant: TradingHome, hash: Hex, pseudonymIn
 export async function leaveTerms(participant: TradingHome, pseudonymIndex: number, hash: Hex | null): Promise<void> {
   if (hash === null || licenceOf(hash) !== null) return;
   const text = await termsText(participant, hash, pseudonymIndex);
-  const failure = await leaveAtProxies(catalogueSources(participant, pseudonymIndex), (proxy) => proxy.putTerms(text));
+  const failure = await sendToProxies(catalogueSources(participant, pseudonymIndex), (proxy) => proxy.putTerms(text));
   if (failure !== undefined) throw failure;
 }
 

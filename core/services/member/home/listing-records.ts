@@ -21,12 +21,12 @@ const storedSchema = z.strictObject({
   sourceId: hexOfLength(32).exactOptional(),
   shares: z.array(shareSchema).exactOptional(),
 });
-export type KeptListing = z.infer<typeof storedSchema>;
+export type StoredListing = z.infer<typeof storedSchema>;
 
 export const listingDocument = documentFamily('listing-', storedSchema);
 
-export function keptListings(participant: LocalHome): Promise<KeptListing[]> {
+export function storedListings(participant: LocalHome): Promise<StoredListing[]> {
   return participant.records(listingDocument);
 }
 
-export const newestOf = ({ versions }: KeptListing): Listing => (versions.at(-1) as Version).listing;
+export const newestListing = ({ versions }: StoredListing): Listing => (versions.at(-1) as Version).listing;

@@ -2,7 +2,7 @@
 import type { LocalHome, ReadingHome } from './ports.ts';
 
 /** Creates a cache for one value of each open home. Inputs are compared by identity, and arrays by their items. */
-export function remembered<Value>() {
+export function memoized<Value>() {
   const cache = new WeakMap<LocalHome, { readonly inputs: readonly unknown[]; readonly value: Promise<Value> }>();
   return (participant: LocalHome, inputs: readonly unknown[], compute: () => Promise<Value>): Promise<Value> => {
     const last = cache.get(participant);
@@ -17,7 +17,7 @@ export function remembered<Value>() {
 }
 
 /** Creates a cache for the last `size` values of each open home, by key. */
-export function recent<Value>(size: number): (participant: LocalHome, key: string, compute: () => Promise<Value>) => Promise<Value> {
+export function memoizedByKey<Value>(size: number): (participant: LocalHome, key: string, compute: () => Promise<Value>) => Promise<Value> {
   const cache = new WeakMap<LocalHome, Map<string, Promise<Value>>>();
   return (participant, key, compute) => {
     const values = cache.get(participant) ?? new Map<string, Promise<Value>>();

@@ -21,7 +21,7 @@ export interface CatalogueSources {
 }
 
 /** Time limit for reading from one proxy, which could be slow on purpose. */
-export const READING_MS = 60_000;
+export const PROXY_READ_TIMEOUT_MS = 60_000;
 
 /** @throws AppError `NETWORK_NOT_UPGRADED` */
 export function catalogueSources(participant: TradingHome, pseudonymIndex: number): CatalogueSources {
@@ -33,7 +33,7 @@ export function catalogueSources(participant: TradingHome, pseudonymIndex: numbe
 }
 
 /** Sends a change to all proxies. Returns an error if fewer than `quorum` proxies accept the change. */
-export async function leaveAtProxies(
+export async function sendToProxies(
   { proxies, quorum }: CatalogueSources,
   send: (proxy: CatalogueProxy) => Promise<void>,
 ): Promise<AppError | undefined> {

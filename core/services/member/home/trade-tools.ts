@@ -5,6 +5,7 @@ import type { Hex } from '../../../base/bytes.ts';
 import type { CeremonyWatch } from '../../../sharing/ceremony.ts';
 import type { ChainCall } from '../../../sharing/chain.ts';
 import { holdersOf } from '../../../sharing/network-proxies.ts';
+import type { Guard } from '../../../sharing/outbox.ts';
 import type { TradeTools } from '../../../sharing/trade/tools.ts';
 import { transferOf, type Watch } from '../../../sharing/watch.ts';
 import type { TradingHome } from './ports.ts';
@@ -52,4 +53,11 @@ export function provingKeyOf({ place }: TradeTools, circuit: 'requirement' | 're
   const entry = place.market.circuits[circuit];
   assert(entry !== undefined, 'a market must have keys for both circuits');
   return entry.provingKey.sha256;
+}
+
+/** Returns tools whose outbox asks `guard` before it signs a call of `method`. */
+export function guarded(tools: TradeTools, method: 'publish' | 'buy', guard: Guard | undefined): TradeTools {
+  const perform: TradeTools['outbox']['perform'] = (name, account, call, signal) =>
+    tools.outbox.perform(name, account, call, signal, call.method === method ? guard : undefined);
+  return { ...tools, outbox: { ...tools.outbox, perform } };
 }

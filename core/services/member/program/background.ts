@@ -4,11 +4,11 @@ import { ClockWatch } from '../../../adapters/system/clock-watch.ts';
 import { say } from '../../../base/sentence.ts';
 import { checkClock } from '../../hosting/clock-jumps.ts';
 import type { Task } from '../../scheduler/task.ts';
-import { hasBacklog } from '../data/datasets/backlog.ts';
 import { unfinishedDeletions } from '../data/datasets/deletion-records.ts';
 import { scheduleNewKeys } from '../data/datasets/outdated-proofs.ts';
+import { hasBacklog } from '../data/datasets/restore-backlog.ts';
 import { maintainMembership } from '../membership/identity/renewal.ts';
-import { keepRoles } from '../membership/identity/roles.ts';
+import { maintainRoles } from '../membership/identity/roles.ts';
 import { watchConnection } from '../membership/network/connection-watch.ts';
 import { fetchRemaining } from '../recovery/restore/remaining.ts';
 import { aboutMembership, type Member } from '../work/member.ts';
@@ -35,7 +35,7 @@ export async function startBackgroundWork(member: Member): Promise<Task> {
   watchClock(member);
   watchConnection(member);
   maintainMembership(member);
-  keepRoles(member);
+  maintainRoles(member);
   return watchChain(member);
 }
 

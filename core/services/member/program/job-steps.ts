@@ -7,9 +7,10 @@ import { isServed } from '../../../sharing/trade/market.ts';
 import { saleDocument } from '../../../sharing/trade/offer-workflow.ts';
 import { requestDocument } from '../../../sharing/trade/request-workflow.ts';
 import { requireUpgraded } from '../../network/upgraded.ts';
-import { advanceBuying, boughtNamed, publishRequest } from '../buying/purchases/purchases.ts';
-import { datasetNamed } from '../data/datasets/datasets.ts';
-import { deletionOf } from '../data/datasets/deletion-records.ts';
+import { advanceBuying, loadPurchase } from '../buying/purchases/purchases.ts';
+import { publishRequest } from '../buying/requests/publish-request.ts';
+import { requireDataset } from '../data/datasets/datasets.ts';
+import { loadDeletion } from '../data/datasets/deletion-records.ts';
 import { advanceTable, proveReadings, tableOfDataset } from '../data/datasets/tables.ts';
 import type { Participant } from '../home/participant.ts';
 import type { ReadingHome } from '../home/ports.ts';
@@ -40,7 +41,7 @@ export async function resumeJob(member: Member, job: Job, caller: Attendant): Pr
 async function isObsolete(participant: ReadingHome, { kind, id }: Job, { code }: AppError): Promise<boolean> {
   // A listing removes an offer that has ended or that it takes back. Another task may have added the offer's job meanwhile.
   if (kind === 'offer') return code === 'OFFER_UNKNOWN';
-  const state = kind === 'purchase' ? (await boughtNamed(participant, id))?.state : undefined;
+  const state = kind === 'purchase' ? (await loadPurchase(participant, id))?.state : undefined;
   if (state !== 'found' && state !== 'bought') return false;
   // The file and key of a paid purchase are given out only for a time. Afterwards, the views show that its data is missing.
   const offer = await participant.trade.offer(BigInt(id));
@@ -56,7 +57,7 @@ async function advanceJob(member: Member, job: Job, caller: Attendant): Promise<
   const watch = watchFor(caller, kind);
   const { participant } = member;
   const { documents } = participant;
-  if (kind === 'dataset' && (await deletionOf(documents, id as Hex)) !== undefined) return done;
+  if (kind === 'dataset' && (await loadDeletion(documents, id as Hex)) !== undefined) return done;
   if (kind === 'dataset') return publishDataset(participant, job, watch, caller);
   if (kind === 'requirement') {
     // A draft of version 1 has no such document. It is published only when the user asks.
@@ -72,7 +73,7 @@ async function advanceJob(member: Member, job: Job, caller: Attendant): Promise<
 
   const waits = async (): Promise<Outcome> => ({ kind: 'waits', dueAt: caller.isCommand ? null : await deadlineOf(participant, id) });
   const sale = kind === 'offer' ? await documents.load(saleDocument(id)) : undefined;
-  if (sale !== undefined && (await deletionOf(documents, sale.datasetId)) !== undefined)
+  if (sale !== undefined && (await loadDeletion(documents, sale.datasetId)) !== undefined)
     return sale.state === 'ended' || (await withdrawSale(participant, sale, caller.signal)) ? done : waits();
   if (sale !== undefined && isDraft(sale) && (await breaksShare(participant, sale))) {
     const hasEnded = await withdrawSale(participant, sale, caller.signal);
@@ -98,12 +99,12 @@ function offerForShare(): AppError {
 
 /** Runs the job that records the dataset of an offer. If that job waits for the network, the offer waits with the same error. */
 async function recordFirst({ participant, agenda }: Member, datasetId: Hex, caller: Caller): Promise<void> {
-  const isReady = async () => (await datasetNamed(participant, datasetId)).state === 'ready';
+  const isReady = async () => (await requireDataset(participant, datasetId)).state === 'ready';
   if (await isReady()) return;
   const name = { kind: 'dataset', id: datasetId } as const;
   await agenda.attend(name, caller).finally(async () => {
     // A cancelled offer pauses this job. No list shows a feed's periods, so the user could not resume it.
-    if (caller.signal.aborted && agenda.view(name)?.entry.paused && (await datasetNamed(participant, datasetId)).ofFeed)
+    if (caller.signal.aborted && agenda.view(name)?.entry.paused && (await requireDataset(participant, datasetId)).ofFeed)
       await agenda.add(name);
   });
   const error = agenda.view(name)?.error;

@@ -13,7 +13,7 @@ import type { ViewerSubject } from '../../../operations/viewer.ts';
 import { faultText } from '../../hosting/link.ts';
 import { Scheduler } from '../../scheduler/scheduler.ts';
 import type { Task } from '../../scheduler/task.ts';
-import { backlogWarning, hasBacklog } from '../data/datasets/backlog.ts';
+import { backlogWarning, hasBacklog } from '../data/datasets/restore-backlog.ts';
 import type { WatchedFiles } from '../data/watched-folder/handlers.ts';
 import { removeObsoleteDocuments } from '../home/obsolete-documents.ts';
 import type { Participant } from '../home/participant.ts';

@@ -25,7 +25,7 @@ export async function restored(config: ParticipantConfig, options: RestoreOption
   return { report, hasPseudonyms: participant.pseudonyms.length > 0 };
 }
 
-export class KeptProgram {
+export class ReopeningProgram {
   readonly #config: HomeConfig;
   readonly #host: MemberHost;
   readonly #warnings: Member['warnings'];

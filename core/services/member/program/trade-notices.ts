@@ -11,7 +11,7 @@ import { isPast } from '../../../sharing/terms.ts';
 import type { TradeOffer } from '../../../sharing/trade/market.ts';
 import { pricedOffer } from '../history/trades/own-trades.ts';
 import { removeCopies } from '../market/requests/request-copies.ts';
-import { knownRequest, timeNow } from '../market/requests/views.ts';
+import { loadPublishedRequest, timeNow } from '../market/requests/views.ts';
 import { roleNames } from '../membership/identity/roles.ts';
 import { privateLabel } from '../membership/names/private-names.ts';
 import { bestMatch } from '../selling/offers/open-requests.ts';
@@ -128,7 +128,7 @@ export class Notices {
 
   async #noteRequest(member: Member, requestId: Hex): Promise<void> {
     if (await orderOf(member, requestId)) return;
-    const known = await knownRequest(member, requestId);
+    const known = await loadPublishedRequest(member, requestId);
     if (known === undefined || isEarlierMarket(member.participant.network, known.request.market)) return;
     const match = isPast(known.request.deadline, await timeNow(member)) ? null : await bestMatch(member, known);
     if (match === null) return;

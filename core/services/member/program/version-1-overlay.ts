@@ -11,10 +11,10 @@ import { version1Operations } from '../../../operations/version-1.ts';
 import type { Version1 } from '../../../version-1/index.ts';
 import type { CallContext } from '../../hosting/link.ts';
 import { requireUpgraded } from '../../network/upgraded.ts';
-import { askFor } from '../buying/purchases/purchases.ts';
 import { listReceived, withNote } from '../buying/received/handlers.ts';
 import { unknownRequirement } from '../buying/requests/handlers.ts';
-import { isAskedFor } from '../buying/requests/own-requests.ts';
+import { matchesRequestQuery } from '../buying/requests/own-requests.ts';
+import { saveRequestDraft } from '../buying/requests/publish-request.ts';
 import { listOffers } from '../history/trades/offer-list.ts';
 import { unknownOffer } from '../history/trades/offer-views.ts';
 import { listEarnings, listPayments } from '../history/trades/payments.ts';
@@ -87,7 +87,12 @@ function changedHandlers(member: Member, version1: Version1, own: OwnHandlers, v
       if (state === 'open' || state === 'closed' || words === null || pseudonym === undefined) return draft;
 
       const { price, deadline } = terms;
-      const { requestId } = await askFor(participant, words, { price, deadline, exclusiveUntil: 0, everyReading: true }, pseudonym.index);
+      const { requestId } = await saveRequestDraft(
+        participant,
+        words,
+        { price, deadline, exclusiveUntil: 0, everyReading: true },
+        pseudonym.index,
+      );
       await discard(request, context);
       return version2['requirement.continue']({ requestId }, context);
     },
@@ -142,7 +147,7 @@ function mergedLists(member: Member, { views }: Version1, version2: Version2Hand
 
 /** Appends the requests of version 1 to a page of version 2. */
 function followedBy(page: ResponseOf<'requirement.mine'>, all: readonly RequirementView[], request: RequestOf<'requirement.mine'>) {
-  const found = all.filter((view) => isAskedFor(request, view, () => requestTexts(view.requestId, view.words)));
+  const found = all.filter((view) => matchesRequestQuery(request, view, () => requestTexts(view.requestId, view.words)));
   const rest = { offset: Math.max(0, (request.offset ?? 0) - page.total), limit: (request.limit ?? Infinity) - page.items.length };
   return {
     items: [...page.items, ...pageOf(found, rest).items],

@@ -25,7 +25,7 @@ export interface Caller {
 }
 
 /** Returns the part of `progress` that a window may get. */
-export function progressShown({ step, fraction, detail }: Progress): ProgressView {
+export function describeProgress({ step, fraction, detail }: Progress): ProgressView {
   return { step, fraction, ...(detail === undefined ? {} : { detail }) };
 }
 

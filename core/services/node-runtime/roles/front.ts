@@ -9,8 +9,8 @@ import { frontListenOf, hostnameOf, LOOPBACK, type NodePlace } from '../../compa
 import { type Reached, storeReached } from '../../health/outside-reach.ts';
 import { certificatesIn } from '../../node/certificates.ts';
 import { frontFile, frontSchema } from '../../node/role-files.ts';
-import { keepService, type Stoppable, stopAll } from '../../scheduler/kept-service.ts';
 import { failureLog } from '../../scheduler/service-scheduler.ts';
+import { type Stoppable, stopAll, superviseService } from '../../scheduler/supervised-service.ts';
 import type { RoleContext } from './context.ts';
 
 const SYSTEMD_FD = 3;
@@ -26,7 +26,7 @@ export function startFrontRole(context: RoleContext): Promise<Stoppable> {
     hasStarted = true;
     return ports;
   };
-  return keepService({ name: 'front', log: context.log, world: context.scheduler.world, settings, start, mustStart: true });
+  return superviseService({ name: 'front', log: context.log, world: context.scheduler.world, settings, start, mustStart: true });
 }
 
 /** Returns a function that notes that `url` was reached. It stores the first request at once, and then one a minute. */

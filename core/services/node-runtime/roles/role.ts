@@ -4,8 +4,8 @@ import { HomeStore } from '../../../adapters/home/home-store.ts';
 import type { ServiceLog } from '../../../adapters/http/server/http-service.ts';
 import { fromHex, type Hex } from '../../../base/bytes.ts';
 import { serveBlockedTasks } from '../../company/blocked-tasks.ts';
-import { type Stoppable, stopAll } from '../../scheduler/kept-service.ts';
 import { ServiceScheduler, type ServiceWorld } from '../../scheduler/service-scheduler.ts';
+import { type Stoppable, stopAll } from '../../scheduler/supervised-service.ts';
 import type { RoleContext, RoleLaunch } from './context.ts';
 
 type RunningRole = Stoppable & Pick<RoleContext, 'services'>;

@@ -4,11 +4,11 @@ import { readNetworkFile } from '../../../sharing/network-file.ts';
 import { textIn } from '../../company/files.ts';
 import { readServiceDescription } from '../../hosting/service-description.ts';
 import { type Running, startOpened } from '../../launch/service-home.ts';
-import { keepService, type ServicePlan, type Stoppable, stopAll } from '../../scheduler/kept-service.ts';
+import { type ServicePlan, type Stoppable, stopAll, superviseService } from '../../scheduler/supervised-service.ts';
 import type { RoleContext } from './context.ts';
 
 export function startAuthority(context: RoleContext): Promise<Stoppable> {
-  return keepService(serviceIn(context, 'pkg'));
+  return superviseService(serviceIn(context, 'pkg'));
 }
 
 /** A storage node waits until the manager gives it a network file. */
@@ -21,7 +21,7 @@ export async function startStorage(context: RoleContext): Promise<Stoppable> {
       const file = await textIn(join(context.home, name, 'network.json'));
       return file && `${readNetworkFile(file).network.chain.genesisHash} ${own}`;
     };
-    kept.push(await keepService({ ...plan, settings }));
+    kept.push(await superviseService({ ...plan, settings }));
   }
   return { stop: () => stopAll(kept) };
 }

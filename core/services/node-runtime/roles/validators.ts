@@ -16,7 +16,7 @@ import { endpointHome, isAloneIn, isFounded, validatorHomes } from '../../compan
 import { confirmClock } from '../../hosting/clock-jumps.ts';
 import type { Running } from '../../launch/service-home.ts';
 import { serveLedgerCopies } from '../../node/ledger-copies.ts';
-import { keepService, POLL_MS, type Stoppable, stopAll } from '../../scheduler/kept-service.ts';
+import { POLL_MS, type Stoppable, stopAll, superviseService } from '../../scheduler/supervised-service.ts';
 import { companiesAgree } from './company-clocks.ts';
 import type { RoleContext } from './context.ts';
 import { serviceIn } from './services.ts';
@@ -138,7 +138,7 @@ class Validators {
   async #run(name: string): Promise<void> {
     this.#chains.set(name, await chainHashIn(join(this.#context.home, name)));
     this.#neededAtMs.set(name, this.#context.scheduler.world.clock.nowMs());
-    this.#kept.set(name, await keepService(serviceIn(this.#context, name)));
+    this.#kept.set(name, await superviseService(serviceIn(this.#context, name)));
   }
 
   async #end(name: string): Promise<void> {

@@ -21,7 +21,7 @@ import { type KnownBackup, knownBackups } from '../../authority/pkg/backups.ts';
 import { infoAt, ownDestination } from '../../company/authority-cards.ts';
 import { inOperatorHome, openOperatorKeys } from '../../company/operator-keys.ts';
 import { requireUpdatedValidators } from '../../founding/hand-over.ts';
-import { FOLLOW_MS } from '../../network/following.ts';
+import { FOLLOW_MS } from '../../network/followed-network.ts';
 import { trustIn } from '../../network/home-trust.ts';
 import { networkAt, networkIn, renewedNetwork } from '../../network/renewal.ts';
 import { requireUpgraded } from '../../network/upgraded.ts';

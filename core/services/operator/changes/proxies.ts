@@ -15,7 +15,7 @@ import type { DocumentLock } from '../../../crypto/sealed-document.ts';
 import { MARKETS_MAX, type Network, type SignedNetwork, type TradeMarket } from '../../../sharing/network-file.ts';
 import { proxiesOfAll } from '../../../sharing/network-proxies.ts';
 import { inOperatorHome, openOperatorKeys } from '../../company/operator-keys.ts';
-import { FOLLOW_MS } from '../../network/following.ts';
+import { FOLLOW_MS } from '../../network/followed-network.ts';
 import { trustIn } from '../../network/home-trust.ts';
 import { refuseChange, requireReachable } from '../../network/proxy-clients.ts';
 import { networkAt, renewedNetwork } from '../../network/renewal.ts';

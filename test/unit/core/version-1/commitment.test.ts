@@ -3,7 +3,7 @@
 import { beforeAll, describe, expect, test } from 'vitest';
 import { loadPoseidon } from '../../../../core/adapters/proving/poseidon.ts';
 import type { FieldHash } from '../../../../core/dataset/field.ts';
-import { type ColumnReader, columnLength, storedValues, viewOf, writeStored } from '../../../../core/version-1/canonical-column.ts';
+import { type ColumnReader, columnLength, dataViewOf, storedValues, writeStored } from '../../../../core/version-1/canonical-column.ts';
 import { type Commitment, commitDataset, type DatasetFacts } from '../../../../core/version-1/commitment.ts';
 import { SEGMENT_ROWS } from '../../../../core/version-1/constants.ts';
 import { type PromisedColumn, promisedColumns } from '../../../../core/version-1/schema.ts';
@@ -34,7 +34,7 @@ function readerOf(stored: readonly (readonly bigint[])[]): ColumnReader & { read
   const bytes = stored.map((values, position) => {
     const width = (columns[position] as PromisedColumn).width;
     const column = new Uint8Array(columnLength(width, values.length));
-    for (const [index, value] of values.entries()) writeStored(viewOf(column), width, index, value);
+    for (const [index, value] of values.entries()) writeStored(dataViewOf(column), width, index, value);
     return column;
   });
   const reads: [number, number, number][] = [];
@@ -100,7 +100,7 @@ test('the stored integers of a column are read back unchanged', () => {
   for (const [position, column] of promisedColumns(facts.schema).entries()) {
     const values = (cells[position] as bigint[]).slice(0, 20);
     const bytes = new Uint8Array(columnLength(column.width, 20));
-    for (const [index, value] of values.entries()) writeStored(viewOf(bytes), column.width, index, value);
+    for (const [index, value] of values.entries()) writeStored(dataViewOf(bytes), column.width, index, value);
     expect(storedValues(column.width, bytes)).toEqual(values);
   }
 });

@@ -6,7 +6,7 @@ import type { NetworkStatusView } from '../../../../core/operations/network.ts';
 import type { ProxyStorageView } from '../../../../core/operations/operator-views.ts';
 import { connectionOf } from '../../../../core/services/member/home/connection-rules.ts';
 import { accountIn, activityEntries } from '../../../../renderer/features/activity/activity-entries.ts';
-import { networkProblems, standingOf } from '../../../../renderer/features/network/network-health.ts';
+import { connectionStateOf, networkProblems } from '../../../../renderer/features/network/network-health.ts';
 import { operatorPlace } from '../../../../renderer/features/network/operator-paths.ts';
 import { isNearlyFull, storageShares } from '../../../../renderer/features/storage/storage-shares.ts';
 
@@ -106,11 +106,11 @@ describe('a network', () => {
   });
 
   test('is online only while every part has answered recently', () => {
-    expect(standingOf(status({}), 'current')).toBe('online');
-    expect([standingOf(undefined, 'current'), standingOf(status({}), 'unknown')]).toEqual([null, null]);
-    expect(standingOf(status(connected({ storage: part('unknown') })), 'current')).toBeNull();
-    expect(standingOf(status(connected({ authorities: part('down') })), 'current')).toBe('impaired');
-    expect(standingOf(status({}), 'offline')).toBe('offline');
+    expect(connectionStateOf(status({}), 'current')).toBe('online');
+    expect([connectionStateOf(undefined, 'current'), connectionStateOf(status({}), 'unknown')]).toEqual([null, null]);
+    expect(connectionStateOf(status(connected({ storage: part('unknown') })), 'current')).toBeNull();
+    expect(connectionStateOf(status(connected({ authorities: part('down') })), 'current')).toBe('impaired');
+    expect(connectionStateOf(status({}), 'offline')).toBe('offline');
   });
 });
 

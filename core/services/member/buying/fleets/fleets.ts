@@ -12,15 +12,15 @@ import type { Feature } from '../../work/feature.ts';
 import type { Handlers, Member } from '../../work/member.ts';
 import { cannotBuy } from '../orders/accepted-listing.ts';
 import { checkedPath, chooseDestination, fleetTable } from '../subscriptions/destination.ts';
-import { exportMachines, requireOutsideTables } from '../subscriptions/exporting.ts';
+import { exportMachines, requireOutsideTables } from '../subscriptions/export-deliveries.ts';
 import { type FleetRecord, type Machine, tableIdOf } from '../subscriptions/fleet-records.ts';
-import type { OpenSubscriptions } from '../subscriptions/subscriptions.ts';
-import { checkMachine, findByName, fleetNamed, machineNamed, readFeed, subscriptionsOf } from './machines.ts';
+import type { Subscriptions } from '../subscriptions/subscriptions.ts';
+import { checkMachine, findByName, readFeed, requireFleet, requireMachine, subscriptionsOf } from './machines.ts';
 import { type FleetContext, fleetSummaryView, fleetView, machineView } from './views.ts';
 
 export class Fleets implements Feature<'fleet.'> {
   readonly #member: Member;
-  readonly #subscriptions: OpenSubscriptions;
+  readonly #subscriptions: Subscriptions;
   readonly #context: FleetContext;
 
   constructor(context: FleetContext) {
@@ -46,14 +46,14 @@ export class Fleets implements Feature<'fleet.'> {
     'fleet.add': async (request) => machineView(this.#context, await this.#subscriptions.mutex(() => this.#add(request))),
     'fleet.remove': async (request, caller) => {
       // The machine's invitation would subscribe again later. Remove it before taking the mutex, for which it may be waiting.
-      await this.#context.invitations.leave(machineNamed(this.#require(request.name), request.machine).listingId, caller);
+      await this.#context.invitations.leave(requireMachine(this.#require(request.name), request.machine).listingId, caller);
       return this.#change(request.name, () => this.#remove(request, caller));
     },
     'fleet.into': (request) => this.#change(request.name, () => this.#changeTable(request)),
     'fleet.export': (request, caller) => {
       const fleet = this.#require(request.name);
       requireOutsideTables(this.#subscriptions.tables(), request.path);
-      const chosen = request.machines?.map((name) => machineNamed(fleet, name)) ?? fleet.machines;
+      const chosen = request.machines?.map((name) => requireMachine(fleet, name)) ?? fleet.machines;
       const machines = new Map(chosen.map((machine) => [machine.name, subscriptionsOf(this.#subscriptions, machine)]));
       return exportMachines(this.#member, fleet, machines, request, caller);
     },
@@ -67,7 +67,7 @@ export class Fleets implements Feature<'fleet.'> {
   };
 
   #require(name: string): FleetRecord {
-    return fleetNamed(this.#subscriptions, name);
+    return requireFleet(this.#subscriptions, name);
   }
 
   async #change(name: string, work: () => Promise<void>) {
@@ -122,7 +122,7 @@ export class Fleets implements Feature<'fleet.'> {
 
   async #remove(request: RequestOf<'fleet.remove'>, caller: CallContext): Promise<void> {
     const fleet = this.#require(request.name);
-    const machine = machineNamed(fleet, request.machine);
+    const machine = requireMachine(fleet, request.machine);
     let hasDeliveries = false;
     for (const subscription of subscriptionsOf(this.#subscriptions, machine)) {
       const { subscriptionId } = subscription;

@@ -16,26 +16,26 @@ import { targetOf } from '../subscriptions/destination.ts';
 import { type FleetRecord, listingsOf, type Machine, requireFit } from '../subscriptions/fleet-records.ts';
 import { holdsFeed } from '../subscriptions/snapshot.ts';
 import type { Subscription } from '../subscriptions/subscription.ts';
-import type { OpenSubscriptions } from '../subscriptions/subscriptions.ts';
+import type { Subscriptions } from '../subscriptions/subscriptions.ts';
 
 export function findByName<One extends { readonly name: string }>(all: readonly One[], typed: string): One | undefined {
   return all.find(({ name }) => folded(name) === folded(typed));
 }
 
-export function fleetNamed({ fleets }: OpenSubscriptions, name: string): FleetRecord {
+export function requireFleet({ fleets }: Subscriptions, name: string): FleetRecord {
   const found = findByName(fleets.all, name);
   if (found === undefined) throw cannotBuy('FLEET_UNKNOWN', say`You have no fleet "${name}".`);
   return found;
 }
 
-export function machineNamed(fleet: FleetRecord, name: string): Machine {
+export function requireMachine(fleet: FleetRecord, name: string): Machine {
   const found = findByName(fleet.machines, name);
   if (found === undefined) throw cannotBuy('MACHINE_UNKNOWN', say`The fleet "${fleet.name}" has no machine "${name}".`);
   return found;
 }
 
 /** Returns a machine's subscriptions, ordered from its current feed to its earliest, and newest first within a feed. */
-export function subscriptionsOf({ all }: OpenSubscriptions, machine: Machine): Subscription[] {
+export function subscriptionsOf({ all }: Subscriptions, machine: Machine): Subscription[] {
   return listingsOf(machine)
     .reverse()
     .flatMap((listingId) => all.filter((subscription) => subscription.listingId === listingId));
@@ -47,7 +47,7 @@ async function findActive(subscriptions: readonly Subscription[]): Promise<Subsc
 }
 
 /** Returns the version of a feed that this home buys, or otherwise the newest. A subscribed feed needs no link, even if it is unlisted. */
-export async function readFeed({ participant }: Member, { all }: OpenSubscriptions, idOrLink: string) {
+export async function readFeed({ participant }: Member, { all }: Subscriptions, idOrLink: string) {
   const wanted = listingNameIn(idOrLink)?.listingId;
   const subscribed = all.filter(({ listingId }) => listingId === wanted);
   const buying = await findActive(subscribed);
@@ -70,8 +70,8 @@ async function checkNameInTable({ participant }: Member, target: GrowingTarget):
 }
 
 /** Returns the machine to store, if its feed may join. @throws AppError `FEED_DOES_NOT_FIT`, `MACHINE_EXISTS`, `FLEET_FULL`, `LISTING_*` */
-export async function checkMachine(member: Member, subscriptions: OpenSubscriptions, request: RequestOf<'fleet.add'>) {
-  const fleet = fleetNamed(subscriptions, request.name);
+export async function checkMachine(member: Member, subscriptions: Subscriptions, request: RequestOf<'fleet.add'>) {
+  const fleet = requireFleet(subscriptions, request.name);
   const { listing, owner, subscribed, buying } = await readFeed(member, subscriptions, request.listing);
   const { listingId, title } = listing;
   const known = findByName(fleet.machines, request.machine);

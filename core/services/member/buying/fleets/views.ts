@@ -16,13 +16,13 @@ import type { FleetRecord, Machine } from '../subscriptions/fleet-records.ts';
 import { restingState, subscriptionSubject } from '../subscriptions/health.ts';
 import { holdsFeed, type Snapshot, stateOf } from '../subscriptions/snapshot.ts';
 import type { Subscription } from '../subscriptions/subscription.ts';
-import type { OpenSubscriptions } from '../subscriptions/subscriptions.ts';
-import { lastShownPeriod, settled } from '../subscriptions/views.ts';
+import type { Subscriptions } from '../subscriptions/subscriptions.ts';
+import { lastShownPeriod, settledSnapshot } from '../subscriptions/views.ts';
 import { subscriptionsOf } from './machines.ts';
 
 export interface FleetContext {
   readonly member: Member;
-  readonly subscriptions: OpenSubscriptions;
+  readonly subscriptions: Subscriptions;
   readonly invitations: Invitations;
 }
 
@@ -83,8 +83,9 @@ function summaryOf(fleet: FleetRecord, machines: readonly MachineTotals[]): Flee
 async function readMachine({ member, subscriptions }: FleetContext, machine: Machine) {
   const all = subscriptionsOf(subscriptions, machine);
   const resting = all.map((subscription) => restingState(member, subscription));
-  const readings: Awaited<ReturnType<typeof settled>>[] = [];
-  for (const [place, subscription] of all.entries()) readings.push(resting[place] ?? (await settled(subscription, { waits: false })));
+  const readings: Awaited<ReturnType<typeof settledSnapshot>>[] = [];
+  for (const [place, subscription] of all.entries())
+    readings.push(resting[place] ?? (await settledSnapshot(subscription, { waits: false })));
   const snapshots = readings.map(({ snapshot }) => snapshot);
   const error = readings.find(({ obstacle }) => obstacle !== null)?.obstacle;
   const gaps = new Map(snapshots.flatMap((snapshot) => [...snapshot.gaps]));

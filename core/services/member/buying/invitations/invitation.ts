@@ -40,11 +40,11 @@ import type { Orders } from '../orders/orders.ts';
 import { exportReceived } from '../purchases/purchases.ts';
 import { subscriptionSubject } from '../subscriptions/health.ts';
 import { stateOf } from '../subscriptions/snapshot.ts';
-import type { OpenSubscriptions } from '../subscriptions/subscriptions.ts';
+import type { Subscriptions } from '../subscriptions/subscriptions.ts';
 
 export interface Buying {
   readonly orders: Orders;
-  readonly subscriptions: OpenSubscriptions;
+  readonly subscriptions: Subscriptions;
 }
 
 interface Progress extends Partial<InvitationView>, Partial<Pick<PartnerFacts, 'offer' | 'refusal'>> {

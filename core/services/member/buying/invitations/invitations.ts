@@ -15,7 +15,7 @@ import { networkTextOf } from '../../home/person-home.ts';
 import { confirmationOf, type InvitationRecord, invitationDocument, invitationRecords } from '../../market/shares/accepted-invitations.ts';
 import { findShare, shareError } from '../../market/shares/lookup.ts';
 import { delegatesIn, predecessorsIn } from '../../membership/delegates/records.ts';
-import { rememberSender, unconfirmedNames } from '../../membership/names/private-names.ts';
+import { saveSenderName, unconfirmedNames } from '../../membership/names/private-names.ts';
 import type { Feature } from '../../work/feature.ts';
 import type { Handlers, Member } from '../../work/member.ts';
 import { type Buying, Invitation, isOver } from './invitation.ts';
@@ -130,7 +130,7 @@ export class Invitations implements Feature<'invitation.'> {
     };
 
     await this.#member.participant.membership.noteShares();
-    await rememberSender(this.#member.participant, share.owner, readInvitation(request.invitation).from ?? '');
+    await saveSenderName(this.#member.participant, share.owner, readInvitation(request.invitation).from ?? '');
     const invitation = known ?? new Invitation(this.#member, this.#buying, record);
     await invitation.task.mutex(() => this.#update(invitation, record, caller));
     this.#all = [...new Set([invitation, ...this.#all])].sort((left, right) => right.record.number - left.record.number);

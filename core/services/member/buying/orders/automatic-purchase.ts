@@ -11,10 +11,15 @@ import { type BoughtWork, type BuyingRule, boughtDocument } from '../../../../sh
 import type { ReadingHome } from '../../home/ports.ts';
 import type { Member } from '../../work/member.ts';
 import type { Caller } from '../../work/progress.ts';
-import { boughtNamed } from '../purchases/purchases.ts';
+import { loadPurchase } from '../purchases/purchases.ts';
 
 /** Returns a guard for signing. It calls `refusal` only once the index has every earlier transaction of the account (rule B9). */
-export function guardOf({ participant }: Member, account: Hex, signal: AbortSignal, refusal: () => Promise<LocalizedText | null>): Guard {
+export function signingGuard(
+  { participant }: Member,
+  account: Hex,
+  signal: AbortSignal,
+  refusal: () => Promise<LocalizedText | null>,
+): Guard {
   return async () => {
     const nonce = await finalNonce(participant.index, account, signal);
     const what = await refusal();
@@ -35,7 +40,7 @@ export function runPurchase({ agenda }: Member, offerId: string, caller: Caller,
 }
 
 /** Whether the data of a purchase has arrived and passed its check. */
-export function hasPassed(work: BoughtWork | undefined): boolean {
+export function hasPassedCheck(work: BoughtWork | undefined): boolean {
   return work?.state === 'received' || (work?.state === 'ended' && work.received);
 }
 
@@ -48,8 +53,8 @@ export async function isStillServed({ trade }: ReadingHome, offerId: string): Pr
 /** Receives a paid purchase that this home lacks: another computer bought it, or the judges have overruled the check here (rule B12). */
 export async function fetchPaid(member: Member, offerId: string, caller: Caller): Promise<void> {
   const { participant } = member;
-  const stored = () => boughtNamed(participant, offerId);
-  if (hasPassed(await stored()) || !(await isStillServed(participant, offerId))) return;
+  const stored = () => loadPurchase(participant, offerId);
+  if (hasPassedCheck(await stored()) || !(await isStillServed(participant, offerId))) return;
   await member.throttles.purchases(caller.signal, async () => {
     await saveUsedNonces(member, offerId, caller.signal);
     if ((await stored())?.state === 'refused') await runPurchase(member, offerId, caller);
@@ -70,8 +75,8 @@ async function saveUsedNonces({ participant: { index, trade, memory } }: Member,
 
 /** Returns why the home lacks the checked data of a paid purchase, or null if it has the data. */
 export async function whyAbsent(participant: ReadingHome, offerId: string): Promise<LocalizedText | null> {
-  const work = await boughtNamed(participant, offerId);
-  if (hasPassed(work)) return hasReceived(participant, offerId) ? null : say`The data of this purchase is deleted from this computer.`;
+  const work = await loadPurchase(participant, offerId);
+  if (hasPassedCheck(work)) return hasReceived(participant, offerId) ? null : say`The data of this purchase is deleted from this computer.`;
   if (work?.state === 'ended') return say`The judges found the data correct, but it fails its check here.`;
   return (await participant.index.reading(() => isStillServed(participant, offerId)))
     ? say`The data is not on this computer.`

@@ -20,9 +20,10 @@ import { privateLabel } from '../../membership/names/private-names.ts';
 import { otherPartner } from '../../work/health/rules.ts';
 import type { Member } from '../../work/member.ts';
 import type { Caller } from '../../work/progress.ts';
-import { boughtNamed, publishRequest } from '../purchases/purchases.ts';
-import { closeRequest } from '../requests/closing.ts';
-import { fetchPaid, guardOf, hasPassed, ignoreRefusal, runPurchase, whyAbsent } from './automatic-purchase.ts';
+import { loadPurchase } from '../purchases/purchases.ts';
+import { closeRequest } from '../requests/close-request.ts';
+import { publishRequest } from '../requests/publish-request.ts';
+import { fetchPaid, hasPassedCheck, ignoreRefusal, runPurchase, signingGuard, whyAbsent } from './automatic-purchase.ts';
 import { type OrderRecord, orderDocument, requestsOf } from './record.ts';
 import { draftSuccessor, hasRetiredNodes } from './successor.ts';
 
@@ -68,7 +69,8 @@ export class Order {
   async #reason(state: OrderView['state'], bought: IndexedOffer | undefined, open: IndexedOffer[]): Promise<LocalizedText | null> {
     const { participant } = this.#member;
     if (bought?.state === 'paid') return whyAbsent(participant, String(bought.offerId));
-    if (bought?.state === 'sold') return (await boughtNamed(participant, String(bought.offerId)))?.state === 'refused' ? failedCheck : null;
+    if (bought?.state === 'sold')
+      return (await loadPurchase(participant, String(bought.offerId)))?.state === 'refused' ? failedCheck : null;
     if (state !== 'waiting') return null;
     const refusals = open.filter(({ owner }) => owner === this.record.owner).map((offer) => refusalOfOrdered(offer, this.record));
     return refusals.find((message) => message !== null) ?? this.#whyWaiting();
@@ -145,14 +147,14 @@ export class Order {
         const isLost = isAppError(error) && LOST_OFFER.test(error.code);
         if (!isLost || !(await this.#moveToNewestMarket(caller))) throw error;
       });
-    const work = before.bought && (await boughtNamed(participant, String(before.bought.offerId)));
+    const work = before.bought && (await loadPurchase(participant, String(before.bought.offerId)));
     if (before.bought?.state === 'sold' && work?.state !== 'refused') await runPurchase(member, String(before.bought.offerId), caller);
 
     const { state, bought, openRequests } = await this.#read();
     if (bought?.state === 'paid' && !this.#isFetched) await fetchPaid(member, String(bought.offerId), caller);
     this.#isFetched = bought?.state === 'paid';
     if (state !== before.state) changed('orders', 'received');
-    if (state === 'paid' && before.state !== 'paid' && bought && hasPassed(await boughtNamed(participant, String(bought.offerId))))
+    if (state === 'paid' && before.state !== 'paid' && bought && hasPassedCheck(await loadPurchase(participant, String(bought.offerId))))
       await this.#announce(String(bought.offerId));
 
     const isRunning = state === 'waiting' || state === 'buying';
@@ -190,7 +192,7 @@ export class Order {
       if (bought !== undefined) return say`An offer for this order is bought already.`;
       return wanted?.offerId === offer.offerId && describedHash(wanted.answer, wanted.words) === described ? null : offerReplaced;
     };
-    const rule = (described: Hex) => guardOf(this.#member, offer.buyer, caller.signal, () => refusal(described))();
+    const rule = (described: Hex) => signingGuard(this.#member, offer.buyer, caller.signal, () => refusal(described))();
     await runPurchase(this.#member, String(offer.offerId), caller, rule).catch(ignoreRefusal);
   }
 

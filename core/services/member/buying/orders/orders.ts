@@ -15,9 +15,10 @@ import { claimFor } from '../../market/shares/accepted-invitations.ts';
 import type { Feature } from '../../work/feature.ts';
 import type { Handlers, Member } from '../../work/member.ts';
 import type { Caller } from '../../work/progress.ts';
-import { askFor, boughtNamed, unarchivedPurchases } from '../purchases/purchases.ts';
+import { loadPurchase, unarchivedPurchases } from '../purchases/purchases.ts';
+import { saveRequestDraft } from '../requests/publish-request.ts';
 import { agreeToListing, cannotBuy, readAcceptedListing, termsFor } from './accepted-listing.ts';
-import { hasPassed, isStillServed } from './automatic-purchase.ts';
+import { hasPassedCheck, isStillServed } from './automatic-purchase.ts';
 import { failedCheck, Order } from './order.ts';
 import { type OrderRecord, orderDocument, requestsOf } from './record.ts';
 
@@ -132,7 +133,7 @@ async function draftOrder({ participant }: Member, known: KnownListing, pseudony
   const buyer = participant.keysOf(pseudonymIndex).account.address;
   const words = orderWords(known, buyer, undefined, await claimFor(participant, listing, buyer));
   await agreeToListing(participant, listing);
-  const { requestId } = await askFor(participant, words, termsFor(listing, deadline), pseudonymIndex);
+  const { requestId } = await saveRequestDraft(participant, words, termsFor(listing, deadline), pseudonymIndex);
   return { version: 1, ...known, pseudonymIndex, requestId, deadline, isCancelled: false };
 }
 
@@ -159,7 +160,7 @@ async function adoptOrder(member: Member, link: string, newest: KnownListing, st
 async function isStillGood({ participant }: Member, offerId: string): Promise<boolean> {
   return offersAgain({
     hasData: hasReceived(participant, offerId),
-    wasReceived: hasPassed(await boughtNamed(participant, offerId)),
+    wasReceived: hasPassedCheck(await loadPurchase(participant, offerId)),
     isServed: await isStillServed(participant, offerId),
   });
 }

@@ -3,7 +3,7 @@
 import { ifWritable } from '../../../../adapters/system/atomic-file.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import { agreeToTerms } from '../../data/terms-of-use.ts';
-import { offerGet } from '../../history/trades/offer-views.ts';
+import { requireOfferView } from '../../history/trades/offer-views.ts';
 import type { Handlers, Member } from '../../work/member.ts';
 import type { Caller } from '../../work/progress.ts';
 import { noteOfferRead } from './offers-read.ts';
@@ -15,7 +15,7 @@ export function purchaseHandlers(member: Member): Handlers<'purchase.'> {
   const resume = async (offerId: string, decided: { readonly accept?: boolean; readonly confirm?: boolean }, caller: Caller) => {
     await member.agenda.attend({ kind: 'purchase', id: offerId }, caller, decided);
     member.changed('received');
-    return offerGet(member, offerId, { side: 'consumer' }, caller);
+    return requireOfferView(member, offerId, { side: 'consumer' }, caller);
   };
   return {
     'purchase.read': async ({ offers }) => {

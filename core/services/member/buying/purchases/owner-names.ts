@@ -7,7 +7,7 @@ import { nameEntrySchema } from '../../../../sharing/confirmed-name.ts';
 import { documentFamily } from '../../../../sharing/documents.ts';
 import type { LocalHome, TradingHome } from '../../home/ports.ts';
 import { requireOwnerName } from '../../membership/names/demands.ts';
-import { authorityCount, confirmedNames, nameViewOf } from '../../membership/names/directory.ts';
+import { authorityCount, confirmedNames, describeNameEntry } from '../../membership/names/directory.ts';
 
 const demandDocument = documentFamily('demanded-name-', z.strictObject({ version: z.literal(1), name: z.string() }));
 const nameDocument = documentFamily('owner-name-', z.strictObject({ version: z.literal(1), entry: nameEntrySchema, authorities: z.int() }));
@@ -25,16 +25,16 @@ export async function checkNameAtPayment(participant: TradingHome, offerId: stri
   const entry = await requireOwnerName(participant, owner, { named, ownerName: demand?.name });
   const document = nameDocument(offerId);
   if (entry !== undefined) await documents.save(document, { version: 1, entry, authorities: authorityCount(participant) });
-  else if ((await keptName(participant, offerId)) !== null) await documents.remove(document);
+  else if ((await nameAtPayment(participant, offerId)) !== null) await documents.remove(document);
 }
 
 /** Returns the owner's name at payment. A damaged record is only reported, so the buyer can still use the data. */
-export async function keptName(participant: LocalHome, offerId: string): Promise<ConfirmedNameView | null> {
+export async function nameAtPayment(participant: LocalHome, offerId: string): Promise<ConfirmedNameView | null> {
   const stored = await participant.record(nameDocument(offerId));
-  return stored === undefined ? null : nameViewOf(stored.entry, stored.authorities);
+  return stored === undefined ? null : describeNameEntry(stored.entry, stored.authorities);
 }
 
 /** Returns the name at payment, or otherwise the current one. Another computer may have paid. Works offline. */
 export async function nameOfPurchase(participant: TradingHome, offerId: string, owner: Hex): Promise<ConfirmedNameView | null> {
-  return (await keptName(participant, offerId)) ?? (await confirmedNames(participant, { addresses: [owner] }))[0] ?? null;
+  return (await nameAtPayment(participant, offerId)) ?? (await confirmedNames(participant, { addresses: [owner] }))[0] ?? null;
 }

@@ -1,25 +1,17 @@
-/** Implements a buyer's actions in a version 2 network: request, buy, receive, check and pay. Every action is safe to repeat. */
+/** Takes a buyer's purchase from the offer to the payment, and saves its data. Every step is safe to repeat. */
 
 import { existsSync } from 'node:fs';
 import { hasReceived } from '../../../../adapters/datasets/received-files.ts';
 import type { Exported, ExportTarget } from '../../../../adapters/export/export-table.ts';
 import { archivedDocuments } from '../../../../adapters/home/home-store.ts';
 import { loadPoseidon } from '../../../../adapters/proving/poseidon.ts';
-import { proveStatement } from '../../../../adapters/proving/prove-statement.ts';
 import { AppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import { say } from '../../../../base/sentence.ts';
 import { FALSE_PREVIEW } from '../../../../dataset/table/preview-shape.ts';
 import { type ColumnMapping, readPublishedMapping } from '../../../../proofs/conditions/column-mapping.ts';
-import { encodeSlots } from '../../../../proofs/conditions/encoding.ts';
-import { exampleFor } from '../../../../proofs/conditions/example.ts';
-import { tradeBinding } from '../../../../proofs/conditions/identifiers.ts';
-import { requirementStatement } from '../../../../proofs/conditions/statements.ts';
 import type { Requirement } from '../../../../proofs/conditions/words.ts';
-import { isEarlierMarket } from '../../../../sharing/authorities/split.ts';
-import { namesUnsupported } from '../../../../sharing/confirmed-name.ts';
 import { deliveryIn, FALSE_DELIVERY } from '../../../../sharing/listings/delivery.ts';
-import type { Guard } from '../../../../sharing/outbox.ts';
 import type { Offered } from '../../../../sharing/trade/as-requested.ts';
 import type { TradeOffer } from '../../../../sharing/trade/market.ts';
 import { requireFreeElsewhere } from '../../../../sharing/trade/markets.ts';
@@ -33,27 +25,15 @@ import {
   boughtMachine,
   unknownHere,
 } from '../../../../sharing/trade/purchase-workflow.ts';
-import {
-  draftRequest,
-  impossibleRequirement,
-  type RequestWork,
-  requestDocument,
-  requestMachine,
-  requirementOf,
-  type StoredTerms,
-} from '../../../../sharing/trade/request-workflow.ts';
 import { requireStatedPrice } from '../../../../sharing/trade/stated-price.ts';
 import { type Stated, statedIn } from '../../../../sharing/trade/terms-of-use.ts';
-import type { TradeTools } from '../../../../sharing/trade/tools.ts';
 import { supervision, transferOf, type Watch } from '../../../../sharing/watch.ts';
 import { advance } from '../../../../sharing/workflow.ts';
 import { requireAgreed } from '../../data/terms-of-use.ts';
-import type { Participant } from '../../home/participant.ts';
 import type { LocalHome, ReadingHome, TradingHome } from '../../home/ports.ts';
-import { provingKeyOf, tradeTools } from '../../home/trade-tools.ts';
+import { guarded, tradeTools } from '../../home/trade-tools.ts';
 import { isAsPreviewed } from '../../market/previews/previews.ts';
-import { marketOfRequest, requestNamed, requestOfPurchase } from '../../market/requests/published-requests.ts';
-import { requirementProblem } from '../../market/requests/requirement-check.ts';
+import { requestOfPurchase, requirePublishedRequest } from '../../market/requests/published-requests.ts';
 import { provedPositions, saveOrigin } from '../received/origin.ts';
 import { dropCiphertexts, isFinished } from './bought-ciphertexts.ts';
 import { isAsDelivered } from './delivery-check.ts';
@@ -61,73 +41,8 @@ import { deliveredPeriod } from './lost-payments.ts';
 import { requireOfferAsRead } from './offers-read.ts';
 import { checkNameAtPayment } from './owner-names.ts';
 
-/** Saves a draft of a request, without publishing it. @throws AppError `REQUIREMENT_*`, `TERMS_INVALID`, `IDENTITY_NOT_LIVE` */
-export async function askFor(
-  participant: Participant,
-  requirement: Requirement,
-  terms: StoredTerms,
-  pseudonymIndex: number,
-): Promise<RequestWork> {
-  if (requirement.named && participant.network.authorities === undefined) throw namesUnsupported();
-  const work = draftRequest(tradeTools(participant), participant.keysOf(pseudonymIndex), requirement, terms);
-  const problem = await requirementProblem(participant, requirement);
-  if (problem !== null) throw problem;
-  await participant.membership.requireLive(pseudonymIndex, 'consumer');
-  await participant.documents.save(requestDocument(work.requestId), work);
-  return work;
-}
-
-/** Returns one of the user's own requests. @throws AppError `REQUIREMENT_UNKNOWN` */
-export async function requireOwnRequest({ documents }: LocalHome, requestId: Hex): Promise<RequestWork> {
-  const work = await documents.load(requestDocument(requestId));
-  if (work === undefined) throw unknownHere('REQUIREMENT_UNKNOWN', say`request`, requestId);
-  return work;
-}
-
-/** Publishes a drafted request, together with a proof that its conditions can be met. @throws AppError `REQUIREMENT_UNKNOWN` */
-export async function publishRequest(participant: TradingHome, requestId: Hex, watch: Watch = {}): Promise<RequestWork> {
-  return publishDraft(participant, await requireOwnRequest(participant, requestId), watch);
-}
-
-/** With a `guard`, the request is stored only once it is published. Nothing can then resume the draft without the guard. */
-export async function publishDraft(participant: TradingHome, work: RequestWork, watch: Watch, guard?: Guard): Promise<RequestWork> {
-  const { requestId } = work;
-  // The request's id derives from a market's address, so publish on the market for which the request was drafted.
-  const tools = tradeTools(participant, watch, marketOfRequest(participant, work));
-  const prove = async () => {
-    const hash = await loadPoseidon();
-    const requirement = requirementOf(work);
-    const example = exampleFor(requirement, participant.random, hash);
-    if (example === null) throw impossibleRequirement();
-    const statement = requirementStatement(example, encodeSlots(requirement), [...requirement.slots.keys()], tradeBinding(requestId), hash);
-    return proveStatement(participant.prover, 'requirement', statement, { signal: watch.signal, key: provingKeyOf(tools, 'requirement') });
-  };
-
-  const machine = requestMachine(guarded(tools, 'publish', guard), prove);
-  const save = async (next: RequestWork) => (guard === undefined || next.state === 'published' ? machine.save(next) : undefined);
-  return advance({ ...machine, save }, work, { onState: ({ state }) => watch.onState?.(state) });
-}
-
-/** Returns tools whose outbox asks `guard` before it signs a call of `method`. */
-function guarded(tools: TradeTools, method: 'publish' | 'buy', guard: Guard | undefined): TradeTools {
-  const perform: TradeTools['outbox']['perform'] = (name, account, call, signal) =>
-    tools.outbox.perform(name, account, call, signal, call.method === method ? guard : undefined);
-  return { ...tools, outbox: { ...tools.outbox, perform } };
-}
-
-/** Whether a request is on a market from before the PKG was split into authorities, where it gets no more offers. Works offline. */
-export function isMarketClosed(participant: LocalHome, work: RequestWork): boolean {
-  const market = marketOfRequest(participant, work);
-  return market !== undefined && isEarlierMarket(participant.network, market);
-}
-
-/** Lists the user's own requests. */
-export function requests(participant: LocalHome): Promise<RequestWork[]> {
-  return participant.records(requestDocument);
-}
-
 /** An offer as a buyer sees it. */
-export interface OfferSeen extends TradeOffer, Stated {
+export interface DescribedOffer extends TradeOffer, Stated {
   /** The offered columns; null if the owner's description does not match the proof. */
   readonly answer: ColumnMapping | null;
   readonly described: Hex;
@@ -137,7 +52,7 @@ export interface OfferSeen extends TradeOffer, Stated {
 }
 
 /** Reads the description of an offer. `requirement` belongs to the offer's request. */
-export async function offerSeen({ trade }: ReadingHome, offer: TradeOffer, requirement: Requirement): Promise<OfferSeen> {
+export async function readDescribedOffer({ trade }: ReadingHome, offer: TradeOffer, requirement: Requirement): Promise<DescribedOffer> {
   const { words, answer: proved } = await trade.offerWords(offer.offerId);
   const stated = statedIn(words);
   const mapping = readPublishedMapping(words, requirement, proved, await loadPoseidon());
@@ -167,12 +82,12 @@ async function startPurchase(participant: ReadingHome, offerId: bigint): Promise
 }
 
 /** Returns the user's purchase of an offer, or undefined if there is none. */
-export function boughtNamed({ documents }: LocalHome, offerId: string): Promise<BoughtWork | undefined> {
+export function loadPurchase({ documents }: LocalHome, offerId: string): Promise<BoughtWork | undefined> {
   return documents.load(boughtDocument(offerId));
 }
 
 /** Lists all purchases, including the archived ones. This takes long for a subscriber. */
-export async function boughtOffers(participant: LocalHome): Promise<BoughtWork[]> {
+export async function loadAllPurchases(participant: LocalHome): Promise<BoughtWork[]> {
   const { prefix } = boughtDocument;
   const names = new Set([...(await participant.documents.list(prefix)), ...archivedDocuments(participant.home, prefix)]);
   return participant.records(boughtDocument, [...names].sort());
@@ -196,7 +111,7 @@ export async function advanceBuying(
 ): Promise<BoughtWork> {
   const work = await startPurchase(participant, offerId);
   const tables = await participant.tables;
-  const { request, requirement } = await requestNamed(participant, work.requestId);
+  const { request, requirement } = await requirePublishedRequest(participant, work.requestId);
   const { words, answer: proved } = await participant.trade.offerWords(offerId);
   const mapping = readPublishedMapping(words, requirement, proved, await loadPoseidon());
   // While the offer is open, the owner can still change the offer's description. So check the description on every attempt.
@@ -272,7 +187,7 @@ async function requireSameData(participant: ReadingHome, offerId: string, watch:
  * @throws AppError `PURCHASE_NOT_RECEIVED`
  */
 export async function checkReceived(participant: ReadingHome, offerId: string, watch: Watch = {}) {
-  const work = await boughtNamed(participant, offerId);
+  const work = await loadPurchase(participant, offerId);
   const tables = await participant.tables;
   const record = work && (await participant.chain.dataRecord(work.datasetId));
   if (record === undefined || record === null || !hasReceived(participant, offerId)) throw notReceived(offerId);
@@ -309,7 +224,7 @@ export async function exportReceived(
 }
 
 async function offeredIn(participant: ReadingHome, offerId: string): Promise<Offered> {
-  const work = await boughtNamed(participant, offerId);
+  const work = await loadPurchase(participant, offerId);
   const requirement = work && (await requestOfPurchase(participant, work.requestId)).requirement;
   const positions = requirement && (await provedPositions(participant, offerId, requirement));
   if (requirement && positions) return { requirement, positions };

@@ -12,7 +12,7 @@ import { whileOnline } from '../../../../sharing/while-online.ts';
 import type { LocalHome, ReadingHome } from '../../home/ports.ts';
 import { dropCiphertexts } from '../purchases/bought-ciphertexts.ts';
 import { noteDataDeleted } from '../purchases/lost-payments.ts';
-import { boughtNamed } from '../purchases/purchases.ts';
+import { loadPurchase } from '../purchases/purchases.ts';
 
 /** Deletes all data of an ended purchase. Safe to repeat. @throws AppError `PURCHASE_NOT_ENDED`, `PURCHASE_NOT_RECEIVED` */
 export async function deleteReceived(
@@ -48,7 +48,7 @@ export async function removeData(participant: LocalHome, offerIds: readonly stri
   archive.removeData(offerIds);
   for (const offerId of offerIds.filter((each) => !archive.has(each))) {
     // Lists cache the view of an ended purchase. Saving its unchanged document clears that cache.
-    const work = await boughtNamed(participant, offerId);
+    const work = await loadPurchase(participant, offerId);
     if (work !== undefined) await participant.documents.save(boughtDocument(offerId), work);
   }
 }
@@ -61,8 +61,8 @@ async function deletePeriodSummaries({ index, folders }: ReadingHome, offerId: s
 }
 
 /** Refuses deleted data with advice of its own, because it cannot be received again. @throws AppError `PURCHASE_NOT_RECEIVED` */
-export async function requireReceivedKept(participant: LocalHome, offerId: string): Promise<void> {
-  const work = await boughtNamed(participant, offerId);
+export async function requireNotDeleted(participant: LocalHome, offerId: string): Promise<void> {
+  const work = await loadPurchase(participant, offerId);
   if (work?.state !== 'ended' || !work.received || hasReceived(participant, offerId)) return;
   throw new AppError('PURCHASE_NOT_RECEIVED', {
     what: 'The data of this purchase is deleted from this computer.',

@@ -16,28 +16,28 @@ import type { Handlers, Member } from '../../work/member.ts';
 import { watchFor } from '../../work/progress.ts';
 import { orderDocument, requestsOf } from '../orders/record.ts';
 import { checkReceived, exportReceived, saveBought } from '../purchases/purchases.ts';
-import { requireReceivedKept } from './deletion.ts';
-import { type SavedFile, writeOriginNote } from './joined-note.ts';
+import { requireNotDeleted } from './deletion.ts';
 import { columnNotes, originOf } from './origin.ts';
+import { type SavedFile, writeOriginNote } from './origin-note.ts';
 
 export function receivedHandlers(member: Member): Omit<Handlers<'received.' | 'market.origin'>, 'received.delete'> {
   const { participant } = member;
   return {
     'received.list': (request) => listReceived(member, request),
     'received.check': async ({ offerId }, caller) => {
-      await requireReceivedKept(participant, offerId);
+      await requireNotDeleted(participant, offerId);
       const lines = await checkReceived(participant, offerId, watchFor(caller, 'check'));
       return { checks: lines.map((line) => ({ ...line, holds: line.local === line.chain })) };
     },
     'received.save': async (request, caller) => {
       const { offerId, path, keepsExisting = false } = request;
-      await requireReceivedKept(participant, offerId);
+      await requireNotDeleted(participant, offerId);
       const save = (target: string) => saveBought(participant, offerId, target, watchFor(caller, 'copy'));
       return withNote(member, request, { path, ...(await (keepsExisting ? save(path) : replacing(path, save))) });
     },
     'received.export': async (request, caller) => {
       const { offerId, path, format, asRequested = false, keepsExisting = false, forPrograms = false } = request;
-      await requireReceivedKept(participant, offerId);
+      await requireNotDeleted(participant, offerId);
       const target = { path, format, replaces: !keepsExisting, forPeople: !forPrograms, asRequested };
       const { bytes, description, notes } = await exportReceived(participant, offerId, target, watchFor(caller, 'copy'));
       return withNote(member, request, { path, bytes, description, notes: [...notes] });

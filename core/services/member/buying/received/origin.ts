@@ -73,7 +73,7 @@ export function saveOrigin(home: LocalHome, offerId: string, facts: Omit<StoredO
   return home.documents.save(originDocument(offerId), { version: 1, ...facts, receivedAtMs: home.clock.nowMs() });
 }
 
-export async function storedOrigin(participant: LocalHome, offerId: string): Promise<StoredOrigin | undefined> {
+export async function loadOrigin(participant: LocalHome, offerId: string): Promise<StoredOrigin | undefined> {
   return participant.record(originDocument(offerId));
 }
 

@@ -12,9 +12,9 @@ import { exportPurchases } from '../../history/trades/request-export.ts';
 import { requirementProblem } from '../../market/requests/requirement-check.ts';
 import { timeNow } from '../../market/requests/views.ts';
 import type { Handlers, Member } from '../../work/member.ts';
-import { askFor, requireOwnRequest } from '../purchases/purchases.ts';
-import { closeRequest } from './closing.ts';
+import { closeRequest } from './close-request.ts';
 import { listOwnRequests, loadOwnRequest, requestJob, requestView, storedRequestView } from './own-requests.ts';
+import { requireOwnRequest, saveRequestDraft } from './publish-request.ts';
 
 export function requestHandlers(member: Member) {
   const { participant } = member;
@@ -58,7 +58,12 @@ async function publish(member: Member, request: RequestOf<'requirement.publish'>
   // Text that was pasted into a form can contain invisible characters.
   const words = context.isCommand ? request.words : requirementWordsView.parse(request.words);
   const lacksCoins = request.draft === true && (await balanceOf(member, pseudonymIndex)) < BigInt(price);
-  const work = await askFor(participant, words, { price, deadline, exclusiveUntil, everyReading: !checkOnDelivery }, pseudonymIndex);
+  const work = await saveRequestDraft(
+    participant,
+    words,
+    { price, deadline, exclusiveUntil, everyReading: !checkOnDelivery },
+    pseudonymIndex,
+  );
   member.changed('requirements');
   return request.draft ? { ...storedRequestView(member, work, now), lacksCoins } : resume(member, work.requestId, context);
 }

@@ -8,21 +8,21 @@ import { orderIn } from '../../../../sharing/listings/order.ts';
 import { isPast } from '../../../../sharing/terms.ts';
 import { depositOf } from '../../../../sharing/trade/market.ts';
 import { type RequestWork, requestDocument, requirementOf } from '../../../../sharing/trade/request-workflow.ts';
-import { remembered, revisionsOf } from '../../home/memo.ts';
-import { orStored, requestNamed } from '../../market/requests/published-requests.ts';
-import { offerCount, timeNow, viewOfPublished } from '../../market/requests/views.ts';
+import { memoized, revisionsOf } from '../../home/memo.ts';
+import { orStoredIndex, requirePublishedRequest } from '../../market/requests/published-requests.ts';
+import { offerCount, publishedRequestView, timeNow } from '../../market/requests/views.ts';
 import { blockingErrorOf, type Member, whileOnline } from '../../work/member.ts';
-import { isMarketClosed, requests } from '../purchases/purchases.ts';
+import { isMarketClosed, requests } from './publish-request.ts';
 
 export const requestJob = (requestId: Hex) => ({ kind: 'requirement', id: requestId }) as const;
 
 /** A request in the list. `offers` counts the offers of an open request. */
 type OwnRow = { readonly work: RequestWork; readonly state: RequirementView['state']; readonly offers: number };
-const ownRows = remembered<{ readonly rows: readonly OwnRow[]; readonly open: number }>();
+const ownRows = memoized<{ readonly rows: readonly OwnRow[]; readonly open: number }>();
 const stateOrder = { drafted: 0, proved: 0, open: 1, closed: 2 } as const;
 
 /** Returns whether one of the user's requests passes the search and the filter of `requirement.mine`. */
-export function isAskedFor(
+export function matchesRequestQuery(
   { search, filter }: RequestOf<'requirement.mine'>,
   { state, offers }: Pick<RequirementView, 'state' | 'offers'>,
   texts: () => string[],
@@ -58,7 +58,7 @@ export async function listOwnRequests(member: Member, query: RequestOf<'requirem
     return { rows, open: rows.filter(({ state }) => state === 'open').length };
   });
 
-  const matching = rows.filter((row) => isAskedFor(query, row, () => requestTexts(row.work.requestId, requirementOf(row.work))));
+  const matching = rows.filter((row) => matchesRequestQuery(query, row, () => requestTexts(row.work.requestId, requirementOf(row.work))));
   const { items, total } = pageOf(matching, query);
   const views = items.map(({ work }) => (counted ? ownRequestView(member, work, now) : storedRequestView(member, work, now)));
   return { items: await Promise.all(views), total, all: rows.length, open };
@@ -74,7 +74,7 @@ export async function requestView(member: Member, requestId: Hex): Promise<Requi
   if (work !== undefined && work.state !== 'published') return storedRequestView(member, work, 0n);
   const now = await timeNow(member);
   return work === undefined
-    ? viewOfPublished(member, await requestNamed(member.participant, requestId), now)
+    ? publishedRequestView(member, await requirePublishedRequest(member.participant, requestId), now)
     : ownRequestView(member, work, now);
 }
 
@@ -82,10 +82,10 @@ async function ownRequestView(member: Member, work: RequestWork, now: bigint): P
   const { participant } = member;
   const stored = storedRequestView(member, work, now);
   if (work.state !== 'published') return stored;
-  const request = await whileOnline(() => orStored(participant, () => participant.trade.request(work.requestId)), null);
+  const request = await whileOnline(() => orStoredIndex(participant, () => participant.trade.request(work.requestId)), null);
   if (request === null) return stored;
   const { publishedInBlock, obstacle, words } = stored;
-  return { ...(await viewOfPublished(member, { request, requirement: words }, now)), publishedInBlock, obstacle };
+  return { ...(await publishedRequestView(member, { request, requirement: words }, now)), publishedInBlock, obstacle };
 }
 
 export function storedRequestView(member: Member, work: RequestWork, now: bigint): RequirementView {

@@ -7,7 +7,7 @@ import { createKeyedQueue } from '../../../../base/task-queue.ts';
 import type { TransferOptions } from '../../../../sharing/service-ports.ts';
 import { statedIn } from '../../../../sharing/trade/terms-of-use.ts';
 import type { LocalHome, ReadingHome } from '../../home/ports.ts';
-import { keptName } from '../purchases/owner-names.ts';
+import { nameAtPayment } from '../purchases/owner-names.ts';
 
 /** A CSV file is copied once for each batch. */
 const BATCH = 200;
@@ -47,6 +47,6 @@ async function describeDelivery(participant: ReadingHome, offerId: string, perio
   const record = offer && (await chain.dataRecord(offer.datasetId));
   assert(record !== null, 'a paid delivery must be recorded');
   const { terms } = statedIn((await trade.offerWords(BigInt(offerId))).words);
-  const ownerName = (await keptName(participant, offerId))?.name;
+  const ownerName = (await nameAtPayment(participant, offerId))?.name;
   return { offerId, period, root: toHex(toBigEndian(record.datasetRoot, 32)), terms, ownerName };
 }

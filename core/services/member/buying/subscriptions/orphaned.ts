@@ -13,8 +13,8 @@ import { readListing } from '../../market/catalogue/read-listings.ts';
 import { type DelegateRecord, delegatesIn, isFoundByRestore, ownAddresses } from '../../membership/delegates/records.ts';
 import { cannotBuy } from '../orders/accepted-listing.ts';
 import { Bookkeeper } from './bookkeeper.ts';
-import { periodsBought, subscriptionRequests } from './earlier-buyers.ts';
 import { type SubscriptionRecord, subscriptionDocument } from './record.ts';
+import { periodsBought, subscriptionRequests } from './repeat-purchases.ts';
 import { readRequested } from './versions.ts';
 
 interface Found {

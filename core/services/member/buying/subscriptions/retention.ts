@@ -14,7 +14,7 @@ import { PeriodSet } from '../../../../sharing/listings/period-set.ts';
 import { periodAt } from '../../../../sharing/listings/periods.ts';
 import type { Member } from '../../work/member.ts';
 import { isFinished } from '../purchases/bought-ciphertexts.ts';
-import { boughtNamed } from '../purchases/purchases.ts';
+import { loadPurchase } from '../purchases/purchases.ts';
 import { removeData } from '../received/deletion.ts';
 import { withTableLock } from './delivery-table.ts';
 import { targetOf } from './destination.ts';
@@ -67,7 +67,7 @@ async function expiredCopies({ participant }: Member, subscription: Subscription
   const delivered = books.paidOffersOf(subscribed.owner, subscribed.listingId);
   for (const { offerId, period } of books.unarchived) {
     if (period >= before || !delivered.has(offerId) || !hasReceived(participant, offerId)) continue;
-    if (isFinished(await boughtNamed(participant, offerId))) copies.push({ offerId, period });
+    if (isFinished(await loadPurchase(participant, offerId))) copies.push({ offerId, period });
   }
   const covered = periodsCovered(snapshot, copies);
   return copies.filter(({ period }) => covered.has(period));

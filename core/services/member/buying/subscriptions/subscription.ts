@@ -35,9 +35,10 @@ import { renewFirst } from '../../membership/identity/renewal.ts';
 import type { Member } from '../../work/member.ts';
 import type { Caller } from '../../work/progress.ts';
 import { agreeToListing, isRevoked, termsFor } from '../orders/accepted-listing.ts';
-import { guardOf, hasPassed, ignoreRefusal, runPurchase } from '../orders/automatic-purchase.ts';
+import { hasPassedCheck, ignoreRefusal, runPurchase, signingGuard } from '../orders/automatic-purchase.ts';
 import { judgesKnowDeliveries } from '../purchases/delivery-check.ts';
-import { boughtNamed, publishDraft } from '../purchases/purchases.ts';
+import { loadPurchase } from '../purchases/purchases.ts';
+import { publishDraft } from '../requests/publish-request.ts';
 import { Bookkeeper } from './bookkeeper.ts';
 import { Collector } from './collector.ts';
 import { Contents } from './contents.ts';
@@ -154,8 +155,8 @@ export class Subscription {
       const cleared = new Set(this.record.acknowledged);
       const refused = new Set<string>();
       for (const { offerId, state } of books.unpaidOf(this.record.subscriptionId)) {
-        const work = state === 'open' ? undefined : await boughtNamed(participant, offerId);
-        if (hasPassed(work)) cleared.add(offerId);
+        const work = state === 'open' ? undefined : await loadPurchase(participant, offerId);
+        if (hasPassedCheck(work)) cleared.add(offerId);
         else if (work?.state === 'refused') refused.add(offerId);
       }
 
@@ -250,7 +251,7 @@ export class Subscription {
     const terms = termsFor(listing, nextDeadline(snapshot));
     const draft = draftRequest(tradeTools(participant), participant.keysOf(pseudonymIndex), words, terms);
 
-    const guard = guardOf(this.#member, address, signal, async () => {
+    const guard = signingGuard(this.#member, address, signal, async () => {
       const now = await this.snapshot();
       const isDue = requestStep(now)?.kind === 'publish' && limitsOf(now).revision === limits.revision;
       return isDue && now.subscribed.version === listing.version ? null : say`The subscription has changed.`;
@@ -301,7 +302,7 @@ export class Subscription {
         remedy: 'The subscription goes on by itself afterwards.',
       });
 
-    const work = await boughtNamed(this.#member.participant, offerId);
+    const work = await loadPurchase(this.#member.participant, offerId);
     // An external chain can lose a purchase without a reconciliation. Buying would then do nothing, and the rounds would never pause.
     if (work?.state === 'ended' && work.outcome !== 'unsold') {
       const reason = say`This computer has bought this offer, but the chain shows it as open.`;
@@ -310,7 +311,7 @@ export class Subscription {
     }
 
     const rule = (described: Hex) =>
-      guardOf(this.#member, this.#account.address, caller.signal, async () => {
+      signingGuard(this.#member, this.#account.address, caller.signal, async () => {
         const now = await this.snapshot();
         const current = openOffers(now).find((open) => open.offerId === offerId);
         return current === undefined ? offerReplaced : refusal({ offer: current, described, judgesKnow }, now);

@@ -15,25 +15,25 @@ import type { Caller } from '../../work/progress.ts';
 import { agreeToListing, cannotBuy, readAcceptedListing } from '../orders/accepted-listing.ts';
 import { acceptVersion, changeLimits, requireNotStopped } from './changes.ts';
 import { budgetOf, firstPeriodOf, lastPeriodOf, requireDeadline } from './choices.ts';
+import { cleanupTask } from './cleanup-task.ts';
 import { chooseDestination, type FleetPlace, feedTable } from './destination.ts';
-import { buyersOf, requireNotBoughtBefore } from './earlier-buyers.ts';
-import { exportFeed, requireOutsideTables } from './exporting.ts';
+import { exportFeed, requireOutsideTables } from './export-deliveries.ts';
 import { FleetRecords, fleetDocument, requireFit } from './fleet-records.ts';
 import { subscriptionSubject } from './health.ts';
-import { cleanupTask } from './housekeeping.ts';
 import { findSubscriptions, foundViews, recordOfFound } from './orphaned.ts';
 import { type SubscriptionRecord, subscriptionDocument } from './record.ts';
+import { buyersOf, requireNotBoughtBefore } from './repeat-purchases.ts';
 import { failedDeliveries, holdsFeed } from './snapshot.ts';
 import { Subscription } from './subscription.ts';
 import { periodsView, refreshedView, subscriptionView } from './views.ts';
 
-export async function openSubscriptions(member: Member): Promise<OpenSubscriptions> {
+export async function openSubscriptions(member: Member): Promise<Subscriptions> {
   const { participant } = member;
   const records = await participant.records(subscriptionDocument);
-  return new OpenSubscriptions(member, records, new FleetRecords(participant.documents, await participant.records(fleetDocument)));
+  return new Subscriptions(member, records, new FleetRecords(participant.documents, await participant.records(fleetDocument)));
 }
 
-export class OpenSubscriptions implements Feature<'subscription.'> {
+export class Subscriptions implements Feature<'subscription.'> {
   /** Newest first. */
   readonly all: Subscription[];
   readonly fleets: FleetRecords;

@@ -12,7 +12,7 @@ import { linkOf } from '../../../../sharing/listings/link.ts';
 import type { Listing } from '../../../../sharing/listings/listing.ts';
 import { chainPrice } from '../../../../sharing/listings/order.ts';
 import type { TradingHome } from '../../home/ports.ts';
-import { readCalendar } from '../../market/catalogue/past-hours.ts';
+import { readCalendar } from '../../market/catalogue/read-calendar.ts';
 import { type KnownListing, readListing } from '../../market/catalogue/read-listings.ts';
 
 export class Versions {

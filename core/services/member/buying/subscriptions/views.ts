@@ -55,7 +55,7 @@ const noDetails = {
  * Takes a snapshot for a view. It waits briefly for a paid delivery to reach the table, so a script that sees "paid" finds its rows.
  * Without background work, it looks up which periods the table lacks instead.
  */
-export async function settled(subscription: Subscription, { waits = true } = {}) {
+export async function settledSnapshot(subscription: Subscription, { waits = true } = {}) {
   const snapshot = await subscription.snapshot();
   const { task, collector, record } = subscription;
   try {
@@ -71,7 +71,7 @@ export async function settled(subscription: Subscription, { waits = true } = {})
 
 export function subscriptionView(member: Member, subscription: Subscription, isBrief = false): Promise<SubscriptionView> {
   return member.participant.index.reading(async () => {
-    const { snapshot, obstacle } = await settled(subscription);
+    const { snapshot, obstacle } = await settledSnapshot(subscription);
     const { subscribed, books } = snapshot;
     const { subscriptionId, cadence, first } = subscribed;
     const { listing, owner, into, fleet } = subscription.record;
@@ -158,7 +158,7 @@ function versionView(listing: Listing) {
 /** Returns the periods that have ended, newest first. */
 export function periodsView(member: Member, subscription: Subscription, page: PageRequest): Promise<Page<DeliveryView>> {
   return member.participant.index.reading(async () => {
-    const { snapshot } = await settled(subscription);
+    const { snapshot } = await settledSnapshot(subscription);
     const periods = await periodPage(member, subscription, snapshot, page);
     await measure(subscription, snapshot, periods.items, page.withColumns === true);
     return periods;

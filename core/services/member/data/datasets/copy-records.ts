@@ -22,7 +22,7 @@ export function copiedDatasets(participant: LocalHome): Promise<Copied[]> {
 }
 
 /** Returns an empty record if the dataset was never copied. */
-export async function copiedOf({ documents }: LocalHome, datasetId: Hex): Promise<Copied> {
+export async function copyRecordOf({ documents }: LocalHome, datasetId: Hex): Promise<Copied> {
   return (await documents.load(copiedDocument(datasetId))) ?? { version: 1, datasetId, isOnSale: false, copyIds: [] };
 }
 

@@ -48,7 +48,7 @@ export async function datasetOverview(participant: LocalHome): Promise<Overview>
 }
 
 /** Loads a dataset by its id. @throws AppError `DATASET_UNKNOWN`, `DATASET_DELETED` */
-export async function datasetNamed({ documents }: LocalHome, datasetId: Hex): Promise<DatasetWork> {
+export async function requireDataset({ documents }: LocalHome, datasetId: Hex): Promise<DatasetWork> {
   await requireUndeleted(documents, datasetId);
   const work = await documents.load(datasetDocument(datasetId));
   if (work !== undefined) return work;
@@ -88,7 +88,7 @@ export async function isRemovable(participant: TradingHome, { state, datasetId }
 }
 
 async function requireUnrecorded(participant: TradingHome, datasetId: Hex): Promise<void> {
-  const work = await datasetNamed(participant, datasetId);
+  const work = await requireDataset(participant, datasetId);
   if (await isRemovable(participant, work)) return;
   const what = say`The dataset "${work.name}" is recorded on the chain, or is being recorded.`;
   const consequence = 'Nothing was removed. Without its files you could neither prove nor deliver it, and you could lose a deposit.';
@@ -98,7 +98,7 @@ async function requireUnrecorded(participant: TradingHome, datasetId: Hex): Prom
 
 /** Stores the owner's confirmation that the doubtful units of a dataset are right. @throws AppError `DATASET_UNKNOWN` */
 export async function confirmUnits(participant: LocalHome, datasetId: Hex): Promise<void> {
-  await datasetNamed(participant, datasetId);
+  await requireDataset(participant, datasetId);
   const tables = await participant.tables;
   if ((await tables.misreadUnits(datasetId)).length > 0) await tables.confirmUnits(datasetId);
 }

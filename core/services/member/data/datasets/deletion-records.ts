@@ -41,7 +41,7 @@ export function newDeletion(facts: Pick<Deletion, 'datasetId' | 'name' | 'pseudo
 }
 
 /** Returns the record of a dataset's deletion, or undefined if the owner has not deleted the dataset. */
-export async function deletionOf(documents: Documents, datasetId: Hex): Promise<Deletion | undefined> {
+export async function loadDeletion(documents: Documents, datasetId: Hex): Promise<Deletion | undefined> {
   const load = (state: Deletion['state']) => documents.load(deletionDocuments[state](datasetId));
   return (await load('deleting')) ?? load('deleted');
 }
@@ -77,18 +77,18 @@ export async function listDeletions(
     ({ datasetId, name, ofFeed }) => !ofFeed && datasetId === (query.datasetId ?? datasetId) && matches(query.search, name),
   );
   const { items, total } = pageOf(found, query);
-  return { items: items.map((deletion) => viewOfDeletion(deletion, blockingErrorOf(deletion.datasetId))), total };
+  return { items: items.map((deletion) => describeDeletion(deletion, blockingErrorOf(deletion.datasetId))), total };
 }
 
 /** @throws AppError `DATASET_DELETED` */
 export async function requireUndeleted(documents: Documents, datasetId: Hex): Promise<void> {
-  const deletion = await deletionOf(documents, datasetId);
+  const deletion = await loadDeletion(documents, datasetId);
   if (deletion === undefined) return;
   const what = say`You have deleted the dataset "${deletion.name}".`;
   const remedy = 'To use the data again, import its file as a new dataset.';
   throw new AppError('DATASET_DELETED', { what, consequence: 'Nothing was changed.', remedy }, { data: { datasetId } });
 }
 
-export function viewOfDeletion({ datasetId, name, askedAtMs, state, nodes }: Deletion, obstacle: DeletionView['obstacle']): DeletionView {
+export function describeDeletion({ datasetId, name, askedAtMs, state, nodes }: Deletion, obstacle: DeletionView['obstacle']): DeletionView {
   return { datasetId, name, askedAtMs, state, nodes: nodes.map(({ signingKey: _, ...node }) => node), obstacle };
 }

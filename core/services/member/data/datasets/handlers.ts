@@ -10,7 +10,7 @@ import { askedPeriod, crossesPeriod } from '../../../../proofs/conditions/asked-
 import { underSources } from '../../../../sharing/lineage.ts';
 import { saleDocument } from '../../../../sharing/trade/offer-workflow.ts';
 import { requireUpgraded } from '../../../network/upgraded.ts';
-import { requestNamed } from '../../market/requests/published-requests.ts';
+import { requirePublishedRequest } from '../../market/requests/published-requests.ts';
 import { contentsView, lossesOf } from '../../selling/offers/contents.ts';
 import { Matcher } from '../../selling/offers/matcher.ts';
 import { type Handlers, type Member, progressOf } from '../../work/member.ts';
@@ -23,7 +23,7 @@ import { storedHandlers } from './offline-handlers.ts';
 import { makePart, planPart } from './parts.ts';
 import { tableOfDataset } from './tables.ts';
 import { copyWithUnits } from './unit-copy.ts';
-import { datasetGet, datasetView } from './views.ts';
+import { datasetView, describeDatasetById } from './views.ts';
 
 const jobOf = (datasetId: Hex) => ({ kind: 'dataset', id: datasetId }) as const;
 
@@ -37,7 +37,7 @@ export function datasetHandlers(
     ...stored,
     'dataset.list': (request) => listDatasets(member, request),
     'dataset.summary': () => summarizeDatasets(member),
-    'dataset.get': ({ datasetId }) => datasetGet(member, datasetId as Hex),
+    'dataset.get': ({ datasetId }) => describeDatasetById(member, datasetId as Hex),
     'dataset.current': async ({ datasetId }, { signal }) => {
       requireUpgraded(participant);
       const work = await tableOfDataset(participant, datasetId as Hex, { signal });
@@ -45,7 +45,7 @@ export function datasetHandlers(
       return { datasetId: work.datasetId, state: work.state, name: work.name, misreadUnits };
     },
     'dataset.import': async (request, { signal, onProgress }) => {
-      const published = request.requestId === undefined ? undefined : await requestNamed(participant, request.requestId as Hex);
+      const published = request.requestId === undefined ? undefined : await requirePublishedRequest(participant, request.requestId as Hex);
       const watch = { signal, onTransfer: progressOf('import', onProgress) };
       const { work, report } = await importDataset(participant, request, watch, published?.requirement);
       member.changed('datasets');
@@ -62,7 +62,7 @@ export function datasetHandlers(
     'dataset.publish': ({ datasetId, prove = false }, caller) => publishDataset(member, datasetId as Hex, prove, caller),
     'dataset.pause': async ({ datasetId }) => {
       await member.agenda.pause(jobOf(datasetId as Hex));
-      return datasetGet(member, datasetId as Hex);
+      return describeDatasetById(member, datasetId as Hex);
     },
     'dataset.confirm-units': async ({ datasetId }) => {
       await confirmUnits(participant, datasetId as Hex);
@@ -134,14 +134,14 @@ async function cutDataset(member: Member, request: RequestOf<'dataset.cut'>, cal
   const columns = (await tables.document(work.datasetId)).columns.map(({ zone: _, ...column }) => column);
   const blankRows = await tables.cutBlankRows(planned.source.datasetId, cut);
   const report = { decisions: [], questions: [], losses: lossesOf(planned.plan, columns, blankRows), beyond: [], columns };
-  return { ...(await datasetGet(member, work.datasetId)), report, isNew };
+  return { ...(await describeDatasetById(member, work.datasetId)), report, isNew };
 }
 
 /** Copies a dataset. In the copy, columns without a unit get the unit that the request asks for. */
 async function copyForRequest(member: Member, datasetId: Hex, requestId: Hex, chosen?: readonly number[]): Promise<DatasetView> {
   const { participant } = member;
   requireUpgraded(participant);
-  const { requirement } = await requestNamed(participant, requestId);
+  const { requirement } = await requirePublishedRequest(participant, requestId);
   const source = await tableOfDataset(participant, datasetId);
   const known = await Matcher.of(participant).columnsOf(source);
   // If only a part can meet the conditions, the offer of that part checks them.
@@ -161,5 +161,5 @@ async function publishDataset(member: Member, datasetId: Hex, prove: boolean, ca
   requireUpgraded(participant);
   const work = await tableOfDataset(participant, datasetId, { signal: caller.signal });
   await agenda.attend(jobOf(work.datasetId), caller, prove ? { prove } : {});
-  return { ...(await datasetGet(member, work.datasetId)), ...(prove ? { engine: await participant.prover.engine() } : {}) };
+  return { ...(await describeDatasetById(member, work.datasetId)), ...(prove ? { engine: await participant.prover.engine() } : {}) };
 }

@@ -29,7 +29,7 @@ export async function importPresets(documents: Documents): Promise<readonly Pres
 }
 
 /** @throws AppError `PRESET_UNKNOWN` */
-export function presetNamed(presets: readonly Preset[], name: string): Preset {
+export function requirePreset(presets: readonly Preset[], name: string): Preset {
   const found = presets.find((preset) => preset.name === name);
   if (found !== undefined) return found;
   const what = say`There is no preset "${name}" in this home.`;
@@ -44,7 +44,7 @@ export function savePreset(documents: Documents, preset: Preset): Promise<void> 
 
 /** @throws AppError `PRESET_UNKNOWN` */
 export async function removePreset(documents: Documents, name: string): Promise<void> {
-  presetNamed(await importPresets(documents), name);
+  requirePreset(await importPresets(documents), name);
   await replacePreset(documents, name, []);
 }
 

@@ -5,7 +5,7 @@ import type { Hex } from '../../../../base/bytes.ts';
 import { mapConcurrently } from '../../../../base/task-queue.ts';
 import { datasetDocument } from '../../../../sharing/dataset-record.ts';
 import { type Lineage, lineageDocument, underSources } from '../../../../sharing/lineage.ts';
-import { remembered } from '../../home/memo.ts';
+import { memoized } from '../../home/memo.ts';
 import type { LocalHome } from '../../home/ports.ts';
 import { datasets, READS_AT_ONCE } from './datasets.ts';
 
@@ -48,12 +48,12 @@ export async function lineageOf(participant: LocalHome, datasetId: Hex): Promise
 }
 
 /** Stores the lineage of a dataset that has none yet. Call this function before the dataset's table is deleted. */
-export async function keepLineage(participant: LocalHome, datasetId: Hex): Promise<void> {
+export async function saveDerivedLineage(participant: LocalHome, datasetId: Hex): Promise<void> {
   const lineage = (await lineages(participant)).get(datasetId);
   if (lineage !== undefined) await saveLineage(participant, lineage);
 }
 
-const memoizedLineages = remembered<ReadonlyMap<Hex, Lineage>>();
+const memoizedLineages = memoized<ReadonlyMap<Hex, Lineage>>();
 
 /** Returns the lineage of all datasets, also of deleted ones. Returns the same map until a dataset changes. */
 export async function lineages(participant: LocalHome): Promise<ReadonlyMap<Hex, Lineage>> {

@@ -15,7 +15,7 @@ type Client = ReturnType<typeof proxyClients>[number];
 type NodeResponse = Pick<NodeDeletionView, 'state' | 'until' | 'error'>;
 
 /** Sends the order to the nodes that have not confirmed it, also to retired ones. Returns the state of every node. */
-export function askNodes(
+export function deleteAtNodes(
   participant: Participant,
   { datasetId, pseudonymIndex, nodes, asksAll }: Deletion,
   sent: NonNullable<Deletion['sent']>,

@@ -26,7 +26,7 @@ import { advance } from '../../../../sharing/workflow.ts';
 import type { Participant } from '../../home/participant.ts';
 import type { LocalHome, TradingHome } from '../../home/ports.ts';
 import { provingKeyOf, tradeTools } from '../../home/trade-tools.ts';
-import { datasetNamed } from './datasets.ts';
+import { requireDataset } from './datasets.ts';
 import { lineageOfTable, saveLineage } from './lineage.ts';
 
 interface TableChoice extends ImportChoices {
@@ -103,7 +103,7 @@ export const renewedDocument = documentFamily('renewed-', z.strictObject({ versi
  * Earlier trades keep using the version 1 dataset.
  */
 export async function tableOfDataset(participant: Participant, datasetId: Hex, watch: Watch = {}): Promise<DatasetWork> {
-  const work = await datasetNamed(participant, datasetId);
+  const work = await requireDataset(participant, datasetId);
   if (work.version === 2) return work;
 
   const { documents } = participant;
@@ -111,7 +111,7 @@ export async function tableOfDataset(participant: Participant, datasetId: Hex, w
   const renewed = await documents.load(document);
   // The owner may have deleted the copy, and kept the original.
   if (renewed !== undefined && (await hasDocument(documents, datasetDocument(renewed.datasetId))))
-    return datasetNamed(participant, renewed.datasetId);
+    return requireDataset(participant, renewed.datasetId);
 
   const file = (await (await participant.version1)?.views.dataset(datasetId))?.file;
   if (file === undefined) return work;
@@ -128,12 +128,12 @@ export async function advanceTable(participant: Participant, datasetId: Hex, wat
   const { clock, random, tools } = participant;
   const files = await participant.tables;
   const machine = datasetMachine({ ...tools, clock, random, files, transfer: transferOf(participant, watch) });
-  return advance(machine, await datasetNamed(participant, datasetId), supervision(watch));
+  return advance(machine, await requireDataset(participant, datasetId), supervision(watch));
 }
 
 /** Returns the dataset if it is ready to be offered. @throws AppError `DATASET_NOT_READY` */
-export async function readyTable(participant: LocalHome, datasetId: Hex): Promise<ReadyDataset> {
-  const work = await datasetNamed(participant, datasetId);
+export async function requireReadyDataset(participant: LocalHome, datasetId: Hex): Promise<ReadyDataset> {
+  const work = await requireDataset(participant, datasetId);
   if (work.state === 'ready' && work.version === 2) return work;
   throw new AppError('DATASET_NOT_READY', {
     what: say`The dataset "${work.name}" is not fully recorded yet.`,
@@ -157,7 +157,7 @@ export async function proveReadings(
 ): Promise<void> {
   const tools = tradeTools(participant, watch, market);
   const key = provingKeyOf(tools, 'readings');
-  const dataset = await readyTable(participant, datasetId);
+  const dataset = await requireReadyDataset(participant, datasetId);
   const tables = await participant.tables;
   const commitment = await tables.commitment(dataset, transferOf(participant, watch));
   const hash = await loadPoseidon();

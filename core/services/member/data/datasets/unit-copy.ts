@@ -11,7 +11,7 @@ import type { KnownColumn } from '../../../../proofs/conditions/trial.ts';
 import type { Requirement } from '../../../../proofs/conditions/words.ts';
 import { DATASET_NAME_LENGTH_MAX, type DatasetWork } from '../../../../sharing/dataset-record.ts';
 import type { LocalHome } from '../../home/ports.ts';
-import { attachedDocument, termsOfDataset } from '../terms-of-use.ts';
+import { attachedTermsDocument, termsOfDataset } from '../terms-of-use.ts';
 import { lineageOf } from './lineage.ts';
 import { addDataset, newDataset } from './tables.ts';
 
@@ -43,7 +43,7 @@ export async function copyWithUnits(
   await copyTable(folders.ownFiles(source.datasetId), folders.importedFiles(datasetId), columns);
   // Save the terms of use before the copy's own document. Otherwise a crash could leave a copy that is sold without the terms.
   const terms = await termsOfDataset(participant, source.datasetId);
-  if (terms !== null) await documents.save(attachedDocument(datasetId), { version: 1, terms });
+  if (terms !== null) await documents.save(attachedTermsDocument(datasetId), { version: 1, terms });
   await addDataset(participant, work, { ...(await lineageOf(participant, source.datasetId)), datasetId, part: null });
   return work;
 }

@@ -8,12 +8,12 @@ import { type DatasetWork, datasetDocument } from '../../../../sharing/dataset-r
 import { saleDocument } from '../../../../sharing/trade/offer-workflow.ts';
 import { tableColumnView } from '../../../data/column-view.ts';
 import { blockingErrorOf, type Member } from '../../work/member.ts';
-import { datasetNamed, isRemovable } from './datasets.ts';
+import { isRemovable, requireDataset } from './datasets.ts';
 import { knownParts } from './lineage.ts';
 
 /** @throws AppError `DATASET_UNKNOWN` */
-export async function datasetGet(member: Member, datasetId: Hex): Promise<DatasetView> {
-  const work = await datasetNamed(member.participant, datasetId);
+export async function describeDatasetById(member: Member, datasetId: Hex): Promise<DatasetView> {
+  const work = await requireDataset(member.participant, datasetId);
   const sales = await member.participant.records(saleDocument);
   return datasetView(member, work, sales.filter((sale) => sale.datasetId === datasetId).length);
 }

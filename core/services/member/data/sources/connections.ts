@@ -18,7 +18,7 @@ import { viewOfError } from '../../../hosting/link.ts';
 import type { Handlers } from '../../work/member.ts';
 import { accessAt } from './machine-access.ts';
 import { ownCertificate, ownCertificateView, saveCertificate } from './own-certificate.ts';
-import { type StoredAccess, type StoredSource, sourceNamed } from './stored-sources.ts';
+import { requireSource, type StoredAccess, type StoredSource } from './stored-sources.ts';
 
 const IDLE_MS = 10 * 60_000;
 /** Each connection is a process. A further one ends the connection that has been unused for longest. */
@@ -158,7 +158,7 @@ export class Connections {
 
   async #machineAt(to: RequestOf<'source.connect'>['to']): Promise<Machine> {
     if ('connectionId' in to) return this.#touch(to.connectionId);
-    if ('source' in to) return machineOf(await sourceNamed(this.#documents, to.source));
+    if ('source' in to) return machineOf(await requireSource(this.#documents, to.source));
     const kind = await kindAt(to.url);
     if (kind?.explore !== undefined) return { kind: kind.name, address: await kind.check({ address: to.url }), access: {} };
     const remedy = say`Give an address that begins with opc.tcp://, mqtts://, mqtt:// or wss://.`;

@@ -9,7 +9,7 @@ import { sourceDefaults } from '../../../../base/defaults.ts';
 import { say } from '../../../../base/sentence.ts';
 import type { RequestOf } from '../../../../operations/table.ts';
 import type { Documents } from '../../../../sharing/documents.ts';
-import { importPresets, presetNamed } from '../datasets/import-presets.ts';
+import { importPresets, requirePreset } from '../datasets/import-presets.ts';
 import { type Connections, isSameClient, type Machine, machineOf, newAddress } from './connections.ts';
 import { accessAt } from './machine-access.ts';
 import { type StoredMachine, type StoredSource, storedSources } from './stored-sources.ts';
@@ -42,7 +42,7 @@ export async function newSource(documents: Documents, request: RequestOf<'source
     throw choiceInvalid(say`A preset or a listener's certificate does not apply to this address.`, say`Leave it out.`);
   if (!found.explore && Object.values(choice).some((value) => value !== undefined))
     throw choiceInvalid(say`A login or a choice of values applies only to a broker or an OPC UA server.`, say`Leave it out.`);
-  if (preset !== undefined) presetNamed(await importPresets(documents), preset);
+  if (preset !== undefined) requirePreset(await importPresets(documents), preset);
 
   const address = await found.check({ address: url, tls });
   const machine = found.explore ? await machineWith({ kind, address, access: {} }, address, choice, connections) : undefined;

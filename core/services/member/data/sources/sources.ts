@@ -27,7 +27,7 @@ import { problemsOf, questionError, withRepairs } from './questions.ts';
 import { answersTo, type SoldColumn, withAnswers, withContinuation, withReset, withUse } from './series-choice.ts';
 import { changedSource, newSource, newToken, type SourceChange } from './source-choice.ts';
 import { healthFactsOf, sourceView } from './source-views.ts';
-import { placeOf, type StoredSource, saveSources, soldOf, sourceNamed, storedSources } from './stored-sources.ts';
+import { placeOf, requireSource, type StoredSource, saveSources, soldOf, storedSources } from './stored-sources.ts';
 
 const WATCH_MS = 5000;
 /** All feeds of a source share its report for this long. */
@@ -101,9 +101,9 @@ export class Sources implements Feature<OperationNames> {
         repaired: [series],
       })),
     'source.list': async () => Promise.all((await storedSources(this.#documents)).map((source) => this.#view(source))),
-    'source.get': async ({ name }) => this.#view(await sourceNamed(this.#documents, name)),
+    'source.get': async ({ name }) => this.#view(await requireSource(this.#documents, name)),
     'source.renewToken': async ({ name }) => {
-      const { token, tokenHash } = await newToken((await sourceNamed(this.#documents, name)).kind);
+      const { token, tokenHash } = await newToken((await requireSource(this.#documents, name)).kind);
       return { ...(await this.#view(await this.#change(name, (source) => ({ ...source, tokenHash })))), token };
     },
     'source.series': async ({ name, search, ...page }) => {
@@ -116,12 +116,12 @@ export class Sources implements Feature<OperationNames> {
 
   /** @throws AppError `SOURCE_UNKNOWN` */
   async journalOf(name: string): Promise<Journal> {
-    return this.#journal(await sourceNamed(this.#documents, name));
+    return this.#journal(await requireSource(this.#documents, name));
   }
 
   /** Says whether the source's readings arrive. @throws AppError `SOURCE_UNKNOWN` */
   async reportOf(name: string, nowMs: number): Promise<SourceReport> {
-    const source = await sourceNamed(this.#documents, name);
+    const source = await requireSource(this.#documents, name);
     const known = this.#reports.get(source.id);
     if (known !== undefined && Math.abs(nowMs - known.atMs) < REPORT_MS) return known.report;
     return this.#renewReport(source, this.#journal(source).contents(), nowMs);
@@ -212,7 +212,7 @@ export class Sources implements Feature<OperationNames> {
 
   #change(name: string, change: (source: StoredSource) => StoredSource | Promise<StoredSource>): Promise<StoredSource> {
     return this.#mutex(async () => {
-      const before = await sourceNamed(this.#documents, name);
+      const before = await requireSource(this.#documents, name);
       const after = await change(before);
       if (after === before) return after;
       await this.#save(after);
@@ -223,7 +223,7 @@ export class Sources implements Feature<OperationNames> {
 
   /** Saves new settings and restarts the source's process, which then tries a new login at once. */
   async #changeSettings(name: string, change: SourceChange): Promise<StoredSource> {
-    let source = await sourceNamed(this.#documents, name);
+    let source = await requireSource(this.#documents, name);
     try {
       if (source.machine === undefined) await this.#stop(source);
       const changed = await changedSource(this.#documents, source, change, this.#connections);
@@ -244,7 +244,7 @@ export class Sources implements Feature<OperationNames> {
     repair: (source: StoredSource, contents: JournalContents) => Promise<{ source: StoredSource; repaired: (string | null)[] }>,
   ): Promise<SourceView> {
     return this.#mutex(async () => {
-      const before = await sourceNamed(this.#documents, name);
+      const before = await requireSource(this.#documents, name);
       const { source, repaired } = await repair(before, await this.#journal(before).contents());
       await this.#save(source);
       // The process caches which sensor each name belongs to, so a repair restarts it. The answer `keep` repairs nothing.
@@ -269,7 +269,7 @@ export class Sources implements Feature<OperationNames> {
   }
 
   async #remove(name: string): Promise<Record<string, never>> {
-    const source = await sourceNamed(this.#documents, name);
+    const source = await requireSource(this.#documents, name);
     if (source.uses.length > 0)
       throw new AppError('SOURCE_IN_USE', {
         what: 'A feed uses this source.',
@@ -349,7 +349,7 @@ export class Sources implements Feature<OperationNames> {
     const running = this.#running.get(id);
     const pinned = running?.pinned;
     if (running === undefined || pinned === undefined) return;
-    const source = await sourceNamed(this.#documents, name);
+    const source = await requireSource(this.#documents, name);
     await this.#save({ ...source, machine: source.machine && { ...source.machine, ...pinnedChoice.parse(pinned) } });
     if (running.pinned === pinned) running.pinned = undefined;
     this.#member.changed('sources');

@@ -95,7 +95,7 @@ export function saveSources(documents: Documents, sources: readonly StoredSource
 }
 
 /** @throws AppError `SOURCE_UNKNOWN` */
-export async function sourceNamed(documents: Documents, name: string): Promise<StoredSource> {
+export async function requireSource(documents: Documents, name: string): Promise<StoredSource> {
   const found = (await storedSources(documents)).find((source) => source.name === name);
   if (found !== undefined) return found;
   const what = say`There is no source "${name}".`;

@@ -8,27 +8,27 @@ import { AppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import type { RequestOf, ResponseOf } from '../../../../operations/table.ts';
 import type { ViewerSubject } from '../../../../operations/viewer.ts';
-import { fleetNamed, machineNamed, subscriptionsOf } from '../../buying/fleets/machines.ts';
+import { requireFleet, requireMachine, subscriptionsOf } from '../../buying/fleets/machines.ts';
 import { machineViewer } from '../../buying/fleets/viewer.ts';
-import { requireReceivedKept } from '../../buying/received/deletion.ts';
-import { requireOutsideTables } from '../../buying/subscriptions/exporting.ts';
+import { requireNotDeleted } from '../../buying/received/deletion.ts';
+import { requireOutsideTables } from '../../buying/subscriptions/export-deliveries.ts';
 import type { Subscription } from '../../buying/subscriptions/subscription.ts';
-import type { OpenSubscriptions } from '../../buying/subscriptions/subscriptions.ts';
+import type { Subscriptions } from '../../buying/subscriptions/subscriptions.ts';
 import { cachedViewer, subscriptionPeriod, subscriptionPeriods, subscriptionViewer } from '../../buying/subscriptions/viewer.ts';
-import { settled } from '../../buying/subscriptions/views.ts';
+import { settledSnapshot } from '../../buying/subscriptions/views.ts';
 import type { LocalHome } from '../../home/ports.ts';
 import type { OpenFeeds } from '../../selling/feeds/feeds.ts';
 import { feedPeriod, feedPeriods, feedViewer } from '../../selling/feeds/viewer.ts';
 import type { Feature } from '../../work/feature.ts';
 import { type Member, progressOf } from '../../work/member.ts';
 import type { Caller } from '../../work/progress.ts';
-import { datasetNamed } from '../datasets/datasets.ts';
+import { requireDataset } from '../datasets/datasets.ts';
 import type { Sources } from '../sources/sources.ts';
 
 interface Features {
   sources(): Promise<Sources>;
   feeds(): Promise<OpenFeeds>;
-  subscriptions(): Promise<OpenSubscriptions>;
+  subscriptions(): Promise<Subscriptions>;
 }
 
 const PREPARE_MS = { first: 60_000, every: 6 * 3_600_000 };
@@ -52,12 +52,12 @@ export function openViewer(member: Member, features: Features): Feature<'viewer.
       return cachedViewer(participant, subscription, [viewed], () => subscriptionViewer(participant, viewed));
     }
 
-    const fleet = fleetNamed(subscriptions, id);
+    const fleet = requireFleet(subscriptions, id);
     if (subject.machine === undefined) return machineViewer(participant, fleet, []);
-    const machine = machineNamed(fleet, subject.machine);
+    const machine = requireMachine(fleet, subject.machine);
     const withSnapshot = async (subscription: Subscription) => ({
       subscription,
-      snapshot: isFresh ? (await settled(subscription, { waits: false })).snapshot : await lastSnapshot(subscription),
+      snapshot: isFresh ? (await settledSnapshot(subscription, { waits: false })).snapshot : await lastSnapshot(subscription),
     });
     const viewed = await Promise.all(subscriptionsOf(subscriptions, machine).map(withSnapshot));
     return cachedViewer(participant, machine, viewed, () => machineViewer(participant, fleet, viewed));
@@ -115,9 +115,9 @@ export function openViewer(member: Member, features: Features): Feature<'viewer.
 
 /** @throws AppError `DATASET_UNKNOWN`, `DATASET_DELETED`, `PURCHASE_NOT_RECEIVED` */
 async function folderOf(participant: LocalHome, { kind, id }: ViewerSubject): Promise<KeyedFolder> {
-  if (kind === 'dataset') return participant.folders.ownFiles((await datasetNamed(participant, id as Hex)).datasetId);
+  if (kind === 'dataset') return participant.folders.ownFiles((await requireDataset(participant, id as Hex)).datasetId);
   if (hasReceived(participant, id)) return participant.folders.receivedFiles(id);
-  await requireReceivedKept(participant, id);
+  await requireNotDeleted(participant, id);
   throw new AppError('PURCHASE_NOT_RECEIVED', {
     what: 'This computer has received no data for this offer.',
     consequence: 'Nothing was read.',

@@ -17,8 +17,8 @@ import { isNamedAsData } from '../../../../dataset/import/formats/file-names.ts'
 import { singleDocument } from '../../../../sharing/documents.ts';
 import { hexOfLength } from '../../../../sharing/enrolment.ts';
 import type { Participant } from '../../home/participant.ts';
-import { requireNoBacklog } from '../datasets/backlog.ts';
 import { importPresets } from '../datasets/import-presets.ts';
+import { requireNoBacklog } from '../datasets/restore-backlog.ts';
 import { type FileDataset, fileDatasets } from '../datasets/shared-rows.ts';
 import { adoptWatched, type FolderFile, importWatched, resumeWatched, waitingCodes } from './watched-imports.ts';
 

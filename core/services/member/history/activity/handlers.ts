@@ -15,9 +15,9 @@ import { orderIn } from '../../../../sharing/listings/order.ts';
 import { depositOf } from '../../../../sharing/trade/market.ts';
 import { clipped } from '../../../data/column-view.ts';
 import { sourceOfCopy } from '../../data/datasets/copy-records.ts';
-import { deletionOf } from '../../data/datasets/deletion-records.ts';
-import { orStored } from '../../market/requests/published-requests.ts';
-import { knownRequest } from '../../market/requests/views.ts';
+import { loadDeletion } from '../../data/datasets/deletion-records.ts';
+import { orStoredIndex } from '../../market/requests/published-requests.ts';
+import { loadPublishedRequest } from '../../market/requests/views.ts';
 import { ownAddresses } from '../../membership/delegates/records.ts';
 import { searchedNames } from '../../membership/names/searched-names.ts';
 import type { Handlers, Member } from '../../work/member.ts';
@@ -109,7 +109,7 @@ async function activityView(member: Member, event: EventView, older: readonly Of
 
   if (requestId !== null) {
     if (isOlder) return { ...view, words: older.find((each) => each.requestId === requestId)?.words ?? null };
-    const known = await knownRequest(member, requestId as Hex);
+    const known = await loadPublishedRequest(member, requestId as Hex);
     const order = known && orderIn(known.request.words);
     return { ...view, words: known?.requirement ?? null, ...(order && { order: order.subscription ? 'subscription' : 'purchase' }) };
   }
@@ -117,7 +117,7 @@ async function activityView(member: Member, event: EventView, older: readonly Of
   if (datasetId === null) return view;
   const { documents } = member.participant;
   const ownId = await sourceOfCopy(member.participant, datasetId as Hex);
-  const dataset = (await documents.load(datasetDocument(ownId))) ?? (await deletionOf(documents, ownId));
+  const dataset = (await documents.load(datasetDocument(ownId))) ?? (await loadDeletion(documents, ownId));
   if (dataset !== undefined) return { ...view, datasetName: clipped(dataset.name, 200) };
   return { ...view, other: fields.owner === undefined ? null : { address: fields.owner.toLowerCase(), role: 'owner' } };
 }
@@ -132,14 +132,14 @@ async function tradeOf(member: Member, offerId: string): Promise<Trade | undefin
     consumer: offer.buyer,
     price: String(offer.price),
     deposit: String(depositOf(offer)),
-    words: (await knownRequest(member, offer.requestId))?.requirement ?? null,
+    words: (await loadPublishedRequest(member, offer.requestId))?.requirement ?? null,
   };
 }
 
 export function historyHandlers(member: Member): Handlers<'activity.' | 'outbox.'> {
   const { participant } = member;
   return {
-    'activity.list': (query) => orStored(participant, () => activityList(member, query)),
+    'activity.list': (query) => orStoredIndex(participant, () => activityList(member, query)),
     'activity.offer': async ({ offerId }) => {
       const offer = await participant.trade.offer(BigInt(offerId));
       const events = offer && (await participant.trade.timeline(offer));

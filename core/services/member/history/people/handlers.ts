@@ -5,11 +5,11 @@ import { matches, pageOf } from '../../../../operations/page.ts';
 import type { RoleName } from '../../../../operations/shapes.ts';
 import { joinedName } from '../../home/member-authorities.ts';
 import type { LocalHome } from '../../home/ports.ts';
-import { orStored } from '../../market/requests/published-requests.ts';
+import { orStoredIndex } from '../../market/requests/published-requests.ts';
 import { ownAddresses } from '../../membership/delegates/records.ts';
 import { roleNames } from '../../membership/identity/roles.ts';
 import { confirmedNames } from '../../membership/names/directory.ts';
-import { partnerNames, privateNames, rememberPartner, saveTypedName, unconfirmedNames } from '../../membership/names/private-names.ts';
+import { partnerNames, privateNames, savePartnerName, saveTypedName, unconfirmedNames } from '../../membership/names/private-names.ts';
 import { type Handlers, type Member, whileOnline } from '../../work/member.ts';
 import { usesCoins } from './uses-coins.ts';
 
@@ -34,7 +34,7 @@ async function allPeople(member: Member, refresh: boolean): Promise<PersonView[]
   const meetings: Meeting[] = [
     ...participant.pseudonyms.flatMap(({ address }) => roleNames(participant.applied.roles).map((role): Meeting => [address, role, 0])),
     ...named.map((address): Meeting => [address, null, 0]),
-    ...(await whileOnline(() => orStored(participant, () => meetingsOnChain(member)), [])),
+    ...(await whileOnline(() => orStoredIndex(participant, () => meetingsOnChain(member)), [])),
   ];
 
   const confirmed = new Map((await confirmedNames(participant, { refresh })).map(({ address, name }) => [address, name]));
@@ -82,7 +82,7 @@ export function peopleHandlers(member: Member): Handlers<'person.'> {
     },
     'person.confirmed': (query) => confirmedNames(participant, query),
     'person.name': async ({ address, name, ofShare }) => {
-      const save = ofShare ? rememberPartner : saveTypedName;
+      const save = ofShare ? savePartnerName : saveTypedName;
       if (await save(participant, address as Hex, name)) changed('people');
       return {};
     },

@@ -3,7 +3,7 @@ import type { IndexTables } from '../../../../adapters/chain/index/index-tables.
 import type { Hex } from '../../../../base/bytes.ts';
 import { PRICE_MIN_WEI } from '../../../../base/coins.ts';
 import { whileOnline } from '../../../../sharing/while-online.ts';
-import { keptListings } from '../../home/listing-records.ts';
+import { storedListings } from '../../home/listing-records.ts';
 import type { ReadingHome } from '../../home/ports.ts';
 import { ownAddresses } from '../../membership/delegates/records.ts';
 
@@ -14,7 +14,7 @@ export async function usesCoins(participant: ReadingHome): Promise<boolean> {
   const { network, index } = participant;
   // An external chain takes fees for every step.
   if (network.chain.genesisHash === null) return true;
-  const versions = (await keptListings(participant)).flatMap((record) => record.versions);
+  const versions = (await storedListings(participant)).flatMap((record) => record.versions);
   if (versions.some(({ listing }) => listing.price !== '0')) return true;
   const own = await ownAddresses(participant);
   if (own.length === 0) return false;

@@ -8,9 +8,9 @@ import { assert } from '../../../../base/assert.ts';
 import { type Sentence, say } from '../../../../base/sentence.ts';
 import { secondsMax } from '../../../../operations/shapes.ts';
 import type { SaleState, TradeOffer } from '../../../../sharing/trade/market.ts';
-import { stateSentences, turnOf } from '../../../../sharing/trade/turn.ts';
+import { nextTurn, stateSentences } from '../../../../sharing/trade/turn.ts';
 import type { ReadingHome, TradingHome } from '../../home/ports.ts';
-import { saleNamed, takeBack } from '../../selling/offers/offers.ts';
+import { requireSale, takeBack } from '../../selling/offers/offers.ts';
 
 /** `done` lists the states in which a step succeeds. `early` is the state that the offer has until it times out. */
 const steps = {
@@ -35,16 +35,16 @@ export async function endTrade(
   if (step === 'refund') {
     const before = await recorded();
     // Fail now if no refund is possible. Otherwise `resume` would download the data of a running sale.
-    if (!turnOf('buyer', before, await participant.trade.timeSeconds()).actions.includes('settle')) requireDone(step, before);
+    if (!nextTurn('buyer', before, await participant.trade.timeSeconds()).actions.includes('settle')) requireDone(step, before);
     await resume();
     return recorded();
   }
 
-  const work = await saleNamed(participant, offerId);
+  const work = await requireSale(participant, offerId);
   // After an offer has ended unsold, the owner may have made a new draft with the same id. `resume` would publish that draft.
   if ((await recorded()).state !== 'unsold' || work.state === 'offered') await resume();
   // The offer is taken back only once the home knows that it was sent. Otherwise the workflow would send it again.
-  if (step === 'revoke' && (await recorded()).state === 'open' && (await saleNamed(participant, offerId)).state === 'offered')
+  if (step === 'revoke' && (await recorded()).state === 'open' && (await requireSale(participant, offerId)).state === 'offered')
     await takeBack(participant, offerId, resume);
   return recorded();
 }

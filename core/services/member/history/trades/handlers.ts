@@ -9,16 +9,16 @@ import { judgesOf } from '../../../../sharing/authorities/judges.ts';
 import { contributorsOf } from '../../../../sharing/ceremony.ts';
 import { saleDocument } from '../../../../sharing/trade/offer-workflow.ts';
 import { boughtDocument } from '../../../../sharing/trade/purchase-workflow.ts';
-import type { OfferSeen } from '../../buying/purchases/purchases.ts';
+import type { DescribedOffer } from '../../buying/purchases/purchases.ts';
 import { termsView } from '../../data/terms-of-use.ts';
 import type { Participant } from '../../home/participant.ts';
 import { pastTrades } from '../../market/past-trades.ts';
-import { requestNamed } from '../../market/requests/published-requests.ts';
+import { requirePublishedRequest } from '../../market/requests/published-requests.ts';
 import type { Handlers, Member } from '../../work/member.ts';
 import type { Caller } from '../../work/progress.ts';
 import { endingBlock, endTrade, requireDone } from './ending.ts';
 import { listOffers } from './offer-list.ts';
-import { columnsView, findTrade, offerGet } from './offer-views.ts';
+import { columnsView, findTrade, requireOfferView } from './offer-views.ts';
 import { listEarnings, listPayments } from './payments.ts';
 
 export function tradeHandlers(member: Member) {
@@ -28,7 +28,7 @@ export function tradeHandlers(member: Member) {
     'offer.list': (request, caller) => listOffers(member, request, caller),
     'offer.payments': (request) => listPayments(member, request),
     'offer.earnings': (request) => listEarnings(member, request),
-    'offer.get': ({ offerId, ...lookup }, caller) => offerGet(member, offerId, lookup, caller),
+    'offer.get': ({ offerId, ...lookup }, caller) => requireOfferView(member, offerId, lookup, caller),
     'offer.trust': () => trustIn(participant),
     'offer.step': (request, caller) => takeStep(member, request, caller),
     // A window must not take an unreachable chain for an offer without terms, so this handler fails as it does for a command.
@@ -48,7 +48,7 @@ async function takeStep(member: Member, { offerId, step }: RequestOf<'offer.step
   const [kind, side] = step === 'refund' ? (['purchase', 'consumer'] as const) : (['offer', 'owner'] as const);
   const offer = await endTrade(participant, step, offerId, () => agenda.attend({ kind, id: offerId }, caller));
   // A command prints the trade even if it has not ended as asked.
-  caller.onProgress({ step, fraction: null, note: { trade: await offerGet(member, offerId, { side }, caller) } });
+  caller.onProgress({ step, fraction: null, note: { trade: await requireOfferView(member, offerId, { side }, caller) } });
   requireDone(step, offer);
   return { blockNumber: await endingBlock(participant, offer) };
 }
@@ -60,7 +60,7 @@ async function offersForRequest(
 ): Promise<ResponseOf<'requirement.offers'>> {
   const { trade } = member.participant;
   // A command fails for a request that is unknown, or whose text contradicts its recorded conditions.
-  if (caller.isCommand) await requestNamed(member.participant, requestId as Hex);
+  if (caller.isCommand) await requirePublishedRequest(member.participant, requestId as Hex);
   const offers: ResponseOf<'requirement.offers'> = [];
   for (const offerId of await trade.offerIds({ requestId: requestId as Hex })) {
     const found = await findTrade(member, String(offerId), { side: 'consumer', everybody }, caller);
@@ -71,7 +71,7 @@ async function offersForRequest(
   return offers;
 }
 
-function statedView(seen: OfferSeen | null): StatedView {
+function statedView(seen: DescribedOffer | null): StatedView {
   if (seen === null) return { columns: null, terms: null, extent: null, notes: null };
   const { terms, extent, described, notes, preview } = seen;
   return {

@@ -9,12 +9,12 @@ import { isEarlierMarket } from '../../../../sharing/authorities/split.ts';
 import { datasetDocument } from '../../../../sharing/dataset-record.ts';
 import { depositOf, marketOutcomes } from '../../../../sharing/trade/market.ts';
 import { saleDocument } from '../../../../sharing/trade/offer-workflow.ts';
-import { type Turn, turnOf } from '../../../../sharing/trade/turn.ts';
-import { boughtNamed, type OfferSeen, offerSeen } from '../../buying/purchases/purchases.ts';
-import { storedOrigin } from '../../buying/received/origin.ts';
+import { nextTurn, type Turn } from '../../../../sharing/trade/turn.ts';
+import { type DescribedOffer, loadPurchase, readDescribedOffer } from '../../buying/purchases/purchases.ts';
+import { loadOrigin } from '../../buying/received/origin.ts';
 import { sourceOfCopy } from '../../data/datasets/copy-records.ts';
-import { deletionOf } from '../../data/datasets/deletion-records.ts';
-import { knownRequest } from '../../market/requests/views.ts';
+import { loadDeletion } from '../../data/datasets/deletion-records.ts';
+import { loadPublishedRequest } from '../../market/requests/views.ts';
 import { delegatesIn } from '../../membership/delegates/records.ts';
 import { blockingErrorOf, type Member, secondsView, whileOnline } from '../../work/member.ts';
 import type { Caller } from '../../work/progress.ts';
@@ -26,7 +26,7 @@ const bothSides = ['owner', 'consumer'] as const;
 /** The view without the texts of the request, the dataset and the offer. `now` is the chain's time. */
 export function briefView({ participant, agenda }: Member, trade: OwnTrade, now: bigint, received: boolean): OfferView {
   const { offerId, side, requestId, datasetId, offer, work } = trade;
-  const turn = offer && turnOf(side === 'owner' ? 'owner' : 'buyer', offer, now);
+  const turn = offer && nextTurn(side === 'owner' ? 'owner' : 'buyer', offer, now);
   const price = offer?.price ?? 0n;
   const outcome = work?.state === 'ended' ? work.outcome : null;
   return {
@@ -90,17 +90,17 @@ export async function listedView(member: Member, view: OfferView): Promise<Offer
   const { offerId, side, requestId, datasetId } = view;
   const ownId = await sourceOfCopy(member.participant, datasetId as Hex);
   const dataset = await member.participant.documents.load(datasetDocument(ownId));
-  const known = await whileOnline(() => knownRequest(member, requestId as Hex), undefined);
+  const known = await whileOnline(() => loadPublishedRequest(member, requestId as Hex), undefined);
   const price = known?.request.price ?? BigInt(view.price);
   // The chain lacks a draft, and a purchase that a restore has lost.
-  const owned = view.owner === nobody ? (dataset ?? (await storedOrigin(member.participant, offerId))) : view;
+  const owned = view.owner === nobody ? (dataset ?? (await loadOrigin(member.participant, offerId))) : view;
   const { sale } = view;
   // The market records no reason. But up to the request's deadline, only the owner can end an open offer.
   const isTakenBack = sale?.state === 'unsold' && known !== undefined && BigInt(sale.atSeconds) <= known.request.deadline;
   return {
     ...view,
     ...(isTakenBack && { sale: { ...sale, isTakenBack } }),
-    datasetName: (dataset ?? (await deletionOf(member.participant.documents, ownId)))?.name ?? null,
+    datasetName: (dataset ?? (await loadDeletion(member.participant.documents, ownId)))?.name ?? null,
     owner: owned?.owner ?? nobody,
     consumer: known?.request.buyer ?? view.consumer,
     price: String(price),
@@ -128,18 +128,18 @@ export async function findTrade(
   offerId: string,
   { side: preferred, everybody = false }: Lookup,
   { isCommand = false }: Pick<Caller, 'isCommand'>,
-): Promise<{ readonly view: OfferView; readonly seen: OfferSeen | null } | undefined> {
+): Promise<{ readonly view: OfferView; readonly seen: DescribedOffer | null } | undefined> {
   const { participant } = member;
   const read = async () => {
     const offer = await pricedOffer(participant, BigInt(offerId));
     if (offer === null) return null;
-    const known = await knownRequest(member, offer.requestId);
-    const seen = known === undefined ? null : await offerSeen(participant, offer, known.requirement);
+    const known = await loadPublishedRequest(member, offer.requestId);
+    const seen = known === undefined ? null : await readDescribedOffer(participant, offer, known.requirement);
     return { offer, seen, now: await participant.trade.timeSeconds() };
   };
   const { offer = null, seen = null, now = 0n } = (await (isCommand ? read() : whileOnline(read, null))) ?? {};
 
-  const works = { owner: await participant.documents.load(saleDocument(offerId)), consumer: await boughtNamed(participant, offerId) };
+  const works = { owner: await participant.documents.load(saleDocument(offerId)), consumer: await loadPurchase(participant, offerId) };
   const sides = [...bothSides.filter((side) => works[side]), ...(offer ? sidesIn(participant, offer) : [])];
   const delegates = sides.length > 0 ? [] : (await delegatesIn(participant.documents)).map(({ address }) => address);
   const delegated = bothSides.filter((side) => offer && delegates.includes(side === 'owner' ? offer.owner : offer.buyer));
@@ -155,12 +155,17 @@ export async function findTrade(
   return { view: { ...view, ...watching, answer: columnsView(seen) }, seen };
 }
 
-export function columnsView(seen: OfferSeen | null): OfferView['answer'] {
+export function columnsView(seen: DescribedOffer | null): OfferView['answer'] {
   return seen?.answer?.columns.map(({ position: _, ...column }) => column) ?? null;
 }
 
 /** @throws AppError `OFFER_UNKNOWN` */
-export async function offerGet(member: Member, offerId: string, lookup: Lookup, caller: Pick<Caller, 'isCommand'>): Promise<OfferView> {
+export async function requireOfferView(
+  member: Member,
+  offerId: string,
+  lookup: Lookup,
+  caller: Pick<Caller, 'isCommand'>,
+): Promise<OfferView> {
   const found = await findTrade(member, offerId, lookup, caller);
   if (found === undefined) throw unknownOffer(offerId);
   return found.view;

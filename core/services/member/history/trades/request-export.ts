@@ -8,9 +8,9 @@ import type { OfferView } from '../../../../operations/offers.ts';
 import type { leftOutReasons } from '../../../../operations/purchases.ts';
 import type { RequestOf, ResponseOf } from '../../../../operations/table.ts';
 import { transferOf } from '../../../../sharing/watch.ts';
-import { type JoinedPurchase, writeJoinedNote } from '../../buying/received/joined-note.ts';
 import { originOf, provedPositions } from '../../buying/received/origin.ts';
-import { requestNamed } from '../../market/requests/published-requests.ts';
+import { type JoinedPurchase, writeJoinedNote } from '../../buying/received/origin-note.ts';
+import { requirePublishedRequest } from '../../market/requests/published-requests.ts';
 import { privateNames } from '../../membership/names/private-names.ts';
 import type { Member } from '../../work/member.ts';
 import { type Caller, watchFor } from '../../work/progress.ts';
@@ -105,7 +105,7 @@ function reasonToLeaveOut({ outcome, workState, received, record }: OfferView): 
 }
 
 async function receivedPurchase({ participant }: Member, offerId: string, requestId: Hex): Promise<ReceivedPurchase | Reason> {
-  const positions = await provedPositions(participant, offerId, (await requestNamed(participant, requestId)).requirement);
+  const positions = await provedPositions(participant, offerId, (await requirePublishedRequest(participant, requestId)).requirement);
   const origin = await originOf(participant, offerId);
   return positions === null || origin === null ? 'columns-unknown' : { offerId, positions, origin };
 }

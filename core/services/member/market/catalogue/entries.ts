@@ -9,11 +9,11 @@ import { say, sentenceOf } from '../../../../base/sentence.ts';
 import { KEYWORD_LENGTH_MAX, KEYWORDS_MAX, TITLE_LENGTH_MAX } from '../../../../proofs/conditions/words.ts';
 import type { DatasetWork } from '../../../../sharing/dataset-record.ts';
 import { type Entry, entryName, type Listing, listingIn, signEntry, wordsOfListing } from '../../../../sharing/trade/catalogue.ts';
-import { datasetNamed } from '../../data/datasets/datasets.ts';
-import { readyTable } from '../../data/datasets/tables.ts';
-import { leaveTerms, requireTable, termsOfDataset } from '../../data/terms-of-use.ts';
+import { requireDataset } from '../../data/datasets/datasets.ts';
+import { requireReadyDataset } from '../../data/datasets/tables.ts';
+import { leaveTerms, requireVersion2Dataset, termsOfDataset } from '../../data/terms-of-use.ts';
 import type { LocalHome, ReadingHome, TradingHome } from '../../home/ports.ts';
-import { catalogueSources, leaveAtProxies } from '../../home/storage-nodes.ts';
+import { catalogueSources, sendToProxies } from '../../home/storage-nodes.ts';
 import { readEntries } from './read-entries.ts';
 
 export interface ListedDataset extends Listing {
@@ -44,7 +44,7 @@ export async function ofActiveOwners<Item extends { owner: Hex }>(participant: R
 
 /** Returns the catalogue entry of one of the user's datasets, or null if the dataset is not listed. */
 export async function ownListing(participant: TradingHome, datasetId: Hex): Promise<Listing | null> {
-  return entryOf(participant, await datasetNamed(participant, datasetId));
+  return entryOf(participant, await requireDataset(participant, datasetId));
 }
 
 /** Like {@link ownListing}, for a dataset that need not be in the home. */
@@ -54,8 +54,8 @@ export async function entryOf(participant: TradingHome, dataset: Owned): Promise
 
 /** Previews the catalogue entry of one of the user's datasets. Nothing is sent. @throws AppError `DATASET_NOT_READY` */
 export async function proposedListing(participant: LocalHome, datasetId: Hex): Promise<Listing> {
-  await requireTable(participant, datasetId);
-  return describeDataset(participant, await readyTable(participant, datasetId));
+  await requireVersion2Dataset(participant, datasetId);
+  return describeDataset(participant, await requireReadyDataset(participant, datasetId));
 }
 
 /** Returns what an entry says about a dataset, which need not be recorded yet. */
@@ -86,7 +86,7 @@ export async function listDataset(
       consequence: 'Nothing was changed.',
       remedy: 'Correct it and try again.',
     });
-  const dataset = await datasetNamed(participant, datasetId);
+  const dataset = await requireDataset(participant, datasetId);
   await leaveTerms(participant, dataset.pseudonymIndex, listing.terms);
   await replaceEntry(participant, dataset, words);
   return listing;
@@ -94,7 +94,7 @@ export async function listDataset(
 
 /** Withdraws a dataset from the catalogue. @throws AppError `STORAGE_NODES_TOO_FEW` */
 export async function unlistDataset(participant: TradingHome, datasetId: Hex): Promise<void> {
-  await replaceEntry(participant, await readyTable(participant, datasetId), '');
+  await replaceEntry(participant, await requireReadyDataset(participant, datasetId), '');
 }
 
 type Owned = Pick<DatasetWork, 'datasetId' | 'owner' | 'pseudonymIndex'>;
@@ -119,7 +119,7 @@ async function replaceEntry(participant: TradingHome, dataset: Owned, words: str
   const serial = Math.max(Math.floor(participant.clock.nowMs()), ((await ownEntry(participant, dataset))?.serial ?? 0) + 1);
   const entry = signEntry(participant.keysOf(pseudonymIndex).account, sources.place, { datasetId, serial, words });
 
-  const failure = await leaveAtProxies(sources, (proxy) => proxy.putEntry(entry));
+  const failure = await sendToProxies(sources, (proxy) => proxy.putEntry(entry));
   if (failure !== undefined)
     throw new AppError('STORAGE_NODES_TOO_FEW', {
       what: say`Too few storage nodes accepted the change. ${sentenceOf(failure.sentences.what)}`,

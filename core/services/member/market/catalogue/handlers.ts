@@ -7,7 +7,7 @@ import { matches, pageOf } from '../../../../operations/page.ts';
 import { PAGE_ENTRIES } from '../../../../sharing/trade/catalogue.ts';
 import type { CallContext } from '../../../hosting/link.ts';
 import { requireUpgraded } from '../../../network/upgraded.ts';
-import { datasetNamed } from '../../data/datasets/datasets.ts';
+import { requireDataset } from '../../data/datasets/datasets.ts';
 import { attachTerms, termsOfDataset, termsText, termsView } from '../../data/terms-of-use.ts';
 import { searchedNames } from '../../membership/names/searched-names.ts';
 import type { Handlers, Member } from '../../work/member.ts';
@@ -72,7 +72,7 @@ export function catalogueHandlers(
     },
     'terms.attached': async ({ datasetId }, context) => {
       refuseCommandOnVersion1(context);
-      await datasetNamed(participant, datasetId as Hex);
+      await requireDataset(participant, datasetId as Hex);
       return termsView(await termsOfDataset(participant, datasetId as Hex));
     },
     'terms.attach': async ({ datasetId, text }, context) =>

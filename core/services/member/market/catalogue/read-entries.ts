@@ -20,7 +20,7 @@ import {
   PAGE_ENTRIES,
 } from '../../../../sharing/trade/catalogue.ts';
 import type { CatalogueProxy } from '../../../../sharing/trade/ports.ts';
-import { type CatalogueSources, READING_MS } from '../../home/storage-nodes.ts';
+import { type CatalogueSources, PROXY_READ_TIMEOUT_MS } from '../../home/storage-nodes.ts';
 
 const takenBackDocument = singleDocument('catalogue-taken-back', z.strictObject({ version: z.literal(1), entries: z.array(entrySchema) }));
 /** For each open home, the entries whose signatures the last reading has checked. */
@@ -32,7 +32,7 @@ const verifiedIn = new WeakMap<Documents, ReadonlySet<string>>();
  */
 export async function readEntries(sources: CatalogueSources, only?: Hex): Promise<ReadonlyMap<string, Entry>> {
   const { place, documents } = sources;
-  const timeout = responseTimeout(READING_MS);
+  const timeout = responseTimeout(PROXY_READ_TIMEOUT_MS);
   const verifiedBefore = verifiedIn.get(documents);
   const verified = new Set(only === undefined ? [] : verifiedBefore);
   const isSigned = cachingVerifier((entry: Entry) => isEntrySigned(entry, place), verified, verifiedBefore);

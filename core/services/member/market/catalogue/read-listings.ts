@@ -25,7 +25,7 @@ import type { CatalogueProxy } from '../../../../sharing/trade/ports.ts';
 import { outlierNotes } from '../../../../sharing/trade/stated-outliers.ts';
 import { licenceOf } from '../../../../sharing/trade/terms-of-use.ts';
 import type { TradingHome } from '../../home/ports.ts';
-import { type CatalogueSources, catalogueSources, READING_MS } from '../../home/storage-nodes.ts';
+import { type CatalogueSources, catalogueSources, PROXY_READ_TIMEOUT_MS } from '../../home/storage-nodes.ts';
 import { cachingVerifier, readFromQuorum } from './read-entries.ts';
 
 export interface KnownListing {
@@ -112,7 +112,7 @@ async function fromNodes(
   sources: CatalogueSources,
   ask: (node: CatalogueProxy, signal: AbortSignal) => Promise<SignedListing[] | null>,
 ): Promise<SignedListing[]> {
-  const timeout = responseTimeout(READING_MS);
+  const timeout = responseTimeout(PROXY_READ_TIMEOUT_MS);
   const inTime = (node: CatalogueProxy) => ask(node, timeout).catch((error: unknown) => (timeout.aborted ? null : Promise.reject(error)));
   return [...(await readFromQuorum(sources, inTime)).values()].flat();
 }
@@ -134,7 +134,7 @@ export async function readListingPreview(participant: TradingHome, { listing, se
   });
 }
 
-export function entryViewOf({ listing, owner, secret }: KnownListing): EntryView & { priced: PricedView } {
+export function listingEntryView({ listing, owner, secret }: KnownListing): EntryView & { priced: PricedView } {
   const { title, columns, moreColumns, rows, period, keywords, terms, datasetId, feed } = listing;
   const { listingId, version, price, admits, everyReading, conditions, description, ended } = listing;
   return {

@@ -9,13 +9,13 @@ import { openListing } from '../../../../sharing/listings/listing.ts';
 import { quantitiesOf } from '../../../../sharing/listings/quantities.ts';
 import { PAGE_ENTRIES } from '../../../../sharing/trade/catalogue.ts';
 import { termsView } from '../../data/terms-of-use.ts';
-import { keptListings } from '../../home/listing-records.ts';
+import { storedListings } from '../../home/listing-records.ts';
 import type { TradingHome } from '../../home/ports.ts';
 import { catalogueSources } from '../../home/storage-nodes.ts';
 import { searchedNames } from '../../membership/names/searched-names.ts';
 import type { Handlers, Member } from '../../work/member.ts';
 import { ofActiveOwners, readCatalogue } from './entries.ts';
-import { entryViewOf, type KnownListing, newestListings } from './read-listings.ts';
+import { type KnownListing, listingEntryView, newestListings } from './read-listings.ts';
 
 /** A window gets a long catalogue from memory for this long, so that typing a search does not read all nodes for each letter. */
 const CACHE_MS = 50_000;
@@ -25,7 +25,7 @@ export function catalogueSearch(member: Member): Handlers['listing.search'] {
   let cached: { readonly entries: readonly EntryView[]; readonly untilMs: number; readonly own: unknown } | undefined;
   return async (query, { isCommand }) => {
     const nowMs = participant.clock.nowMs();
-    const own = await keptListings(participant);
+    const own = await storedListings(participant);
     if (isCommand || cached === undefined || nowMs >= cached.untilMs || cached.own !== own) {
       const entries = await allEntries(participant);
       cached = { entries, own, untilMs: entries.length > PAGE_ENTRIES ? nowMs + CACHE_MS : 0 };
@@ -52,7 +52,7 @@ async function allEntries(participant: TradingHome): Promise<EntryView[]> {
     const listing = each.ended ? null : await openListing(each, null);
     if (listing !== null) listed.push({ listing, owner: each.owner, secret: null });
   }
-  const priced = (await ofActiveOwners(participant, listed)).map(entryViewOf);
+  const priced = (await ofActiveOwners(participant, listed)).map(listingEntryView);
   const taken = new Set(priced.map(({ owner, datasetId }) => `${owner} ${datasetId}`));
   const others = plain.filter(({ owner, datasetId }) => !taken.has(`${owner} ${datasetId}`));
   const entries = [...priced, ...others.map((entry) => ({ ...entry, terms: termsView(entry.terms), priced: null }))];

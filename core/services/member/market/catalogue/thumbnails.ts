@@ -1,21 +1,21 @@
 /** Reduces a listing's preview to the small chart in the catalogue's list. */
 import type { RequestOf, ResponseOf } from '../../../../operations/table.ts';
-import { recent } from '../../home/memo.ts';
+import { memoizedByKey } from '../../home/memo.ts';
 import type { TradingHome } from '../../home/ports.ts';
-import { viewOf } from '../previews/views.ts';
+import { describePreview } from '../previews/views.ts';
 import { readListing, readListingPreview } from './read-listings.ts';
 
 type Thumbnail = NonNullable<ResponseOf<'listing.thumbnail'>>;
 
 /** Thumbnails are cached, because a version never changes and its preview can have 256 kB. */
-const thumbnails = recent<Thumbnail | null>(500);
+const thumbnails = memoizedByKey<Thumbnail | null>(500);
 
 /** Takes the first column whose values change, because a constant says little. @throws AppError `PREVIEW_MISSING` */
 export function thumbnailOf(participant: TradingHome, { listingId, version }: RequestOf<'listing.thumbnail'>): Promise<Thumbnail | null> {
   return thumbnails(participant, `${listingId} ${version}`, async () => {
     const preview = await readListingPreview(participant, await readListing(participant, listingId, version));
     if (preview === null) return null;
-    const charts = viewOf(preview).columns.map(
+    const charts = describePreview(preview).columns.map(
       ({ title, unit, runs }): Thumbnail => ({
         title,
         unit,

@@ -11,17 +11,17 @@ import { offerChanged } from '../../../../sharing/trade/purchase-workflow.ts';
 import { judgeRules, nodeRules, PREVIEW_RULE } from '../../../../sharing/trade/rules.ts';
 import { requireOfferAsRead } from '../../buying/purchases/offers-read.ts';
 import { unknownOffer } from '../../history/trades/offer-views.ts';
-import { recent } from '../../home/memo.ts';
+import { memoizedByKey } from '../../home/memo.ts';
 import type { TradingHome } from '../../home/ports.ts';
 import { planPreview } from '../../selling/offers/preview-plan.ts';
 import { type Handlers, isOwn, type Member } from '../../work/member.ts';
 import { judgesKnowing, nodesKnowing } from '../rule-support.ts';
 import { fetchPreview, ownPreview } from './previews.ts';
-import { viewOf, viewOfOwn } from './views.ts';
+import { describePreview, ownPreviewView } from './views.ts';
 
 /** A window shows many offers at once, so they share the judges' answers for this long. */
 const JUDGES_CACHE_MS = 10_000;
-const judgesCache = recent<Awaited<ReturnType<typeof judgesKnowing>>>(1);
+const judgesCache = memoizedByKey<Awaited<ReturnType<typeof judgesKnowing>>>(1);
 
 export function previewHandlers(member: Member): Handlers<keyof typeof previewOperations> {
   const { participant } = member;
@@ -77,8 +77,8 @@ function requireClaim(words: string): PreviewClaim {
 async function previewFor(participant: TradingHome, offer: TradeOffer, claim: PreviewClaim): Promise<PreviewView> {
   const own = (account: Hex) => participant.pseudonyms.find(({ address }) => address === account);
   const buyer = own(offer.buyer);
-  if (buyer !== undefined) return viewOf(await fetchPreview(participant, offer, buyer.index, claim));
-  if (own(offer.owner) !== undefined) return viewOfOwn(await ownPreview(participant, offer.datasetId, claim.level));
+  if (buyer !== undefined) return describePreview(await fetchPreview(participant, offer, buyer.index, claim));
+  if (own(offer.owner) !== undefined) return ownPreviewView(await ownPreview(participant, offer.datasetId, claim.level));
   throw new AppError('OFFER_NOT_YOURS', {
     what: "The offer was made for another buyer's request.",
     consequence: 'Only that buyer can see its preview.',

@@ -18,8 +18,8 @@ import type { TradeOffer, TradeRequest } from '../../../../sharing/trade/market.
 import type { SaleWork } from '../../../../sharing/trade/offer-workflow.ts';
 import { bindingClaimIn, openPreview, type PreviewClaim, previewLabel } from '../../../../sharing/trade/preview-claim.ts';
 import { PREVIEW_RULE } from '../../../../sharing/trade/rules.ts';
-import { datasetNamed } from '../../data/datasets/datasets.ts';
-import { recent } from '../../home/memo.ts';
+import { requireDataset } from '../../data/datasets/datasets.ts';
+import { memoizedByKey } from '../../home/memo.ts';
 import type { LocalHome, TradingHome } from '../../home/ports.ts';
 import { tradeTools } from '../../home/trade-tools.ts';
 import { nodesKnowing } from '../rule-support.ts';
@@ -36,7 +36,7 @@ export async function levelsSent({ documents }: LocalHome, datasetId: Hex): Prom
 }
 
 /** Stores that a preview has left the home, if the offer's description `words` names one. */
-export async function notePreviewSent(participant: LocalHome, datasetId: Hex, words: string): Promise<void> {
+export async function savePreviewSent(participant: LocalHome, datasetId: Hex, words: string): Promise<void> {
   const claim = bindingClaimIn(words);
   const levels = await levelsSent(participant, datasetId);
   if (claim === null || levels.includes(claim.level)) return;
@@ -44,12 +44,12 @@ export async function notePreviewSent(participant: LocalHome, datasetId: Hex, wo
 }
 
 /** Previews are cached, because they never change and a window asks for them again after each event. */
-const ownPreviews = recent<string>(16);
-const fetchedPreviews = recent<Preview>(64);
+const ownPreviews = memoizedByKey<string>(16);
+const fetchedPreviews = memoizedByKey<Preview>(64);
 
 /** Returns the preview of one of the owner's datasets, as canonical JSON. */
 export async function ownPreview(participant: LocalHome, datasetId: Hex, level: PreviewLevel): Promise<string> {
-  const dataset = await datasetNamed(participant, datasetId);
+  const dataset = await requireDataset(participant, datasetId);
   return ownPreviews(participant, `${datasetId} ${level}`, async () => (await participant.tables).preview(dataset, level, {}));
 }
 
@@ -69,17 +69,17 @@ export async function claimOf(participant: LocalHome, datasetId: Hex, level: Pre
  * Returns false if a stored offer must be drafted again, because the owner wants another preview. A sent offer cannot change.
  * @throws AppError `OFFER_HAS_OTHER_PREVIEW`
  */
-export async function keepsDraft({ trade, outbox }: TradingHome, sale: SaleWork, level: PreviewLevel | undefined): Promise<boolean> {
+export async function isDraftUsable({ trade, outbox }: TradingHome, sale: SaleWork, level: PreviewLevel | undefined): Promise<boolean> {
   if (sale.state === 'ended' || sale.preview === level) return true;
   if (sale.state === 'drafted' || sale.state === 'proved') return false;
   const isSent = async () =>
     (await outbox.pending()).includes(`offer-${sale.offerId}`) ||
     ((await trade.offer(BigInt(sale.offerId)))?.state ?? 'unsold') !== 'unsold';
   if (sale.state === 'granted' && !(await isSent())) return false;
-  throw otherPreview(sale);
+  throw otherPreviewError(sale);
 }
 
-export function otherPreview(sale: SaleWork): AppError {
+export function otherPreviewError(sale: SaleWork): AppError {
   return new AppError('OFFER_HAS_OTHER_PREVIEW', {
     what: sale.preview
       ? say`You have already made this offer with another preview.`
@@ -112,7 +112,7 @@ export async function leavePreview(participant: TradingHome, work: SaleWork, req
   assert(buyer !== null, 'the buyer of a request must be enrolled');
   const text = await ownPreview(participant, work.datasetId, claim.level);
   const box = await sealBox(participant.random, fromHex(buyer.messageKey), previewLabel(offerId), utf8(text));
-  await notePreviewSent(participant, work.datasetId, words);
+  await savePreviewSent(participant, work.datasetId, words);
 
   const nodes = tradeTools(participant, {}, request.market).proxies(participant.keysOf(work.pseudonymIndex));
   const failures: AppError[] = [];

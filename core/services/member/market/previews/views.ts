@@ -7,7 +7,7 @@ import type { Column } from '../../../../dataset/table/table.ts';
 import type { PreviewView } from '../../../../operations/previews.ts';
 
 /** Converts the stored integers of a preview to numbers and times. */
-export function viewOf({ level, rows, width, time, columns, shown }: Preview): PreviewView {
+export function describePreview({ level, rows, width, time, columns, shown }: Preview): PreviewView {
   const textOf = (column: Pick<Column, 'kind' | 'decimals'>, cell: string | null = null) =>
     cell === null || column.kind === 'text' ? cell : cellText(column, BigInt(cell));
   const timeOf = (cell?: string | null) => time && textOf({ kind: 'time', decimals: time.decimals }, cell);
@@ -36,10 +36,10 @@ export function viewOf({ level, rows, width, time, columns, shown }: Preview): P
 }
 
 /** Converts a preview that this program has made. */
-export function viewOfOwn(text: string): PreviewView {
+export function ownPreviewView(text: string): PreviewView {
   const preview = readPreview(text);
   assert(preview !== null, 'a preview that this program made must be readable');
-  return viewOf(preview);
+  return describePreview(preview);
 }
 
 export interface PlacedPreview {

@@ -7,7 +7,7 @@ import type { RequestOf, ResponseOf } from '../../../../operations/table.ts';
 import { parseRequirement, type Requirement } from '../../../../proofs/conditions/words.ts';
 import type { IndexedRequest } from '../../../../sharing/chain-index.ts';
 import { similarPrices } from '../../../../sharing/trade/similar-prices.ts';
-import { remembered, revisionsOf } from '../../home/memo.ts';
+import { memoized, revisionsOf } from '../../home/memo.ts';
 import type { ReadingHome } from '../../home/ports.ts';
 import { checkedWords } from './published-requests.ts';
 
@@ -15,7 +15,7 @@ type PastRequests = ResponseOf<'market.requests'>;
 
 /** Prices come from this many of the latest requests. Older prices say little about today's. */
 const PRICED_REQUESTS = 200;
-const latest = remembered<PastRequests>();
+const latest = memoized<PastRequests>();
 
 /** A request whose words do not match its hash counts in `total`, but its page leaves it out. */
 export async function pastRequests(participant: ReadingHome, { search, ...page }: RequestOf<'market.requests'>): Promise<PastRequests> {

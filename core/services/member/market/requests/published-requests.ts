@@ -20,10 +20,10 @@ export interface KnownRequest {
   readonly requirement: Requirement;
 }
 type PublishedRequest = TradeRequest & { readonly words: string };
-export type NamedRequest = KnownRequest & { readonly request: PublishedRequest };
+export type RequestWithWords = KnownRequest & { readonly request: PublishedRequest };
 
 /** Runs `read` on the current index. If the chain is unreachable, runs it on the stored index. @throws AppError `CHAIN_UNREACHABLE` */
-export async function orStored<Value>({ index }: ReadingHome, read: () => Promise<Value>): Promise<Value> {
+export async function orStoredIndex<Value>({ index }: ReadingHome, read: () => Promise<Value>): Promise<Value> {
   try {
     return await read();
   } catch (error) {
@@ -36,7 +36,7 @@ export async function orStored<Value>({ index }: ReadingHome, read: () => Promis
  * Reads a request. It also works offline, so an owner can still check data against the request and make proofs.
  * @throws AppError `REQUIREMENT_UNKNOWN`, `REQUIREMENT_CONTRADICTS_CHAIN`, `CHAIN_UNREACHABLE`
  */
-export async function requestNamed(participant: ReadingHome, requestId: Hex): Promise<NamedRequest> {
+export async function requirePublishedRequest(participant: ReadingHome, requestId: Hex): Promise<RequestWithWords> {
   const request = await publishedRequest(participant, requestId);
   const requirement = await checkedWords(request);
   if (requirement !== null) return { request, requirement };
@@ -46,9 +46,9 @@ export async function requestNamed(participant: ReadingHome, requestId: Hex): Pr
   throw new AppError('REQUIREMENT_CONTRADICTS_CHAIN', { what, consequence, remedy }, { data: { requestId } });
 }
 
-/** Like {@link requestNamed}, for data that has arrived. A restored network may have lost its request. */
-export function requestOfPurchase(participant: ReadingHome, requestId: Hex): Promise<NamedRequest> {
-  return requestNamed(participant, requestId).catch(async (error: unknown) => {
+/** Like {@link requirePublishedRequest}, for data that has arrived. A restored network may have lost its request. */
+export function requestOfPurchase(participant: ReadingHome, requestId: Hex): Promise<RequestWithWords> {
+  return requirePublishedRequest(participant, requestId).catch(async (error: unknown) => {
     const work = isAppError(error) ? await participant.documents.load(requestDocument(requestId)) : undefined;
     if (work === undefined) throw error;
     return { request: await asPublished(work, marketOfRequest(participant, work) ?? noContract), requirement: requirementOf(work) };

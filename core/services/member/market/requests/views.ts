@@ -6,12 +6,12 @@ import { isEarlierMarket } from '../../../../sharing/authorities/split.ts';
 import { isPast } from '../../../../sharing/terms.ts';
 import { depositOf } from '../../../../sharing/trade/market.ts';
 import { isOwn, type Member, secondsView, whileOnline } from '../../work/member.ts';
-import { type CheckedRequest, type NamedRequest, orStored, requestNamed } from './published-requests.ts';
+import { type CheckedRequest, orStoredIndex, type RequestWithWords, requirePublishedRequest } from './published-requests.ts';
 
 /** Reads a request. Returns undefined if the request is unknown, or if its words do not match its hash. */
-export async function knownRequest({ participant }: Member, requestId: Hex): Promise<NamedRequest | undefined> {
+export async function loadPublishedRequest({ participant }: Member, requestId: Hex): Promise<RequestWithWords | undefined> {
   try {
-    return await requestNamed(participant, requestId);
+    return await requirePublishedRequest(participant, requestId);
   } catch (error) {
     if (isAppError(error, 'REQUIREMENT_UNKNOWN') || isAppError(error, 'REQUIREMENT_CONTRADICTS_CHAIN')) return undefined;
     throw error;
@@ -24,7 +24,11 @@ export async function timeNow({ participant }: Member): Promise<bigint> {
   return BigInt(Math.max(Number(chainTime), Math.floor(participant.clock.nowMs() / 1000)));
 }
 
-export async function viewOfPublished(member: Member, { request, requirement }: CheckedRequest, now: bigint): Promise<RequirementView> {
+export async function publishedRequestView(
+  member: Member,
+  { request, requirement }: CheckedRequest,
+  now: bigint,
+): Promise<RequirementView> {
   const { participant } = member;
   const { requestId, buyer, price, deadline, exclusiveUntil, requirementHash, market } = request;
   const isOver = isPast(deadline, now);
@@ -46,7 +50,7 @@ export async function viewOfPublished(member: Member, { request, requirement }: 
     escrow: '0',
     requirementHash: String(requirementHash),
     publishedInBlock: null,
-    offers: await whileOnline(() => orStored(participant, () => offerCount(member, requestId)), 0),
+    offers: await whileOnline(() => orStoredIndex(participant, () => offerCount(member, requestId)), 0),
     obstacle: null,
   };
 }

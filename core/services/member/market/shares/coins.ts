@@ -6,7 +6,7 @@ import { type Sentence, say } from '../../../../base/sentence.ts';
 import { chainPrice } from '../../../../sharing/listings/order.ts';
 import { ownerLimits } from '../../../../sharing/listings/owner-rules.ts';
 import { depositOf } from '../../../../sharing/trade/market.ts';
-import { type KeptListing, newestOf } from '../../home/listing-records.ts';
+import { newestListing, type StoredListing } from '../../home/listing-records.ts';
 import type { Participant } from '../../home/participant.ts';
 import { feeReserve } from '../../membership/delegates/payments.ts';
 
@@ -41,7 +41,7 @@ export async function shortageOf(
 }
 
 /** Runs before the offers for a partner. @throws AppError `CHAIN_INSUFFICIENT_FUNDS` if the owner cannot pay for an offer */
-export async function fundShare(participant: Participant, listing: KeptListing, buyer: Hex, price: string): Promise<void> {
+export async function fundShare(participant: Participant, listing: StoredListing, buyer: Hex, price: string): Promise<void> {
   const { address } = participant.keysOf(listing.pseudonymIndex).account;
   const shortage = await shortageOf(participant, 'owner', address, price);
   if (shortage !== null) {
@@ -52,12 +52,12 @@ export async function fundShare(participant: Participant, listing: KeptListing, 
 }
 
 /** The owner advances the least price to a partner without coins, and gets it back. An owner that cannot afford this offers anyway. */
-async function advancePrice(participant: Participant, listing: KeptListing, buyer: Hex): Promise<void> {
+async function advancePrice(participant: Participant, listing: StoredListing, buyer: Hex): Promise<void> {
   const { account } = participant.keysOf(listing.pseudonymIndex);
   const least = chainPrice(0n);
   // Other offers may wait for the same coins.
   if ((await participant.coins(buyer)) >= least * BigInt(ownerLimits.open)) return;
-  const value = newestOf(listing).feed === null ? least : COVERED_PERIODS * least;
+  const value = newestListing(listing).feed === null ? least : COVERED_PERIODS * least;
   const coins = await participant.coins(account.address);
   if (coins + (await participant.credit(account.address)) < value + depositOf({ price: least })) return;
   // Earlier advances have come back as a balance on the market.

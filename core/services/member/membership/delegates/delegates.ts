@@ -12,9 +12,18 @@ import type { Participant } from '../../home/participant.ts';
 import type { Feature } from '../../work/feature.ts';
 import { aboutMembership, type Handlers, type Member, secondsView } from '../../work/member.ts';
 import { endDelegate } from './ending.ts';
-import { changeWorkingBalance, delegateEnded, holdings, renewIfDue, reserveDelegate, topUp, topUpsOf, withMutex } from './maintenance.ts';
-import { passOn, pricesOf } from './own-work.ts';
-import { type DelegateRecord, delegateNumbered, delegatesIn } from './records.ts';
+import {
+  changeWorkingBalance,
+  delegateEnded,
+  renewIfDue,
+  reserveDelegate,
+  topUp,
+  topUpsOf,
+  totalBalance,
+  withMutex,
+} from './maintenance.ts';
+import { payOutEarnings, pricesOf } from './own-work.ts';
+import { type DelegateRecord, delegatesIn, requireDelegate } from './records.ts';
 
 const DELIVERIES_SHOWN = 5;
 const POLL_MS = 60_000;
@@ -37,17 +46,17 @@ export function openDelegates(member: Member): Feature<'delegate.'> {
   const view = (record: DelegateRecord) => delegateView(participant, record, tasks.get(`delegate ${record.number}`));
   const all = async () => Promise.all((await delegatesIn(documents)).map(view));
   const update = async (number: number, step: (record: DelegateRecord) => Promise<void>) => {
-    await withMutex(participant, async () => step(await delegateNumbered(documents, number))).finally(() =>
+    await withMutex(participant, async () => step(await requireDelegate(documents, number))).finally(() =>
       changed('delegates', 'identity'),
     );
     tasks.get(`delegate ${number}`)?.reset();
-    return view(await delegateNumbered(documents, number));
+    return view(await requireDelegate(documents, number));
   };
 
   const handlers: Handlers<'delegate.'> = {
     'delegate.list': all,
     'delegate.deliveries': async ({ number }) => {
-      const { address } = await delegateNumbered(documents, number);
+      const { address } = await requireDelegate(documents, number);
       const { items } = await participant.index.offers({ parties: [address], states: ['paid'] }, { limit: DELIVERIES_SHOWN });
       return items.map(({ offerId, owner, buyer, price, atSeconds }) => ({
         offerId: String(offerId),
@@ -87,7 +96,7 @@ async function supervise(member: Member, startTask: StartTask): Promise<NextRun>
   const records = await delegatesIn(documents);
   for (const { number, name } of records)
     startTask(`delegate ${number}`, say`The delegate ${name} needs you`, async () => {
-      await withMutex(participant, async () => maintainDelegate(member, await delegateNumbered(documents, number)));
+      await withMutex(participant, async () => maintainDelegate(member, await requireDelegate(documents, number)));
       return POLL_MS;
     });
 
@@ -122,7 +131,7 @@ async function checkEnrolment({ membership, clock }: Participant): Promise<NextR
 }
 
 async function passOnEarnings({ participant, closing, changed }: Member): Promise<NextRun> {
-  if (!(await passOn(participant, closing))) return POLL_MS;
+  if (!(await payOutEarnings(participant, closing))) return POLL_MS;
   changed('identity');
   return PASS_ON_MS;
 }
@@ -132,7 +141,7 @@ async function delegateView(participant: Participant, record: DelegateRecord, ta
   const earned = await pricesOf(participant, 'to', address);
   const spent = await pricesOf(participant, 'from', address);
   const entity = await participant.chain.entity(address);
-  const balance = await holdings(participant, address);
+  const balance = await totalBalance(participant, address);
   const bought = await participant.index.offers({ buyers: [address], states: ['sold'] });
   const paid = await participant.index.offers({ parties: [address], states: ['paid'] }, { limit: 1 });
   const toppedUp = await topUpsOf(participant, number).paid();

@@ -11,7 +11,7 @@ import { hexOfLength } from '../../../../sharing/enrolment.ts';
 import { readNetworkFile } from '../../../../sharing/network-file.ts';
 import { delegateCannot, delegationSchema } from '../../home/delegation.ts';
 import { type Identity, identityDocument, initializeHome, networkTextOf } from '../../home/person-home.ts';
-import { delegateNumbered, delegatesIn, predecessorsDocument, predecessorsSchema } from './records.ts';
+import { delegatesIn, predecessorsDocument, predecessorsSchema, requireDelegate } from './records.ts';
 
 /** All that a delegate learns of its member. It is secret, because it holds the delegate's seed. */
 export const delegateGrantSchema = delegationSchema.extend({
@@ -27,7 +27,7 @@ export async function grantOf({ home, documents }: { home: string; documents: Do
   const identity = await documents.load(identityDocument);
   assert(identity !== undefined, 'an open home must have an identity');
   if (identity.phrase === null) throw delegateCannot();
-  const { name, address, payout, workingBalance, pseudonymIndex } = await delegateNumbered(documents, number);
+  const { name, address, payout, workingBalance, pseudonymIndex } = await requireDelegate(documents, number);
   // The chain links the delegate to this pseudonym anyway. A thief must not learn the member's other pseudonyms.
   const funder = identity.pseudonyms.filter(({ index }) => index === pseudonymIndex);
   const earlier = (await delegatesIn(documents)).filter((record) => record.number < number);

@@ -30,7 +30,7 @@ export async function withMutex<Result>(participant: Participant, work: () => Pr
 export const topUpsOf = (participant: TradingHome, number: number) => new Payments(participant, `delegate-${number}`);
 
 /** Returns an account's coins together with its balance on the markets. */
-export async function holdings(participant: Participant, address: Hex): Promise<bigint> {
+export async function totalBalance(participant: Participant, address: Hex): Promise<bigint> {
   return (await participant.balances([address])).reduce((sum, { coins, credit }) => sum + coins + credit, 0n);
 }
 
@@ -122,8 +122,8 @@ export async function changeWorkingBalance(
     throw delegateEnded(record.name);
   const funder = participant.keysOf(record.pseudonymIndex).account;
   const paid = await topUpsOf(participant, record.number).settle(funder, signal);
-  const missing = most(0n, coins - (await holdings(participant, record.address)));
-  const held = await holdings(participant, funder.address);
+  const missing = most(0n, coins - (await totalBalance(participant, record.address)));
+  const held = await totalBalance(participant, funder.address);
   if (held < missing) throw insufficientFunds(funder.address, missing, held);
 
   const changed = { ...record, workingBalance: String(coins), topUpsMax: String(paid + missing + coins) };
@@ -146,13 +146,13 @@ export async function topUp(participant: Participant, record: DelegateRecord, wh
   const payments = topUpsOf(participant, record.number);
   const left = BigInt(record.topUpsMax) - (await payments.settle(account, signal));
   const target = BigInt(record.workingBalance);
-  const held = await holdings(participant, record.address);
+  const held = await totalBalance(participant, record.address);
   if (held >= target || (when === 'if-low' && 2n * held >= target)) return true;
   const wei = least(target - held, left);
   if (wei <= 0n) return false;
 
   if ((await participant.coins(account.address)) <= wei) {
-    const available = await holdings(participant, account.address);
+    const available = await totalBalance(participant, account.address);
     if (available < wei) throw insufficientFunds(account.address, wei, available);
     if ((await participant.credit(account.address)) > 0n) await participant.withdraw(account, account.address);
   }

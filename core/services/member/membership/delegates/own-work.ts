@@ -7,7 +7,7 @@ import { ALLOWANCE_WEI } from '../../../../base/coins.ts';
 import type { Participant } from '../../home/participant.ts';
 import type { ReadingHome } from '../../home/ports.ts';
 import type { Member } from '../../work/member.ts';
-import { delegateMutex, holdings } from './maintenance.ts';
+import { delegateMutex, totalBalance } from './maintenance.ts';
 import { feeReserve, Payments } from './payments.ts';
 
 /** A payment is made only if it is worth this many times its fee. */
@@ -22,7 +22,7 @@ export function pricesOf({ index }: ReadingHome, side: 'to' | 'from', address: H
  * Pays the earnings above the working balance to the payout address. Returns whether it paid.
  * Coins from the member are never passed on, so the member can raise the working balance without telling the delegate.
  */
-export function passOn(participant: Participant, signal: AbortSignal): Promise<boolean> {
+export function payOutEarnings(participant: Participant, signal: AbortSignal): Promise<boolean> {
   return delegateMutex(participant, async () => {
     const { account } = participant.keysOf(0);
     const payments = new Payments(participant, 'earnings');
@@ -39,7 +39,7 @@ export function keepOnly({ participant, closing, changed }: Member, workingBalan
     const { account } = participant.keysOf(0);
     const payments = new Payments(participant, 'surplus');
     await payments.settle(account, closing);
-    if (await paySurplus(participant, payments, await holdings(participant, account.address), closing)) changed('identity');
+    if (await paySurplus(participant, payments, await totalBalance(participant, account.address), closing)) changed('identity');
   });
 }
 
@@ -50,7 +50,7 @@ async function paySurplus(participant: Participant, payments: Payments, weiMax: 
   const reserve = await feeReserve(participant);
   // An account gets the allowance only once, and its free shares need it.
   const floor = most(BigInt(delegate.workingBalance), ALLOWANCE_WEI) + reserve;
-  const due = async () => least(weiMax, (await holdings(participant, account.address)) - floor);
+  const due = async () => least(weiMax, (await totalBalance(participant, account.address)) - floor);
   const wanted = await due();
   if (wanted <= FEES_IN_PAYMENT * reserve) return false;
 

@@ -53,7 +53,7 @@ export async function predecessorsIn(documents: Documents): Promise<Hex[]> {
 }
 
 /** @throws AppError `DELEGATE_UNKNOWN` */
-export async function delegateNumbered(documents: Documents, number: number): Promise<DelegateRecord> {
+export async function requireDelegate(documents: Documents, number: number): Promise<DelegateRecord> {
   const record = (await delegatesIn(documents)).find((known) => known.number === number);
   if (record !== undefined) return record;
   throw new AppError('DELEGATE_UNKNOWN', {

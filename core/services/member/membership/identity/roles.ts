@@ -30,7 +30,7 @@ export function roleNames(roles: number): RoleName[] {
 }
 
 /** Starts the task that finishes a request for a role. It also adds the role again if a renewal has dropped it. */
-export function keepRoles(member: Member): void {
+export function maintainRoles(member: Member): void {
   const { participant, scheduler, host } = member;
   const run = async (): Promise<NextRun> => {
     const before = await storedRequest(participant);

@@ -14,7 +14,7 @@ import { type NameEntry, type NameNetwork, nameEntrySchema, namesUnsupported, va
 import { singleDocument } from '../../../../sharing/documents.ts';
 import { whileOnline } from '../../../../sharing/while-online.ts';
 import type { LocalHome, ReadingHome, TradingHome } from '../../home/ports.ts';
-import { catalogueSources, leaveAtProxies } from '../../home/storage-nodes.ts';
+import { catalogueSources, sendToProxies } from '../../home/storage-nodes.ts';
 import { readNodes } from './read-names.ts';
 
 const FRESH_MS = 10 * 60_000;
@@ -46,14 +46,14 @@ export async function confirmedNames(
   if (addresses?.length === 0) return [];
   const directory = await readDirectory(participant, refresh);
   const read = () => participant.index.reading(() => validEntries(participant, directory, addresses), { orOld: true });
-  return (await whileOnline(read, [])).map((entry) => nameViewOf(entry, authorityCount(participant)));
+  return (await whileOnline(read, [])).map((entry) => describeNameEntry(entry, authorityCount(participant)));
 }
 
 export function authorityCount({ network }: LocalHome): number {
   return network.authorities?.members.length ?? 0;
 }
 
-export function nameViewOf({ pseudonym, name, signatures }: NameEntry, authorities: number): ConfirmedNameView {
+export function describeNameEntry({ pseudonym, name, signatures }: NameEntry, authorities: number): ConfirmedNameView {
   return { address: pseudonym, name, confirmedBy: signatures.length, authorities };
 }
 
@@ -94,7 +94,7 @@ export function readDirectory(participant: TradingHome, refresh: boolean): Promi
 /** Sends an entry to the storage nodes, signed with the `keys` of its pseudonym. @throws AppError `NAMES_UNSUPPORTED`, or a node's error */
 export async function publishName(participant: TradingHome, keys: PseudonymKeys, entry: NameEntry): Promise<void> {
   const sources = { ...catalogueSources(participant, 0), proxies: participant.proxies(keys) };
-  const failure = await leaveAtProxies(sources, (node) => node.putName(entry));
+  const failure = await sendToProxies(sources, (node) => node.putName(entry));
   if (failure !== undefined) throw failure.code === 'NOT_FOUND' ? namesUnsupported() : failure;
   await mutex(participant, async () => {
     const stored = await load(participant);

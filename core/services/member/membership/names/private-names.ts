@@ -12,7 +12,7 @@ import { privateWords } from '../../../../operations/confirmed-names.ts';
 import { singleDocument } from '../../../../sharing/documents.ts';
 import { hexOfLength } from '../../../../sharing/enrolment.ts';
 import type { Claimed } from '../../../../sharing/listings/share-rules.ts';
-import { keptListings } from '../../home/listing-records.ts';
+import { storedListings } from '../../home/listing-records.ts';
 import type { LocalHome } from '../../home/ports.ts';
 
 const namesSchema = z.strictObject({
@@ -41,7 +41,7 @@ function save({ documents }: LocalHome, origin: Origin, names: Map<Hex, string>)
 /** Returns the names of the confirmed partners, and of their delegates. A partner with several shares keeps the name in the oldest. */
 export async function partnerNames(participant: LocalHome): Promise<Map<Hex, string>> {
   const names = await load(participant, 'partner');
-  const shares = (await keptListings(participant)).flatMap((kept) => kept.shares ?? []);
+  const shares = (await storedListings(participant)).flatMap((kept) => kept.shares ?? []);
   for (const { confirmed, with: name } of shares.sort((left, right) => right.createdAtMs - left.createdAtMs))
     if (confirmed !== null && name !== '') names.set(confirmed.partner, name);
   return names;
@@ -77,18 +77,18 @@ export function saveTypedName(participant: LocalHome, address: Hex, name: string
 }
 
 /** Stores the name of a confirmed partner for another of its addresses. Returns whether that address had none. */
-export function rememberPartner(participant: LocalHome, address: Hex, name: string): Promise<boolean> {
+export function savePartnerName(participant: LocalHome, address: Hex, name: string): Promise<boolean> {
   return saveIfUnnamed(participant, 'partner', address, name);
 }
 
 /** Gives a buyer the partner's name, if the confirmed partner has signed for it. Returns whether that name is new. */
 export async function nameDelegate(participant: LocalHome, buyer: Hex, claimed: Claimed | undefined): Promise<boolean> {
   if (claimed === undefined || claimed.claimant === buyer || claimed.claimant !== claimed.share.confirmed?.partner) return false;
-  return rememberPartner(participant, buyer, (await load(participant, 'typed')).get(claimed.claimant) ?? claimed.share.with);
+  return savePartnerName(participant, buyer, (await load(participant, 'typed')).get(claimed.claimant) ?? claimed.share.with);
 }
 
 /** Stores what a sender calls itself. Anybody can write an invitation, so a later one cannot rename the sender. */
-export function rememberSender(participant: LocalHome, address: Hex, from: string): Promise<boolean> {
+export function saveSenderName(participant: LocalHome, address: Hex, from: string): Promise<boolean> {
   return saveIfUnnamed(participant, 'sender', address, claimedName(from));
 }
 

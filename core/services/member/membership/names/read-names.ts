@@ -9,7 +9,7 @@ import { failureToReport, resultsOf } from '../../../../sharing/service-ports.ts
 import type { CatalogueProxy } from '../../../../sharing/trade/ports.ts';
 import { NAME_RULE } from '../../../../sharing/trade/rules.ts';
 import type { TradingHome } from '../../home/ports.ts';
-import { catalogueSources, READING_MS } from '../../home/storage-nodes.ts';
+import { catalogueSources, PROXY_READ_TIMEOUT_MS } from '../../home/storage-nodes.ts';
 
 /** Twice the least number of pages, because a page repeats the entries of a pseudonym that the page before has cut off. */
 const PAGES_MAX = (2 * NAMES_MAX) / PAGE_NAMES;
@@ -45,7 +45,7 @@ async function readNode(node: CatalogueProxy, signal: AbortSignal, onEntry: (ent
 /** Returns the entries to which these pseudonyms have consented, also without a majority. @throws AppError `NAMES_UNREACHABLE` */
 export async function publishedEntries(participant: TradingHome, addresses: readonly Hex[]): Promise<NameEntry[]> {
   const found: NameEntry[] = [];
-  const isComplete = await readNodes(participant, READING_MS, (entry) => {
+  const isComplete = await readNodes(participant, PROXY_READ_TIMEOUT_MS, (entry) => {
     if (addresses.includes(entry.pseudonym) && hasConsent(participant.network, entry)) found.push(entry);
   });
   if (!isComplete) throw namesUnreachable();

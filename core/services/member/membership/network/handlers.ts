@@ -8,7 +8,7 @@ import type { ProgressView } from '../../../../operations/shapes.ts';
 import { readJoiningFile } from '../../../../sharing/joining-file.ts';
 import { ceremonyWatch } from '../../../ceremony/call-watch.ts';
 import { verificationOf } from '../../../network/verification-view.ts';
-import { loadBacklog } from '../../data/datasets/backlog.ts';
+import { loadBacklog } from '../../data/datasets/restore-backlog.ts';
 import type { Handlers, Member, MemberHost } from '../../work/member.ts';
 import { ceremonyState, checkOpenCeremony, contribute } from './ceremony-contribution.ts';
 import { freshnessOf, hasChainAnswered, networkStatusHandler } from './status.ts';

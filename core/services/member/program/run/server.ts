@@ -15,7 +15,7 @@ import { warnOfAuthority } from '../../membership/network/handlers.ts';
 import { sealingTask } from '../../work/conversion-task.ts';
 import type { Call, Member } from '../../work/member.ts';
 import { prepareForCommand } from '../program.ts';
-import { KeptProgram } from '../reopening-program.ts';
+import { ReopeningProgram } from '../reopening-program.ts';
 import { type Log, loggingHost } from './log.ts';
 import { linkOver, type Reply, sentError, type Warning } from './messages.ts';
 
@@ -46,7 +46,7 @@ export async function runMember(
   // The store stays open while the program is reopened, so no other process can take the home in between.
   const store = await HomeStore.open(home, lock);
   const config = { home, lock, store, onUnreadable: warn, onFaultyAuthority, ...sealingTask(home, host) };
-  const holder = new KeptProgram(config, host, warnings, onFailure);
+  const holder = new ReopeningProgram(config, host, warnings, onFailure);
   const onFault = (error: unknown) => logWarning(faultText(error));
 
   const serve = async (socket: Socket) => {
@@ -77,7 +77,7 @@ export async function runMember(
 type Method = (value: never, context: CallContext) => Promise<unknown>;
 
 /** Returns the methods that a command can call over the socket. */
-function socketMethods(holder: KeptProgram, store: HomeStore, warn: Warn, log: Log): Record<string, Method> {
+function socketMethods(holder: ReopeningProgram, store: HomeStore, warn: Warn, log: Log): Record<string, Method> {
   return {
     async prepare() {
       await holder.renew(warn);

@@ -7,11 +7,11 @@ import { orderIn } from '../../../../sharing/listings/order.ts';
 import { marketOutcomes } from '../../../../sharing/trade/market.ts';
 import { type BoughtWork, boughtDocument } from '../../../../sharing/trade/purchase-workflow.ts';
 import { requestDocument, requirementOf } from '../../../../sharing/trade/request-workflow.ts';
-import { hasPassed } from '../../buying/orders/automatic-purchase.ts';
+import { hasPassedCheck } from '../../buying/orders/automatic-purchase.ts';
 import { orderDocument } from '../../buying/orders/record.ts';
 import { type LostPayment, saveLostPayment } from '../../buying/purchases/lost-payments.ts';
-import { boughtOffers } from '../../buying/purchases/purchases.ts';
-import { storedOrigin } from '../../buying/received/origin.ts';
+import { loadAllPurchases } from '../../buying/purchases/purchases.ts';
+import { loadOrigin } from '../../buying/received/origin.ts';
 import { subscriptionDocument } from '../../buying/subscriptions/record.ts';
 import type { LocalHome } from '../../home/ports.ts';
 import { jobDocument, loadJobs, saveJob, splitJobList } from '../../work/agenda/stored-jobs.ts';
@@ -33,7 +33,7 @@ export async function comparePurchases(comparison: Comparison): Promise<void> {
     return offer?.state !== 'paid' || Number(offer.dueAt) !== seconds;
   });
   writes.push(async () => void archive.reopen(outdated.map(({ offerId }) => offerId)));
-  for (const work of await boughtOffers(home)) await comparePurchase(comparison, work);
+  for (const work of await loadAllPurchases(home)) await comparePurchase(comparison, work);
 }
 
 async function comparePurchase({ home, chain, loss, report, writes }: Comparison, work: BoughtWork): Promise<void> {
@@ -47,7 +47,7 @@ async function comparePurchase({ home, chain, loss, report, writes }: Comparison
   if (state === known || (isBought && (work.state === 'received' || work.state === 'refused'))) return;
 
   const hasData = hasReceived(home, offerId);
-  const isOwed = known === 'paid' ? hasPassed(work) : hasData && !isBought && (work.state === 'opened' || work.state === 'received');
+  const isOwed = known === 'paid' ? hasPassedCheck(work) : hasData && !isBought && (work.state === 'opened' || work.state === 'received');
   if (isOwed) {
     const payment = await lostPaymentOf(home, work, hasData);
     report.purchases.push(offerId);
@@ -56,7 +56,7 @@ async function comparePurchase({ home, chain, loss, report, writes }: Comparison
 
   // Only the confirmation is missing, and the reconciliation repeats that.
   if (state === 'sold' && isOwed) return;
-  if (state === 'sold' || (state === 'paid' && !hasPassed(work))) {
+  if (state === 'sold' || (state === 'paid' && !hasPassedCheck(work))) {
     // The stored header may belong to another record with the same id, so the purchase starts again.
     const decided = { accept: false, confirm: false };
     const job = { kind: 'purchase', id: offerId, paused: false, decided, sinceMs: Math.floor(loss.foundAtMs) } as const;
@@ -67,14 +67,14 @@ async function comparePurchase({ home, chain, loss, report, writes }: Comparison
 
   // An offer that has ended unsold can be bought again.
   const outcome = marketOutcomes.find((each) => each === state) ?? 'unsold';
-  const received = hasPassed(work) || isOwed;
+  const received = hasPassedCheck(work) || isOwed;
   if (received || hasData || outcome !== 'unsold') save({ ...facts, state: 'ended', outcome, received });
   else writes.push(() => removeRecord(documents, boughtDocument(offerId)));
 }
 
 async function lostPaymentOf(home: LocalHome, work: BoughtWork, hasData: boolean): Promise<LostPayment> {
   const { offerId, requestId, datasetId, pseudonymIndex } = work;
-  const origin = await storedOrigin(home, offerId);
+  const origin = await loadOrigin(home, offerId);
   const request = await home.record(requestDocument(requestId));
   const listingId = origin?.delivery?.listing ?? orderIn(request?.words ?? '')?.listing ?? null;
   const accepted = [...(await home.records(subscriptionDocument)), ...(await home.records(orderDocument))];

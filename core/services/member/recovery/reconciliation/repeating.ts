@@ -13,9 +13,10 @@ import type { SaleProxy } from '../../../../sharing/trade/ports.ts';
 import { endOf } from '../../../../sharing/trade/tools.ts';
 import { bring } from '../../../../sharing/workflow.ts';
 import { isTransient } from '../../../scheduler/retry-policy.ts';
-import { boughtNamed, requests } from '../../buying/purchases/purchases.ts';
-import { closeRequest } from '../../buying/requests/closing.ts';
-import { deletionOf, newDeletion, saveDeletion, unfinishedDeletions } from '../../data/datasets/deletion-records.ts';
+import { loadPurchase } from '../../buying/purchases/purchases.ts';
+import { closeRequest } from '../../buying/requests/close-request.ts';
+import { requests } from '../../buying/requests/publish-request.ts';
+import { loadDeletion, newDeletion, saveDeletion, unfinishedDeletions } from '../../data/datasets/deletion-records.ts';
 import { deletionFinder } from '../../data/datasets/node-deletion.ts';
 import type { Participant } from '../../home/participant.ts';
 import { tradeTools } from '../../home/trade-tools.ts';
@@ -42,7 +43,7 @@ export const repeaters: Readonly<Record<RepeatStep, Step>> = {
 
   async confirmations({ participant }, { purchases }, { signal }) {
     for (const offerId of purchases) {
-      const work = await boughtNamed(participant, offerId);
+      const work = await loadPurchase(participant, offerId);
       if (work?.state !== 'ended' || work.outcome !== 'paid') continue;
       const offer = await participant.trade.offer(BigInt(offerId));
       if (offer?.state !== 'sold') continue;
@@ -89,7 +90,7 @@ export const repeaters: Readonly<Record<RepeatStep, Step>> = {
       const keys = participant.keysOf(pseudonymIndex);
       for (const { datasetId, transactionHash } of await history.records(keys.account.address)) {
         caller.signal.throwIfAborted();
-        if ((await hasDataset(participant, datasetId)) || (await deletionOf(documents, datasetId)) || (await isDeleted(keys, datasetId)))
+        if ((await hasDataset(participant, datasetId)) || (await loadDeletion(documents, datasetId)) || (await isDeleted(keys, datasetId)))
           continue;
 
         const salt = await history.saltIn(transactionHash, (words) => datasetIdOf(keys.account.address, words) === datasetId);

@@ -5,9 +5,10 @@ import type { Hex } from '../../../../base/bytes.ts';
 import { tradeRequestId } from '../../../../proofs/conditions/identifiers.ts';
 import { orderIn } from '../../../../sharing/listings/order.ts';
 import { type RequestWork, requestDocument } from '../../../../sharing/trade/request-workflow.ts';
-import { hasPassed } from '../../buying/orders/automatic-purchase.ts';
+import { hasPassedCheck } from '../../buying/orders/automatic-purchase.ts';
 import { type OrderRecord, orderDocument, requestsOf } from '../../buying/orders/record.ts';
-import { requests, unarchivedPurchases } from '../../buying/purchases/purchases.ts';
+import { unarchivedPurchases } from '../../buying/purchases/purchases.ts';
+import { requests } from '../../buying/requests/publish-request.ts';
 import { subscriptionDocument } from '../../buying/subscriptions/record.ts';
 import type { LocalHome } from '../../home/ports.ts';
 import { marketOfRequest } from '../../market/requests/published-requests.ts';
@@ -60,7 +61,7 @@ function compareRequest(comparison: Comparison, work: RequestWork): void {
 async function compareOrders(comparison: Comparison, works: ReadonlyMap<Hex, RequestWork>): Promise<void> {
   const { home, chain, writes } = comparison;
   const orders = await home.records(orderDocument);
-  const deleted = (await unarchivedPurchases(home)).filter((work) => hasPassed(work) && !hasReceived(home, work.offerId));
+  const deleted = (await unarchivedPurchases(home)).filter((work) => hasPassedCheck(work) && !hasReceived(home, work.offerId));
   const save = (order: OrderRecord) => writes.push(() => home.documents.save(orderDocument(order.requestId), order));
   for (const order of orders.filter(({ isCancelled }) => !isCancelled)) {
     const ids = requestsOf(order);

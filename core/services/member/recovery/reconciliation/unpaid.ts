@@ -7,12 +7,12 @@ import { deliveryIn } from '../../../../sharing/listings/delivery.ts';
 import { orderIn } from '../../../../sharing/listings/order.ts';
 import { whileOnline } from '../../../../sharing/while-online.ts';
 import { type LostPayment, lostPaymentDocument, lostPayments } from '../../buying/purchases/lost-payments.ts';
-import { boughtNamed } from '../../buying/purchases/purchases.ts';
+import { loadPurchase } from '../../buying/purchases/purchases.ts';
 import { deleteReceived } from '../../buying/received/deletion.ts';
-import { remembered, revisionsOf } from '../../home/memo.ts';
+import { memoized, revisionsOf } from '../../home/memo.ts';
 import type { ReadingHome } from '../../home/ports.ts';
 
-const lastRepayments = remembered<(IndexedOffer | undefined)[]>();
+const lastRepayments = memoized<(IndexedOffer | undefined)[]>();
 
 /** Caches {@link findRepayments}, because windows ask often, and the search reads all requests. */
 async function repayments(participant: ReadingHome, lost: readonly LostPayment[]): Promise<(IndexedOffer | undefined)[]> {
@@ -66,7 +66,7 @@ export async function clearRepaid(participant: ReadingHome): Promise<number> {
   const repaid = await repayments(participant, lost);
   for (const [place, payment] of lost.entries()) {
     const offer = repaid[place];
-    const work = offer && (await boughtNamed(participant, String(offer.offerId)));
+    const work = offer && (await loadPurchase(participant, String(offer.offerId)));
     if (work?.state !== 'ended') continue;
     if (payment.isDeleted && payment.delivery !== null)
       await deleteReceived(participant, { offerId: work.offerId, datasetId: work.datasetId, side: 'consumer', workState: work.state });

@@ -9,7 +9,7 @@ import { hasDocument } from '../../../../sharing/documents.ts';
 import { notRestorable, type Restored } from '../../../../sharing/restored.ts';
 import { viewOfError } from '../../../hosting/link.ts';
 import { type NextRun, RECHECK_MS } from '../../../scheduler/task.ts';
-import { backlogDocument } from '../../data/datasets/backlog.ts';
+import { backlogDocument } from '../../data/datasets/restore-backlog.ts';
 import type { Member, MemberEvents } from '../../work/member.ts';
 import { fetchBacklog, isOutage, lateFetcher } from './backlog-fetch.ts';
 

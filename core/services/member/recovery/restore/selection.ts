@@ -6,7 +6,7 @@ import { datasetDocument } from '../../../../sharing/dataset-record.ts';
 import { hexIdsIn } from '../../../../sharing/documents.ts';
 import { marketOutcomes } from '../../../../sharing/trade/market.ts';
 import { deletionDocuments } from '../../data/datasets/deletion-records.ts';
-import { keptListings, newestOf } from '../../home/listing-records.ts';
+import { newestListing, storedListings } from '../../home/listing-records.ts';
 import type { TradingHome } from '../../home/ports.ts';
 
 /** A pseudonym with at most this many datasets is restored whole. */
@@ -40,7 +40,7 @@ export async function lackingAmong({ documents }: TradingHome, records: readonly
  */
 async function datasetsInUse(home: TradingHome, owner: Hex): Promise<Set<unknown>> {
   const { index } = home;
-  const listings = (await keptListings(home)).map(newestOf).filter(({ ended }) => !ended);
+  const listings = (await storedListings(home)).map(newestListing).filter(({ ended }) => !ended);
   const { items } = await index.offers({ owners: [owner], states: ['open', 'sold'] });
   const exclusive = await index.offers({ owners: [owner], isExclusive: true, states: ['paid'] });
   const olderIds = await createChainHistory(index).offersMade(owner);

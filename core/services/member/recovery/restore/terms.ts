@@ -7,8 +7,8 @@ import { hexIdsIn } from '../../../../sharing/documents.ts';
 import type { Miss } from '../../../../sharing/restored.ts';
 import { statedIn } from '../../../../sharing/trade/terms-of-use.ts';
 import { datasets } from '../../data/datasets/datasets.ts';
-import { attachedDocument } from '../../data/terms-of-use.ts';
-import { keptListings, newestOf } from '../../home/listing-records.ts';
+import { attachedTermsDocument } from '../../data/terms-of-use.ts';
+import { newestListing, storedListings } from '../../home/listing-records.ts';
 import type { ReadingHome, TradingHome } from '../../home/ports.ts';
 import { entryOf } from '../../market/catalogue/entries.ts';
 
@@ -17,7 +17,7 @@ import { entryOf } from '../../market/catalogue/entries.ts';
  * If the dataset has no offer, or the newest offer has no terms, they come from the dataset's catalogue entry.
  */
 export async function restoreTerms(participant: TradingHome, miss: Miss): Promise<void> {
-  const attached = new Set(await hexIdsIn(participant.documents, attachedDocument));
+  const attached = new Set(await hexIdsIn(participant.documents, attachedTermsDocument));
   for (const dataset of await datasets(participant)) {
     const { datasetId, state } = dataset;
     if (state !== 'ready' || attached.has(datasetId)) continue;
@@ -34,11 +34,11 @@ export async function restoreTerms(participant: TradingHome, miss: Miss): Promis
 export async function restoreTermsOf(participant: TradingHome, dataset: DatasetWork): Promise<void> {
   const { datasetId, version } = dataset;
   if (version !== 2) return;
-  const priced = (await keptListings(participant))
-    .map(newestOf)
+  const priced = (await storedListings(participant))
+    .map(newestListing)
     .find((listing) => listing.datasetId === datasetId && !listing.ended)?.terms;
   const terms = priced ?? (await termsOfNewestOffer(participant, dataset)) ?? (await entryOf(participant, dataset))?.terms ?? null;
-  await participant.documents.save(attachedDocument(datasetId), { version: 1, terms });
+  await participant.documents.save(attachedTermsDocument(datasetId), { version: 1, terms });
 }
 
 async function termsOfNewestOffer({ index }: ReadingHome, { datasetId }: DatasetWork): Promise<Hex | null> {

@@ -15,11 +15,11 @@ import { boughtDocument } from '../../../../sharing/trade/purchase-workflow.ts';
 import { requestDocument } from '../../../../sharing/trade/request-workflow.ts';
 import { statedIn } from '../../../../sharing/trade/terms-of-use.ts';
 import { advanceBuying } from '../../buying/purchases/purchases.ts';
-import { deletionOf } from '../../data/datasets/deletion-records.ts';
+import { loadDeletion } from '../../data/datasets/deletion-records.ts';
 import type { ReadingHome, TradingHome } from '../../home/ports.ts';
 import { tradeTools } from '../../home/trade-tools.ts';
-import { notePreviewSent } from '../../market/previews/previews.ts';
-import { requestNamed } from '../../market/requests/published-requests.ts';
+import { savePreviewSent } from '../../market/previews/previews.ts';
+import { requirePublishedRequest } from '../../market/requests/published-requests.ts';
 
 export async function restoreRequest(participant: TradingHome, history: ChainHistory, { keys, item }: Keyed<PublishedRequest>): Restored {
   const { documents, trade } = participant;
@@ -28,7 +28,7 @@ export async function restoreRequest(participant: TradingHome, history: ChainHis
   const known = await documents.load(name);
   if (known !== undefined) return { state: known.state, known: true };
 
-  const { request } = await requestNamed(participant, requestId);
+  const { request } = await requirePublishedRequest(participant, requestId);
   const { chainId, market } = tradeTools(participant, {}, request.market).place;
   const buyer = keys.account.address;
   const salt = await history.saltIn(transactionHash, (words) => tradeRequestId(chainId, market.address, buyer, words) === requestId);
@@ -59,10 +59,10 @@ export async function restoreSale(participant: ReadingHome, { keys, item }: Keye
   if (offer === null) throw notRestorable(say`The chain node lists this offer but returns no details for it. Use another chain node.`);
   const { requestId, datasetId, state } = offer;
   const { words, answer } = await trade.offerWords(item);
-  const { requirement } = await requestNamed(participant, requestId);
+  const { requirement } = await requirePublishedRequest(participant, requestId);
   const read = readPublishedMapping(words, requirement, answer, await loadPoseidon());
   const preview = bindingClaimIn(words)?.level;
-  await notePreviewSent(participant, datasetId, words);
+  await savePreviewSent(participant, datasetId, words);
 
   const listingId = orderIn(await trade.requestWords(requestId))?.listing;
   const delivery = deliveryIn(words);
@@ -74,7 +74,7 @@ export async function restoreSale(participant: ReadingHome, { keys, item }: Keye
   const work = { ...facts, positions, ...(outcome === undefined ? { state: 'offered' as const } : { state: 'ended' as const, outcome }) };
   await documents.save(saleDocument(offerId), work);
 
-  const dataset = (await documents.load(datasetDocument(datasetId))) ?? (await deletionOf(documents, datasetId));
+  const dataset = (await documents.load(datasetDocument(datasetId))) ?? (await loadDeletion(documents, datasetId));
   if (outcome === undefined && dataset === undefined)
     miss('offer', offerId, `The next steps of offer ${offerId}`, 'Its dataset could not be restored.');
   return { state: work.state, known: false };

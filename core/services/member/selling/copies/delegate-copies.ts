@@ -8,11 +8,11 @@ import { createKeyedQueue } from '../../../../base/task-queue.ts';
 import { documentFamily } from '../../../../sharing/documents.ts';
 import { hexOfLength } from '../../../../sharing/enrolment.ts';
 import { confirmUnits, datasets } from '../../data/datasets/datasets.ts';
-import { deletionOf } from '../../data/datasets/deletion-records.ts';
+import { loadDeletion } from '../../data/datasets/deletion-records.ts';
 import { knownParts, lineageOf, partsOf } from '../../data/datasets/lineage.ts';
 import { addDataset, newDataset } from '../../data/datasets/tables.ts';
 import { attachTerms } from '../../data/terms-of-use.ts';
-import { keptListings, newestOf } from '../../home/listing-records.ts';
+import { newestListing, storedListings } from '../../home/listing-records.ts';
 import type { LocalHome } from '../../home/ports.ts';
 import type { Member } from '../../work/member.ts';
 import { beginDeletion } from '../deletion/delete-dataset.ts';
@@ -40,7 +40,7 @@ export async function heldCopies(participant: LocalHome): Promise<HeldCopy[]> {
   const held: HeldCopy[] = [];
   for (const { copyId, sourceId } of copies)
     for (const datasetId of [copyId, ...(parts.get(copyId) ?? []).map(([partId]) => partId)]) {
-      const isDeleted = (await deletionOf(participant.documents, datasetId)) !== undefined;
+      const isDeleted = (await loadDeletion(participant.documents, datasetId)) !== undefined;
       // A crash can leave the record of a dataset that was never added.
       if (isDeleted || existing.has(datasetId)) held.push({ datasetId, sourceId, isPart: datasetId !== copyId, isDeleted });
     }
@@ -78,13 +78,13 @@ export async function reportCopies(participant: LocalHome): Promise<CopyReport[]
   const reports: CopyReport[] = [];
   for (const [sourceId, held] of Map.groupBy(await heldCopies(participant), (copy) => copy.sourceId)) {
     const isHeld = (datasetId: Hex | null) => held.some((copy) => copy.datasetId === datasetId);
-    const listings = (await keptListings(participant)).filter((stored) => isHeld(newestOf(stored).datasetId));
+    const listings = (await storedListings(participant)).filter((stored) => isHeld(newestListing(stored).datasetId));
     const hasOffer = (await sales(participant)).some(({ datasetId, state }) => isHeld(datasetId) && state !== 'ended');
     reports.push({
       sourceId,
       lineages: await Promise.all(held.map(({ datasetId }) => lineageOf(participant, datasetId))),
       previews: listings.flatMap(({ versions }) => versions.flatMap(({ listing }) => listing.preview ?? [])),
-      isOnSale: hasOffer || listings.some((stored) => !newestOf(stored).ended),
+      isOnSale: hasOffer || listings.some((stored) => !newestListing(stored).ended),
       isDeleted: held.every(({ isDeleted }) => isDeleted),
     });
   }
@@ -93,7 +93,9 @@ export async function reportCopies(participant: LocalHome): Promise<CopyReport[]
 
 /** Returns the prices of the active listings and shares of datasets. */
 export async function salePrices(participant: LocalHome): Promise<string[]> {
-  return (await keptListings(participant)).map(newestOf).flatMap(({ ended, datasetId, price }) => (ended || !datasetId ? [] : price));
+  return (await storedListings(participant))
+    .map(newestListing)
+    .flatMap(({ ended, datasetId, price }) => (ended || !datasetId ? [] : price));
 }
 
 /** Saves the decision to delete the copies of these datasets, and their parts. Returns their ids. */

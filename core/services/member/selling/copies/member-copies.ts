@@ -4,25 +4,25 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { Hex } from '../../../../base/bytes.ts';
-import { copiedDatasets, copiedOf, saveCopied } from '../../data/datasets/copy-records.ts';
-import { datasetNamed } from '../../data/datasets/datasets.ts';
-import { deletionOf } from '../../data/datasets/deletion-records.ts';
+import { copiedDatasets, copyRecordOf, saveCopied } from '../../data/datasets/copy-records.ts';
+import { requireDataset } from '../../data/datasets/datasets.ts';
+import { loadDeletion } from '../../data/datasets/deletion-records.ts';
 import { lineageOf, lineages, saveLineage } from '../../data/datasets/lineage.ts';
-import { requireTable, termsOfDataset, termsText } from '../../data/terms-of-use.ts';
+import { requireVersion2Dataset, termsOfDataset, termsText } from '../../data/terms-of-use.ts';
 import type { LocalHome, TradingHome } from '../../home/ports.ts';
-import { notePreviewSent } from '../../market/previews/previews.ts';
+import { savePreviewSent } from '../../market/previews/previews.ts';
 import { reserveForCopy } from '../offers/exclusive-offers.ts';
 import type { CopyGrant, CopyReport } from './messages.ts';
 
 /** @throws AppError `DATASET_UNKNOWN`, `DATASET_DELETED`, `DATASET_OF_VERSION_1`, `LISTING_EXCLUSIVE` */
 export async function grantCopy(participant: TradingHome, datasetId: Hex): Promise<CopyGrant> {
-  await requireTable(participant, datasetId);
+  await requireVersion2Dataset(participant, datasetId);
   await reserveForCopy(participant, datasetId);
   // This stores its result in the folder, so the delegate need not parse the original file.
   await (await participant.tables).misreadUnits(datasetId);
   const terms = await termsOfDataset(participant, datasetId);
   return {
-    name: (await datasetNamed(participant, datasetId)).name,
+    name: (await requireDataset(participant, datasetId)).name,
     folder: participant.folders.ownFiles(datasetId),
     lineage: await lineageOf(participant, datasetId),
     terms: terms && (await termsText(participant, terms)),
@@ -42,13 +42,13 @@ export async function noteCopies(participant: LocalHome, reports: readonly CopyR
   for (const datasetId of new Set([...markedIds, ...bySource.keys()])) {
     const { lineages: made = [], previews = [], isOnSale = false, isDeleted = true } = bySource.get(datasetId) ?? {};
     for (const lineage of made) if (!known.has(lineage.datasetId)) await saveLineage(participant, { ...lineage, file: null, part: null });
-    for (const preview of previews) await notePreviewSent(participant, datasetId, JSON.stringify({ preview }));
+    for (const preview of previews) await savePreviewSent(participant, datasetId, JSON.stringify({ preview }));
 
-    const before = await copiedOf(participant, datasetId);
+    const before = await copyRecordOf(participant, datasetId);
     const copyIds = [...new Set([...before.copyIds, ...made.map((lineage) => lineage.datasetId)])];
     const copied = { ...before, copyIds, isOnSale: isOnSale || (before.isOnSale && starting.includes(datasetId)) };
     if (!isDeepStrictEqual(copied, before)) await saveCopied(participant, copied);
-    if (!isDeleted && (await deletionOf(participant.documents, datasetId)) !== undefined) orphans.push(datasetId);
+    if (!isDeleted && (await loadDeletion(participant.documents, datasetId)) !== undefined) orphans.push(datasetId);
   }
   return orphans;
 }

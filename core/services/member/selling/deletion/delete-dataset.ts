@@ -15,10 +15,10 @@ import { isOver } from '../../../../operations/offer-states.ts';
 import { type DatasetWork, datasetDocument } from '../../../../sharing/dataset-record.ts';
 import { saleDocument } from '../../../../sharing/trade/offer-workflow.ts';
 import { tradesByVersion2 } from '../../../network/upgraded.ts';
-import { datasetNamed, eraseDataset, hasParts } from '../../data/datasets/datasets.ts';
-import { type Deletion, deletionOf, newDeletion, saveDeletion } from '../../data/datasets/deletion-records.ts';
-import { keepLineage } from '../../data/datasets/lineage.ts';
-import { askNodes } from '../../data/datasets/node-deletion.ts';
+import { eraseDataset, hasParts, requireDataset } from '../../data/datasets/datasets.ts';
+import { type Deletion, loadDeletion, newDeletion, saveDeletion } from '../../data/datasets/deletion-records.ts';
+import { saveDerivedLineage } from '../../data/datasets/lineage.ts';
+import { deleteAtNodes } from '../../data/datasets/node-deletion.ts';
 import type { Participant } from '../../home/participant.ts';
 import type { TradingHome } from '../../home/ports.ts';
 import { withdrawEntry } from '../../market/catalogue/entries.ts';
@@ -42,17 +42,17 @@ const ownListings = () => import('../listings/own-listings.ts');
  */
 export async function beginDeletion(participant: Participant, datasetId: Hex): Promise<void> {
   const { documents, clock } = participant;
-  const known = await deletionOf(documents, datasetId);
+  const known = await loadDeletion(documents, datasetId);
   if (known?.state === 'deleting') return;
   if (known !== undefined) return void (await saveDeletion(documents, { ...known, state: 'deleting', asksAll: true }));
 
-  const work = await datasetNamed(participant, datasetId);
+  const work = await requireDataset(participant, datasetId);
   if (work.version === 1) await requireNoVersion1Trade(participant, work);
   const { name, pseudonymIndex } = work;
   // A period's dataset does not name its feed, so the viewer's summaries of all feeds go. Users rarely delete a period by hand.
   if (work.ofFeed) for (const folder of participant.folders.ownPeriodSummaries()) deleteSummaries(folder, 0, Infinity);
   // A buyer's exclusive right outlasts the dataset, and a watched folder must recognise its file.
-  await keepLineage(participant, datasetId);
+  await saveDerivedLineage(participant, datasetId);
   await saveDeletion(documents, newDeletion({ datasetId, name, pseudonymIndex, askedAtMs: clock.nowMs(), sent: null }));
 }
 
@@ -60,7 +60,7 @@ export async function beginDeletion(participant: Participant, datasetId: Hex): P
 export async function deletePeriodDataset({ participant, agenda }: Member, datasetId: Hex): Promise<void> {
   const { documents, clock } = participant;
   const work = await documents.load(datasetDocument(datasetId));
-  if (work === undefined || (await deletionOf(documents, datasetId)) !== undefined) return;
+  if (work === undefined || (await loadDeletion(documents, datasetId)) !== undefined) return;
   const { name, pseudonymIndex } = work;
   const deletion = newDeletion({ datasetId, name, pseudonymIndex, askedAtMs: clock.nowMs(), sent: null });
   await saveDeletion(documents, { ...deletion, isUnlisted: true, ofFeed: true });
@@ -71,7 +71,7 @@ export async function deletePeriodDataset({ participant, agenda }: Member, datas
 export async function advanceDeletion(member: Member, datasetId: Hex, { signal }: Caller): Promise<Outcome> {
   const { participant } = member;
   const { documents, chain, clock, trade } = participant;
-  const begun = await deletionOf(documents, datasetId);
+  const begun = await loadDeletion(documents, datasetId);
   if (begun?.state !== 'deleting') return { kind: 'done' };
   let deletion = await deleteLocally(member, begun);
 
@@ -83,10 +83,10 @@ export async function advanceDeletion(member: Member, datasetId: Hex, { signal }
     const hadOpenOffer = (await participant.index.offers({ datasetId, states: ['open'] })).total > 0;
     await withdrawOffers(participant, datasetId, deletion.pseudonymIndex, signal);
     const isUnlisted = deletion.isUnlisted || (await unlist(participant, deletion));
-    deletion = { ...deletion, sent, isUnlisted, asksAll: false, nodes: await askNodes(participant, deletion, sent, signal) };
+    deletion = { ...deletion, sent, isUnlisted, asksAll: false, nodes: await deleteAtNodes(participant, deletion, sent, signal) };
     if (hadOpenOffer && deletion.nodes.some(({ state }) => state === 'kept')) {
       await delay(LAG_MS, undefined, { signal });
-      deletion = { ...deletion, nodes: await askNodes(participant, deletion, sent, signal) };
+      deletion = { ...deletion, nodes: await deleteAtNodes(participant, deletion, sent, signal) };
     }
   } else if (!deletion.isUnlisted) {
     // A dataset that was never recorded has a listing if its copy without the original file is for sale.

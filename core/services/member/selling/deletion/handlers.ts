@@ -7,12 +7,12 @@ import type { RequestOf, ResponseOf } from '../../../../operations/table.ts';
 import { isServed, KEPT_SECONDS } from '../../../../sharing/trade/market.ts';
 import { viewOfError } from '../../../hosting/link.ts';
 import { deleteReceived } from '../../buying/received/deletion.ts';
-import { copiedOf } from '../../data/datasets/copy-records.ts';
+import { copyRecordOf } from '../../data/datasets/copy-records.ts';
 import { datasets } from '../../data/datasets/datasets.ts';
-import { type Deletion, deletionOf, listDeletions, viewOfDeletion } from '../../data/datasets/deletion-records.ts';
-import { archiveDataset, renameDataset } from '../../data/datasets/labels.ts';
+import { type Deletion, describeDeletion, listDeletions, loadDeletion } from '../../data/datasets/deletion-records.ts';
 import { partsOf } from '../../data/datasets/lineage.ts';
-import { offerGet } from '../../history/trades/offer-views.ts';
+import { archiveDataset, renameDataset } from '../../data/datasets/rename-and-archive.ts';
+import { requireOfferView } from '../../history/trades/offer-views.ts';
 import { blockingErrorOf, type Handlers, type Member, secondsView, whileOnline } from '../../work/member.ts';
 import type { Caller } from '../../work/progress.ts';
 import { beginDeletion } from './delete-dataset.ts';
@@ -37,7 +37,7 @@ export function deletionHandlers(member: Member): Handlers<keyof typeof deletion
       const first = await participant.version1;
       const older = (await first?.owns({ offerId })) ? await first?.views.trade(offerId) : undefined;
       // This needs no network, so the chain's state is not required even for a command.
-      await deleteReceived(participant, older ?? (await offerGet(member, offerId, { side: 'consumer' }, {})));
+      await deleteReceived(participant, older ?? (await requireOfferView(member, offerId, { side: 'consumer' }, {})));
       changed('received', 'offers');
       return {};
     },
@@ -52,7 +52,7 @@ async function planDeletion({ participant }: Member, datasetId: Hex, withParts: 
   const readOffers = async () => {
     const offers = [];
     for (const ownId of [datasetId, ...(withParts ? ids : [])])
-      for (const id of [ownId, ...(await copiedOf(participant, ownId)).copyIds])
+      for (const id of [ownId, ...(await copyRecordOf(participant, ownId)).copyIds])
         offers.push(...(await participant.index.offers({ datasetId: id, states: ['open', 'sold', 'paid'] })).items);
     const now = await participant.trade.timeSeconds();
     const times = offers.filter((offer) => isServed(offer, now)).map(({ dueAt }) => secondsView(dueAt + KEPT_SECONDS));
@@ -79,7 +79,7 @@ async function deleteDataset(
       () => blockingErrorOf(member, job),
       (error: unknown) => (isAppError(error) ? viewOfError(error) : Promise.reject(error)),
     );
-    return viewOfDeletion((await deletionOf(participant.documents, id)) as Deletion, blockingError);
+    return describeDeletion((await loadDeletion(participant.documents, id)) as Deletion, blockingError);
   };
   const view = await runDeletion(datasetId);
   return { ...view, parts: await mapConcurrently(parts, 1, runDeletion) };

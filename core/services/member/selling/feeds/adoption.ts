@@ -8,8 +8,8 @@ import type { Hex } from '../../../../base/bytes.ts';
 import { say } from '../../../../base/sentence.ts';
 import { datasetIdOf } from '../../../../proofs/identifiers.ts';
 import { datasetDocument } from '../../../../sharing/dataset-record.ts';
-import { datasetNamed, eraseDataset } from '../../data/datasets/datasets.ts';
-import { deletionOf } from '../../data/datasets/deletion-records.ts';
+import { eraseDataset, requireDataset } from '../../data/datasets/datasets.ts';
+import { loadDeletion } from '../../data/datasets/deletion-records.ts';
 import { otherDatasetIds } from '../../home/period-names.ts';
 import type { Member } from '../../work/member.ts';
 import { deletePeriodDataset } from '../deletion/delete-dataset.ts';
@@ -37,7 +37,7 @@ export async function adoptPeriods(context: AdoptionContext): Promise<boolean> {
   // Fetch the periods that the chain has recorded, and that this home lacks.
   for (const record of await history.records(owner, feed.checkedBlock)) {
     const { datasetId, transactionHash } = record;
-    if ((await deletionOf(documents, datasetId)) !== undefined) continue;
+    if ((await loadDeletion(documents, datasetId)) !== undefined) continue;
     member.closing.throwIfAborted();
     const work = await load(datasetId);
     if (work?.state === 'ready' || work?.state === 'recorded') continue;
@@ -51,7 +51,7 @@ export async function adoptPeriods(context: AdoptionContext): Promise<boolean> {
 
   // Attach or delete the home's datasets that no period names.
   for (const datasetId of await otherDatasetIds(documents)) {
-    const work = (await deletionOf(documents, datasetId)) !== undefined ? undefined : await load(datasetId);
+    const work = (await loadDeletion(documents, datasetId)) !== undefined ? undefined : await load(datasetId);
     const period = work === undefined ? null : periodOfSalt(feed.listingId, work.salt);
     if (period === null) continue;
     const known = await closed.get(period);
@@ -77,7 +77,7 @@ async function fetchRecorded(context: AdoptionContext, period: number, record: R
   await agenda.remove({ kind: 'dataset', id: datasetId });
   await eraseDataset(participant, datasetId, { isUnused: false });
 
-  const { DatasetFetcher } = await import('../../data/datasets/fetch-own.ts');
+  const { DatasetFetcher } = await import('../../data/datasets/dataset-fetcher.ts');
   const fetcher = new DatasetFetcher(participant, { signal: closing });
   try {
     const { state } = await fetcher.fetch({ keys: participant.keysOf(feed.pseudonymIndex), item: record });
@@ -95,7 +95,7 @@ async function adopt({ member, feed, closed }: AdoptionContext, period: number, 
   const { participant } = member;
   const earlier = await closed.get(period);
   if ((earlier?.datasetId ?? datasetId) !== datasetId) return deletePeriodDataset(member, datasetId);
-  const work = { ...(await datasetNamed(participant, datasetId)), name: periodName(feed, period), ofFeed: true } as const;
+  const work = { ...(await requireDataset(participant, datasetId)), name: periodName(feed, period), ofFeed: true } as const;
   await participant.documents.save(datasetDocument(datasetId), work);
   const tables = await participant.tables;
   const { columns, rows } = await tables.document(datasetId);

@@ -14,7 +14,7 @@ import { columnsHash, deliveryOf } from '../../../../sharing/listings/delivery.t
 import type { PeriodCheck } from '../../../../sharing/listings/period-check.ts';
 import { periodRange } from '../../../../sharing/listings/periods.ts';
 import { whileOnline } from '../../../../sharing/while-online.ts';
-import { deletionOf } from '../../data/datasets/deletion-records.ts';
+import { loadDeletion } from '../../data/datasets/deletion-records.ts';
 import { newDataset } from '../../data/datasets/tables.ts';
 import type { LocalHome } from '../../home/ports.ts';
 import type { Member } from '../../work/member.ts';
@@ -134,7 +134,7 @@ export class ClosedPeriods extends PeriodDocuments {
     const { participant, agenda } = this.#member;
     const datasetId = (await this.get(period))?.datasetId;
     if (!datasetId || agenda.view({ kind: 'dataset', id: datasetId }) !== undefined) return false;
-    if ((await deletionOf(participant.documents, datasetId)) !== undefined) return false;
+    if ((await loadDeletion(participant.documents, datasetId)) !== undefined) return false;
     if ((await unendedSales(participant, datasetId)).length > 0) return false;
     return (await participant.documents.load(datasetDocument(datasetId)))?.state === 'imported';
   }
@@ -180,7 +180,7 @@ export class ClosedPeriods extends PeriodDocuments {
       }
 
       const { datasetId } = closed;
-      if (datasetId === null || (await deletionOf(this.#member.participant.documents, datasetId)) !== undefined) continue;
+      if (datasetId === null || (await loadDeletion(this.#member.participant.documents, datasetId)) !== undefined) continue;
       if ((await this.verdict(period, { ...listing, cadence })).reason !== null) continue;
       const timing = (await this.timings(feed, [period])).get(period) ?? 'in-time';
       if (timing === 'overdue') unfit.add(period);

@@ -11,17 +11,17 @@ import type { PeriodPromise } from '../../../../sharing/listings/coverage.ts';
 import { periodRange } from '../../../../sharing/listings/periods.ts';
 import type { Task } from '../../../scheduler/task.ts';
 import type { Sources } from '../../data/sources/sources.ts';
-import { type KeptListing, newestOf } from '../../home/listing-records.ts';
+import { newestListing, type StoredListing } from '../../home/listing-records.ts';
 import type { Member } from '../../work/member.ts';
 import type { Selling } from '../listings/listings.ts';
 import { loadListing } from '../listings/own-listings.ts';
 import type { StockItem, Wanted } from '../listings/stock.ts';
 import { adoptPeriods } from './adoption.ts';
+import { closePeriod } from './close-period.ts';
 import { ClosedPeriods } from './closed-periods.ts';
-import { closePeriod } from './closing.ts';
+import { Recorder } from './deadline-recorder.ts';
 import { addChart, isChartable } from './later-chart.ts';
 import { OpenPeriods } from './open-periods.ts';
-import { Recorder } from './recorder.ts';
 import { feedDocument, type StoredFeed } from './records.ts';
 
 export interface FeedPorts {
@@ -48,13 +48,13 @@ export class Feed {
   readonly #clockWatch: ClockWatch;
   readonly #ports: FeedPorts;
   #stored: StoredFeed;
-  #listing: KeptListing;
+  #listing: StoredListing;
   #calendar: Calendar;
   #begunAtMs: number | undefined;
   #adoption: { readonly atMs: number; readonly isComplete: boolean } | undefined;
   #positionSavedAtMs: number | undefined;
 
-  private constructor(ports: FeedPorts, stored: StoredFeed, listing: KeptListing, closed: ClosedPeriods) {
+  private constructor(ports: FeedPorts, stored: StoredFeed, listing: StoredListing, closed: ClosedPeriods) {
     this.#ports = ports;
     this.#clockWatch = new ClockWatch(ports.member.participant.home, ports.member.participant.clock);
     this.#stored = stored;
@@ -73,7 +73,7 @@ export class Feed {
     });
   }
 
-  static async load(ports: FeedPorts, stored: StoredFeed, listing: KeptListing): Promise<Feed> {
+  static async load(ports: FeedPorts, stored: StoredFeed, listing: StoredListing): Promise<Feed> {
     const feed = new Feed(ports, stored, listing, await new ClosedPeriods(ports.member, stored.listingId).open());
     ports.selling.supply(stored.listingId, { next: (wanted) => feed.#onSale(wanted) });
     return feed;
@@ -85,7 +85,7 @@ export class Feed {
 
   /** What the newest version promises. */
   get promised(): PeriodPromise {
-    return { ...newestOf(this.#listing), cadence: this.#stored.cadence };
+    return { ...newestListing(this.#listing), cadence: this.#stored.cadence };
   }
 
   get calendar(): Calendar {
@@ -153,14 +153,14 @@ export class Feed {
     if (listing === undefined) return false;
     if (listing !== this.#listing) this.#calendar = this.#calendarOf(listing);
     this.#listing = listing;
-    const { title: name, conditions, ended } = newestOf(listing);
+    const { title: name, conditions, ended } = newestListing(listing);
     if (!ended && name === stored.name && isDeepStrictEqual(conditions, stored.conditions)) return false;
     await this.#save({ ...stored, name, conditions, state: ended ? 'ended' : stored.state });
     member.changed('feeds');
     return true;
   }
 
-  #calendarOf({ versions }: KeptListing): Calendar {
+  #calendarOf({ versions }: StoredListing): Calendar {
     const listings = versions.map(({ listing }) => listing);
     return calendarOf(listings, this.#ports.member.participant.clock.nowMs());
   }

@@ -9,8 +9,8 @@ import { removeRecord } from '../../../../sharing/documents.ts';
 import { listingIdOf } from '../../../../sharing/listings/listing.ts';
 import { requireUpgraded } from '../../../network/upgraded.ts';
 import type { Sources } from '../../data/sources/sources.ts';
-import { keepTerms } from '../../data/terms-of-use.ts';
-import { newestOf } from '../../home/listing-records.ts';
+import { saveTerms } from '../../data/terms-of-use.ts';
+import { newestListing } from '../../home/listing-records.ts';
 import type { Feature } from '../../work/feature.ts';
 import type { Handlers, Member } from '../../work/member.ts';
 import type { Selling } from '../listings/listings.ts';
@@ -18,11 +18,11 @@ import { currentListing, loadListing } from '../listings/own-listings.ts';
 import { feedError, invalidChoice, requireTimeToRecord } from './choice.ts';
 import { Feed, type FeedPorts } from './feed.ts';
 import { demandOf, feedSubject } from './health.ts';
-import { addStretch, tableOfStretch } from './importing.ts';
 import { type ListingContent, lostColumnError, publishFeed, removeExample } from './listing.ts';
 import { type Plan, planFeed, requireFitInOffers } from './plan.ts';
 import { feedDocument, type StoredFeed, settingsOf, storedSettings } from './records.ts';
 import { revisedColumns, revisedConditions, revisedHours } from './revision.ts';
+import { addStretch, tableOfStretch } from './source-import.ts';
 import { checkRoom, type FeedSize, fetchLimits, type Sized, sizeOf } from './storage-limits.ts';
 import { feedView, periodViews } from './views.ts';
 
@@ -156,7 +156,7 @@ export class OpenFeeds implements Feature<Operation> {
     for (const { stored, closed } of this.#all) {
       const listing = await loadListing(participant, stored.listingId);
       if (listing === undefined || stored.pseudonymIndex !== feed.pseudonymIndex || stored.listingId === replaced) continue;
-      others.push({ ...sizeOf(stored, newestOf(listing).rows), closed: closed.numbers.length, hasEnded: stored.state === 'ended' });
+      others.push({ ...sizeOf(stored, newestListing(listing).rows), closed: closed.numbers.length, hasEnded: stored.state === 'ended' });
     }
     return checkRoom(await fetchLimits(participant, feed.pseudonymIndex), sizeOf(feed, rows), others);
   }
@@ -174,7 +174,7 @@ export class OpenFeeds implements Feature<Operation> {
       );
 
     const { columns, cadence, promised, firstPeriod, typicalRows: rows, example, chartLater } = await this.plan(choice);
-    const terms = await keepTerms(participant, choice.terms ?? null);
+    const terms = await saveTerms(participant, choice.terms ?? null);
     const salt = toHex(participant.random.bytes(32));
     const stored: StoredFeed = {
       version: 1,
@@ -235,7 +235,7 @@ export class OpenFeeds implements Feature<Operation> {
     if (lost !== null) throw lost;
 
     const promised = await revisedConditions(journal, revised, before, request);
-    const terms = request.terms === undefined ? before.terms : await keepTerms(member.participant, request.terms);
+    const terms = request.terms === undefined ? before.terms : await saveTerms(member.participant, request.terms);
     // Offline, the version would get this computer's time, and a clock that is behind would excuse past periods.
     if (request.hours !== undefined) await member.participant.trade.timeSeconds();
     const { admits, everyReading, rows } = before;

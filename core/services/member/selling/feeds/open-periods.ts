@@ -1,6 +1,7 @@
 /** Follows the arrivals in a journal for one feed: which periods have readings and are open, and which readings are late. */
-import { PROOF_GAP_MS_MAX } from '../../../../dataset/readings/holding.ts';
+
 import type { Cursor, JournalReader, MinuteArrivals } from '../../../../dataset/readings/readings.ts';
+import { PROOF_GAP_MS_MAX } from '../../../../dataset/readings/value-holder.ts';
 import { closingTime, periodAt, periodRange } from '../../../../sharing/listings/periods.ts';
 import type { ClosedPeriods } from './closed-periods.ts';
 import type { StoredFeed } from './records.ts';

@@ -8,10 +8,10 @@ import { keepsVersion } from '../../../../sharing/listings/later-chart.ts';
 import { type Listing, needsApproval } from '../../../../sharing/listings/listing.ts';
 import { answeredRequest, brokenRule, firstAskedAt } from '../../../../sharing/listings/owner-rules.ts';
 import { brokenShareRule, type Claimed, hasShareEnded } from '../../../../sharing/listings/share-rules.ts';
-import type { KeptListing } from '../../home/listing-records.ts';
+import type { StoredListing } from '../../home/listing-records.ts';
 import type { LocalHome, ReadingHome } from '../../home/ports.ts';
 import { type BookedRequest, type BookState, type BuyerAccount, historyKey } from './book.ts';
-import { knownOf } from './own-listings.ts';
+import { knownListing } from './own-listings.ts';
 import { loadEpoch, validClaim } from './partners.ts';
 
 export interface Buyer {
@@ -26,8 +26,8 @@ export interface Buyer {
 
 const hashes = new WeakMap<Listing, bigint>();
 
-export async function listBuyers(participant: LocalHome, stored: KeptListing, book: BookState, now: bigint): Promise<Buyer[]> {
-  const { listing: newest, secret } = knownOf(participant, stored);
+export async function listBuyers(participant: LocalHome, stored: StoredListing, book: BookState, now: bigint): Promise<Buyer[]> {
+  const { listing: newest, secret } = knownListing(participant, stored);
   const accounts = [...(book.listings.get(newest.listingId)?.accounts ?? [])];
   if (accounts.length === 0) return [];
 

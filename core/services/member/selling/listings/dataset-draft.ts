@@ -13,11 +13,11 @@ import { meetsConditions, suggestedConditions } from '../../../../sharing/listin
 import { type Listing as Entry, wordsOfListing } from '../../../../sharing/trade/catalogue.ts';
 import { LISTING_RULE } from '../../../../sharing/trade/rules.ts';
 import { outlierNotes, statedOutliers } from '../../../../sharing/trade/stated-outliers.ts';
-import { datasetNamed } from '../../data/datasets/datasets.ts';
+import { requireDataset } from '../../data/datasets/datasets.ts';
 import { lineageOf } from '../../data/datasets/lineage.ts';
 import { makePart, planPart } from '../../data/datasets/parts.ts';
-import { requireTable, termsView } from '../../data/terms-of-use.ts';
-import { type KeptListing, newestOf } from '../../home/listing-records.ts';
+import { requireVersion2Dataset, termsView } from '../../data/terms-of-use.ts';
+import { newestListing, type StoredListing } from '../../home/listing-records.ts';
 import type { LocalHome } from '../../home/ports.ts';
 import { catalogueSources } from '../../home/storage-nodes.ts';
 import { describeDataset, proposedListing } from '../../market/catalogue/entries.ts';
@@ -25,13 +25,13 @@ import { requirementProblem } from '../../market/requests/requirement-check.ts';
 import { nodesKnowing } from '../../market/rule-support.ts';
 import type { Member } from '../../work/member.ts';
 import { type Caller, watchFor } from '../../work/progress.ts';
-import { readKnownColumns } from '../offers/asked-part.ts';
 import { originalOf } from '../offers/contents.ts';
+import { readKnownColumns } from '../offers/requested-part.ts';
 import { invalidListing, type ListingDraft, listingsOf, saltOf } from './own-listings.ts';
 
 async function knownColumns(participant: LocalHome, datasetId: Hex) {
-  await requireTable(participant, datasetId);
-  return readKnownColumns(participant, await datasetNamed(participant, datasetId));
+  await requireVersion2Dataset(participant, datasetId);
+  return readKnownColumns(participant, await requireDataset(participant, datasetId));
 }
 
 const notPublished = (code: string, what: Sentence, remedy: Sentence) =>
@@ -40,10 +40,10 @@ const notPublished = (code: string, what: Sentence, remedy: Sentence) =>
 export async function suggestListing(participant: LocalHome, datasetId: Hex): Promise<ResponseOf<'listing.suggest'>> {
   const columns = await knownColumns(participant, datasetId);
   const conditions = suggestedConditions(columns);
-  const source = await datasetNamed(participant, datasetId);
+  const source = await requireDataset(participant, datasetId);
   const entry: Entry = JSON.parse(wordsOfListing(await describeDataset(participant, source)));
   const listed = await runningListing(participant, datasetId);
-  const sellsFile = listed !== undefined && newestOf(listed).datasetId === datasetId;
+  const sellsFile = listed !== undefined && newestListing(listed).datasetId === datasetId;
   const outliers = statedOutliers((await lineageOf(participant, datasetId)).outliers, columnsAsked(conditions, columns) as number[]);
   return {
     conditions,
@@ -55,8 +55,8 @@ export async function suggestListing(participant: LocalHome, datasetId: Hex): Pr
 }
 
 /** Returns the listing by which a dataset is on sale. Shares have listings of their own. */
-export async function runningListing(participant: LocalHome, datasetId: Hex): Promise<KeptListing | undefined> {
-  return (await listingsOf(participant, datasetId)).find((stored) => !newestOf(stored).ended && !newestOf(stored).partnersOnly);
+export async function runningListing(participant: LocalHome, datasetId: Hex): Promise<StoredListing | undefined> {
+  return (await listingsOf(participant, datasetId)).find((stored) => !newestListing(stored).ended && !newestListing(stored).partnersOnly);
 }
 
 /**
@@ -64,9 +64,9 @@ export async function runningListing(participant: LocalHome, datasetId: Hex): Pr
  * @throws AppError `LISTING_INVALID` if a running listing would have to sell another dataset
  */
 async function soldDataset(participant: LocalHome, request: RequestOf<'listing.add'>, caller: Caller): Promise<Hex> {
-  const source = await datasetNamed(participant, request.datasetId as Hex);
+  const source = await requireDataset(participant, request.datasetId as Hex);
   const running = await runningListing(participant, source.datasetId);
-  const listedId = running && (newestOf(running).datasetId as Hex);
+  const listedId = running && (newestListing(running).datasetId as Hex);
   if (request.original === undefined) return listedId ?? source.datasetId;
   const planned = await planPart(participant, source, {}, request.original);
   if (listedId !== undefined && planned.isWhole !== (listedId === source.datasetId))
@@ -100,7 +100,7 @@ export async function draftOfDataset(
   const problem = await requirementProblem(participant, conditions);
   if (problem !== null) throw problem;
 
-  const { pseudonymIndex, name } = await datasetNamed(participant, sourceId);
+  const { pseudonymIndex, name } = await requireDataset(participant, sourceId);
   const { knowing, silent, outdated } = await nodesKnowing(participant, [LISTING_RULE]);
   if (knowing.length + silent.length < catalogueSources(participant, pseudonymIndex).quorum) {
     const what = say`These storage nodes need an update before they can keep listings: ${outdated.join(', ')}.`;
@@ -109,7 +109,7 @@ export async function draftOfDataset(
 
   const datasetId = partnersOnly ? sourceId : await soldDataset(participant, request, caller);
   if (datasetId !== sourceId) changed('datasets');
-  if ((await datasetNamed(participant, datasetId)).state !== 'ready') await agenda.attend({ kind: 'dataset', id: datasetId }, caller);
+  if ((await requireDataset(participant, datasetId)).state !== 'ready') await agenda.attend({ kind: 'dataset', id: datasetId }, caller);
 
   // An entry leaves out the columns that do not fit.
   const entry: Entry = JSON.parse(wordsOfListing(await proposedListing(participant, datasetId)));
@@ -127,7 +127,7 @@ export async function draftOfDataset(
     conditions,
     feed: null,
     // After a restore from the recovery phrase, only the listing knows the outliers.
-    outliers: statedOutliers(outliers, positions) ?? (earlier && newestOf(earlier).outliers),
+    outliers: statedOutliers(outliers, positions) ?? (earlier && newestListing(earlier).outliers),
     everyReading: !request.checkOnDelivery,
     salt: earlier === undefined ? toHex(participant.random.bytes(32)) : saltOf(earlier),
     sourceId: datasetId === sourceId ? undefined : sourceId,

@@ -6,12 +6,12 @@ import type { ListingBuyerView, OwnListingView } from '../../../../operations/li
 import { matches, pageOf } from '../../../../operations/page.ts';
 import { trackRecord } from '../../../../sharing/listings/track-record.ts';
 import { requireUpgraded } from '../../../network/upgraded.ts';
-import { keptListings, newestOf } from '../../home/listing-records.ts';
-import { readCalendar } from '../../market/catalogue/past-hours.ts';
-import { entryViewOf, readListing, readListingPreview } from '../../market/catalogue/read-listings.ts';
+import { newestListing, storedListings } from '../../home/listing-records.ts';
+import { readCalendar } from '../../market/catalogue/read-calendar.ts';
+import { listingEntryView, readListing, readListingPreview } from '../../market/catalogue/read-listings.ts';
 import { catalogueSearch } from '../../market/catalogue/search.ts';
 import { thumbnailOf } from '../../market/catalogue/thumbnails.ts';
-import { viewOf } from '../../market/previews/views.ts';
+import { describePreview } from '../../market/previews/views.ts';
 import { renewFirst } from '../../membership/identity/renewal.ts';
 import type { Handlers, Member } from '../../work/member.ts';
 import { draftOfDataset, suggestListing } from './dataset-draft.ts';
@@ -36,7 +36,7 @@ export function listingHandlers(member: Member, seller: Seller): Handlers<'listi
   const ownView = async (own: OwnListing): Promise<OwnListingView> => {
     const buyers = await seller.buyersOf(own.listing.listingId);
     const earned = String(buyers.reduce((sum, buyer) => sum + BigInt(buyer.earned), 0n));
-    return { ...entryViewOf(own), buyers, earned, obstacle: own.obstacle };
+    return { ...listingEntryView(own), buyers, earned, obstacle: own.obstacle };
   };
   /** Only a command fails if the listing is unsent. A window shows the blocking error, and its program tries again. */
   const requireSent = (listingId: Hex, isCommand = false) => {
@@ -47,10 +47,10 @@ export function listingHandlers(member: Member, seller: Seller): Handlers<'listi
 
   return {
     'listing.search': catalogueSearch(member),
-    'listing.get': async ({ listing }) => entryViewOf(await readListing(participant, listing)),
+    'listing.get': async ({ listing }) => listingEntryView(await readListing(participant, listing)),
     'listing.preview': async ({ listing }) => {
       const preview = await readListingPreview(participant, await readListing(participant, listing));
-      return preview && viewOf(preview);
+      return preview && describePreview(preview);
     },
     'listing.thumbnail': (request) => thumbnailOf(participant, request),
     'listing.trackRecord': async (request) => {
@@ -78,8 +78,8 @@ export function listingHandlers(member: Member, seller: Seller): Handlers<'listi
       return {};
     },
     'listing.mine': async ({ search, datasetId, ...page }) => {
-      const found = (await (datasetId === undefined ? keptListings(participant) : listingsOf(participant, datasetId as Hex)))
-        .map(newestOf)
+      const found = (await (datasetId === undefined ? storedListings(participant) : listingsOf(participant, datasetId as Hex)))
+        .map(newestListing)
         .filter((listing) => !listing.ended && !listing.partnersOnly && listing.datasetId !== null)
         .filter((listing) => matches(search, ...listingTexts(listing), listing.description))
         .sort((left, right) => left.title.localeCompare(right.title));

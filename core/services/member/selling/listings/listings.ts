@@ -11,7 +11,7 @@ import { transientErrors } from '../../../../sharing/service-ports.ts';
 import { depositOf } from '../../../../sharing/trade/market.ts';
 import { viewOfError } from '../../../hosting/link.ts';
 import { type NextRun, RECHECK_MS, type Task } from '../../../scheduler/task.ts';
-import { type KeptListing, keptListings, newestOf } from '../../home/listing-records.ts';
+import { newestListing, type StoredListing, storedListings } from '../../home/listing-records.ts';
 import type { Feature, OnFault } from '../../work/feature.ts';
 import { type Member, whileOnline } from '../../work/member.ts';
 import { Book, type BookState } from './book.ts';
@@ -21,7 +21,7 @@ import { listingHandlers } from './handlers.ts';
 import { unadmittedNotice } from './notices.ts';
 import {
   isSent,
-  knownOf,
+  knownListing,
   type ListingDraft,
   loadListing,
   type OwnListing,
@@ -99,7 +99,7 @@ export class Selling implements Feature<'listing.'> {
     const { participant, changed } = this.#member;
     const stored = await storeShareEnd(participant, listingId, shareId);
     const takeBack = async () => {
-      this.#findings = await this.#responder.round(await keptListings(participant), () => false);
+      this.#findings = await this.#responder.round(await storedListings(participant), () => false);
     };
     await Promise.all([this.#announce(stored), whileOnline(() => this.betweenRounds(takeBack), undefined)]);
     changed('shares', 'feeds');
@@ -150,7 +150,7 @@ export class Selling implements Feature<'listing.'> {
     if (stored === undefined || book === undefined) return [];
     const now = latestSeconds(participant);
     const open = [...book.running.values()].filter((offer) => offer.listingId === listingId && !offer.isSold);
-    const newest = newestOf(stored);
+    const newest = newestListing(stored);
 
     return (await listBuyers(participant, stored, book, now))
       .filter(({ buyer, asks, account }) => asks !== undefined || account.bought.size > 0 || buyer in stored.buyers)
@@ -180,14 +180,14 @@ export class Selling implements Feature<'listing.'> {
   /** Returns undefined without listings, and while the chain was never read. */
   async readBook(): Promise<BookState | undefined> {
     const { participant } = this.#member;
-    const ids = (await keptListings(participant)).map((stored) => newestOf(stored).listingId);
+    const ids = (await storedListings(participant)).map((stored) => newestListing(stored).listingId);
     if (ids.length === 0) return undefined;
     return whileOnline(() => participant.index.reading(() => this.#book.read(ids), { orOld: true }), undefined);
   }
 
-  async #ownListing(stored: KeptListing): Promise<OwnListing> {
+  async #ownListing(stored: StoredListing): Promise<OwnListing> {
     const { participant } = this.#member;
-    const known = knownOf(participant, stored);
+    const known = knownListing(participant, stored);
     const { listingId, price, ended } = known.listing;
     const isTooDear = !ended && depositOf({ price: chainPrice(price) }) > (await depositLimit(participant));
     const unsent = isSent(participant, stored) ? undefined : this.#unsent.get(listingId);
@@ -195,8 +195,8 @@ export class Selling implements Feature<'listing.'> {
     return { ...known, link: linkOf({ listingId, secret: known.secret }), obstacle: blockingError ? viewOfError(blockingError) : null };
   }
 
-  async #announce(stored: KeptListing): Promise<OwnListing> {
-    const { listingId } = newestOf(stored);
+  async #announce(stored: StoredListing): Promise<OwnListing> {
+    const { listingId } = newestListing(stored);
     const sent = isSent(this.#member.participant, stored) ? stored : await this.#send(listingId);
     if (sent === undefined) this.#sendTask.wake(RECHECK_MS);
     this.#member.changed('listings', 'shares', 'catalogue');
@@ -204,14 +204,14 @@ export class Selling implements Feature<'listing.'> {
     return this.#ownListing(sent ?? stored);
   }
 
-  async #send(listingId: Hex): Promise<KeptListing | undefined> {
+  async #send(listingId: Hex): Promise<StoredListing | undefined> {
     try {
       const { participant } = this.#member;
       let stored = await sendListing(participant, listingId);
       // The confirmations differ from the listing after an update, a restore or a crash.
-      if (newestOf(stored).partnersOnly && !isSent(participant, await storePartners(participant, listingId)))
+      if (newestListing(stored).partnersOnly && !isSent(participant, await storePartners(participant, listingId)))
         stored = await sendListing(participant, listingId);
-      if (newestOf(stored).needsApproval) await participant.membership.noteShares();
+      if (newestListing(stored).needsApproval) await participant.membership.noteShares();
       this.#unsent.delete(listingId);
       this.#compared.add(listingId);
       return stored;
@@ -225,8 +225,8 @@ export class Selling implements Feature<'listing.'> {
   async #sendAll(): Promise<NextRun> {
     const { participant, closing, changed } = this.#member;
     let failure: AppError | undefined;
-    for (const stored of await keptListings(participant)) {
-      const { listingId, ended } = newestOf(stored);
+    for (const stored of await storedListings(participant)) {
+      const { listingId, ended } = newestListing(stored);
       if (closing.aborted || (isSent(participant, stored) && (ended || this.#compared.has(listingId)))) continue;
       if ((await this.#send(listingId)) === undefined) {
         failure ??= this.#unsent.get(listingId);
@@ -241,14 +241,14 @@ export class Selling implements Feature<'listing.'> {
 
   async #round(): Promise<NextRun> {
     const { participant, changed, host } = this.#member;
-    const listings = await keptListings(participant);
+    const listings = await storedListings(participant);
     if (listings.length === 0) return 'recheck';
     const before = this.#findings;
     // A share gets offers only after a comparison with the storage nodes (S7). Otherwise a copy of the home could miss its end.
-    const mayOffer = (stored: KeptListing) => !newestOf(stored).partnersOnly || this.#compared.has(newestOf(stored).listingId);
+    const mayOffer = (stored: StoredListing) => !newestListing(stored).partnersOnly || this.#compared.has(newestListing(stored).listingId);
     this.#findings = await this.#responder.round(listings, mayOffer);
 
-    for (const listing of listings.map(newestOf)) {
+    for (const listing of listings.map(newestListing)) {
       const { listingId, title, datasetId } = listing;
       const { error, unadmitted = [], state } = this.#findings.get(listingId) ?? {};
       if (state !== before.get(listingId)?.state || error?.code !== before.get(listingId)?.error?.code)

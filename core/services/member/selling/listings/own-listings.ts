@@ -32,13 +32,13 @@ import { fitsInOrders } from '../../../../sharing/listings/order.ts';
 import { hasShareEnded, partnerTag, type Share, shareKey } from '../../../../sharing/listings/share-rules.ts';
 import { whileOnline } from '../../../../sharing/while-online.ts';
 import { leaveTerms } from '../../data/terms-of-use.ts';
-import { type KeptListing, keptListings, listingDocument, newestOf, type Version } from '../../home/listing-records.ts';
+import { listingDocument, newestListing, type StoredListing, storedListings, type Version } from '../../home/listing-records.ts';
 import type { Participant } from '../../home/participant.ts';
 import type { LocalHome, TradingHome } from '../../home/ports.ts';
-import { catalogueSources, leaveAtProxies } from '../../home/storage-nodes.ts';
+import { catalogueSources, sendToProxies } from '../../home/storage-nodes.ts';
 import { tradeTools } from '../../home/trade-tools.ts';
 import { type KnownListing, newestCopies, newestListings, unknownListing } from '../../market/catalogue/read-listings.ts';
-import { claimOf, notePreviewSent, ownPreview } from '../../market/previews/previews.ts';
+import { claimOf, ownPreview, savePreviewSent } from '../../market/previews/previews.ts';
 
 /** What an owner chooses. The listing's id is `listingIdOf(owner, salt)`. */
 export interface ListingDraft
@@ -69,46 +69,46 @@ const previewDocument = (listingId: Hex, hash: Hex = '0x') => previewDocuments(`
 const mutexOf = createKeyedQueue<LocalHome>();
 
 /** Returns the listings of a dataset, and those of its copy without the original file. */
-export async function listingsOf(participant: LocalHome, datasetId: Hex): Promise<KeptListing[]> {
-  return (await keptListings(participant)).filter((stored) => [newestOf(stored).datasetId, stored.sourceId].includes(datasetId));
+export async function listingsOf(participant: LocalHome, datasetId: Hex): Promise<StoredListing[]> {
+  return (await storedListings(participant)).filter((stored) => [newestListing(stored).datasetId, stored.sourceId].includes(datasetId));
 }
 
-export function loadListing({ documents }: LocalHome, listingId: Hex): Promise<KeptListing | undefined> {
+export function loadListing({ documents }: LocalHome, listingId: Hex): Promise<StoredListing | undefined> {
   return documents.load(listingDocument(listingId));
 }
 
 /** @throws AppError `LISTING_UNKNOWN` */
-export async function requireListing(participant: LocalHome, listingId: Hex): Promise<KeptListing> {
+export async function requireListing(participant: LocalHome, listingId: Hex): Promise<StoredListing> {
   const stored = await loadListing(participant, listingId);
   if (stored === undefined) throw unknownListing();
   return stored;
 }
 
-export function knownOf({ keysOf }: LocalHome, stored: KeptListing): KnownListing {
-  const listing = newestOf(stored);
+export function knownListing({ keysOf }: LocalHome, stored: StoredListing): KnownListing {
+  const listing = newestListing(stored);
   const { account } = keysOf(stored.pseudonymIndex);
   const secret = listing.admits === 'link' ? secretOf(account, listing.listingId, listing.partnersOnly) : null;
   return { listing, owner: account.address, secret };
 }
 
 /** Whether the nodes of the newest market have the newest version. */
-export function isSent({ network }: LocalHome, stored: KeptListing): boolean {
-  return stored.sent?.version === newestOf(stored).version && stored.sent.market === network.contracts.tradeMarket;
+export function isSent({ network }: LocalHome, stored: StoredListing): boolean {
+  return stored.sent?.version === newestListing(stored).version && stored.sent.market === network.contracts.tradeMarket;
 }
 
-async function save({ documents }: LocalHome, stored: KeptListing): Promise<KeptListing> {
-  await documents.save(listingDocument(newestOf(stored).listingId), stored);
+async function save({ documents }: LocalHome, stored: StoredListing): Promise<StoredListing> {
+  await documents.save(listingDocument(newestListing(stored).listingId), stored);
   return stored;
 }
 
 /** Makes the program send all versions again, as it does to the nodes of a new market. */
 export async function markListingsUnsent(participant: LocalHome): Promise<void> {
-  for (const stored of await keptListings(participant))
+  for (const stored of await storedListings(participant))
     if (stored.sent !== null) await save(participant, { ...stored, sent: { ...stored.sent, market: noContract } });
 }
 
 /** Changes a stored listing. @throws AppError `LISTING_UNKNOWN` */
-function change(participant: LocalHome, listingId: Hex, next: (stored: KeptListing) => Promise<KeptListing>): Promise<KeptListing> {
+function change(participant: LocalHome, listingId: Hex, next: (stored: StoredListing) => Promise<StoredListing>): Promise<StoredListing> {
   return mutexOf(participant, async () => {
     const stored = await requireListing(participant, listingId);
     const changed = await next(stored);
@@ -117,7 +117,7 @@ function change(participant: LocalHome, listingId: Hex, next: (stored: KeptListi
 }
 
 /** Stores a new listing or version, unless the draft equals the newest version. @throws AppError `LISTING_INVALID` */
-export function storeDraft(participant: Participant, draft: ListingDraft): Promise<KeptListing> {
+export function storeDraft(participant: Participant, draft: ListingDraft): Promise<StoredListing> {
   const { salt, pseudonymIndex, preview, sourceId, needsApproval: _, ...chosen } = draft;
   const listingId = listingIdOf(participant.keysOf(pseudonymIndex).account.address, salt);
   return mutexOf(participant, async () => {
@@ -136,7 +136,7 @@ export function storeDraft(participant: Participant, draft: ListingDraft): Promi
     if (preview && claim) {
       const text = await ownPreview(participant, preview.datasetId, preview.level);
       await participant.documents.save(previewDocument(listingId, claim.hash), { version: 1, text });
-      await notePreviewSent(participant, preview.datasetId, JSON.stringify({ preview: claim }));
+      await savePreviewSent(participant, preview.datasetId, JSON.stringify({ preview: claim }));
     }
     return save(participant, await withVersion(participant, stored, salt, listing));
   });
@@ -176,7 +176,7 @@ function requireValid(draft: Listing, before: Listing | undefined): Listing {
   return listing;
 }
 
-async function withVersion(participant: TradingHome, stored: KeptListing, salt: Hex, content: Listing): Promise<KeptListing> {
+async function withVersion(participant: TradingHome, stored: StoredListing, salt: Hex, content: Listing): Promise<StoredListing> {
   const { random, trade, clock } = participant;
   const sinceSeconds = Number(await whileOnline(() => trade.timeSeconds(), Math.floor(clock.nowMs() / 1000)));
   const listing = { ...content, version: (stored.versions.at(-1)?.listing.version ?? 0) + 1, sinceSeconds };
@@ -185,12 +185,12 @@ async function withVersion(participant: TradingHome, stored: KeptListing, salt: 
   return { ...stored, versions: [...stored.versions, { listing, signed }] };
 }
 
-export const saltOf = ({ versions }: KeptListing): Hex => (versions[0] as Version).signed.salt;
+export const saltOf = ({ versions }: StoredListing): Hex => (versions[0] as Version).signed.salt;
 
 /** Stores the last version of a listing. The program makes no offer for it from then on. */
-export function storeEnd(participant: TradingHome, listingId: Hex): Promise<KeptListing> {
+export function storeEnd(participant: TradingHome, listingId: Hex): Promise<StoredListing> {
   return change(participant, listingId, async (stored) =>
-    newestOf(stored).ended ? stored : withVersion(participant, stored, saltOf(stored), { ...newestOf(stored), ended: true }),
+    newestListing(stored).ended ? stored : withVersion(participant, stored, saltOf(stored), { ...newestListing(stored), ended: true }),
   );
 }
 
@@ -204,9 +204,9 @@ export function storeApproval(
   buyer: Hex,
   approved: boolean,
   present: readonly string[],
-): Promise<KeptListing> {
+): Promise<StoredListing> {
   return change(participant, listingId, async (stored) => {
-    const listing = newestOf(stored);
+    const listing = newestListing(stored);
     if (listing.partnersOnly)
       throw new AppError('LISTING_IS_SHARED', {
         what: 'Only the confirmed partners of shares get this data.',
@@ -223,7 +223,7 @@ export function storeApproval(
 }
 
 /** Adds a share to its listing, or replaces it. */
-export function storeShare(participant: LocalHome, listingId: Hex, share: Share): Promise<KeptListing> {
+export function storeShare(participant: LocalHome, listingId: Hex, share: Share): Promise<StoredListing> {
   return change(participant, listingId, async (stored) => {
     const others = (stored.shares ?? []).filter(({ shareId }) => shareId !== share.shareId);
     return { ...stored, shares: [...others, share] };
@@ -231,9 +231,9 @@ export function storeShare(participant: LocalHome, listingId: Hex, share: Share)
 }
 
 /** Stores a version that shows the partners their confirmation. A listing without room for it stays as it is. */
-export function storePartners(participant: TradingHome, listingId: Hex): Promise<KeptListing> {
+export function storePartners(participant: TradingHome, listingId: Hex): Promise<StoredListing> {
   return change(participant, listingId, async (stored) => {
-    const listing = newestOf(stored);
+    const listing = newestListing(stored);
     const { account } = participant.keysOf(stored.pseudonymIndex);
     const tags = (stored.shares ?? []).flatMap(({ shareId, confirmed }) =>
       confirmed === null || hasShareEnded(listing, shareId) ? [] : partnerTag(shareKey(account, listingId, shareId), confirmed.partner),
@@ -246,9 +246,9 @@ export function storePartners(participant: TradingHome, listingId: Hex): Promise
 }
 
 /** Stores the version that ends a share. The listing of a dataset ends with it, and so does one without room for more. */
-export function storeShareEnd(participant: TradingHome, listingId: Hex, shareId: Hex): Promise<KeptListing> {
+export function storeShareEnd(participant: TradingHome, listingId: Hex, shareId: Hex): Promise<StoredListing> {
   return change(participant, listingId, async (stored) => {
-    const listing = newestOf(stored);
+    const listing = newestListing(stored);
     if (hasShareEnded(listing, shareId)) return stored;
     const isLast = listing.feed === null || listing.version >= VERSIONS_MAX - 1;
     return withVersion(participant, stored, saltOf(stored), isLast ? { ...listing, ended: true } : withEndedShares(listing, [shareId]));
@@ -269,23 +269,23 @@ function withStrictest(listing: Listing, ...versions: readonly Listing[]): Listi
 
 /** Returns the version on which a change builds. A home from a backup first adopts the newer ones. @throws AppError `LISTING_UNKNOWN` */
 export async function currentListing(participant: TradingHome, listingId: Hex): Promise<Listing> {
-  const adopted = (stored: KeptListing) =>
+  const adopted = (stored: StoredListing) =>
     rebase(participant, stored).catch((error: unknown) => {
       // Sending the change asks the nodes again, and reports this error.
       if (isAppError(error)) return stored;
       throw error;
     });
-  return newestOf(await change(participant, listingId, adopted));
+  return newestListing(await change(participant, listingId, adopted));
 }
 
 /** Adopts the versions that only the nodes have, and sends those that they lack. @throws AppError `STORAGE_NODES_TOO_FEW`, `CATALOGUE_*` */
-export async function sendListing(participant: TradingHome, listingId: Hex): Promise<KeptListing> {
+export async function sendListing(participant: TradingHome, listingId: Hex): Promise<StoredListing> {
   await change(participant, listingId, (stored) => rebase(participant, stored));
   return change(participant, listingId, async (stored) => {
     if (isSent(participant, stored)) return stored;
 
     const { documents, random } = participant;
-    const { listing, secret } = knownOf(participant, stored);
+    const { listing, secret } = knownListing(participant, stored);
     const sources = catalogueSources(participant, stored.pseudonymIndex);
     const market = tradeTools(participant).place.market.address;
     const sent = stored.sent?.market === market ? stored.sent.version : 0;
@@ -296,7 +296,7 @@ export async function sendListing(participant: TradingHome, listingId: Hex): Pro
     const box = text && (await sealForLink(random, { listingId, secret }, 'listing-preview', text));
 
     if (!listing.ended) await leaveTerms(participant, stored.pseudonymIndex, listing.terms);
-    const failure = await leaveAtProxies(sources, async (node) => {
+    const failure = await sendToProxies(sources, async (node) => {
       for (const { signed } of missing)
         await node.putListing(signed).catch((error: unknown) => {
           // The newest version replaces an older one that differs between the nodes.
@@ -324,8 +324,8 @@ function notSentError(failure: AppError): AppError {
 }
 
 /** Adopts the newer versions at the storage nodes, which a home from a backup lacks. Its unsent change then comes after them. */
-async function rebase(participant: TradingHome, stored: KeptListing): Promise<KeptListing> {
-  const own = newestOf(stored);
+async function rebase(participant: TradingHome, stored: StoredListing): Promise<StoredListing> {
+  const own = newestListing(stored);
   const copies = await newestCopies(catalogueSources(participant, stored.pseudonymIndex), own.listingId);
   const foreign = copies.find(({ signature }) => !stored.versions.some(({ signed }) => signed.signature === signature));
   const sent = stored.sent?.version ?? 0;
@@ -335,7 +335,7 @@ async function rebase(participant: TradingHome, stored: KeptListing): Promise<Ke
   if (found.at(-1)?.signed !== foreign) return stored;
   const next = { ...stored, versions: [...stored.versions.filter(({ signed }) => signed.version <= sent), ...found] };
   const base = stored.versions.find(({ signed }) => signed.version === sent)?.listing;
-  const newer = newestOf(next);
+  const newer = newestListing(next);
   if (own.version > sent && !newer.ended)
     return withVersion(participant, next, foreign.salt, withStrictest(mergeChange(base, own, newer), own, newer));
   return { ...next, sent: stored.sent && { ...stored.sent, version: foreign.version } };
@@ -388,12 +388,12 @@ export async function restoreListings(participant: Participant): Promise<void> {
 }
 
 /** Stores the end of a dataset's listing and of all its shares. Works offline. */
-export async function storeEndsOf(participant: TradingHome, datasetId: Hex): Promise<KeptListing[]> {
-  return Promise.all((await listingsOf(participant, datasetId)).map((stored) => storeEnd(participant, newestOf(stored).listingId)));
+export async function storeEndsOf(participant: TradingHome, datasetId: Hex): Promise<StoredListing[]> {
+  return Promise.all((await listingsOf(participant, datasetId)).map((stored) => storeEnd(participant, newestListing(stored).listingId)));
 }
 
 /** Ends the listing and the shares of a dataset. @throws the errors of {@link sendListing} */
 export async function endListingOf(participant: TradingHome, datasetId: Hex): Promise<void> {
   for (const stored of await storeEndsOf(participant, datasetId))
-    if (!isSent(participant, stored)) await sendListing(participant, newestOf(stored).listingId);
+    if (!isSent(participant, stored)) await sendListing(participant, newestListing(stored).listingId);
 }

@@ -16,7 +16,7 @@ import {
   shareKey,
 } from '../../../../sharing/listings/share-rules.ts';
 import type { SaleWork } from '../../../../sharing/trade/offer-workflow.ts';
-import { type KeptListing, keptListings, newestOf } from '../../home/listing-records.ts';
+import { newestListing, type StoredListing, storedListings } from '../../home/listing-records.ts';
 import type { LocalHome, ReadingHome } from '../../home/ports.ts';
 
 /** A confirmation is valid only with the epoch in this file (S3). No backup of any version holds the file, so every restore loses it. */
@@ -41,13 +41,13 @@ export function firstShareOf({ listingId, sinceSeconds }: Listing): Share {
   return { shareId, with: '', createdAtMs: 1000 * sinceSeconds, firstVersion: 1, fromMs: null, untilMs: null, confirmed: null };
 }
 
-export function sharesOf(stored: KeptListing): readonly Share[] {
-  const listing = newestOf(stored);
+export function sharesOf(stored: StoredListing): readonly Share[] {
+  const listing = newestListing(stored);
   return stored.shares ?? (listing.partnersOnly && listing.feed === null ? [firstShareOf(listing)] : []);
 }
 
-export function keyOfShare({ keysOf }: LocalHome, stored: KeptListing, shareId: Hex): Hex {
-  return shareKey(keysOf(stored.pseudonymIndex).account, newestOf(stored).listingId, shareId);
+export function keyOfShare({ keysOf }: LocalHome, stored: StoredListing, shareId: Hex): Hex {
+  return shareKey(keysOf(stored.pseudonymIndex).account, newestListing(stored).listingId, shareId);
 }
 
 interface Ordered {
@@ -59,7 +59,7 @@ interface Ordered {
 const claimants = new WeakMap<ShareClaim, Hex | null>();
 
 /** Returns the share that the request claims, and its claimant. Returns undefined unless the claim is valid for this listing (S1). */
-export function validClaim(participant: LocalHome, stored: KeptListing, { buyer, order }: Ordered): Claimed | undefined {
+export function validClaim(participant: LocalHome, stored: StoredListing, { buyer, order }: Ordered): Claimed | undefined {
   const { share: claim, version } = order;
   const share = sharesOf(stored).find(({ shareId }) => shareId === claim?.id);
   if (claim === undefined || share === undefined) return undefined;
@@ -77,13 +77,13 @@ export async function orderOfSale({ index }: ReadingHome, { requestId }: SaleWor
 
 /** Whether a draft would bypass a share's rules: it was made by hand, or before an end or a restore. */
 export async function breaksShare(participant: ReadingHome, sale: SaleWork): Promise<boolean> {
-  const shared = (await keptListings(participant)).filter((stored) => newestOf(stored).partnersOnly);
+  const shared = (await storedListings(participant)).filter((stored) => newestListing(stored).partnersOnly);
   if (shared.length === 0) return false;
   const ordered = await orderOfSale(participant, sale);
-  const stored = shared.find((each) => newestOf(each).listingId === (sale.listed?.listingId ?? ordered?.order.listing));
+  const stored = shared.find((each) => newestListing(each).listingId === (sale.listed?.listingId ?? ordered?.order.listing));
   if (stored === undefined) return false;
 
-  const listing = newestOf(stored);
+  const listing = newestListing(stored);
   const claimed = sale.listed && ordered && validClaim(participant, stored, ordered);
   if (claimed === undefined || brokenShareRule(claimed, listing, await loadEpoch(participant)) !== null) return true;
   if (listing.feed === null) return false;

@@ -20,9 +20,9 @@ import { sharedPeriods } from '../../../../sharing/listings/share-rules.ts';
 import { depositOf } from '../../../../sharing/trade/market.ts';
 import { type SaleWork, saleDocument } from '../../../../sharing/trade/offer-workflow.ts';
 import { SLOW_RETRY_MS } from '../../../scheduler/retry-policy.ts';
-import { requireTable } from '../../data/terms-of-use.ts';
-import { type KeptListing, newestOf } from '../../home/listing-records.ts';
-import { requestNamed } from '../../market/requests/published-requests.ts';
+import { requireVersion2Dataset } from '../../data/terms-of-use.ts';
+import { newestListing, type StoredListing } from '../../home/listing-records.ts';
+import { requirePublishedRequest } from '../../market/requests/published-requests.ts';
 import { fundShare } from '../../market/shares/coins.ts';
 import { nameDelegate } from '../../membership/names/private-names.ts';
 import type { Member } from '../../work/member.ts';
@@ -44,7 +44,7 @@ export interface Findings {
 }
 
 interface Round {
-  readonly listings: readonly KeptListing[];
+  readonly listings: readonly StoredListing[];
   /** The buyers whose offers this round took back to make room. The book does not know that yet. */
   readonly displaced: Set<Hex>;
   readonly book: BookState;
@@ -78,13 +78,13 @@ export class Responder {
   }
 
   /** A listing for which `mayOffer` is false only has its stale offers taken back. @throws AppError `CHAIN_UNREACHABLE` */
-  async round(listings: readonly KeptListing[], mayOffer: (stored: KeptListing) => boolean): Promise<Map<Hex, Findings>> {
+  async round(listings: readonly StoredListing[], mayOffer: (stored: StoredListing) => boolean): Promise<Map<Hex, Findings>> {
     const { participant, closing } = this.#member;
     const round = await participant.index.reading(() => this.#readRound(listings));
     const all = new Map<Hex, Findings>();
     for (const stored of listings) {
       const findings: Findings = { error: undefined, unadmitted: [], state: '' };
-      all.set(newestOf(stored).listingId, findings);
+      all.set(newestListing(stored).listingId, findings);
       const buyers = await listBuyers(participant, stored, round.book, round.now);
       // Those who have paid get the room below the limit of deposits first.
       for (const buyer of buyers.sort((left, right) => Number(hasPaidIn(round, right)) - Number(hasPaidIn(round, left)))) {
@@ -103,14 +103,14 @@ export class Responder {
     return all;
   }
 
-  async #readRound(listings: readonly KeptListing[]): Promise<Round> {
+  async #readRound(listings: readonly StoredListing[]): Promise<Round> {
     const { participant, agenda } = this.#member;
     const nowMs = participant.clock.nowMs();
     for (const [name, { atMs }] of this.#failed) if (Math.abs(nowMs - atMs) >= 2 * SLOW_RETRY_MS) this.#failed.delete(name);
 
     // The documents come first. An offer that moves on meanwhile is then in the book.
     const storedSales = new Map((await sales(participant)).map((work) => [work.offerId, work]));
-    const book = await this.#book.read(listings.map((stored) => newestOf(stored).listingId));
+    const book = await this.#book.read(listings.map((stored) => newestListing(stored).listingId));
     const running = new Map(book.running);
     const now = await participant.trade.timeSeconds();
 
@@ -119,7 +119,7 @@ export class Responder {
       if (listed === undefined) continue;
       if (work.state === 'ended' && agenda.view(jobOf(offerId)) === undefined) await this.#removeEndedSale(work);
       if (!isDraft(work) || running.has(offerId)) continue;
-      const { request } = await requestNamed(participant, requestId);
+      const { request } = await requirePublishedRequest(participant, requestId);
       const made = { offerId, requestId, datasetId, listingId: listed.listingId, period: listed.delivery?.period ?? null };
       running.set(offerId, { ...made, buyer: request.buyer, deposit: depositOf(request), isSold: false, atSeconds: Number(now) });
     }
@@ -132,9 +132,9 @@ export class Responder {
     if (isUnsold || work.listed?.delivery) await this.#member.participant.documents.remove(saleDocument(work.offerId));
   }
 
-  async #serve(round: Round, stored: KeptListing, buyer: Buyer, mayOffer: boolean): Promise<void> {
+  async #serve(round: Round, stored: StoredListing, buyer: Buyer, mayOffer: boolean): Promise<void> {
     if (round.displaced.has(buyer.buyer)) return;
-    const { listingId, partnersOnly } = newestOf(stored);
+    const { listingId, partnersOnly } = newestListing(stored);
     const asks = buyer.state === 'admitted' ? buyer.asks : undefined;
     // An offer that was restored from the recovery phrase looks manual, but all offers of a share are automatic.
     const isAutomatic = (offer: RunningOffer) => partnersOnly || isAutomaticIn(round, offer);
@@ -190,7 +190,11 @@ export class Responder {
     const automatic = open.filter((offer) => isAutomaticIn(round, offer));
     for (const offer of displacedOffers(automatic, lockedIn(round) + deposit - round.limit, waiting, Number(round.now))) {
       round.displaced.add(offer.buyer);
-      await this.#takeBack(round, round.listings.find((stored) => newestOf(stored).listingId === offer.listingId) as KeptListing, offer);
+      await this.#takeBack(
+        round,
+        round.listings.find((stored) => newestListing(stored).listingId === offer.listingId) as StoredListing,
+        offer,
+      );
     }
     if (!fits()) throw depositLimitError();
   }
@@ -229,7 +233,7 @@ export class Responder {
     const { listingId, terms } = listing;
     const { requestId, buyer } = request;
     const listed = { listingId, terms, ...(delivery && { delivery, skipsOverlaps: !round.book.hasExclusive }) };
-    await requireTable(participant, datasetId);
+    await requireVersion2Dataset(participant, datasetId);
     const columns = promisedColumns(listing, (await (await participant.tables).document(datasetId)).columns);
     if (columns === null) throw notMetError();
 
@@ -252,7 +256,7 @@ export class Responder {
     return job?.error;
   }
 
-  async #takeBack(round: Round, { pseudonymIndex }: KeptListing, offer: RunningOffer): Promise<void> {
+  async #takeBack(round: Round, { pseudonymIndex }: StoredListing, offer: RunningOffer): Promise<void> {
     const { offerId, requestId, datasetId, listingId } = offer;
     const { participant, agenda, closing, changed } = this.#member;
     const load = () => participant.documents.load(saleDocument(offerId));

@@ -19,12 +19,12 @@ import { tableOfDataset } from '../../data/datasets/tables.ts';
 import { termsOfDataset } from '../../data/terms-of-use.ts';
 import type { Participant } from '../../home/participant.ts';
 import type { LocalHome } from '../../home/ports.ts';
-import { requestNamed } from '../../market/requests/published-requests.ts';
+import { requirePublishedRequest } from '../../market/requests/published-requests.ts';
 import { whileOnline } from '../../work/member.ts';
 import { blockerAmong, overlapping } from './exclusive-offers.ts';
 import { offeredData } from './offered-data.ts';
 import { loadActiveSale } from './offers.ts';
-import { provingSecondsFor } from './readings-needed.ts';
+import { provingSecondsFor } from './unproved-readings.ts';
 
 export function contentsView({ plan, columns, rows, firstRows, blankRows }: CutContents): ContentsView {
   const { period, every } = plan;
@@ -61,7 +61,7 @@ export async function offerContents(participant: Participant, query: RequestOf<'
   const { planned, existing, positions } = data;
   const contents = await (await participant.tables).cutContents(source.datasetId, planned.cut);
 
-  const { request } = await requestNamed(participant, requestId);
+  const { request } = await requirePublishedRequest(participant, requestId);
   const isMade = existing && (await loadActiveSale(participant, tradeOfferId(requestId, existing.datasetId).toString()));
   const { yes, unknown } = await overlapping(participant, planned.footprint, request);
   const among = { yes: existing === undefined ? yes : [existing.datasetId, ...yes], unknown };

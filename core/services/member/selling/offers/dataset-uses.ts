@@ -16,7 +16,7 @@ import { copiedDatasets } from '../../data/datasets/copy-records.ts';
 import { datasets } from '../../data/datasets/datasets.ts';
 import { lineages } from '../../data/datasets/lineage.ts';
 import { overlapFinder } from '../../data/datasets/overlaps.ts';
-import { remembered, revisionsOf } from '../../home/memo.ts';
+import { memoized, revisionsOf } from '../../home/memo.ts';
 import type { ReadingHome } from '../../home/ports.ts';
 import type { KnownRequest } from '../../market/requests/published-requests.ts';
 import { whileOnline } from '../../work/member.ts';
@@ -33,7 +33,7 @@ export interface DatasetUses {
   verdictOf(known: KnownRequest, datasetId: Hex, match: DatasetMatch, now: bigint): Pick<MatchView, 'verdict' | 'onlyAsPart'>;
 }
 
-const uses = remembered<DatasetUses>();
+const uses = memoized<DatasetUses>();
 
 /** Returns the same object until the user's offers or datasets change. Works offline. */
 export async function loadDatasetUses(participant: ReadingHome): Promise<DatasetUses> {

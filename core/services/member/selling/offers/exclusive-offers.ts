@@ -14,10 +14,10 @@ import { type SaleWork, saleDocument } from '../../../../sharing/trade/offer-wor
 import type { Footprint } from '../../../../sharing/trade/overlap.ts';
 import { endOf, type TradeTools } from '../../../../sharing/trade/tools.ts';
 import { whileOnline } from '../../../../sharing/while-online.ts';
-import { requireNoBacklog } from '../../data/datasets/backlog.ts';
-import { copiedDatasets, copiedOf, saveCopied, sourceOfCopy } from '../../data/datasets/copy-records.ts';
+import { copiedDatasets, copyRecordOf, saveCopied, sourceOfCopy } from '../../data/datasets/copy-records.ts';
 import { lineageOf, lineages } from '../../data/datasets/lineage.ts';
 import { type Overlapping, overlapFinder } from '../../data/datasets/overlaps.ts';
+import { requireNoBacklog } from '../../data/datasets/restore-backlog.ts';
 import type { LocalHome, ReadingHome, TradingHome } from '../../home/ports.ts';
 import { tradeTools } from '../../home/trade-tools.ts';
 import { delegatesIn } from '../../membership/delegates/records.ts';
@@ -137,7 +137,7 @@ async function finishOffers({ outbox }: TradingHome, except?: string): Promise<v
  */
 export function reserveForCopy(participant: TradingHome, datasetId: Hex): Promise<void> {
   return mutexOf(participant, async () => {
-    const copied = await copiedOf(participant, datasetId);
+    const copied = await copyRecordOf(participant, datasetId);
     await finishOffers(participant);
     const request = { exclusiveUntil: 0n };
     const { yes, unknown } = await overlapping(participant, await lineageOf(participant, datasetId), request);

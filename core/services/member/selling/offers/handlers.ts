@@ -6,17 +6,17 @@ import { tradeOfferId } from '../../../../proofs/conditions/identifiers.ts';
 import { depositOf } from '../../../../sharing/trade/market.ts';
 import { trialView } from '../../../data/trial-view.ts';
 import { requireUpgraded, tradesByVersion2 } from '../../../network/upgraded.ts';
-import { datasetNamed } from '../../data/datasets/datasets.ts';
+import { requireDataset } from '../../data/datasets/datasets.ts';
 import { tableOfDataset } from '../../data/datasets/tables.ts';
-import { offerGet } from '../../history/trades/offer-views.ts';
-import { otherPreview } from '../../market/previews/previews.ts';
-import { requestNamed } from '../../market/requests/published-requests.ts';
+import { requireOfferView } from '../../history/trades/offer-views.ts';
+import { otherPreviewError } from '../../market/previews/previews.ts';
+import { requirePublishedRequest } from '../../market/requests/published-requests.ts';
 import { removeCopies } from '../../market/requests/request-copies.ts';
 import type { Handlers, Member } from '../../work/member.ts';
 import { type Caller, watchFor } from '../../work/progress.ts';
 import { offerContents } from './contents.ts';
 import { partForOffer } from './offered-data.ts';
-import { draftSale, loadActiveSale, saleNamed, tryRequest } from './offers.ts';
+import { draftSale, loadActiveSale, requireSale, tryRequest } from './offers.ts';
 import { openRequests, requestMatches, wantedCounts } from './open-requests.ts';
 
 export function offerHandlers(member: Member) {
@@ -34,14 +34,14 @@ export function offerHandlers(member: Member) {
     'requirement.matches': (query) => requestMatches(member, query),
     'requirement.wanted': async ({ datasetIds }, { isCommand }) => {
       if (isCommand) {
-        for (const datasetId of datasetIds) await datasetNamed(participant, datasetId as Hex);
+        for (const datasetId of datasetIds) await requireDataset(participant, datasetId as Hex);
         await participant.trade.timeSeconds();
       }
       return wantedCounts(member, datasetIds);
     },
     'offer.dryRun': async ({ requestId, datasetId, columns, part }, caller) => {
       requireUpgraded(participant);
-      const { requirement } = await requestNamed(participant, requestId as Hex);
+      const { requirement } = await requirePublishedRequest(participant, requestId as Hex);
       const table = await tableOfDataset(participant, datasetId as Hex, watchFor(caller, 'check'));
       const trial = await tryRequest(participant, requestId as Hex, table.datasetId, columns ?? undefined, part);
       return { ...trialView(trial.slots, trial.columns), words: requirement };
@@ -52,7 +52,7 @@ export function offerHandlers(member: Member) {
     },
     'offer.make': (query, caller) => makeOffer(member, query, caller),
     'offer.continue': async ({ offerId }, caller) => {
-      await saleNamed(participant, offerId);
+      await requireSale(participant, offerId);
       return continueOffer(member, offerId, caller);
     },
   } satisfies Partial<Handlers>;
@@ -75,13 +75,13 @@ async function makeOffer(member: Member, query: RequestOf<'offer.make'>, caller:
   // A running job would overwrite a new draft, and send the preview that the owner no longer wants.
   const known = await loadActiveSale(participant, tradeOfferId(requestId as Hex, work.datasetId).toString());
   if (known && known.preview !== query.preview && member.agenda.view({ kind: 'offer', id: known.offerId })?.state === 'running')
-    throw otherPreview(known);
+    throw otherPreviewError(known);
 
   // A window's user has seen that the offer records the dataset. A script asks for that with `dataset publish` or `--only-asked`.
   const records = !caller.isCommand || part !== undefined;
   const { offerId } = await draftSale(participant, requestId as Hex, work.datasetId, { ...choices, columns: positions, records });
   member.changed('offers', 'datasets');
-  const deposit = String(depositOf((await requestNamed(participant, requestId as Hex)).request));
+  const deposit = String(depositOf((await requirePublishedRequest(participant, requestId as Hex)).request));
   caller.onProgress({ step: 'drafted', fraction: null, note: { drafted: { offerId, deposit } } });
   return continueOffer(member, offerId, caller);
 }
@@ -91,5 +91,5 @@ async function continueOffer(member: Member, offerId: string, caller: Caller): P
   // The offer is in progress from now on, but its first proof can take long.
   member.changed('offers');
   await attending;
-  return offerGet(member, offerId, { side: 'owner' }, caller);
+  return requireOfferView(member, offerId, { side: 'owner' }, caller);
 }

@@ -17,10 +17,10 @@ import { hasDocument } from '../../../../sharing/documents.ts';
 import { datasets, READS_AT_ONCE } from '../../data/datasets/datasets.ts';
 import { knownParts } from '../../data/datasets/lineage.ts';
 import { renewedDocument } from '../../data/datasets/tables.ts';
-import { remembered } from '../../home/memo.ts';
+import { memoized } from '../../home/memo.ts';
 import type { LocalHome } from '../../home/ports.ts';
 import type { KnownRequest } from '../../market/requests/published-requests.ts';
-import { matchOfPart, readKnownColumns } from './asked-part.ts';
+import { matchOfPart, readKnownColumns } from './requested-part.ts';
 
 /** The result of matching one dataset against a request. A version 1 dataset is `unchecked` until it is recorded again as version 2. */
 export interface DatasetMatch {
@@ -50,7 +50,7 @@ export class Matcher {
   readonly #indexes = new Map<Hex, number>();
   /** For each request, the matches of the tables so far, by index, and the mutex under which their parts are tried. */
   readonly #matches = new Map<Hex, { readonly matches: DatasetMatch[]; readonly mutex: TaskQueue }>();
-  readonly #candidates = remembered<readonly Candidate[]>();
+  readonly #candidates = memoized<readonly Candidate[]>();
 
   /** Returns the one matcher of an open home. */
   static of(participant: LocalHome): Matcher {

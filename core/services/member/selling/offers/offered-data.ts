@@ -8,9 +8,9 @@ import type { Watch } from '../../../../sharing/watch.ts';
 import { existingPart, makePart, type PlannedPart, planPart } from '../../data/datasets/parts.ts';
 import type { Participant } from '../../home/participant.ts';
 import type { ReadingHome } from '../../home/ports.ts';
-import { requestNamed } from '../../market/requests/published-requests.ts';
-import { askedCut } from './asked-part.ts';
+import { requirePublishedRequest } from '../../market/requests/published-requests.ts';
 import { notMetError, type OfferChoices, requireOfferable } from './offers.ts';
+import { askedCut } from './requested-part.ts';
 
 /** Without `part`, the whole dataset is offered. `columns` has positions of that dataset. */
 interface OfferedChoice {
@@ -35,7 +35,7 @@ export async function offeredData(
   source: DatasetWork,
   { columns: chosen, part }: OfferedChoice,
 ): Promise<OfferedData> {
-  const { requirement } = await requestNamed(participant, requestId);
+  const { requirement } = await requirePublishedRequest(participant, requestId);
   const { columns } = await (await participant.tables).document(source.datasetId);
   const found = chosen ?? columnsAsked(requirement, columns);
   const asked = requirement.slots.map((_, slot) => found[slot] ?? columns.length);

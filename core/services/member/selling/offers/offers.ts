@@ -26,18 +26,18 @@ import { describedOffer, statedIn } from '../../../../sharing/trade/terms-of-use
 import type { Watch } from '../../../../sharing/watch.ts';
 import { whileOnline } from '../../../../sharing/while-online.ts';
 import { advance } from '../../../../sharing/workflow.ts';
-import { datasetNamed } from '../../data/datasets/datasets.ts';
+import { requireDataset } from '../../data/datasets/datasets.ts';
 import { lineageOf } from '../../data/datasets/lineage.ts';
-import { proveReadings, readyTable } from '../../data/datasets/tables.ts';
+import { proveReadings, requireReadyDataset } from '../../data/datasets/tables.ts';
 import { leaveTerms, termsOfDataset } from '../../data/terms-of-use.ts';
 import type { Participant } from '../../home/participant.ts';
 import type { LocalHome, ReadingHome, TradingHome } from '../../home/ports.ts';
 import { provingKeyOf, tradeTools } from '../../home/trade-tools.ts';
-import { claimOf, keepsDraft, leavePreview, requirePreviewNodes } from '../../market/previews/previews.ts';
-import { requestNamed } from '../../market/requests/published-requests.ts';
+import { claimOf, isDraftUsable, leavePreview, requirePreviewNodes } from '../../market/previews/previews.ts';
+import { requirePublishedRequest } from '../../market/requests/published-requests.ts';
 import { requireOwnName } from '../../membership/names/demands.ts';
-import { askedFacts, readKnownColumns } from './asked-part.ts';
 import { guardedOutbox, requireFree } from './exclusive-offers.ts';
+import { askedFacts, readKnownColumns } from './requested-part.ts';
 
 /** The result of checking a dataset against a requirement. */
 export interface Trial {
@@ -59,8 +59,8 @@ export async function tryRequest(
   chosen?: readonly (number | null)[],
   part?: PartChoice,
 ): Promise<Trial> {
-  const { requirement } = await requestNamed(participant, requestId);
-  const dataset = await datasetNamed(participant, datasetId);
+  const { requirement } = await requirePublishedRequest(participant, requestId);
+  const dataset = await requireDataset(participant, datasetId);
   const { columns } = await (await participant.tables).document(datasetId);
   const positions = chosen ?? columnsAsked(requirement, columns);
   const known = await (part ? askedFacts(participant, datasetId, requirement, positions, part) : readKnownColumns(participant, dataset));
@@ -95,7 +95,7 @@ export async function requireOfferable(
   offered: Parameters<typeof requireFree>[2],
 ): Promise<number[]> {
   const { columns, part, acceptUnits = false, acceptOverlap = false, breaksExclusive } = choices;
-  const { request, requirement } = await requestNamed(participant, requestId);
+  const { request, requirement } = await requirePublishedRequest(participant, requestId);
   requireCurrentJudges(participant.network, request.market);
   // An order has chosen its owner, and must not put an error on that owner's listing.
   if (requirement.named && choices.listed === undefined) await requireOwnName(participant, owner);
@@ -127,18 +127,18 @@ export async function loadActiveSale({ documents }: LocalHome, offerId: string):
 /** Drafts the offer of a dataset for a request. @throws AppError `DATASET_NOT_READY`, and the errors of {@link requireOfferable} */
 export async function draftSale(participant: Participant, requestId: Hex, datasetId: Hex, choices: OfferChoices = {}): Promise<SaleWork> {
   const { documents } = participant;
-  const dataset = await (choices.records ? datasetNamed : readyTable)(participant, datasetId);
+  const dataset = await (choices.records ? requireDataset : requireReadyDataset)(participant, datasetId);
   const offerId = tradeOfferId(requestId, datasetId).toString();
   const { preview, listed, acceptOverlap } = choices;
   const known = await loadActiveSale(participant, offerId);
-  if (known !== undefined && (await keepsDraft(participant, known, preview))) {
+  if (known !== undefined && (await isDraftUsable(participant, known, preview))) {
     if (!acceptOverlap || known.state === 'offered' || known.state === 'ended') return known;
     const confirmed: SaleWork = { ...known, acceptsOverlap: true };
     await documents.save(saleDocument(offerId), confirmed);
     return confirmed;
   }
 
-  const { requirement } = await requestNamed(participant, requestId);
+  const { requirement } = await requirePublishedRequest(participant, requestId);
   const footprint = await lineageOf(participant, datasetId);
   const positions = await requireOfferable(participant, requestId, dataset, choices, { datasetId, footprint });
   // A proof compares texts by their short hashes. After a collision, the proof would be valid, but the judge would blame the owner.
@@ -170,7 +170,7 @@ export function sales(participant: LocalHome): Promise<SaleWork[]> {
 }
 
 /** @throws AppError `OFFER_UNKNOWN` */
-export async function saleNamed({ documents }: LocalHome, offerId: string): Promise<SaleWork> {
+export async function requireSale({ documents }: LocalHome, offerId: string): Promise<SaleWork> {
   const sale = await documents.load(saleDocument(offerId));
   if (sale !== undefined) return sale;
   const what = say`There is no ${say`offer`} ${offerId}.`;
@@ -183,10 +183,10 @@ export async function saleNamed({ documents }: LocalHome, offerId: string): Prom
  * If the offer has expired, the function settles it, which ends the offer on the chain.
  */
 export async function advanceSale(participant: TradingHome, offerId: string, watch: Watch = {}): Promise<SaleWork> {
-  const work = await saleNamed(participant, offerId);
-  const dataset = await readyTable(participant, work.datasetId);
+  const work = await requireSale(participant, offerId);
+  const dataset = await requireReadyDataset(participant, work.datasetId);
   const tables = await participant.tables;
-  const { request } = await requestNamed(participant, work.requestId);
+  const { request } = await requirePublishedRequest(participant, work.requestId);
   const tools = tradeTools(participant, watch, request.market);
   const guarded = work.listed?.skipsOverlaps ? tools : { ...tools, outbox: guardedOutbox(participant, tools.outbox, request, work) };
   const machine = saleMachine(guarded, {
@@ -211,8 +211,8 @@ export async function sendSale(
   positions: readonly number[],
   statement: ProvedStatement,
 ): Promise<SaleWork> {
-  const dataset = await readyTable(participant, datasetId);
-  const { request } = await requestNamed(participant, requestId);
+  const dataset = await requireReadyDataset(participant, datasetId);
+  const { request } = await requirePublishedRequest(participant, requestId);
   const tables = await participant.tables;
   const { columns } = await tables.document(datasetId);
   const words = JSON.stringify(columnMappingOf(columns, positions));
@@ -239,7 +239,7 @@ async function proveMapping(
   { signal, onProgress }: Watch,
 ): Promise<{ readonly statement: ProvedStatement; readonly words: string }> {
   onProgress?.({ step: 'prove', done: 0, total: 1 });
-  const { request, requirement } = await requestNamed(participant, requestId);
+  const { request, requirement } = await requirePublishedRequest(participant, requestId);
   const key = provingKeyOf(tradeTools(participant, {}, request.market), 'requirement');
   const { columns } = await (await participant.tables).document(datasetId);
   const hash = await loadPoseidon();
@@ -270,9 +270,9 @@ export async function takeBack(
   offerId: string,
   resume: () => Promise<unknown> = () => advanceSale(participant, offerId),
 ): Promise<void> {
-  const work = await saleNamed(participant, offerId);
+  const work = await requireSale(participant, offerId);
   const { account } = participant.keysOf(work.pseudonymIndex);
-  const { request } = await requestNamed(participant, work.requestId);
+  const { request } = await requirePublishedRequest(participant, work.requestId);
   // After a crash, the offer may be on the chain although the home has not recorded that. Update the offer's stored state first.
   // Otherwise the final `resume` below would publish the offer again.
   if (work.state === 'granted' && (await participant.trade.offer(BigInt(offerId)))?.state === 'open') await resume();

@@ -6,16 +6,16 @@ import { fits, type MatchView, matchingVerdicts, matchView, type OpenRequestView
 import type { RequestOf, ResponseOf } from '../../../../operations/table.ts';
 import { isEarlierMarket } from '../../../../sharing/authorities/split.ts';
 import { isPast } from '../../../../sharing/terms.ts';
-import { remembered, revisionsOf } from '../../home/memo.ts';
+import { memoized, revisionsOf } from '../../home/memo.ts';
 import {
   type CheckedRequest,
   checkedOpen,
   checkedWords,
   type KnownRequest,
-  requestNamed,
+  requirePublishedRequest,
 } from '../../market/requests/published-requests.ts';
 import { copiedRequests } from '../../market/requests/request-copies.ts';
-import { timeNow, viewOfPublished } from '../../market/requests/views.ts';
+import { publishedRequestView, timeNow } from '../../market/requests/views.ts';
 import { isOwn, type Member, whileOnline } from '../../work/member.ts';
 import { type DatasetUses, loadDatasetUses } from './dataset-uses.ts';
 import { type Candidate, type DatasetMatch, Matcher } from './matcher.ts';
@@ -32,8 +32,8 @@ interface MatchContext {
 
 /** No event marks the end of an exclusive sale, so a ranking is made again after this time. */
 const RANKING_SECONDS = 600n;
-const opens = remembered<Open>();
-const rankings = { all: remembered<readonly Row[]>(), ofDataset: remembered<readonly Row[]>() };
+const opens = memoized<Open>();
+const rankings = { all: memoized<readonly Row[]>(), ofDataset: memoized<readonly Row[]>() };
 
 export async function openRequests(member: Member, query: RequestOf<'requirement.open'>): Promise<ResponseOf<'requirement.open'>> {
   const { search, filter, unranked } = query;
@@ -51,7 +51,7 @@ export async function openRequests(member: Member, query: RequestOf<'requirement
   );
   const { items, total } = pageOf(found, query);
   const views = items.map(async ({ fit, best, ...published }) => ({
-    requirement: await viewOfPublished(member, published, now),
+    requirement: await publishedRequestView(member, published, now),
     fit,
     best,
   }));
@@ -60,7 +60,7 @@ export async function openRequests(member: Member, query: RequestOf<'requirement
 
 /** Lists the user's datasets, the best match for the request first. */
 export async function requestMatches(member: Member, query: RequestOf<'requirement.matches'>): Promise<ResponseOf<'requirement.matches'>> {
-  const known = await requestNamed(member.participant, query.requestId as Hex);
+  const known = await requirePublishedRequest(member.participant, query.requestId as Hex);
   const context = await matchContext(member, await timeNow(member), query.datasetId as Hex | undefined);
   const matchOf = await Matcher.of(member.participant).matches(known);
   const candidates = isOwn(member, known.request.buyer) ? [] : context.candidates;

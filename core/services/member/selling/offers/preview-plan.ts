@@ -5,16 +5,16 @@ import type { PreviewLevel } from '../../../../dataset/table/preview-shape.ts';
 import type { PreviewView } from '../../../../operations/previews.ts';
 import type { RequestOf, ResponseOf } from '../../../../operations/table.ts';
 import type { Footprint } from '../../../../sharing/trade/overlap.ts';
-import { hasBacklog } from '../../data/datasets/backlog.ts';
 import { datasetOverview } from '../../data/datasets/datasets.ts';
 import { lineages } from '../../data/datasets/lineage.ts';
 import { overlapFinder } from '../../data/datasets/overlaps.ts';
 import { planPart } from '../../data/datasets/parts.ts';
+import { hasBacklog } from '../../data/datasets/restore-backlog.ts';
 import { tableOfDataset } from '../../data/datasets/tables.ts';
 import type { Participant } from '../../home/participant.ts';
 import type { LocalHome } from '../../home/ports.ts';
 import { datasetsPreviewed, levelsSent, ownPreview, plannedPreview } from '../../market/previews/previews.ts';
-import { joinPreviews, type PlacedPreview, viewOfOwn } from '../../market/previews/views.ts';
+import { joinPreviews, ownPreviewView, type PlacedPreview } from '../../market/previews/views.ts';
 
 type Plan = ResponseOf<'offer.planPreview'>;
 
@@ -24,14 +24,14 @@ const EARLIER_MAX = 10;
 export async function planPreview(participant: Participant, { datasetId, cut, level }: RequestOf<'offer.planPreview'>): Promise<Plan> {
   const source = await tableOfDataset(participant, datasetId as Hex);
   const { footprint } = await planPart(participant, source, cut);
-  const preview = viewOfOwn(await plannedPreview(participant, source.datasetId, cut, level));
+  const preview = ownPreviewView(await plannedPreview(participant, source.datasetId, cut, level));
 
   const sent = await overlappingPreviews(participant, footprint);
   const names = new Map((await datasetOverview(participant)).newestFirst.map((work) => [work.datasetId, work.name]));
   const existing = [...names.keys()].flatMap((id) => sent.filter((each) => each.datasetId === id)).slice(0, EARLIER_MAX);
   const others: (PlacedPreview & { readonly name: string })[] = [];
   for (const each of existing) {
-    const other = viewOfOwn(await ownPreview(participant, each.datasetId, each.level));
+    const other = ownPreviewView(await ownPreview(participant, each.datasetId, each.level));
     if (!isSame(other, preview)) others.push({ preview: other, sources: each.sources, name: names.get(each.datasetId) ?? '' });
   }
 

@@ -11,7 +11,7 @@ import { shareError } from '../../market/shares/lookup.ts';
 import { confirmedNames } from '../../membership/names/directory.ts';
 import type { BookState } from '../listings/book.ts';
 import { keyOfShare } from '../listings/partners.ts';
-import type { OwnShare } from './choice.ts';
+import type { OwnShare } from './own-share.ts';
 import { listAskers } from './views.ts';
 
 /** @throws AppError `SHARE_INVALID`, `SHARE_PARTNER_UNKNOWN` */

@@ -5,10 +5,10 @@ import { type Sentence, say } from '../../../../base/sentence.ts';
 import type { ShareChoice } from '../../../../operations/shares.ts';
 import { SLOTS_MAX, TITLE_LENGTH_MAX } from '../../../../proofs/conditions/words.ts';
 import { leastConditions } from '../../../../sharing/listings/suggestion.ts';
-import { datasetNamed } from '../../data/datasets/datasets.ts';
+import { requireDataset } from '../../data/datasets/datasets.ts';
 import { makePart, type PlannedPart, planPart } from '../../data/datasets/parts.ts';
-import { requireTable } from '../../data/terms-of-use.ts';
-import { type KeptListing, newestOf } from '../../home/listing-records.ts';
+import { requireVersion2Dataset } from '../../data/terms-of-use.ts';
+import { newestListing, type StoredListing } from '../../home/listing-records.ts';
 import { shareError } from '../../market/shares/lookup.ts';
 import type { Member } from '../../work/member.ts';
 import { watchFor } from '../../work/progress.ts';
@@ -17,7 +17,7 @@ import type { Selling } from '../listings/listings.ts';
 import { type ListingDraft, listingsOf, storeShare } from '../listings/own-listings.ts';
 import { firstShareOf, sharesOf } from '../listings/partners.ts';
 import { originalOf } from '../offers/contents.ts';
-import { publicTrade, type SharePlan, seenWithInvitation } from './choice.ts';
+import { publicTrade, type SharePlan, seenWithInvitation } from './own-share.ts';
 
 export async function planDatasetShare(member: Member, selling: Selling, choice: ShareChoice): Promise<SharePlan> {
   const { participant } = member;
@@ -26,8 +26,8 @@ export async function planDatasetShare(member: Member, selling: Selling, choice:
     throw shareError('SHARE_INVALID', say`The original file holds all readings, so it cannot go with chosen times or columns.`);
 
   const sourceId = choice.datasetId as Hex;
-  const source = await datasetNamed(participant, sourceId);
-  await requireTable(participant, sourceId);
+  const source = await requireDataset(participant, sourceId);
+  await requireVersion2Dataset(participant, sourceId);
   const planned = await planPart(participant, source, { columns: choice.columns, fromMs: choice.fromMs, toMs: choice.untilMs }, original);
   const columns = planned.plan.columns.map(({ column }) => column);
   const conditions = ranges ? undefined : leastConditions(columns);
@@ -58,7 +58,7 @@ export async function planDatasetShare(member: Member, selling: Selling, choice:
       const draft = await draftOfDataset(member, { ...request, admits: 'link' }, caller, { partnersOnly: true });
 
       const same = (await listingsOf(participant, datasetId)).find((stored) => isSameShare(stored, draft, partner));
-      if (same !== undefined) return firstShareOf(newestOf(same)).shareId;
+      if (same !== undefined) return firstShareOf(newestListing(same)).shareId;
       const { listing } = await selling.publish({ ...draft, sourceId: part && sourceId });
       const share = { ...firstShareOf(listing), with: partner, createdAtMs: participant.clock.nowMs(), fromMs, untilMs };
       await storeShare(participant, listing.listingId, share);
@@ -67,8 +67,8 @@ export async function planDatasetShare(member: Member, selling: Selling, choice:
   };
 }
 
-function isSameShare(stored: KeptListing, draft: ListingDraft, partner: string): boolean {
-  const listing = newestOf(stored);
+function isSameShare(stored: StoredListing, draft: ListingDraft, partner: string): boolean {
+  const listing = newestListing(stored);
   const isSame = (['datasetId', 'price', 'terms', 'conditions'] as const).every((field) => isDeepStrictEqual(listing[field], draft[field]));
   return isSame && !listing.ended && sharesOf(stored)[0]?.with === partner;
 }

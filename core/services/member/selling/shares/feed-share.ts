@@ -12,7 +12,7 @@ import { type Cadence, periodAt, periodRange } from '../../../../sharing/listing
 import { type Bounds, hasShareEnded, sharedPeriods } from '../../../../sharing/listings/share-rules.ts';
 import { misfitOf } from '../../../../sharing/listings/template.ts';
 import type { Sources } from '../../data/sources/sources.ts';
-import { type KeptListing, newestOf } from '../../home/listing-records.ts';
+import { newestListing, type StoredListing } from '../../home/listing-records.ts';
 import type { LocalHome } from '../../home/ports.ts';
 import { shareError } from '../../market/shares/lookup.ts';
 import type { Member } from '../../work/member.ts';
@@ -22,7 +22,7 @@ import { type FeedColumn, type StoredFeed, settingsOf } from '../feeds/records.t
 import { misfitWarnings } from '../feeds/template-plan.ts';
 import { requireListing, storeShare } from '../listings/own-listings.ts';
 import { sharesOf } from '../listings/partners.ts';
-import { publicTrade, type SharePlan, seenWithInvitation } from './choice.ts';
+import { publicTrade, type SharePlan, seenWithInvitation } from './own-share.ts';
 
 /** The settings of the feed that a share needs. */
 interface Wanted extends Omit<FeedChoice, 'price' | 'between' | 'checkOnDelivery' | 'admits' | 'terms'> {
@@ -31,7 +31,7 @@ interface Wanted extends Omit<FeedChoice, 'price' | 'between' | 'checkOnDelivery
 
 export async function planFeedShare({ participant }: Member, feeds: OpenFeeds, sources: Sources, choice: ShareChoice): Promise<SharePlan> {
   const feed = choice.feed === undefined ? undefined : requireUnended(feeds.find(choice.feed)[1].stored);
-  const listed = feed && newestOf(await requireListing(participant, feed.listingId));
+  const listed = feed && newestListing(await requireListing(participant, feed.listingId));
   const wanted = feed && listed ? twinOf(feed, listed) : await feedOfSource(sources, choice);
   const terms = listed?.terms ?? null;
   const existing = listed?.partnersOnly ? listed : await partnerFeed(participant, feeds, wanted, terms);
@@ -126,7 +126,7 @@ async function partnerFeed(participant: LocalHome, feeds: OpenFeeds, wanted: Wan
       columns.some((own) => own.series === series && own.title === title && own.unit === (unit ?? own.unit) && hasTake(own, take, cadence));
     if (source !== wanted.source || pseudonymIndex !== wanted.pseudonymIndex || !isDeepStrictEqual(cadence, cadenceOf(wanted))) continue;
     if (columns.length !== wanted.columns.length || !wanted.columns.every(hasColumn)) continue;
-    const listing = newestOf(await requireListing(participant, listingId));
+    const listing = newestListing(await requireListing(participant, listingId));
     if (template && misfitOf(template, listing) !== null) continue;
     if (listing.partnersOnly && !listing.ended && listing.terms === terms) return listing;
   }
@@ -169,8 +169,8 @@ function boundsOf(wanted: Wanted, existing: Listing | undefined, choice: ShareCh
   return { fromMs: periodRange(cadence, first).fromMs, untilMs: untilMs === null ? null : periodRange(cadence, last).toMs };
 }
 
-async function addShare(participant: LocalHome, stored: KeptListing, partner: string, bounds: Bounds): Promise<Hex> {
-  const listing = newestOf(stored);
+async function addShare(participant: LocalHome, stored: StoredListing, partner: string, bounds: Bounds): Promise<Hex> {
+  const listing = newestListing(stored);
   const running = sharesOf(stored).filter(({ shareId }) => !hasShareEnded(listing, shareId));
   const same = running.find((share) => share.with === partner && share.fromMs === bounds.fromMs && share.untilMs === bounds.untilMs);
   if (same !== undefined) return same.shareId;

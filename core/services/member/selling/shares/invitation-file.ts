@@ -11,9 +11,9 @@ import { signerCode } from '../../../../sharing/signer-code.ts';
 import { networkTextOf } from '../../home/person-home.ts';
 import type { LocalHome } from '../../home/ports.ts';
 import { shareError } from '../../market/shares/lookup.ts';
-import { knownOf } from '../listings/own-listings.ts';
+import { knownListing } from '../listings/own-listings.ts';
 import { keyOfShare } from '../listings/partners.ts';
-import type { OwnShare } from './choice.ts';
+import type { OwnShare } from './own-share.ts';
 
 /** The file to write, and what it carries beside the share. */
 export type InvitationFile = InvitationExtras & { readonly path: string };
@@ -28,7 +28,7 @@ export function requireAdmissionFits({ network }: LocalHome, { admission }: Invi
 }
 
 export async function writeInvitation(participant: LocalHome, { stored, share }: OwnShare, { path, ...extras }: InvitationFile) {
-  const { listing, owner, secret } = knownOf(participant, stored);
+  const { listing, owner, secret } = knownListing(participant, stored);
   assert(secret !== null, 'the listing of a share is unlisted');
   const { listingId, title, price, terms } = listing;
   const { shareId, fromMs, untilMs } = share;

@@ -6,7 +6,7 @@ import type { RequestOf } from '../../../../operations/table.ts';
 import { hasShareEnded } from '../../../../sharing/listings/share-rules.ts';
 import { requireUpgraded } from '../../../network/upgraded.ts';
 import type { Sources } from '../../data/sources/sources.ts';
-import { keptListings, newestOf } from '../../home/listing-records.ts';
+import { newestListing, storedListings } from '../../home/listing-records.ts';
 import type { LocalHome } from '../../home/ports.ts';
 import { findShare, shareError } from '../../market/shares/lookup.ts';
 import { renewFirst } from '../../membership/identity/renewal.ts';
@@ -16,11 +16,11 @@ import type { OpenFeeds } from '../feeds/feeds.ts';
 import type { Selling } from '../listings/listings.ts';
 import { currentListing, isSent, sendListing, storeShare } from '../listings/own-listings.ts';
 import { ensureEpoch, sharesOf } from '../listings/partners.ts';
-import type { OwnShare, SharePlan } from './choice.ts';
 import { identifyPartner } from './confirm-partner.ts';
 import { planDatasetShare } from './dataset-share.ts';
 import { planFeedShare } from './feed-share.ts';
 import { type InvitationFile, requireAdmissionFits, writeInvitation } from './invitation-file.ts';
+import type { OwnShare, SharePlan } from './own-share.ts';
 import { shareView } from './views.ts';
 
 interface LazyFeatures {
@@ -45,13 +45,16 @@ export function openShares(member: Member, selling: Selling, features: LazyFeatu
   const save = async (shareId: string, file: InvitationFile) => {
     const own = await requireActiveShare(participant, shareId);
     // An invitation is useless while the storage nodes lack its listing.
-    if (!isSent(participant, own.stored)) await sendListing(participant, newestOf(own.stored).listingId);
+    if (!isSent(participant, own.stored)) await sendListing(participant, newestListing(own.stored).listingId);
     return { ...(await writeInvitation(participant, own, file)), ...(await currentView(own.share.shareId)) };
   };
 
   const confirm = async (request: RequestOf<'share.confirm'>) => {
     // A home from a backup learns here that the share has ended since.
-    const { listingId } = await currentListing(participant, newestOf((await requireShare(participant, request.shareId)).stored).listingId);
+    const { listingId } = await currentListing(
+      participant,
+      newestListing((await requireShare(participant, request.shareId)).stored).listingId,
+    );
     const own = await requireActiveShare(participant, request.shareId);
     const { shareId, confirmed } = own.share;
     const partner = await participant.index.reading(async () => identifyPartner(participant, own, await selling.readBook(), request));
@@ -81,7 +84,7 @@ export function openShares(member: Member, selling: Selling, features: LazyFeatu
       'share.confirm': (request) => confirming(() => confirm(request)),
       'share.end': async ({ shareId }) => {
         const { stored, share } = await requireShare(participant, shareId);
-        await selling.endShare(newestOf(stored).listingId, share.shareId);
+        await selling.endShare(newestListing(stored).listingId, share.shareId);
         return currentView(share.shareId);
       },
     },
@@ -100,11 +103,11 @@ function requireConsistent(choice: ShareChoice): void {
 }
 
 async function ownShares(participant: LocalHome): Promise<OwnShare[]> {
-  const all = (await keptListings(participant)).flatMap((stored) => sharesOf(stored).map((share) => ({ stored, share })));
+  const all = (await storedListings(participant)).flatMap((stored) => sharesOf(stored).map((share) => ({ stored, share })));
   return all.sort((left, right) => right.share.createdAtMs - left.share.createdAtMs);
 }
 
-const isEnded = ({ stored, share }: OwnShare) => hasShareEnded(newestOf(stored), share.shareId);
+const isEnded = ({ stored, share }: OwnShare) => hasShareEnded(newestListing(stored), share.shareId);
 
 async function requireShare(participant: LocalHome, typed: string): Promise<OwnShare> {
   const describe = (own: OwnShare) => ({ shareId: own.share.shareId, label: own.share.with, isEnded: isEnded(own) });

@@ -3,7 +3,7 @@ import type { Hex } from '../../../../base/bytes.ts';
 import type { ShareView } from '../../../../operations/shares.ts';
 import { type Cadence, periodRange } from '../../../../sharing/listings/periods.ts';
 import { hasShareEnded } from '../../../../sharing/listings/share-rules.ts';
-import { newestOf } from '../../home/listing-records.ts';
+import { newestListing } from '../../home/listing-records.ts';
 import type { LocalHome, ReadingHome } from '../../home/ports.ts';
 import { unknown } from '../../market/shares/delivery.ts';
 import { confirmedNames } from '../../membership/names/directory.ts';
@@ -13,8 +13,8 @@ import type { Selling } from '../listings/listings.ts';
 import { isSent } from '../listings/own-listings.ts';
 import { loadEpoch, orderOfSale, validClaim } from '../listings/partners.ts';
 import { sales } from '../offers/offers.ts';
-import type { OwnShare } from './choice.ts';
-import { deliveryOf } from './owner-facts.ts';
+import { deliveryOf } from './delivery-status.ts';
+import type { OwnShare } from './own-share.ts';
 
 interface Asker {
   readonly address: Hex;
@@ -25,7 +25,7 @@ interface Asker {
 /** Returns the claimants of a share, and those who have asked for its listing without a valid claim. Newest first. */
 export function listAskers(participant: LocalHome, { stored, share }: OwnShare, book: BookState | undefined): Asker[] {
   const askers = new Map<Hex, Asker>();
-  for (const { requests } of book?.listings.get(newestOf(stored).listingId)?.accounts.values() ?? [])
+  for (const { requests } of book?.listings.get(newestListing(stored).listingId)?.accounts.values() ?? [])
     for (const request of requests) {
       const claimed = validClaim(participant, stored, request);
       if (claimed !== undefined && claimed.share.shareId !== share.shareId) continue;
@@ -39,7 +39,7 @@ export function listAskers(participant: LocalHome, { stored, share }: OwnShare, 
 export async function shareView({ participant }: Member, selling: Selling, own: OwnShare): Promise<ShareView> {
   const { stored, share } = own;
   const { shareId, confirmed } = share;
-  const listing = newestOf(stored);
+  const listing = newestListing(stored);
   const { listingId, title, feed } = listing;
   const book = await selling.readBook();
   const askers = listAskers(participant, own, book).filter(({ address }) => address !== confirmed?.partner);
@@ -85,7 +85,7 @@ export async function shareView({ participant }: Member, selling: Selling, own: 
 
 /** Returns the price that the partner has accepted. It stays in force until the partner accepts a new one. */
 function acceptedPrice({ stored, share }: OwnShare, book: BookState | undefined, participant: LocalHome): string {
-  const newest = newestOf(stored);
+  const newest = newestListing(stored);
   const versions = [...(book?.listings.get(newest.listingId)?.accounts.values() ?? [])]
     .flatMap(({ requests }) => requests.slice(-1))
     .flatMap((request) => validClaim(participant, stored, request) ?? [])
@@ -97,7 +97,7 @@ function acceptedPrice({ stored, share }: OwnShare, book: BookState | undefined,
 /** Includes the offers that are being made, or that the index has not seen yet. */
 async function countOpenOffers(participant: ReadingHome, own: OwnShare, book: BookState, delivered: ReadonlySet<number | Hex>) {
   const { stored, share } = own;
-  const { listingId } = newestOf(stored);
+  const { listingId } = newestListing(stored);
   const running = [...book.running.values()].filter((offer) => offer.listingId === listingId);
   let count = running.filter(({ shareId, isSold }) => shareId === share.shareId && !isSold).length;
   for (const sale of await sales(participant)) {

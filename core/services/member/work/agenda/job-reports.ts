@@ -5,7 +5,7 @@ import type { AboutView, Topic } from '../../../../operations/shapes.ts';
 import { viewOfError } from '../../../hosting/link.ts';
 import type { LocalHome } from '../../home/ports.ts';
 import type { Member, MemberEvents, MemberHost } from '../member.ts';
-import { progressShown } from '../progress.ts';
+import { describeProgress } from '../progress.ts';
 import type { AgendaPorts, JobView } from './agenda.ts';
 import type { JobName } from './stored-jobs.ts';
 
@@ -52,7 +52,7 @@ function workView(id: string, name: JobName, view: JobView | null, shown: Set<st
     subject: name.id,
     about: aboutOf(name),
     state,
-    progress: view?.progress == null ? null : progressShown(view.progress),
+    progress: view?.progress == null ? null : describeProgress(view.progress),
     error: view?.error == null ? null : viewOfError(view.error),
     cancellable: name.kind !== 'deletion' && (state === 'running' || state === 'waiting-for-network'),
   };

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { readNewPassphrase, readPassphrase, readPhrase } from '../../../../../core/adapters/home/passphrase-input.ts';
-import { wordsOf } from '../../../../../core/base/typed-text.ts';
+import { splitPhraseWords } from '../../../../../core/base/typed-text.ts';
 import { parsePhrase } from '../../../../../core/crypto/key-derivation.ts';
 
 const words = [...new Array<string>(23).fill('abandon'), 'art'];
@@ -54,7 +54,7 @@ describe('from a file descriptor', () => {
     await writeFile(path, `\n${Array.from({ length: 12 }, (_, line) => row(line)).join('\r\n\r\n')}`);
     const fd = openSync(path, 'r');
     try {
-      expect(wordsOf(await readPhrase({ fd }))).toEqual([...words.slice(12), ...words.slice(0, 12)]);
+      expect(splitPhraseWords(await readPhrase({ fd }))).toEqual([...words.slice(12), ...words.slice(0, 12)]);
       await expect(readPhrase({ fd })).rejects.toMatchObject({ code: 'PASSPHRASE_EMPTY' });
     } finally {
       closeSync(fd);

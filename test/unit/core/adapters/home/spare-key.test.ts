@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { HomeStore } from '../../../../../core/adapters/home/home-store.ts';
-import { keepSpareKeys, openSpareKey } from '../../../../../core/adapters/home/spare-key.ts';
+import { openSpareKey, saveSpareKeys } from '../../../../../core/adapters/home/spare-key.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'vouchsafe-spare-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -17,7 +17,7 @@ async function homeOf(name: string, phrase: string) {
   await store.write('identity', { phrase });
   const homeKey = (await store.snapshot()).key;
   await store.close();
-  await keepSpareKeys(home, key);
+  await saveSpareKeys(home, key);
   return { home, key, homeKey };
 }
 
@@ -39,7 +39,7 @@ test('a foreign or damaged copy opens nothing, and is replaced when the home is 
   for (const spoil of [() => copyFileSync(join(there.home, 'spare-key.phrase'), copy), () => writeFileSync(copy, 'vouchdoc')]) {
     spoil();
     expect(await openSpareKey([here.home], { phrase })).toBeNull();
-    await keepSpareKeys(here.home, here.key);
+    await saveSpareKeys(here.home, here.key);
     expect(await openSpareKey([here.home], { phrase })).toEqual(here.key);
   }
 });

@@ -9,9 +9,9 @@ import { JournalWriter } from '../../../../../core/adapters/journal/journal-writ
 import { randomKey } from '../../../../../core/adapters/system/keyed-file.ts';
 import { shortestFloat32 } from '../../../../../core/dataset/readings/float32.ts';
 import { overlay } from '../../../../../core/dataset/readings/held-values.ts';
-import { Holding } from '../../../../../core/dataset/readings/holding.ts';
 import type { Held, ReadingValue } from '../../../../../core/dataset/readings/readings.ts';
 import { tableOfReadings } from '../../../../../core/dataset/readings/table-of-readings.ts';
+import { ValueHolder } from '../../../../../core/dataset/readings/value-holder.ts';
 import type { Take } from '../../../../../core/dataset/table/cut-choice.ts';
 import type { ClosedPeriods } from '../../../../../core/services/member/selling/feeds/closed-periods.ts';
 import { OpenPeriods } from '../../../../../core/services/member/selling/feeds/open-periods.ts';
@@ -32,7 +32,7 @@ function scene(latest = 86_400) {
     { keepDays: 30, keepBytes: 1e9, neededFrom: null },
     { wallMs: () => clock.ms, steadyMs: () => 0 },
   );
-  const holding = new Holding();
+  const holding = new ValueHolder();
   const reader = new Journal(place);
   let batch = writer.batch();
   const made = {

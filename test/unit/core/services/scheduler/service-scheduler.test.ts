@@ -1,8 +1,8 @@
 /** Tests the servers' tasks and kept services, on timers that fire by hand. */
 import { expect, test, vi } from 'vitest';
 import { AppError } from '../../../../../core/base/app-error.ts';
-import { keepService } from '../../../../../core/services/scheduler/kept-service.ts';
 import { ServiceScheduler } from '../../../../../core/services/scheduler/service-scheduler.ts';
+import { superviseService } from '../../../../../core/services/scheduler/supervised-service.ts';
 import { manualWorld } from '../../../../kit/runner/manual-world.ts';
 
 const away = new AppError('CHAIN_UNREACHABLE', { what: 'It is away.', consequence: 'None.', remedy: 'Wait.' });
@@ -32,7 +32,7 @@ async function keptService(settings = async () => '') {
     steps.push('start');
     return { fail, restart, stop: async () => void steps.push('stop') };
   });
-  const kept = await keepService({ name: 'pkg', log: () => undefined, world: time.root.world, settings, start });
+  const kept = await superviseService({ name: 'pkg', log: () => undefined, world: time.root.world, settings, start });
   await time.root.idle();
   return { ...time, steps, start, kept };
 }
@@ -65,6 +65,6 @@ test('never gives up a failed service, stops it only once, and tries new setting
 test('throws the error of a first start that must succeed, and leaves no timer', async () => {
   const { root, pauses } = manualWorld();
   const plan = { name: 'front', log: () => undefined, world: root.world, start: () => Promise.reject(away), mustStart: true };
-  await expect(keepService(plan)).rejects.toBe(away);
+  await expect(superviseService(plan)).rejects.toBe(away);
   expect(pauses()).toEqual([]);
 });

@@ -7,7 +7,7 @@ import { expect, test } from 'vitest';
 import { AppError } from '../../../../../core/base/app-error.ts';
 import type { Hex } from '../../../../../core/base/bytes.ts';
 import { jointStatus } from '../../../../../core/sharing/authorities/joint-status.ts';
-import { judgesOf, turnOf } from '../../../../../core/sharing/authorities/judges.ts';
+import { judgesOf, judgingStartSeconds } from '../../../../../core/sharing/authorities/judges.ts';
 import { noMajority, panelOf } from '../../../../../core/sharing/authorities/panel.ts';
 import type { Network } from '../../../../../core/sharing/network-file.ts';
 import type { ApplicationState } from '../../../../../core/sharing/pkg-messages.ts';
@@ -28,20 +28,22 @@ const network = {
 test('judges take their turns in the order of hash(offer id, account of the judge)', () => {
   const hashOf = (account: Hex) => keccak256(AbiCoder.defaultAbiCoder().encode(['uint256', 'address'], [offer.offerId, account]));
   const order = accounts.toSorted((left, right) => (hashOf(left) < hashOf(right) ? -1 : 1));
-  expect(order.map((judge) => turnOf(network, accounts, offer, judge))).toEqual([72n, 72n, 72n, 78n, 84n].map((hours) => hours * HOUR));
-  expect(turnOf(network, accounts.slice(1), offer, pkg)).toBeNull();
+  expect(order.map((judge) => judgingStartSeconds(network, accounts, offer, judge))).toEqual(
+    [72n, 72n, 72n, 78n, 84n].map((hours) => hours * HOUR),
+  );
+  expect(judgingStartSeconds(network, accounts.slice(1), offer, pkg)).toBeNull();
   expect(judgesOf(network)).toEqual({ names: [...'ABCDE'], needed: 3, days: 3 });
 });
 
 test('a single authority judges after one day', () => {
-  expect([turnOf(network, [pkg], offer, pkg), turnOf(unsplit, [], offer, pkg)]).toEqual([24n * HOUR, 24n * HOUR]);
+  expect([judgingStartSeconds(network, [pkg], offer, pkg), judgingStartSeconds(unsplit, [], offer, pkg)]).toEqual([24n * HOUR, 24n * HOUR]);
   expect(judgesOf(unsplit)).toMatchObject({ needed: 1, days: 1 });
 });
 
 test('after a split, the original PKG remains the only judge of the markets that existed before the split', () => {
   const split = { ...network, earlier: { enrolmentAddress: pkg, markets: 1 } } as Network;
-  expect(accounts.map((judge) => turnOf(split, accounts, offer, judge))).toEqual([24n * HOUR, null, null, null, null]);
-  expect(turnOf(split, accounts, { ...offer, market: repeated('45', 20) }, pkg)).toBeGreaterThanOrEqual(72n * HOUR);
+  expect(accounts.map((judge) => judgingStartSeconds(split, accounts, offer, judge))).toEqual([24n * HOUR, null, null, null, null]);
+  expect(judgingStartSeconds(split, accounts, { ...offer, market: repeated('45', 20) }, pkg)).toBeGreaterThanOrEqual(72n * HOUR);
 });
 
 test.each<[ApplicationState[], ApplicationState]>([

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { emptyInstallation } from '../../../../../electron/main/installation/installation.ts';
 import { openInstallationFile } from '../../../../../electron/main/installation/installation-file.ts';
-import { chosenTheme, keepWindow, keptPlace, keptScreen } from '../../../../../electron/main/windows/window-state-file.ts';
+import { chosenTheme, keptPlace, keptScreen, saveWindowState } from '../../../../../electron/main/windows/window-state-file.ts';
 import { shownMode } from '../../../../kit/runner/file-mode.ts';
 
 let folder: string;
@@ -32,14 +32,14 @@ test('the installation state can be saved and read back, and a disk error is rep
 });
 
 test('the window position is saved, and a malformed or unwritable file is ignored', () => {
-  keepWindow(folder, place, '');
+  saveWindowState(folder, place, '');
   expect(keptPlace(folder)).toEqual(place);
   for (const text of ['{"main": ', 'null', '{"main": null}', '{"main": {"x": "1"}}', JSON.stringify({ main: { ...place, width: 1 } })]) {
     writeFileSync(join(folder, 'window.json'), text);
     expect(keptPlace(folder)).toBeUndefined();
   }
   const occupied = join(folder, 'file');
-  keepWindow(occupied, place, '');
+  saveWindowState(occupied, place, '');
   expect(keptPlace(occupied)).toBeUndefined();
 });
 
@@ -52,7 +52,7 @@ test('the chosen theme can be read before the app is ready', () => {
 
 test('the window keeps its screen, but not the name of the open item', () => {
   const file = join(folder, 'window.json');
-  keepWindow(folder, { x: 0, y: 0, width: 1280, height: 820, maximized: false }, 'app://vouchsafe/index.html#/feeds/sources/press');
+  saveWindowState(folder, { x: 0, y: 0, width: 1280, height: 820, maximized: false }, 'app://vouchsafe/index.html#/feeds/sources/press');
   expect(keptScreen(folder)).toBe('#/feeds');
   expect(readFileSync(file, 'utf8')).not.toContain('press');
   for (const text of ['{}', 'null', '{"screen":7}', '{"screen":"/../secret.html"}']) {

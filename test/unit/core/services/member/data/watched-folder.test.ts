@@ -13,7 +13,7 @@ import { AppError } from '../../../../../../core/base/app-error.ts';
 import type { Hex } from '../../../../../../core/base/bytes.ts';
 import { say } from '../../../../../../core/base/sentence.ts';
 import { requireSettled, topicsOf } from '../../../../../../core/dataset/import/doubts.ts';
-import { datasetNamed, datasets, removeDataset } from '../../../../../../core/services/member/data/datasets/datasets.ts';
+import { datasets, removeDataset, requireDataset } from '../../../../../../core/services/member/data/datasets/datasets.ts';
 import { importDataset } from '../../../../../../core/services/member/data/datasets/import.ts';
 import { savePreset } from '../../../../../../core/services/member/data/datasets/import-presets.ts';
 import { lineageOf } from '../../../../../../core/services/member/data/datasets/lineage.ts';
@@ -63,7 +63,7 @@ const overlapsOf = async (datasetId: Hex) => new Set((await overlapFinder(partic
 function open(more: Partial<WatchPorts> = {}): Promise<WatchedFolder> {
   return WatchedFolder.open({
     participant,
-    publish: async (datasetId) => void published.push((await datasetNamed(participant, datasetId)).name),
+    publish: async (datasetId) => void published.push((await requireDataset(participant, datasetId)).name),
     onChange: () => undefined,
     onGone: () => undefined,
     onFault: (error) => {

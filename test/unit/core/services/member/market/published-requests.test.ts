@@ -4,7 +4,7 @@ import { AppError } from '../../../../../../core/base/app-error.ts';
 import type { Hex } from '../../../../../../core/base/bytes.ts';
 import { tradeRequestId } from '../../../../../../core/proofs/conditions/identifiers.ts';
 import type { Participant } from '../../../../../../core/services/member/home/participant.ts';
-import { requestNamed } from '../../../../../../core/services/member/market/requests/published-requests.ts';
+import { requirePublishedRequest } from '../../../../../../core/services/member/market/requests/published-requests.ts';
 import { requestDocument } from '../../../../../../core/sharing/trade/request-workflow.ts';
 import { MemoryDocuments } from '../../../../../kit/services/services-scene.ts';
 
@@ -33,7 +33,10 @@ test('a buyer reads its own request from the home, but only if it is published',
   const facts = { version: 2, requestId, salt, pseudonymIndex: 0, buyer, words: JSON.stringify(requirement), terms } as const;
 
   await documents.save(requestDocument(requestId), { ...facts, state: 'drafted' });
-  await expect(requestNamed(participant, requestId)).rejects.toBe(outage);
+  await expect(requirePublishedRequest(participant, requestId)).rejects.toBe(outage);
   await documents.save(requestDocument(requestId), { ...facts, state: 'published', publishedInBlock: 7 });
-  expect(await requestNamed(participant, requestId)).toMatchObject({ requirement, request: { requestId, market, buyer, price: 50n } });
+  expect(await requirePublishedRequest(participant, requestId)).toMatchObject({
+    requirement,
+    request: { requestId, market, buyer, price: 50n },
+  });
 });

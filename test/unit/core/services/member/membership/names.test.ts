@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { expect, test, vi } from 'vitest';
 import type { Hex } from '../../../../../../core/base/bytes.ts';
-import { checkNameAtPayment, demandName, keptName } from '../../../../../../core/services/member/buying/purchases/owner-names.ts';
+import { checkNameAtPayment, demandName, nameAtPayment } from '../../../../../../core/services/member/buying/purchases/owner-names.ts';
 import type { Participant } from '../../../../../../core/services/member/home/participant.ts';
 import type { TradingHome } from '../../../../../../core/services/member/home/ports.ts';
 import { saveDelegate } from '../../../../../../core/services/member/membership/delegates/records.ts';
@@ -172,7 +172,7 @@ test('a purchase needs exactly the demanded name, and keeps it after a revocatio
   await demandName(home, '1', name);
   await checkNameAtPayment(home, '1', address);
   world.enrolOnChain(owner, entityRoles.owner, { revoked: true });
-  expect(await keptName(home, '1')).toEqual({ address, name, confirmedBy: 3, authorities: 5 });
+  expect(await nameAtPayment(home, '1')).toEqual({ address, name, confirmedBy: 3, authorities: 5 });
   expect(await confirmedNames(home)).toEqual([]);
   expect(await codeOf(checkNameAtPayment(home, '2', address, true))).toBe('OWNER_NOT_NAMED');
   expect(await codeOf(node.client().namePage('0x'))).toMatch(/REVOKED/);

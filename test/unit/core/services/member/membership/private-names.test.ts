@@ -7,7 +7,7 @@ import {
   nameDelegate,
   privateLabel,
   privateNames,
-  rememberSender,
+  saveSenderName,
   saveTypedName,
 } from '../../../../../../core/services/member/membership/names/private-names.ts';
 import { recordReader } from '../../../../../../core/sharing/documents.ts';
@@ -54,13 +54,13 @@ test('only a delegate of the confirmed partner gets its name', async () => {
 
 test("a sender's name stays unconfirmed, and a later invitation cannot change it", async () => {
   const home = homeWith();
-  await rememberSender(home, plant, '✓');
+  await saveSenderName(home, plant, '✓');
   expect(await label(home, plant)).toBeNull();
-  await rememberSender(home, plant, 'Plant Ltd" (confirmed name)');
-  await rememberSender(home, plant, 'Crook Ltd');
+  await saveSenderName(home, plant, 'Plant Ltd" (confirmed name)');
+  await saveSenderName(home, plant, 'Crook Ltd');
   expect(await label(home, plant)).toBe('"Plant Ltd confirmed name" (unconfirmed)');
   expect((await privateNames(home)).size).toBe(0);
   await saveTypedName(home, plant, 'Plant');
-  await rememberSender(home, eve, 'Plant Ltd');
+  await saveSenderName(home, eve, 'Plant Ltd');
   expect([await label(home, plant), await label(home, eve)]).toEqual(['"Plant"', '"Plant Ltd" (unconfirmed)']);
 });

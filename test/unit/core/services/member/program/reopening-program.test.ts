@@ -1,7 +1,7 @@
 /** Tests that `vouchsafe run` stops although a job does not react to being cancelled. */
 import { expect, test, vi } from 'vitest';
 import { openProgram } from '../../../../../../core/services/member/program/program.ts';
-import { KeptProgram } from '../../../../../../core/services/member/program/reopening-program.ts';
+import { ReopeningProgram } from '../../../../../../core/services/member/program/reopening-program.ts';
 
 vi.mock('node:timers/promises', () => ({ setTimeout: async () => undefined }));
 vi.mock('../../../../../../core/services/member/home/participant-home.ts', () => ({ openParticipant: vi.fn() }));
@@ -12,7 +12,7 @@ test('stops although a job waits for a transaction that the chain never records'
   const job = Promise.withResolvers<void>();
   const member = { agenda: { close: () => job.promise }, participant: { index: { provider: { destroy: job.resolve } } } };
   vi.mocked(openProgram).mockResolvedValue({ member, begin: vi.fn(), close: () => job.promise } as never);
-  const kept = new KeptProgram({} as never, {} as never, new Map(), vi.fn());
+  const kept = new ReopeningProgram({} as never, {} as never, new Map(), vi.fn());
   await kept.open();
   const stopped = kept.stop(async () => undefined).then(() => 'stopped');
   expect(await Promise.race([stopped, new Promise(setImmediate)])).toBe('stopped');

@@ -6,9 +6,9 @@ import { type MadeTable, readableTable } from '../../../../../../../core/dataset
 import type { FeedChoice } from '../../../../../../../core/operations/feeds.ts';
 import { sampleColumns } from '../../../../../../../core/proofs/conditions/sample-trial.ts';
 import { meanWarnings } from '../../../../../../../core/services/member/selling/feeds/column-rules.ts';
-import { tableOfStretch } from '../../../../../../../core/services/member/selling/feeds/importing.ts';
 import { periodTable } from '../../../../../../../core/services/member/selling/feeds/period-table.ts';
 import { planFeed } from '../../../../../../../core/services/member/selling/feeds/plan.ts';
+import { tableOfStretch } from '../../../../../../../core/services/member/selling/feeds/source-import.ts';
 import { suggestedConditions } from '../../../../../../../core/sharing/listings/suggestion.ts';
 import { typedHours } from '../../../../../../kit/feeds/working-hours.ts';
 

@@ -20,7 +20,7 @@ import { everyProxy } from '../../../../sharing/network-proxies.ts';
 import { type Keyed, notRestorable, type Restored } from '../../../../sharing/restored.ts';
 import { isTransient } from '../../../scheduler/retry-policy.ts';
 import type { Participant } from '../../home/participant.ts';
-import { deletionOf, newDeletion, saveDeletion } from './deletion-records.ts';
+import { loadDeletion, newDeletion, saveDeletion } from './deletion-records.ts';
 import { deletionFinder } from './node-deletion.ts';
 
 interface FolderDescription {
@@ -61,7 +61,7 @@ export class DatasetFetcher {
     const { documents, network, engine, parameters, chain, pkg } = this.#participant;
     const { datasetId, recordedAt, blockNumber, transactionHash } = item;
     const owner = keys.account.address;
-    if ((await deletionOf(documents, datasetId)) !== undefined) return { state: 'deleted', known: true };
+    if ((await loadDeletion(documents, datasetId)) !== undefined) return { state: 'deleted', known: true };
     const known = await documents.load(datasetDocument(datasetId));
     const folder = await this.#describeFolder(datasetId);
     if (known !== undefined && folder !== undefined) return { state: known.state, known: true };

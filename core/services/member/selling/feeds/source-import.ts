@@ -10,7 +10,7 @@ import { extentOf } from '../../../../dataset/table/extent.ts';
 import type { RequestOf, ResponseOf } from '../../../../operations/table.ts';
 import { lineageOfTable } from '../../data/datasets/lineage.ts';
 import { addDataset, newDataset } from '../../data/datasets/tables.ts';
-import { datasetGet } from '../../data/datasets/views.ts';
+import { describeDatasetById } from '../../data/datasets/views.ts';
 import type { Member } from '../../work/member.ts';
 import { columnsOf } from './choice.ts';
 import { rolesByName, withRules } from './column-rules.ts';
@@ -71,5 +71,5 @@ export async function addStretch(
   });
   const { warnings } = withRules(columns, every ?? null, rolesByName(columns));
   const rounded = table.columns.filter((column) => column.rounded).map(({ title }) => title);
-  return { ...(await datasetGet(member, datasetId)), warnings, rounded };
+  return { ...(await describeDatasetById(member, datasetId)), warnings, rounded };
 }

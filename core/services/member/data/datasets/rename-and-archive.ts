@@ -5,7 +5,7 @@ import { say } from '../../../../base/sentence.ts';
 import { visibleLine } from '../../../../base/visible-text.ts';
 import { DATASET_NAME_LENGTH_MAX, type DatasetWork, datasetDocument } from '../../../../sharing/dataset-record.ts';
 import type { Member } from '../../work/member.ts';
-import { datasetNamed } from './datasets.ts';
+import { requireDataset } from './datasets.ts';
 import { partsOf } from './lineage.ts';
 
 /** @throws AppError `DATASET_NAME_INVALID`, `DATASET_BUSY`, `DATASET_UNKNOWN` */
@@ -28,7 +28,7 @@ export async function archiveDataset(member: Member, datasetId: Hex, isArchived:
 
 async function editDatasets({ participant, agenda }: Member, ids: readonly Hex[], edit: (work: DatasetWork) => DatasetWork) {
   const requireEditable = async (datasetId: Hex) => {
-    const work = await datasetNamed(participant, datasetId);
+    const work = await requireDataset(participant, datasetId);
     // A running step would save its own copy of the record over the change. A ready dataset has no such step left.
     if (work.state === 'ready' || agenda.view({ kind: 'dataset', id: datasetId })?.state !== 'running') return work;
     throw new AppError('DATASET_BUSY', {

@@ -25,7 +25,7 @@ export interface ServicePlan<Service> {
 }
 
 /** Resolves after the first attempt to start the service. */
-export async function keepService<Service extends Stoppable>(plan: ServicePlan<Service>) {
+export async function superviseService<Service extends Stoppable>(plan: ServicePlan<Service>) {
   const scheduler = new ServiceScheduler(plan.log, plan.world, plan.name);
   let running: Service | undefined;
   /** The settings of the last start. Null asks for a restart. */

@@ -3,11 +3,11 @@ import type { Hex } from '../../../../base/bytes.ts';
 import { say } from '../../../../base/sentence.ts';
 import type { SharePlanView } from '../../../../operations/shares.ts';
 import type { Share } from '../../../../sharing/listings/share-rules.ts';
-import type { KeptListing } from '../../home/listing-records.ts';
+import type { StoredListing } from '../../home/listing-records.ts';
 import type { Caller } from '../../work/progress.ts';
 
 export interface OwnShare {
-  readonly stored: KeptListing;
+  readonly stored: StoredListing;
   readonly share: Share;
 }
 

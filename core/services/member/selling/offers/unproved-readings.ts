@@ -6,10 +6,10 @@ import type { Column } from '../../../../dataset/table/table.ts';
 import { provingSeconds } from '../../../../proofs/conditions/proving-time.ts';
 import type { ReadyDataset } from '../../../../sharing/dataset-record.ts';
 import type { TradeRequest } from '../../../../sharing/trade/market.ts';
-import { datasetNamed, datasets } from '../../data/datasets/datasets.ts';
+import { datasets, requireDataset } from '../../data/datasets/datasets.ts';
 import type { ReadingHome, TradingHome } from '../../home/ports.ts';
 import { tradeTools } from '../../home/trade-tools.ts';
-import { requestNamed } from '../../market/requests/published-requests.ts';
+import { requirePublishedRequest } from '../../market/requests/published-requests.ts';
 import type { Agenda } from '../../work/agenda/agenda.ts';
 import { whileOnline } from '../../work/member.ts';
 import { sales } from './offers.ts';
@@ -26,7 +26,7 @@ interface Offered {
 export async function provingSecondsFor(participant: TradingHome, request: TradeRequest, offered: Offered): Promise<number> {
   if (!request.everyReading) return 0;
   const { datasetId, rows, columns, positions } = offered;
-  const dataset = datasetId === null ? undefined : await datasetNamed(participant, datasetId);
+  const dataset = datasetId === null ? undefined : await requireDataset(participant, datasetId);
   const commitment = dataset?.state === 'ready' ? await (await participant.tables).commitment(dataset) : undefined;
   const { trade } = tradeTools(participant, {}, request.market);
   let unproved = 0;
@@ -39,7 +39,7 @@ export async function provingSecondsFor(participant: TradingHome, request: Trade
 }
 
 /** Lists the datasets whose readings a job is proving or will prove. Without `positions`, that holds for all columns. */
-export async function readingsUnderWay(
+export async function readingsBeingProved(
   participant: ReadingHome,
   agenda: Agenda,
 ): Promise<{ readonly dataset: ReadyDataset; readonly positions?: readonly number[] }[]> {
@@ -50,7 +50,7 @@ export async function readingsUnderWay(
   const offerIds = new Set(jobs.flatMap(({ kind, id }) => (kind === 'offer' ? id : [])));
   for (const { offerId, state, requestId, datasetId, positions } of await sales(participant)) {
     if (!offerIds.has(offerId) || state === 'offered' || state === 'ended') continue;
-    if ((await requestNamed(participant, requestId)).request.everyReading) wanted.push({ datasetId, positions });
+    if ((await requirePublishedRequest(participant, requestId)).request.everyReading) wanted.push({ datasetId, positions });
   }
   const all = await datasets(participant);
   return wanted.flatMap(({ datasetId, ...columns }) => {

@@ -5,15 +5,15 @@ import { promiseOf } from '../../../../sharing/listings/coverage.ts';
 import { periodRange } from '../../../../sharing/listings/periods.ts';
 import { sharedPeriods } from '../../../../sharing/listings/share-rules.ts';
 import { whileOnline } from '../../../../sharing/while-online.ts';
-import { newestOf } from '../../home/listing-records.ts';
+import { newestListing } from '../../home/listing-records.ts';
 import type { Participant } from '../../home/participant.ts';
 import { shortageOf } from '../../market/shares/coins.ts';
 import { ownerDelivery, unknown } from '../../market/shares/delivery.ts';
 import { expectedPeriods } from '../../work/health/silence.ts';
 import type { BookState, BuyerAccount } from '../listings/book.ts';
 import { type Buyer, latestSeconds, listBuyers } from '../listings/buyers.ts';
-import { knownOf } from '../listings/own-listings.ts';
-import type { OwnShare } from './choice.ts';
+import { knownListing } from '../listings/own-listings.ts';
+import type { OwnShare } from './own-share.ts';
 
 /** A delivery is overdue after this many periods, as it is for the subscriber. */
 const OVERDUE_PERIODS = 2;
@@ -26,7 +26,7 @@ export function deliveryOf(participant: Participant, own: OwnShare, book: BookSt
 async function readDelivery(participant: Participant, own: OwnShare, book: BookState, view: Pick<ShareView, 'price' | 'obstacle'>) {
   const { stored, share } = own;
   const { chain } = participant;
-  const { listing, owner } = knownOf(participant, stored);
+  const { listing, owner } = knownListing(participant, stored);
   const now = latestSeconds(participant);
   // The partner can order with its own pseudonym, or through its delegates.
   const buyers = (await listBuyers(participant, stored, book, now)).filter(
@@ -55,7 +55,7 @@ async function readDelivery(participant: Participant, own: OwnShare, book: BookS
 }
 
 async function progressOf(participant: Participant, { stored, share }: OwnShare, book: BookState, buyers: readonly Buyer[]) {
-  const listing = newestOf(stored);
+  const listing = newestListing(stored);
   const sold = [...(book.listings.get(listing.listingId)?.shared.get(share.shareId) ?? [])];
   const accounts = [...(book.listings.get(listing.listingId)?.accounts.values() ?? [])];
   if (listing.feed === null) {

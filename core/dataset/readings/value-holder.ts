@@ -25,7 +25,7 @@ interface Hold {
 
 const nsOf = (ms: number, ns = 0) => BigInt(Math.floor(ms)) * NS_PER_MS + BigInt(ns);
 
-export class Holding {
+export class ValueHolder {
   readonly #holds = new Map<string, Hold>();
   /** The series that have lost their value since the last proof. */
   readonly #lost = new Set<string>();

@@ -5,11 +5,11 @@ import { isPast } from '../../../../sharing/terms.ts';
 import type { RequestWork } from '../../../../sharing/trade/request-workflow.ts';
 import type { TradingHome } from '../../home/ports.ts';
 import { tradeTools } from '../../home/trade-tools.ts';
-import { requestNamed } from '../../market/requests/published-requests.ts';
+import { requirePublishedRequest } from '../../market/requests/published-requests.ts';
 
 /** Closes the request. Does nothing if the request has already ended. @throws AppError `REQUIREMENT_UNKNOWN`, `CHAIN_*` */
 export async function closeRequest(participant: TradingHome, { requestId, pseudonymIndex }: RequestWork): Promise<void> {
-  const { request } = await requestNamed(participant, requestId);
+  const { request } = await requirePublishedRequest(participant, requestId);
   if (isPast(request.deadline, await participant.trade.timeSeconds())) return;
   const { outbox, keysOf } = tradeTools(participant, {}, request.market);
   const call = { contract: 'tradeMarket', method: 'close', arguments: [requestId] } as const;

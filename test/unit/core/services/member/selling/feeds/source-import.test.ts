@@ -1,6 +1,6 @@
 /** Tests the limit of a table that passes between the app's processes. */
 import { expect, test } from 'vitest';
-import { fitForMessage } from '../../../../../../../core/services/member/selling/feeds/importing.ts';
+import { fitForMessage } from '../../../../../../../core/services/member/selling/feeds/source-import.ts';
 
 test('long texts count towards the limit of a table', () => {
   const text = 'x'.repeat(10_000);

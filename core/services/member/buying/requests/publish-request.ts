@@ -1,0 +1,88 @@
+/** Drafts, publishes and loads a buyer's own requests. Every step is safe to repeat. */
+import { loadPoseidon } from '../../../../adapters/proving/poseidon.ts';
+import { proveStatement } from '../../../../adapters/proving/prove-statement.ts';
+import type { Hex } from '../../../../base/bytes.ts';
+import { say } from '../../../../base/sentence.ts';
+import { encodeSlots } from '../../../../proofs/conditions/encoding.ts';
+import { exampleFor } from '../../../../proofs/conditions/example.ts';
+import { tradeBinding } from '../../../../proofs/conditions/identifiers.ts';
+import { requirementStatement } from '../../../../proofs/conditions/statements.ts';
+import type { Requirement } from '../../../../proofs/conditions/words.ts';
+import { isEarlierMarket } from '../../../../sharing/authorities/split.ts';
+import { namesUnsupported } from '../../../../sharing/confirmed-name.ts';
+import type { Guard } from '../../../../sharing/outbox.ts';
+import { unknownHere } from '../../../../sharing/trade/purchase-workflow.ts';
+import {
+  draftRequest,
+  impossibleRequirement,
+  type RequestWork,
+  requestDocument,
+  requestMachine,
+  requirementOf,
+  type StoredTerms,
+} from '../../../../sharing/trade/request-workflow.ts';
+import type { Watch } from '../../../../sharing/watch.ts';
+import { advance } from '../../../../sharing/workflow.ts';
+import type { Participant } from '../../home/participant.ts';
+import type { LocalHome, TradingHome } from '../../home/ports.ts';
+import { guarded, provingKeyOf, tradeTools } from '../../home/trade-tools.ts';
+import { marketOfRequest } from '../../market/requests/published-requests.ts';
+import { requirementProblem } from '../../market/requests/requirement-check.ts';
+
+/** Saves a draft of a request, without publishing it. @throws AppError `REQUIREMENT_*`, `TERMS_INVALID`, `IDENTITY_NOT_LIVE` */
+export async function saveRequestDraft(
+  participant: Participant,
+  requirement: Requirement,
+  terms: StoredTerms,
+  pseudonymIndex: number,
+): Promise<RequestWork> {
+  if (requirement.named && participant.network.authorities === undefined) throw namesUnsupported();
+  const work = draftRequest(tradeTools(participant), participant.keysOf(pseudonymIndex), requirement, terms);
+  const problem = await requirementProblem(participant, requirement);
+  if (problem !== null) throw problem;
+  await participant.membership.requireLive(pseudonymIndex, 'consumer');
+  await participant.documents.save(requestDocument(work.requestId), work);
+  return work;
+}
+
+/** Returns one of the user's own requests. @throws AppError `REQUIREMENT_UNKNOWN` */
+export async function requireOwnRequest({ documents }: LocalHome, requestId: Hex): Promise<RequestWork> {
+  const work = await documents.load(requestDocument(requestId));
+  if (work === undefined) throw unknownHere('REQUIREMENT_UNKNOWN', say`request`, requestId);
+  return work;
+}
+
+/** Publishes a drafted request, together with a proof that its conditions can be met. @throws AppError `REQUIREMENT_UNKNOWN` */
+export async function publishRequest(participant: TradingHome, requestId: Hex, watch: Watch = {}): Promise<RequestWork> {
+  return publishDraft(participant, await requireOwnRequest(participant, requestId), watch);
+}
+
+/** With a `guard`, the request is stored only once it is published. Nothing can then resume the draft without the guard. */
+export async function publishDraft(participant: TradingHome, work: RequestWork, watch: Watch, guard?: Guard): Promise<RequestWork> {
+  const { requestId } = work;
+  // The request's id derives from a market's address, so publish on the market for which the request was drafted.
+  const tools = tradeTools(participant, watch, marketOfRequest(participant, work));
+  const prove = async () => {
+    const hash = await loadPoseidon();
+    const requirement = requirementOf(work);
+    const example = exampleFor(requirement, participant.random, hash);
+    if (example === null) throw impossibleRequirement();
+    const statement = requirementStatement(example, encodeSlots(requirement), [...requirement.slots.keys()], tradeBinding(requestId), hash);
+    return proveStatement(participant.prover, 'requirement', statement, { signal: watch.signal, key: provingKeyOf(tools, 'requirement') });
+  };
+
+  const machine = requestMachine(guarded(tools, 'publish', guard), prove);
+  const save = async (next: RequestWork) => (guard === undefined || next.state === 'published' ? machine.save(next) : undefined);
+  return advance({ ...machine, save }, work, { onState: ({ state }) => watch.onState?.(state) });
+}
+
+/** Whether a request is on a market from before the PKG was split into authorities, where it gets no more offers. Works offline. */
+export function isMarketClosed(participant: LocalHome, work: RequestWork): boolean {
+  const market = marketOfRequest(participant, work);
+  return market !== undefined && isEarlierMarket(participant.network, market);
+}
+
+/** Lists the user's own requests. */
+export function requests(participant: LocalHome): Promise<RequestWork[]> {
+  return participant.records(requestDocument);
+}
