@@ -124,7 +124,7 @@ it.each(['fees --help', 'help fees'])('ends the help with the JSON fields, witho
 
 it('lists datasets without loading the chain client, service clients or prover', async () => {
   const loaded = await loadedBy(['dataset', 'list', '--home', 'nowhere'], fromSource);
-  expect(loaded).toContainEqual(expect.stringContaining('/core/services/member/home/person-home.ts'));
+  expect(loaded).toContainEqual(expect.stringContaining('/core/services/member/data/datasets/offline-handlers.ts'));
   expect(
     loaded.filter((url) =>
       /\/core\/(?:adapters\/chain|adapters\/proving|services\/member\/home\/participant)|\/ethers\/lib.esm\/providers\//.test(url),
