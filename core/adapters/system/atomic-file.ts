@@ -10,6 +10,7 @@ import { type FileHandle, lstat, open, readdir, readlink, realpath, rename, rm, 
 import { basename, dirname, isAbsolute, join, sep } from 'node:path';
 import { AppError } from '../../base/app-error.ts';
 import { assert } from '../../base/assert.ts';
+import { utf8 } from '../../base/bytes.ts';
 import { fileAdvice, isDiskFull, systemReason } from '../../base/file-failure.ts';
 import { say } from '../../base/sentence.ts';
 import { retry } from './polling.ts';
@@ -191,6 +192,10 @@ export async function writeFileAtomically(path: string, bytes: Uint8Array, mode 
       await file.discard();
     }
   }
+}
+
+export function writeJsonAtomically(path: string, value: unknown): Promise<void> {
+  return writeFileAtomically(path, utf8(`${JSON.stringify(value, null, 2)}\n`));
 }
 
 /** Renames a file or folder so that the new name survives a power cut. On Windows, the rename fails if a program keeps the target open. */

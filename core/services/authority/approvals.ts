@@ -32,8 +32,7 @@ const CLOSED_MAX = 256;
 const HISTORY_MS = 30 * 86_400_000;
 
 const storedSchema = approvalSchema.extend({ support: supportSchema });
-const documentSchema = z.strictObject({ version: z.literal(1), approvals: z.array(storedSchema) });
-const document = singleDocument('authority-approvals', documentSchema);
+const document = singleDocument('authority-approvals', z.strictObject({ version: z.literal(1), approvals: z.array(storedSchema) }));
 export type StoredApproval = z.infer<typeof storedSchema>;
 
 type ApprovalsBase = Pick<AuthorityBase, 'documents' | 'clock' | 'log' | 'requireOperator'>;

@@ -24,8 +24,7 @@ import type { NewcomerChanges } from './changes/routes.ts';
 import type { Newcomer } from './changes/seats.ts';
 import type { AuthorityBase } from './context.ts';
 
-const signedSchema = z.strictObject({ version: z.literal(1), file: z.string() });
-const signedDocument = singleDocument('authority-first-file', signedSchema);
+const signedDocument = singleDocument('authority-first-file', z.strictObject({ version: z.literal(1), file: z.string() }));
 
 export function addFirstFile(
   app: FastifyInstance,

@@ -18,6 +18,7 @@ import type { DocumentLock } from '../../crypto/sealed-document.ts';
 import { cardAddress } from '../../sharing/authorities/address.ts';
 import { type AuthorityCard, authorityCard } from '../../sharing/network-file.ts';
 import { openOperatorKeys } from '../company/operator-keys.ts';
+import { closing } from '../hosting/open-home.ts';
 import { readServiceDescription, type ServicePlace, writeServiceDescription } from '../hosting/service-description.ts';
 import { type PlacePlan, placeOf } from '../hosting/service-place.ts';
 import { certifyServices } from '../network/certificates.ts';
@@ -73,10 +74,8 @@ export async function storedAuthority(home: string): Promise<{ card: AuthorityCa
 }
 
 async function createHomes({ home, lock, name }: AuthorityPlan, listen: ServicePlace): Promise<AuthorityCard> {
-  const operator = await HomeStore.openOrCreate(join(home, 'operator'), lock);
-  const { decisionKey } = await openOperatorKeys(operator).finally(() => operator.close());
-  const store = await HomeStore.openOrCreate(join(home, 'pkg'), lock);
-  try {
+  const { decisionKey } = await closing(await HomeStore.openOrCreate(join(home, 'operator'), lock), openOperatorKeys);
+  return closing(await HomeStore.openOrCreate(join(home, 'pkg'), lock), async (store) => {
     const keys = publicKeysOf(await openAuthorityKeys(homeDocuments(store), systemRandom));
     const url = addressFor(listen);
     const trusted = listen.tls === 'sealed' ? { authority: await certifyServices([store], new URL(url).hostname) } : {};
@@ -85,9 +84,7 @@ async function createHomes({ home, lock, name }: AuthorityPlan, listen: ServiceP
     // Write `service.json` last, because it marks the home as complete.
     await writeServiceDescription(store.folder, { version: 1, service: 'pkg', listen, operatorKey, card });
     return card;
-  } finally {
-    await store.close();
-  }
+  });
 }
 
 function planInvalid(what: Sentence): AppError {

@@ -41,6 +41,7 @@ import { cancelOpenAdmissions } from '../authority/pkg/admission-store.ts';
 import { type KnownBackup, noteBackup } from '../authority/pkg/backups.ts';
 import { noteLastBackup, shareIn } from '../company/backup-notes.ts';
 import { isNode } from '../company/node-folder.ts';
+import { closing, withDocuments } from '../hosting/open-home.ts';
 import { networkFolders } from '../network/folders.ts';
 import { canReplaceValidators, renewValidators } from '../node/restore.ts';
 import { beginVotesAnew } from '../validator/state.ts';
@@ -284,8 +285,8 @@ async function cancelAdmissions(kind: BackupSummary['kind'], folder: string, man
   const found = homesOf(manifest).find(([name]) => kind === 'pkg' || name === 'pkg');
   if (found === undefined) return 0;
   const [name, key] = found;
-  const store = await HomeStore.openWithKey({ folder: join(folder, name), key: fromHex(key) });
-  return cancelOpenAdmissions(homeDocuments(store), manifest.createdAtMs).finally(() => store.close());
+  const opening = HomeStore.openWithKey({ folder: join(folder, name), key: fromHex(key) });
+  return withDocuments(opening, (documents) => cancelOpenAdmissions(documents, manifest.createdAtMs));
 }
 
 function homesOf(manifest: BackupManifest): [name: string, key: Hex][] {
@@ -307,7 +308,7 @@ async function beginVotes(folder: string, manifest: BackupManifest): Promise<voi
   for (const [name, key] of homesOf(manifest)) {
     if (!isValidatorHome(name)) continue;
     const store = await HomeStore.openWithKey({ folder: join(folder, name), key: fromHex(key) });
-    await beginVotesAnew(homeDocuments(store), store.folder, systemRandom).finally(() => store.close());
+    await closing(store, () => beginVotesAnew(homeDocuments(store), store.folder, systemRandom));
   }
 }
 
@@ -337,14 +338,9 @@ function stepOf(step: BackupProgress['step'], { onProgress }: BackupWatch): (don
   };
 }
 
-function summaryOf(
-  kind: HomeKind,
-  {
-    createdAtMs,
-    files,
-    archived,
-  }: Pick<BackupManifest, 'createdAtMs'> & { files: readonly BackupEntry[]; archived?: ArchivedCounts | undefined },
-): BackupSummary {
+type Contents = Pick<BackupManifest, 'createdAtMs'> & { files: readonly BackupEntry[]; archived?: ArchivedCounts | undefined };
+
+function summaryOf(kind: HomeKind, { createdAtMs, files, archived }: Contents): BackupSummary {
   /** Counts the different names in all folders called `folder`. Copies count once, because all proxies store the same ciphertexts. */
   const distinct = (folder: string): number => {
     const pattern = new RegExp(`(?:^|/)${folder}/([^/]+)`);

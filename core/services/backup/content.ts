@@ -52,6 +52,9 @@ export interface Source {
   readonly place: string;
 }
 
+/** The kinds of home, including those that are saved only with their network. */
+type AnyHomeKind = Exclude<HomeKind, 'network'> | 'validator' | 'front';
+
 interface Content {
   readonly owner: Omit<BackupOwner, 'kind'> & { readonly kind: HomeKind | 'validator' | 'front' };
   readonly documents: readonly BackupInput[];
@@ -172,10 +175,7 @@ async function copyStopped(network: string, validators: readonly string[], genes
 }
 
 /** @throws AppError `BACKUP_NOT_A_PERSONS_HOME` */
-async function kindOfHome(
-  home: string,
-  documents: ReadonlyMap<string, unknown>,
-): Promise<Exclude<HomeKind, 'network'> | 'validator' | 'front'> {
+async function kindOfHome(home: string, documents: ReadonlyMap<string, unknown>): Promise<AnyHomeKind> {
   if (documents.has('identity') && existsSync(join(home, networkFile))) return 'person';
   if (documents.has('operator')) return 'operator';
   if (documents.has('node-certificates')) return 'front';
@@ -229,11 +229,7 @@ async function personsFiles(home: string, documents: ReadonlyMap<string, unknown
 }
 
 /** Lists the files of an operator's or service's home, excluding the sealed documents. Its database is copied first. */
-async function servicesFiles(
-  home: string,
-  kind: 'operator' | 'pkg' | 'proxy' | 'validator' | 'front',
-  staging: Staging,
-): Promise<Source[]> {
+async function servicesFiles(home: string, kind: Exclude<AnyHomeKind, 'person'>, staging: Staging): Promise<Source[]> {
   if (kind === 'front') return [];
   // The operator's home has only sealed documents. The network's files are normally in the home's parent folder.
   if (kind === 'operator')

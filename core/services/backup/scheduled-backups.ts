@@ -76,16 +76,8 @@ export async function setSchedule(
   const { id, sinceMs, revision } =
     before?.folder === folder ? before : { id: randomBytes(8).toString('hex'), sinceMs: nowMs, revision: 0 };
   await writeFileAtomically(markerOf({ folder, id }), utf8('Vouchsafe saves scheduled backups here only while this file exists.\n'));
-  await writeSchedule(home, {
-    version: 1,
-    id,
-    folder,
-    everyHours: wish.everyHours,
-    keep: wish.keep,
-    passphrase,
-    sinceMs,
-    revision: revision + 1,
-  });
+  const { everyHours, keep } = wish;
+  await writeSchedule(home, { version: 1, id, folder, everyHours, keep, passphrase, sinceMs, revision: revision + 1 });
 }
 
 /** Makes each backup when it is due, until the scheduler closes. The schedule may be set or changed meanwhile. */
@@ -130,12 +122,8 @@ async function backUp(work: ScheduledWork, schedule: Schedule, atMs: number): Pr
   const { passphrase } = z.object({ passphrase: z.string() }).parse(secret);
   // The name is the same each time, so the next attempt replaces what a crash left behind.
   const unverified = join(folder, `.vouchsafe-unverified-${id}`);
-  const label =
-    'homes' in opened
-      ? 'network'
-      : basename(resolve(home))
-          .replaceAll(/[^\w-]/g, '_')
-          .slice(0, 60);
+  const homeName = basename(resolve(home)).replaceAll(/[^\w-]/g, '_');
+  const label = 'homes' in opened ? 'network' : homeName.slice(0, 60);
   const time = new Date(atMs).toISOString().replaceAll(/:|\.\d+/g, '');
   const name = `${label}-${time}-${randomBytes(4).toString('hex')}.vouchsafe-backup`;
   const share = await shareIn(home);

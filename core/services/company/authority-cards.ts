@@ -5,10 +5,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { authorityConnection } from '../../adapters/http/clients/authority.ts';
 import type { Destination } from '../../adapters/http/connection/outgoing.ts';
-import { ServiceConnection } from '../../adapters/http/connection/service-connection.ts';
 import { addressFor } from '../../adapters/http/server/http-service.ts';
-import { systemClock } from '../../adapters/system/system-clock.ts';
-import { systemRandom } from '../../adapters/system/system-random.ts';
 import { AppError } from '../../base/app-error.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 import { type AuthorityInfo, authorityInfoSchema, fingerprintOf } from '../../sharing/authorities/address.ts';
@@ -16,6 +13,7 @@ import { shareStatusSchema } from '../../sharing/authorities/changes/progress.ts
 import { type AuthorityCard, isAllowedUrl, type Network } from '../../sharing/network-file.ts';
 import { readServiceDescription } from '../hosting/service-description.ts';
 import { networkIn } from '../network/renewal.ts';
+import { connectTo } from '../network/service-connection.ts';
 
 /**
  * Fetches the card (name, URL and public keys) of the authority at `address`.
@@ -38,8 +36,7 @@ export async function cardAt(address: string, signal?: AbortSignal): Promise<Aut
 
 /** @throws AppError `SERVICE_*` */
 export function infoAt(destination: Destination, signal?: AbortSignal): Promise<AuthorityInfo> {
-  const connection = new ServiceConnection({ ...destination, serviceName: say`authority`, clock: systemClock, random: systemRandom });
-  return connection.requestJson({ method: 'GET', path: '/v3/info', signal }, authorityInfoSchema);
+  return connectTo(destination, say`authority`).requestJson({ method: 'GET', path: '/v3/info', signal }, authorityInfoSchema);
 }
 
 /** Returns the URL and the root certificate that are needed to reach the authority in the company folder `home`. */

@@ -3,8 +3,7 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import { ifWritable, writeFileAtomically } from '../../adapters/system/atomic-file.ts';
 import { utf8 } from '../../base/bytes.ts';
-import { tryParseJson } from '../../base/json.ts';
-import { putJson, textIn } from './files.ts';
+import { intactJsonIn, putJson } from './files.ts';
 
 /** A share has the number of the change of authorities that made it. Without a note, it counts as the founding's. */
 const FIRST_SHARE = 1;
@@ -21,7 +20,8 @@ export function noteShare(pkgHome: string, share: number): Promise<void> {
 
 /** `folder` is an authority's home, or holds one. */
 export async function shareIn(folder: string): Promise<number> {
-  return (await read(join(folder, 'pkg', shareFile), z.int())) ?? (await read(join(folder, shareFile), z.int())) ?? FIRST_SHARE;
+  const noted = (home: string) => intactJsonIn(join(home, shareFile), z.int());
+  return (await noted(join(folder, 'pkg'))) ?? (await noted(folder)) ?? FIRST_SHARE;
 }
 
 /** A backup must succeed on a full disk too. The note is readable by all, because root may save the backup of another user's node. */
@@ -29,12 +29,8 @@ export function noteLastBackup(folder: string, origin: BackupOrigin, note: Backu
   return ifWritable(() => writeFileAtomically(join(folder, noteFiles[origin]), utf8(JSON.stringify(note)), 0o644));
 }
 
-export async function lastBackup(folder: string, origin: BackupOrigin): Promise<{ savedAtMs: number | null; hasOldShare: boolean }> {
-  const note = await read(join(folder, noteFiles[origin]), noteSchema);
-  return { savedAtMs: note?.savedAtMs ?? null, hasOldShare: (note?.share ?? FIRST_SHARE) < (await shareIn(folder)) };
-}
-
 /** A damaged note counts as missing, because it must not prevent the backup that replaces it. */
-async function read<Value>(path: string, schema: z.ZodType<Value>): Promise<Value | undefined> {
-  return schema.safeParse(tryParseJson((await textIn(path)) ?? '')).data;
+export async function lastBackup(folder: string, origin: BackupOrigin): Promise<{ savedAtMs: number | null; hasOldShare: boolean }> {
+  const note = await intactJsonIn(join(folder, noteFiles[origin]), noteSchema);
+  return { savedAtMs: note?.savedAtMs ?? null, hasOldShare: (note?.share ?? FIRST_SHARE) < (await shareIn(folder)) };
 }

@@ -7,10 +7,9 @@ import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { flushFolder, writeFileAtomically, writing } from '../../adapters/system/atomic-file.ts';
+import { flushFolder, writeJsonAtomically, writing } from '../../adapters/system/atomic-file.ts';
 import { textFile } from '../../adapters/system/text-file.ts';
 import { AppError } from '../../base/app-error.ts';
-import { utf8 } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
 import { errorView, path } from '../../operations/shapes.ts';
 import { backupRhythm, type ScheduleView } from '../../operations/unattended.ts';
@@ -65,7 +64,7 @@ export function readSchedule(home: string): Promise<Schedule | null> {
 }
 
 export function writeSchedule(home: string, schedule: Schedule): Promise<void> {
-  return write(scheduleFile(home), scheduleShape.parse(schedule));
+  return writeJsonAtomically(scheduleFile(home), scheduleShape.parse(schedule));
 }
 
 /** Ends the schedule. Its backups stay, and no later schedule removes them. */
@@ -82,7 +81,7 @@ export async function readRecord(home: string, { id }: Schedule): Promise<Backup
 }
 
 export function writeRecord(home: string, record: BackupRecord): Promise<void> {
-  return write(recordFile(home), record);
+  return writeJsonAtomically(recordFile(home), record);
 }
 
 /** Returns the time of the next backup. An attempt in the future means that the clock was set back, so the next one is due now. */
@@ -111,10 +110,6 @@ export async function scheduleView(home: string, nowMs: number): Promise<Schedul
     isOverdue: nowMs > (lastAtMs === null ? sinceMs : lastAtMs + everyHours * hourMs) + graceMs,
     failure: record.failure?.revision === schedule.revision ? record.failure.error : null,
   };
-}
-
-function write(file: string, value: object): Promise<void> {
-  return writeFileAtomically(file, utf8(`${JSON.stringify(value, null, 2)}\n`));
 }
 
 async function read<Value>(file: string, shape: z.ZodType<Value>): Promise<Value | null> {

@@ -30,6 +30,11 @@ export async function jsonIn<Value>(path: string, schema: z.ZodType<Value>): Pro
   );
 }
 
+/** Returns undefined if the file does not exist or is damaged. @throws AppError `FILE_NOT_READABLE` */
+export async function intactJsonIn<Value>(path: string, schema: z.ZodType<Value>): Promise<Value | undefined> {
+  return schema.safeParse(tryParseJson(await textIn(path))).data;
+}
+
 /** Writes the file if its text differs. A symbolic link is replaced, because a confined role could point it at another role's file. */
 export async function putText(path: string, text: string): Promise<void> {
   if ((await textIn(path)) !== text) await writeFileAtomically(path, utf8(text), 0o600, { replacesLink: true });

@@ -1,13 +1,11 @@
 /** Finds node cards: another company's from its address, and an authority's own in its home. */
 import { join } from 'node:path';
-import { ServiceConnection } from '../../adapters/http/connection/service-connection.ts';
-import { systemClock } from '../../adapters/system/system-clock.ts';
-import { systemRandom } from '../../adapters/system/system-random.ts';
 import { AppError } from '../../base/app-error.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 import { isAllowedUrl } from '../../sharing/network-file.ts';
 import { type NodeCard, nodeAddress, nodeCardSchema } from '../../sharing/nodes/card.ts';
 import { nodePaths } from '../../sharing/nodes/urls.ts';
+import { connectTo } from '../network/service-connection.ts';
 import { jsonIn } from './files.ts';
 
 /** Fetches a card. The fingerprint authenticates it, so any certificate will do. @throws AppError `NODE_ADDRESS_INVALID`, `SERVICE_*` */
@@ -15,13 +13,7 @@ export async function nodeCardAt(address: string, signal?: AbortSignal): Promise
   const parsed = isAllowedUrl(address) ? new URL(address) : null;
   if (parsed === null || !/^\/#[0-9a-f]{32}$/.test(parsed.href.slice(parsed.origin.length)))
     throw addressInvalid(say`"${address}" is not the address of a node.`);
-  const connection = new ServiceConnection({
-    url: parsed.origin,
-    acceptsAnyCertificate: true,
-    serviceName: say`node`,
-    clock: systemClock,
-    random: systemRandom,
-  });
+  const connection = connectTo({ url: parsed.origin, acceptsAnyCertificate: true }, say`node`);
   const card = await connection.requestJson({ method: 'GET', path: nodePaths.card, signal }, nodeCardSchema);
   if (nodeAddress(card) === `${parsed.origin}${parsed.hash}`) return card;
   throw addressInvalid(say`The node at ${parsed.origin} does not match this address.`);

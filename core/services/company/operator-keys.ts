@@ -11,6 +11,7 @@ import { toHex } from '../../base/bytes.ts';
 import type { DocumentLock } from '../../crypto/sealed-document.ts';
 import { singleDocument } from '../../sharing/documents.ts';
 import { hexOfLength } from '../../sharing/enrolment.ts';
+import { closing, withDocuments } from '../hosting/open-home.ts';
 
 /** A command waits this long for another one that has the operator's home open. */
 const HOME_WAIT_MS = 15_000;
@@ -46,16 +47,12 @@ export function openOperatorHome(home: string, lock: DocumentLock): Promise<Home
 }
 
 export async function inOperatorHome<Result>(home: string, lock: DocumentLock, work: (operator: HomeStore) => Promise<Result>) {
-  const operator = await openOperatorHome(home, lock);
-  return work(operator).finally(() => operator.close());
+  return closing(await openOperatorHome(home, lock), work);
 }
 
 /** Loads the keys without locking the home, so that other commands can use it meanwhile. */
 export async function readOperatorKeys(home: string, lock: DocumentLock): Promise<OperatorKeys> {
-  const reader = await HomeStore.openToRead(join(home, 'operator'), lock);
-  const known = await homeDocuments(reader)
-    .load(operatorDocument)
-    .finally(() => reader.close());
+  const known = await withDocuments(HomeStore.openToRead(join(home, 'operator'), lock), (documents) => documents.load(operatorDocument));
   // An interrupted creation has left no keys, and making them needs the lock.
   return known ?? inOperatorHome(home, lock, openOperatorKeys);
 }

@@ -3,7 +3,7 @@
 import { getCreateAddress, Wallet } from 'ethers';
 import { nameEffect } from '../../adapters/chain/call-effects.ts';
 import { creationOf } from '../../adapters/chain/code-check.ts';
-import { type ConnectedNetwork, providerOf } from '../../adapters/chain/connect.ts';
+import type { ConnectedNetwork } from '../../adapters/chain/connect.ts';
 import { asking } from '../../adapters/chain/contract-events.ts';
 import { askValidators } from '../../adapters/chain/epoch-reader.ts';
 import { createAuthoritiesReader } from '../../adapters/chain/ethers-authorities.ts';
@@ -20,7 +20,7 @@ import { issuerAt } from '../../sharing/network-certificates.ts';
 import { type Network, networkFileHash } from '../../sharing/network-file.ts';
 import { Majority } from '../company/majority.ts';
 import { ownAuthority } from '../company/own-authority.ts';
-import { trustIn } from '../network/home-trust.ts';
+import { withProvider } from '../network/home-provider.ts';
 import { renewedNetwork } from '../network/renewal.ts';
 
 /** The operator keeps one coin, to pay for the deployment of later markets. */
@@ -30,17 +30,14 @@ const VALIDATOR_MS = 5000;
 /** Completes the hand-over. Any operator may repeat it. @throws AppError `VALIDATORS_OUTDATED`, `AUTHORITIES_WAITING`, `CHAIN_*` */
 export async function handOver(home: string, keys: { decisionKey: Hex; treasuryKey: Hex }, signal?: AbortSignal): Promise<void> {
   const { network, text } = await renewedNetwork(home);
-  const provider = providerOf(network, { trust: trustIn(home) });
-  try {
+  await withProvider(home, network, async (provider) => {
     const majority = new Majority(provider, network, await ownAuthority(home, keys.decisionKey));
     if ((await majority.reader.state()).networkFile === null) {
       await requireUpdatedValidators(network);
       await majority.make(nameEffect(majority.contract, null, networkFileHash(text)), text, signal);
     }
     await passPowers(provider, keys.treasuryKey, network);
-  } finally {
-    provider.destroy();
-  }
+  });
 }
 
 /**

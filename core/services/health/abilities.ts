@@ -62,12 +62,10 @@ const able: Ability = { ability: 'able', problem: null };
 const unknown = (problem: Problem): Ability => ({ ability: 'unknown', problem });
 const unable = (problem: Problem | null): Ability => ({ ability: 'unable', problem });
 
+export type ListedAuthority = Pick<AuthorityCard, 'name' | 'url' | 'account' | 'authority'>;
+
 /** A network file without authorities has the PKG as its only one. */
-export function authoritiesOf({
-  name,
-  pkg,
-  authorities,
-}: Network): readonly Pick<AuthorityCard, 'name' | 'url' | 'account' | 'authority'>[] {
+export function authoritiesOf({ name, pkg, authorities }: Network): readonly ListedAuthority[] {
   return authorities?.members ?? [{ name, url: pkg.url, account: pkg.enrolmentAddress }];
 }
 

@@ -2,9 +2,8 @@
 import { statfs } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { tryParseJson } from '../../base/json.ts';
 import type { DiskForecast } from '../../operations/node-status.ts';
-import { putJson, textIn } from '../company/files.ts';
+import { intactJsonIn, putJson } from '../company/files.ts';
 
 const DAY_MS = 86_400_000;
 const HISTORY_MS = 25 * DAY_MS;
@@ -53,7 +52,6 @@ function dailyGrowth(from: Sample, to: Sample): number {
 
 /** A damaged history counts as empty, and the next sample replaces it. Samples from the future come from a wrong clock. */
 async function samplesIn(folder: string, nowMs: number): Promise<Sample[]> {
-  const text = (await textIn(join(folder, historyFile))) ?? '[]';
-  const samples = sampleShape.array().safeParse(tryParseJson(text)).data ?? [];
+  const samples = (await intactJsonIn(join(folder, historyFile), sampleShape.array())) ?? [];
   return samples.filter(({ atMs }) => atMs <= nowMs && nowMs - atMs <= HISTORY_MS);
 }

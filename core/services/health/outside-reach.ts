@@ -4,8 +4,7 @@
  */
 import { join } from 'node:path';
 import { z } from 'zod';
-import { tryParseJson } from '../../base/json.ts';
-import { putJson, textIn } from '../company/files.ts';
+import { intactJsonIn, putJson } from '../company/files.ts';
 
 const reachedFile = 'reached.json';
 const reachedSchema = z.object({ url: z.string().max(300), atMs: z.int().min(0).max(8.64e15) });
@@ -17,6 +16,6 @@ export function storeReached(home: string, reached: Reached): Promise<void> {
 }
 
 /** A damaged record counts as missing, and the next client replaces it. */
-export async function reachedIn(home: string): Promise<Reached | undefined> {
-  return reachedSchema.safeParse(tryParseJson((await textIn(join(home, reachedFile))) ?? '')).data;
+export function reachedIn(home: string): Promise<Reached | undefined> {
+  return intactJsonIn(join(home, reachedFile), reachedSchema);
 }

@@ -1,5 +1,4 @@
 /** Asks every service of a network how it is doing. */
-import { ValidatorClient } from '../../adapters/chain/validator-client.ts';
 import { authorityConnection } from '../../adapters/http/clients/authority.ts';
 import type { Destination } from '../../adapters/http/connection/outgoing.ts';
 import { ServiceConnection } from '../../adapters/http/connection/service-connection.ts';
@@ -10,13 +9,12 @@ import { isAppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import type { Clock } from '../../base/ports.ts';
 import { verbatim } from '../../base/sentence.ts';
-import { issuerAt } from '../../sharing/network-certificates.ts';
 import type { Network } from '../../sharing/network-file.ts';
 import { nodeUrls } from '../../sharing/nodes/urls.ts';
 import { reachPath, reachSchema, readinessPath, readinessSchema } from '../../sharing/readiness.ts';
 import { shareStatusOf } from '../company/authority-cards.ts';
 import { proxyClient } from '../network/proxy-clients.ts';
-import { surveyWithResponses, timeoutMs } from '../network/validator-survey.ts';
+import { surveyWithResponses, timeoutMs, validatorAt } from '../network/validator-survey.ts';
 import { authoritiesOf, type Endpoint, type ServiceSurvey } from './abilities.ts';
 import type { Reached } from './outside-reach.ts';
 import { loneNodeOf, outsideReachOf } from './reach.ts';
@@ -72,7 +70,7 @@ async function surveyChain(network: Network, clock: Clock): Promise<Pick<Service
   const ofNodes = (network.nodes ?? []).map(({ url }) => nodeUrls(url).chain);
   const [{ listed, survey }, releases] = await Promise.all([
     surveyWithResponses(network, [], clock),
-    responsesOf(ofNodes, async (url, signal) => [url, await new ValidatorClient(url, timeoutMs, issuerAt(network, url), signal).release()]),
+    responsesOf(ofNodes, async (url, signal) => [url, await validatorAt(network, url, signal).release()]),
   ]);
   const endpoints = new Map<string, Endpoint>();
   for (const { url, answer } of listed)

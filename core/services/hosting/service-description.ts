@@ -3,10 +3,9 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { writeFileAtomically } from '../../adapters/system/atomic-file.ts';
+import { writeJsonAtomically } from '../../adapters/system/atomic-file.ts';
 import { textFile } from '../../adapters/system/text-file.ts';
 import { AppError } from '../../base/app-error.ts';
-import { utf8 } from '../../base/bytes.ts';
 import { tryParseJson } from '../../base/json.ts';
 import { say } from '../../base/sentence.ts';
 import { quotaSettings } from '../../operations/unattended.ts';
@@ -69,7 +68,7 @@ export type ServiceDescription = z.infer<typeof serviceSchema>;
 export type ServiceName = ServiceDescription['service'];
 
 export async function writeServiceDescription(home: string, description: ServiceDescription): Promise<void> {
-  await writeFileAtomically(join(home, 'service.json'), utf8(`${JSON.stringify(serviceSchema.parse(description), null, 2)}\n`));
+  await writeJsonAtomically(join(home, 'service.json'), serviceSchema.parse(description));
 }
 
 /** Reads `service.json`. @throws AppError `HOME_NOT_A_SERVICE` */

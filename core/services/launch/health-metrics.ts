@@ -69,16 +69,18 @@ async function abilitiesIn(folder: string): Promise<ValidatorAbilities> {
 }
 
 export function addFindingGauge(registry: Registry, services: ReadonlyMap<string, Running>, surveys: Surveys): void {
-  new Gauge({
-    name: 'vouchsafe_finding',
-    help: '1 for each finding that `vouchsafe network health` shows.',
-    labelNames: ['home', 'code', 'severity', 'company'],
-    registers: [registry],
-    async collect() {
-      this.reset();
-      for (const [home, service] of services)
-        for (const { code, severity, company } of (await surveys.health(home, service))?.findings ?? [])
-          this.set({ home: basename(resolve(home)), code, severity, company: company ?? '' }, 1);
-    },
+  const help = '1 for each finding that `vouchsafe network health` shows.';
+  addGauge(registry, 'vouchsafe_finding', help, ['home', 'code', 'severity', 'company'], async (gauge) => {
+    gauge.reset();
+    for (const [home, service] of services)
+      for (const { code, severity, company } of (await surveys.health(home, service))?.findings ?? [])
+        gauge.set({ home: basename(resolve(home)), code, severity, company: company ?? '' }, 1);
   });
+}
+
+/** Sets a gauge's values for one page. */
+type Collect = (gauge: Gauge<string>) => Promise<void>;
+
+export function addGauge(registry: Registry, name: string, help: string, labelNames: string[], collect: Collect): void {
+  const gauge: Gauge<string> = new Gauge({ name, help, labelNames, registers: [registry], collect: () => collect(gauge) });
 }

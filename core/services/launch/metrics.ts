@@ -5,7 +5,7 @@ import { lstat, readdir, realpath, statfs } from 'node:fs/promises';
 import type { Server, ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { basename, join, resolve } from 'node:path';
-import { Counter, Gauge, Registry } from '@prometheus-io/client';
+import { Counter, Registry } from '@prometheus-io/client';
 import type { ServiceLog } from '../../adapters/http/server/http-service.ts';
 import { systemClock } from '../../adapters/system/system-clock.ts';
 import type { OrderingStatus } from '../../adapters/validator/rbft-ordering.ts';
@@ -17,7 +17,7 @@ import { viewOfError } from '../hosting/link.ts';
 import { MetricsPage } from '../hosting/metrics-page.ts';
 import { readServiceDescription } from '../hosting/service-description.ts';
 import { verificationGauges } from '../network/verification-view.ts';
-import { addFindingGauge, healthGauges, Surveys, type ValidatorAbilities } from './health-metrics.ts';
+import { addFindingGauge, addGauge, healthGauges, Surveys, type ValidatorAbilities } from './health-metrics.ts';
 import type { Running } from './service-home.ts';
 
 const responsesChannel = 'http.server.response.finish';
@@ -109,32 +109,20 @@ export class Metrics {
     if (folder !== undefined) addDiskForecast(this.#registry, folder);
     const damaged = (error: unknown) => ({ lastAtMs: null, isOverdue: true, failure: viewOfError(error) });
     for (const [name, help, read] of backupGauges)
-      new Gauge({
-        name: `vouchsafe_backup_${name}`,
-        help,
-        labelNames: ['home'],
-        registers: [this.#registry],
-        async collect() {
-          this.reset();
-          for (const home of [...(folder === undefined ? [] : [folder]), ...services.keys()]) {
-            const schedule = await scheduleView(home, systemClock.nowMs()).catch(damaged);
-            if (schedule !== null) this.set(labelOf(home), read(schedule));
-          }
-        },
+      addGauge(this.#registry, `vouchsafe_backup_${name}`, help, ['home'], async (gauge) => {
+        gauge.reset();
+        for (const home of [...(folder === undefined ? [] : [folder]), ...services.keys()]) {
+          const schedule = await scheduleView(home, systemClock.nowMs()).catch(damaged);
+          if (schedule !== null) gauge.set(labelOf(home), read(schedule));
+        }
       });
     for (const [name, help, read] of gauges)
-      new Gauge({
-        name: `vouchsafe_${name}`,
-        help,
-        labelNames: ['home'],
-        registers: [this.#registry],
-        async collect() {
-          this.reset();
-          for (const [home, service] of services) {
-            const value = await read(service, home, surveys);
-            if (value !== undefined) this.set(labelOf(home), value);
-          }
-        },
+      addGauge(this.#registry, `vouchsafe_${name}`, help, ['home'], async (gauge) => {
+        gauge.reset();
+        for (const [home, service] of services) {
+          const value = await read(service, home, surveys);
+          if (value !== undefined) gauge.set(labelOf(home), value);
+        }
       });
   }
 
@@ -200,16 +188,11 @@ function spareIn(status: OrderingStatus, surveyed: ValidatorAbilities): number {
 }
 
 function addDiskForecast(registry: Registry, folder: string): void {
-  new Gauge({
-    name: 'vouchsafe_disk_full_in_seconds',
-    help: "Estimated time until a node's disk is full. It is absent while that is unknown.",
-    labelNames: ['home'],
-    registers: [registry],
-    async collect() {
-      const { growthBytesPerDay, daysUntilFull } = await diskForecastIn(folder, systemClock.nowMs());
-      this.reset();
-      if (growthBytesPerDay !== null) this.set(labelOf(folder), (daysUntilFull ?? Number.POSITIVE_INFINITY) * 86_400);
-    },
+  const help = "Estimated time until a node's disk is full. It is absent while that is unknown.";
+  addGauge(registry, 'vouchsafe_disk_full_in_seconds', help, ['home'], async (gauge) => {
+    const { growthBytesPerDay, daysUntilFull } = await diskForecastIn(folder, systemClock.nowMs());
+    gauge.reset();
+    if (growthBytesPerDay !== null) gauge.set(labelOf(folder), (daysUntilFull ?? Number.POSITIVE_INFINITY) * 86_400);
   });
 }
 

@@ -42,7 +42,7 @@ import type { ProxyStorage } from '../proxy/proxy.ts';
 import { ServiceScheduler, type ServiceWorld, systemWorld } from '../scheduler/service-scheduler.ts';
 import { superviseService } from '../scheduler/supervised-service.ts';
 import { sharedLedgerFolders } from '../validator/ledger-sharing.ts';
-import { loadSeeds } from '../validator/seeds.ts';
+import { seedsDocument } from '../validator/seeds.ts';
 import type { ValidatorConfig } from '../validator/validator.ts';
 
 /** A running service. */
@@ -63,6 +63,12 @@ export interface Running {
   stop(): Promise<void>;
 }
 type Started = Omit<Running, 'blockedTasks'>;
+
+interface ServiceContext {
+  readonly store: HomeStore;
+  readonly log: ServiceLog;
+  readonly world: ServiceWorld;
+}
 
 /**
  * Starts the service in `home`. If an error later ends the running service, `onFailure` is called with that error.
@@ -97,8 +103,8 @@ export async function startOpened(
     routeToLocalPort(store.folder, description.listen, scheduler.signal);
     const running =
       description.service === 'validator'
-        ? await startOrderingValidator(description, store, log, onFailure, { world, parentWorld, colocated })
-        : await startPkgOrProxy(description, store, log, world);
+        ? await startOrderingValidator(description, { store, log, world }, onFailure, { parentWorld, colocated })
+        : await startPkgOrProxy(description, { store, log, world });
     // With TLS, the service listens on all interfaces, so report the URL with the host name from its certificate.
     const url = description.listen.tls === undefined ? running.url : addressFor(description.listen);
     return { ...running, url, blockedTasks: () => scheduler.blockedTasks(), stop: () => scheduler.close().then(running.stop) };
@@ -123,12 +129,11 @@ let blocks: ProposedBlocks | undefined;
 
 async function startOrderingValidator(
   { listen, listenForPeers }: Extract<ServiceDescription, { service: 'validator' }>,
-  store: HomeStore,
-  log: ServiceLog,
+  context: ServiceContext,
   onFailure: (error: unknown) => void,
-  { world, parentWorld, colocated }: { world: ServiceWorld; parentWorld: ServiceWorld; colocated: readonly string[] },
+  { parentWorld, colocated }: { parentWorld: ServiceWorld; colocated: readonly string[] },
 ): Promise<Started> {
-  const { clock } = world;
+  const { store, log, world } = context;
   const home = store.folder;
   // Import on demand, so a process loads only the code of the services that it runs.
   const { start } = await import('../validator/validator.ts');
@@ -137,7 +142,7 @@ async function startOrderingValidator(
   const { openValidatorKeys } = await import('../validator/state.ts');
   const document = await readGenesisFile(join(home, 'genesis.json'));
   const keys = await openValidatorKeys(homeDocuments(store), home);
-  const seeds = await loadSeeds(homeDocuments(store));
+  const seeds = await homeDocuments(store).load(seedsDocument);
   const { ProposedBlocks } = await import('../../adapters/validator/proposed-blocks.ts');
   verify ??= rememberingVerifier();
   const shared = verify;
@@ -148,9 +153,9 @@ async function startOrderingValidator(
     world: parentWorld, // a shared ledger can outlive this validator
     onEvent: log,
     genesis: document,
-    clock,
+    clock: world.clock,
     verify: shared,
-    ...(await listenAddress(listen, store, log, world)),
+    ...(await listenAddress(listen, context)),
     log: (line) => log({ event: 'validator', data: { line } }),
     onFailure,
     order: (ledger, surroundings) => {
@@ -179,19 +184,10 @@ async function startOrderingValidator(
   };
 }
 
-async function listenAddress(
-  { host, port, publicHosts, tls, front }: ServicePlace,
-  store: HomeStore,
-  log: ServiceLog,
-  world: ServiceWorld,
-): Promise<ListenAddress> {
-  return {
-    host,
-    port,
-    front,
-    ...(publicHosts && { publicHosts }),
-    ...(tls && { tls: tls === 'sealed' ? await servedCertificate(store, log, world) : tls }),
-  };
+async function listenAddress(place: ServicePlace, { store, log, world }: ServiceContext): Promise<ListenAddress> {
+  const { host, port, publicHosts, front } = place;
+  const tls = place.tls === 'sealed' ? await servedCertificate(store, log, world) : place.tls;
+  return { host, port, front, ...(publicHosts && { publicHosts }), ...(tls && { tls }) };
 }
 
 /** Returns the log fields of an event. Proofs of misbehaviour are left out, because the chain records them. */
@@ -205,14 +201,13 @@ type PkgOrProxy =
 
 async function startPkgOrProxy(
   description: Exclude<ServiceDescription, { service: 'validator' }>,
-  store: HomeStore,
-  log: ServiceLog,
-  world: ServiceWorld,
+  context: ServiceContext,
 ): Promise<Started> {
+  const { store, log, world } = context;
   const kind = description.service === 'pkg' ? { ...description, keeper: startKeeper(store) } : description;
   const stopKeeper = async () => (kind.service === 'pkg' ? kind.keeper.stop() : undefined);
   const start = async (_: unknown, restart: () => void) =>
-    (await startWithoutNetwork(kind, store, log, restart, world)) ?? startInNetwork(kind, store, log, restart, world);
+    (await startWithoutNetwork(kind, context, restart)) ?? startInNetwork(kind, context, restart);
   const service = await superviseService({ name: basename(store.folder), log, world, start, mustStart: true }).catch(
     async (error: unknown) => {
       await stopKeeper();
@@ -236,20 +231,15 @@ async function startPkgOrProxy(
 }
 
 /** Starts an authority that has not joined a network. Returns null for any other service. */
-async function startWithoutNetwork(
-  description: PkgOrProxy,
-  store: HomeStore,
-  log: ServiceLog,
-  restart: () => void,
-  world: ServiceWorld,
-): Promise<Started | null> {
+async function startWithoutNetwork(description: PkgOrProxy, context: ServiceContext, restart: () => void): Promise<Started | null> {
+  const { store, log, world } = context;
   const home = store.folder;
   if (description.service !== 'pkg' || description.card === undefined || existsSync(join(home, 'network.json'))) return null;
   const { startNewcomer } = await import('../authority/newcomer.ts');
   const ports = { documents: homeDocuments(store), engine: await createMclEngine(), clock: world.clock, random: systemRandom, log };
   // A node's own validator has no chain before the founding or invitation is approved.
   const rpcUrl = description.listen.front === undefined ? description.rpcUrl : undefined;
-  const config = { ...description, ...ports, world, home, rpcUrl, listen: await listenAddress(description.listen, store, log, world) };
+  const config = { ...description, ...ports, world, home, rpcUrl, listen: await listenAddress(description.listen, context) };
   return { name: 'pkg', ...(await startNewcomer(config, description.card, restart)) };
 }
 
@@ -258,13 +248,8 @@ async function startWithoutNetwork(
  * If the PKG is later split into several authorities, the network gets a new `EntityRegistry`.
  * The service then calls `restart`, because its chain readers cannot switch to another registry.
  */
-async function startInNetwork(
-  description: PkgOrProxy,
-  store: HomeStore,
-  log: ServiceLog,
-  restart: () => void,
-  world: ServiceWorld,
-): Promise<Started> {
+async function startInNetwork(description: PkgOrProxy, context: ServiceContext, restart: () => void): Promise<Started> {
+  const { store, log, world } = context;
   const home = store.folder;
   const rpcUrl = description.service === 'pkg' ? description.rpcUrl : undefined;
   const followed = new FollowedNetwork(home, await networkIn(home), rpcUrl);
@@ -276,7 +261,7 @@ async function startInNetwork(
   const index = new ChainIndex(provider, followed, home);
   const trade = indexedMarkets(index);
   const common = {
-    listen: await listenAddress(description.listen, store, log, world),
+    listen: await listenAddress(description.listen, context),
     networkFile: () => followed.text,
     home,
     documents: homeDocuments(store),

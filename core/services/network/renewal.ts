@@ -15,10 +15,7 @@ import { createAuthoritiesReader } from '../../adapters/chain/ethers-authorities
 import { checkNetworkOnChain } from '../../adapters/chain/network-check.ts';
 import { isAnyUntrusted } from '../../adapters/http/certificates/certificate-probe.ts';
 import type { Destination } from '../../adapters/http/connection/outgoing.ts';
-import { ServiceConnection } from '../../adapters/http/connection/service-connection.ts';
 import { writeFileAtomically } from '../../adapters/system/atomic-file.ts';
-import { systemClock } from '../../adapters/system/system-clock.ts';
-import { systemRandom } from '../../adapters/system/system-random.ts';
 import { textFile } from '../../adapters/system/text-file.ts';
 import { AppError, isAppError } from '../../base/app-error.ts';
 import { type Hex, utf8 } from '../../base/bytes.ts';
@@ -31,6 +28,7 @@ import { networkResponseSchema } from '../../sharing/trade/messages.ts';
 import { readServiceDescription } from '../hosting/service-description.ts';
 import { networkFileName } from './folders.ts';
 import { trustIn } from './home-trust.ts';
+import { connectTo } from './service-connection.ts';
 import { storedNetworkFile } from './stored-files.ts';
 
 /** Without an answer in this time, this module looks for a newer file with other chain nodes or another certificate authority (CA). */
@@ -296,14 +294,7 @@ export async function networkAt(
   signal?: AbortSignal,
 ): Promise<HeldNetwork | null> {
   const { url, authority = network.authority, acceptsAnyCertificate } = service;
-  const connection = new ServiceConnection({
-    url,
-    authority,
-    acceptsAnyCertificate,
-    serviceName: say`network`,
-    clock: systemClock,
-    random: systemRandom,
-  });
+  const connection = connectTo({ url, authority, acceptsAnyCertificate }, say`network`);
   try {
     const { file: text } = await connection.requestJson({ method: 'GET', path: '/v2/network', signal }, networkResponseSchema);
     return text === null ? null : { ...readNetworkFile(text), text };

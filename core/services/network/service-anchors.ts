@@ -2,12 +2,11 @@
 import { existsSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { providerOf } from '../../adapters/chain/connect.ts';
 import { requireValidators } from '../../adapters/chain/epoch-reader.ts';
 import { HomeStore } from '../../adapters/home/home-store.ts';
 import type { DocumentLock } from '../../crypto/sealed-document.ts';
 import type { VerificationView } from '../../operations/network.ts';
-import { trustIn } from './home-trust.ts';
+import { withProvider } from './home-provider.ts';
 import { networkIn } from './renewal.ts';
 import { verificationOf } from './verification-view.ts';
 
@@ -28,13 +27,10 @@ export async function serviceAnchors(folder: string, lock: DocumentLock, reset?:
     for (const { folder: home } of stores) {
       const { network } = await networkIn(existsSync(join(home, 'network.json')) ? home : folder);
       if (reset !== undefined) requireValidators(network);
-      const provider = providerOf(network, { trust: trustIn(home) });
-      try {
+      await withProvider(home, network, async (provider) => {
         if (reset !== undefined) await provider.follower?.reset(reset);
         views.set(home, await verificationOf(provider));
-      } finally {
-        provider.destroy();
-      }
+      });
     }
     return views;
   } finally {

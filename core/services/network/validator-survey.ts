@@ -19,6 +19,10 @@ import { chainNodesOf, type Network } from '../../sharing/network-file.ts';
 /** After this timeout a validator counts as unreachable. */
 export const timeoutMs = 5_000;
 
+export function validatorAt(network: Network, url: string, signal?: AbortSignal, withinMs = timeoutMs): ValidatorClient {
+  return new ValidatorClient(url, withinMs, issuerAt(network, url), signal);
+}
+
 /** A validator and its answer to the status query. `key` is the validator's key from the genesis document, or null if unknown. */
 export interface AskedValidator {
   readonly key: Hex | null;
@@ -112,7 +116,7 @@ export async function surveyNetwork(
 export async function surveyWithResponses(network: Network, members: readonly (readonly Hex[])[], clock: Clock) {
   const askedMs = clock.nowMs();
   const urls = chainNodesOf(network);
-  const outcomes = await askAll(urls, (url, signal) => new ValidatorClient(url, timeoutMs, issuerAt(network, url), signal).status());
+  const outcomes = await askAll(urls, (url, signal) => validatorAt(network, url, signal).status());
   const askedAt = (url: string): AskedValidator => {
     const outcome = outcomes[urls.indexOf(url)] as (typeof outcomes)[number];
     if (outcome.status === 'fulfilled') return { key: null, url, answer: { status: outcome.value } };
@@ -182,8 +186,8 @@ export function surveyOf(
       .filter(({ key, leader }) => leader !== null && group.includes(key))
       .toSorted((left, right) => right.term - left.term)[0];
     return group.map((key) => {
-      const standing = standingOf(key, asked, { leads, height, responding, seen: stateSeenBy(witnesses, key), nowMs });
-      return withReport(standing, reporterOf(key, statuses, nodes), clocks);
+      const observed = observeMember(key, asked, { leads, height, responding, seen: stateSeenBy(witnesses, key), nowMs });
+      return withReport(observed, reporterOf(key, statuses, nodes), clocks);
     });
   });
   const strengths = groups.map((group) => ({
@@ -255,7 +259,7 @@ function stateSeenBy(witnesses: readonly ValidatorStatus[], key: Hex): MemberSta
   return opinions.length === 0 || 2 * opinions.filter(Boolean).length > opinions.length ? 'running' : 'behind';
 }
 
-function standingOf(key: Hex, asked: readonly AskedValidator[], surroundings: Surroundings): Observed {
+function observeMember(key: Hex, asked: readonly AskedValidator[], surroundings: Surroundings): Observed {
   const { leads, height, responding, seen, nowMs } = surroundings;
   const role = leads === undefined ? null : leads.leader === key ? 'leader' : leads.supervisor === key ? 'supervisor' : 'follower';
   const found =

@@ -6,15 +6,11 @@ import type { NetworkAuthority } from '../../sharing/network-file.ts';
 
 const pem = z.string().max(4096);
 const schema = z.array(z.strictObject({ host: z.string(), root: pem, pair: z.strictObject({ cert: pem, key: pem }) }));
-const document = singleDocument('node-certificates', schema);
+export const certificatesDocument = singleDocument('node-certificates', schema);
 export type Certificates = z.infer<typeof schema>;
 
 export async function certificatesIn(front: Documents): Promise<Certificates> {
-  return (await front.load(document)) ?? [];
-}
-
-export function saveCertificates(front: Documents, certificates: Certificates): Promise<void> {
-  return front.save(document, certificates);
+  return (await front.load(certificatesDocument)) ?? [];
 }
 
 /** Returns the root for `host`, and the list that holds it. If there is none, or it is `outdated`, creates one with its only certificate. */
@@ -31,6 +27,6 @@ export function withHost(stored: Certificates, host: string, outdated?: NetworkA
 export async function certifyHost(front: Documents, host: string): Promise<NetworkAuthority> {
   const stored = await certificatesIn(front);
   const { root, certificates } = withHost(stored, host);
-  if (certificates !== stored) await saveCertificates(front, certificates);
+  if (certificates !== stored) await front.save(certificatesDocument, certificates);
   return root;
 }

@@ -4,10 +4,8 @@
  */
 import { join } from 'node:path';
 import canonicalize from 'canonicalize';
-import { homeDocuments } from '../../adapters/home/home-documents.ts';
 import { HomeStore } from '../../adapters/home/home-store.ts';
 import { freePorts } from '../../adapters/system/free-ports.ts';
-import { systemRandom } from '../../adapters/system/system-random.ts';
 import { bareHost } from '../../base/hosts.ts';
 import { networkNameMax } from '../../base/limits.ts';
 import { withoutJoiners } from '../../base/names.ts';
@@ -19,7 +17,7 @@ import type { Documents } from '../../sharing/documents.ts';
 import { type AuthorityCard, authorityCard, type NetworkAuthority, type NetworkNode, readNetworkFile } from '../../sharing/network-file.ts';
 import { type NodeCard, nodeAddress, signNodeCard } from '../../sharing/nodes/card.ts';
 import { nodeUrls } from '../../sharing/nodes/urls.ts';
-import { openAuthorityKeys, publicKeysOf } from '../authority/keys.ts';
+import { publicKeysOf } from '../authority/keys.ts';
 import { putJson, textIn } from '../company/files.ts';
 import { FORMER_PLACES_MAX, isNode, type NodeSettings, nodeSettingsSchema, readNode, validatorHomes } from '../company/node-folder.ts';
 import {
@@ -32,9 +30,10 @@ import {
   originOf,
   settingsInvalid,
 } from '../company/node-place.ts';
+import { withDocuments } from '../hosting/open-home.ts';
 import { readServiceDescription } from '../hosting/service-description.ts';
-import { type Certificates, certificatesIn, certifyHost, saveCertificates, withHost } from './certificates.ts';
-import { closing, createHomes, LOCAL_PORTS } from './homes.ts';
+import { type Certificates, certificatesDocument, certificatesIn, certifyHost, withHost } from './certificates.ts';
+import { authorityKeysIn, createHomes, LOCAL_PORTS } from './homes.ts';
 import { writeRoleFiles } from './role-files.ts';
 import { type PresentAuthority, portsInUse, presentAuthority } from './take-over.ts';
 
@@ -89,7 +88,7 @@ export async function prepareMove(options: NodeOptions & { readonly newCertifica
   const formerPlaces = [known.place, ...known.formerPlaces].filter((former) => originOf(former) !== originOf(place));
   const moved = { ...known, place, card, formerPlaces: formerPlaces.slice(0, FORMER_PLACES_MAX) };
   const save = async (settings: NodeSettings, served: Certificates) => {
-    await withFront(options, (front) => saveCertificates(front, served));
+    await withFront(options, (front) => front.save(certificatesDocument, served));
     return saveNode(home, settings);
   };
   return { card, apply: () => save(moved, certificates), undo: () => save(known, stored) };
@@ -104,8 +103,8 @@ async function createFolder(options: NodeOptions): Promise<NodeCard> {
 
   const homes = await createHomes(home, lock, free);
   const keys = { ...homes, authority: { name, ...publicKeysOf(homes.authority) } };
-  const front = await HomeStore.openOrCreate(join(home, 'front'), lock);
-  const root = await closing(front, () => certifyHost(homeDocuments(front), hostnameOf(place)));
+  const opening = HomeStore.openOrCreate(join(home, 'front'), lock);
+  const root = await withDocuments(opening, (front) => certifyHost(front, hostnameOf(place)));
   const card = cardFor(place, keys, root, homes.authority.requestKey);
   return saveNode(home, { version: 1, place, formerPlaces: [], storage: homes.storageHomes, card, founded });
 }
@@ -196,13 +195,11 @@ export async function moveTo(options: NodeOptions, settings: Omit<NodeSettings, 
 }
 
 async function signerOf({ home, lock }: NodeOptions): Promise<RequestKey> {
-  const pkg = await HomeStore.openToRead(join(home, 'pkg'), lock);
-  return (await closing(pkg, () => openAuthorityKeys(homeDocuments(pkg), systemRandom))).requestKey;
+  return (await authorityKeysIn(HomeStore.openToRead(join(home, 'pkg'), lock))).requestKey;
 }
 
-async function withFront<Result>({ home, lock }: NodeOptions, work: (front: Documents) => Promise<Result>): Promise<Result> {
-  const front = await HomeStore.openBesideService(join(home, 'front'), lock);
-  return closing(front, () => work(homeDocuments(front)));
+function withFront<Result>({ home, lock }: NodeOptions, work: (front: Documents) => Promise<Result>): Promise<Result> {
+  return withDocuments(HomeStore.openBesideService(join(home, 'front'), lock), work);
 }
 
 function cardFor(place: NodePlace, keys: NodeKeys, root: NetworkAuthority, signer: RequestKey): NodeCard {

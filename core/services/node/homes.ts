@@ -2,7 +2,6 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { homeDocuments } from '../../adapters/home/home-documents.ts';
 import { HomeStore, shareHomeKey } from '../../adapters/home/home-store.ts';
 import { writing } from '../../adapters/system/atomic-file.ts';
 import { systemRandom } from '../../adapters/system/system-random.ts';
@@ -15,8 +14,9 @@ import { openAuthorityKeys } from '../authority/keys.ts';
 import { endpointHome, validatorHomes } from '../company/node-folder.ts';
 import { LOOPBACK } from '../company/node-place.ts';
 import { openOperatorKeys } from '../company/operator-keys.ts';
+import { closing, withDocuments } from '../hosting/open-home.ts';
 import { type ServiceDescription, writeServiceDescription } from '../hosting/service-description.ts';
-import { openProxyKeys } from '../proxy/state.ts';
+import { listedProxyKeys } from '../proxy/state.ts';
 import { makeValidatorKeys } from '../validator/state.ts';
 
 /** Each service listens on a port of 127.0.0.1, where the front reaches it. */
@@ -32,7 +32,7 @@ export async function createHomes(home: string, lock: DocumentLock, localPorts: 
   };
 
   const { decisionKey, treasuryKey } = await closing(await open('operator'), openOperatorKeys);
-  const authority = await closing(await open('pkg'), (store) => openAuthorityKeys(homeDocuments(store), systemRandom));
+  const authority = await authorityKeysIn(open('pkg'));
   const operatorKey = toHex(requestKeyFrom(fromHex(decisionKey)).publicKey);
   await describe('pkg', { version: 1, service: 'pkg', listen: nextListen(), operatorKey });
 
@@ -40,8 +40,7 @@ export async function createHomes(home: string, lock: DocumentLock, localPorts: 
   const storageHomes = storageHomesIn(home);
   const storage = [];
   for (const name of storageHomes) {
-    const { signing, message, account } = await closing(await open(name), (store) => openProxyKeys(homeDocuments(store), systemRandom));
-    storage.push({ signingKey: toHex(signing.publicKey), messageKey: toHex(message.publicKey), account: account.address });
+    storage.push(await withDocuments(open(name), listedProxyKeys));
     await describe(name, { version: 1, service: 'proxy', listen: nextListen(), artifactsFolder: '../artifacts' });
   }
 
@@ -50,15 +49,16 @@ export async function createHomes(home: string, lock: DocumentLock, localPorts: 
   for (const name of validatorHomes) {
     const folder = join(home, name);
     await shareHomeKey(join(home, endpointHome), folder);
-    const store = await HomeStore.openWithKey({ folder, key });
-    validators.push(await closing(store, () => makeValidatorKeys(homeDocuments(store), folder, systemRandom)));
+    const opening = HomeStore.openWithKey({ folder, key });
+    validators.push(await withDocuments(opening, (documents) => makeValidatorKeys(documents, folder, systemRandom)));
     await describe(name, { version: 1, service: 'validator', listen: nextListen(), listenForPeers: { host: LOOPBACK, port: 0 } });
   }
   return { authority, operatorAccount: addressOfPrivateKey(fromHex(treasuryKey)), storageHomes, storage, validators };
 }
 
-export function closing<Result>(store: HomeStore, work: (store: HomeStore) => Promise<Result>): Promise<Result> {
-  return work(store).finally(() => store.close());
+/** Closes the home afterwards. */
+export function authorityKeysIn(opening: Promise<HomeStore>) {
+  return withDocuments(opening, (documents) => openAuthorityKeys(documents, systemRandom));
 }
 
 /** A founder's storage nodes come first, because they hold the files. */

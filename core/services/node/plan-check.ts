@@ -1,5 +1,4 @@
 /** Checks a plan before a hand-over or a move. The authority checks it again, but can do so only after those steps. */
-import { providerOf } from '../../adapters/chain/connect.ts';
 import { askValidators } from '../../adapters/chain/epoch-reader.ts';
 import { createAuthoritiesReader } from '../../adapters/chain/ethers-authorities.ts';
 import { AppError } from '../../base/app-error.ts';
@@ -9,7 +8,7 @@ import type { PlanRequest } from '../../sharing/nodes/plan.ts';
 import { effectsOf, isOfLoneCompany, type PlanEffects, sharedContentOf } from '../../sharing/nodes/plan-effects.ts';
 import { changeFor, companyUnknown, requireReachableNetwork } from '../authority/plans/proposing.ts';
 import { isFounded, ownNodeCard } from '../company/node-folder.ts';
-import { trustIn } from '../network/home-trust.ts';
+import { withProvider } from '../network/home-provider.ts';
 import { companyNetwork } from '../network/renewal.ts';
 
 /** Changes nothing. @throws AppError `HAND_OVER_NEEDS_CONFIRMATION`, `PLAN_*`, `CHANGE_*`, `CHAIN_*` */
@@ -44,12 +43,9 @@ function requireListed({ start, validatorLists }: PlanEffects, own: NodeCard): v
 async function readState(home: string) {
   const { network, text: file } = await companyNetwork(home);
   const { contract } = sharedContentOf(file).authorities;
-  const provider = providerOf(network, { trust: trustIn(home) });
-  try {
+  return withProvider(home, network, async (provider) => {
     const { changes, networkFile } = await createAuthoritiesReader(provider, contract, network.chain.confirmations).state();
     const { number: epoch, validators } = await askValidators(provider, network);
     return { start: { file, changes, epoch, validators }, isHandedOver: networkFile !== null };
-  } finally {
-    provider.destroy();
-  }
+  });
 }

@@ -1,17 +1,16 @@
 /** Gives a restored node new validator keys. The old keys may have signed votes that the backup does not know. */
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { homeDocuments } from '../../adapters/home/home-documents.ts';
 import { HomeStore } from '../../adapters/home/home-store.ts';
 import { systemRandom } from '../../adapters/system/system-random.ts';
 import { resilienceOf } from '../../consensus/resilience.ts';
 import type { DocumentLock } from '../../crypto/sealed-document.ts';
 import { readChainState } from '../company/duties.ts';
 import { foundersValidators, readNode, validatorHomes } from '../company/node-folder.ts';
+import { withDocuments } from '../hosting/open-home.ts';
 import { replaceValidatorKeys } from '../validator/state.ts';
 import { moveTo } from './creation.ts';
 import { homeKeys } from './home-keys.ts';
-import { closing } from './homes.ts';
 
 /** Whether the chain makes blocks without the validators in `home`. Only then can it order their replacement. */
 export async function canReplaceValidators(home: string): Promise<boolean> {
@@ -28,8 +27,8 @@ export async function renewValidators(home: string, lock: DocumentLock): Promise
   const validators = [];
   for (const name of validatorHomes) {
     const folder = join(home, name);
-    const store = await HomeStore.openWithKey({ folder, key: await keyOf(name) });
-    validators.push(await closing(store, () => replaceValidatorKeys(homeDocuments(store), folder, systemRandom)));
+    const opening = HomeStore.openWithKey({ folder, key: await keyOf(name) });
+    validators.push(await withDocuments(opening, (documents) => replaceValidatorKeys(documents, folder, systemRandom)));
     // The validator then asks for the present validators before it starts, as a new one does.
     await rm(join(folder, 'genesis.json'), { force: true });
   }

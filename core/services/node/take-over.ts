@@ -1,17 +1,14 @@
 /** Finds what a company's or founder's folder already fixes when it becomes a node. */
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { homeDocuments } from '../../adapters/home/home-documents.ts';
 import { HomeStore, homeExists } from '../../adapters/home/home-store.ts';
-import { systemRandom } from '../../adapters/system/system-random.ts';
 import { say } from '../../base/sentence.ts';
 import type { DocumentLock } from '../../crypto/sealed-document.ts';
 import { type AuthorityCard, readNetworkFile } from '../../sharing/network-file.ts';
-import { openAuthorityKeys } from '../authority/keys.ts';
 import { textIn } from '../company/files.ts';
 import { settingsInvalid } from '../company/node-place.ts';
 import { readServiceDescription, type ServiceDescription } from '../hosting/service-description.ts';
-import { closing } from './homes.ts';
+import { authorityKeysIn } from './homes.ts';
 
 export interface PresentAuthority extends AuthorityCard {
   /** A network's only authority was named after the network, so its company may choose another name. */
@@ -30,8 +27,7 @@ export async function presentAuthority(home: string, lock: DocumentLock): Promis
   const { chain, authorities } = readNetworkFile(file).network;
   if (chain.genesisHash === null)
     throw settingsInvalid(say`A network on an external chain has no nodes.`, say`Run it with \`vouchsafe network start\`.`);
-  const pkg = await HomeStore.open(join(home, 'pkg'), lock);
-  const keys = await closing(pkg, () => openAuthorityKeys(homeDocuments(pkg), systemRandom));
+  const keys = await authorityKeysIn(HomeStore.open(join(home, 'pkg'), lock));
   const listed = authorities?.members.find(({ account }) => account === keys.account.address);
   if (listed !== undefined) return { ...listed, isSole: authorities?.members.length === 1 };
   throw settingsInvalid(

@@ -1,6 +1,7 @@
 /** Opens the operator's home of a network for one piece of work. */
 import type { DocumentLock } from '../../crypto/sealed-document.ts';
 import type { Network } from '../../sharing/network-file.ts';
+import { closing } from '../hosting/open-home.ts';
 import { companyNetwork, renewedNetwork } from '../network/renewal.ts';
 import { type NetworkOperator, openNetworkOperator } from './operator.ts';
 
@@ -16,9 +17,5 @@ export async function asOperator<Result>(
   work: (operator: NetworkOperator) => Promise<Result>,
 ): Promise<Result> {
   const operator = await openNetworkOperator(options.networkHome, await latestNetwork(options.networkHome), options.lock);
-  try {
-    return await work(operator);
-  } finally {
-    await operator.close();
-  }
+  return closing(operator, work);
 }

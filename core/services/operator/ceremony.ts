@@ -1,6 +1,6 @@
 /** Lets an operator begin, finish and cancel a ceremony. The operator's own authority hosts the ceremony and does the long computations. */
 import { dirname } from 'node:path';
-import { providerOf } from '../../adapters/chain/connect.ts';
+import type { ChainProvider } from '../../adapters/chain/ethers-provider.ts';
 import type { HomeStore } from '../../adapters/home/home-store.ts';
 import type { AuthorityOperatorClient } from '../../adapters/http/clients/authority.ts';
 import { CeremonyClient } from '../../adapters/http/clients/ceremony.ts';
@@ -22,10 +22,10 @@ import type { Network, TradeMarket } from '../../sharing/network-file.ts';
 import { ceremonyExists, ceremonyNotOpen, fileSizeInvalid } from '../ceremony/errors.ts';
 import { findCeremony, type OpenCeremony } from '../ceremony/hosts.ts';
 import { deployKeys, marketWithKeys } from '../ceremony/market.ts';
-import { trustIn } from '../network/home-trust.ts';
+import { withProvider } from '../network/home-provider.ts';
 import { type HeldNetwork, renewedNetwork } from '../network/renewal.ts';
 import { requireUpgraded } from '../network/upgraded.ts';
-import { publishNetworkFile } from './changes/publishing.ts';
+import { type Content, publishNetworkFile, withMarket } from './changes/publishing.ts';
 
 interface CeremonyPlan {
   /** The path of a finished phase 1 file. Without a file, the members make phase 1 themselves. */
@@ -105,27 +105,15 @@ export class CeremonyOperator {
   }
 
   async #publish(known: HeldNetwork, hosted: Hosted, { signal }: CeremonyWatch): Promise<void> {
-    await publishNetworkFile({
-      home: this.#home,
-      operator: this.#store,
-      known,
-      signal,
-      intent: `ceremony ${digestOf(hosted.keys)}`,
-      build: async (content) => {
-        const markets = [...content.contracts.markets, await this.#deployMarket(known.network, hosted)];
-        return { ...content, contracts: { ...content.contracts, markets } };
-      },
-    });
+    const intent = `ceremony ${digestOf(hosted.keys)}`;
+    const build = async (content: Content) => withMarket(content, await this.#deployMarket(known.network, hosted));
+    await publishNetworkFile({ home: this.#home, operator: this.#store, known, signal, intent, build });
   }
 
   async #deployMarket(network: Network, hosted: Hosted): Promise<TradeMarket> {
     const market = marketWithKeys(network, hosted, await this.#host.post('outcome', outcomeSchema));
-    const provider = providerOf(network, { trust: trustIn(this.#home) });
-    try {
-      return { ...market, ...(await deployKeys(provider, fromHex(this.#treasuryKey), network, market)) };
-    } finally {
-      provider.destroy();
-    }
+    const deploy = (provider: ChainProvider) => deployKeys(provider, fromHex(this.#treasuryKey), network, market);
+    return { ...market, ...(await withProvider(this.#home, network, deploy)) };
   }
 }
 

@@ -6,13 +6,13 @@
 
 import { dirname } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { chainFailure } from '../../adapters/chain/chain-failure.ts';
 import { providerOf } from '../../adapters/chain/connect.ts';
+import { asking } from '../../adapters/chain/contract-events.ts';
 import { askValidators } from '../../adapters/chain/epoch-reader.ts';
 import type { ChainProvider } from '../../adapters/chain/ethers-provider.ts';
 import { ChainIndex } from '../../adapters/chain/index/chain-index.ts';
 import { changeRefused } from '../../adapters/chain/membership-orders.ts';
-import { type RecordedMisbehaviour, recordedMisbehaviour } from '../../adapters/chain/misbehaviour-client.ts';
+import { recordedMisbehaviour } from '../../adapters/chain/misbehaviour-client.ts';
 import { homeDocuments } from '../../adapters/home/home-documents.ts';
 import type { HomeStore } from '../../adapters/home/home-store.ts';
 import { AuthorityOperatorClient } from '../../adapters/http/clients/authority.ts';
@@ -30,17 +30,15 @@ import type { DocumentLock } from '../../crypto/sealed-document.ts';
 import type { LedgerEpoch } from '../../ledger/system-transactions.ts';
 import { changedList, orderFor, type ValidatorChange } from '../../ledger/validator-changes.ts';
 import { type ValidatorList, validatorChangeFault } from '../../ledger/validators.ts';
-import type { CheckpointView } from '../../operations/operator-views.ts';
 import type { IndexedPayment } from '../../sharing/chain-index.ts';
 import type { Network } from '../../sharing/network-file.ts';
 import { type ApplicationList, applicationUnknown } from '../../sharing/pkg-messages.ts';
-import type { ComparisonResponse, JudgementResponse } from '../../sharing/trade/messages.ts';
 import { ownDestination } from '../company/authority-cards.ts';
 import { type OperatorKeys, openOperatorHome, openOperatorKeys, readOperatorKeys } from '../company/operator-keys.ts';
 import { ownAuthority } from '../company/own-authority.ts';
 import { trustIn } from '../network/home-trust.ts';
 import { entryViews } from '../network/statement-entries.ts';
-import { type NetworkSurvey, surveyNetwork } from '../network/validator-survey.ts';
+import { surveyNetwork } from '../network/validator-survey.ts';
 import { CeremonyOperator } from './ceremony.ts';
 import { OperatorPowers } from './powers.ts';
 import { requireBlocksAfter } from './quorum-guard.ts';
@@ -55,58 +53,11 @@ export type OperatedApplication = ApplicationList['applications'][number];
 /** An application for membership, with the addresses of the applicant's enrolled pseudonyms. */
 export type Member = OperatedApplication & { readonly addresses: readonly Hex[] };
 
-interface BlockSummary {
-  readonly number: number;
-  readonly hash: Hex;
-  readonly atSeconds: number;
-  readonly transactions: number;
-  readonly gasUsed: bigint;
-  /** The proposer's address. */
-  readonly proposer: string;
-}
-
 /**
  * After the hand-over, `fund`, `changeValidators` and a revocation need the approval of a majority of the authorities.
  * Until that majority has approved, they throw `AUTHORITIES_WAITING`.
  */
-export interface NetworkOperator {
-  /** The company's own authority, which stores the proposals that need approval. */
-  readonly authority: AuthorityOperatorClient;
-  readonly startingCoins: StartingCoins;
-  readonly settlement: Settlement<IndexedPayment>;
-  readonly ceremony: CeremonyOperator;
-  members(): Promise<Member[]>;
-  /** Lists all applications, including the applicants' real names. */
-  applications(): Promise<OperatedApplication[]>;
-  /**
-   * Approves, refuses or revokes an application, and returns the updated application. The decision applies to all requested roles.
-   * @throws AppError `PKG_APPLICATION_UNKNOWN`, `CHAIN_*`
-   */
-  decide(applicationId: Hex, outcome: 'approve' | 'refuse' | 'revoke', reason: string): Promise<OperatedApplication>;
-  revokePseudonym(pseudonym: Hex): Promise<void>;
-  /** Asks the judge to check an offer. If `decide` is true, the judge also sends its verdict to the chain at once. */
-  judge(offerId: bigint, decide: boolean): Promise<NonNullable<JudgementResponse['judgement']>>;
-  /** Asks the judge to compare two datasets. @throws AppError `DATASETS_NOT_COMPARABLE` */
-  compare(datasets: readonly [Hex, Hex]): Promise<NonNullable<ComparisonResponse['comparison']>>;
-  /**
-   * Sends coins from the treasury and waits until they have arrived.
-   * `isResumed` means that the same payment was interrupted earlier. It is finished now, and no second one was sent.
-   */
-  fund(account: Hex, wei: bigint): Promise<{ readonly isResumed: boolean }>;
-  /** Returns the current validators. @throws AppError `CHAIN_*`, `CHAIN_WITHOUT_VALIDATORS` */
-  validators(): Promise<LedgerEpoch>;
-  /** Says whether `network`, the latest file, needs a new checkpoint. */
-  checkpoint(network: Network): Promise<CheckpointView>;
-  /** Asks the validators how they are doing. */
-  survey(): Promise<NetworkSurvey>;
-  /** Applies a change, waits until it is final, and returns the new epoch. @throws AppError `MEMBERSHIP_CHANGE_REFUSED`, `CHAIN_*` */
-  changeValidators(change: ValidatorChange): Promise<LedgerEpoch>;
-  /** Lists the recorded misbehaviour of validators, oldest first. @throws AppError `CHAIN_*` */
-  misbehaviour(): Promise<RecordedMisbehaviour[]>;
-  /** Returns up to `count` blocks below height `before`, newest first. If `before` is null, starts at the latest block. */
-  blocks(before: number | null, count: number): Promise<BlockSummary[]>;
-  close(): Promise<void>;
-}
+export type NetworkOperator = ReturnType<typeof operate>;
 
 /** Connects to the company's authority, even if it has not joined a network yet. It does not lock the operator's home. */
 export async function openOwnAuthority(home: string, lock: DocumentLock): Promise<AuthorityOperatorClient> {
@@ -124,18 +75,15 @@ export async function openNetworkOperator(home: string, network: Network, lock: 
   }
 }
 
-function pkgOf({ chain, contracts, pkg }: Network, own: Destination): PkgClient {
-  const pinned = { chainId: BigInt(chain.chainId), entityRegistry: contracts.entityRegistry, enrolmentAddress: pkg.enrolmentAddress };
-  return new PkgClient({ ...own, network: pinned, clock: systemClock, random: systemRandom });
-}
-
-function operate(store: HomeStore, keys: OperatorKeys, network: Network, own: Destination): NetworkOperator {
+function operate(store: HomeStore, keys: OperatorKeys, network: Network, own: Destination) {
   const trust = trustIn(store.folder);
   const provider = providerOf(network, { trust });
   // Blocks never change, so queries for blocks can be sent in batches.
   const blockProvider = providerOf(network, { trust, batches: true });
   const signer = keySigner(requestKeyFrom(fromHex(keys.decisionKey)));
-  const pkg = pkgOf(network, own);
+  const { chain, contracts, pkg: listed } = network;
+  const pinned = { chainId: BigInt(chain.chainId), entityRegistry: contracts.entityRegistry, enrolmentAddress: listed.enrolmentAddress };
+  const pkg = new PkgClient({ ...own, network: pinned, clock: systemClock, random: systemRandom });
 
   const authority = new AuthorityOperatorClient(own, signer);
   const powers = new OperatorPowers({ provider, network, treasuryKey: keys.treasuryKey, authority, pkg, documents: homeDocuments(store) });
@@ -150,27 +98,46 @@ function operate(store: HomeStore, keys: OperatorKeys, network: Network, own: De
 
   return {
     ...booksOf(network, { index, powers, authority, members }),
+    /** The company's own authority, which stores the proposals that need approval. */
     authority,
     ceremony: new CeremonyOperator(store, keys.treasuryKey, authority),
     members,
+    /** Lists all applications, including the applicants' real names. */
     applications: () => pkg.applications(signer),
-    async decide(applicationId, outcome, reason) {
+    /**
+     * Approves, refuses or revokes an application, and returns the updated application. The decision applies to all requested roles.
+     * @throws AppError `PKG_APPLICATION_UNKNOWN`, `CHAIN_*`
+     */
+    async decide(applicationId: Hex, outcome: 'approve' | 'refuse' | 'revoke', reason: string) {
       const asked = await applicationOf(applicationId);
       const roles = outcome === 'approve' ? asked.roles : 0;
       await pkg.decide(signer, applicationId, { outcome, roles, reason });
       if (outcome === 'revoke') await powers.revoke(applicationId);
       return applicationOf(applicationId);
     },
-    revokePseudonym: (pseudonym) => powers.revokePseudonym(pseudonym),
-    judge: (offerId, decide) => answered(() => pkg.judgement(signer, offerId, decide)),
-    compare: (datasets) => answered(() => pkg.comparison(signer, datasets)),
-    fund: (account, wei) => powers.pay(account, wei),
+    revokePseudonym: (pseudonym: Hex) => powers.revokePseudonym(pseudonym),
+    /** Asks the judge to check an offer. If `decide` is true, the judge also sends its verdict to the chain at once. */
+    judge: (offerId: bigint, decide: boolean) => answered(() => pkg.judgement(signer, offerId, decide)),
+    /** Asks the judge to compare two datasets. @throws AppError `DATASETS_NOT_COMPARABLE` */
+    compare: (datasets: readonly [Hex, Hex]) => answered(() => pkg.comparison(signer, datasets)),
+    /**
+     * Sends coins from the treasury and waits until they have arrived.
+     * `isResumed` means that the same payment was interrupted earlier. It is finished now, and no second one was sent.
+     */
+    fund: (account: Hex, wei: bigint) => powers.pay(account, wei),
+    /** Returns the current validators. @throws AppError `CHAIN_*`, `CHAIN_WITHOUT_VALIDATORS` */
     validators: () => askValidators(provider, network),
-    checkpoint: async (latest) => (await import('./inspection/checkpoint.ts')).surveyCheckpoint(dirname(store.folder), latest, provider),
+    /** Says whether the `latest` network file needs a new checkpoint. */
+    checkpoint: async (latest: Network) =>
+      (await import('./inspection/checkpoint.ts')).surveyCheckpoint(dirname(store.folder), latest, provider),
+    /** Asks the validators how they are doing. */
     survey: () => surveyNetwork(network),
-    changeValidators: (change) => changeValidators(provider, network, powers, change),
+    /** Applies a change, waits until it is final, and returns the new epoch. @throws AppError `MEMBERSHIP_CHANGE_REFUSED`, `CHAIN_*` */
+    changeValidators: (change: ValidatorChange) => changeValidators(provider, network, powers, change),
+    /** Lists the recorded misbehaviour of validators, oldest first. @throws AppError `CHAIN_*` */
     misbehaviour: () => recordedMisbehaviour(provider),
-    blocks: (before, count) => blocksBelow(blockProvider, before, count),
+    /** Returns up to `count` blocks below height `before`, newest first. If `before` is null, starts at the latest block. */
+    blocks: (before: number | null, count: number) => blocksBelow(blockProvider, before, count),
     async close() {
       await powers.mutex(async () => undefined);
       index.close();
@@ -243,25 +210,22 @@ async function changeValidators(
   return askValidators(provider, network);
 }
 
-async function blocksBelow(provider: ChainProvider, before: number | null, count: number): Promise<BlockSummary[]> {
-  try {
-    const newest = before === null ? await provider.getBlockNumber() : before - 1;
-    const numbers = Array.from({ length: Math.max(0, Math.min(count, newest + 1)) }, (_, position) => newest - position);
-    const blocks = await Promise.all(numbers.map((number) => provider.getBlock(number)));
-    return blocks
-      .filter((block) => block !== null)
-      .map(({ number, hash, timestamp, transactions, gasUsed, miner }) => ({
-        number,
-        hash: hash as Hex,
-        atSeconds: timestamp,
-        transactions: transactions.length,
-        gasUsed,
-        proposer: miner,
-      }));
-  } catch (error) {
-    throw chainFailure(error);
-  }
-}
+const blocksBelow = asking(async (provider: ChainProvider, before: number | null, count: number) => {
+  const newest = before === null ? await provider.getBlockNumber() : before - 1;
+  const numbers = Array.from({ length: Math.max(0, Math.min(count, newest + 1)) }, (_, position) => newest - position);
+  const blocks = await Promise.all(numbers.map((number) => provider.getBlock(number)));
+  return blocks
+    .filter((block) => block !== null)
+    .map(({ number, hash, timestamp, transactions, gasUsed, miner }) => ({
+      number,
+      hash: hash as Hex,
+      atSeconds: timestamp,
+      transactions: transactions.length,
+      gasUsed,
+      /** The proposer's address. */
+      proposer: miner,
+    }));
+});
 
 /** Whether the change is already in effect. This can happen, because the operator may repeat a change after an interruption. */
 function isDone(present: ValidatorList, change: ValidatorChange): boolean {

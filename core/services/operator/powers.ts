@@ -4,7 +4,7 @@
  * The methods then throw `AUTHORITIES_WAITING` until enough authorities have approved.
  */
 
-import { type TransactionRequest, Wallet } from 'ethers';
+import { Wallet } from 'ethers';
 import { orderEffect, paymentEffect, revocationEffect } from '../../adapters/chain/call-effects.ts';
 import { encodeCall } from '../../adapters/chain/contract-calls.ts';
 import type { ChainProvider } from '../../adapters/chain/ethers-provider.ts';
@@ -93,7 +93,8 @@ export class OperatorPowers {
     if (majority === null) {
       for (const { pseudonym, signature } of await pkg.revocations(authority.signer)) {
         const data = encodeCall('entityRegistry', 'revoke(address,bytes)', [pseudonym, signature]);
-        if (!(await isRevoked(pseudonym))) await this.mutex(() => this.#send({ to: registry, data }));
+        const send = () => sendAndWait(provider, this.#wallet, { to: registry, data }, network.chain.confirmations);
+        if (!(await isRevoked(pseudonym))) await this.mutex(send);
       }
       return;
     }
@@ -111,9 +112,5 @@ export class OperatorPowers {
       // Another authority may have revoked the pseudonym first.
       if (!(await isRevoked())) throw error;
     }
-  }
-
-  #send(request: TransactionRequest): Promise<unknown> {
-    return sendAndWait(this.#parts.provider, this.#wallet, request, this.#parts.network.chain.confirmations);
   }
 }

@@ -157,7 +157,7 @@ export function openOperatorProgram({ home, lock, signal, peer, network, log }: 
       operator.use(async (open) => {
         const applications = await (isCommand ? open.applications() : open.members());
         const requests = await requestsAt(open.authority);
-        return applications.map((application) => viewOfApplication(application, requests));
+        return applications.map((application) => describeApplication(application, requests));
       }),
     'ownNetwork.decide': ({ applicationId, outcome, reason, startingCoins }, { isCommand }) =>
       operator.use(async (open) => {
@@ -165,7 +165,7 @@ export function openOperatorProgram({ home, lock, signal, peer, network, log }: 
         if (outcome === 'approve' && startingCoins !== undefined) await open.startingCoins.promise(id, BigInt(startingCoins));
         const decided = await withReason(open.authority, reason, open.decide(id, outcome, reason));
         const members = isCommand ? [] : await open.members();
-        return viewOfApplication(members.find((member) => member.applicationId === id) ?? decided, await requestsAt(open.authority));
+        return describeApplication(members.find((member) => member.applicationId === id) ?? decided, await requestsAt(open.authority));
       }),
     'ownNetwork.admit': async (order) => (await import('./admissions.ts')).admit(await ownAuthority(), await networkFile(), order),
     'ownNetwork.invite': async (order) => (await import('./admissions.ts')).invite(await ownAuthority(), await networkFile(), order),
@@ -245,7 +245,7 @@ export function openOperatorProgram({ home, lock, signal, peer, network, log }: 
       return { hash, epoch: block.header.epoch, view: certificate.view, groups: committee.groups, signers };
     },
     'ownNetwork.validators': async () => (await inspection()).survey(),
-    'ownNetwork.epoch': () => operator.use(viewOfEpoch),
+    'ownNetwork.epoch': () => operator.use(describeEpoch),
     'ownNetwork.changeValidators': async ({ change }, { onProgress }) => {
       onProgress({ step: 'change-validators', fraction: null });
       const { number, startHeight } = await operator.use((open) => open.changeValidators(change));
@@ -349,7 +349,7 @@ async function requestsAt(authority: AuthorityOperatorClient): Promise<MemberReq
   return { names: await authority.names(), roles: await authority.roles() };
 }
 
-function viewOfApplication(
+function describeApplication(
   application: OperatedApplication & { readonly addresses?: readonly Hex[] },
   requests: MemberRequests,
 ): ApplicationView {
@@ -374,7 +374,7 @@ function viewOfApplication(
   };
 }
 
-async function viewOfEpoch(operator: NetworkOperator): Promise<OperatorResponse<'ownNetwork.epoch'>> {
+async function describeEpoch(operator: NetworkOperator): Promise<OperatorResponse<'ownNetwork.epoch'>> {
   const states = new Map((await operator.survey()).groups.flat().map(({ key, state }) => [key, state]));
   const { number, startHeight, validators: groups } = await operator.validators();
   const validators = groups.flatMap((listed, index) =>

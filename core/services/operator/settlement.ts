@@ -44,10 +44,8 @@ const mark = z.strictObject({
   note: z.string().max(noteLengthMax),
   atMs: z.int(),
 });
-const marksSchema = z.strictObject({ version: z.literal(1), marks: z.array(mark) });
-const marksDocument = singleDocument('settlement', marksSchema);
-const letterheadSchema = z.strictObject({ version: z.literal(1), letterhead: letterheadView });
-const letterheadDocument = singleDocument('letterhead', letterheadSchema);
+const marksDocument = singleDocument('settlement', z.strictObject({ version: z.literal(1), marks: z.array(mark) }));
+const letterheadDocument = singleDocument('letterhead', z.strictObject({ version: z.literal(1), letterhead: letterheadView }));
 
 interface SettlementPorts<Payment extends TradePayment> {
   readonly networkName: string;
@@ -79,7 +77,7 @@ function lineUnknown(month: string): AppError {
   });
 }
 
-function viewOfLine({ bought, sold, deposits, owed, paid, open, entries: _, ...line }: SettlementLine): SettlementLineView {
+function describeLine({ bought, sold, deposits, owed, paid, open, entries: _, ...line }: SettlementLine): SettlementLineView {
   return { ...line, bought: `${bought}`, sold: `${sold}`, deposits: `${deposits}`, owed: `${owed}`, paid: `${paid}`, open: `${open}` };
 }
 
@@ -98,7 +96,7 @@ export class Settlement<Payment extends TradePayment> {
 
   /** Returns {@link statements} for a window or a command. */
   async months(month?: string): Promise<SettledMonthView[]> {
-    return (await this.statements(month)).map((statement) => ({ ...statement, lines: statement.lines.map(viewOfLine) }));
+    return (await this.statements(month)).map((statement) => ({ ...statement, lines: statement.lines.map(describeLine) }));
   }
 
   /** Returns a month with every trade, for all members or for one. @throws AppError `SETTLEMENT_LINE_UNKNOWN` */
@@ -110,7 +108,7 @@ export class Settlement<Payment extends TradePayment> {
     const names = await this.#ports.confirmedNames();
     const lines = await Promise.all(
       chosen.map(async (line) => ({
-        ...viewOfLine(line),
+        ...describeLine(line),
         entries: await entryViews(line.entries),
         confirmedName: tradingName(line.entries, names),
       })),

@@ -89,12 +89,10 @@ export class StartingCoins {
   async send(signal: AbortSignal): Promise<number> {
     const { members, mutex } = this.#ports;
     let paid = 0;
-    for (const {
-      applicationId,
-      state,
-      addresses: [address],
-    } of await members())
+    for (const { applicationId, state, addresses } of await members()) {
+      const [address] = addresses;
       if (state === 'approved' && address !== undefined && (await mutex(() => this.#pay(applicationId, address, signal)))) paid++;
+    }
     return paid;
   }
 

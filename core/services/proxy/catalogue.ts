@@ -48,7 +48,7 @@ export interface CatalogueStore {
   readonly requireKept: (datasetId: Hex) => void;
 }
 
-interface CatalogueOptions extends CatalogueStore {
+export interface Authenticators {
   readonly authenticateOwner: (request: FastifyRequest) => Promise<ChainEntity>;
   readonly authenticateParty: (request: FastifyRequest) => Promise<ChainEntity>;
   readonly authenticateReader: (request: FastifyRequest) => Promise<unknown>;
@@ -56,7 +56,7 @@ interface CatalogueOptions extends CatalogueStore {
 
 const selectEntries = 'SELECT 2 AS version, dataset_id AS datasetId, owner, serial, words, signature FROM catalogue';
 
-export function addCatalogueRoutes(app: FastifyInstance, options: CatalogueOptions): void {
+export function addCatalogueRoutes(app: FastifyInstance, options: CatalogueStore & Authenticators): void {
   const { database, authenticateOwner, authenticateParty, authenticateReader } = options;
   app.put('/v2/catalogue', async (request, reply) => {
     storeEntry(options, await entryIn(options, request));
@@ -120,7 +120,7 @@ export async function isOwnersEntry({ chain, network }: CatalogueStore, entry: E
  * Only the owner can add a dataset to the catalogue.
  * Any member may forward an entry that withdraws a dataset, if the owner has signed that entry.
  */
-async function entryIn(options: CatalogueOptions, request: FastifyRequest): Promise<Entry> {
+async function entryIn(options: CatalogueStore & Authenticators, request: FastifyRequest): Promise<Entry> {
   const entry = readJsonBody(bodyBytes(request), entrySchema);
   const takesBack = entry.words === '';
   const { pseudonym } = await (takesBack ? options.authenticateParty : options.authenticateOwner)(request);

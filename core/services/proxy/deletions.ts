@@ -58,7 +58,7 @@ export class ProxyDeletions {
     app.put<Route>(url, async (request) => {
       const { pseudonym: owner } = await authenticate(request);
       const { version, ...asked } = readJsonBody(bodyBytes(request), deletionOrderSchema);
-      const until = await this.#carryOut(await this.#accept({ ...asked, owner, datasetId: request.params.datasetId }));
+      const until = await this.#execute(await this.#accept({ ...asked, owner, datasetId: request.params.datasetId }));
       return { version, keptUntil: until === null ? null : secondsView(until) };
     });
     app.get<Route>(url, async (request) => ({
@@ -71,7 +71,7 @@ export class ProxyDeletions {
   async deleteEnded(signal: AbortSignal): Promise<void> {
     for (const order of this.#options.orders.unfinished()) {
       if (signal.aborted) return;
-      await this.#carryOut(order);
+      await this.#execute(order);
       // An order that still waits needs no input or output, and many would keep the members' requests waiting.
       await new Promise(setImmediate);
     }
@@ -88,7 +88,7 @@ export class ProxyDeletions {
       orders.finish(order);
       return false;
     });
-    if (hasData) await this.#carryOut(order);
+    if (hasData) await this.#execute(order);
   }
 
   /** Whether the proxy may store a copy of the dataset: its owner has not deleted it, or a sale still needs it. */
@@ -119,7 +119,7 @@ export class ProxyDeletions {
   }
 
   /** Returns the time until which the data must stay, or null if it is deleted. */
-  #carryOut(order: DatasetOrder): Promise<bigint | null> {
+  #execute(order: DatasetOrder): Promise<bigint | null> {
     const { database, uploads, grants, orders, log } = this.#options;
     const { datasetId, owner, headerHash, ciphertextHash } = order;
     return orders.exclusively(owner, ciphertextHash, async () => {

@@ -97,9 +97,10 @@ export class ProxyGrants {
       await this.#putGrant(request, request.params.offerId);
       return reply.code(204).send();
     });
-    app.get<OfferRoute>('/v1/grants/:offerId', async (request) => {
+    app.get<OfferRoute>('/v1/grants/:offerId', async (request): Promise<StoredGrant> => {
       await this.#options.authenticateParty(request);
-      return this.#grant(request.params.offerId);
+      const row = this.#row(request.params.offerId);
+      return { version: proxyMessagesVersion, grant: toHex(row.encoded_grant), context: toHex(row.context) };
     });
     app.delete<OfferRoute>('/v1/grants/:offerId', async (request) => this.#deleteGrant(request, request.params.offerId));
     app.post('/v1/fragments', async (request) => this.#fragment(request));
@@ -127,7 +128,7 @@ export class ProxyGrants {
   /** Deletes the shares of grants that have expired or ended on the chain. @throws AppError `CHAIN_UNREACHABLE` */
   async deleteEnded(): Promise<void> {
     const rows = this.#options.database.prepare('SELECT * FROM share_grant WHERE share_box IS NOT NULL').all() as unknown as GrantRow[];
-    for (const row of rows) if ((await this.#standing(row)).ended) this.#deleteShare(row);
+    for (const row of rows) if ((await this.#chainStatus(row)).ended) this.#deleteShare(row);
   }
 
   /** Deletes the owner's ended shares for one header. Returns the expiry times of the grants that are still valid. */
@@ -135,7 +136,7 @@ export class ProxyGrants {
     const rows = this.#options.database.prepare('SELECT * FROM share_grant WHERE owner = ? AND share_box IS NOT NULL').all(owner);
     const times: bigint[] = [];
     for (const row of (rows as unknown as GrantRow[]).filter(({ context }) => decodeGrantContext(context).headerHash === headerHash))
-      if ((await this.#standing(row)).ended) this.#deleteShare(row);
+      if ((await this.#chainStatus(row)).ended) this.#deleteShare(row);
       else times.push(BigInt(row.live_until));
     return times;
   }
@@ -156,7 +157,8 @@ export class ProxyGrants {
     const body = readJsonBody(bodyBytes(request), grantRequestSchema);
     const context = decoded(say`key context`, () => decodeGrantContext(fromHex(body.context)));
     if (context.offerId.toString() !== offerName) throw grantRefused(say`its id differs from the id in the URL`);
-    const offer = await this.#requireOffer(context.offerId);
+    const offer = await this.#options.chain.offer(context.offerId);
+    if (offer === null) throw grantRefused(say`the offer is not recorded`);
     await this.#requireContext(context, offer, owner);
     // Decode the grant only after checking that the signer owns the offer.
     // Decoding takes about 100 ms. Without that check, any member could overload the proxy by sending grants.
@@ -188,12 +190,6 @@ export class ProxyGrants {
         remedy: 'To share the data again, make a new offer.',
       });
     log({ event: 'share-kept', data: { offerId: offerName } });
-  }
-
-  async #requireOffer(offerId: bigint): Promise<ChainOffer> {
-    const offer = await this.#options.chain.offer(offerId);
-    if (offer === null) throw grantRefused(say`the offer is not recorded`);
-    return offer;
   }
 
   /** Checks that the grant's context has the same owner, dataset, header and receiver as the records on the chain. */
@@ -231,11 +227,6 @@ export class ProxyGrants {
     return recorded;
   }
 
-  #grant(offerName: string): StoredGrant {
-    const row = this.#row(offerName);
-    return { version: proxyMessagesVersion, grant: toHex(row.encoded_grant), context: toHex(row.context) };
-  }
-
   #row(offerName: string): GrantRow {
     const row = this.#options.database.prepare('SELECT * FROM share_grant WHERE offer_id = ?').get(offerName);
     if (row === undefined)
@@ -248,7 +239,7 @@ export class ProxyGrants {
   }
 
   /** Reads the status of a stored grant from the chain. */
-  async #standing(row: GrantRow): Promise<{ offer: ChainOffer | null; live: boolean; ended: boolean }> {
+  async #chainStatus(row: GrantRow): Promise<{ offer: ChainOffer | null; live: boolean; ended: boolean }> {
     const offerId = BigInt(row.offer_id);
     const { chain } = this.#options;
     const offer = await chain.offer(offerId);
@@ -272,7 +263,7 @@ export class ProxyGrants {
     const caller = await this.#options.authenticateReceiver(request);
     const { offerId } = readJsonBody(bodyBytes(request), fragmentRequestSchema);
     const row = this.#row(offerId);
-    const { offer, live, ended } = await this.#standing(row);
+    const { offer, live, ended } = await this.#chainStatus(row);
     if (offer === null || offer.consumer !== caller.pseudonym)
       throw new AppError('PROXY_NOT_THE_CONSUMER', {
         what: 'Fragments of this offer are for its buyer only.',
@@ -298,7 +289,7 @@ export class ProxyGrants {
         remedy: "Sign with the owner's pseudonym.",
       });
     if (row.receipt !== null) return deletionReceiptSchema.parse(JSON.parse(row.receipt));
-    if (!(await this.#standing(row)).ended)
+    if (!(await this.#chainStatus(row)).ended)
       throw new AppError('PROXY_GRANT_STILL_LIVE', {
         what: 'The delivery permission of this offer is still valid.',
         consequence: 'Nothing was deleted: the buyer may still need fragments.',

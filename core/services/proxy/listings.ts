@@ -1,10 +1,10 @@
 /** Stores and serves listings and their previews at a proxy (docs/spec/listings.md). A stored version never changes. */
 import type { DatabaseSync } from 'node:sqlite';
-import type { FastifyInstance, FastifyRequest } from 'fastify';
+import type { FastifyInstance } from 'fastify';
+import { inTransaction } from '../../adapters/home/service-database.ts';
 import { bodyBytes, readJsonBody } from '../../adapters/http/server/http-service.ts';
 import { AppError } from '../../base/app-error.ts';
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
-import type { ChainEntity } from '../../sharing/chain-reader.ts';
 import {
   isListingSigned,
   type ListingPage,
@@ -15,7 +15,7 @@ import {
 } from '../../sharing/listings/listing.ts';
 import type { CataloguePlace } from '../../sharing/trade/catalogue.ts';
 import { newPreviewSchema, PREVIEW_BOX_BYTES_MAX } from '../../sharing/trade/preview-claim.ts';
-import type { CatalogueLimits } from './catalogue.ts';
+import type { Authenticators, CatalogueLimits } from './catalogue.ts';
 import { deletePreviews, type PreviewLimits, storePreview } from './previews.ts';
 
 /** The tables added in version 6 of the proxy's database. `shown` is 1 if any version of the listing was public. */
@@ -42,13 +42,7 @@ export interface ListingStore {
   readonly limits: CatalogueLimits & PreviewLimits;
 }
 
-interface ListingOptions extends ListingStore {
-  readonly authenticateOwner: (request: FastifyRequest) => Promise<ChainEntity>;
-  readonly authenticateParty: (request: FastifyRequest) => Promise<ChainEntity>;
-  readonly authenticateReader: (request: FastifyRequest) => Promise<unknown>;
-}
-
-export function addListingRoutes(app: FastifyInstance, options: ListingOptions): void {
+export function addListingRoutes(app: FastifyInstance, options: ListingStore & Authenticators): void {
   const { database, network, authenticateOwner, authenticateParty, authenticateReader } = options;
   app.put('/v2/listings', { bodyLimit: 4 * PRICED_BYTES_MAX }, async (request, reply) => {
     const { listing } = readJsonBody(bodyBytes(request), listingMessageSchema);
@@ -133,8 +127,7 @@ export function storeListing(options: ListingStore, listing: SignedListing): voi
   if (!fitsVersions(database, listing)) throw outdated();
   // There is always room for the end of a listing, because nothing can follow it.
   if (newest === undefined || !ended) requireRoom(options, owner, newest === undefined);
-  database.exec('BEGIN');
-  try {
+  inTransaction(database, () => {
     database.prepare('INSERT INTO listing_version VALUES (?, ?, ?)').run(listingId, version, JSON.stringify(listing));
     database
       .prepare(
@@ -144,11 +137,7 @@ export function storeListing(options: ListingStore, listing: SignedListing): voi
       .run(listingId, owner, version, Number(!sealed));
     // A new version may have no preview, or other readers. Its owner sends the preview again.
     if (isNewest) deletePreviews(database, [previewName(listingId)]);
-    database.exec('COMMIT');
-  } catch (error) {
-    if (database.isTransaction) database.exec('ROLLBACK');
-    throw error;
-  }
+  });
 }
 
 /** Returns how many more listings, and versions of listings, a pseudonym may store. */

@@ -34,7 +34,7 @@ import type { Freshness } from '../hosting/service-chain.ts';
 import type { DeletionOrders } from './deletion-orders.ts';
 import { decoded, type ProxyHeaders } from './headers.ts';
 import { deletePreviews, type PreviewLimits, storedPreview, storePreview } from './previews.ts';
-import type { ProxyShares } from './shares.ts';
+import type { KeptShare, ProxyShares } from './shares.ts';
 import type { ProxyKeys } from './state.ts';
 
 /** The markets that a proxy serves. */
@@ -89,12 +89,8 @@ interface SaleIds {
   readonly request_id: Hex;
 }
 
-interface SaleRow extends SaleIds {
+interface SaleRow extends SaleIds, KeptShare {
   readonly ciphertext_hash: Hex;
-  readonly grant_hash: Hex;
-  readonly encoded_grant: Uint8Array;
-  readonly context: Uint8Array;
-  readonly share_box: Uint8Array;
 }
 
 export class ProxySales {

@@ -3,6 +3,7 @@
  * The proxy stores each key share in the form in which it arrived: encrypted with the proxy's public message key.
  */
 import { z } from 'zod';
+import { systemRandom } from '../../adapters/system/system-random.ts';
 import { fromHex, toHex } from '../../base/bytes.ts';
 import type { Random } from '../../base/ports.ts';
 import { addressOfPrivateKey, type ChainAccount } from '../../crypto/key-derivation.ts';
@@ -48,9 +49,8 @@ CREATE TABLE share_grant (
 const keysSchema = z.strictObject({ version: z.literal(1), signingKey: hexOfLength(32), messageKey: hexOfLength(32) });
 const keysDocument = singleDocument('proxy-keys', keysSchema);
 
-const accountSchema = z.strictObject({ version: z.literal(1), privateKey: hexOfLength(32) });
 /** A separate document stores the key of the proxy's chain account, because a version 1 proxy has no such account. */
-const accountDocument = singleDocument('proxy-account', accountSchema);
+const accountDocument = singleDocument('proxy-account', z.strictObject({ version: z.literal(1), privateKey: hexOfLength(32) }));
 
 /** A proxy's keys. The network file lists their public parts. */
 export interface ProxyKeys {
@@ -78,4 +78,10 @@ export async function openProxyKeys(documents: Documents, random: Random): Promi
     message: messageKeyFrom(fromHex(stored.messageKey)),
     account: { privateKey, address: addressOfPrivateKey(privateKey) },
   };
+}
+
+/** Like {@link openProxyKeys}, but returns only the public parts, as the network file lists them. */
+export async function listedProxyKeys(documents: Documents) {
+  const { signing, message, account } = await openProxyKeys(documents, systemRandom);
+  return { signingKey: toHex(signing.publicKey), messageKey: toHex(message.publicKey), account: account.address };
 }

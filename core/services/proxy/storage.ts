@@ -30,8 +30,7 @@ const bucketSchema = serviceSettings.safeExtend({
   name: z.string().regex(/^[A-Za-z0-9][A-Za-z0-9._-]{2,254}$/),
   prefix: z.string(),
 });
-const storageSchema = z.strictObject({ version: z.literal(1), bucket: bucketSchema.nullable() });
-const storageDocument = singleDocument('proxy-storage', storageSchema);
+const storageDocument = singleDocument('proxy-storage', z.strictObject({ version: z.literal(1), bucket: bucketSchema.nullable() }));
 
 /**
  * The bucket settings that the operator chooses.

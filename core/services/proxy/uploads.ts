@@ -17,6 +17,7 @@ import type { BlobStore } from '../../adapters/blobs/blob-store.ts';
 import { inTransaction } from '../../adapters/home/service-database.ts';
 import { blobNameOf, sendBlob } from '../../adapters/http/server/blob-response.ts';
 import { bodyBytes, type ServiceLog } from '../../adapters/http/server/http-service.ts';
+import { unlessMissing } from '../../adapters/system/atomic-file.ts';
 import { AppError, isAppError } from '../../base/app-error.ts';
 import { assert } from '../../base/assert.ts';
 import { type Hex, isHex } from '../../base/bytes.ts';
@@ -231,13 +232,7 @@ export class ProxyUploads {
 
   /** Returns the number of bytes received. Returns null if the upload never started, or its file has moved to the blob store. */
   async #written(upload: UploadRow): Promise<number | null> {
-    return stat(join(this.#options.folder, upload.id)).then(
-      ({ size }) => size,
-      (error: NodeJS.ErrnoException) => {
-        if (error.code === 'ENOENT') return null;
-        throw error;
-      },
-    );
+    return (await stat(join(this.#options.folder, upload.id)).catch(unlessMissing))?.size ?? null;
   }
 
   async #recover(): Promise<void> {

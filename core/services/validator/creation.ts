@@ -3,17 +3,15 @@
  * The validator follows the chain as soon as it starts. It votes only after the operator has added it to the network.
  */
 
-import { existsSync, readdirSync, statSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { requireValidators } from '../../adapters/chain/epoch-reader.ts';
 import { ValidatorClient } from '../../adapters/chain/validator-client.ts';
 import { homeDocuments } from '../../adapters/home/home-documents.ts';
-import { lockFileName } from '../../adapters/home/home-lock.ts';
-import { HomeStore, homeExists } from '../../adapters/home/home-store.ts';
 import { askAll, askFirst } from '../../adapters/http/connection/several-hosts.ts';
 import { loopbackHosts } from '../../adapters/http/server/http-service.ts';
 import { readGenesisFile } from '../../adapters/ledger/genesis-file.ts';
-import { partialSuffix, writeFileAtomically } from '../../adapters/system/atomic-file.ts';
+import { writeJsonAtomically } from '../../adapters/system/atomic-file.ts';
 import { freePorts } from '../../adapters/system/free-ports.ts';
 import { ALL_ADDRESSES } from '../../adapters/system/ip-addresses.ts';
 import { systemRandom } from '../../adapters/system/system-random.ts';
@@ -21,7 +19,6 @@ import { textFile } from '../../adapters/system/text-file.ts';
 import type { Seeds } from '../../adapters/validator/ledger-peers.ts';
 import { voteLogName } from '../../adapters/validator/vote-log.ts';
 import { AppError, isAppError } from '../../base/app-error.ts';
-import { utf8 } from '../../base/bytes.ts';
 import { bareHost } from '../../base/hosts.ts';
 import { tryParseJson } from '../../base/json.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
@@ -31,6 +28,7 @@ import { type ListedValidator, listedValidatorSchema } from '../../ledger/valida
 import { largestGroup } from '../../sharing/authorities/panel.ts';
 import { issuerAt } from '../../sharing/network-certificates.ts';
 import { chainNodesOf, type Network, readNetworkFile } from '../../sharing/network-file.ts';
+import { closing, openNewHome } from '../hosting/open-home.ts';
 import { writeServiceDescription } from '../hosting/service-description.ts';
 import { companyNetwork } from '../network/renewal.ts';
 import { saveSeeds, seedsDocument } from './seeds.ts';
@@ -38,6 +36,10 @@ import { makeValidatorKeys } from './state.ts';
 
 /** Timeout for fetching the genesis document from a validator. */
 const timeoutMs = 10_000;
+
+const sealedFiles = ['home-key', 'validator-keys', seedsDocument.name].map((name) => `${name}.sealed`);
+/** The files that {@link createValidator} writes before it writes `service.json`. */
+const unfinishedFiles = [...sealedFiles, voteLogName, 'genesis.json', 'validator.json'];
 
 /** What a new validator must know of its chain. */
 export interface Chain {
@@ -65,15 +67,12 @@ export async function createValidator(plan: ValidatorPlan): Promise<ListedValida
   const port = plan.port === 0 ? ((await freePorts(1))[0] as number) : plan.port;
   if (!listedValidatorSchema.pick({ host: true, port: true }).safeParse({ host, port }).success)
     throw planInvalid(say`no other validator could reach ${host} port ${port}`, 'Specify a host and a port from 1 to 65535.');
-  // Refuse an existing home, unless an interrupted run of this function left it behind.
-  if ((await HomeStore.exists(home)) && !isUnfinishedValidator(home)) throw homeExists(home);
-  const store = await HomeStore.openOrCreate(home, lock);
-  try {
+  return closing(await openNewHome(home, lock, unfinishedFiles), async (store) => {
     const names = await makeValidatorKeys(homeDocuments(store), home, systemRandom);
     if (plan.seeds !== undefined) await saveSeeds(homeDocuments(store), plan.seeds);
     const listed = { ...names, host, port };
-    await writeFileAtomically(join(home, 'genesis.json'), jsonText(genesis));
-    await writeFileAtomically(join(home, 'validator.json'), jsonText(listed));
+    await writeJsonAtomically(join(home, 'genesis.json'), genesis);
+    await writeJsonAtomically(join(home, 'validator.json'), listed);
     // Write `service.json` last, because it marks the home as complete.
     // The validator's listening address can differ from `host`, because `host` may be the address of a router.
     await writeServiceDescription(home, {
@@ -83,22 +82,7 @@ export async function createValidator(plan: ValidatorPlan): Promise<ListedValida
       listenForPeers: { host: plan.listenHost ?? (loopbackHosts.includes(host) ? host : ALL_ADDRESSES), port },
     });
     return listed;
-  } finally {
-    await store.close();
-  }
-}
-
-/** Whether the home contains only files that {@link createValidator} writes before it writes `service.json`. */
-function isUnfinishedValidator(home: string): boolean {
-  const written = [
-    'home-key.sealed',
-    'validator-keys.sealed',
-    `${seedsDocument.name}.sealed`,
-    voteLogName,
-    'genesis.json',
-    'validator.json',
-  ];
-  return readdirSync(home).every((name) => written.includes(name) || name.startsWith(lockFileName) || name.endsWith(partialSuffix));
+  });
 }
 
 /**
@@ -166,10 +150,6 @@ export async function genesisOf(network: Network): Promise<GenesisDocument> {
 function isNetworkFile(text: string): boolean {
   const content: unknown = tryParseJson(text);
   return typeof content === 'object' && content !== null && 'network' in content;
-}
-
-function jsonText(content: unknown): Uint8Array {
-  return utf8(`${JSON.stringify(content, null, 2)}\n`);
 }
 
 function planInvalid(what: Sentence, remedy: string): AppError {

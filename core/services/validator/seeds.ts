@@ -14,7 +14,3 @@ export const seedsDocument = singleDocument('validator-seeds', seedsSchema);
 export function saveSeeds(documents: Documents, { number, validators }: Seeds): Promise<void> {
   return documents.save(seedsDocument, { number, validators });
 }
-
-export function loadSeeds(documents: Documents): Promise<Seeds | undefined> {
-  return documents.load(seedsDocument);
-}

@@ -31,7 +31,7 @@ import { ledgerEpochFormat } from '../../../core/ledger/system-transactions.ts';
 import { ledgerCommon, type SignedTransaction, transactionDecoder } from '../../../core/ledger/transaction.ts';
 import { membersOf } from '../../../core/ledger/validators.ts';
 import { validatorHomes } from '../../../core/services/company/node-folder.ts';
-import { closing } from '../../../core/services/node/homes.ts';
+import { closing } from '../../../core/services/hosting/open-home.ts';
 import { openValidatorKeys } from '../../../core/services/validator/state.ts';
 import { copyFolder } from './folders.ts';
 import type { Period, RealOffer, Template } from './periods.ts';

@@ -29,8 +29,7 @@ const ATTEMPT_MS = 4 * TURN_MS;
 const RETRY_MS_MAX = 60_000;
 
 const recordSchema = ownCodeSchema.extend({ host: hexOfLength(20), plan: hexOfLength(32).nullable() });
-const storedSchema = z.object({ version: z.literal(1), contributions: z.array(recordSchema) });
-const document = singleDocument('ceremony-contributions', storedSchema);
+const document = singleDocument('ceremony-contributions', z.object({ version: z.literal(1), contributions: z.array(recordSchema) }));
 type Contribution = z.infer<typeof recordSchema>;
 
 export class NodeContributor {

@@ -53,8 +53,7 @@ const stateSchema = hostedSchema.extend({
   plan: hexOfLength(32).optional(),
   deployed: z.object({ address: hexOfLength(20), verifier: hexOfLength(20) }).optional(),
 });
-const storedSchema = z.object({ version: z.literal(1), state: stateSchema.nullable() });
-const stateDocument = singleDocument('ceremony-hosted', storedSchema);
+const stateDocument = singleDocument('ceremony-hosted', z.object({ version: z.literal(1), state: stateSchema.nullable() }));
 type State = z.infer<typeof stateSchema>;
 
 /**

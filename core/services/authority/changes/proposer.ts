@@ -40,8 +40,7 @@ import { notProposer, type Seat } from './seats.ts';
  */
 const RETRY_MS = 90_000;
 
-const storedSchema = z.strictObject({ version: z.literal(1), proposal: proposalSchema.nullable() });
-const proposalDocument = singleDocument('authority-change', storedSchema);
+const proposalDocument = singleDocument('authority-change', z.strictObject({ version: z.literal(1), proposal: proposalSchema.nullable() }));
 
 interface ProposerParts {
   readonly seat: Seat;

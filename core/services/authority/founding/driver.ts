@@ -25,8 +25,7 @@ const INVITE_MS = 1000;
 /** A failed attempt can leave a pending share at each founder, and their number is limited. */
 const RETRY_MS_MAX = 90_000;
 
-const planSchema = z.strictObject({ version: z.literal(1), plan: foundingPlanSchema });
-const planDocument = singleDocument('authority-founding-plan', planSchema);
+const planDocument = singleDocument('authority-founding-plan', z.strictObject({ version: z.literal(1), plan: foundingPlanSchema }));
 
 type DriverParts = Pick<FoundingRun, 'founder' | 'changes'> & { readonly approvals: Approvals };
 

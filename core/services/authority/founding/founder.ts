@@ -9,8 +9,7 @@ import { z } from 'zod';
 import { providerOf } from '../../../adapters/chain/connect.ts';
 import { askValidators } from '../../../adapters/chain/epoch-reader.ts';
 import { bodyBytes, readJsonBody } from '../../../adapters/http/server/http-service.ts';
-import { writeFileAtomically } from '../../../adapters/system/atomic-file.ts';
-import { utf8 } from '../../../base/bytes.ts';
+import { writeJsonAtomically } from '../../../adapters/system/atomic-file.ts';
 import { say } from '../../../base/sentence.ts';
 import { createQueue } from '../../../base/task-queue.ts';
 import { APPROVAL_SECONDS } from '../../../sharing/authorities/approvals.ts';
@@ -125,6 +124,6 @@ export class Founder {
       log({ event: 'founding-approved', data: { id } });
     }
     // The node's manager starts the validators from this file.
-    await writeFileAtomically(join(home, 'genesis.json'), utf8(`${JSON.stringify(genesis, null, 2)}\n`));
+    await writeJsonAtomically(join(home, 'genesis.json'), genesis);
   }
 }

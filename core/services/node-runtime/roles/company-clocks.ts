@@ -1,18 +1,16 @@
 /** Spares the operator the question about a jump if the other companies' clocks show the same time. */
-import { ValidatorClient } from '../../../adapters/chain/validator-client.ts';
 import { askAll } from '../../../adapters/http/connection/several-hosts.ts';
 import { isAppError } from '../../../base/app-error.ts';
 import type { Clock } from '../../../base/ports.ts';
 import { clockLagSecondsMax } from '../../../ledger/limits.ts';
-import { issuerAt } from '../../../sharing/network-certificates.ts';
 import type { Network } from '../../../sharing/network-file.ts';
 import { nodeUrls } from '../../../sharing/nodes/urls.ts';
-import { timeoutMs } from '../../network/validator-survey.ts';
+import { validatorAt } from '../../network/validator-survey.ts';
 
 /** Whether a majority of the companies, and at least one other, have this clock's time. `ownKeys` are this node's validators. */
 export async function companiesAgree(network: Network, ownKeys: readonly string[], clock: Clock): Promise<boolean> {
   const urls = (network.nodes ?? []).map(({ url }) => nodeUrls(url).chain);
-  const outcomes = await askAll(urls, (url, signal) => new ValidatorClient(url, timeoutMs, issuerAt(network, url), signal).status());
+  const outcomes = await askAll(urls, (url, signal) => validatorAt(network, url, signal).status());
   let others = 0;
   for (const outcome of outcomes) {
     if (outcome.status === 'rejected') {

@@ -56,6 +56,7 @@ async function openPorts({ home, log, open }: RoleContext, onReached: (url: stri
   const settings = await jsonIn(join(home, frontFile), frontSchema);
   assert(settings !== undefined, 'the front must have its settings');
   const { places, routes, card, localPort } = settings;
+  const common = { routes, card: async () => card, log };
   const ownHost = new URL(card.url).host;
   const onOutsideRequest = (dialled: string) => {
     if (dialled === ownHost) onReached(card.url);
@@ -77,22 +78,10 @@ async function openPorts({ home, log, open }: RoleContext, onReached: (url: stri
       const certificates = speaksTls(place) ? sharing.flatMap(certificateOf) : [];
       const { reverseProxy } = place;
       const { host, port } = frontListenOf(place);
-      fronts.push(
-        await startFront({
-          host,
-          port,
-          fd: port === portFromSystemd() ? SYSTEMD_FD : undefined,
-          certificates,
-          reverseProxy,
-          routes,
-          card: async () => card,
-          onOutsideRequest,
-          log,
-        }),
-      );
+      const fd = port === portFromSystemd() ? SYSTEMD_FD : undefined;
+      fronts.push(await startFront({ ...common, host, port, fd, certificates, reverseProxy, onOutsideRequest }));
     };
-    if (localPort !== undefined)
-      fronts.push(await startFront({ host: LOOPBACK, port: localPort, certificates: [], routes, card: async () => card, log }));
+    if (localPort !== undefined) fronts.push(await startFront({ ...common, host: LOOPBACK, port: localPort, certificates: [] }));
     const [current = [], ...former] = Map.groupBy(places, (place) => frontListenOf(place).port).values();
     await serve(current);
     for (const sharing of former) await serve(sharing).catch(failureLog(log, 'former-port-closed'));

@@ -14,6 +14,7 @@ import { type ChainState, chainStateFile, dutiesIn } from '../../company/duties.
 import { jsonIn, putJson } from '../../company/files.ts';
 import { endpointHome, isAloneIn, isFounded, validatorHomes } from '../../company/node-folder.ts';
 import { confirmClock } from '../../hosting/clock-jumps.ts';
+import { closing } from '../../hosting/open-home.ts';
 import type { Running } from '../../launch/service-home.ts';
 import { serveLedgerCopies } from '../../node/ledger-copies.ts';
 import { POLL_MS, type Stoppable, stopAll, superviseService } from '../../scheduler/supervised-service.ts';
@@ -39,7 +40,7 @@ export async function startValidators(context: RoleContext): Promise<Stoppable> 
 
 class Validators {
   readonly #context: RoleContext;
-  readonly #kept = new Map<string, Stoppable & { current(): Running | undefined }>();
+  readonly #supervised = new Map<string, Stoppable & { current(): Running | undefined }>();
   /** The consensus key, the genesis hash and the time of the last use of each home. */
   readonly #keys = new Map<string, string>();
   readonly #chains = new Map<string, string | undefined>();
@@ -65,7 +66,7 @@ class Validators {
 
   async stop(): Promise<void> {
     await this.#copies?.stop();
-    await stopAll([...this.#kept.values()]);
+    await stopAll([...this.#supervised.values()]);
   }
 
   async #reconcile(): Promise<void> {
@@ -82,10 +83,9 @@ class Validators {
     for (const [position, name] of validatorHomes.entries()) {
       const isNeeded = position < alwaysNeeded || wanted.includes(this.#keys.get(name) as string);
       if (isNeeded || listed === undefined) this.#neededAtMs.set(name, nowMs);
-      if (isNeeded && !this.#kept.has(name)) {
+      if (isNeeded && !this.#supervised.has(name)) {
         const chain = await source.fetch();
-        const store = await open(name);
-        await prepareValidator(store, chain).finally(() => store.close());
+        await closing(await open(name), (store) => prepareValidator(store, chain));
         await this.#run(name);
       }
       if (!isNeeded) await this.#retireIfDue(name, nowMs);
@@ -95,7 +95,7 @@ class Validators {
 
   /** A first validator with a public port keeps running, because members with an old network file may still use it. */
   async #retireFirstValidators(listed: readonly string[] | undefined, nowMs: number): Promise<void> {
-    for (const [name, kept] of [...this.#kept].filter(([each]) => !validatorHomes.includes(each))) {
+    for (const [name, kept] of [...this.#supervised].filter(([each]) => !validatorHomes.includes(each))) {
       const service = kept.current();
       const key = service?.status?.().key;
       const isNeeded = listed === undefined || key === undefined || listed.includes(key) || service?.url.startsWith('https:');
@@ -106,7 +106,7 @@ class Validators {
 
   /** Records the chain's validators and returns their keys. Returns undefined while the endpoint is behind. */
   async #listedKeys(): Promise<string[] | undefined> {
-    const status = this.#kept.get(endpointHome)?.current()?.status?.();
+    const status = this.#supervised.get(endpointHome)?.current()?.status?.();
     if (!status?.isCaughtUp) return undefined;
     const running = this.#running().flatMap((service) => service.status?.().key ?? []);
     const state: ChainState = { groups: status.groups, own: [...new Set([...this.#keys.values(), ...running])] };
@@ -117,7 +117,7 @@ class Validators {
   async #compareClocks(): Promise<void> {
     const { home, scheduler } = this.#context;
     const { clock } = scheduler.world;
-    const asking = [...this.#kept].filter(([, kept]) => kept.current()?.status?.().cannotVote === 'clock-jumped');
+    const asking = [...this.#supervised].filter(([, kept]) => kept.current()?.status?.().cannotVote === 'clock-jumped');
     if (asking.length === 0) return;
     const { networkFile } = await dutiesIn(join(home, 'validators'));
     if (networkFile === undefined || !(await companiesAgree(readNetworkFile(networkFile).network, [...this.#keys.values()], clock))) return;
@@ -125,7 +125,7 @@ class Validators {
   }
 
   #running(): Running[] {
-    return [...this.#kept.values()].flatMap((kept) => kept.current() ?? []);
+    return [...this.#supervised.values()].flatMap((kept) => kept.current() ?? []);
   }
 
   /** The endpoint opens the ledger, so a new one lies in its home. The others then start together. */
@@ -138,17 +138,17 @@ class Validators {
   async #run(name: string): Promise<void> {
     this.#chains.set(name, await chainHashIn(join(this.#context.home, name)));
     this.#neededAtMs.set(name, this.#context.scheduler.world.clock.nowMs());
-    this.#kept.set(name, await superviseService(serviceIn(this.#context, name)));
+    this.#supervised.set(name, await superviseService(serviceIn(this.#context, name)));
   }
 
   async #end(name: string): Promise<void> {
-    await this.#kept.get(name)?.stop();
-    this.#kept.delete(name);
+    await this.#supervised.get(name)?.stop();
+    this.#supervised.delete(name);
   }
 
   /** The vote log stays, because a later layout may list the key again. A ledger stays too, because the others may use it. */
   async #retireIfDue(name: string, nowMs: number): Promise<void> {
-    if (!this.#kept.has(name) || Math.abs(nowMs - (this.#neededAtMs.get(name) as number)) <= RETIRE_MS) return;
+    if (!this.#supervised.has(name) || Math.abs(nowMs - (this.#neededAtMs.get(name) as number)) <= RETIRE_MS) return;
     await this.#end(name);
     await rm(join(this.#context.home, name, 'genesis.json'));
     this.#context.log({ event: 'validator-retired', data: { home: name } });

@@ -2,7 +2,6 @@
 
 import { Wallet } from 'ethers';
 import { z } from 'zod';
-import { providerOf } from '../../../adapters/chain/connect.ts';
 import { asking } from '../../../adapters/chain/contract-events.ts';
 import { createAuthoritiesReader } from '../../../adapters/chain/ethers-authorities.ts';
 import { createEthersChainReader } from '../../../adapters/chain/ethers-chain-reader.ts';
@@ -31,7 +30,7 @@ import { authoritiesOf } from '../../company/majority.ts';
 import { inOperatorHome, openOperatorKeys } from '../../company/operator-keys.ts';
 import { JUDGE_WEI } from '../../founding/deployment.ts';
 import { handOver, hasDeployed, requireUpdatedValidators } from '../../founding/hand-over.ts';
-import { trustIn } from '../../network/home-trust.ts';
+import { withProvider } from '../../network/home-provider.ts';
 import { renewedNetwork } from '../../network/renewal.ts';
 import { storeNetworkFile } from '../../network/stored-files.ts';
 import { surveyAuthorities } from '../inspection/authorities.ts';
@@ -81,8 +80,7 @@ export async function changeAuthorities(
 ): Promise<ChangedAuthorities> {
   return inOperatorHome(home, lock, async (operator) => {
     const { network } = await renewedNetwork(home);
-    const provider = providerOf(network, { trust: trustIn(home) });
-    return await applyChange({ home, operator, network, provider, signal }, change).finally(() => provider.destroy());
+    return withProvider(home, network, (provider) => applyChange({ home, operator, network, provider, signal }, change));
   });
 }
 
@@ -92,17 +90,14 @@ export async function changeAuthorities(
  */
 export async function completeChange(home: string, lock: DocumentLock, signal?: AbortSignal): Promise<void> {
   const { network } = await renewedNetwork(home);
-  if (network.authorities === undefined) return;
+  const { authorities, chain } = network;
+  if (authorities === undefined) return;
   const keys = await inOperatorHome(home, lock, openOperatorKeys);
-  const provider = providerOf(network, { trust: trustIn(home) });
-  try {
-    if ((await createAuthoritiesReader(provider, network.authorities.contract, network.chain.confirmations).state()).networkFile === null)
-      return;
+  await withProvider(home, network, async (provider) => {
+    if ((await createAuthoritiesReader(provider, authorities.contract, chain.confirmations).state()).networkFile === null) return;
     await fundAuthorities(provider, keys.treasuryKey, network);
     await handOver(home, keys, signal);
-  } finally {
-    provider.destroy();
-  }
+  });
 }
 
 interface Operating {

@@ -26,9 +26,8 @@ import { type HeldNetwork, renewedNetwork } from '../../network/renewal.ts';
 import { networkShape } from '../founding/creation.ts';
 import { distributeNetworkFile, publishNetworkFile } from './publishing.ts';
 
-const renewalSchema = z.strictObject({ version: z.literal(1), code: z.string() });
 /** Exists until the operator has seen a renewal end. A repeat after the last approval therefore begins no second renewal. */
-const renewalDocument = singleDocument('certificate-renewal', renewalSchema);
+const renewalDocument = singleDocument('certificate-renewal', z.strictObject({ version: z.literal(1), code: z.string() }));
 
 const SWITCH_MS = 30_000;
 

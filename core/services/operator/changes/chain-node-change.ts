@@ -4,11 +4,10 @@ import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import type { DocumentLock } from '../../../crypto/sealed-document.ts';
 import type { Network } from '../../../sharing/network-file.ts';
-import { inOperatorHome } from '../../company/operator-keys.ts';
 import { type NodeChange, nextAgreement, nextNodes, requireServingNodes } from '../../network/chain-nodes.ts';
 import { networkIn, renewedNetwork } from '../../network/renewal.ts';
 import { requireUpgraded } from '../../network/upgraded.ts';
-import { distributeNetworkFile, publishNetworkFile } from './publishing.ts';
+import { changeNetworkFile } from './publishing.ts';
 
 export async function listNodes(home: string): Promise<Network> {
   // Fetch a newer network file only for an operator. A member's home stores the hash of its network file in a sealed document.
@@ -22,22 +21,16 @@ export async function listNodes(home: string): Promise<Network> {
  * @throws AppError `NETWORK_PLAN_INVALID`, `NETWORK_NOT_UPGRADED`, `AUTHORITIES_WAITING`
  */
 export async function changeNodes(home: string, lock: DocumentLock, change: NodeChange): Promise<{ network: Network; isNew: boolean }> {
-  return inOperatorHome(home, lock, async (operator) => {
-    const known = await renewedNetwork(home);
+  return changeNetworkFile(home, lock, async (known) => {
     requireUpgraded(known);
     const rpcUrls = nextNodes(known.network, change);
     const agreement = nextAgreement(known.network, rpcUrls, change.agreement);
-    if (isDeepStrictEqual(rpcUrls, known.network.chain.rpcUrls) && agreement === known.network.agreement)
-      return { network: await distributeNetworkFile(home, known.text), isNew: false };
+    if (isDeepStrictEqual(rpcUrls, known.network.chain.rpcUrls) && agreement === known.network.agreement) return null;
     await requireServingNodes(known.network, rpcUrls, agreement);
-    const network = await publishNetworkFile({
-      home,
-      operator,
-      known,
+    return {
       isFree: true,
       intent: JSON.stringify({ rpcUrls, agreement }),
       build: async (content) => ({ ...content, agreement, chain: { ...content.chain, rpcUrls } }),
-    });
-    return { network, isNew: true };
+    };
   });
 }

@@ -1,42 +1,29 @@
-import { providerOf } from '../../../adapters/chain/connect.ts';
 import { AppError, isAppError } from '../../../base/app-error.ts';
 import { assert } from '../../../base/assert.ts';
 import { say } from '../../../base/sentence.ts';
 import type { DocumentLock } from '../../../crypto/sealed-document.ts';
 import type { Checkpoint, Network } from '../../../sharing/network-file.ts';
-import { inOperatorHome } from '../../company/operator-keys.ts';
-import { trustIn } from '../../network/home-trust.ts';
-import { renewedNetwork } from '../../network/renewal.ts';
+import { withProvider } from '../../network/home-provider.ts';
 import { surveyCheckpoint } from '../inspection/checkpoint.ts';
-import { distributeNetworkFile, publishNetworkFile } from './publishing.ts';
+import { changeNetworkFile } from './publishing.ts';
 
 /** Safe to repeat. @throws AppError `CHECKPOINT_*`, `AUTHORITIES_WAITING`, `CHAIN_*` */
 export async function publishCheckpoint(home: string, lock: DocumentLock): Promise<{ isNew: boolean }> {
-  return inOperatorHome(home, lock, async (operator) => {
-    const known = await renewedNetwork(home);
-    const checkpoint = await nextCheckpoint(home, known.network);
-    if (checkpoint === null) {
-      await distributeNetworkFile(home, known.text);
-      return { isNew: false };
-    }
-    await publishNetworkFile({
-      home,
-      operator,
-      known,
-      isFree: true,
-      intent: JSON.stringify({ checkpoint }),
-      build: async (content) => ({ ...content, checkpoint }),
-    }).catch((error: unknown) => {
-      throw known.network.checkpoint !== undefined && isAppError(error, 'AUTHORITIES_WAITING') ? notConfirmed(error) : error;
-    });
-    return { isNew: true };
+  let isFirst = true;
+  const { isNew } = await changeNetworkFile(home, lock, async ({ network }) => {
+    isFirst = network.checkpoint === undefined;
+    const checkpoint = await nextCheckpoint(home, network);
+    if (checkpoint === null) return null;
+    return { isFree: true, intent: JSON.stringify({ checkpoint }), build: async (content) => ({ ...content, checkpoint }) };
+  }).catch((error: unknown) => {
+    throw !isFirst && isAppError(error, 'AUTHORITIES_WAITING') ? notConfirmed(error) : error;
   });
+  return { isNew };
 }
 
 /** Returns null if the present checkpoint is current. */
 async function nextCheckpoint(home: string, network: Network): Promise<Checkpoint | null> {
-  const provider = providerOf(network, { trust: trustIn(home) });
-  try {
+  return withProvider(home, network, async (provider) => {
     const { steps, mayPublish } = await surveyCheckpoint(home, network, provider);
     assert(provider.follower !== null, 'a chain with validators must be verified');
     if (mayPublish) return await provider.follower.checkpoint();
@@ -47,9 +34,7 @@ async function nextCheckpoint(home: string, network: Network): Promise<Checkpoin
       consequence: 'Nothing was changed.',
       remedy: open.text,
     });
-  } finally {
-    provider.destroy();
-  }
+  });
 }
 
 /** Authorities sign a later checkpoint without their operators, so no proposal waits for an approval. */

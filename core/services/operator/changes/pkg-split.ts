@@ -4,7 +4,6 @@
  * Then `changeAuthorities` adds the authorities of the other companies.
  */
 import { join } from 'node:path';
-import { providerOf } from '../../../adapters/chain/connect.ts';
 import { type Deployer, deployAuthorities, deployMarket, deployRegisters } from '../../../adapters/chain/contract-deployment.ts';
 import { asking } from '../../../adapters/chain/contract-events.ts';
 import { createAuthoritiesReader } from '../../../adapters/chain/ethers-authorities.ts';
@@ -16,23 +15,22 @@ import { fromHex } from '../../../base/bytes.ts';
 import { listed, say } from '../../../base/sentence.ts';
 import type { DocumentLock } from '../../../crypto/sealed-document.ts';
 import { changeInvalid } from '../../../sharing/authorities/changes/document.ts';
-import { type AuthorityCard, MARKETS_MAX, type Network, type NetworkContent, type TradeMarket } from '../../../sharing/network-file.ts';
+import { type AuthorityCard, MARKETS_MAX, type Network, type TradeMarket } from '../../../sharing/network-file.ts';
 import { type KnownBackup, knownBackups } from '../../authority/pkg/backups.ts';
 import { infoAt, ownDestination } from '../../company/authority-cards.ts';
 import { inOperatorHome, openOperatorKeys } from '../../company/operator-keys.ts';
 import { requireUpdatedValidators } from '../../founding/hand-over.ts';
 import { FOLLOW_MS } from '../../network/followed-network.ts';
-import { trustIn } from '../../network/home-trust.ts';
+import { withProvider } from '../../network/home-provider.ts';
 import { networkAt, networkIn, renewedNetwork } from '../../network/renewal.ts';
 import { requireUpgraded } from '../../network/upgraded.ts';
 import { type AuthoritiesChange, type ChangedAuthorities, changeAuthorities, wantedList } from './authorities.ts';
 import { servicesBehind } from './proxies.ts';
-import { distributeNetworkFile, publishNetworkFile } from './publishing.ts';
+import { type Content, distributeNetworkFile, publishNetworkFile } from './publishing.ts';
 
 const POLL_MS = 500;
 
 export type PkgSplit = Pick<AuthoritiesChange, 'add' | 'name'>;
-type Content = Extract<NetworkContent, { version: 2 }>;
 
 /** Whether the version 1 PKG is still the network's only authority. This stays true during a split, until the split is final. */
 export function needsSplit({ authorities, earlier }: Network): boolean {
@@ -70,18 +68,14 @@ const moveToNewContracts = asking(async (home: string, operator: HomeStore, spli
   requireUpgraded(known);
   let { network } = known;
   const { treasuryKey } = await openOperatorKeys(operator);
-  const deployer = {
-    provider: providerOf(network, { trust: trustIn(home) }),
-    deployerKey: fromHex(treasuryKey),
-    confirmations: network.chain.confirmations,
-  };
-  try {
+  await withProvider(home, network, async (provider) => {
+    const deployer = { provider, deployerKey: fromHex(treasuryKey), confirmations: network.chain.confirmations };
     if (network.authorities === undefined) {
       const pkg = await checkedPkgCard(home, network, split, signal);
       const build = (content: Content) => deployContent(deployer, content, pkg);
       network = await publishNetworkFile({ home, operator, known, intent: 'split', build, signal });
     } else {
-      if ((await createAuthoritiesReader(deployer.provider, network.authorities.contract, 0).state()).changes > 0) return;
+      if ((await createAuthoritiesReader(provider, network.authorities.contract, 0).state()).changes > 0) return;
       // An interrupted run may have written the new network file to only some of the homes.
       await distributeNetworkFile(home, known.text);
     }
@@ -90,9 +84,7 @@ const moveToNewContracts = asking(async (home: string, operator: HomeStore, spli
     // Then copy any members that the new registry still lacks.
     await untilPkgServes(network, signal);
     await adoptMembers(deployer, network.contracts.entityRegistry);
-  } finally {
-    deployer.provider.destroy();
-  }
+  });
 });
 
 /**

@@ -3,7 +3,6 @@
  * The list of proxies in a deployed market cannot change, so each change deploys an additional market.
  */
 
-import { providerOf } from '../../../adapters/chain/connect.ts';
 import { deployMarket } from '../../../adapters/chain/contract-deployment.ts';
 import type { HomeStore } from '../../../adapters/home/home-store.ts';
 import { loopbackHosts } from '../../../adapters/http/server/http-service.ts';
@@ -14,14 +13,14 @@ import { say } from '../../../base/sentence.ts';
 import type { DocumentLock } from '../../../crypto/sealed-document.ts';
 import { MARKETS_MAX, type Network, type SignedNetwork, type TradeMarket } from '../../../sharing/network-file.ts';
 import { proxiesOfAll } from '../../../sharing/network-proxies.ts';
-import { inOperatorHome, openOperatorKeys } from '../../company/operator-keys.ts';
+import { openOperatorKeys } from '../../company/operator-keys.ts';
 import { FOLLOW_MS } from '../../network/followed-network.ts';
-import { trustIn } from '../../network/home-trust.ts';
+import { withProvider } from '../../network/home-provider.ts';
 import { refuseChange, requireReachable } from '../../network/proxy-clients.ts';
-import { networkAt, renewedNetwork } from '../../network/renewal.ts';
+import { networkAt } from '../../network/renewal.ts';
 import { requireUpgraded } from '../../network/upgraded.ts';
 import type { ProxyFile } from '../../proxy/creation.ts';
-import { distributeNetworkFile, publishNetworkFile } from './publishing.ts';
+import { type Content, changeNetworkFile, withMarket } from './publishing.ts';
 
 export interface ProxyChange {
   readonly join: readonly ProxyFile[];
@@ -37,25 +36,14 @@ type ProxyGroup = Pick<TradeMarket, 'proxies' | 'threshold'>;
  * @throws AppError `NETWORK_PLAN_INVALID`, `NETWORK_NOT_UPGRADED`, `AUTHORITIES_WAITING`, `CHAIN_*`, `SERVICE_*`
  */
 export async function changeProxies(home: string, lock: DocumentLock, change: ProxyChange): Promise<{ network: Network; isNew: boolean }> {
-  return inOperatorHome(home, lock, async (operator) => {
-    // Update the network file first, because a folder restored from a backup may have an older file than the services.
-    const known = await renewedNetwork(home);
+  return changeNetworkFile(home, lock, async (known, operator) => {
     requireUpgraded(known);
     const group = nextProxies(known, change);
-    if (group === null) return { network: await distributeNetworkFile(home, known.text), isNew: false };
+    if (group === null) return null;
     const joining = group.proxies.filter(({ signingKey }) => change.join.some(({ proxy }) => proxy.signingKey === signingKey));
     await requireReachable(known.network, joining);
-    const network = await publishNetworkFile({
-      home,
-      operator,
-      known,
-      intent: JSON.stringify(group),
-      build: async (content) => {
-        const markets = [...content.contracts.markets, await addMarket(known.network, group, operator)];
-        return { ...content, contracts: { ...content.contracts, markets } };
-      },
-    });
-    return { network, isNew: true };
+    const build = async (content: Content) => withMarket(content, await addMarket(known.network, group, operator));
+    return { intent: JSON.stringify(group), build };
   });
 }
 
@@ -97,17 +85,14 @@ async function addMarket(network: Network, group: ProxyGroup, operator: HomeStor
   const newest = network.markets.at(-1);
   assert(newest !== undefined, 'the network must have a version 2 market');
   const { treasuryKey } = await openOperatorKeys(operator);
-  const provider = providerOf(network, { trust: trustIn(operator.folder) });
-  try {
+  return withProvider(operator.folder, network, async (provider) => {
     const deployer = { provider, deployerKey: fromHex(treasuryKey), confirmations: network.chain.confirmations };
     const address = await deployMarket(
       { ...deployer, proxies: group.proxies.map(({ account }) => account), threshold: group.threshold },
       { ...network.contracts, groth16Verifier: newest.verifier },
     );
     return { ...newest, ...group, address };
-  } finally {
-    provider.destroy();
-  }
+  });
 }
 
 /**

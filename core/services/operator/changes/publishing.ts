@@ -8,7 +8,6 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { nameEffect } from '../../../adapters/chain/call-effects.ts';
-import { providerOf } from '../../../adapters/chain/connect.ts';
 import { asking } from '../../../adapters/chain/contract-events.ts';
 import type { ChainProvider } from '../../../adapters/chain/ethers-provider.ts';
 import { homeDocuments } from '../../../adapters/home/home-documents.ts';
@@ -19,6 +18,7 @@ import { assert } from '../../../base/assert.ts';
 import { fromHex, type Hex, utf8 } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
 import { addressOfPrivateKey } from '../../../crypto/key-derivation.ts';
+import type { DocumentLock } from '../../../crypto/sealed-document.ts';
 import { fundedWeiMin } from '../../../ledger/limits.ts';
 import { singleDocument } from '../../../sharing/documents.ts';
 import { hexOfLength } from '../../../sharing/enrolment.ts';
@@ -27,16 +27,16 @@ import { firstProxies } from '../../../sharing/network-proxies.ts';
 import { signSplit } from '../../../sharing/network-succession.ts';
 import { majorityOf } from '../../company/majority.ts';
 import { isNode } from '../../company/node-folder.ts';
-import { openOperatorKeys } from '../../company/operator-keys.ts';
+import { inOperatorHome, openOperatorKeys } from '../../company/operator-keys.ts';
 import { ownAuthority } from '../../company/own-authority.ts';
 import { networkFolders } from '../../network/folders.ts';
-import { trustIn } from '../../network/home-trust.ts';
-import type { HeldNetwork } from '../../network/renewal.ts';
+import { withProvider } from '../../network/home-provider.ts';
+import { type HeldNetwork, renewedNetwork } from '../../network/renewal.ts';
 
 const draftSchema = z.strictObject({ version: z.literal(1), previous: hexOfLength(32), intent: z.string(), text: z.string() });
 const draftDocument = singleDocument('network-draft', draftSchema);
 
-type Content = Extract<NetworkContent, { version: 2 }>;
+export type Content = Extract<NetworkContent, { version: 2 }>;
 
 interface Publication {
   /** The folder of the network or company. */
@@ -53,6 +53,19 @@ interface Publication {
   readonly signal?: AbortSignal | undefined;
 }
 
+type ChangePlan = (known: HeldNetwork, operator: HomeStore) => Promise<Pick<Publication, 'intent' | 'build' | 'isFree'> | null>;
+
+/** Publishes the change that `plan` returns. If that is null, only distributes the present file. Safe to repeat. */
+export function changeNetworkFile(home: string, lock: DocumentLock, plan: ChangePlan) {
+  return inOperatorHome(home, lock, async (operator) => {
+    // Update the network file first, because a folder restored from a backup may have an older file than the services.
+    const known = await renewedNetwork(home);
+    const change = await plan(known, operator);
+    if (change === null) return { network: await distributeNetworkFile(home, known.text), isNew: false };
+    return { network: await publishNetworkFile({ home, operator, known, ...change }), isNew: true };
+  });
+}
+
 /**
  * Publishes the next network file and returns the network that it describes. Safe to repeat.
  * @throws AppError `AUTHORITIES_WAITING`, `CALL_REFUSED`, `CHAIN_*`
@@ -61,8 +74,7 @@ export async function publishNetworkFile(publication: Publication): Promise<Netw
   const { home, operator, known, intent, signal } = publication;
   const keys = await openOperatorKeys(operator);
   const documents = homeDocuments(operator);
-  const provider = providerOf(known.network, { trust: trustIn(home) });
-  try {
+  return withProvider(home, known.network, async (provider) => {
     const majority = await majorityOf(provider, known.network, await ownAuthority(home, keys.decisionKey));
     const previous = networkFileHash(known.text);
     let draft = await documents.load(draftDocument);
@@ -73,10 +85,12 @@ export async function publishNetworkFile(publication: Publication): Promise<Netw
       await documents.save(draftDocument, draft);
     }
     await majority?.make(nameEffect(majority.contract, previous, networkFileHash(draft.text)), draft.text, signal);
-    return await distributeNetworkFile(home, draft.text);
-  } finally {
-    provider.destroy();
-  }
+    return distributeNetworkFile(home, draft.text);
+  });
+}
+
+export function withMarket(content: Content, market: Content['contracts']['markets'][number]): Content {
+  return { ...content, contracts: { ...content.contracts, markets: [...content.contracts.markets, market] } };
 }
 
 /** Writes the current network file to `home`, and to the homes of the services inside that folder. */

@@ -7,7 +7,6 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { Wallet } from 'ethers';
-import { providerOf } from '../../../adapters/chain/connect.ts';
 import { deployNextMarket } from '../../../adapters/chain/contract-deployment.ts';
 import { asking } from '../../../adapters/chain/contract-events.ts';
 import { sendAndWait } from '../../../adapters/chain/ethers-transaction-sender.ts';
@@ -22,7 +21,7 @@ import { systemClock } from '../../../adapters/system/system-clock.ts';
 import { systemRandom } from '../../../adapters/system/system-random.ts';
 import { textFile } from '../../../adapters/system/text-file.ts';
 import { AppError, isAppError } from '../../../base/app-error.ts';
-import { fromHex, type Hex, toHex, utf8 } from '../../../base/bytes.ts';
+import { fromHex, type Hex, utf8 } from '../../../base/bytes.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
 import type { DocumentLock } from '../../../crypto/sealed-document.ts';
 import { marketCircuits } from '../../../proofs/conditions/statements.ts';
@@ -30,9 +29,10 @@ import type { VerifyingKey } from '../../../proofs/verifying-key.ts';
 import { type Network, type NetworkContent, readNetworkFile, signNetworkFile, type TradeMarket } from '../../../sharing/network-file.ts';
 import { inOperatorHome, openOperatorKeys } from '../../company/operator-keys.ts';
 import { JUDGE_WEI, networkCircuits } from '../../founding/deployment.ts';
+import { closing, withDocuments } from '../../hosting/open-home.ts';
 import { readServiceDescription, writeServiceDescription } from '../../hosting/service-description.ts';
-import { trustIn } from '../../network/home-trust.ts';
-import { openProxyKeys } from '../../proxy/state.ts';
+import { withProvider } from '../../network/home-provider.ts';
+import { listedProxyKeys } from '../../proxy/state.ts';
 
 type MarketProxy = TradeMarket['proxies'][number];
 
@@ -75,8 +75,7 @@ export async function upgradeNetwork({ home, lock, onStep, onProvingKeys = () =>
   return inOperatorHome(home, lock, async (operator) => {
     const { treasuryKey, networkKey } = await openOperatorKeys(operator);
     const { contracts, pkg } = network;
-    const provider = providerOf(network, { trust: trustIn(home) });
-    try {
+    return withProvider(home, network, async (provider) => {
       if ((await asking(() => provider.getBalance(pkg.enrolmentAddress))()) < JUDGE_WEI)
         await sendAndWait(provider, new Wallet(treasuryKey, provider), { to: pkg.enrolmentAddress, value: JUDGE_WEI }, 0);
       const deployed = await deployNextMarket(
@@ -105,9 +104,7 @@ export async function upgradeNetwork({ home, lock, onStep, onProvingKeys = () =>
       await writeEverywhere(home, proxies.length, text);
       onStep?.(say`signed network file`);
       return readNetworkFile(text).network;
-    } finally {
-      provider.destroy();
-    }
+    });
   });
 }
 
@@ -140,13 +137,7 @@ async function proxiesOf(home: string, lock: DocumentLock, network: Network): Pr
 /** Reads the account from the proxy's home. If the proxy is running or is on another machine, asks the proxy over HTTP instead. */
 async function accountOf(folder: string, lock: DocumentLock, { url, index, signingKey }: Network['proxies'][number]): Promise<Hex> {
   const store = existsSync(folder) ? await HomeStore.open(folder, lock).catch(inUse) : undefined;
-  if (store !== undefined) {
-    try {
-      return (await openProxyKeys(homeDocuments(store), systemRandom)).account.address;
-    } finally {
-      await store.close();
-    }
-  }
+  if (store !== undefined) return (await closing(store, () => listedProxyKeys(homeDocuments(store)))).account;
   return new ProxyClient({ url, index, signingKey, clock: systemClock, random: systemRandom }).account();
 }
 
@@ -161,18 +152,9 @@ async function anotherProxy(first: string, folder: string, lock: DocumentLock, i
   const [port] = await freePorts(1);
   const publicHosts = listen.publicHosts?.map((host) => host.replace(/:\d+$/, `:${port}`));
   const own = { ...listen, port: port as number, ...(publicHosts ? { publicHosts } : {}) };
-  const store = await HomeStore.openOrCreate(folder, lock);
-  try {
-    const { signing, message, account } = await openProxyKeys(homeDocuments(store), systemRandom);
+  return withDocuments(HomeStore.openOrCreate(folder, lock), async (documents) => {
+    const keys = await listedProxyKeys(documents);
     await writeServiceDescription(folder, { version: 1, service: 'proxy', listen: own, artifactsFolder: '../artifacts' });
-    return {
-      index,
-      url: addressFor(own),
-      signingKey: toHex(signing.publicKey),
-      messageKey: toHex(message.publicKey),
-      account: account.address,
-    };
-  } finally {
-    await store.close();
-  }
+    return { index, url: addressFor(own), ...keys };
+  });
 }

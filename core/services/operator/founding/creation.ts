@@ -25,6 +25,7 @@ import { fromHex, type Hex, toHex, utf8 } from '../../../base/bytes.ts';
 import { bareHost, isDialable, urlHost } from '../../../base/hosts.ts';
 import { networkNameMax } from '../../../base/limits.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
+import { mapConcurrently } from '../../../base/task-queue.ts';
 import { groupMembersMax, groupMembersMin, groupsMax, groupsMin } from '../../../consensus/limits.ts';
 import { addressOfPrivateKey } from '../../../crypto/key-derivation.ts';
 import { requestKeyFrom } from '../../../crypto/request-key.ts';
@@ -42,7 +43,7 @@ import { readServiceDescription, type ServicePlace, writeServiceDescription } fr
 import { type Running, startOpened } from '../../launch/service-home.ts';
 import { certifyServices } from '../../network/certificates.ts';
 import { type NetworkShape, networkFolders } from '../../network/folders.ts';
-import { openProxyKeys } from '../../proxy/state.ts';
+import { listedProxyKeys } from '../../proxy/state.ts';
 import { systemWorld } from '../../scheduler/service-scheduler.ts';
 import { deployAlone, type Founding, foundTogether, gatherFounders } from './founding.ts';
 import { makeValidatorHomes } from './validator-homes.ts';
@@ -117,12 +118,8 @@ export async function networkShape(home: string): Promise<NetworkShape> {
 }
 
 export async function storedGenesis(home: string): Promise<GenesisDocument | null> {
-  const path = genesisFile(home);
+  const path = join(home, 'genesis.json');
   return existsSync(path) ? readGenesisFile(path) : null;
-}
-
-function genesisFile(home: string): string {
-  return networkFolders(home, { proxies: 0, groups: [] }).genesis;
 }
 
 type Folders = ReturnType<typeof networkFolders>;
@@ -206,17 +203,11 @@ async function prepareSite(
   const operator = await open(folders.operator);
   const keys = await openOperatorKeys(operator);
   const pkg = await open(folders.pkg);
-  const proxyHomes = await mapInOrder(folders.proxies, (folder) => open(folder));
-  const proxies = await mapInOrder(proxyHomes, async (home, position) => {
-    const { signing, message, account } = await openProxyKeys(homeDocuments(home), systemRandom);
-    const url = addressFor(placeAt(plan, ports.proxies[position] as number));
-    return {
-      index: position + 1,
-      url,
-      signingKey: toHex(signing.publicKey),
-      messageKey: toHex(message.publicKey),
-      account: account.address,
-    };
+  // Opening a home needs much memory, so homes must not be opened in parallel.
+  const proxyHomes = await mapConcurrently(folders.proxies, 1, (folder) => open(folder));
+  const proxies = await mapConcurrently(proxyHomes.entries(), 1, async ([position, home]) => {
+    const listed = await listedProxyKeys(homeDocuments(home));
+    return { index: position + 1, url: addressFor(placeAt(plan, ports.proxies[position] as number)), ...listed };
   });
   onStep(say`keys and public parameters`);
 
@@ -231,7 +222,7 @@ async function prepareSite(
     first ??= store;
     return store;
   };
-  const groups = await mapInOrder(folders.validators, (group) => mapInOrder(group, openValidator));
+  const groups = await mapConcurrently(folders.validators, 1, (group) => mapConcurrently(group, 1, openValidator));
   const nodes = await prepareChain(plan, groups, ports.validators, addressOfPrivateKey(fromHex(keys.treasuryKey)));
   const chain = { chainId, ...nodes, confirmations: plan.externalChain?.confirmations ?? 0 };
   const validators = groups.flat();
@@ -249,13 +240,6 @@ async function prepareSite(
   const provider = new ChainProvider(chain.rpcUrls, chainId, trusted);
   const network = { name, chain, ...trusted };
   return { network, market: { circuits, threshold, proxies }, keys, operator, pkg, validators, provider, onDeployed };
-}
-
-/** Calls `map` for one item after another. Opening a home needs much memory, so homes must not be opened in parallel. */
-async function mapInOrder<Item, Result>(items: readonly Item[], map: (item: Item, position: number) => Promise<Result>): Promise<Result[]> {
-  const results: Result[] = [];
-  for (const [position, item] of items.entries()) results.push(await map(item, position));
-  return results;
 }
 
 /**
@@ -402,7 +386,7 @@ async function prepareChain(
   const genesis =
     (await storedGenesis(plan.home)) ??
     (await makeValidatorHomes({
-      file: genesisFile(plan.home),
+      file: join(plan.home, 'genesis.json'),
       homes: validators,
       places: ports.map(({ rpc, peers }) => ({ rpc: placeAt(plan, rpc), peers })),
       host: peerHostOf(plan),
@@ -410,13 +394,8 @@ async function prepareChain(
       alloc: { [treasury]: TREASURY_WEI },
       operator: treasury,
     }));
-  const rpcUrls = await Promise.all(
-    validators.flat().map(async ({ folder }) => {
-      const { listen } = await readServiceDescription(folder);
-      return addressFor(listen);
-    }),
-  );
-  return { rpcUrls, genesisHash: genesisHash(genesis) };
+  const descriptions = await Promise.all(validators.flat().map(({ folder }) => readServiceDescription(folder)));
+  return { rpcUrls: descriptions.map(({ listen }) => addressFor(listen)), genesisHash: genesisHash(genesis) };
 }
 
 /** Starts the services, runs `work`, and stops them again. Validators among the `colocated` homes share their ledgers. */

@@ -34,8 +34,7 @@ import { networkIn } from '../../network/renewal.ts';
 
 const APPROVAL_POLL_MS = 1000;
 
-const draftSchema = z.strictObject({ version: z.literal(1), proposal: proposalSchema.options[0] });
-const draftDocument = singleDocument('founding', draftSchema);
+const draftDocument = singleDocument('founding', z.strictObject({ version: z.literal(1), proposal: proposalSchema.options[0] }));
 
 export interface Founding {
   /**

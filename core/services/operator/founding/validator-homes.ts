@@ -2,10 +2,10 @@
 import { join } from 'node:path';
 import { homeDocuments } from '../../../adapters/home/home-documents.ts';
 import type { HomeStore } from '../../../adapters/home/home-store.ts';
-import { writeFileAtomically } from '../../../adapters/system/atomic-file.ts';
+import { writeJsonAtomically } from '../../../adapters/system/atomic-file.ts';
 import { systemClock } from '../../../adapters/system/system-clock.ts';
 import { systemRandom } from '../../../adapters/system/system-random.ts';
-import { type Hex, utf8 } from '../../../base/bytes.ts';
+import type { Hex } from '../../../base/bytes.ts';
 import type { GenesisDocument } from '../../../ledger/genesis.ts';
 import type { ListedValidator } from '../../../ledger/validators.ts';
 import { newGenesis } from '../../founding/new-chain.ts';
@@ -52,15 +52,14 @@ export async function makeValidatorHomes(plan: ValidatorHomesPlan): Promise<Gene
       });
       const listed = { ...names, host, port: peers };
       // If this validator is ever replaced, the operator needs `validator.json` to add the validator to the network again.
-      await writeFileAtomically(join(home.folder, 'validator.json'), utf8(`${JSON.stringify(listed, null, 2)}\n`));
+      await writeJsonAtomically(join(home.folder, 'validator.json'), listed);
       members.push(listed);
     }
     validators.push(members);
   }
   const timestampSeconds = Math.floor(systemClock.nowMs() / 1000);
   const genesis = newGenesis({ chainId, timestampSeconds, alloc, operator, validators });
-  const text = utf8(`${JSON.stringify(genesis, null, 2)}\n`);
-  for (const { folder } of homes.flat()) await writeFileAtomically(join(folder, 'genesis.json'), text);
-  await writeFileAtomically(file, text);
+  for (const { folder } of homes.flat()) await writeJsonAtomically(join(folder, 'genesis.json'), genesis);
+  await writeJsonAtomically(file, genesis);
   return genesis;
 }

@@ -1,26 +1,23 @@
 /** Asks a network's authorities whether they can issue keys. This survey needs no passphrase. */
 
 import { join } from 'node:path';
-import { providerOf } from '../../../adapters/chain/connect.ts';
 import { askAll } from '../../../adapters/http/connection/several-hosts.ts';
 import { systemClock } from '../../../adapters/system/system-clock.ts';
 import { responseTimeout } from '../../../adapters/system/timeout.ts';
 import { isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { majorityOf } from '../../../crypto/key-parts.ts';
-import type { AuthorityCard, Network } from '../../../sharing/network-file.ts';
+import type { Network } from '../../../sharing/network-file.ts';
 import { ownDestination, shareStatusOf } from '../../company/authority-cards.ts';
 import { isHandOverPending } from '../../founding/hand-over.ts';
-import { abilitiesOf, type Service } from '../../health/abilities.ts';
+import { abilitiesOf, authoritiesOf, type ListedAuthority, type Service } from '../../health/abilities.ts';
 import { surveyFrom } from '../../health/network-health.ts';
-import { trustIn } from '../../network/home-trust.ts';
+import { withProvider } from '../../network/home-provider.ts';
 import { renewedNetwork } from '../../network/renewal.ts';
 
 const RESPONSE_TIMEOUT_MS = 4000;
 
-type Listed = Pick<AuthorityCard, 'name' | 'url' | 'account' | 'authority'>;
-
-export interface SurveyedAuthority extends Omit<Listed, 'authority'> {
+export interface SurveyedAuthority extends Omit<ListedAuthority, 'authority'> {
   /** Whether the authority answered. If an authority cannot read the chain, it counts as not answering. */
   readonly answers: boolean;
   readonly hasShare: boolean;
@@ -47,10 +44,9 @@ export interface AuthoritiesSurvey {
  */
 export async function surveyAuthorities(home: string): Promise<AuthoritiesSurvey> {
   const { network } = await renewedNetwork(home);
-  const { name, pkg, authorities } = network;
-  const listed: readonly Listed[] = authorities?.members ?? [{ name, url: pkg.url, account: pkg.enrolmentAddress }];
+  const listed = authoritiesOf(network);
   const own = await ownDestination(home);
-  const asked = askAll([{ ...own, name }, ...listed], (service, signal) => statusOf(service, network, signal));
+  const asked = askAll([{ ...own, name: network.name }, ...listed], (service, signal) => statusOf(service, network, signal));
   const surveying = surveyFrom(join(home, 'pkg'), network, systemClock);
   const [handOverPending, outcomes, survey] = await Promise.all([askHandOver(home, network), asked, surveying]);
   const abilities = abilitiesOf(network, survey).authorities;
@@ -75,20 +71,15 @@ export async function surveyAuthorities(home: string): Promise<AuthoritiesSurvey
   return { threshold, mayFail: members.filter(({ ability }) => ability !== 'unable').length - threshold, handOverPending, members };
 }
 
-async function askHandOver(home: string, network: Network): Promise<boolean | null> {
-  const provider = providerOf(network, { trust: trustIn(home) });
-  try {
-    return await isHandOverPending(provider, network);
-  } catch (error) {
+function askHandOver(home: string, network: Network): Promise<boolean | null> {
+  return withProvider(home, network, (provider) => isHandOverPending(provider, network)).catch((error: unknown) => {
     if (isAppError(error, 'CHAIN_UNREACHABLE')) return null;
     throw error;
-  } finally {
-    provider.destroy();
-  }
+  });
 }
 
 async function statusOf(
-  service: Omit<Listed, 'account'>,
+  service: Omit<ListedAuthority, 'account'>,
   network: Network,
   late: AbortSignal,
 ): Promise<{ account: Hex; hasShare: boolean } | null> {

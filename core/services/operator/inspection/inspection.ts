@@ -7,22 +7,19 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { Transaction } from 'ethers';
 import { type GenesisContractName, loadContractArtifact } from '../../../adapters/chain/contract-artifacts.ts';
-import { ValidatorClient } from '../../../adapters/chain/validator-client.ts';
 import { askAll, askFirst } from '../../../adapters/http/connection/several-hosts.ts';
 import { readGenesisFile } from '../../../adapters/ledger/genesis-file.ts';
 import { AppError } from '../../../base/app-error.ts';
 import { type Hex, toHex } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
-import type { BlockHeader } from '../../../ledger/block.ts';
 import { type GenesisDocument, genesisBlock, genesisHash } from '../../../ledger/genesis.ts';
 import { misbehaviourAddress } from '../../../ledger/misbehaviour.ts';
-import { joinedPace, type Pace } from '../../../ledger/pace.ts';
+import { joinedPace } from '../../../ledger/pace.ts';
 import type { Receipt } from '../../../ledger/receipt.ts';
 import { membershipAddress } from '../../../ledger/system-transactions.ts';
 import type { ContractName } from '../../../sharing/chain.ts';
-import { issuerAt } from '../../../sharing/network-certificates.ts';
 import { chainNodesOf, type Network } from '../../../sharing/network-file.ts';
-import { type NetworkSurvey, surveyNetwork, timeoutMs } from '../../network/validator-survey.ts';
+import { surveyNetwork, validatorAt } from '../../network/validator-survey.ts';
 import { genesisOf } from '../../validator/creation.ts';
 import { type VerifiedBlock, verifyBlock } from './block-verification.ts';
 
@@ -50,41 +47,21 @@ interface InspectedTransaction extends TransactionCall {
   readonly value: bigint;
 }
 
-interface InspectedBlock {
-  readonly hash: Hex;
-  readonly header: BlockHeader;
-  readonly transactions: readonly InspectedTransaction[];
-}
-
-export interface NetworkInspection {
-  survey(): Promise<NetworkSurvey>;
-  /** Returns throughput and latency statistics for the blocks since `fromMs`, or null if no validator answers. */
-  pace(fromMs: number): Promise<Pace | null>;
-  /** @throws AppError `BLOCK_NOT_VERIFIED`, `BLOCK_UNKNOWN`, `SERVICE_UNREACHABLE` */
-  block(height: number): Promise<InspectedBlock>;
-  /** Verifies that a block is final, trusting no node. @throws AppError `BLOCK_NOT_VERIFIED`, `BLOCK_UNKNOWN` */
-  verify(height: number): Promise<VerifiedBlock>;
-}
-
 /** Reads the genesis document from `home`. A company that runs only an authority may lack it, and fetches it from a validator. */
 export function genesisIn(home: string, network: Network): Promise<GenesisDocument> {
   const file = join(home, 'genesis.json');
   return existsSync(file) ? readGenesisFile(file) : genesisOf(network);
 }
 
-export function inspectNetwork(network: Network, document: GenesisDocument): NetworkInspection {
+export function inspectNetwork(network: Network, document: GenesisDocument) {
   const members = document.validators.map((group) => group.map(({ key }) => key as Hex));
 
   /** Asks one validator at a time, because a block of an ended epoch needs many headers. */
   async function verify(height: number, urls = chainNodesOf(network)): Promise<VerifiedBlock> {
     const url = await nodeWith(height, urls, network);
     try {
-      const verified = await verifyBlock(
-        document,
-        new ValidatorClient(url, blockResponseMs, issuerAt(network, url)).blocks,
-        height,
-        network.checkpoint,
-      );
+      const { blocks } = validatorAt(network, url, undefined, blockResponseMs);
+      const verified = await verifyBlock(document, blocks, height, network.checkpoint);
       if (verified === null) throw blockUnknown(height);
       return verified;
     } catch (error) {
@@ -97,18 +74,19 @@ export function inspectNetwork(network: Network, document: GenesisDocument): Net
 
   return {
     survey: () => surveyNetwork(network, members),
-    async pace(fromMs) {
-      const responses = await askAll(network.chain.rpcUrls, (url, signal) =>
-        new ValidatorClient(url, timeoutMs, issuerAt(network, url), signal).pace(fromMs),
-      );
+    /** Returns throughput and latency statistics for the blocks since `fromMs`, or null if no validator answers. */
+    async pace(fromMs: number) {
+      const responses = await askAll(network.chain.rpcUrls, (url, signal) => validatorAt(network, url, signal).pace(fromMs));
       return joinedPace(responses.flatMap((response) => (response.status === 'fulfilled' ? [response.value] : [])));
     },
-    async block(height) {
+    /** @throws AppError `BLOCK_NOT_VERIFIED`, `BLOCK_UNKNOWN`, `SERVICE_UNREACHABLE` */
+    async block(height: number) {
       if (height === 0) return { hash: genesisHash(document), header: genesisBlock(document).header, transactions: [] };
       const { hash, block, receipts } = await verify(height);
       const transactions = block.transactions.map((raw, position) => inspected(raw, receipts[position] as Receipt, network));
       return { hash, header: block.header, transactions };
     },
+    /** Verifies that a block is final, trusting no node. @throws AppError `BLOCK_NOT_VERIFIED`, `BLOCK_UNKNOWN` */
     verify,
   };
 }
@@ -116,7 +94,7 @@ export function inspectNetwork(network: Network, document: GenesisDocument): Net
 /** Returns the URL of the first validator that claims to have the block. */
 async function nodeWith(height: number, urls: readonly string[], network: Network): Promise<string> {
   const { found, failures } = await askFirst(urls, async (url, signal) => {
-    const headers = await new ValidatorClient(url, blockResponseMs, issuerAt(network, url), signal).blocks.headers(height, height);
+    const headers = await validatorAt(network, url, signal, blockResponseMs).blocks.headers(height, height);
     return headers.length === 0 ? null : url;
   });
   if (found !== null) return found;

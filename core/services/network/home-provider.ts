@@ -1,0 +1,11 @@
+/** Connects to a network's chain for one piece of work. */
+import { providerOf } from '../../adapters/chain/connect.ts';
+import type { ChainProvider } from '../../adapters/chain/ethers-provider.ts';
+import type { Network } from '../../sharing/network-file.ts';
+import { trustIn } from './home-trust.ts';
+
+/** The provider verifies from the anchor of `home`, if this process holds that home open. */
+export async function withProvider<Result>(home: string, network: Network, work: (provider: ChainProvider) => Promise<Result>) {
+  const provider = providerOf(network, { trust: trustIn(home) });
+  return work(provider).finally(() => provider.destroy());
+}
