@@ -4,8 +4,8 @@
  * Other child processes and threads run from source. `core/cli/main.ts` also runs without this bundle, with exact stack traces.
  */
 
-import { readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { isAbsolute, join, relative, sep } from 'node:path';
+import { readdirSync, realpathSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { isAbsolute, join, normalize, relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { type OutputOptions, type Plugin, rolldown } from 'rolldown';
 import { assert } from '../base/assert.ts';
@@ -21,11 +21,23 @@ const bundledPackages =
 
 /** Each of these chunks holds the named files, and those of their imports that no earlier chunk has. */
 const chunks = [
-  { name: 'definitions', test: /(?:cli.command-line|slow-services)\.ts$/ },
-  { name: 'home', test: /(?:cli.unlock|running.client|stored-handlers|folder-sealing)\.ts$/ },
-  { name: 'member', test: /(?:participant-home|member.program)\.ts$/ },
-  { name: 'trades', test: /handlers.offers\.ts$/ },
+  chunkOf('definitions', 'cli/command-line.ts', 'adapters/http/connection/slow-services.ts'),
+  chunkOf(
+    'home',
+    'cli/unlock.ts',
+    'cli/stored-handlers.ts',
+    'services/member/program/run/client.ts',
+    'adapters/datasets/folder-sealing.ts',
+  ),
+  chunkOf('member', 'services/member/home/participant-home.ts', 'services/member/program/program.ts'),
+  chunkOf('trades', 'services/member/history/trades/handlers.ts'),
 ];
+
+/** Throws for a file that has moved, which would otherwise make commands slower without notice. */
+function chunkOf(name: string, ...files: string[]) {
+  const paths = files.map((file) => realpathSync(join(core, file)));
+  return { name, test: (id: string) => paths.includes(normalize(id)) };
+}
 
 /** A service that was started from an earlier build still loads its chunks. */
 const BUILDS_KEPT = 5;

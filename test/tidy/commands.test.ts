@@ -273,6 +273,7 @@ test("the command line calls every action of an operator's program", () => {
 });
 
 test('commands reach the trade only through the table, so they work while `vouchsafe run` holds the home', () => {
-  const direct = /^import (?!type ).*\/services\/member\/(?:trade|catalogue|agenda|membership)\//m;
+  const direct =
+    /^import (?!type ).*\/services\/member\/(?:work|market\/(?!shares\/lookup)|selling|buying|history|membership\/(?!delegates))/m;
   expect(sourceOf('core/cli/').flatMap(({ file, text }) => (direct.test(text) ? [file] : []))).toEqual([]);
 });

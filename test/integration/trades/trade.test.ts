@@ -257,10 +257,10 @@ test('a command that only reads the chain loads no code for files, proofs or bac
   buyer = await net.reopen('buyer');
   const heavyPackages = /node_modules\/(?:hyparquet|yazl|yauzl|csv-parse|snarkjs|ffjavascript|fastify|@hpke|@ethereumjs\/(?!rlp)|@aws-sdk)/;
   const heavySources =
-    /core\/(?:consensus\/(?:pbft|raft|rbft)|ledger\/ledger\.ts|adapters\/(?:ceremony|export)|dataset\/import\/formats|services\/member\/background)/;
-  expect(sources).toContainEqual(expect.stringContaining('/handlers/identity.ts'));
+    /core\/(?:consensus\/(?:pbft|raft|rbft)|ledger\/ledger\.ts|adapters\/(?:ceremony|export)|dataset\/import\/formats|services\/member\/program\/background)/;
+  expect(sources).toContainEqual(expect.stringContaining('/identity/handlers.ts'));
   expect(sources.filter((url) => heavyPackages.test(url) || heavySources.test(url))).toEqual([]);
-  expect(chunks).toContainEqual(expect.stringContaining('/identity-'));
+  expect(chunks).toContainEqual(expect.stringContaining('/handlers-'));
   expect(chunks.length, 'see `chunks` and `bundledPackages` in core/cli/build.ts').toBeLessThan(40);
 });
 

@@ -1,6 +1,5 @@
 /** Turns the events of a member's program into the log of `vouchsafe run` (docs/manual/scripts.md). */
 import { english } from '../../../../base/sentence.ts';
-import { healthEntryJson } from '../../work/health/json.ts';
 import type { MemberEvents, MemberHost } from '../../work/member.ts';
 
 export type Log = (event: string, data: object) => void;
@@ -24,7 +23,10 @@ export function loggingHost(log: Log, warn: (line: string) => void): MemberHost 
   return {
     notify: (event, value) => listeners[event]?.(value),
     log: warn,
-    logHealth: (entry) => log('health', healthEntryJson(entry)),
+    logHealth: ({ about: { kind, id }, name, health: { state, sinceMs, cause, why, remedy, needsAttention } }) => {
+      const since = sinceMs === null ? null : new Date(sinceMs).toISOString();
+      log('health', { kind, id, name, state, since, cause, why: english(why), remedy: remedy && english(remedy), needsAttention });
+    },
     translate: english,
   };
 }
