@@ -44,6 +44,7 @@ class Validators {
   readonly #keys = new Map<string, string>();
   readonly #chains = new Map<string, string | undefined>();
   readonly #neededAtMs = new Map<string, number>();
+  readonly #runningKeys = new WeakMap<Running, string | undefined>();
   #copies: Stoppable | undefined;
 
   constructor(context: RoleContext) {
@@ -97,7 +98,7 @@ class Validators {
   async #retireFirstValidators(listed: readonly string[] | undefined, nowMs: number): Promise<void> {
     for (const [name, kept] of [...this.#kept].filter(([each]) => !validatorHomes.includes(each))) {
       const service = kept.current();
-      const key = service?.status?.().key;
+      const key = service && this.#keyOf(service);
       const isNeeded = listed === undefined || key === undefined || listed.includes(key) || service?.url.startsWith('https:');
       if (isNeeded) this.#neededAtMs.set(name, nowMs);
       else await this.#retireIfDue(name, nowMs);
@@ -108,7 +109,7 @@ class Validators {
   async #listedKeys(): Promise<string[] | undefined> {
     const status = this.#kept.get(endpointHome)?.current()?.status?.();
     if (!status?.isCaughtUp) return undefined;
-    const running = this.#running().flatMap((service) => service.status?.().key ?? []);
+    const running = this.#running().flatMap((service) => this.#keyOf(service) ?? []);
     const state: ChainState = { groups: status.groups, own: [...new Set([...this.#keys.values(), ...running])] };
     await putJson(join(this.#context.home, chainStateFile), state);
     return status.groups.flat();
@@ -122,6 +123,12 @@ class Validators {
     const { networkFile } = await dutiesIn(join(home, 'validators'));
     if (networkFile === undefined || !(await companiesAgree(readNetworkFile(networkFile).network, [...this.#keys.values()], clock))) return;
     for (const [name] of asking) await confirmClock(join(home, name), clock);
+  }
+
+  /** A status reads the clock and the disk, which is too much work for every validator at each poll. */
+  #keyOf(service: Running): string | undefined {
+    if (!this.#runningKeys.has(service)) this.#runningKeys.set(service, service.status?.().key);
+    return this.#runningKeys.get(service);
   }
 
   #running(): Running[] {
