@@ -11,6 +11,7 @@ import { operations } from '../../../core/operations/table.ts';
 import type { Requirement } from '../../../core/proofs/conditions/words.ts';
 import { advanceBuying, saveBought } from '../../../core/services/member/buying/purchases/purchases.ts';
 import { publishRequest, saveRequestDraft } from '../../../core/services/member/buying/requests/publish-request.ts';
+import { removeDataset } from '../../../core/services/member/data/datasets/datasets.ts';
 import { advanceTable, tableOfDataset } from '../../../core/services/member/data/datasets/tables.ts';
 import type { Participant } from '../../../core/services/member/home/participant.ts';
 import { openProgram } from '../../../core/services/member/program/program.ts';
@@ -110,6 +111,8 @@ test('commands buy an offer that the buyer first sees after the upgrade, while `
 });
 
 test('version 1 data can be sold on the new market', async () => {
+  // A discarded copy must not make the original unusable.
+  await removeDataset(owner, (await tableOfDataset(owner, net.contents.unpublished)).datasetId);
   const { datasetId } = await tableOfDataset(owner, net.contents.unpublished);
   expect(datasetId).not.toBe(net.contents.unpublished);
   await advanceTable(owner, datasetId);

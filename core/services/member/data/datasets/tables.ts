@@ -27,6 +27,7 @@ import type { Participant } from '../../home/participant.ts';
 import type { LocalHome, TradingHome } from '../../home/ports.ts';
 import { provingKeyOf, tradeTools } from '../../home/trade-tools.ts';
 import { requireDataset } from './datasets.ts';
+import { loadDeletion } from './deletion-records.ts';
 import { lineageOfTable, saveLineage } from './lineage.ts';
 
 interface TableChoice extends ImportChoices {
@@ -108,10 +109,10 @@ export async function tableOfDataset(participant: Participant, datasetId: Hex, w
 
   const { documents } = participant;
   const document = renewedDocument(datasetId);
-  const renewed = await documents.load(document);
-  // The owner may have deleted the copy, and kept the original.
-  if (renewed !== undefined && (await hasDocument(documents, datasetDocument(renewed.datasetId))))
-    return requireDataset(participant, renewed.datasetId);
+  const copyId = (await documents.load(document))?.datasetId;
+  // A discarded copy is made again. A deleted one stays deleted, and `requireDataset` says so.
+  const isKnown = copyId && ((await hasDocument(documents, datasetDocument(copyId))) || (await loadDeletion(documents, copyId)));
+  if (isKnown) return requireDataset(participant, copyId);
 
   const file = (await (await participant.version1)?.views.dataset(datasetId))?.file;
   if (file === undefined) return work;
