@@ -245,7 +245,9 @@ export class ServiceConnection {
     const error = errorOf(response.body);
     // Our services always put a reason in an error response.
     // A 5xx response without a reason therefore comes from a gateway that cannot reach the service.
-    if (error === null && response.status >= 500) return this.#unreachable(new Error(`status ${response.status}`));
+    // An overloaded server sends 408 before it has read the request.
+    if (error === null && (response.status >= 500 || response.status === 408))
+      return this.#unreachable(new Error(`status ${response.status}`));
     if (error === null) return this.malformed(say`status ${response.status} without a reason`);
     // Say that the message comes from the service. Otherwise a malicious service's instructions would look like our own.
     const what = say`The ${this.serviceName} says: ${sentenceOf(error.what)}`;

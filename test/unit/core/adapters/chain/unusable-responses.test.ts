@@ -68,6 +68,7 @@ test.each([
 
 test.each([
   [502, '<html>Bad gateway</html>', 'SERVICE_UNREACHABLE'],
+  [408, '', 'SERVICE_UNREACHABLE'],
   [503, '', 'SERVICE_UNREACHABLE'],
   [404, '<html>Not found</html>', 'SERVICE_ANSWER_MALFORMED'],
   [503, '{"error":{"code":"SERVICE_BUSY","what":"","consequence":"","remedy":""}}', 'SERVICE_BUSY'],
