@@ -279,7 +279,7 @@ test('--keep-days drops only old periods that are in the table, and never fetche
   const change = (...options: string[]) => buyer.types('subscription', 'change', subscriptionId, ...options);
   const rowsInHome = async () => (await buyer.types('view', 'subscription', subscriptionId, '--series', 'kw')).series[0].count;
   const drop = () =>
-    inHome(({ member }, { all, find }) => dropExpired(member, find(subscriptionId), all, startOf(26).getTime(), member.closing));
+    inHome(({ member }, open) => dropExpired(member, open.find(subscriptionId), open.all, startOf(26).getTime(), member.closing));
   const { listingId } = await buyer.types('subscription', 'stop', subscriptionId);
   const limits = ['--budget', '1', '--from', startOf(1).toISOString(), '--until', startOf(100).toISOString()];
   const later = await buyer.types('subscription', 'add', listingId, ...limits);
@@ -293,7 +293,7 @@ test('--keep-days drops only old periods that are in the table, and never fetche
   // A later subscription of the second hour needs the same copy.
   expect(await rowsInHome()).toBe(120);
   await buyer.types('subscription', 'change', later.subscriptionId, '--into', join(net.folder, 'later.csv'), '--keep-days', '1');
-  await inHome((_, { find }) => find(later.subscriptionId).save({ announced: find(subscriptionId).record.announced }));
+  await inHome((_, open) => open.find(later.subscriptionId).save({ announced: open.find(subscriptionId).record.announced }));
   await drop();
   expect(await rowsInHome()).toBe(60);
   rmSync(table, { recursive: true });
