@@ -26,6 +26,7 @@ const chunks = [
     'home',
     'cli/unlock.ts',
     'cli/stored-handlers.ts',
+    'services/member/home/person-home.ts',
     'services/member/program/run/client.ts',
     'adapters/datasets/folder-sealing.ts',
   ),

@@ -254,6 +254,7 @@ test('a command that only reads the chain loads no code for files, proofs or bac
   await buyer.close();
   const sources = await loadedBy(show, { ...net.lock, checkout: projectRoot });
   const chunks = await loadedBy(show, net.lock);
+  const offlineChunks = await loadedBy(['dataset', 'list', '--home', buyer.home], net.lock);
   buyer = await net.reopen('buyer');
   const heavyPackages = /node_modules\/(?:hyparquet|yazl|yauzl|csv-parse|snarkjs|ffjavascript|fastify|@hpke|@ethereumjs\/(?!rlp)|@aws-sdk)/;
   const heavySources =
@@ -262,6 +263,8 @@ test('a command that only reads the chain loads no code for files, proofs or bac
   expect(sources.filter((url) => heavyPackages.test(url) || heavySources.test(url))).toEqual([]);
   expect(chunks).toContainEqual(expect.stringContaining('/handlers-'));
   expect(chunks.length, 'see `chunks` and `bundledPackages` in core/cli/build.ts').toBeLessThan(40);
+  // A command that needs no chain must not load the largest chunk.
+  expect([chunks, offlineChunks].map((urls) => urls.some((url) => /\/member-[\w-]{8}\.js$/.test(url)))).toEqual([true, false]);
 });
 
 describe('a sale', () => {
