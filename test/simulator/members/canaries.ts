@@ -77,8 +77,8 @@ export const canaries: readonly Canary[] = [
     name: 'a period that a restore has lost is not recorded again',
     edit: {
       file: 'core/services/member/recovery/reconciliation/step-back.ts',
-      find: 'await compare(comparison);',
-      replace: 'if (compare !== compareOwned) await compare(comparison);',
+      find: 'new Set(Object.values(comparisons))',
+      replace: '[compareRequests, comparePurchases]',
     },
     options: '--days 1 --seed 1 --events restore-all',
     caughtAs: /"lost payments are repeated or listed" is violated: \S+ has not paid again/,
