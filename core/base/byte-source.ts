@@ -32,6 +32,15 @@ export class ByteSource {
     return concatBytes(...pieces);
   }
 
+  /** Yields the next `length` bytes, without copying them. */
+  async *pieces(length: number): AsyncGenerator<Uint8Array> {
+    for (let left = length; left > 0; ) {
+      const piece = await this.atMost(left);
+      left -= piece.length;
+      yield piece;
+    }
+  }
+
   async ended(): Promise<boolean> {
     while (this.#chunk.length === 0) {
       const next = await this.#chunks.next();

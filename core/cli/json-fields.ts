@@ -239,7 +239,7 @@ const subscription = object(
 );
 const exportedPeriods = object({ file, periods: int, rows: int, warnings: messages });
 
-const sharedData = pick(shareView, 'kind', 'title', 'price', 'periodSeconds', 'fromMs', 'untilMs');
+const sharedData = pick(shareView, 'kind', 'title', 'price', 'periodSeconds', 'fromMs', 'untilMs', 'sealed', 'readers');
 const shared = { ...pick(shareView, 'shareId', 'delivered', 'delivery', 'obstacle'), side: z.enum(['owner', 'partner']), ...sharedData };
 const confirmedName = (printedName: string) => flat(object({ name: named(printedName, text) }).nullable());
 const ownerSide = {

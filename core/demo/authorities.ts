@@ -8,6 +8,7 @@ import { publishRequest, saveRequestDraft } from '../services/member/buying/requ
 import { advanceTable, importTable } from '../services/member/data/datasets/tables.ts';
 import type { Participant } from '../services/member/home/participant.ts';
 import { createParticipant } from '../services/member/home/participant-home.ts';
+import { requirePublishedRequest } from '../services/member/market/requests/published-requests.ts';
 import { advanceSale, draftSale, tryRequest } from '../services/member/selling/offers/offers.ts';
 import { networkIn } from '../services/network/renewal.ts';
 import type { NetworkPlan } from '../services/operator/founding/creation.ts';
@@ -135,7 +136,7 @@ async function sell({ plan, listener, owner, buyer, datasetId }: Trading, { conf
   const { requestId } = await saveRequestDraft(buyer, await requirementFor(plan), terms, 0);
   await publishRequest(buyer, requestId);
   await whenVisible(() => owner.trade.request(requestId));
-  const trial = await tryRequest(owner, requestId, datasetId);
+  const trial = await tryRequest(owner, await requirePublishedRequest(owner, requestId), datasetId);
   if (!trial.holds)
     throw new DataNotFitting(
       trial,

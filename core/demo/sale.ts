@@ -21,6 +21,7 @@ import { makePart } from '../services/member/data/datasets/parts.ts';
 import { advanceTable, importTable, proveReadings } from '../services/member/data/datasets/tables.ts';
 import type { Participant } from '../services/member/home/participant.ts';
 import { fetchPreview } from '../services/member/market/previews/previews.ts';
+import { requirePublishedRequest } from '../services/member/market/requests/published-requests.ts';
 import { offeredData } from '../services/member/selling/offers/offered-data.ts';
 import { advanceSale, draftSale, sales, type Trial, tryRequest } from '../services/member/selling/offers/offers.ts';
 import type { TradeOffer } from '../sharing/trade/market.ts';
@@ -72,7 +73,7 @@ export async function playSale(plan: StoryPlan, owner: Participant, buyer: Parti
 
   listener.stage(7, 'Offer');
   away(listener, 'the buyer, the PKG, one proxy of four');
-  const trial = await tryRequest(owner, requestId, sourceId, undefined, {});
+  const trial = await tryRequest(owner, await requirePublishedRequest(owner, requestId), sourceId, undefined, {});
   if (!trial.holds) throw new DataNotFitting(trial, requestId, datasetId, positions);
   listener.check('dry run: every condition holds on the local data', true);
   const [known] = (await sales(owner)).filter((sale) => sale.requestId === requestId);

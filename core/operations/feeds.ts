@@ -117,6 +117,8 @@ const feedChange = feedRef.extend({
   dropRanges: z.array(z.string().max(300)).optional(),
   addColumns: z.array(columnChoice).optional(),
   newName: shortName.optional(),
+  /** The owner agrees that a sealed feed gets public conditions on further columns. */
+  publicConditions: z.boolean().optional(),
   ...chosenSettings,
 });
 
@@ -153,6 +155,8 @@ export const feedView = z.strictObject({
   needsApproval: z.boolean(),
   /** Whether only the partners of its shares get it. */
   partnersOnly: z.boolean(),
+  /** Whether its shares are sealed. It then takes no price. */
+  sealed: z.boolean(),
   /** The name of the template that it was made from. */
   template: line(80).nullable(),
   everyReading: z.boolean(),

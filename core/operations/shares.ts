@@ -1,6 +1,7 @@
 /** A member's operations on shares: data that one confirmed partner gets (docs/spec/shares.md). A price of 0 means free. */
 
 import { z } from 'zod';
+import { say } from '../base/sentence.ts';
 import { cutChoice } from '../dataset/table/cut-choice.ts';
 import { invitationExtrasSchema } from '../sharing/admission.ts';
 import { INVITATION_EXTENSION, INVITATION_LENGTH_MAX } from '../sharing/listings/invitation.ts';
@@ -32,6 +33,10 @@ const shareChoice = home.extend({
   untilMs: cutChoice.shape.toMs,
   /** The default is free, or the price that the feed's other partners pay. */
   price: wei.optional(),
+  /** A free share is sealed, unless the owner chooses this for a partner or a network that needs an update. */
+  unsealed: z.boolean().optional(),
+  /** The owner agrees that a sealed share has public conditions on other columns than the time. `ranges` says so too. */
+  publicConditions: z.boolean().optional(),
   /** Only for a dataset: its columns by position, its original file, and a public promise of its ranges. */
   columns: cutChoice.shape.columns,
   original: z.boolean().optional(),
@@ -43,7 +48,24 @@ const shareChoice = home.extend({
 });
 export type ShareChoice = z.infer<typeof shareChoice>;
 
+/**
+ * Who can read a share. `partners`: only its owner and partners who were confirmed by code. `unconfirmed`: sealed, without a partner yet.
+ * `vouched`: sealed, but the authorities vouch for a partner. `operator`: not sealed.
+ */
+const shareReadersView = z.strictObject({ level: z.enum(['partners', 'unconfirmed', 'vouched', 'operator']), text: localizedText });
+export type ShareReadersView = z.infer<typeof shareReadersView>;
+
+/** What sealing does not hide or prevent. Both sides read this before they agree. */
+export const limitsOfSealing = [
+  say`Members still see all trades: who delivers to whom, when, and roughly how much.`,
+  say`Partners know each other's address. So each can count the other's further partners, and see at which hours they deliver.`,
+  say`The operator can hide that a delegate was revoked. From a restored home, it can hide that a share has ended.`,
+  say`An installer from the operator must be trusted like the operator.`,
+];
+
 const sharedData = z.strictObject({
+  sealed: z.boolean(),
+  readers: shareReadersView,
   kind: z.enum(['dataset', 'feed']),
   title: line(120),
   /** For the dataset, or for one period. */
@@ -57,6 +79,8 @@ export const sharePlanView = sharedData.extend({
   columns: z.array(line(300)),
   /** Whether the feed has other partners, whose price applies. */
   isPriceFixed: z.boolean(),
+  /** Set if the share needs `publicConditions`. It says what they show. */
+  needsConsent: localizedText.nullable(),
   /** What other members can see, and what a forwarded invitation shows. */
   becomesPublic: z.array(localizedText),
   warnings: z.array(localizedText),

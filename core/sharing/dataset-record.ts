@@ -2,6 +2,7 @@
 import { z } from 'zod';
 import { documentFamily } from './documents.ts';
 import { hexOfLength, hexUpTo } from './enrolment.ts';
+import { sealPurposeSchema } from './seal/purpose.ts';
 
 const decimal = z.string().regex(/^(0|[1-9][0-9]{0,77})$/);
 
@@ -29,6 +30,8 @@ const facts = z.strictObject({
   archived: z.literal(true).exactOptional(),
   /** Set for a period of a feed. Lists and the matcher leave such a dataset out. */
   ofFeed: z.literal(true).exactOptional(),
+  /** Set from the start if the dataset belongs to a sealed listing. */
+  sealed: sealPurposeSchema.exactOptional(),
 });
 const committed = facts.extend({ datasetRoot: decimal, payloadBytes: z.int().positive() });
 export type CommittedDataset = z.infer<typeof committed>;

@@ -22,6 +22,9 @@ import { type CommittedDataset, type DatasetState, type DatasetWork, datasetDocu
 import type { Documents } from './documents.ts';
 import type { Network } from './network-file.ts';
 import type { Outbox } from './outbox.ts';
+import { innerKeyOf } from './seal/keys.ts';
+import { signOrigin } from './seal/origin.ts';
+import { SEAL_SALT_BYTES, type Sealing, sealedLength } from './seal/payload.ts';
 import { failureToReport, type PkgPort, type Proxies, type ProxyPort, resultsOf, type TransferOptions } from './service-ports.ts';
 import { identityOfDataset } from './trade/header-check.ts';
 import { dataRecordTypes, signTypedData } from './typed-data.ts';
@@ -31,8 +34,13 @@ import { bring, type Machine } from './workflow.ts';
 export interface DatasetFiles {
   /** Computes the commitment to the imported data. Returns the commitment's root, and the number of bytes to encrypt (the payload). */
   commit(work: DatasetWork, options: TransferOptions): Promise<{ datasetRoot: bigint; payloadBytes: number }>;
-  /** Encrypts the payload. Replaces any file left by an earlier attempt. */
-  encrypt(work: DatasetWork, key: Uint8Array, label: FileLabel, options: TransferOptions): Promise<{ sha256: Hex; bytes: number }>;
+  /** Encrypts the payload, and seals it first with `seal`. Replaces any file left by an earlier attempt. */
+  encrypt(
+    work: DatasetWork & { readonly seal?: Sealing | undefined },
+    key: Uint8Array,
+    label: FileLabel,
+    options: TransferOptions,
+  ): Promise<{ sha256: Hex; bytes: number }>;
   ciphertextPath(datasetId: Hex): string;
 }
 
@@ -83,7 +91,12 @@ export function datasetMachine(ports: DatasetPorts): Machine<DatasetState, Datas
         waitsFor: 'me',
         step: async (work) => {
           const { datasetRoot, payloadBytes } = await files.commit(work, transfer);
-          return { ...work, state: 'committed', datasetRoot: datasetRoot.toString(), payloadBytes };
+          return {
+            ...work,
+            state: 'committed',
+            datasetRoot: datasetRoot.toString(),
+            payloadBytes: work.sealed ? sealedLength(payloadBytes) : payloadBytes,
+          };
         },
       },
       committed: { waitsFor: 'me', step: async (work) => (work.state === 'committed' ? encryptDataset(ports, work) : undefined) },
@@ -108,11 +121,19 @@ function sourceContext(network: Network, work: CommittedDataset): SourceContext 
   };
 }
 
+function sealingOf({ keysOf, random }: DatasetPorts, work: CommittedDataset): Sealing | undefined {
+  if (work.sealed === undefined) return undefined;
+  const { account } = keysOf(work.pseudonymIndex);
+  const { datasetId, owner } = work;
+  const origin = signOrigin(account, work.sealed, { datasetId, datasetRoot: BigInt(work.datasetRoot) });
+  return { innerKey: innerKeyOf(account, datasetId), salt: random.bytes(SEAL_SALT_BYTES), origin, owner };
+}
+
 async function encryptDataset(ports: DatasetPorts, work: DatasetIn<'committed'>): Promise<DatasetWork> {
   const { files, network, engine, parameters, clock, random, transfer } = ports;
   const context = sourceContext(network, work);
   const { header, key } = encapsulate(engine, parameters, context, random);
-  const { sha256, bytes } = await files.encrypt(work, key, fileLabelOf(context), transfer);
+  const { sha256, bytes } = await files.encrypt({ ...work, seal: sealingOf(ports, work) }, key, fileLabelOf(context), transfer);
   return {
     ...work,
     state: 'encrypted',

@@ -56,7 +56,7 @@ async function sell(table: MeasuredTable, fileName: string) {
   for (const path of [tables.ciphertextPath(datasetId), tables.receivedFolder('1')]) mkdirSync(dirname(path));
   const label = { context: key, plaintextBytes: payloadBytes, chunkBytes: 4096 };
   const { sha256: ciphertextHash } = await tables.encrypt(facts, key, label, {});
-  const verdict = await tables.receive('1', datasetId, key, label, { datasetId, datasetRoot, ciphertextHash, asked: null }, {});
+  const verdict = await tables.receive('1', datasetId, { key, label }, { datasetId, datasetRoot, ciphertextHash, asked: null }, {});
   if (!verdict.ok) throw new Error(verdict.reason);
   const columns = verdict.document.columns.map((column, position) => ({
     ...column,

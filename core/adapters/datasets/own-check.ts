@@ -7,9 +7,8 @@ import { ByteSource } from '../../base/byte-source.ts';
 import { type Hex, toHex } from '../../base/bytes.ts';
 import { type Manifest, readManifest, UnknownPayloadVersion } from '../../dataset/table/payload.ts';
 import { MalformedTable } from '../../dataset/table/table.ts';
-import { readDecrypted } from '../system/encrypted-file.ts';
 import { type KeyedFolder, readNote, writeNote } from './keyed-folder.ts';
-import { isUndecryptable, type TableKey } from './received-table.ts';
+import { isUndecryptable, readPayload, type TableKey } from './payload-file.ts';
 import { payloadOf, readTableDocument } from './table-folder.ts';
 
 const noteName = 'payload-hashes';
@@ -26,15 +25,15 @@ export async function notePayload(folder: KeyedFolder, seed: Hex, root: bigint):
 /** Whether a file decrypts to the payload that was noted for `root`. If not, only the full check (`openTable`) can tell what it holds. */
 export async function holdsNotedPayload(
   ciphertext: string,
-  { key, label }: TableKey,
+  key: TableKey,
   folder: KeyedFolder,
   root: bigint,
   signal: AbortSignal | undefined,
 ): Promise<boolean> {
   try {
-    return await readDecrypted({ inputPath: ciphertext, encapsulatedKey: key, label, ...(signal ? { signal } : {}) }, async (payload) => {
-      const bytes = new ByteSource(payload, truncated);
-      const { sha256, original } = await hashTable(bytes, label.plaintextBytes);
+    return await readPayload(ciphertext, key, signal, async (payload) => {
+      const bytes = new ByteSource(payload.pieces, truncated);
+      const { sha256, original } = await hashTable(bytes, payload.bytes);
       const ofOriginal = original && (await hashNext(bytes, original.size, createHash('sha256')));
       return [root, sha256, ofOriginal].join() === readNote(folder, noteName);
     });
@@ -60,10 +59,6 @@ async function hashTable(bytes: ByteSource, length: number): Promise<Pick<Manife
 }
 
 async function hashNext(bytes: ByteSource, length: number, hash: Hash): Promise<Hex> {
-  for (let left = length; left > 0; ) {
-    const piece = await bytes.atMost(left);
-    hash.update(piece);
-    left -= piece.length;
-  }
+  for await (const piece of bytes.pieces(length)) hash.update(piece);
   return toHex(hash.digest());
 }

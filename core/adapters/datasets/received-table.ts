@@ -4,20 +4,20 @@
  */
 
 import { mkdir, rm } from 'node:fs/promises';
-import { type AppError, isAppError } from '../../base/app-error.ts';
 import { ByteSource } from '../../base/byte-source.ts';
 import { fromHex, type Hex } from '../../base/bytes.ts';
 import { english } from '../../base/sentence.ts';
-import type { FileLabel } from '../../crypto/file-stream.ts';
 import type { FieldHash } from '../../dataset/field.ts';
 import { type Commitment, commitTable } from '../../dataset/table/commitment.ts';
 import { readManifest, UnknownPayloadVersion } from '../../dataset/table/payload.ts';
 import { MalformedTable } from '../../dataset/table/table.ts';
 import { hasTextOfSameNumber } from '../../proofs/conditions/texts.ts';
 import type { Requirement } from '../../proofs/conditions/words.ts';
+import { checkOrigin } from '../../sharing/seal/origin.ts';
+import { type CheckedSeal, isSealedFor, NOT_SEALED, type SealedFor } from '../../sharing/seal/purpose.ts';
 import type { TransferOptions } from '../../sharing/service-ports.ts';
-import { readDecrypted } from '../system/encrypted-file.ts';
 import type { KeyedFolder } from './keyed-folder.ts';
+import { isUndecryptable, PayloadIsSealed, readPayload, type TableKey } from './payload-file.ts';
 import { TableFile } from './table-file.ts';
 import { describeFolder, openCells, type TableDocument, writeCells, writeOriginal } from './table-folder.ts';
 
@@ -30,6 +30,8 @@ export interface ExpectedTable {
    * The check uses both values when it compares text cells with the texts that the buyer requested.
    */
   readonly asked: { readonly requirement: Requirement; readonly positions: readonly number[] } | null;
+  /** Who must have signed a sealed payload. With `sealedFor`, the payload must be sealed for that listing and period. */
+  readonly origin?: { readonly owner: Hex; readonly sealedFor: SealedFor | null } | undefined;
 }
 
 /** The step of the judge's check at which a payload failed. Step 1 decrypts the header, and is implemented outside this source file. */
@@ -40,26 +42,6 @@ export type PayloadVerdict =
   | { readonly ok: true; readonly document: TableDocument; readonly commitment: Commitment }
   | { readonly ok: false; readonly step: FailedStep; readonly reason: string };
 
-/** The key of an encrypted file, and the other parameters that are needed to decrypt the file. */
-export interface TableKey {
-  readonly key: Uint8Array;
-  readonly label: FileLabel;
-}
-
-/** The error codes that mean that the file cannot be decrypted with the given key. */
-const undecryptable: readonly string[] = [
-  'FILE_NOT_ENCRYPTED',
-  'FILE_NEWER_VERSION',
-  'FILE_HEADER_INVALID',
-  'FILE_TRUNCATED',
-  'FILE_TRAILING_BYTES',
-  'FILE_CHANGED',
-];
-
-export function isUndecryptable(error: unknown): error is AppError {
-  return isAppError(error) && undecryptable.includes(error.code);
-}
-
 /**
  * Unpacks a payload into a new encrypted folder, and compares the payload with the dataset's record on the chain.
  * If the file cannot be decrypted, the result reports a failure of step 2.
@@ -68,7 +50,7 @@ export function isUndecryptable(error: unknown): error is AppError {
 export async function openTable(
   ciphertext: string,
   folder: KeyedFolder,
-  { key, label }: TableKey,
+  key: TableKey,
   expected: ExpectedTable,
   hash: FieldHash,
   { signal, onProgress }: TransferOptions,
@@ -77,9 +59,12 @@ export async function openTable(
   let kept = false;
   try {
     await mkdir(folder.path, { recursive: true, mode: 0o700 });
-    const file = { inputPath: ciphertext, encapsulatedKey: key, label, ...(signal ? { signal } : {}) };
-    const manifest = await readDecrypted(file, (payload) => unpack(payload, folder));
-    const { document, original } = manifest;
+    const manifest = await readPayload(ciphertext, key, signal, async ({ pieces, origin }) => {
+      const seal = requireOrigin(origin, expected);
+      return { ...(await unpack(pieces, folder)), seal };
+    });
+    const { original, seal } = manifest;
+    const document = { ...manifest.document, ...(seal && { seal }) };
     const table = await openCells(folder, document);
     try {
       const facts = { seed: fromHex(manifest.seed), original, datasetId: BigInt(expected.datasetId) };
@@ -96,12 +81,23 @@ export async function openTable(
     }
   } catch (error) {
     if (isUndecryptable(error)) return { ok: false, step: 2, reason: english(error.sentences.what) };
-    if (error instanceof UnknownPayloadVersion) return { ok: false, step: 2, reason: error.message };
+    if (error instanceof FalseOrigin) return { ok: false, step: 4, reason: NOT_SEALED };
+    if (error instanceof UnknownPayloadVersion || error instanceof PayloadIsSealed) return { ok: false, step: 2, reason: error.message };
     if (error instanceof MalformedTable) return { ok: false, step: 3, reason: error.message };
     throw error;
   } finally {
     if (!kept) await rm(folder.path, { recursive: true, force: true });
   }
+}
+
+class FalseOrigin extends Error {}
+
+/** Checks the signature against the expected root, before anything is unpacked. The table must then give that root. */
+function requireOrigin(text: string | null, expected: ExpectedTable): CheckedSeal | undefined {
+  const { origin } = expected;
+  const seal = text === null ? undefined : origin && checkOrigin(text, origin.owner, expected);
+  if ((text !== null && !seal) || (origin?.sealedFor && !isSealedFor(seal ?? undefined, origin.sealedFor))) throw new FalseOrigin();
+  return seal ?? undefined;
 }
 
 /** Writes each part of a payload to its own file in `folder`. @throws MalformedTable, UnknownPayloadVersion */
@@ -113,15 +109,7 @@ async function unpack(
   const manifest = await readManifest(bytes);
   await writeCells(folder, (file) => TableFile.receive(file, manifest, bytes));
   const { columns, rows, seed, original: named } = manifest;
-  const original = named && { ...named, ...(await writeOriginal(folder, piecesOf(bytes, named.size))) };
+  const original = named && { ...named, ...(await writeOriginal(folder, bytes.pieces(named.size))) };
   if (!(await bytes.ended())) throw new MalformedTable('the payload has extra bytes after its last part');
   return { document: { columns: [...columns], rows, seed, original }, seed, original: original && fromHex(original.sha256) };
-}
-
-async function* piecesOf(bytes: ByteSource, size: number): AsyncGenerator<Uint8Array> {
-  for (let left = size; left > 0; ) {
-    const piece = await bytes.atMost(left);
-    left -= piece.length;
-    yield piece;
-  }
 }

@@ -13,7 +13,7 @@ import { confirmUnitsIn, misreadUnitsIn } from './unit-check.ts';
 
 /** `columns` may differ from the stored columns only in their units. If the copy fails, this function deletes the folder `target`. */
 export async function copyTable(source: KeyedFolder, target: KeyedFolder, columns: readonly Column[]): Promise<void> {
-  const document = await readTableDocument(source);
+  const { seal: _, ...document } = await readTableDocument(source);
   try {
     await writing(target.path, () => mkdir(target.path, { recursive: true, mode: 0o700 }));
     for (const name of document.original === null ? ['table'] : ['table', 'original']) {

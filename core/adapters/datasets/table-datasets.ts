@@ -38,6 +38,7 @@ import type { Lineage } from '../../sharing/lineage.ts';
 import { type ColumnCoverage, coverageOfPeriod, type PeriodPromise } from '../../sharing/listings/coverage.ts';
 import { type Delivery, matchesDelivery } from '../../sharing/listings/delivery.ts';
 import { checkPeriod, type PeriodCheck } from '../../sharing/listings/period-check.ts';
+import { type Sealing, sealPayload } from '../../sharing/seal/payload.ts';
 import type { TransferOptions } from '../../sharing/service-ports.ts';
 import { exportDeliveries, type FeedStretch } from '../export/deliveries.ts';
 import { type Exported, type ExportFile, type ExportTarget, exportJoined, exportTable, type JoinedOffer } from '../export/export-table.ts';
@@ -51,11 +52,13 @@ import { sha256OfFile } from '../proving/artifact-store.ts';
 import { renameDurably, writeFileAtomically, writing } from '../system/atomic-file.ts';
 import { encryptToFile } from '../system/encrypted-file.ts';
 import { sha256OfKeyed } from '../system/keyed-file.ts';
+import { nodeAead } from '../system/node-aead.ts';
 import { releaseGarbage } from '../system/small-heap.ts';
 import { copyToNewFile, saveOriginal } from './copy-to-new-file.ts';
 import { type FolderKeys, finishImport, HomeFolders, removeFiles } from './home-folders.ts';
 import { type KeyedFolder, readNote, storedFile, writeNote } from './keyed-folder.ts';
 import { holdsNotedPayload, notePayload } from './own-check.ts';
+import type { TableKey } from './payload-file.ts';
 import { type ExpectedTable, openTable, type PayloadVerdict } from './received-table.ts';
 import { type CutContents, countEmptyCells, cutContentsOf, cutFactsOf, writeCut } from './table-cut.ts';
 import {
@@ -75,6 +78,11 @@ import { confirmUnitsIn, misreadUnitsIn } from './unit-check.ts';
 export interface TableFacts {
   readonly datasetId: Hex;
   readonly seed: Hex;
+}
+
+/** A dataset to encrypt. With `seal`, its payload is sealed first. */
+interface EncryptedFacts extends TableFacts {
+  readonly seal?: Sealing | undefined;
 }
 
 const commitmentName = 'commitment.json';
@@ -391,18 +399,24 @@ export class TableDatasets extends HomeFolders {
    * Without this check, a faulty disk could damage the file unnoticed, and the owner would lose the deposit.
    * @throws AppError `DATASET_NOT_SOUND`
    */
-  async encrypt(facts: TableFacts, key: Uint8Array, label: FileLabel, options: TransferOptions): Promise<{ sha256: Hex; bytes: number }> {
+  async encrypt(
+    facts: EncryptedFacts,
+    key: Uint8Array,
+    label: FileLabel,
+    options: TransferOptions,
+  ): Promise<{ sha256: Hex; bytes: number }> {
     const { bytes, source } = await payloadOf(this.ownFiles(facts.datasetId), facts.seed);
     const outputPath = this.ciphertextPath(facts.datasetId);
     await rm(outputPath, { force: true });
     const { signal, onProgress } = options;
+    const { seal } = facts;
     const report = await encryptToFile({
-      source: source(),
+      source: seal ? sealPayload(nodeAead, seal, { bytes, pieces: source() }) : source(),
       outputPath,
       encapsulatedKey: key,
       label,
       ...(signal ? { signal } : {}),
-      onProgress: (done) => onProgress?.(done, bytes),
+      onProgress: (done) => onProgress?.(done, label.plaintextBytes),
     });
     const { root: datasetRoot } = await this.commitment(facts);
     const own = this.ownFiles(facts.datasetId);
@@ -410,9 +424,10 @@ export class TableDatasets extends HomeFolders {
     // Collect the garbage now. The next step is proving, which allocates little memory in this process.
     // V8 would therefore not start a collection by itself for a long time.
     if (bytes > LARGE_PAYLOAD_BYTES) releaseGarbage();
-    if (await holdsNotedPayload(outputPath, { key, label }, own, datasetRoot, signal)) return encrypted;
-    const expected = { datasetId: facts.datasetId, datasetRoot, asked: null };
-    const verdict = await openTable(outputPath, checked(own), { key, label }, expected, await this.#hash(), options);
+    const tableKey = { key, label, innerKey: seal?.innerKey };
+    if (await holdsNotedPayload(outputPath, tableKey, own, datasetRoot, signal)) return encrypted;
+    const expected = { datasetId: facts.datasetId, datasetRoot, asked: null, origin: seal && { owner: seal.owner, sealedFor: null } };
+    const verdict = await openTable(outputPath, checked(own), tableKey, expected, await this.#hash(), options);
     await rm(checked(own).path, { recursive: true, force: true });
     if (verdict.ok) return encrypted;
     throw new AppError('DATASET_NOT_SOUND', {
@@ -426,14 +441,13 @@ export class TableDatasets extends HomeFolders {
   async receive(
     offerId: string,
     datasetId: Hex,
-    key: Uint8Array,
-    label: FileLabel,
+    key: TableKey,
     expected: ExpectedTable & { readonly ciphertextHash: Hex },
     options: TransferOptions,
   ): Promise<PayloadVerdict> {
     const folder = this.receivedFiles(offerId);
     const ciphertext = this.ciphertextPath(datasetId);
-    const verdict = await openTable(ciphertext, checked(folder), { key, label }, expected, await this.#hash(), options);
+    const verdict = await openTable(ciphertext, checked(folder), key, expected, await this.#hash(), options);
     // A failed check is the owner's fault only if the encrypted file matches the hash on the chain.
     if (!verdict.ok && (await sha256OfFile(ciphertext)) !== expected.ciphertextHash) {
       await rm(ciphertext, { force: true });
@@ -450,16 +464,9 @@ export class TableDatasets extends HomeFolders {
   }
 
   /** Restores the owner's lost dataset folder from the encrypted file. */
-  async bringBack(
-    datasetId: Hex,
-    key: Uint8Array,
-    label: FileLabel,
-    datasetRoot: bigint,
-    options: TransferOptions,
-  ): Promise<PayloadVerdict> {
+  async bringBack(datasetId: Hex, key: TableKey, expected: ExpectedTable, options: TransferOptions): Promise<PayloadVerdict> {
     const folder = this.ownFiles(datasetId);
-    const expected = { datasetId, datasetRoot, asked: null };
-    const verdict = await openTable(this.ciphertextPath(datasetId), checked(folder), { key, label }, expected, await this.#hash(), options);
+    const verdict = await openTable(this.ciphertextPath(datasetId), checked(folder), key, expected, await this.#hash(), options);
     if (verdict.ok) {
       await renameDurably(checked(folder).path, folder.path);
     }

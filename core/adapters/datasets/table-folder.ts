@@ -12,6 +12,7 @@ import { fromHex, type Hex, isHex, toHex, utf8 } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
 import type { TableFacts, TableRoom } from '../../dataset/import/rows/filled-table.ts';
 import { columnShape, encodeManifest, type Manifest } from '../../dataset/table/payload.ts';
+import { checkedSealSchema } from '../../sharing/seal/purpose.ts';
 import { cancellable } from '../import/scratch-file.ts';
 import { writing } from '../system/atomic-file.ts';
 import { damaged, KeyedFile, randomKey } from '../system/keyed-file.ts';
@@ -35,6 +36,8 @@ const documentShape = z.object({
   original: z.object({ name: z.string(), size: z.int().min(0), sha256: z.custom<Hex>(isHex) }).nullable(),
   /** The seed of the commitment, if the table was unpacked from a payload. Null for an imported table. */
   seed: z.custom<Hex>(isHex).nullable(),
+  /** Set if the table was unpacked from a sealed payload. */
+  seal: checkedSealSchema.exactOptional(),
 });
 
 /** The description of a stored table. */

@@ -92,7 +92,7 @@ export async function change(name: string, options: ChangeOptions): Promise<void
     const addColumns = await parseColumns(call, source, options.addColumns ?? [], options);
     const hours = changesHours ? hoursOf(options, cadence.hours) : undefined;
     if (hours === null && options.zone !== undefined) throw argumentInvalid('--zone needs --hours. The zone of the periods cannot change');
-    const feed = await call('feed.change', { name, ...changes, addColumns, hours });
+    const feed = await call('feed.change', { name, ...changes, addColumns, hours, publicConditions: options.publicConditions });
 
     await report(call, feed, options);
     warn(...feed.warnings.map(english));

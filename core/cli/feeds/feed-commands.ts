@@ -78,6 +78,7 @@ export function feedCommand(): Command {
     ),
   )
     .option('--drop-range <title...>', 'promise no range for these columns')
+    .option('--public-conditions', 'for a sealed feed: agree to further conditions, which every member can see')
     .option('--zone <zone>', 'the time zone of the working hours')
     .option('--no-hours', 'remove the working hours and the days off')
     .option('--no-days-off', 'remove the days off')

@@ -33,6 +33,7 @@ export interface PromiseOptions extends HomeOptions, HoursOptions {
 export interface ChangeOptions extends PromiseOptions, Partial<Record<'price' | 'name', string>> {
   readonly addColumns?: readonly string[];
   readonly dropRange?: string[];
+  readonly publicConditions?: boolean;
   readonly terms: boolean;
 }
 

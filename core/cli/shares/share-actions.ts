@@ -28,6 +28,8 @@ interface AddOptions extends ExtrasOptions, Partial<Record<'out' | 'from' | 'unt
   readonly columns?: readonly string[];
   readonly original?: boolean;
   readonly ranges?: boolean;
+  readonly unsealed?: boolean;
+  readonly publicConditions?: boolean;
   readonly dryRun?: boolean;
 }
 
@@ -49,7 +51,10 @@ export async function add(data: string, options: AddOptions): Promise<void> {
     addResult('share add', plan);
     warn(...plan.warnings.map(english));
     print(`Columns: ${plan.columns.join(', ')}`, ...plan.becomesPublic.map(english), '');
-    if (path === undefined) return print(...dataLines(plan), 'Nothing was shared.');
+    if (path === undefined) {
+      if (plan.needsConsent !== null) warn(`${english(plan.needsConsent)} To agree, add --public-conditions.`);
+      return print(...dataLines(plan), 'Nothing was shared.');
+    }
     await warnOfAddress(options.home);
     const saved = await withExtras(call, partner, (extras) =>
       call('share.add', { ...choice, with: partner, path, ...extras }, { onProgress: printProgress }),
@@ -69,7 +74,7 @@ async function warnOfEarlier(call: Call, added: ResponseOf<'share.save'>, home: 
 }
 
 async function parseShareChoice(call: Call, data: string, options: AddOptions): Promise<ShareChoice> {
-  const { from, until, price, period, original, ranges } = options;
+  const { from, until, price, period, original, ranges, unsealed, publicConditions } = options;
   const { zone: zoneName, ...subject } = await findSharedData(call, data, options);
   const zone = Zone.named(zoneName ?? 'UTC') ?? undefined;
   return {
@@ -81,6 +86,8 @@ async function parseShareChoice(call: Call, data: string, options: AddOptions): 
     every: parseInterval(options),
     original,
     ranges,
+    unsealed,
+    publicConditions,
   };
 }
 

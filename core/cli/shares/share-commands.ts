@@ -17,6 +17,8 @@ export function shareCommand(): Command {
     .option('--from <time>', 'share no reading before this date or time (default: all that you have)')
     .option('--until <time>', 'share no reading after this date, or from this time on (default: no end)')
     .option('--price <coins>', "for the dataset or one period (default: free, or the price of the feed's other partners)")
+    .option('--unsealed', 'for an older partner or network: do not seal a free share, so the operator can read it')
+    .option('--public-conditions', 'agree that a sealed share has conditions beyond the time, which every member can see')
     .option('--columns <names...>', 'only these columns of a dataset, or these series of a source')
     .option('--original', 'for a whole dataset: add the imported file')
     .option('--ranges', 'for a dataset: promise rough ranges, which every member can then see')

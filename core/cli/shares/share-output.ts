@@ -12,17 +12,17 @@ import { coins } from '../formats.ts';
 import { print } from '../output.ts';
 import { describeTerms } from '../requests/catalogue-actions.ts';
 
-type SharedData = Pick<SharePlanView, 'kind' | 'title' | 'price' | 'periodSeconds' | 'fromMs' | 'untilMs'>;
+type SharedData = Pick<SharePlanView, 'kind' | 'title' | 'price' | 'periodSeconds' | 'fromMs' | 'untilMs' | 'readers'>;
 type Party = InvitationView['owner'];
 
-export function dataLines({ kind, title, price, periodSeconds, fromMs, untilMs }: SharedData): string[] {
+export function dataLines({ kind, title, price, periodSeconds, fromMs, untilMs, readers }: SharedData): string[] {
   const cost =
     price === '0'
       ? 'free'
       : `${coins(price)} coins${periodSeconds === null ? '' : ` for each period of ${intervalText(1000 * periodSeconds)}`}`;
   const from = fromMs === null ? '' : ` from ${describeTime(fromMs)}`;
   const until = untilMs === null ? '' : ` until before ${describeTime(untilMs)}`;
-  return [`The ${kind} ${JSON.stringify(title)}, ${cost}`, `All readings${from}${until}`];
+  return [`The ${kind} ${JSON.stringify(title)}, ${cost}`, `All readings${from}${until}`, english(readers.text)];
 }
 
 const describeParty = ({ address, name }: Party) => `${address}, ${name === null ? 'no confirmed name' : english(confirmedWords(name))}`;
@@ -78,7 +78,9 @@ export function printInvitation(view: InvitationView, home: string, step = 'shar
   const sender = view.ownerLabel === null || owner.name !== null ? '' : `${english(view.ownerLabel)}, `;
   const lines = [
     ...dataLines(view),
-    ...(code === null || state === 'ended' || view.isConfirmed || isTaken ? [] : [`Your code: ${code}`]),
+    ...(code === null || state === 'ended' || (view.isConfirmed && view.readers.level !== 'vouched') || isTaken
+      ? []
+      : [`Your code: ${code}`]),
     `Delivered: ${describeDelivered(view)}${into === null || view.delivered === 0 ? '' : `, into ${into}`}`,
     ...(subject === null || view.delivered === 0 ? [] : [`Look at it with: ${command(`view ${subject}`, home)}`]),
     ...troubleLines(view),

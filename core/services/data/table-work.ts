@@ -19,6 +19,7 @@ import { hexOfLength } from '../../sharing/enrolment.ts';
 import { deliverySchema } from '../../sharing/listings/delivery.ts';
 import { listingSchema, periodNumber } from '../../sharing/listings/listing.ts';
 import { cadenceSchema } from '../../sharing/listings/periods.ts';
+import { sealedForSchema } from '../../sharing/seal/purpose.ts';
 import type { TransferOptions } from '../../sharing/service-ports.ts';
 import { bytes, folderKeys, label } from './work-shapes.ts';
 
@@ -35,9 +36,13 @@ const periodPromise = z.object({ columns, conditions, everyReading, sampling, ca
 const expected = z.object({
   datasetId: id,
   datasetRoot: z.bigint(),
-  ciphertextHash: id,
   asked: z.object({ requirement, positions: z.array(position).max(8) }).nullable(),
+  origin: z.object({ owner: hexOfLength(20), sealedFor: sealedForSchema.nullable() }).optional(),
 });
+const key = bytes(32, 32);
+const tableKey = z.object({ key, label, innerKey: key.optional() });
+const sealing = z.object({ innerKey: key, salt: key, origin: z.string().max(1024), owner: hexOfLength(20) });
+const encryptedFacts = facts.extend({ seal: sealing.optional() });
 const choices = z.object({
   units: z.map(z.string().max(1000), z.string().max(1000)),
   fileName: z.string().max(4096).exactOptional(),
@@ -115,9 +120,9 @@ export const tableWork: { readonly [Name in TableWorkName]: TableWork<GivenTo<Na
   commitment: { takes: [facts], writes: ({ datasetId }) => datasetId },
   facts: { takes: [facts] },
   cells: { takes: [id, position] },
-  encrypt: { takes: [facts, bytes(32, 32), label], writes: ({ datasetId }) => datasetId },
-  receive: { takes: [offerIdText, hash, bytes(32, 32), label, expected], writes: (offerId) => offerId },
-  bringBack: { takes: [id, bytes(32, 32), label, z.bigint()], writes: (datasetId) => datasetId },
+  encrypt: { takes: [encryptedFacts, key, label], writes: ({ datasetId }) => datasetId },
+  receive: { takes: [offerIdText, hash, tableKey, expected.extend({ ciphertextHash: hash })], writes: (offerId) => offerId },
+  bringBack: { takes: [id, tableKey, expected], writes: (datasetId) => datasetId },
   provedReadings: { takes: [hash, hash, position, segment] },
   keepReadings: { takes: [hash, hash, position, segment, proved] },
   save: { takes: [offerIdText, path] },
@@ -151,7 +156,7 @@ export function tableFoldersOf(name: TableWorkName, given: readonly unknown[]): 
     if (shape === offerIds) return offerIds.parse(given[place]).map((offerId) => folderName.received(offerId));
     if (shape === joinedOffers) return joinedOffers.parse(given[place]).map(({ offerId }) => folderName.received(offerId));
     if (shape === paidDeliveries) return paidDeliveries.parse(given[place]).map(({ offerId }) => folderName.received(offerId));
-    if (shape === facts) return [folderName.own((given[place] as z.infer<typeof facts>).datasetId)];
+    if (shape === facts || shape === encryptedFacts) return [folderName.own((given[place] as z.infer<typeof facts>).datasetId)];
     return shape === id ? [folderName.own(given[place] as string)] : [];
   });
 }

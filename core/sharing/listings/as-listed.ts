@@ -11,7 +11,7 @@ import type { Listing } from './listing.ts';
 const provedShape = z.array(z.object({ position: z.int().min(0), title: z.string(), unit: z.string() }));
 /** For each slot of the conditions, the column that an offer names. No purchase begins unless the offer's proof has these columns. */
 export type Proved = Readonly<z.infer<typeof provedShape>>;
-export type Promised = Pick<Listing, 'conditions' | 'columns' | 'moreColumns'>;
+export type Promised = Pick<Listing, 'conditions' | 'columns' | 'moreColumns' | 'sealedData'>;
 
 /** Returns no columns if the description is malformed. */
 export function provedIn(words: string): Proved {

@@ -11,7 +11,7 @@ import { claimIn } from '../trade/preview-claim.ts';
 import { statedIn } from '../trade/terms-of-use.ts';
 import { isProvedAsListed, type Promised, provedIn } from './as-listed.ts';
 import { type DeadlinePromise, isInTime } from './deadline.ts';
-import { columnsHash } from './delivery.ts';
+import { claimedColumns, columnsHash } from './delivery.ts';
 import {
   type FeedBooks,
   type FeedOffer,
@@ -21,13 +21,15 @@ import {
   type PaidPeriod,
   type WantedRange,
 } from './feed-books.ts';
-import type { ListedFeed, Listing } from './listing.ts';
+import type { Listing } from './listing.ts';
 import { ORDER_SECONDS_MAX } from './order.ts';
 import type { PeriodSet } from './period-set.ts';
 import { periodRange } from './periods.ts';
 
 /** A subscription as the buyer's home has it. */
-export interface Subscribed extends DeadlinePromise, Pick<ListedFeed, 'columns'> {
+export interface Subscribed extends DeadlinePromise {
+  /** The hash of the columns that its offers must claim. */
+  readonly columns: Hex;
   readonly subscriptionId: Hex;
   readonly listingId: Hex;
   readonly owner: Hex;
@@ -166,7 +168,7 @@ export function refusalOf(offer: FeedOffer, standing: Standing, rules: PurchaseR
 /** Returns why a paid offer is not a delivery of the version `promised` of the subscribed listing, or null. */
 export function refusalOfPaid(offer: FeedOffer, standing: Standing, promised: Promised): Sentence | null {
   const { B1, B4 } = purchaseRules;
-  const subscribed = { ...standing.subscribed, promised, columns: columnsHash(promised.columns) };
+  const subscribed = { ...standing.subscribed, promised, columns: columnsHash(claimedColumns(promised)) };
   return refusalOf(offer, { ...standing, subscribed }, { B1, B4 });
 }
 
@@ -269,13 +271,15 @@ export function refusalOfOrdered(
   const claim = claimIn(offer.words);
   const listed = listing.preview;
   const { terms, extent } = statedIn(offer.words);
+  // A sealed offer states no extent. Its owner signs the listing inside the seal.
+  const isAsListed = listing.sealedData || (extent !== null && isSameExtent(extent, listing));
   const isAsPreviewed = claim !== 'unknown' && claim?.hash === listed?.hash && claim?.level === listed?.level;
   return (
     unless(offer.owner === owner, otherOwner) ??
     unless(offer.datasetId === listing.datasetId, say`The offer is for another dataset than the listing.`) ??
     unless(terms === listing.terms, otherTerms) ??
     unless(isAsPreviewed, say`The offer has another preview than the listing.`) ??
-    unless(extent !== null && isSameExtent(extent, listing), say`The offer states other rows or another time range than the listing.`) ??
+    unless(isAsListed, say`The offer states other rows or another time range than the listing.`) ??
     unless(isProvedAsListed(provedIn(offer.words), listing), otherColumns)
   );
 }

@@ -49,6 +49,14 @@ export function fitsInOffers(columns: readonly ListedColumn[]): boolean {
   return utf8(JSON.stringify(seriesIn(columns).map(({ unit }) => unit))).length <= UNITS_BYTES_MAX;
 }
 
+/** Returns the columns that a feed's offers claim in public. Sealed data has its titles and units only inside the seal. */
+export function claimedColumns(listing: {
+  readonly columns: readonly ListedColumn[];
+  readonly sealedData?: true;
+}): readonly ListedColumn[] {
+  return listing.sealedData ? [] : listing.columns;
+}
+
 /** Returns the claim for a period. `columns` are those of the subscriber's version of the listing. */
 export function deliveryOf(listing: Hex, period: number, { fromMs, toMs }: PeriodRange, columns: readonly ListedColumn[]): Delivery {
   const units = seriesIn(columns).map(({ unit }) => unit);

@@ -7,7 +7,8 @@ import { type InvitationExtras, invitationExtrasSchema } from '../admission.ts';
 import { hexOfLength } from '../enrolment.ts';
 
 export const INVITATION_EXTENSION = 'vouchsafe-share';
-export const INVITATION_FORMAT = 'vouchsafe-share-1';
+/** A program that knows no seals must refuse the invitation to a sealed share. */
+const formatOf = ({ sealed }: InvitedShare) => (sealed ? 'vouchsafe-share-2' : 'vouchsafe-share-1');
 export const INVITATION_LENGTH_MAX = 900_000;
 
 const moment = z.int().min(-8.64e15).max(8.64e15).nullable();
@@ -26,6 +27,7 @@ export const invitedShareSchema = z.object({
   terms: hexOfLength(32).nullable(),
   fromMs: moment,
   untilMs: moment,
+  sealed: z.literal(true).exactOptional(),
   /** Added by the partner, whose pseudonym signs for its delegate. */
   mandate: z.object({ delegate: hexOfLength(20), signature: hexOfLength(65) }).exactOptional(),
 });
@@ -33,20 +35,21 @@ export type InvitedShare = z.infer<typeof invitedShareSchema>;
 
 /** `network` is the text of the network file. Release 0.3.0 ignores the extras. */
 const invitationSchema = invitationExtrasSchema.extend({
-  format: z.literal(INVITATION_FORMAT),
+  format: z.string(),
   share: invitedShareSchema,
   network: z.string(),
 });
 export type Invitation = z.infer<typeof invitationSchema>;
 
 export function invitationText(share: InvitedShare, network: string, { invitee, from, admission }: InvitationExtras = {}): string {
-  return `${JSON.stringify({ format: INVITATION_FORMAT, invitee, from, admission, share, network }, null, 2)}\n`;
+  return `${JSON.stringify({ format: formatOf(share), invitee, from, admission, share, network }, null, 2)}\n`;
 }
 
 /** Returns null if the text is no invitation. Does not check the network file. */
 export function invitationIn(text: string): Invitation | null {
   if (text.length > INVITATION_LENGTH_MAX) return null;
-  return invitationSchema.safeParse(tryParseJson(text.trim())).data ?? null;
+  const invitation = invitationSchema.safeParse(tryParseJson(text.trim())).data;
+  return invitation !== undefined && invitation.format === formatOf(invitation.share) ? invitation : null;
 }
 
 /** @throws AppError `INVITATION_UNREADABLE` */

@@ -8,8 +8,9 @@ export function onlyAddsChart(before: Listing, next: Listing): boolean {
   return JSON.stringify({ ...before, version, sinceSeconds, preview, rows }) === JSON.stringify(next);
 }
 
-const withoutAdmission = ({ needsApproval: _, endedShares: __, partners: ___, ...listing }: Listing) => listing;
-const admissionOf = ({ needsApproval, endedShares, partners }: Listing) => JSON.stringify([needsApproval, endedShares?.length, partners]);
+const withoutAdmission = ({ needsApproval: _, endedShares: __, partners: ___, vouched: ____, ...listing }: Listing) => listing;
+const admissionOf = ({ needsApproval, endedShares, partners, vouched }: Listing) =>
+  JSON.stringify([needsApproval, endedShares?.length, partners, vouched]);
 
 /** O6: whether a request for `before` is still good after the later version `next`. */
 export function keepsVersion(before: Listing, next: Listing): boolean {

@@ -61,6 +61,10 @@ export const listingSchema = z
     endedShares: z.array(hexOfLength(8)).max(SHARES_MAX).exactOptional(),
     /** The `partnerTag` of each running share's confirmed partner. It informs the partner, and admits nobody. */
     partners: z.array(hexOfLength(8)).max(SHARES_MAX).exactOptional(),
+    /** The data of these shares is sealed (docs/spec/sealed-shares.md). All versions of a listing agree in this. */
+    sealedData: z.literal(true).exactOptional(),
+    /** The tags of those partners of a sealed listing, also ended ones, who were confirmed only by name. */
+    vouched: z.array(hexOfLength(8)).max(SHARES_MAX).exactOptional(),
     everyReading: z.boolean(),
     conditions: requirementWords(text),
     /** Set if a feed promises a coverage, in percent. It explains the counts in `conditions`, with one interval for each series. */
@@ -86,6 +90,7 @@ export const listingSchema = z
       .nullable(),
   })
   .refine(({ datasetId, feed, moreColumns }) => (feed === null ? datasetId !== null : datasetId === null && moreColumns === 0))
+  .refine(({ sealedData, partnersOnly, admits, price }) => !sealedData || (partnersOnly && admits === 'link' && price === '0'))
   // A buyer sees `columns`, but deliveries are checked against the hash. The hash leaves out time columns, so only the first may be one.
   .refine(
     ({ feed, columns }) =>
@@ -140,7 +145,9 @@ export function secretOf({ privateKey }: ChainAccount, listingId: Hex, partnersO
   return toHex(derived(privateKey, partnersOnly ? 'partner-secret' : 'secret', listingId));
 }
 
-type Sealed = 'listing' | 'listing-preview';
+/** The box of a listing with sealed data has its own purpose. An older program cannot open it, and so cannot ignore the seal. */
+type Sealed = 'listing' | 'sealed-listing' | 'listing-preview';
+const purposeOf = ({ sealedData }: Listing) => (sealedData ? 'sealed-listing' : 'listing');
 
 /** Without a secret, every member can derive the key. */
 const keyOf = ({ listingId, secret }: ListingName) => messageKeyFrom(derived(fromHex(secret ?? listingId), 'key'));
@@ -170,7 +177,7 @@ export async function signListing(
   const sealed = listing.admits === 'link';
   const json = JSON.stringify(listing);
   const secret = secretOf(account, listingId, listing.partnersOnly);
-  const words = sealed ? toHex(await sealForLink(random, { listingId, secret }, 'listing', json)) : json;
+  const words = sealed ? toHex(await sealForLink(random, { listingId, secret }, purposeOf(listing), json)) : json;
   const content = { listingId, version, sealed, ended, words };
   const signature = new SigningKey(toHex(account.privateKey)).sign(digestOf(place, content)).serialized as Hex;
   return { ...content, owner: account.address, salt, signature };
@@ -198,11 +205,19 @@ function digestOf(place: CataloguePlace, content: Omit<SignedListing, 'owner' | 
 /** Returns what a signed listing says. Returns null if it is invalid, or if `secret` does not open it. Does not check the signature. */
 export async function openListing(signed: SignedListing, secret: Hex | null): Promise<Listing | null> {
   const { listingId, version, sealed, ended, words } = signed;
-  if (sealed && (secret === null || !/^0x([0-9a-f]{2})+$/.test(words))) return null;
-  const json = sealed ? await openWithLink({ listingId, secret }, 'listing', fromHex(words as Hex)) : words;
-  const listing = json === null ? null : listingIn(json);
+  const listing = sealed ? await listingInBox({ listingId, secret }, words) : listingIn(words);
   const isSame = listing?.listingId === listingId && listing.version === version && listing.ended === ended;
   return isSame && (listing.admits === 'link') === sealed ? listing : null;
+}
+
+async function listingInBox(name: ListingName, box: string): Promise<Listing | null> {
+  if (name.secret === null || !/^0x([0-9a-f]{2})+$/.test(box)) return null;
+  for (const purpose of ['sealed-listing', 'listing'] as const) {
+    const json = await openWithLink(name, purpose, fromHex(box as Hex));
+    const listing = json === null ? null : listingIn(json);
+    if (listing !== null && purposeOf(listing) === purpose) return listing;
+  }
+  return null;
 }
 
 /** Parses a listing's JSON. Returns null if it is invalid or too long. */

@@ -12,7 +12,13 @@ import { derived, type Listing, periodNumber } from './listing.ts';
 /** A request for a listing lasts at most this long, counted from its block (O7). A buyer leaves a margin for the clocks. */
 export const ORDER_SECONDS_MAX = 30 * 86_400;
 
-const claimSchema = z.object({ id: hexOfLength(8), mac: hexOfLength(32), mandate: hexOfLength(65).exactOptional() });
+const claimSchema = z.object({
+  id: hexOfLength(8),
+  mac: hexOfLength(32),
+  mandate: hexOfLength(65).exactOptional(),
+  /** Only for a sealed share: the key for the inner keys, and the buyer's signature of it. */
+  seal: z.object({ key: hexOfLength(32), signature: hexOfLength(65) }).exactOptional(),
+});
 /** Shows that a buyer has the invitation to a share (share-rules.ts). */
 export type ShareClaim = z.infer<typeof claimSchema>;
 

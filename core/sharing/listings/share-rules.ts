@@ -1,4 +1,4 @@
-/** The rules S1 to S6, by which only the confirmed partner of a share gets offers (docs/spec/shares.md). */
+/** The rules S1 to S6 and S8, by which only the confirmed partner of a share gets offers (docs/spec/shares.md). */
 import { SigningKey } from 'ethers/crypto';
 import { hashMessage } from 'ethers/hash';
 import { computeAddress } from 'ethers/transaction';
@@ -6,7 +6,9 @@ import { z } from 'zod';
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
 import type { ChainAccount } from '../../crypto/key-derivation.ts';
 import { hexOfLength } from '../enrolment.ts';
+import { partnerKeyOf } from '../seal/keys.ts';
 import { inGroups } from '../signer-code.ts';
+import { isDigestSignedBy } from '../trade/messages.ts';
 import { derived, type Listing } from './listing.ts';
 import type { ShareClaim } from './order.ts';
 import { type Cadence, periodAt } from './periods.ts';
@@ -21,8 +23,8 @@ export const shareSchema = z.strictObject({
   /** `fromMs` is included, and `untilMs` is not. */
   fromMs: z.int().nullable(),
   untilMs: z.int().nullable(),
-  /** A restore gives the home another epoch. */
-  confirmed: z.strictObject({ partner: hexOfLength(20), epoch: z.string() }).nullable(),
+  /** A restore gives the home another epoch. `isVouched` marks the partner of a sealed share who was confirmed only by name. */
+  confirmed: z.strictObject({ partner: hexOfLength(20), epoch: z.string(), isVouched: z.literal(true).exactOptional() }).nullable(),
 });
 export type Share = z.infer<typeof shareSchema>;
 export type Bounds = Pick<Share, 'fromMs' | 'untilMs'>;
@@ -82,6 +84,19 @@ export function claimantOf(key: Hex, buyer: Hex, { mac, mandate }: ShareClaim): 
   return mac === claimMac(key, buyer, claimant) ? claimant : null;
 }
 
+const partnerKeyDigest = (key: Hex, partnerKey: Hex) => hashMessage(derived(fromHex(key), 'partner-key', partnerKey));
+
+/** Signs the buyer's key for one sealed share. The chain cannot say who has sent a request, because its operator can forge it. */
+export function signPartnerKey(buyer: ChainAccount, key: Hex, listingId: Hex): NonNullable<ShareClaim['seal']> {
+  const partnerKey = toHex(partnerKeyOf(buyer, listingId).publicKey);
+  return { key: partnerKey, signature: new SigningKey(toHex(buyer.privateKey)).sign(partnerKeyDigest(key, partnerKey)).serialized as Hex };
+}
+
+/** S8: whether the buyer has signed the claim's key for this share. */
+export function hasSignedKey(key: Hex, buyer: Hex, { seal }: ShareClaim): boolean {
+  return seal !== undefined && isDigestSignedBy(buyer, seal.signature, partnerKeyDigest(key, seal.key));
+}
+
 type Ends = Pick<Listing, 'ended' | 'endedShares'>;
 
 export function hasShareEnded({ ended, endedShares = [] }: Ends, shareId: Hex): boolean {
@@ -93,6 +108,8 @@ export interface Claimed {
   readonly share: Share;
   readonly claimant: Hex;
   readonly version: number;
+  /** Only for a sealed share: the key that the buyer has signed. */
+  readonly partnerKey?: Hex | undefined;
 }
 
 type ShareRule = (claimed: Claimed, newest: Ends, epoch: string | null) => boolean;

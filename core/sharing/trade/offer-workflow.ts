@@ -51,6 +51,8 @@ const facts = z.strictObject({
       delivery: deliverySchema.exactOptional(),
       /** The owner has no exclusive trade. The search for overlaps would take longer with each delivery, and find no blocker. */
       skipsOverlaps: z.boolean().exactOptional(),
+      /** Only for a sealed listing: the partner's signed key, and what the request asked for when it was checked against the listing. */
+      seal: z.strictObject({ partnerKey: hexOfLength(32), requirementHash: z.string(), everyReading: z.boolean() }).exactOptional(),
     })
     .exactOptional(),
 });

@@ -9,9 +9,11 @@ export const PREVIEW_RULE = 'preview:1';
 export const LISTING_RULE = 'listing:1';
 /** A storage node keeps confirmed names. */
 export const NAME_RULE = 'name:1';
+/** A judge pays an unconfirmed sealed sale without fetching it. */
+export const SEALED_RULE = 'sealed:1';
 
 export const rulesSchema = z.object({ version: z.literal(tradeMessagesVersion), rules: z.array(z.string().max(100)).max(1000) });
 type Rules = z.infer<typeof rulesSchema>;
 
 export const nodeRules: Rules = { version: tradeMessagesVersion, rules: [PREVIEW_RULE, LISTING_RULE, NAME_RULE] };
-export const judgeRules: Rules = { version: tradeMessagesVersion, rules: [PREVIEW_RULE, DELIVERY_RULE] };
+export const judgeRules: Rules = { version: tradeMessagesVersion, rules: [PREVIEW_RULE, DELIVERY_RULE, SEALED_RULE] };

@@ -19,10 +19,10 @@ import { datasetIdOf } from '../../../core/proofs/identifiers.ts';
 import type { Participant } from '../../../core/services/member/home/participant.ts';
 import { periodId } from '../../../core/services/member/home/period-names.ts';
 import { periodDocument } from '../../../core/services/member/selling/feeds/records.ts';
-import { periodSalt } from '../../../core/services/member/selling/feeds/salts.ts';
 import { datasetDocument, type ReadyDataset } from '../../../core/sharing/dataset-record.ts';
 import { contextOfDataset, datasetIdentity } from '../../../core/sharing/dataset-workflow.ts';
 import { type Delivery, deliveryIn } from '../../../core/sharing/listings/delivery.ts';
+import { periodSalt } from '../../../core/sharing/listings/period-salt.ts';
 import { deletionMark } from '../../../core/sharing/trade/deletion.ts';
 import { Rewrite } from './rewrite.ts';
 

@@ -102,7 +102,9 @@ test('only the confirmed partner gets the chosen rows, without any coins', async
   expect(await plant.tries('catalogue', 'approve', link, attempts[0].address)).toMatchObject(failure('LISTING_IS_SHARED'));
   const [{ requestId }] = await eve.types('catalogue', 'orders');
   const sold = (await eve.types('catalogue', 'show', link)).datasetId;
-  expect(await plant.tries('offer', 'make', requestId, sold)).toMatchObject(failure('OFFER_FOR_SHARE'));
+  expect(await plant.tries('offer', 'make', requestId, sold)).toMatchObject(failure('DATASET_SEALED'));
+  await plant.types('dataset', 'publish', datasetId);
+  expect(await plant.tries('offer', 'make', requestId, datasetId)).toMatchObject(failure('OFFER_FOR_SHARE'));
   expect(await eve.types('request', 'offers', requestId)).toEqual([]);
 });
 

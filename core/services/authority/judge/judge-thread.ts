@@ -5,7 +5,8 @@
 
 import { parentPort, workerData } from 'node:worker_threads';
 import { temporaryFolder } from '../../../adapters/datasets/keyed-folder.ts';
-import { type ExpectedTable, openTable, type TableKey } from '../../../adapters/datasets/received-table.ts';
+import type { TableKey } from '../../../adapters/datasets/payload-file.ts';
+import { type ExpectedTable, openTable } from '../../../adapters/datasets/received-table.ts';
 import { withTable } from '../../../adapters/datasets/table-folder.ts';
 import { previewOfReceived } from '../../../adapters/datasets/table-preview.ts';
 import { loadPoseidon } from '../../../adapters/proving/poseidon.ts';

@@ -26,6 +26,7 @@ import { type Delivery, deliveryIn } from '../../../sharing/listings/delivery.ts
 import type { NetworkAuthority, NetworkProxy } from '../../../sharing/network-file.ts';
 import { holdersOf, proxiesOfAll } from '../../../sharing/network-proxies.ts';
 import { downloadTimeoutMs } from '../../../sharing/proxy-messages.ts';
+import { isSealedSale } from '../../../sharing/seal/sale.ts';
 import { identityOfDataset, type RecordPlace, readHeader } from '../../../sharing/trade/header-check.ts';
 import type { TradeOffer } from '../../../sharing/trade/market.ts';
 import type { ComparisonResponse, Judgement } from '../../../sharing/trade/messages.ts';
@@ -189,6 +190,7 @@ export class Judge {
     await requireStatedPrice(this.#options.trade, offer);
     const stored = await this.#options.verdicts.stored(offerId);
     if (stored !== undefined) return stored;
+    if (await isSealedSale(this.#options.trade, offer)) return { ok: true };
     const promised = await this.#promisedIn(offer);
     const judged = judgedOf(offer, promised);
     if (this.#passed.has(judged)) return { ok: true };

@@ -103,6 +103,11 @@ export class Membership {
     if (!this.#identity.hasShares) await this.#changeIdentity((identity) => ({ ...identity, hasShares: true }));
   }
 
+  /** Marks the home as having sealed shares, so that 0.3.0 refuses it too. Call it before the first sealed document is saved. */
+  async noteSeals(): Promise<void> {
+    if (!this.#identity.hasSeals) await this.#changeIdentity((identity) => ({ ...identity, hasSeals: true }));
+  }
+
   /** Marks the home as having an archive, so that older programs refuse it. */
   async noteArchive(): Promise<void> {
     if (!this.#identity.hasArchive) await this.#changeIdentity((identity) => ({ ...identity, hasArchive: true }));

@@ -31,6 +31,8 @@ const holderSchema = z.strictObject({
   roles: z.int(),
   /** An older program would ignore who needs approval. It cannot read an identity with this field, so it refuses the home. */
   hasShares: z.literal(true).exactOptional(),
+  /** Version 0.3.0 would sell and buy sealed data as if it had no seal, so this field makes it refuse the home. */
+  hasSeals: z.literal(true).exactOptional(),
   /** An older program would miss the archived purchases, so this field makes it refuse the home too. */
   hasArchive: z.literal(true).exactOptional(),
   /** Pseudonyms whose enrolment is final on chain. */

@@ -58,17 +58,20 @@ export function nodesKnowing(participant: TradingHome, rules: readonly string[],
   return ruleSupportOf(rules, nodes, 2 * place.market.threshold - 1);
 }
 
-/** Names the judges of a market by their companies. `isMajority` says whether those who know the rules can decide a sale. */
+/**
+ * Names the judges of a market by their companies. `isMajority` says whether those who know the rules can decide a sale.
+ * `needsUpdate` says that they could not even with the silent ones.
+ */
 export async function judgesKnowing(
   authorities: PanelClient,
   rules: readonly string[],
   market: Hex,
-): Promise<RuleSupport<string> & { readonly isMajority: boolean }> {
+): Promise<RuleSupport<string> & { readonly isMajority: boolean; readonly needsUpdate: boolean }> {
   const { network, panel } = authorities;
   const sole = soleJudgeOf(network, market);
   const judges = panel.members.filter(({ account }) => account === (sole ?? account));
   const needed = sole === null ? panel.threshold : 1;
   const clients = judges.map((judge) => [judge.name, authorities.clientOf(judge)] as const);
   const support = await ruleSupportOf(rules, clients, needed);
-  return { ...support, isMajority: support.knowing.length >= needed };
+  return { ...support, isMajority: support.knowing.length >= needed, needsUpdate: judges.length - support.outdated.length < needed };
 }

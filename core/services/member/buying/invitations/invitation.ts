@@ -13,7 +13,8 @@ import type { ChainChanges } from '../../../../sharing/chain-index.ts';
 import { entityRoles } from '../../../../sharing/chain-reader.ts';
 import { limitsOf, openOffers } from '../../../../sharing/listings/buyer-rules.ts';
 import { linkOf } from '../../../../sharing/listings/link.ts';
-import { confirmationIn, hasShareEnded, partnerCode, principalOf } from '../../../../sharing/listings/share-rules.ts';
+import { confirmationIn, hasShareEnded, partnerCode, partnerTag, principalOf } from '../../../../sharing/listings/share-rules.ts';
+import { audienceOf } from '../../../../sharing/seal/audience.ts';
 import type { CallContext } from '../../../hosting/link.ts';
 import type { Task } from '../../../scheduler/task.ts';
 import { termsView } from '../../data/terms-of-use.ts';
@@ -31,6 +32,7 @@ import {
   unknown,
 } from '../../market/shares/delivery.ts';
 import { shareError } from '../../market/shares/lookup.ts';
+import { sealedReaders, unsealedReaders } from '../../market/shares/readers.ts';
 import { enrolFirst } from '../../membership/identity/renewal.ts';
 import { confirmedNames } from '../../membership/names/directory.ts';
 import { privateLabel } from '../../membership/names/private-names.ts';
@@ -107,7 +109,7 @@ export class Invitation {
 
   async view(): Promise<InvitationView> {
     const { participant } = this.#member;
-    const { share, askedWith, savedAs, destination, isEnded } = this.record;
+    const { share, askedWith, savedAs, destination, isEnded, audience = 'unconfirmed' } = this.record;
     const { shareId, kind, title, price, fromMs, untilMs, owner } = share;
     const { offer = null, refusal = null, ...progress } = await participant.index.reading(() => this.#progress(), { orOld: true });
     const isConfirmed = this.record.isConfirmed === true || offer !== null || (progress.delivered ?? 0) > 0;
@@ -117,6 +119,7 @@ export class Invitation {
     const outcome = isEnded ? null : (progress.delivery ?? null);
     const readDelivery = () => (isRunning ? this.#delivery({ isConfirmed, offer, refusal, obstacle }, progress.price ?? price) : outcome);
     const [name = null] = await confirmedNames(participant, { addresses: [owner] });
+    const ownerLabel = await privateLabel(participant, owner);
 
     return {
       shareId,
@@ -129,7 +132,9 @@ export class Invitation {
       fromMs,
       untilMs,
       owner: { address: owner, name },
-      ownerLabel: await privateLabel(participant, owner),
+      ownerLabel,
+      sealed: share.sealed === true,
+      readers: share.sealed ? sealedReaders(audience, 'partner', ownerLabel ?? say`the owner`) : unsealedReaders(progress.price ?? price),
       terms: termsView(share.terms),
       code: askedWith && this.code,
       offerId: null,
@@ -189,7 +194,7 @@ export class Invitation {
     const { listing, owner } = await readListing(participant, linkOf(share));
     this.#readAtMs = participant.clock.nowMs();
     const isSameKind = share.kind === 'dataset' ? listing.feed === null : listing.feed?.cadence.periodSeconds === share.periodSeconds;
-    if (!listing.partnersOnly || owner !== share.owner || !isSameKind)
+    if (!listing.partnersOnly || owner !== share.owner || !isSameKind || listing.sealedData !== share.sealed)
       throw shareError(
         'INVITATION_FALSE',
         say`The invitation differs from what its owner has signed.`,
@@ -203,6 +208,8 @@ export class Invitation {
       const confirmation = confirmationIn(listing, share.key, this.#claimant);
       if (confirmation !== confirmationOf(this.record))
         await this.save({ isConfirmed: confirmation === 'own', hasOtherPartner: confirmation === 'other' });
+      const audience = audienceOf(listing, share.shareId, confirmation === 'own' ? partnerTag(share.key, this.#claimant) : null);
+      if (share.sealed && audience !== (this.record.audience ?? 'unconfirmed')) await this.save({ audience });
       return;
     }
 

@@ -130,6 +130,7 @@ export class Invitations implements Feature<'invitation.'> {
     };
 
     await this.#member.participant.membership.noteShares();
+    if (share.sealed) await this.#member.participant.membership.noteSeals();
     await saveSenderName(this.#member.participant, share.owner, readInvitation(request.invitation).from ?? '');
     const invitation = known ?? new Invitation(this.#member, this.#buying, record);
     await invitation.task.mutex(() => this.#update(invitation, record, caller));
@@ -141,7 +142,8 @@ export class Invitations implements Feature<'invitation.'> {
   async #update(invitation: Invitation, next: InvitationRecord, caller: CallContext): Promise<void> {
     const { askedWith, share, pseudonymIndex, destination } = invitation.record;
     if (askedWith === null || (await invitation.view()).state === 'stopped') return invitation.save(next);
-    const isSame = next.share.key === share.key && next.share.mandate?.signature === share.mandate?.signature;
+    const isSame =
+      next.share.key === share.key && next.share.sealed === share.sealed && next.share.mandate?.signature === share.mandate?.signature;
     if (!isSame || next.pseudonymIndex !== pseudonymIndex) throw acceptedAlready(invitation);
     const { keepDays, ...table } = next.destination;
     const isChanged = table.path !== destination.path || !isDeepStrictEqual(table.bucket, destination.bucket);

@@ -6,12 +6,14 @@ import { AppError, isAppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import { type LocalizedText, say } from '../../../../base/sentence.ts';
 import type { Guard } from '../../../../sharing/outbox.ts';
+import type { SealedFor } from '../../../../sharing/seal/purpose.ts';
 import { isServed } from '../../../../sharing/trade/market.ts';
 import { type BoughtWork, type BuyingRule, boughtDocument } from '../../../../sharing/trade/purchase-workflow.ts';
 import type { ReadingHome } from '../../home/ports.ts';
 import type { Member } from '../../work/member.ts';
 import type { Caller } from '../../work/progress.ts';
 import { loadPurchase } from '../purchases/purchases.ts';
+import { isReceivedFor } from '../purchases/sealed-purchase.ts';
 
 /** Returns a guard for signing. It calls `refusal` only once the index has every earlier transaction of the account (rule B9). */
 export function signingGuard(
@@ -73,11 +75,19 @@ async function saveUsedNonces({ participant: { index, trade, memory } }: Member,
   await memory.relyOn(await index.catchUp(), { from: offer.buyer, nonce: next - 1 });
 }
 
-/** Returns why the home lacks the checked data of a paid purchase, or null if it has the data. */
-export async function whyAbsent(participant: ReadingHome, offerId: string): Promise<LocalizedText | null> {
+export const notFromOwner = say`The data fails its check: the owner has not sealed it for this share, or it is damaged. It is not used.`;
+
+/**
+ * Returns why the home lacks the checked data of a paid purchase, or null if it has the data.
+ * A forged chain can show any earlier purchase as a delivery, so every use of sealed data checks `sealedFor` here.
+ */
+export async function whyAbsent(participant: ReadingHome, offerId: string, sealedFor: SealedFor | null): Promise<LocalizedText | null> {
   const work = await loadPurchase(participant, offerId);
-  if (hasPassedCheck(work)) return hasReceived(participant, offerId) ? null : say`The data of this purchase is deleted from this computer.`;
-  if (work?.state === 'ended') return say`The judges found the data correct, but it fails its check here.`;
+  if (hasPassedCheck(work)) {
+    if (!hasReceived(participant, offerId)) return say`The data of this purchase is deleted from this computer.`;
+    return sealedFor === null || (await isReceivedFor(participant, offerId, sealedFor)) ? null : notFromOwner;
+  }
+  if (work?.state === 'ended') return sealedFor ? notFromOwner : say`The judges found the data correct, but it fails its check here.`;
   return (await participant.index.reading(() => isStillServed(participant, offerId)))
     ? say`The data is not on this computer.`
     : say`The data is not on this computer, and the storage nodes keep it for only 30 days. A backup may still have it.`;

@@ -9,9 +9,10 @@ import { type LocalizedText, say } from '../../../../base/sentence.ts';
 import type { OrderView } from '../../../../operations/listings.ts';
 import type { IndexedOffer } from '../../../../sharing/chain-index.ts';
 import { offerReplaced, refusalOfOrdered } from '../../../../sharing/listings/buyer-rules.ts';
-import { needsApproval } from '../../../../sharing/listings/listing.ts';
+import { type Listing, needsApproval } from '../../../../sharing/listings/listing.ts';
 import { chainPrice, orderIn } from '../../../../sharing/listings/order.ts';
 import { hasPaidFor, roomForOffers } from '../../../../sharing/listings/owner-rules.ts';
+import { sealedForOf } from '../../../../sharing/seal/purpose.ts';
 import { describedHash } from '../../../../sharing/trade/messages.ts';
 import { requestDocument } from '../../../../sharing/trade/request-workflow.ts';
 import type { Task } from '../../../scheduler/task.ts';
@@ -23,7 +24,7 @@ import type { Caller } from '../../work/progress.ts';
 import { loadPurchase } from '../purchases/purchases.ts';
 import { closeRequest } from '../requests/close-request.ts';
 import { publishRequest } from '../requests/publish-request.ts';
-import { fetchPaid, hasPassedCheck, ignoreRefusal, runPurchase, signingGuard, whyAbsent } from './automatic-purchase.ts';
+import { fetchPaid, ignoreRefusal, notFromOwner, runPurchase, signingGuard, whyAbsent } from './automatic-purchase.ts';
 import { type OrderRecord, orderDocument, requestsOf } from './record.ts';
 import { draftSuccessor, hasRetiredNodes } from './successor.ts';
 
@@ -68,9 +69,10 @@ export class Order {
   /** Returns why the order waits, or why the home lacks its data. */
   async #reason(state: OrderView['state'], bought: IndexedOffer | undefined, open: IndexedOffer[]): Promise<LocalizedText | null> {
     const { participant } = this.#member;
-    if (bought?.state === 'paid') return whyAbsent(participant, String(bought.offerId));
+    const { listing } = this.record;
+    if (bought?.state === 'paid') return whyAbsent(participant, String(bought.offerId), sealedForOf(listing, null));
     if (bought?.state === 'sold')
-      return (await loadPurchase(participant, String(bought.offerId)))?.state === 'refused' ? failedCheck : null;
+      return (await loadPurchase(participant, String(bought.offerId)))?.state === 'refused' ? failedCheckOf(listing) : null;
     if (state !== 'waiting') return null;
     const refusals = open.filter(({ owner }) => owner === this.record.owner).map((offer) => refusalOfOrdered(offer, this.record));
     return refusals.find((message) => message !== null) ?? this.#whyWaiting();
@@ -154,7 +156,7 @@ export class Order {
     if (bought?.state === 'paid' && !this.#isFetched) await fetchPaid(member, String(bought.offerId), caller);
     this.#isFetched = bought?.state === 'paid';
     if (state !== before.state) changed('orders', 'received');
-    if (state === 'paid' && before.state !== 'paid' && bought && hasPassedCheck(await loadPurchase(participant, String(bought.offerId))))
+    if (state === 'paid' && before.state !== 'paid' && bought && (await this.#reason(state, bought, [])) === null)
       await this.#announce(String(bought.offerId));
 
     const isRunning = state === 'waiting' || state === 'buying';
@@ -221,4 +223,6 @@ export class Order {
 
 const boughtStates: Partial<Record<IndexedOffer['state'], OrderView['state']>> = { sold: 'buying', paid: 'paid' };
 export const awaitsApproval = say`The owner must approve you, and must be online.`;
-export const failedCheck = say`The data failed its check. The judges decide whether you get the price back.`;
+const failedCheck = say`The data failed its check. The judges decide whether you get the price back.`;
+/** No judge can check sealed data. */
+export const failedCheckOf = ({ sealedData }: Pick<Listing, 'sealedData'>) => (sealedData ? notFromOwner : failedCheck);

@@ -19,7 +19,7 @@ import { loadPurchase, unarchivedPurchases } from '../purchases/purchases.ts';
 import { saveRequestDraft } from '../requests/publish-request.ts';
 import { agreeToListing, cannotBuy, readAcceptedListing, termsFor } from './accepted-listing.ts';
 import { hasPassedCheck, isStillServed } from './automatic-purchase.ts';
-import { failedCheck, Order } from './order.ts';
+import { failedCheckOf, Order } from './order.ts';
 import { type OrderRecord, orderDocument, requestsOf } from './record.ts';
 
 /** How often an order takes a round while the user waits. */
@@ -130,8 +130,8 @@ async function draftOrder({ participant }: Member, known: KnownListing, pseudony
     );
 
   const deadline = Number(await participant.trade.timeSeconds()) + requestTimes.life;
-  const buyer = participant.keysOf(pseudonymIndex).account.address;
-  const words = orderWords(known, buyer, undefined, await claimFor(participant, listing, buyer));
+  const buyer = participant.keysOf(pseudonymIndex).account;
+  const words = orderWords(known, buyer.address, undefined, await claimFor(participant, listing, buyer));
   await agreeToListing(participant, listing);
   const { requestId } = await saveRequestDraft(participant, words, termsFor(listing, deadline), pseudonymIndex);
   return { version: 1, ...known, pseudonymIndex, requestId, deadline, isCancelled: false };
@@ -176,7 +176,7 @@ async function place(order: Order, waitSeconds: number, caller: Caller): Promise
   await task.mutex(() => order.publish(caller)).catch(giveUp);
   const attempt = async () => {
     const isOver = (await task.mutex(() => order.round(caller))) === null;
-    return isOver || (await order.view()).reason === failedCheck ? true : undefined;
+    return isOver || (await order.view()).reason === failedCheckOf(order.record.listing) ? true : undefined;
   };
   if (waitSeconds > 0)
     await poll(attempt, { ...waitingPace, forMs: 1000 * waitSeconds, signal: caller.signal }).catch(async (error: unknown) => {

@@ -29,7 +29,7 @@ export async function draftSuccessor(participant: TradingHome, record: OrderReco
   // Every copy of the home drafts the same request, so the order cannot become two.
   const salt = toHex(derived(keys.account.privateKey, 'successor', requestId));
   const { address } = keys.account;
-  const words = orderWords(record, address, undefined, await claimFor(participant, listing, address));
+  const words = orderWords(record, address, undefined, await claimFor(participant, listing, keys.account));
   const draft = draftRequest(tradeTools(participant), keys, words, termsFor(listing, deadline), salt);
   await participant.documents.save(requestDocument(draft.requestId), draft);
   return draft.requestId;

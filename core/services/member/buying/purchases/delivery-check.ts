@@ -1,7 +1,10 @@
 /** The buyer's check of a feed's delivery, and whether the judges would repeat it (docs/spec/deliveries.md). */
 
 import type { Hex } from '../../../../base/bytes.ts';
-import { DELIVERY_RULE, deliveryIn } from '../../../../sharing/listings/delivery.ts';
+import { type Sentence, say } from '../../../../base/sentence.ts';
+import { DELIVERY_RULE, deliveryIn, deliveryOf } from '../../../../sharing/listings/delivery.ts';
+import type { FeedOffer } from '../../../../sharing/listings/feed-books.ts';
+import type { Listing } from '../../../../sharing/listings/listing.ts';
 import type { LocalHome, TradingHome } from '../../home/ports.ts';
 import { judgesKnowing } from '../../market/rule-support.ts';
 
@@ -9,6 +12,17 @@ import { judgesKnowing } from '../../market/rule-support.ts';
 export async function isAsDelivered(participant: LocalHome, offerId: string, words: string): Promise<boolean> {
   const delivery = deliveryIn(words);
   return delivery === null || (await participant.tables).matchesDelivery(offerId, delivery);
+}
+
+/** B14 for a sealed delivery, whose offer claims no columns. Returns why its table lacks those of `listing`, or null. */
+export async function refusalOfSealed(
+  participant: LocalHome,
+  { offerId, delivery }: FeedOffer,
+  listing: Listing,
+): Promise<Sentence | null> {
+  if (!listing.sealedData || delivery === null) return null;
+  const listed = deliveryOf(listing.listingId, delivery.period, { fromMs: delivery.from, toMs: delivery.to }, listing.columns);
+  return (await (await participant.tables).matchesDelivery(offerId, listed)) ? null : say`The delivery has other columns than the feed.`;
 }
 
 /** Whether the judges who check deliveries can decide a sale of this market by themselves. A judge who does not answer does not count. */

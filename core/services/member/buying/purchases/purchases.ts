@@ -12,6 +12,7 @@ import { FALSE_PREVIEW } from '../../../../dataset/table/preview-shape.ts';
 import { type ColumnMapping, readPublishedMapping } from '../../../../proofs/conditions/column-mapping.ts';
 import type { Requirement } from '../../../../proofs/conditions/words.ts';
 import { deliveryIn, FALSE_DELIVERY } from '../../../../sharing/listings/delivery.ts';
+import { NOT_SEALED } from '../../../../sharing/seal/purpose.ts';
 import type { Offered } from '../../../../sharing/trade/as-requested.ts';
 import type { TradeOffer } from '../../../../sharing/trade/market.ts';
 import { requireFreeElsewhere } from '../../../../sharing/trade/markets.ts';
@@ -40,6 +41,7 @@ import { isAsDelivered } from './delivery-check.ts';
 import { deliveredPeriod } from './lost-payments.ts';
 import { requireOfferAsRead } from './offers-read.ts';
 import { checkNameAtPayment } from './owner-names.ts';
+import { isReceivedFor, openSeal, sealedListingOf, statedInSeal } from './sealed-purchase.ts';
 
 /** An offer as a buyer sees it. */
 export interface DescribedOffer extends TradeOffer, Stated {
@@ -125,11 +127,13 @@ export async function advanceBuying(
 
   const asked = mapping === null ? null : { requirement, positions: mapping.columns.map(({ position }) => position) };
   const described = describedHash(proved, words);
+  const sealedListing = await sealedListingOf(participant, work.requestId, request.words);
   const machine = boughtMachine(guarded(tradeTools(participant, watch, request.market), 'buy', rule && (() => rule(described))), {
     decided: { ...decided, buy: decided.buy || rule !== undefined },
     onFaultyProxy: watch.onFaultyProxy,
     requireAgreed: async ({ owner }) => {
       await requireStatedPrice(participant.trade, { offerId, requestId: work.requestId });
+      if (sealedListing !== null && (await openSeal(participant, work, sealedListing, words)) === null) throw offerNotSealed();
       await requireSameData(participant, work.offerId, watch);
       await checkNameAtPayment(participant, work.offerId, owner, requirement.named);
       await requireFreeElsewhere(participant.trade, request, work.datasetId);
@@ -145,7 +149,11 @@ export async function advanceBuying(
       const { words: sold } = await participant.trade.offerWords(offerId);
       const delivery = deliveredPeriod.safeParse(deliveryIn(sold)).data;
       const origin = { owner, requestId, datasetId, stated: statedIn(sold), ...(delivery && { delivery }) };
+      const seal = sealedListing === null ? undefined : await openSeal(participant, work, sealedListing, sold);
+      if (seal === null) return NOT_SEALED;
       const checkClaims = async () => {
+        if (seal && !(await isReceivedFor(participant, id, seal.sealedFor))) return NOT_SEALED;
+        if (seal) await saveOrigin(participant, id, { ...origin, stated: { ...origin.stated, ...(await statedInSeal(participant, id)) } });
         if (!(await isAsDelivered(participant, id, sold))) return FALSE_DELIVERY;
         if (await isAsPreviewed(participant, id, sold, watch.signal)) return null;
         await saveOrigin(participant, id, { ...origin, hasFalsePreview: true });
@@ -157,8 +165,14 @@ export async function advanceBuying(
 
       await saveOrigin(participant, id, origin);
       await provedPositions(participant, id, requirement);
-      const expected = { datasetId, datasetRoot, ciphertextHash, asked };
-      const verdict = await tables.receive(id, datasetId, key, label, expected, transferOf(participant, watch));
+      const expected = { datasetId, datasetRoot, ciphertextHash, asked, origin: seal && { owner, sealedFor: seal.sealedFor } };
+      const verdict = await tables.receive(
+        id,
+        datasetId,
+        { key, label, innerKey: seal?.innerKey },
+        expected,
+        transferOf(participant, watch),
+      );
       return verdict.ok ? checkClaims() : verdict.reason;
     },
   });
@@ -169,6 +183,14 @@ export async function advanceBuying(
     await machine.save(next);
   };
   return advance({ ...machine, save }, work, supervision(watch));
+}
+
+function offerNotSealed(): AppError {
+  return new AppError('OFFER_NOT_SEALED', {
+    what: 'This offer is not sealed for you, although its share is sealed.',
+    consequence: 'Nothing was paid.',
+    remedy: 'Do not buy this offer. Ask the owner whether it has made it.',
+  });
 }
 
 /** Refuses an offer that returns after a restore of the network with other data. The data received earlier would pass for the new. */

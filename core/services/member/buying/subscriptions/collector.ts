@@ -18,12 +18,14 @@ import type { Listing } from '../../../../sharing/listings/listing.ts';
 import { orderIn } from '../../../../sharing/listings/order.ts';
 import { PeriodSet } from '../../../../sharing/listings/period-set.ts';
 import { misfitOf, type Template } from '../../../../sharing/listings/template.ts';
+import { sealedForOf } from '../../../../sharing/seal/purpose.ts';
 import { transientErrors } from '../../../../sharing/service-ports.ts';
 import type { Task } from '../../../scheduler/task.ts';
 import { readListing } from '../../market/catalogue/read-listings.ts';
 import { type Member, progressOf } from '../../work/member.ts';
 import type { Caller } from '../../work/progress.ts';
 import { fetchPaid, whyAbsent } from '../orders/automatic-purchase.ts';
+import { refusalOfSealed } from '../purchases/delivery-check.ts';
 import { feedOffer } from './bookkeeper.ts';
 import { withTableLock, writeDeliveries } from './delivery-table.ts';
 import { type Destination, targetOf } from './destination.ts';
@@ -268,13 +270,13 @@ export class Collector implements TableWriter {
 
   /** Returns why no table may have a paid period: its data is absent, was bought against the rules, or does not fit `template`. */
   async whyLeftOut(
-    { offerId, subscriptionId }: PaidPeriod,
+    { offerId, subscriptionId, period }: PaidPeriod,
     standing: Standing,
     record: SubscriptionRecord,
     template?: Template,
   ): Promise<LocalizedText | null> {
     const { participant } = this.#member;
-    const absence = await whyAbsent(participant, offerId);
+    const absence = await whyAbsent(participant, offerId, sealedForOf(record.listing, period));
     if (absence !== null) return this.failures.get(offerId) ?? absence;
     const title = template === undefined ? null : await (await participant.tables).misfitColumn(offerId, template.columns);
     if (title !== null) return say`The delivery lacks the column "${title}" with the kind and unit of the fleet's template.`;
@@ -285,9 +287,12 @@ export class Collector implements TableWriter {
       assert(indexed !== undefined && !!order, 'a paid delivery must answer a subscription');
       return { offer: feedOffer(tables, indexed, subscriptionId), version: order.version };
     });
-    const refusalUnder = (listing: Listing) => refusalOfPaid(offer, standing, listing) ?? (template ? misfitOf(template, listing) : null);
+    const refusalUnder = async (listing: Listing) =>
+      refusalOfPaid(offer, standing, listing) ??
+      (await refusalOfSealed(participant, offer, listing)) ??
+      (template ? misfitOf(template, listing) : null);
     // Most versions differ only in price or terms. So try the current one first, which needs no call to the storage nodes.
-    const refusal = refusalUnder(record.listing);
+    const refusal = await refusalUnder(record.listing);
     if ((refusal === null && template === undefined) || version === record.listing.version) return refusal;
     const bought = await this.#readVersion(record, version);
     if (!isAppError(bought)) return refusalUnder(bought);

@@ -8,6 +8,7 @@ import { paymentsCovered, type Standing } from '../../../../sharing/listings/buy
 import type { PaidPeriod } from '../../../../sharing/listings/feed-books.ts';
 import { PeriodSet } from '../../../../sharing/listings/period-set.ts';
 import { type Cadence, periodRange } from '../../../../sharing/listings/periods.ts';
+import { sealedForOf } from '../../../../sharing/seal/purpose.ts';
 import type { Task } from '../../../scheduler/task.ts';
 import type { Member } from '../../work/member.ts';
 import { whyAbsent } from '../orders/automatic-purchase.ts';
@@ -55,7 +56,7 @@ export class DeliveryEvents {
     for (const payment of due.sort((left, right) => left.period - right.period)) {
       const files = await collector.filesOf(payment, record);
       if (files === null) continue;
-      const absence = await whyAbsent(this.#member.participant, payment.offerId);
+      const absence = await whyAbsent(this.#member.participant, payment.offerId, sealedForOf(record.listing, payment.period));
       if (absence === null) await this.#notify(record, standing.subscribed.cadence, payment, files);
       announced.add(payment.period);
       collector.written.delete(payment.period);

@@ -8,6 +8,7 @@ import { wei } from '../../../../operations/shapes.ts';
 import { documentFamily } from '../../../../sharing/documents.ts';
 import { hexOfLength } from '../../../../sharing/enrolment.ts';
 import type { Subscribed } from '../../../../sharing/listings/buyer-rules.ts';
+import { claimedColumns, columnsHash } from '../../../../sharing/listings/delivery.ts';
 import { periodNumber } from '../../../../sharing/listings/listing.ts';
 import { chainPrice } from '../../../../sharing/listings/order.ts';
 import { acceptedShape } from '../orders/record.ts';
@@ -57,7 +58,7 @@ export function subscribedIn({ subscriptionId, listing, owner, first, limits, is
     version: listing.version,
     cadence: feed.cadence,
     recordWithinSeconds: feed.recordWithinSeconds,
-    columns: feed.columns,
+    columns: listing.sealedData ? columnsHash(claimedColumns(listing)) : feed.columns,
     limits: { ...limits, budget: limits.budget === null ? null : BigInt(limits.budget) },
   };
 }

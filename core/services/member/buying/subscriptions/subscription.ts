@@ -246,7 +246,8 @@ export class Subscription {
     await renewFirst(this.#member, signal);
     await participant.membership.requireLive(pseudonymIndex, 'consumer');
 
-    const order = orderWords({ listing, secret }, address, { id, first, last: limits.last }, await claimFor(participant, listing, address));
+    const claim = await claimFor(participant, listing, this.#account);
+    const order = orderWords({ listing, secret }, address, { id, first, last: limits.last }, claim);
     const words = { ...order, limits: limitsField(participant.random, privateKey, limits) };
     const terms = termsFor(listing, nextDeadline(snapshot));
     const draft = draftRequest(tradeTools(participant), participant.keysOf(pseudonymIndex), words, terms);

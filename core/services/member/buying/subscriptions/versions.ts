@@ -78,7 +78,7 @@ export async function readRequested(
 
 /** Whether a subscription can go on under `next`. With other periods, the same readings could be paid again under other numbers. */
 export function isSuccessor(current: Listing, next: Listing): boolean {
-  if (next.version <= current.version || next.ended) return false;
+  if (next.version <= current.version || next.ended || next.sealedData !== current.sealedData) return false;
   const keepsColumns = current.columns.every(({ title, unit }, at) => next.columns[at]?.title === title && next.columns[at].unit === unit);
   const keepsPeriods = isDeepStrictEqual(next.feed?.cadence, current.feed?.cadence);
   const keepsDeadline = recordsWithin(next.feed, current.feed?.recordWithinSeconds);

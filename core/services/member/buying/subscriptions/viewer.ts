@@ -9,6 +9,7 @@ import { AppError } from '../../../../base/app-error.ts';
 import { SERIES_READ_MAX, type ViewerPeriod, type ViewerPeriods } from '../../../../operations/viewer.ts';
 import { paymentsCovered } from '../../../../sharing/listings/buyer-rules.ts';
 import type { PaidPeriod } from '../../../../sharing/listings/feed-books.ts';
+import { sealedForOf } from '../../../../sharing/seal/purpose.ts';
 import { joinPeriods, listedSeries, periodsWithin, timeOfPeriod } from '../../data/viewer/periods.ts';
 import type { ReadingHome } from '../../home/ports.ts';
 import type { Member } from '../../work/member.ts';
@@ -63,7 +64,7 @@ export function subscriptionViewer(participant: ReadingHome, { subscription: { r
 
 export function deliveredChunks(participant: ReadingHome, snapshot: Snapshot): Chunk[] {
   const { folders } = participant;
-  const { cadence, listingId, owner } = snapshot.subscribed;
+  const { cadence, listingId, owner, promised } = snapshot.subscribed;
   const delivered = snapshot.books.paidOffersOf(owner, listingId);
   const archived = [...snapshot.books.requests.keys()].flatMap((requestId) => archiveOf(participant.home).withData(requestId));
   const byPeriod = new Map(archived.map((delivery) => [delivery.period, delivery]));
@@ -77,7 +78,7 @@ export function deliveredChunks(participant: ReadingHome, snapshot: Snapshot): C
     ...timeOfPeriod(cadence, period),
     stamp: offerId,
     async *blocks(series, range) {
-      const what = await whyAbsent(participant, offerId);
+      const what = await whyAbsent(participant, offerId, sealedForOf({ ...promised, listingId }, period));
       if (what !== null)
         throw new AppError('PURCHASE_NOT_RECEIVED', { what, consequence: 'Nothing was read.', remedy: 'Choose another time.' });
       yield* periodBlocks(folders.receivedFiles(offerId), series, range);

@@ -19,12 +19,13 @@ import { promiseOf, summaryOf } from '../../../../sharing/listings/coverage.ts';
 import { type FeedOffer, FREE_WEI, type PaidPeriod } from '../../../../sharing/listings/feed-books.ts';
 import type { Listing } from '../../../../sharing/listings/listing.ts';
 import { periodAt, periodRange } from '../../../../sharing/listings/periods.ts';
+import { sealedForOf } from '../../../../sharing/seal/purpose.ts';
 import { licenceOf, statedIn } from '../../../../sharing/trade/terms-of-use.ts';
 import { viewOfError } from '../../../hosting/link.ts';
 import { rulesAndHours } from '../../market/catalogue/read-listings.ts';
 import type { Member } from '../../work/member.ts';
 import { whyAbsent } from '../orders/automatic-purchase.ts';
-import { failedCheck } from '../orders/order.ts';
+import { failedCheckOf } from '../orders/order.ts';
 import { lostPayments } from '../purchases/lost-payments.ts';
 import { subscriptionSubject } from './health.ts';
 import { monthlyCosts } from './monthly-costs.ts';
@@ -238,10 +239,15 @@ function lastPeriodBeforeStop({ subscribed, books }: Snapshot): number {
 
 type Outcome = Pick<DeliveryView, 'state' | 'reason'>;
 
-async function paidOutcome({ participant }: Member, { collector }: Subscription, paid: PaidPeriod, later: Set<string>): Promise<Outcome> {
+async function paidOutcome(
+  { participant }: Member,
+  { collector, record }: Subscription,
+  paid: PaidPeriod,
+  later: Set<string>,
+): Promise<Outcome> {
   const { offerId, subscriptionId, period } = paid;
   if (later.has(subscriptionId)) return { state: 'paid', reason: say`A later subscription has bought this period.` };
-  const absence = await whyAbsent(participant, offerId);
+  const absence = await whyAbsent(participant, offerId, sealedForOf(record.listing, period));
   const reason = absence === null ? null : (collector.failures.get(offerId) ?? absence);
   return { state: 'paid', reason: collector.gaps.get(period) ?? reason };
 }
@@ -254,7 +260,9 @@ function unpaidOutcome({ setAside, versions }: Subscription, snapshot: Snapshot,
     return { state: 'refused', reason: say`The data was faulty. You have the price back, and the owner's deposit.` };
   if (offer.state === 'no-verdict') return { state: 'refused', reason: say`Nobody checked the data in time. You have the price back.` };
   if (offer.state === 'sold')
-    return snapshot.refused.has(offer.offerId) ? { state: 'refused', reason: failedCheck } : { state: 'waiting', reason: null };
+    return snapshot.refused.has(offer.offerId)
+      ? { state: 'refused', reason: failedCheckOf(snapshot.subscribed.promised) }
+      : { state: 'waiting', reason: null };
 
   // These rules refuse an offer for good: wrong owner, version, contents or terms, a missed deadline, or a stopped subscription.
   const { B1, B15, B4, B5, B16, B13 } = purchaseRules;

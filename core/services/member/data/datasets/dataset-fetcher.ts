@@ -16,9 +16,13 @@ import { datasetIdOf } from '../../../../proofs/identifiers.ts';
 import type { ChainDataRecord } from '../../../../sharing/chain-reader.ts';
 import { datasetDocument, type ReadyDataset } from '../../../../sharing/dataset-record.ts';
 import { datasetIdentity } from '../../../../sharing/dataset-workflow.ts';
+import { periodOfSalt } from '../../../../sharing/listings/period-salt.ts';
 import { everyProxy } from '../../../../sharing/network-proxies.ts';
 import { type Keyed, notRestorable, type Restored } from '../../../../sharing/restored.ts';
+import { innerKeyOf } from '../../../../sharing/seal/keys.ts';
+import { type CheckedSeal, type SealedFor, sealPurposeSchema } from '../../../../sharing/seal/purpose.ts';
 import { isTransient } from '../../../scheduler/retry-policy.ts';
+import { newestListing, storedListings } from '../../home/listing-records.ts';
 import type { Participant } from '../../home/participant.ts';
 import { loadDeletion, newDeletion, saveDeletion } from './deletion-records.ts';
 import { deletionFinder } from './node-deletion.ts';
@@ -28,6 +32,7 @@ interface FolderDescription {
   readonly seed: Hex | null;
   readonly fileName: string;
   readonly keywords: string[];
+  readonly seal?: CheckedSeal | undefined;
 }
 
 interface FetchOptions {
@@ -38,6 +43,15 @@ interface FetchOptions {
 
 /** The background work, an operation and a feed can all fetch the same dataset at once. */
 const mutexOf = createKeyedQueue<string>();
+
+/** Returns what a record must be sealed for, by the home's own listings. A forged chain could otherwise put readings into a share. */
+async function sealedForRecord(participant: Participant, datasetId: Hex, salt: Hex): Promise<SealedFor | null> {
+  for (const listing of (await storedListings(participant)).map(newestListing).filter(({ sealedData }) => sealedData)) {
+    const period = listing.feed && periodOfSalt(listing.listingId, salt);
+    if (listing.datasetId === datasetId || period !== null) return { listingId: listing.listingId, period };
+  }
+  return null;
+}
 
 export class DatasetFetcher {
   readonly #participant: Participant;
@@ -84,7 +98,7 @@ export class DatasetFetcher {
     const belongs = sourceContext.datasetId === datasetId && BigInt(sourceContext.datasetRoot) === record.datasetRoot;
     if (key === null || !belongs) throw notRestorable(say`The recorded header cannot be decrypted with the dataset's key.`);
 
-    if (folder === undefined) await this.#fetchTable(keys, record, key, context);
+    if (folder === undefined) await this.#fetchTable(keys, record, key, context, await sealedForRecord(this.#participant, datasetId, salt));
     const found = folder ?? (await this.#describeFolder(datasetId));
     if (found?.seed == null)
       throw notRestorable(say`The import of this dataset was interrupted, so its folder lacks a secret that proofs need.`);
@@ -99,6 +113,7 @@ export class DatasetFetcher {
       owner,
       seed: found.seed,
       keywords: found.keywords,
+      ...(found.seal && { sealed: sealPurposeSchema.parse(found.seal) }),
       createdAtMs: known?.createdAtMs ?? recordedAt * 1000,
       datasetRoot: record.datasetRoot.toString(),
       payloadBytes: Number(sourceContext.plaintextLength),
@@ -111,6 +126,7 @@ export class DatasetFetcher {
       recordedInBlock: blockNumber,
       identityKey: toHex(encodeIdentityKey(engine, identityKey)),
     };
+    if (work.sealed) await this.#participant.membership.noteSeals();
     await this.#options.prepare?.(work);
     await documents.save(datasetDocument(datasetId), work);
     return { state: work.state, known: false };
@@ -120,8 +136,8 @@ export class DatasetFetcher {
   async #describeFolder(datasetId: Hex): Promise<FolderDescription | undefined> {
     const tables = await this.#participant.tables;
     if (holdsTable(tables.ownFolder(datasetId))) {
-      const { seed, original } = await tables.document(datasetId);
-      return { version: 2, seed, fileName: original?.name ?? datasetId.slice(0, 10), keywords: [] };
+      const { seed, original, seal } = await tables.document(datasetId);
+      return { version: 2, seed, fileName: original?.name ?? datasetId.slice(0, 10), keywords: [], seal };
     }
     const document = await (await (await this.#participant.version1)?.restore.files())?.description({ kind: 'own', datasetId });
     if (document === undefined) return undefined;
@@ -144,7 +160,13 @@ export class DatasetFetcher {
   }
 
   /** Downloads, unpacks and checks one of the user's own datasets, in the same way as bought data. */
-  async #fetchTable(keys: PseudonymKeys, record: ChainDataRecord, key: Uint8Array, context: Uint8Array): Promise<void> {
+  async #fetchTable(
+    keys: PseudonymKeys,
+    record: ChainDataRecord,
+    key: Uint8Array,
+    context: Uint8Array,
+    sealedFor: SealedFor | null,
+  ): Promise<void> {
     const { datasetId, owner, datasetRoot, ciphertextHash, ciphertextSize } = record;
     const tables = await this.#participant.tables;
     const { signal } = this.#options;
@@ -153,9 +175,10 @@ export class DatasetFetcher {
     await this.#fromProxies(keys, (proxy) => proxy.downloadCiphertext(file));
 
     const label = fileLabelOf(decodeSourceContext(context));
-    const verdict = await tables.bringBack(datasetId, key, label, datasetRoot, transfer);
+    const expected = { datasetId, datasetRoot, asked: null, origin: { owner: keys.account.address, sealedFor } };
+    const verdict = await tables.bringBack(datasetId, { key, label, innerKey: innerKeyOf(keys.account, datasetId) }, expected, transfer);
     if (verdict.ok) return;
-    const version1 = await (await this.#participant.version1)?.restore.files();
+    const version1 = sealedFor === null && (await (await this.#participant.version1)?.restore.files());
     if (!version1) throw notRestorable(say`The data at the storage nodes is not what was recorded: ${verbatim(verdict.reason)}.`);
     // The data is not a version 2 table, so unpack it as version 1.
     await version1.unpack({ kind: 'own', datasetId }, key, label, { datasetRoot, owner, datasetId }, transfer);

@@ -57,6 +57,16 @@ export async function requireDataset({ documents }: LocalHome, datasetId: Hex): 
   throw new AppError('DATASET_UNKNOWN', { what, consequence: 'Nothing was changed.', remedy }, { data: { id: datasetId } });
 }
 
+/** A sealed dataset is offered only for its own listing, because no other buyer or judge could open it. @throws AppError `DATASET_SEALED` */
+export function requireUnsealed({ sealed, name }: DatasetWork): void {
+  if (sealed === undefined) return;
+  throw new AppError('DATASET_SEALED', {
+    what: say`The dataset "${name}" is sealed for the partners of a share.`,
+    consequence: 'Nothing was proved, offered or sent.',
+    remedy: 'Use the dataset from which it was made, or cut a part from it.',
+  });
+}
+
 /**
  * Deletes a dataset that is not recorded on the chain. `stop` must cancel any background work on the dataset.
  * @throws AppError `DATASET_UNKNOWN`, `DATASET_ON_CHAIN`

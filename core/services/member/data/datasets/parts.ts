@@ -15,7 +15,9 @@ import { type ColumnOutliers, outliersInPart, outliersInRows } from '../../../..
 import { DATASET_NAME_LENGTH_MAX, type DatasetWork } from '../../../../sharing/dataset-record.ts';
 import type { Lineage } from '../../../../sharing/lineage.ts';
 import type { Footprint } from '../../../../sharing/trade/overlap.ts';
+import { statedOutliers } from '../../../../sharing/trade/stated-outliers.ts';
 import { transferOf, type Watch } from '../../../../sharing/watch.ts';
+import type { Participant } from '../../home/participant.ts';
 import type { LocalHome } from '../../home/ports.ts';
 import { datasetOverview } from './datasets.ts';
 import { knownParts, lineageOf } from './lineage.ts';
@@ -26,7 +28,7 @@ export interface PlannedPart {
   readonly source: DatasetWork;
   readonly cut: CutChoice;
   readonly plan: CutPlan;
-  /** Whether the part would hold exactly what its source holds. */
+  /** Whether the source can stand for the part: it holds exactly the same, and is not sealed. */
   readonly isWhole: boolean;
   readonly footprint: Footprint;
   readonly thinned: Lineage['thinned'];
@@ -59,7 +61,7 @@ export async function planPart(participant: LocalHome, source: DatasetWork, cut:
     source,
     cut,
     plan,
-    isWhole: keepsAll(plan, table) && hasOriginal === (table.original !== null),
+    isWhole: source.sealed === undefined && keepsAll(plan, table) && hasOriginal === (table.original !== null),
     footprint: { root, files, reading, hasOriginal, columns, period: hasOriginal ? from.period : period },
     thinned: plan.every === null ? from.thinned : [...from.thinned, plan.every.ms],
     outliers: outliersInPart(from.outliers ?? [], plan),
@@ -67,11 +69,16 @@ export async function planPart(participant: LocalHome, source: DatasetWork, cut:
   };
 }
 
-/** Returns the part that the same cut of the same dataset has made, if it still exists. */
-export async function existingPart(participant: LocalHome, { source, hash }: PlannedPart): Promise<DatasetWork | undefined> {
+/** Returns the unsealed part that the same cut of the same dataset has made, if it still exists. */
+export async function existingPart(participant: LocalHome, planned: PlannedPart): Promise<DatasetWork | undefined> {
+  return (await sameParts(participant, planned)).find(({ sealed }) => sealed === undefined);
+}
+
+/** Returns all parts that the same cut of the same dataset has made. Each sealed share has one of its own. */
+export async function sameParts(participant: LocalHome, { source, hash }: PlannedPart): Promise<DatasetWork[]> {
   const parts = await knownParts(participant);
   const tables = await participant.tables;
-  return (await datasetOverview(participant)).newestFirst.find(({ datasetId }) => {
+  return (await datasetOverview(participant)).newestFirst.filter(({ datasetId }) => {
     const part = parts.get(datasetId);
     return part?.sourceId === source.datasetId && part.cut === hash && existsSync(tables.ownFolder(datasetId));
   });
@@ -87,19 +94,36 @@ export function makePart(
   watch: Watch = {},
 ): Promise<{ readonly work: DatasetWork; readonly isNew: boolean }> {
   return mutexOf(participant, async () => {
-    const { source, cut, footprint, thinned, hash } = planned;
-    const work = newDataset(participant, source.pseudonymIndex, name ?? defaultPartName(planned.plan));
+    const work = newDataset(participant, planned.source.pseudonymIndex, name ?? defaultPartName(planned.plan));
     const existing = await existingPart(participant, planned);
     if (existing !== undefined) return { work: existing, isNew: false };
-
-    const { datasetId } = work;
-    const outliers = await countOutliers(participant, planned);
-    await (await participant.tables).cut(source.datasetId, datasetId, cut, footprint.hasOriginal, transferOf(participant, watch));
-    const part = { sourceId: source.datasetId, cut: hash, forOffer };
-    const lineage: Lineage = { version: 1, datasetId, ...footprint, file: null, beyond: null, thinned, part };
-    await addDataset(participant, work, outliers.length === 0 ? lineage : { ...lineage, outliers });
+    await addPart(participant, planned, work, { forOffer, outliers: await countOutliers(participant, planned) }, watch);
     return { work, isNew: true };
   });
+}
+
+/** Makes a new part for a sealed listing that does not exist yet. Works offline. */
+export async function makeSealedPart(participant: Participant, planned: PlannedPart, watch: Watch): Promise<DatasetWork> {
+  const outliers = await countOutliers(participant, planned);
+  const sealed = { listingSalt: toHex(participant.random.bytes(32)), period: null, outliers: statedOutliers(outliers, []) };
+  const work = { ...newDataset(participant, planned.source.pseudonymIndex, defaultPartName(planned.plan)), sealed };
+  await participant.membership.noteSeals();
+  await addPart(participant, planned, work, { forOffer: true, outliers }, watch);
+  return work;
+}
+
+async function addPart(
+  participant: LocalHome,
+  { source, cut, footprint, thinned, hash }: PlannedPart,
+  work: DatasetWork,
+  { forOffer, outliers }: { readonly forOffer: boolean; readonly outliers: ColumnOutliers[] },
+  watch: Watch,
+): Promise<void> {
+  const { datasetId } = work;
+  await (await participant.tables).cut(source.datasetId, datasetId, cut, footprint.hasOriginal, transferOf(participant, watch));
+  const part = { sourceId: source.datasetId, cut: hash, forOffer };
+  const lineage: Lineage = { version: 1, datasetId, ...footprint, file: null, beyond: null, thinned, part };
+  await addDataset(participant, work, outliers.length === 0 ? lineage : { ...lineage, outliers });
 }
 
 /** A plan only estimates its outliers, because counting them reads the table. */

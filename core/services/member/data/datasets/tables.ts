@@ -26,7 +26,7 @@ import { advance } from '../../../../sharing/workflow.ts';
 import type { Participant } from '../../home/participant.ts';
 import type { LocalHome, TradingHome } from '../../home/ports.ts';
 import { provingKeyOf, tradeTools } from '../../home/trade-tools.ts';
-import { requireDataset } from './datasets.ts';
+import { requireDataset, requireUnsealed } from './datasets.ts';
 import { loadDeletion } from './deletion-records.ts';
 import { lineageOfTable, saveLineage } from './lineage.ts';
 
@@ -159,6 +159,8 @@ export async function proveReadings(
   const tools = tradeTools(participant, watch, market);
   const key = provingKeyOf(tools, 'readings');
   const dataset = await requireReadyDataset(participant, datasetId);
+  // Proofs show the number of rows roughly, so a sealed dataset gets only those that its listing promises.
+  if (positions === undefined) requireUnsealed(dataset);
   const tables = await participant.tables;
   const commitment = await tables.commitment(dataset, transferOf(participant, watch));
   const hash = await loadPoseidon();

@@ -1,6 +1,7 @@
 /** Stores the invitations that a partner has accepted. Its orders and subscriptions use them to prove that they may ask for a share. */
 import { z } from 'zod';
 import type { Hex } from '../../../../base/bytes.ts';
+import type { ChainAccount } from '../../../../crypto/key-derivation.ts';
 import { destinationFields } from '../../../../operations/destination.ts';
 import { shareConsent } from '../../../../operations/shares.ts';
 import { documentFamily } from '../../../../sharing/documents.ts';
@@ -8,7 +9,8 @@ import { hexOfLength } from '../../../../sharing/enrolment.ts';
 import { invitedShareSchema } from '../../../../sharing/listings/invitation.ts';
 import type { Listing } from '../../../../sharing/listings/listing.ts';
 import type { ShareClaim } from '../../../../sharing/listings/order.ts';
-import { type Confirmation, shareClaim } from '../../../../sharing/listings/share-rules.ts';
+import { type Confirmation, shareClaim, signPartnerKey } from '../../../../sharing/listings/share-rules.ts';
+import { audiences } from '../../../../sharing/seal/audience.ts';
 import type { LocalHome } from '../../home/ports.ts';
 
 const invitationRecordSchema = z.strictObject({
@@ -29,6 +31,8 @@ const invitationRecordSchema = z.strictObject({
   isConfirmed: z.boolean().exactOptional(),
   /** Whether it named somebody else. */
   hasOtherPartner: z.boolean().exactOptional(),
+  /** Who else could read a sealed share, by that listing. */
+  audience: z.enum(audiences).exactOptional(),
 });
 export type InvitationRecord = z.infer<typeof invitationRecordSchema>;
 
@@ -51,8 +55,11 @@ export async function confirmationFor(participant: LocalHome, id: Hex): Promise<
   return record && confirmationOf(record);
 }
 
-export async function claimFor(participant: LocalHome, listing: Listing, buyer: Hex): Promise<ShareClaim | undefined> {
+export async function claimFor(participant: LocalHome, listing: Listing, buyer: ChainAccount): Promise<ShareClaim | undefined> {
   if (!listing.partnersOnly) return undefined;
   const share = (await invitationRecords(participant)).find((record) => record.share.listingId === listing.listingId)?.share;
-  return share && shareClaim(share.shareId, share.key, buyer, share.mandate?.delegate === buyer ? share.mandate.signature : undefined);
+  if (share === undefined) return undefined;
+  const { shareId, key, mandate } = share;
+  const claim = shareClaim(shareId, key, buyer.address, mandate?.delegate === buyer.address ? mandate.signature : undefined);
+  return listing.sealedData ? { ...claim, seal: signPartnerKey(buyer, key, listing.listingId) } : claim;
 }

@@ -8,6 +8,7 @@ import type { Hex } from '../../../../base/bytes.ts';
 import { say } from '../../../../base/sentence.ts';
 import { datasetIdOf } from '../../../../proofs/identifiers.ts';
 import { datasetDocument } from '../../../../sharing/dataset-record.ts';
+import { periodOfSalt } from '../../../../sharing/listings/period-salt.ts';
 import { eraseDataset, requireDataset } from '../../data/datasets/datasets.ts';
 import { loadDeletion } from '../../data/datasets/deletion-records.ts';
 import { otherDatasetIds } from '../../home/period-names.ts';
@@ -15,7 +16,6 @@ import type { Member } from '../../work/member.ts';
 import { deletePeriodDataset } from '../deletion/delete-dataset.ts';
 import { type ClosedPeriods, periodName } from './closed-periods.ts';
 import type { ClosedPeriod, StoredFeed } from './records.ts';
-import { periodOfSalt } from './salts.ts';
 
 interface AdoptionContext {
   readonly member: Member;

@@ -7,11 +7,12 @@ import type { Hex } from '../../../../base/bytes.ts';
 import { sentenceOf } from '../../../../base/sentence.ts';
 import { createQueue } from '../../../../base/task-queue.ts';
 import type { MadeTable } from '../../../../dataset/readings/table-of-readings.ts';
-import { datasetDocument } from '../../../../sharing/dataset-record.ts';
+import { type DatasetWork, datasetDocument } from '../../../../sharing/dataset-record.ts';
 import { type PeriodPromise, summaryOf } from '../../../../sharing/listings/coverage.ts';
 import { type DeadlinePromise, deadlineMs, isInTime } from '../../../../sharing/listings/deadline.ts';
-import { columnsHash, deliveryOf } from '../../../../sharing/listings/delivery.ts';
+import { claimedColumns, columnsHash, deliveryOf } from '../../../../sharing/listings/delivery.ts';
 import type { PeriodCheck } from '../../../../sharing/listings/period-check.ts';
+import { periodSalt } from '../../../../sharing/listings/period-salt.ts';
 import { periodRange } from '../../../../sharing/listings/periods.ts';
 import { whileOnline } from '../../../../sharing/while-online.ts';
 import { loadDeletion } from '../../data/datasets/deletion-records.ts';
@@ -23,15 +24,13 @@ import type { StockItem, Wanted } from '../listings/stock.ts';
 import { unendedSales } from '../offers/withdrawal.ts';
 import { PeriodDocuments } from './period-documents.ts';
 import type { ClosedPeriod, StoredFeed, Verdict } from './records.ts';
-import { periodSalt } from './salts.ts';
 
 export function periodName({ name, cadence }: StoredFeed, period: number): string {
   return `${name} ${new Date(periodRange(cadence, period).fromMs).toISOString().slice(0, 16)}Z`;
 }
 
 /** Stores a dataset that lists leave out. It has no lineage, because it is never sold exclusively. */
-export async function addFeedDataset(participant: LocalHome, feed: StoredFeed, name: string, salt: Hex, table: MadeTable): Promise<Hex> {
-  const work = newDataset(participant, feed.pseudonymIndex, name, salt);
+export async function addFeedDataset(participant: LocalHome, work: DatasetWork, table: MadeTable): Promise<Hex> {
   const tables = await participant.tables;
   await tables.writeTable(work.datasetId, table, {});
   await participant.documents.save(datasetDocument(work.datasetId), { ...work, ofFeed: true });
@@ -155,7 +154,13 @@ export class ClosedPeriods extends PeriodDocuments {
   /** Stores the table of a period as a dataset. It is not recorded yet. */
   addDataset(feed: StoredFeed, period: number, table: MadeTable): Promise<Hex> {
     const { participant } = this.#member;
-    return addFeedDataset(participant, feed, periodName(feed, period), periodSalt(feed.listingId, period, participant.random), table);
+    const work = newDataset(
+      participant,
+      feed.pseudonymIndex,
+      periodName(feed, period),
+      periodSalt(feed.listingId, period, participant.random),
+    );
+    return addFeedDataset(participant, feed.sealedData ? { ...work, sealed: { listingSalt: feed.salt, period } } : work, table);
   }
 
   /** Returns the periods to offer to a subscriber, oldest first. Each meets its version's conditions (O9) and the deadline (O11). */
@@ -187,7 +192,7 @@ export class ClosedPeriods extends PeriodDocuments {
       // A subscriber gets its periods in order, also if a later record is quicker.
       if (timing === 'pending' && this.#member.agenda.view({ kind: 'dataset', id: datasetId })?.error === null) break;
       if (timing !== 'in-time') continue;
-      items.push({ datasetId, delivery: deliveryOf(this.#listingId, period, periodRange(cadence, period), listing.columns) });
+      items.push({ datasetId, delivery: deliveryOf(this.#listingId, period, periodRange(cadence, period), claimedColumns(listing)) });
     }
     return items;
   }

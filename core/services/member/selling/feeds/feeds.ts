@@ -11,6 +11,7 @@ import { requireUpgraded } from '../../../network/upgraded.ts';
 import type { Sources } from '../../data/sources/sources.ts';
 import { saveTerms } from '../../data/terms-of-use.ts';
 import { newestListing } from '../../home/listing-records.ts';
+import { requireNoNewPublicColumns } from '../../market/shares/public-conditions.ts';
 import type { Feature } from '../../work/feature.ts';
 import type { Handlers, Member } from '../../work/member.ts';
 import type { Selling } from '../listings/listings.ts';
@@ -87,8 +88,8 @@ export class OpenFeeds implements Feature<Operation> {
   }
 
   /** Adds a feed that only shares give access to. Returns the id of its listing. */
-  async addForPartners(choice: FeedChoice, terms: Hex | null): Promise<Hex> {
-    return (await this.#mutex(() => this.#add(choice, { partnersOnly: true, terms }))).stored.listingId;
+  async addForPartners(choice: FeedChoice, terms: Hex | null, isSealed: boolean): Promise<Hex> {
+    return (await this.#mutex(() => this.#add(choice, { partnersOnly: true, terms }, isSealed))).stored.listingId;
   }
 
   begin(): void {
@@ -161,7 +162,7 @@ export class OpenFeeds implements Feature<Operation> {
     return checkRoom(await fetchLimits(participant, feed.pseudonymIndex), sizeOf(feed, rows), others);
   }
 
-  async #add(choice: FeedChoice, shared?: Pick<ListingContent, 'partnersOnly' | 'terms'>): Promise<Feed> {
+  async #add(choice: FeedChoice, shared?: Pick<ListingContent, 'partnersOnly' | 'terms'>, isSealed = false): Promise<Feed> {
     const { member, sources, selling } = this.#ports;
     const { participant } = member;
     const { name, source, pseudonymIndex, price, admits, needsApproval, description = '', keywords = [], recordWithinSeconds } = choice;
@@ -181,6 +182,7 @@ export class OpenFeeds implements Feature<Operation> {
       listingId: listingIdOf(owner, salt),
       salt,
       pseudonymIndex,
+      ...(isSealed && { sealedData: true }),
       name,
       createdAtMs: participant.clock.nowMs(),
       state: 'running',
@@ -198,6 +200,7 @@ export class OpenFeeds implements Feature<Operation> {
       checkedBlock: participant.index.status().block ?? 0,
     };
 
+    if (isSealed) await participant.membership.noteSeals();
     await participant.documents.save(feedDocument(stored.listingId), stored);
     try {
       await sources.use(source, stored.listingId, 0, columns, name);
@@ -235,6 +238,7 @@ export class OpenFeeds implements Feature<Operation> {
     if (lost !== null) throw lost;
 
     const promised = await revisedConditions(journal, revised, before, request);
+    if (before.sealedData && !request.publicConditions) requireNoNewPublicColumns(promised.conditions, before.conditions);
     const terms = request.terms === undefined ? before.terms : await saveTerms(member.participant, request.terms);
     // Offline, the version would get this computer's time, and a clock that is behind would excuse past periods.
     if (request.hours !== undefined) await member.participant.trade.timeSeconds();

@@ -9,6 +9,7 @@ import { hasDocument } from '../../../../sharing/documents.ts';
 import { columnsHash } from '../../../../sharing/listings/delivery.ts';
 import type { ListedFeed, Listing } from '../../../../sharing/listings/listing.ts';
 import { eraseDataset } from '../../data/datasets/datasets.ts';
+import { newDataset } from '../../data/datasets/tables.ts';
 import type { LocalHome } from '../../home/ports.ts';
 import type { Selling } from '../listings/listings.ts';
 import { addFeedDataset } from './closed-periods.ts';
@@ -42,7 +43,7 @@ export async function publishFeed(
   const columns = listedColumns(feed);
 
   try {
-    const datasetId = example && (await addFeedDataset(participant, feed, title, salt, example));
+    const datasetId = example && (await addFeedDataset(participant, newDataset(participant, pseudonymIndex, title, salt), example));
     await selling.publish({
       salt,
       pseudonymIndex,
@@ -57,6 +58,7 @@ export async function publishFeed(
       admits,
       needsApproval: content.needsApproval,
       ...(content.partnersOnly && { partnersOnly: true }),
+      ...(feed.sealedData && { sealedData: true }),
       everyReading,
       rows,
       period: null,

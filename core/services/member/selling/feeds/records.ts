@@ -15,6 +15,8 @@ const feedSchema = z.strictObject({
   /** The listing's id follows from it. */
   salt: hexOfLength(32),
   pseudonymIndex: z.int().min(0),
+  /** As in its listing. Each period is then sealed. */
+  sealedData: z.literal(true).exactOptional(),
   name: z.string(),
   createdAtMs: z.int(),
   state: z.enum(['running', 'paused', 'ended']),

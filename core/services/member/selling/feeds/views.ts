@@ -45,6 +45,7 @@ export async function feedView(ports: FeedPorts, feed: Feed): Promise<FeedView> 
     admits,
     needsApproval: needsApproval(own.listing),
     partnersOnly: own.listing.partnersOnly === true,
+    sealed: own.listing.sealedData === true,
     template: template?.name ?? null,
     everyReading,
     description,

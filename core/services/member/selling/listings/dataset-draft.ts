@@ -13,7 +13,7 @@ import { meetsConditions, suggestedConditions } from '../../../../sharing/listin
 import { type Listing as Entry, wordsOfListing } from '../../../../sharing/trade/catalogue.ts';
 import { LISTING_RULE } from '../../../../sharing/trade/rules.ts';
 import { outlierNotes, statedOutliers } from '../../../../sharing/trade/stated-outliers.ts';
-import { requireDataset } from '../../data/datasets/datasets.ts';
+import { requireDataset, requireUnsealed } from '../../data/datasets/datasets.ts';
 import { lineageOf } from '../../data/datasets/lineage.ts';
 import { makePart, planPart } from '../../data/datasets/parts.ts';
 import { requireVersion2Dataset, termsView } from '../../data/terms-of-use.ts';
@@ -100,7 +100,7 @@ export async function draftOfDataset(
   const problem = await requirementProblem(participant, conditions);
   if (problem !== null) throw problem;
 
-  const { pseudonymIndex, name } = await requireDataset(participant, sourceId);
+  const { pseudonymIndex, name, sealed } = await requireDataset(participant, sourceId);
   const { knowing, silent, outdated } = await nodesKnowing(participant, [LISTING_RULE]);
   if (knowing.length + silent.length < catalogueSources(participant, pseudonymIndex).quorum) {
     const what = say`These storage nodes need an update before they can keep listings: ${outdated.join(', ')}.`;
@@ -109,6 +109,8 @@ export async function draftOfDataset(
 
   const datasetId = partnersOnly ? sourceId : await soldDataset(participant, request, caller);
   if (datasetId !== sourceId) changed('datasets');
+  if (!partnersOnly) requireUnsealed(await requireDataset(participant, datasetId));
+  const seal = partnersOnly ? sealed : undefined;
   if ((await requireDataset(participant, datasetId)).state !== 'ready') await agenda.attend({ kind: 'dataset', id: datasetId }, caller);
 
   // An entry leaves out the columns that do not fit.
@@ -124,12 +126,13 @@ export async function draftOfDataset(
     admits,
     needsApproval: request.needsApproval,
     ...(partnersOnly && { partnersOnly }),
+    ...(seal && { sealedData: true }),
     conditions,
     feed: null,
     // After a restore from the recovery phrase, only the listing knows the outliers.
     outliers: statedOutliers(outliers, positions) ?? (earlier && newestListing(earlier).outliers),
     everyReading: !request.checkOnDelivery,
-    salt: earlier === undefined ? toHex(participant.random.bytes(32)) : saltOf(earlier),
+    salt: seal?.listingSalt ?? (earlier === undefined ? toHex(participant.random.bytes(32)) : saltOf(earlier)),
     sourceId: datasetId === sourceId ? undefined : sourceId,
     title: visibleText(request.title ?? name.slice(0, TITLE_LENGTH_MAX).toWellFormed()),
     description: visibleText(request.description ?? '').trim(),

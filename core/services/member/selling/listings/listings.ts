@@ -24,6 +24,7 @@ import {
   knownListing,
   type ListingDraft,
   loadListing,
+  noteInHome,
   type OwnListing,
   sendListing,
   storeApproval,
@@ -211,7 +212,7 @@ export class Selling implements Feature<'listing.'> {
       // The confirmations differ from the listing after an update, a restore or a crash.
       if (newestListing(stored).partnersOnly && !isSent(participant, await storePartners(participant, listingId)))
         stored = await sendListing(participant, listingId);
-      if (newestListing(stored).needsApproval) await participant.membership.noteShares();
+      await noteInHome(participant, newestListing(stored));
       this.#unsent.delete(listingId);
       this.#compared.add(listingId);
       return stored;

@@ -44,7 +44,16 @@ import { claimOf, ownPreview, savePreviewSent } from '../../market/previews/prev
 export interface ListingDraft
   extends Omit<
     Listing,
-    'listingId' | 'version' | 'sinceSeconds' | 'ended' | 'preview' | 'moreColumns' | 'needsApproval' | 'endedShares' | 'partners'
+    | 'listingId'
+    | 'version'
+    | 'sinceSeconds'
+    | 'ended'
+    | 'preview'
+    | 'moreColumns'
+    | 'needsApproval'
+    | 'endedShares'
+    | 'partners'
+    | 'vouched'
   > {
   /** Without this field, a new version of an unlisted listing is like the one before. */
   readonly needsApproval?: boolean | undefined;
@@ -127,11 +136,12 @@ export function storeDraft(participant: Participant, draft: ListingDraft): Promi
     const earlierClaim = preview === null ? null : (before?.preview ?? null);
     const claim = preview ? await claimOf(participant, preview.datasetId, preview.level) : earlierClaim;
     const place = { listingId, version: before?.version ?? 1, sinceSeconds: before?.sinceSeconds ?? 0, ended: false };
+    assert(before === undefined || before.sealedData || !draft.sealedData, 'a listing is sealed from its first version');
     const listing = requireValid({ moreColumns: 0, ...chosen, ...admissionOf(draft, before), ...place, preview: claim }, before);
     const isHidden = claim === null && listing.admits === 'link';
     assert(!listing.partnersOnly || isHidden, 'a listing for partners is unlisted, and has no preview');
 
-    if (listing.needsApproval) await participant.membership.noteShares();
+    await noteInHome(participant, listing);
     if (isDeepStrictEqual(listing, before)) return isDeepStrictEqual(stored, loaded) ? stored : save(participant, stored);
     if (preview && claim) {
       const text = await ownPreview(participant, preview.datasetId, preview.level);
@@ -142,22 +152,30 @@ export function storeDraft(participant: Participant, draft: ListingDraft): Promi
   });
 }
 
-/** A listing for partners stays one, and keeps its partners and its ended shares. */
+/** Makes older programs refuse a home that has this listing, if they would ignore one of its rules. */
+export async function noteInHome({ membership }: Participant, { needsApproval, sealedData }: Listing): Promise<void> {
+  if (needsApproval) await membership.noteShares();
+  if (sealedData) await membership.noteSeals();
+}
+
+/** A listing for partners stays one, and keeps its seal, its partners and its ended shares. */
 function admissionOf(
   draft: ListingDraft,
   before: Listing | undefined,
-): Pick<Listing, 'needsApproval' | 'partnersOnly' | 'endedShares' | 'partners'> {
+): Pick<Listing, 'needsApproval' | 'partnersOnly' | 'endedShares' | 'partners' | 'sealedData' | 'vouched'> {
   if (draft.partnersOnly || before?.partnersOnly) {
-    const { endedShares = [], partners } = before ?? {};
-    return { needsApproval: true, partnersOnly: true, endedShares, ...(partners && { partners }) };
+    const { endedShares = [], partners, sealedData, vouched } = before ?? {};
+    const seal = { ...(sealedData && { sealedData }), ...(vouched && { vouched }) };
+    return { needsApproval: true, partnersOnly: true, endedShares, ...(partners && { partners }), ...seal };
   }
   return draft.admits === 'link' && (draft.needsApproval ?? before?.needsApproval) ? { needsApproval: true } : {};
 }
 
 /** Tries the draft with the largest numbers and lists that a later version can have, so that version fits too. */
 function isValid(draft: Listing): boolean {
-  const ends = draft.partnersOnly && draft.feed && { endedShares: Array(SHARES_MAX).fill(`0x${'00'.repeat(8)}`) };
-  return listingIn(JSON.stringify({ ...draft, ...ends, version: VERSIONS_MAX, sinceSeconds: Number.MAX_SAFE_INTEGER })) !== null;
+  const full = Array(SHARES_MAX).fill(`0x${'00'.repeat(8)}`);
+  const lists = draft.partnersOnly && draft.feed && { endedShares: full, ...(draft.sealedData && { partners: full, vouched: full }) };
+  return listingIn(JSON.stringify({ ...draft, ...lists, version: VERSIONS_MAX, sinceSeconds: Number.MAX_SAFE_INTEGER })) !== null;
 }
 
 export function invalidListing(what: Sentence, remedy = say`Correct it and try again.`): AppError {
@@ -167,6 +185,8 @@ export function invalidListing(what: Sentence, remedy = say`Correct it and try a
 function requireValid(draft: Listing, before: Listing | undefined): Listing {
   if (before?.ended || (before?.version ?? 0) >= VERSIONS_MAX - 1)
     throw invalidListing(say`This listing has ended, or has too many versions.`, say`Make a new listing.`);
+  if (draft.sealedData && draft.price !== '0')
+    throw invalidListing(say`Sealed shares are free, because no judge can check them.`, say`Share the data again with a price.`);
   const listing = isValid(draft) ? listingIn(JSON.stringify(draft)) : null;
   if (listing === null)
     throw invalidListing(
@@ -230,17 +250,31 @@ export function storeShare(participant: LocalHome, listingId: Hex, share: Share)
   });
 }
 
+/** Returns the newest version with the tags of the partners whom this home has confirmed. */
+export function withPartners({ keysOf }: LocalHome, stored: StoredListing): Listing {
+  const listing = newestListing(stored);
+  const { account } = keysOf(stored.pseudonymIndex);
+  const partners: Hex[] = [];
+  // A home from a backup lacks the later shares, whose partners may have read the feed.
+  const vouched = new Set(listing.vouched);
+  for (const { shareId, confirmed } of stored.shares ?? []) {
+    if (confirmed === null) continue;
+    const tag = partnerTag(shareKey(account, listing.listingId, shareId), confirmed.partner);
+    if (!hasShareEnded(listing, shareId)) partners.push(tag);
+    if (confirmed.isVouched) vouched.add(tag);
+    else vouched.delete(tag);
+  }
+  return { ...listing, partners: partners.toSorted(), ...(listing.sealedData && { vouched: [...vouched].toSorted() }) };
+}
+
 /** Stores a version that shows the partners their confirmation. A listing without room for it stays as it is. */
 export function storePartners(participant: TradingHome, listingId: Hex): Promise<StoredListing> {
   return change(participant, listingId, async (stored) => {
     const listing = newestListing(stored);
-    const { account } = participant.keysOf(stored.pseudonymIndex);
-    const tags = (stored.shares ?? []).flatMap(({ shareId, confirmed }) =>
-      confirmed === null || hasShareEnded(listing, shareId) ? [] : partnerTag(shareKey(account, listingId, shareId), confirmed.partner),
-    );
-    const next = { ...listing, partners: tags.toSorted() };
+    const next = withPartners(participant, stored);
     const hasRoom = listing.version < VERSIONS_MAX - 1 && isValid(next);
-    if (listing.ended || !hasRoom || isDeepStrictEqual(next.partners, listing.partners ?? [])) return stored;
+    const isSame = (field: 'partners' | 'vouched') => isDeepStrictEqual(next[field] ?? [], listing[field] ?? []);
+    if (listing.ended || !hasRoom || (isSame('partners') && isSame('vouched'))) return stored;
     return withVersion(participant, stored, saltOf(stored), next);
   });
 }
@@ -263,7 +297,8 @@ function withEndedShares(listing: Listing, shareIds: readonly Hex[]): Listing {
 /** Applies the strictest admission of all `versions`, so a merge admits nobody whom one of them excludes. */
 function withStrictest(listing: Listing, ...versions: readonly Listing[]): Listing {
   const ended = versions.flatMap(({ endedShares = [] }) => endedShares);
-  if (listing.partnersOnly) return withEndedShares(listing, ended);
+  const vouched = [...new Set(versions.flatMap((version) => version.vouched ?? []))].slice(0, SHARES_MAX);
+  if (listing.partnersOnly) return withEndedShares({ ...listing, ...(vouched.length > 0 && { vouched }) }, ended);
   return listing.admits === 'link' && versions.some(({ needsApproval }) => needsApproval) ? { ...listing, needsApproval: true } : listing;
 }
 
@@ -382,7 +417,7 @@ export async function restoreListings(participant: Participant): Promise<void> {
       if (newest.owner !== address || (await loadListing(participant, newest.listingId)) !== undefined) continue;
       const versions = await versionsUpTo(participant, pseudonymIndex, newest, 1);
       const sent = { version: newest.version, market: tradeTools(participant).place.market.address };
-      if (versions.at(-1)?.listing.needsApproval) await participant.membership.noteShares();
+      for (const { listing } of versions.slice(-1)) await noteInHome(participant, listing);
       if (versions.at(-1)?.signed === newest) await save(participant, { version: 1, pseudonymIndex, versions, sent, buyers: {} });
     }
 }

@@ -11,6 +11,7 @@ import {
   brokenShareRule,
   type Claimed,
   claimantOf,
+  hasSignedKey,
   type Share,
   sharedPeriods,
   shareKey,
@@ -58,14 +59,18 @@ interface Ordered {
 /** Each round looks at the same requests, and recovering a signer is slow. */
 const claimants = new WeakMap<ShareClaim, Hex | null>();
 
-/** Returns the share that the request claims, and its claimant. Returns undefined unless the claim is valid for this listing (S1). */
+/** Returns the share that the request claims, and its claimant. Returns undefined unless the claim is valid for this listing (S1, S8). */
 export function validClaim(participant: LocalHome, stored: StoredListing, { buyer, order }: Ordered): Claimed | undefined {
   const { share: claim, version } = order;
   const share = sharesOf(stored).find(({ shareId }) => shareId === claim?.id);
   if (claim === undefined || share === undefined) return undefined;
-  if (!claimants.has(claim)) claimants.set(claim, claimantOf(keyOfShare(participant, stored, share.shareId), buyer, claim));
+  const { sealedData } = newestListing(stored);
+  if (!claimants.has(claim)) {
+    const key = keyOfShare(participant, stored, share.shareId);
+    claimants.set(claim, sealedData && !hasSignedKey(key, buyer, claim) ? null : claimantOf(key, buyer, claim));
+  }
   const claimant = claimants.get(claim);
-  return claimant ? { share, claimant, version } : undefined;
+  return claimant ? { share, claimant, version, partnerKey: sealedData && claim.seal?.key } : undefined;
 }
 
 /** Returns the order that an offer answers, if any. Works offline. */
@@ -86,6 +91,8 @@ export async function breaksShare(participant: ReadingHome, sale: SaleWork): Pro
   const listing = newestListing(stored);
   const claimed = sale.listed && ordered && validClaim(participant, stored, ordered);
   if (claimed === undefined || brokenShareRule(claimed, listing, await loadEpoch(participant)) !== null) return true;
+  // A forged chain could put a running share's request in the place of an ended one's.
+  if (claimed.partnerKey !== sale.listed?.seal?.partnerKey) return true;
   if (listing.feed === null) return false;
   const period = sale.listed?.delivery?.period;
   if (period === undefined) return true;

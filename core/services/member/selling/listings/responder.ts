@@ -4,6 +4,7 @@
  */
 
 import { type AppError, isAppError } from '../../../../base/app-error.ts';
+import { assert } from '../../../../base/assert.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import {
   countedOffers,
@@ -24,6 +25,7 @@ import { requireVersion2Dataset } from '../../data/terms-of-use.ts';
 import { newestListing, type StoredListing } from '../../home/listing-records.ts';
 import { requirePublishedRequest } from '../../market/requests/published-requests.ts';
 import { fundShare } from '../../market/shares/coins.ts';
+import { requireSealingJudges } from '../../market/shares/sealing-judges.ts';
 import { nameDelegate } from '../../membership/names/private-names.ts';
 import type { Member } from '../../work/member.ts';
 import { draftSale, notMetError, sales } from '../offers/offers.ts';
@@ -70,6 +72,8 @@ export class Responder {
   readonly #requestRound: () => void;
   /** The recent failures, by request and period. */
   readonly #failed = new Map<string, { readonly atMs: number; readonly error: unknown }>();
+  /** The markets whose judges are known to pay sealed sales. */
+  readonly #sealingMarkets = new Set<Hex>();
 
   constructor(member: Member, book: Book, requestRound: () => void) {
     this.#member = member;
@@ -161,9 +165,10 @@ export class Responder {
     };
     const items = room === 0 ? [] : await this.#dueItems(asks, buyer, own(), room, isPaused);
     for (const item of items.length > 0 && (await this.#isLive(buyer, round.now)) ? items : []) {
+      if (asks.listing.sealedData) await this.#requireJudges(asks.request.market);
       await this.#makeRoom(round, buyer, deposit);
       if (partnersOnly && item === items[0]) await fundShare(this.#member.participant, stored, buyer.buyer, asks.listing.price);
-      await this.#offer(round, asks, item).catch((error: unknown) => {
+      await this.#offer(round, asks, buyer.claimed, item).catch((error: unknown) => {
         if (!isAppError(error) || error.code === 'CHAIN_UNREACHABLE') throw error;
         this.#failed.set(nameOf(item.delivery?.period ?? null), { atMs: this.#member.participant.clock.nowMs(), error });
         errors.push(error);
@@ -228,11 +233,27 @@ export class Responder {
     return entities.every((entity) => entity !== null && !entity.revoked && entity.expiry >= now);
   }
 
-  async #offer(round: Round, { request, listing }: NonNullable<Buyer['asks']>, { datasetId, delivery }: StockItem): Promise<void> {
+  /** An older judge would find a sealed sale at fault. */
+  async #requireJudges(market: Hex): Promise<void> {
+    if (this.#sealingMarkets.has(market)) return;
+    await requireSealingJudges(this.#member.participant, market, 'now');
+    this.#sealingMarkets.add(market);
+  }
+
+  async #offer(
+    round: Round,
+    asks: NonNullable<Buyer['asks']>,
+    claimed: Buyer['claimed'],
+    { datasetId, delivery }: StockItem,
+  ): Promise<void> {
+    const { request, listing } = asks;
     const { participant, agenda } = this.#member;
     const { listingId, terms } = listing;
     const { requestId, buyer } = request;
-    const listed = { listingId, terms, ...(delivery && { delivery, skipsOverlaps: !round.book.hasExclusive }) };
+    const partnerKey = claimed?.partnerKey;
+    const seal = partnerKey && { partnerKey, requirementHash: String(request.requirementHash), everyReading: listing.everyReading };
+    assert((seal !== undefined) === (listing.sealedData === true), 'the admitted partner of a sealed share has signed a key');
+    const listed = { listingId, terms, ...(delivery && { delivery, skipsOverlaps: !round.book.hasExclusive }), ...(seal && { seal }) };
     await requireVersion2Dataset(participant, datasetId);
     const columns = promisedColumns(listing, (await (await participant.tables).document(datasetId)).columns);
     if (columns === null) throw notMetError();

@@ -41,10 +41,10 @@ export function offerHandlers(member: Member) {
     },
     'offer.dryRun': async ({ requestId, datasetId, columns, part }, caller) => {
       requireUpgraded(participant);
-      const { requirement } = await requirePublishedRequest(participant, requestId as Hex);
+      const published = await requirePublishedRequest(participant, requestId as Hex);
       const table = await tableOfDataset(participant, datasetId as Hex, watchFor(caller, 'check'));
-      const trial = await tryRequest(participant, requestId as Hex, table.datasetId, columns ?? undefined, part);
-      return { ...trialView(trial.slots, trial.columns), words: requirement };
+      const trial = await tryRequest(participant, published, table.datasetId, columns ?? undefined, part);
+      return { ...trialView(trial.slots, trial.columns), words: published.requirement };
     },
     'offer.contents': (query) => {
       requireUpgraded(participant);

@@ -66,14 +66,16 @@ export class Matcher {
   /**
    * Lists the datasets, the recorded ones first and then by name. Returns the same array until one of them changes.
    * Skips datasets whose files are missing, and version 1 datasets that were recorded again as version 2.
-   * Also skips the parts that were made for offers, because their sources stand for them.
+   * Also skips the parts that were made for offers, because their sources stand for them, and sealed datasets.
    */
   async candidates(): Promise<readonly Candidate[]> {
     const works = await datasets(this.#participant);
     const parts = await knownParts(this.#participant);
     const ids = new Set(parts.size === 0 ? [] : works.map(({ datasetId }) => datasetId));
     const isSkipped = (datasetId: Hex, part = parts.get(datasetId)) => part?.forOffer === true && ids.has(part.sourceId);
-    const unread = works.filter(({ datasetId, archived }) => !archived && !this.#indexes.has(datasetId) && !isSkipped(datasetId));
+    const unread = works.filter(
+      ({ datasetId, archived, sealed }) => !archived && !sealed && !this.#indexes.has(datasetId) && !isSkipped(datasetId),
+    );
     const reasons = await mapConcurrently(unread, READS_AT_ONCE, (work) => this.#read(work));
     const left = unread.flatMap(({ datasetId }, at) => (reasons[at] ? [[datasetId, reasons[at]] as const] : []));
 

@@ -63,6 +63,7 @@ export async function partForOffer(
 ): Promise<{ readonly work: DatasetWork; readonly positions: readonly number[] }> {
   const { planned, existing, positions } = await offeredData(participant, requestId, source, choices);
   const offered = { datasetId: existing?.datasetId ?? null, footprint: planned.footprint };
-  if (existing?.state !== 'ready') await requireOfferable(participant, requestId, source, choices, offered);
+  if (existing?.state !== 'ready')
+    await requireOfferable(participant, await requirePublishedRequest(participant, requestId), source, choices, offered);
   return { work: existing ?? (await makePart(participant, planned, { forOffer: true }, watch)).work, positions };
 }

@@ -18,6 +18,7 @@ import { isMet, type TriedSlot, tryColumns } from '../../../../proofs/conditions
 import type { ProvedStatement } from '../../../../proofs/proof.ts';
 import { requireCurrentJudges } from '../../../../sharing/authorities/split.ts';
 import type { DatasetWork } from '../../../../sharing/dataset-record.ts';
+import type { TradeRequest } from '../../../../sharing/trade/market.ts';
 import { type SaleWork, saleDocument, saleMachine } from '../../../../sharing/trade/offer-workflow.ts';
 import { statedOutliers } from '../../../../sharing/trade/stated-outliers.ts';
 import { statedPrice } from '../../../../sharing/trade/stated-price.ts';
@@ -34,10 +35,11 @@ import type { Participant } from '../../home/participant.ts';
 import type { LocalHome, ReadingHome, TradingHome } from '../../home/ports.ts';
 import { provingKeyOf, tradeTools } from '../../home/trade-tools.ts';
 import { claimOf, isDraftUsable, leavePreview, requirePreviewNodes } from '../../market/previews/previews.ts';
-import { requirePublishedRequest } from '../../market/requests/published-requests.ts';
+import { type KnownRequest, requirePublishedRequest } from '../../market/requests/published-requests.ts';
 import { requireOwnName } from '../../membership/names/demands.ts';
 import { guardedOutbox, requireFree } from './exclusive-offers.ts';
 import { askedFacts, readKnownColumns } from './requested-part.ts';
+import { describeSealedOffer, requireSealKept } from './sealed-offers.ts';
 
 /** The result of checking a dataset against a requirement. */
 export interface Trial {
@@ -54,12 +56,11 @@ export interface Trial {
  */
 export async function tryRequest(
   participant: ReadingHome,
-  requestId: Hex,
+  { requirement }: KnownRequest,
   datasetId: Hex,
   chosen?: readonly (number | null)[],
   part?: PartChoice,
 ): Promise<Trial> {
-  const { requirement } = await requirePublishedRequest(participant, requestId);
   const dataset = await requireDataset(participant, datasetId);
   const { columns } = await (await participant.tables).document(datasetId);
   const positions = chosen ?? columnsAsked(requirement, columns);
@@ -89,20 +90,20 @@ export interface OfferChoices {
  */
 export async function requireOfferable(
   participant: Participant,
-  requestId: Hex,
+  published: KnownRequest,
   { datasetId, owner, pseudonymIndex }: DatasetWork,
   choices: OfferChoices & { readonly part?: PartChoice | undefined },
   offered: Parameters<typeof requireFree>[2],
 ): Promise<number[]> {
   const { columns, part, acceptUnits = false, acceptOverlap = false, breaksExclusive } = choices;
-  const { request, requirement } = await requirePublishedRequest(participant, requestId);
+  const { request, requirement } = published;
   requireCurrentJudges(participant.network, request.market);
   // An order has chosen its owner, and must not put an error on that owner's listing.
   if (requirement.named && choices.listed === undefined) await requireOwnName(participant, owner);
 
   // Offline, the checks of the enrolment and of exclusive trades are skipped. Both are repeated when the offer is sent.
   await whileOnline(() => participant.membership.requireLive(pseudonymIndex, 'owner'), undefined);
-  const { slots } = await tryRequest(participant, requestId, datasetId, columns, part);
+  const { slots } = await tryRequest(participant, published, datasetId, columns, part);
   if (!isMet(slots, acceptUnits)) throw notMetError(slots.find(({ doubt }) => doubt !== null && !acceptUnits)?.doubt);
   if (!breaksExclusive && !choices.listed?.skipsOverlaps)
     await whileOnline(() => requireFree(participant, request, offered, acceptOverlap), undefined);
@@ -138,9 +139,11 @@ export async function draftSale(participant: Participant, requestId: Hex, datase
     return confirmed;
   }
 
-  const { requirement } = await requirePublishedRequest(participant, requestId);
+  const published = await requirePublishedRequest(participant, requestId);
+  const { request, requirement } = published;
+  requireSealKept(dataset, request, listed);
   const footprint = await lineageOf(participant, datasetId);
-  const positions = await requireOfferable(participant, requestId, dataset, choices, { datasetId, footprint });
+  const positions = await requireOfferable(participant, published, dataset, choices, { datasetId, footprint });
   // A proof compares texts by their short hashes. After a collision, the proof would be valid, but the judge would blame the owner.
   if (await (await participant.tables).hasTextOfSameNumber(datasetId, requirement, positions))
     throw new AppError('OFFER_NOT_MET', {
@@ -186,17 +189,22 @@ export async function advanceSale(participant: TradingHome, offerId: string, wat
   const work = await requireSale(participant, offerId);
   const dataset = await requireReadyDataset(participant, work.datasetId);
   const tables = await participant.tables;
-  const { request } = await requirePublishedRequest(participant, work.requestId);
+  const published = await requirePublishedRequest(participant, work.requestId);
+  const { request } = published;
   const tools = tradeTools(participant, watch, request.market);
   const guarded = work.listed?.skipsOverlaps ? tools : { ...tools, outbox: guardedOutbox(participant, tools.outbox, request, work) };
   const machine = saleMachine(guarded, {
     dataset,
     request,
     ciphertextPath: tables.ciphertextPath(work.datasetId),
-    prove: async () => proveMapping(participant, work, await tables.commitment(dataset), watch),
+    prove: async () => {
+      requireSealKept(dataset, request, work.listed);
+      return proveMapping(participant, work, published, await tables.commitment(dataset), watch);
+    },
     leaveTerms: (words) => leaveTerms(participant, work.pseudonymIndex, statedIn(words).terms),
     leavePreview: (words) => leavePreview(participant, work, request, words),
     proveReadings: async ({ positions }) => {
+      requireSealKept(dataset, request, work.listed);
       if (request.everyReading) await proveReadings(participant, work.datasetId, watch, positions, request.market);
     },
   });
@@ -234,27 +242,21 @@ export async function sendSale(
 
 async function proveMapping(
   participant: TradingHome,
-  { requestId, datasetId, offerId, positions, preview, listed }: SaleWork,
+  work: SaleWork,
+  { request, requirement }: KnownRequest,
   commitment: Commitment,
   { signal, onProgress }: Watch,
 ): Promise<{ readonly statement: ProvedStatement; readonly words: string }> {
   onProgress?.({ step: 'prove', done: 0, total: 1 });
-  const { request, requirement } = await requirePublishedRequest(participant, requestId);
+  const { datasetId, offerId, positions, listed } = work;
   const key = provingKeyOf(tradeTools(participant, {}, request.market), 'requirement');
   const { columns } = await (await participant.tables).document(datasetId);
   const hash = await loadPoseidon();
   const statement = requirementStatement(commitment, encodeSlots(requirement), positions, tradeBinding(BigInt(offerId)), hash);
 
-  const stated = {
-    ...statedPrice(request),
-    terms: listed ? listed.terms : await termsOfDataset(participant, datasetId),
-    extent: await (await participant.tables).extent(datasetId),
-    rounding: roundingOf(columns),
-    outliers: statedOutliers((await lineageOf(participant, datasetId)).outliers, positions),
-    ...(preview && { preview: await claimOf(participant, datasetId, preview) }),
-    ...(listed?.delivery && { delivery: listed.delivery }),
-  };
-  const words = describedOffer(columnMappingOf(columns, positions), stated);
+  const words = await (listed?.seal
+    ? describeSealedOffer(participant, work, request, columnMappingOf(columns, positions))
+    : describeOffer(participant, work, request, columns));
   if (words === null)
     throw new AppError('OFFER_WORDS_TOO_LONG', {
       what: 'The titles of the chosen columns are too long for the market.',
@@ -262,6 +264,19 @@ async function proveMapping(
       remedy: 'Import the file again with shorter titles.',
     });
   return { statement: await proveStatement(participant.prover, 'requirement', statement, { signal, key }), words };
+}
+
+async function describeOffer(participant: TradingHome, work: SaleWork, request: TradeRequest, columns: readonly Column[]) {
+  const { datasetId, positions, preview, listed } = work;
+  return describedOffer(columnMappingOf(columns, positions), {
+    ...statedPrice(request),
+    terms: listed ? listed.terms : await termsOfDataset(participant, datasetId),
+    extent: await (await participant.tables).extent(datasetId),
+    rounding: roundingOf(columns),
+    outliers: statedOutliers((await lineageOf(participant, datasetId)).outliers, positions),
+    ...(preview && { preview: await claimOf(participant, datasetId, preview) }),
+    ...(listed?.delivery && { delivery: listed.delivery }),
+  });
 }
 
 /** Takes back an offer that nobody bought. `resume` advances the offer's workflow. */

@@ -2,22 +2,27 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Hex } from '../../../../base/bytes.ts';
 import { type Sentence, say } from '../../../../base/sentence.ts';
-import type { ShareChoice } from '../../../../operations/shares.ts';
+import { limitsOfSealing, type ShareChoice } from '../../../../operations/shares.ts';
 import { SLOTS_MAX, TITLE_LENGTH_MAX } from '../../../../proofs/conditions/words.ts';
+import { listingIdOf } from '../../../../sharing/listings/listing.ts';
 import { leastConditions } from '../../../../sharing/listings/suggestion.ts';
+import type { Watch } from '../../../../sharing/watch.ts';
 import { requireDataset } from '../../data/datasets/datasets.ts';
-import { makePart, type PlannedPart, planPart } from '../../data/datasets/parts.ts';
+import { makePart, makeSealedPart, type PlannedPart, planPart, sameParts } from '../../data/datasets/parts.ts';
 import { requireVersion2Dataset } from '../../data/terms-of-use.ts';
 import { newestListing, type StoredListing } from '../../home/listing-records.ts';
+import type { Participant } from '../../home/participant.ts';
+import type { LocalHome } from '../../home/ports.ts';
 import { shareError } from '../../market/shares/lookup.ts';
+import { newPublicConditions, requireNoNewPublicColumns } from '../../market/shares/public-conditions.ts';
 import type { Member } from '../../work/member.ts';
 import { watchFor } from '../../work/progress.ts';
 import { draftOfDataset, runningListing } from '../listings/dataset-draft.ts';
 import type { Selling } from '../listings/listings.ts';
-import { type ListingDraft, listingsOf, storeShare } from '../listings/own-listings.ts';
+import { type ListingDraft, listingsOf, loadListing, storeShare } from '../listings/own-listings.ts';
 import { firstShareOf, sharesOf } from '../listings/partners.ts';
 import { originalOf } from '../offers/contents.ts';
-import { publicTrade, type SharePlan, seenWithInvitation } from './own-share.ts';
+import { plannedReaders, publicTrade, type SharePlan, seenWithInvitation, wantsSeal } from './own-share.ts';
 
 export async function planDatasetShare(member: Member, selling: Selling, choice: ShareChoice): Promise<SharePlan> {
   const { participant } = member;
@@ -33,12 +38,16 @@ export async function planDatasetShare(member: Member, selling: Selling, choice:
   const conditions = ranges ? undefined : leastConditions(columns);
   const title = source.name.slice(0, TITLE_LENGTH_MAX).toWellFormed();
 
+  const sealed = wantsSeal(choice);
+  const unagreed = sealed && !choice.publicConditions ? conditions : undefined;
+
   const warnings = original ? [...((await originalOf(participant, planned))?.beyond ?? [])] : [];
   if (warnings.length > 0) warnings.unshift(say`Your partner also gets the original file, which holds more than the table:`);
   if ((await runningListing(participant, sourceId)) !== undefined)
     warnings.push(say`This dataset is also on sale. Ending the share does not end that sale.`);
   return {
     view: {
+      ...plannedReaders(sealed, price),
       kind: 'dataset',
       title,
       price,
@@ -47,19 +56,21 @@ export async function planDatasetShare(member: Member, selling: Selling, choice:
       untilMs,
       columns: columns.map((column) => column.title),
       isPriceFixed: false,
-      becomesPublic: becomesPublic(planned, conditions?.slots[0]?.asks),
+      needsConsent: unagreed ? newPublicConditions(unagreed) : null,
+      becomesPublic: becomesPublic(planned, conditions?.slots[0]?.asks, sealed),
       warnings,
     },
     async add(partner, caller) {
-      const part = planned.isWhole ? undefined : await makePart(participant, planned, { forOffer: true }, watchFor(caller, 'cut'));
-      const datasetId = part?.work.datasetId ?? sourceId;
-      member.changed('datasets');
-      const request = { datasetId, title, price, conditions, keywords: [], checkOnDelivery: true };
-      const draft = await draftOfDataset(member, { ...request, admits: 'link' }, caller, { partnersOnly: true });
-
-      const same = (await listingsOf(participant, datasetId)).find((stored) => isSameShare(stored, draft, partner));
-      if (same !== undefined) return firstShareOf(newestListing(same)).shareId;
-      const { listing } = await selling.publish({ ...draft, sourceId: part && sourceId });
+      if (unagreed) requireNoNewPublicColumns(unagreed);
+      const draftOf = async (datasetId: Hex): Promise<ListingDraft> => {
+        member.changed('datasets');
+        const request = { datasetId, title, price, conditions, keywords: [], checkOnDelivery: true, admits: 'link' as const };
+        const draft = await draftOfDataset(member, request, caller, { partnersOnly: true });
+        return { ...draft, sourceId: datasetId === sourceId ? undefined : sourceId };
+      };
+      const made = await (sealed ? sealedDraft : unsealedDraft)(participant, { planned, partner, draftOf, watch: watchFor(caller, 'cut') });
+      if ('versions' in made) return firstShareOf(newestListing(made)).shareId;
+      const { listing } = await selling.publish(made);
       const share = { ...firstShareOf(listing), with: partner, createdAtMs: participant.clock.nowMs(), fromMs, untilMs };
       await storeShare(participant, listing.listingId, share);
       return share.shareId;
@@ -67,22 +78,61 @@ export async function planDatasetShare(member: Member, selling: Selling, choice:
   };
 }
 
+interface Drafting {
+  readonly planned: PlannedPart;
+  readonly partner: string;
+  /** Records a dataset, and drafts the share's listing for it. */
+  readonly draftOf: (datasetId: Hex) => Promise<ListingDraft>;
+  readonly watch: Watch;
+}
+
+/** Returns the listing of the same share if that exists, and otherwise the draft of a new one. */
+async function unsealedDraft(
+  participant: LocalHome,
+  { planned, partner, draftOf, watch }: Drafting,
+): Promise<StoredListing | ListingDraft> {
+  const { datasetId } = planned.isWhole ? planned.source : (await makePart(participant, planned, { forOffer: true }, watch)).work;
+  const draft = await draftOf(datasetId);
+  return (await listingsOf(participant, datasetId)).find((stored) => isSameShare(stored, draft, partner)) ?? draft;
+}
+
+/** Like {@link unsealedDraft}. Each sealed share has a part of its own, and one without a listing is left from an interrupted attempt. */
+async function sealedDraft(
+  participant: Participant,
+  { planned, partner, draftOf, watch }: Drafting,
+): Promise<StoredListing | ListingDraft> {
+  let unlisted: Hex | undefined;
+  for (const { datasetId, owner, sealed } of await sameParts(participant, planned)) {
+    if (sealed === undefined) continue;
+    const stored = await loadListing(participant, listingIdOf(owner, sealed.listingSalt));
+    if (stored === undefined) unlisted = datasetId;
+    else if (isRunningWith(stored, partner) && isSameShare(stored, await draftOf(datasetId), partner)) return stored;
+  }
+  return draftOf(unlisted ?? (await makeSealedPart(participant, planned, watch)).datasetId);
+}
+
+const isRunningWith = (stored: StoredListing, partner: string) => !newestListing(stored).ended && sharesOf(stored)[0]?.with === partner;
+
 function isSameShare(stored: StoredListing, draft: ListingDraft, partner: string): boolean {
   const listing = newestListing(stored);
   const isSame = (['datasetId', 'price', 'terms', 'conditions'] as const).every((field) => isDeepStrictEqual(listing[field], draft[field]));
-  return isSame && !listing.ended && sharesOf(stored)[0]?.with === partner;
+  return isSame && isRunningWith(stored, partner);
 }
 
 /** `onlyColumn` is the one column that the conditions name, unless they promise ranges. */
-function becomesPublic({ plan, outliers }: PlannedPart, onlyColumn: string | undefined): Sentence[] {
+function becomesPublic({ plan, outliers }: PlannedPart, onlyColumn: string | undefined, isSealed: boolean): Sentence[] {
+  const proved =
+    onlyColumn === undefined
+      ? say`They can see the names, units, decimal places and rough ranges of up to ${SLOTS_MAX} columns.`
+      : say`They can see the name, unit and decimal places of the column "${onlyColumn}".`;
+  if (isSealed)
+    return [publicTrade, say`They can see the rough size of the encrypted file.`, proved, seenWithInvitation, ...limitsOfSealing];
   return [
     publicTrade,
     plan.period === null
       ? say`They can see the number of rows, the size of the encrypted file, and any rounding.`
       : say`They can see the number of rows, the first and last day, the size of the encrypted file, and any rounding.`,
-    onlyColumn === undefined
-      ? say`They can see the names, units, decimal places and rough ranges of up to ${SLOTS_MAX} columns.`
-      : say`They can see the name, unit and decimal places of the column "${onlyColumn}".`,
+    proved,
     ...(outliers.length > 0 ? [say`They can see how many outliers or error codes count as missing.`] : []),
     seenWithInvitation,
   ];

@@ -6,7 +6,7 @@ import { feedSuggestions } from '../../../../base/defaults.ts';
 import { say } from '../../../../base/sentence.ts';
 import { roleByName } from '../../../../dataset/column-role.ts';
 import { type FeedChoice, templateChoice } from '../../../../operations/feeds.ts';
-import type { ShareChoice } from '../../../../operations/shares.ts';
+import { limitsOfSealing, type ShareChoice } from '../../../../operations/shares.ts';
 import { type Listing, SHARES_MAX } from '../../../../sharing/listings/listing.ts';
 import { type Cadence, periodAt, periodRange } from '../../../../sharing/listings/periods.ts';
 import { type Bounds, hasShareEnded, sharedPeriods } from '../../../../sharing/listings/share-rules.ts';
@@ -15,6 +15,7 @@ import type { Sources } from '../../data/sources/sources.ts';
 import { newestListing, type StoredListing } from '../../home/listing-records.ts';
 import type { LocalHome } from '../../home/ports.ts';
 import { shareError } from '../../market/shares/lookup.ts';
+import { newPublicConditions, requireNoNewPublicColumns } from '../../market/shares/public-conditions.ts';
 import type { Member } from '../../work/member.ts';
 import { cadenceOf } from '../feeds/choice.ts';
 import { type OpenFeeds, requireUnended } from '../feeds/feeds.ts';
@@ -22,7 +23,7 @@ import { type FeedColumn, type StoredFeed, settingsOf } from '../feeds/records.t
 import { misfitWarnings } from '../feeds/template-plan.ts';
 import { requireListing, storeShare } from '../listings/own-listings.ts';
 import { sharesOf } from '../listings/partners.ts';
-import { publicTrade, type SharePlan, seenWithInvitation } from './own-share.ts';
+import { plannedReaders, publicTrade, type SharePlan, seenWithInvitation, wantsSeal } from './own-share.ts';
 
 /** The settings of the feed that a share needs. */
 interface Wanted extends Omit<FeedChoice, 'price' | 'between' | 'checkOnDelivery' | 'admits' | 'terms'> {
@@ -34,8 +35,10 @@ export async function planFeedShare({ participant }: Member, feeds: OpenFeeds, s
   const listed = feed && newestListing(await requireListing(participant, feed.listingId));
   const wanted = feed && listed ? twinOf(feed, listed) : await feedOfSource(sources, choice);
   const terms = listed?.terms ?? null;
-  const existing = listed?.partnersOnly ? listed : await partnerFeed(participant, feeds, wanted, terms);
+  const candidates = [...(listed?.partnersOnly ? [listed] : []), ...(await partnerFeeds(participant, feeds, wanted, terms))];
+  const existing = joinedFeed(candidates, choice);
   const price = priceOf(choice, existing);
+  const sealed = existing === undefined ? wantsSeal(choice) : existing.sealedData === true;
 
   const { template } = wanted;
   const hasDeadline = Boolean(template?.recordWithinSeconds);
@@ -48,6 +51,11 @@ export async function planFeedShare({ participant }: Member, feeds: OpenFeeds, s
 
   const { warnings, conditions } =
     existing === undefined ? await planOf(feeds, fresh) : { warnings: misfitWarnings(template, existing), conditions: existing.conditions };
+  const unagreed = sealed && existing === undefined && !choice.publicConditions ? conditions : undefined;
+  if (listed?.partnersOnly && listed.listingId !== existing?.listingId)
+    warnings.push(
+      say`A feed is sealed or unsealed for good. Your partner gets the feed "${name}", which has the same series as "${listed.title}".`,
+    );
   if (listed !== undefined && !listed.partnersOnly)
     warnings.push(
       template
@@ -59,6 +67,7 @@ export async function planFeedShare({ participant }: Member, feeds: OpenFeeds, s
 
   return {
     view: {
+      ...plannedReaders(sealed, price, existing),
       kind: 'feed',
       title: name,
       price,
@@ -66,18 +75,23 @@ export async function planFeedShare({ participant }: Member, feeds: OpenFeeds, s
       ...bounds,
       columns: existing?.columns.slice(1).map(({ title }) => title) ?? wanted.columns.map(({ series, title }) => title ?? series),
       isPriceFixed: existing !== undefined,
+      needsConsent: unagreed ? newPublicConditions(unagreed) : null,
       becomesPublic: [
         publicTrade,
-        say`They can see the units, any rounding, and the rows and size of each delivered period. That shows when the machine ran.`,
+        sealed
+          ? say`They can see which periods are delivered, and the rough size of each. That shows when the machine ran.`
+          : say`They can see the units, any rounding, and the rows and size of each delivered period. That shows when the machine ran.`,
         ...(conditions.slots.length > 1 ? [say`They can see the feed's conditions, with the names of their columns.`] : []),
         ...(hasDeadline ? [say`Even without buyers, the records show when the machine ran and met the conditions.`] : []),
         seenWithInvitation,
         ...((existing ? existing.feed?.hours : wanted.hours) ? [say`The invitation also shows the working hours.`] : []),
+        ...(sealed ? limitsOfSealing : []),
       ],
       warnings,
     },
     async add(partner) {
-      const listingId = existing?.listingId ?? (await feeds.addForPartners(fresh, terms));
+      if (unagreed) requireNoNewPublicColumns(unagreed);
+      const listingId = existing?.listingId ?? (await feeds.addForPartners(fresh, terms, sealed));
       return addShare(participant, await requireListing(participant, listingId), partner, bounds);
     },
   };
@@ -118,8 +132,15 @@ async function feedOfSource(sources: Sources, choice: ShareChoice): Promise<Want
   return { name: source, source, columns, periodSeconds, every, fromMs: Math.max(0, firstMs), pseudonymIndex: 0 };
 }
 
-/** Returns the listing of a feed for partners that delivers exactly what is wanted. */
-async function partnerFeed(participant: LocalHome, feeds: OpenFeeds, wanted: Wanted, terms: Hex | null): Promise<Listing | undefined> {
+/** Chooses the feed that a share joins. Without a choice of price or seal, a feed's price applies to further partners too. */
+function joinedFeed(candidates: readonly Listing[], choice: ShareChoice): Listing | undefined {
+  if (!wantsSeal(choice)) return candidates.find(({ sealedData }) => !sealedData);
+  return candidates.find(({ sealedData, price }) => sealedData || (choice.price === undefined && price !== '0'));
+}
+
+/** Returns the listings of the feeds for partners that deliver exactly what is wanted. */
+async function partnerFeeds(participant: LocalHome, feeds: OpenFeeds, wanted: Wanted, terms: Hex | null): Promise<Listing[]> {
+  const found: Listing[] = [];
   for (const { source, cadence, columns, listingId, pseudonymIndex, template } of feeds.running()) {
     if (!isDeepStrictEqual(template, wanted.template)) continue;
     const hasColumn = ({ series, title = series, unit, take }: Wanted['columns'][number]) =>
@@ -128,9 +149,9 @@ async function partnerFeed(participant: LocalHome, feeds: OpenFeeds, wanted: Wan
     if (columns.length !== wanted.columns.length || !wanted.columns.every(hasColumn)) continue;
     const listing = newestListing(await requireListing(participant, listingId));
     if (template && misfitOf(template, listing) !== null) continue;
-    if (listing.partnersOnly && !listing.ended && listing.terms === terms) return listing;
+    if (listing.partnersOnly && !listing.ended && listing.terms === terms) found.push(listing);
   }
-  return undefined;
+  return found;
 }
 
 /** Without a chosen rule, only the default fits: that of the rows, or the last value of a named counter, code or state. */

@@ -4,11 +4,14 @@ import { createQueue, mapConcurrently } from '../../../../base/task-queue.ts';
 import type { ShareChoice } from '../../../../operations/shares.ts';
 import type { RequestOf } from '../../../../operations/table.ts';
 import { hasShareEnded } from '../../../../sharing/listings/share-rules.ts';
+import { whileOnline } from '../../../../sharing/while-online.ts';
 import { requireUpgraded } from '../../../network/upgraded.ts';
 import type { Sources } from '../../data/sources/sources.ts';
 import { newestListing, storedListings } from '../../home/listing-records.ts';
 import type { LocalHome } from '../../home/ports.ts';
+import { tradeTools } from '../../home/trade-tools.ts';
 import { findShare, shareError } from '../../market/shares/lookup.ts';
+import { requireSealingJudges } from '../../market/shares/sealing-judges.ts';
 import { renewFirst } from '../../membership/identity/renewal.ts';
 import type { Feature } from '../../work/feature.ts';
 import type { Member } from '../../work/member.ts';
@@ -38,8 +41,13 @@ export function openShares(member: Member, selling: Selling, features: LazyFeatu
   const plan = async (choice: ShareChoice): Promise<SharePlan> => {
     requireUpgraded(participant);
     requireConsistent(choice);
-    if (choice.datasetId !== undefined) return planDatasetShare(member, selling, choice);
-    return planFeedShare(member, await features.feeds(), await features.sources(), choice);
+    const planned = await (choice.datasetId === undefined
+      ? planFeedShare(member, await features.feeds(), await features.sources(), choice)
+      : planDatasetShare(member, selling, choice));
+    // Each offer asks the judges again, so a share can be made while the network is away.
+    const market = tradeTools(participant).place.market.address;
+    if (planned.view.sealed) await whileOnline(() => requireSealingJudges(participant, market, 'eventually'), undefined);
+    return planned;
   };
 
   const save = async (shareId: string, file: InvitationFile) => {
@@ -60,7 +68,11 @@ export function openShares(member: Member, selling: Selling, features: LazyFeatu
     const partner = await participant.index.reading(async () => identifyPartner(participant, own, await selling.readBook(), request));
     if (confirmed !== null && confirmed.partner !== partner)
       throw shareError('SHARE_CONFIRMED', say`This share has another partner already.`, say`End the share, and share the data again.`);
-    await storeShare(participant, listingId, { ...own.share, confirmed: { partner, epoch: await ensureEpoch(participant) } });
+    // A code settles who the partner is. A name only does if the authorities are honest.
+    const hasCode = Boolean(request.code) || (confirmed !== null && !confirmed.isVouched);
+    const isVouched = newestListing(own.stored).sealedData && !hasCode;
+    const epoch = await ensureEpoch(participant);
+    await storeShare(participant, listingId, { ...own.share, confirmed: { partner, epoch, ...(isVouched && { isVouched }) } });
     member.changed('feeds');
     await selling.announcePartners(listingId);
     return currentView(shareId);

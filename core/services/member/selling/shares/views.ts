@@ -1,17 +1,20 @@
 /** Describes an owner's shares: who has asked, what is on offer, and what was delivered. */
 import type { Hex } from '../../../../base/bytes.ts';
-import type { ShareView } from '../../../../operations/shares.ts';
+import { say } from '../../../../base/sentence.ts';
+import type { ShareReadersView, ShareView } from '../../../../operations/shares.ts';
 import { type Cadence, periodRange } from '../../../../sharing/listings/periods.ts';
-import { hasShareEnded } from '../../../../sharing/listings/share-rules.ts';
+import { hasShareEnded, partnerTag } from '../../../../sharing/listings/share-rules.ts';
+import { audienceOf } from '../../../../sharing/seal/audience.ts';
 import { newestListing } from '../../home/listing-records.ts';
 import type { LocalHome, ReadingHome } from '../../home/ports.ts';
 import { unknown } from '../../market/shares/delivery.ts';
+import { sealedReaders, unsealedReaders } from '../../market/shares/readers.ts';
 import { confirmedNames } from '../../membership/names/directory.ts';
 import type { Member } from '../../work/member.ts';
 import type { BookState } from '../listings/book.ts';
 import type { Selling } from '../listings/listings.ts';
-import { isSent } from '../listings/own-listings.ts';
-import { loadEpoch, orderOfSale, validClaim } from '../listings/partners.ts';
+import { isSent, withPartners } from '../listings/own-listings.ts';
+import { keyOfShare, loadEpoch, orderOfSale, validClaim } from '../listings/partners.ts';
 import { sales } from '../offers/offers.ts';
 import { deliveryOf } from './delivery-status.ts';
 import type { OwnShare } from './own-share.ts';
@@ -64,6 +67,8 @@ export async function shareView({ participant }: Member, selling: Selling, own: 
     inDelegate: participant.delegate !== undefined,
     listingId,
     with: share.with,
+    sealed: listing.sealedData === true,
+    readers: listing.sealedData ? ownerReaders(participant, own) : unsealedReaders(price),
     kind: feed === null ? 'dataset' : 'feed',
     title,
     price,
@@ -81,6 +86,12 @@ export async function shareView({ participant }: Member, selling: Selling, own: 
     delivery: state === 'active' ? await readDelivery() : null,
     obstacle,
   };
+}
+
+function ownerReaders(participant: LocalHome, { stored, share }: OwnShare): ShareReadersView {
+  const { shareId, confirmed } = share;
+  const tag = confirmed && partnerTag(keyOfShare(participant, stored, shareId), confirmed.partner);
+  return sealedReaders(audienceOf(withPartners(participant, stored), shareId, tag), 'owner', share.with || say`your partner`);
 }
 
 /** Returns the price that the partner has accepted. It stays in force until the partner accepts a new one. */

@@ -5,7 +5,7 @@ import type { JournalReader } from '../../../../../../../core/dataset/readings/r
 import type { FeedChoice } from '../../../../../../../core/operations/feeds.ts';
 import { periodTable } from '../../../../../../../core/services/member/selling/feeds/period-table.ts';
 import { planFeed } from '../../../../../../../core/services/member/selling/feeds/plan.ts';
-import { periodOfSalt, periodSalt } from '../../../../../../../core/services/member/selling/feeds/salts.ts';
+import { periodOfSalt, periodSalt } from '../../../../../../../core/sharing/listings/period-salt.ts';
 
 const HOUR_MS = 3_600_000;
 /** Hours and values. The journal begins in the middle of hour 0, and hour 3 has no reading. */

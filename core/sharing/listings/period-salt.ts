@@ -2,9 +2,9 @@
  * Makes and reads the salt of a period's dataset. Its first 16 bytes name the feed and the period, so a home finds its records (rule O8).
  * The other 16 are random, so a period that a restored backup closes again gets a new id, and no id is encrypted twice.
  */
-import { concatBytes, fromBigEndian, fromHex, type Hex, toBigEndian, toHex } from '../../../../base/bytes.ts';
-import type { Random } from '../../../../base/ports.ts';
-import { derived } from '../../../../sharing/listings/listing.ts';
+import { concatBytes, fromBigEndian, fromHex, type Hex, toBigEndian, toHex } from '../../base/bytes.ts';
+import type { Random } from '../../base/ports.ts';
+import { derived } from './listing.ts';
 
 function mark(listingId: Hex, period: number): Uint8Array {
   const number = toBigEndian(BigInt(period), 4);

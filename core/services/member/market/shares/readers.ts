@@ -1,0 +1,39 @@
+/** Says who can read a share, in the same words for the dialog, the command and the pages of both sides. */
+import { type LocalizedText, say } from '../../../../base/sentence.ts';
+import type { ShareReadersView } from '../../../../operations/shares.ts';
+import type { Audience } from '../../../../sharing/seal/audience.ts';
+
+export function unsealedReaders(price: string): ShareReadersView {
+  const text =
+    price === '0'
+      ? say`This share is not sealed, so the operator of the network can read it.`
+      : say`A share with a price is not sealed, because the judges must be able to check it. The operator of the network can read it.`;
+  return { level: 'operator', text };
+}
+
+/** `other` names the other side. */
+export function sealedReaders(audience: Audience, side: 'owner' | 'partner', other: LocalizedText): ShareReadersView {
+  switch (audience) {
+    case 'two':
+      return { level: 'partners', text: say`Only you and ${other} can read this.` };
+    case 'several':
+      return { level: 'partners', text: say`Only you, ${other} and the other partners of this feed can read this.` };
+    case 'others-vouched':
+      return {
+        level: 'vouched',
+        text: say`This share is sealed. The authorities vouch for another partner of this feed, who was confirmed by name.`,
+      };
+    case 'vouched': {
+      const text =
+        side === 'owner'
+          ? say`This share is sealed. You confirmed ${other} by name, so the authorities vouch for your partner. Confirm its code to rely on nobody.`
+          : say`This share is sealed. You were confirmed by name, so the authorities vouch for you. Tell the owner your code to rely on nobody.`;
+      return { level: 'vouched', text };
+    }
+    case 'unconfirmed':
+      return {
+        level: 'unconfirmed',
+        text: say`This share is sealed. Only a partner whom the owner confirms gets its key.`,
+      };
+  }
+}

@@ -1,0 +1,27 @@
+/** Checks that a market's judges know the rule for sealed sales (docs/spec/sealed-shares.md, "The judges"). */
+import { AppError } from '../../../../base/app-error.ts';
+import type { Hex } from '../../../../base/bytes.ts';
+import { say } from '../../../../base/sentence.ts';
+import { SEALED_RULE } from '../../../../sharing/trade/rules.ts';
+import type { TradingHome } from '../../home/ports.ts';
+import { judgesKnowing } from '../rule-support.ts';
+
+/**
+ * An offer needs a majority `now`. A new share needs one only `eventually`, so silent judges do not prevent it.
+ * @throws AppError `SHARE_NEEDS_UPDATE`, `JUDGES_CANNOT_CHECK`
+ */
+export async function requireSealingJudges(participant: TradingHome, market: Hex, when: 'now' | 'eventually'): Promise<void> {
+  const { isMajority, needsUpdate, outdated } = await judgesKnowing(await participant.pkg.current(), [SEALED_RULE], market);
+  if (needsUpdate)
+    throw new AppError('SHARE_NEEDS_UPDATE', {
+      what: say`The network needs an update for sealed shares. These authorities do not know them: ${outdated.join(', ')}.`,
+      consequence: 'Nothing was offered.',
+      remedy: 'Ask the operator to update the network. Or choose an unsealed share (--unsealed), which the operator can read.',
+    });
+  if (when === 'now' && !isMajority)
+    throw new AppError('JUDGES_CANNOT_CHECK', {
+      what: 'Too few authorities answer, so it is unknown whether they know sealed shares.',
+      consequence: 'Nothing was offered.',
+      remedy: 'The share goes on by itself when they answer. If this lasts, tell the operator of the network.',
+    });
+}

@@ -1,0 +1,56 @@
+/** Keeps sealed datasets and sealed listings together, and describes their offers (docs/spec/sealed-shares.md). */
+import { AppError } from '../../../../base/app-error.ts';
+import { assert } from '../../../../base/assert.ts';
+import { say } from '../../../../base/sentence.ts';
+import type { ColumnMapping } from '../../../../proofs/conditions/column-mapping.ts';
+import { publishedWords } from '../../../../proofs/conditions/words.ts';
+import type { DatasetWork } from '../../../../sharing/dataset-record.ts';
+import { listingIdOf } from '../../../../sharing/listings/listing.ts';
+import { innerKeyOf, offerInnerKey } from '../../../../sharing/seal/keys.ts';
+import { isSealedFor } from '../../../../sharing/seal/purpose.ts';
+import type { TradeRequest } from '../../../../sharing/trade/market.ts';
+import type { SaleWork } from '../../../../sharing/trade/offer-workflow.ts';
+import { statedPrice } from '../../../../sharing/trade/stated-price.ts';
+import { requireUnsealed } from '../../data/datasets/datasets.ts';
+import type { LocalHome } from '../../home/ports.ts';
+
+/**
+ * Refuses an offer unless its dataset and its listing are both unsealed, or sealed for each other.
+ * A forged chain can change a request at any time, so the caller must use this very `request` for the proof.
+ * @throws AppError `DATASET_SEALED`, `OFFER_NOT_SEALED`
+ */
+export function requireSealKept(dataset: DatasetWork, request: TradeRequest, listed: SaleWork['listed']): void {
+  if (listed?.seal === undefined) {
+    requireUnsealed(dataset);
+    return;
+  }
+  const { sealed, owner } = dataset;
+  const purpose = sealed && { listingId: listingIdOf(owner, sealed.listingSalt), period: sealed.period };
+  if (!isSealedFor(purpose, { listingId: listed.listingId, period: listed.delivery?.period ?? null }))
+    throw notSealed(say`The dataset "${dataset.name}" was not sealed for this share.`);
+  // With other conditions, the operator could find a statistic of a proved column by bisection.
+  if (String(request.requirementHash) !== listed.seal.requirementHash || request.everyReading !== listed.seal.everyReading)
+    throw notSealed(say`The chain has changed the conditions of your partner's request.`);
+}
+
+function notSealed(what: ReturnType<typeof say>): AppError {
+  return new AppError('OFFER_NOT_SEALED', {
+    what,
+    consequence: 'Nothing was proved, offered or sent.',
+    remedy: 'End the share, and share the data again. If this happens again, do not trust the operator of the network.',
+  });
+}
+
+/** Returns null if the description is too long for the market. It has no extent, rounding or outliers, which are inside the seal. */
+export async function describeSealedOffer(
+  { keysOf, random }: LocalHome,
+  { offerId, datasetId, pseudonymIndex, listed }: SaleWork,
+  request: TradeRequest,
+  mapping: ColumnMapping,
+): Promise<string | null> {
+  assert(listed?.seal !== undefined, 'a sealed offer answers a sealed listing');
+  const { terms, delivery } = listed;
+  const innerKey = innerKeyOf(keysOf(pseudonymIndex).account, datasetId);
+  const seal = await offerInnerKey(random, listed.seal.partnerKey, BigInt(offerId), innerKey);
+  return publishedWords({ ...mapping, ...statedPrice(request), terms, ...(delivery && { delivery }), seal });
+}

@@ -1,0 +1,35 @@
+/** Says for which listing and period a dataset is sealed. A sealed dataset is offered for nothing else (docs/spec/sealed-shares.md). */
+import { z } from 'zod';
+import { hexOfLength } from '../enrolment.ts';
+import { outliersField } from '../trade/stated-outliers.ts';
+
+/** Why data fails the check of its origin. Stored purchases hold this text. */
+export const NOT_SEALED = 'the owner has not sealed this data for this share and period';
+
+/** `period` is null for the listing of a dataset. */
+export const sealedForSchema = z.object({ listingId: hexOfLength(32), period: z.int().min(0).nullable() });
+export type SealedFor = z.infer<typeof sealedForSchema>;
+
+/** What the owner signs inside the seal. The listing's id follows from the owner's address and `listingSalt`. */
+export const sealPurposeSchema = z.object({
+  listingSalt: hexOfLength(32),
+  period: sealedForSchema.shape.period,
+  outliers: outliersField,
+});
+export type SealPurpose = z.infer<typeof sealPurposeSchema>;
+
+/** What a reader knows of a seal after it has checked the owner's signature. */
+export const checkedSealSchema = sealPurposeSchema.extend(sealedForSchema.shape);
+export type CheckedSeal = z.infer<typeof checkedSealSchema>;
+
+export function isSealedFor(seal: SealedFor | undefined, { listingId, period }: SealedFor): boolean {
+  return seal?.listingId === listingId && seal.period === period;
+}
+
+/** Returns what the data of a listing must be sealed for, or null if the listing is not sealed. */
+export function sealedForOf(
+  listing: Pick<SealedFor, 'listingId'> & { readonly sealedData?: true },
+  period: number | null,
+): SealedFor | null {
+  return listing.sealedData ? { listingId: listing.listingId, period } : null;
+}
