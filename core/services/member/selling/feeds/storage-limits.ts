@@ -6,6 +6,7 @@ import type { NodeLimits } from '../../../../sharing/trade/messages.ts';
 import type { Participant } from '../../home/participant.ts';
 import { feedError } from './choice.ts';
 import { maxPeriods, type StoredFeed } from './records.ts';
+import { sealedLength } from '../../../../sharing/seal/payload.ts';
 
 /** A node that announces no limits holds 10,000 datasets for a pseudonym. The rest is for other datasets, and for deletions under way. */
 const OUTDATED_PERIODS_MAX = 9000;
@@ -14,18 +15,19 @@ const CELL_BYTES = 4;
 const TIMEOUT_MS = 5000;
 
 export interface FeedSize extends Pick<StoredFeed, 'cadence' | 'keepDays'> {
-  /** The cells of a typical period. */
-  readonly cells: number;
+  /** The size of a typical period's file. */
+  readonly bytes: number;
   /** The number of periods that the feed keeps now. */
   readonly closed: number;
   readonly hasEnded: boolean;
 }
 
-export type Sized = Pick<StoredFeed, 'cadence' | 'keepDays' | 'columns'>;
+export type Sized = Pick<StoredFeed, 'cadence' | 'keepDays' | 'columns' | 'sealedData'>;
 
-/** Returns the size of a feed that has no periods yet. */
-export function sizeOf({ cadence, keepDays, columns }: Sized, rows: number): FeedSize {
-  return { cadence, keepDays, cells: rows * (columns.length + 1), closed: 0, hasEnded: false };
+/** Returns the size of a feed that has no periods yet. A sealed period is padded, which multiplies the size of a short one. */
+export function sizeOf({ cadence, keepDays, columns, sealedData }: Sized, rows: number): FeedSize {
+  const payloadBytes = CELL_BYTES * rows * (columns.length + 1);
+  return { cadence, keepDays, bytes: sealedData ? sealedLength(payloadBytes) : payloadBytes, closed: 0, hasEnded: false };
 }
 
 export interface Nodes {
@@ -66,7 +68,7 @@ function byteWarnings(nodes: Nodes, feed: FeedSize, others: readonly FeedSize[])
   const shortages = nodes.limits.flatMap((limits) => {
     if (typeof limits === 'string') return [];
     const growthOf = (each: FeedSize) =>
-      Math.max(0, periodsOf(each) - each.closed) * (CELL_BYTES * each.cells + limits.datasetOverheadBytes);
+      Math.max(0, periodsOf(each) - each.closed) * (each.bytes + limits.datasetOverheadBytes);
     const needed = others.reduce((sum, other) => sum + growthOf(other), growthOf(feed));
     return needed > limits.freeBytes ? { needed, free: limits.freeBytes } : [];
   });

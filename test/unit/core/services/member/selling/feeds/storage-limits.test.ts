@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import { english } from '../../../../../../../core/base/sentence.ts';
-import { checkRoom, type FeedSize, type Nodes } from '../../../../../../../core/services/member/selling/feeds/storage-limits.ts';
+import { checkRoom, type FeedSize, type Nodes, sizeOf } from '../../../../../../../core/services/member/selling/feeds/storage-limits.ts';
 
 const hourly: FeedSize = {
   cadence: { periodSeconds: 3600, zone: null, every: null },
   keepDays: 90,
-  cells: 18_000,
+  bytes: 72_000,
   closed: 0,
   hasEnded: false,
 };
@@ -45,4 +45,11 @@ test('warns if the periods that are still to come may not fit into enough nodes'
   const limits = [node(3e8), node(0), node(), node()];
   expect(check(limits, 1)).toEqual([expect.stringMatching(/382 MB more.* 300 MB are free/)]);
   expect(check(limits, 1, { ...hourly, closed: 2160 })).toEqual([]);
+});
+
+test('counts the padding of short sealed periods', () => {
+  const feed = { ...hourly, columns: [] };
+  const nodes = { limits: Array(4).fill(node(45e6)), spare: 1 };
+  expect(checkRoom(nodes, sizeOf(feed, 60), [])).toEqual([]);
+  expect(checkRoom(nodes, sizeOf({ ...feed, sealedData: true }, 60), []).map(english)).toEqual([expect.stringContaining('53 MB more')]);
 });
