@@ -29,6 +29,27 @@ const proxies = [1, 2, 3, 4].map(
   }),
 );
 
+/** No place allows an inner key or a private partner key, because the members' programs derive them when they need them. */
+const shares: readonly AllowedPlace[] = [
+  {
+    file: /^invitations\//,
+    secret: /^an admission's private key$/,
+    reason: 'the invitation carries the admission',
+    mustHold: true,
+  },
+  { file: /^shared\.csv$/, secret: /^the title of the sealed dataset$/, reason: "the owner's own file names its columns", mustHold: true },
+  { file: /^views\//, secret: /^the (title|unit) of /, reason: 'the owner and the partner see their columns', mustHold: true },
+  ...['unit', 'column hash'].map(
+    (what): AllowedPlace => ({
+      file: /^traffic\/group-\d-\d-\d+-request$/,
+      secret: new RegExp(`^the ${what} of the unsealed feed$`),
+      reason: `the control: an unsealed offer takes its ${what} to the chain`,
+      mustHold: true,
+    }),
+  ),
+  { file: /^/, secret: /^the (unit|column hash) of the unsealed feed$/, reason: 'everybody who reads the chain gets an unsealed offer' },
+];
+
 export const allowedPlaces: readonly AllowedPlace[] = [
   { file: /^data\.csv$/, secret: anyReading, reason: "the owner's own file, before it is imported" },
   { file: /^sent\.csv$/, secret: anyReading, reason: 'the part that the demo saves, to compare it with the received file' },
@@ -65,6 +86,7 @@ export const allowedPlaces: readonly AllowedPlace[] = [
     secret: /^(the home key of the PKG|the enrolment key|A[12] of the .*)$/,
     reason: "the keeper opens the PKG's documents and makes identity keys",
   },
+  ...shares,
   ...proxies,
   ...groups,
   {

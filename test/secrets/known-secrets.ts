@@ -62,8 +62,8 @@ const wordsInARow = 4;
 const rowsInARow = 3;
 
 const hex = z.custom<Hex>(isHex);
-const text = (name: string, value: string): Secret => ({ name, bytes: utf8(value), form: 'text' });
-const key = (name: string, value: Hex | Uint8Array): Secret => ({
+export const text = (name: string, value: string): Secret => ({ name, bytes: utf8(value), form: 'text' });
+export const key = (name: string, value: Hex | Uint8Array): Secret => ({
   name,
   bytes: typeof value === 'string' ? fromHex(value) : value,
   form: 'number',

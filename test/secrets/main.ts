@@ -1,5 +1,5 @@
 /**
- * The part `headless` of `npm run check:secrets`. Runs the demo trade with known secrets.
+ * The part `headless` of `npm run check:secrets`. Runs the demo trade and three shares with known secrets.
  * Then searches for those secrets in everything that a process wrote or sent. Any core dump counts as a leak.
  *
  * No part finds a secret in pieces, such as single words or an integer's limbs. None covers TLS keys, S3 credentials, a split or

@@ -1,4 +1,4 @@
-/** Runs the demo trade, here called the story. Then searches logs, data folders, HTTP traffic and process memory for every secret. */
+/** Runs the demo trade, here called the story, and three shares. Then searches logs, folders, HTTP traffic and memory for every secret. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createWriteStream } from 'node:fs';
@@ -20,6 +20,8 @@ import { findSecrets, type SecretsReport } from './findings.ts';
 import { knownSecrets, type Person } from './known-secrets.ts';
 import { copyMemory, keepersOf } from './process-memory.ts';
 import { recordService, type TrafficRecorder } from './traffic-recorder.ts';
+import { playShares } from './share-story.ts';
+import { cheapCost } from '../kit/runner/cheap-passphrase.ts';
 
 const passphrase = 'planted passphrase 7c1e: whoever reads this found a leak';
 const storyProcess = fileURLToPath(new URL('../kit/networks/story-process.ts', import.meta.url));
@@ -84,13 +86,15 @@ class SecretsRun {
     await this.#runStory(data, names, stageOfCopy);
     onNote('dumped the memory of the demo trade in stage 8; restarting the trade');
     await this.#runStory(data, names);
+    const ofShares = await playShares({ folder: this.#folder, lock: { passphrase, cost: cheapCost }, artifactFolder: network.artifacts });
+    onNote('three shares have delivered');
     for (const [name, service] of this.#running) {
       await this.#copyAndEnd(name, service);
       onNote(`the memory of ${name} was copied`);
     }
     await this.end();
 
-    const secrets = await knownSecrets({ passphrase, lock: { passphrase }, owner, consumer, network, data });
+    const secrets = [...(await knownSecrets({ passphrase, lock: { passphrase }, owner, consumer, network, data })), ...ofShares];
     onNote(`searching for ${new Set(secrets.map(({ name }) => name)).size} secrets`);
     const findings = await findSecrets({ folder: this.#folder, secrets, places: allowedPlaces, leakInto: 'logs/PKG' });
     return { ...findings, violations: [...this.#violations, ...findings.violations], coresMissing: undefined };
