@@ -7,8 +7,9 @@ import type { Snapshot, Trade } from './snapshot.ts';
 import { dayAt, today } from './time.ts';
 import type { World } from './world.ts';
 
-const paidBy = ({ address }: Computer, trades: readonly Trade[]) =>
-  trades.filter(({ buyer, state }) => buyer === address && state === 'paid');
+/** A member's lists include the payments of its delegate. */
+const paidBy = ({ address, delegate }: Computer, trades: readonly Trade[]) =>
+  trades.filter(({ buyer, state }) => [address, delegate?.address].includes(buyer) && state === 'paid');
 
 export async function* wrongPayments({ buyers, plant, trades }: World & Snapshot) {
   for (const buyer of [...buyers, plant.buyer]) {

@@ -10,6 +10,10 @@ interface Canary {
   readonly caughtAs: RegExp;
 }
 
+/** The lasting share is enough for these, so the event is a short one. */
+const SEALED_FEED = '--days 1 --seed 1 --events new-price';
+const SILENT_PARTNER = '--days 1 --seed 1 --events silent-partner';
+
 export const canaries: readonly Canary[] = [
   {
     name: 'a transaction without a receipt counts as replaced',
@@ -82,6 +86,50 @@ export const canaries: readonly Canary[] = [
     },
     options: '--days 1 --seed 1 --events restore-all',
     caughtAs: /"lost payments are repeated or listed" is violated: \S+ has not paid again/,
+  },
+  {
+    name: 'a period of a sealed feed is uploaded without a seal',
+    edit: {
+      file: 'core/services/member/selling/feeds/closed-periods.ts',
+      find: 'feed.sealedData ? { ...work',
+      replace: 'false ? { ...work',
+    },
+    options: SEALED_FEED,
+    caughtAs: /"no sealed dataset is uploaded without its seal" is violated: the operator reads/,
+  },
+  {
+    name: 'anybody who knows the listing can derive the partner key',
+    edit: { file: 'core/sharing/seal/keys.ts', find: "privateKey, 'partner-key'", replace: "fromHex(listingId), 'partner-key'" },
+    options: SEALED_FEED,
+    caughtAs: /"a box opens only for the partner" is violated: a box opens for \S+, who is not the partner/,
+  },
+  {
+    name: 'a sealed offer claims its columns',
+    edit: { file: 'core/sharing/listings/delivery.ts', find: 'listing.sealedData ? [] : listing.columns', replace: 'listing.columns' },
+    options: SEALED_FEED,
+    caughtAs: /"the chain shows nothing unproved of a sealed share" is violated: the chain shows a unit/,
+  },
+  {
+    name: 'an ended partner still gets boxes',
+    edit: { file: 'core/sharing/listings/share-rules.ts', find: '=> !hasShareEnded(newest, share.shareId)', replace: '=> true' },
+    options: SILENT_PARTNER,
+    caughtAs: /"only partners get shared data" is violated: \S+ has an offer for a share that has ended/,
+  },
+  {
+    name: 'the judges check a sealed sale like any other',
+    edit: { file: 'core/services/authority/judge/judge.ts', find: 'await isSealedSale(this.#options.trade, offer)', replace: 'false' },
+    options: SILENT_PARTNER,
+    caughtAs: /"coins add up" is violated: owner-1 has/,
+  },
+  {
+    name: 'a restored owner cannot confirm its partner again',
+    edit: {
+      file: 'core/services/member/selling/shares/shares.ts',
+      find: 'confirmed: { partner, epoch,',
+      replace: 'confirmed: confirmed ?? { partner, epoch,',
+    },
+    options: '--days 1 --seed 7 --events backup',
+    caughtAs: /"the sealed share survives" is violated: owner-1 sees the lasting share as .*restored/,
   },
 ];
 

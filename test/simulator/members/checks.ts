@@ -10,10 +10,11 @@ import { lateOffers, missedDeadlines, overdueDays } from './deadlines.ts';
 import { wrongCharts, wrongFleet, wrongRetention } from './fleet.ts';
 import { growthOf, type Sample } from './growth.ts';
 import { falseAlarms, hiddenFirewalls, hiddenStalls } from './health.ts';
-import { type Buyer, KEEP_DAYS, type Owner, readingTimes, SERIES } from './people.ts';
+import { type Buyer, FIRST_COLUMNS, KEEP_DAYS, type Owner, readingTimes, SERIES } from './people.ts';
+import { publishedColumns, unsealedFiles, wrongBoxes } from './seals.ts';
 import { leakedShares } from './shares.ts';
 import { paidPeriods, pricesOf, type Snapshot, type Trade } from './snapshot.ts';
-import type { Row } from './tables.ts';
+import { type Row, readTable } from './tables.ts';
 import { dayAt, today } from './time.ts';
 import { falseWarnings } from './trading.ts';
 import type { World } from './world.ts';
@@ -32,6 +33,9 @@ export const checks: readonly Check[] = [
   { name: 'no budget is passed', when: 'daily', violations: passedBudgets },
   { name: 'no late record is offered', when: 'daily', violations: lateOffers },
   { name: 'only partners get shared data', when: 'daily', violations: leakedShares },
+  { name: 'no sealed dataset is uploaded without its seal', when: 'daily', violations: unsealedFiles },
+  { name: 'a box opens only for the partner', when: 'daily', violations: wrongBoxes },
+  { name: 'the chain shows nothing unproved of a sealed share', when: 'daily', violations: publishedColumns },
   { name: 'coins add up', when: 'daily', violations: wrongBalances },
   { name: 'no program has a fault', when: 'daily', violations: ({ story }) => story.faults },
   { name: 'the health says when data does not flow', when: 'daily', violations: hiddenStalls },
@@ -40,6 +44,7 @@ export const checks: readonly Check[] = [
   { name: 'each shift is delivered whole', when: 'calm', violations: ({ plant }) => plant.wrongRows() },
   { name: 'only a fault makes a period overdue', when: 'calm', violations: missedDeadlines },
   { name: 'paid periods are in the table', when: 'calm', violations: wrongTables },
+  { name: 'the sealed share survives', when: 'calm', violations: brokenLastingShare },
   { name: 'the fleet agrees with the chain', when: 'calm', violations: wrongFleet },
   { name: 'replaced files stay for a week', when: 'calm', violations: wrongRetention },
   { name: 'the viewer shows each machine', when: 'end', violations: wrongCharts },
@@ -74,7 +79,7 @@ function* doublePayments({ buyers, trades }: Observed) {
 
 function* passedBudgets({ buyers, trades }: Observed) {
   for (const { name, address, budgets } of buyers) {
-    // The shares are free, and have no budget.
+    // The shares of feeds are free, and have no budget.
     const deliveries = trades.filter(
       (trade) => trade.buyer === address && trade.shareId === undefined && trade.day !== null && isCharged(trade),
     );
@@ -93,7 +98,7 @@ function* wrongBalances({ members, trades, balanceOf, network }: Observed) {
       yield `the delegate of ${name} has ${formatCoins(delegated)} coins instead of ${formatCoins(delegate.wei)}`;
     const sales = trades.filter(({ owner }) => owner === address);
     const earned = pricesOf(sales.filter(({ state }) => state === 'paid'));
-    const spent = pricesOf(trades.filter((trade) => trade.buyer === address && isCharged(trade)));
+    const spent = pricesOf(trades.filter((trade) => [address, delegate?.address].includes(trade.buyer) && isCharged(trade)));
     const expected = STARTING_WEI + earned - spent - sum(sales.filter(isRunning).map(depositOf)) - delegated;
     const { coins, credit } = balanceOf(address);
     if (coins + credit !== expected) yield `${name} has ${formatCoins(coins + credit)} coins instead of ${formatCoins(expected)}`;
@@ -126,6 +131,24 @@ async function* wrongTables({ buyers, trades }: Observed) {
     }
 }
 
+async function* brokenLastingShare({ lastingShare, trades }: Observed) {
+  const { owner, partner, table, given } = lastingShare;
+  yield* lastingShare.wrongViews();
+  const days = Map.groupBy<number | null, Row>(await readTable(table), ({ ms }) => dayAt(ms));
+  const paid = trades.filter(({ shareId, state }) => shareId === given.shareId && state === 'paid');
+  for (const trade of paid) {
+    const rows = days.get(trade.day);
+    if (
+      rows === undefined
+        ? !mayBeLost(partner, trade, Date.now() / 1000)
+        : !isAsSent(rows, partner, owner, { ...trade, columns: FIRST_COLUMNS })
+    )
+      yield `the table of ${partner.name} has wrong rows for day ${trade.day}: ${JSON.stringify(rows ?? [])}`;
+  }
+  for (const day of owner.owedDays)
+    if (day > today() - KEEP_DAYS && !paid.some((trade) => trade.day === day)) yield `${partner.name} has not got day ${day}`;
+}
+
 /** A delivery may have more columns than its buyer has subscribed to. */
 function isAsSent(rows: readonly Row[], { fixedColumns }: Buyer, owner: Owner, { day, columns }: Trade): boolean {
   const series = SERIES.slice(0, fixedColumns ?? Math.max(columns, Object.keys(rows[0]?.cells ?? {}).length));
@@ -146,7 +169,9 @@ async function* unfinishedWork({ members, buyers, trades, balanceOf, network }: 
     if ((await participant.outbox.pending()).length > 0) yield `${name} has a pending transaction`;
     if (participant.network.serial !== network.held.network.serial) yield `${name} has an old network file`;
     if (((await participant.chain.entity(address))?.expiry ?? 0) < Date.now() / 1000) yield `the enrolment of ${name} has expired`;
-    if (delegate !== undefined && balanceOf(delegate.address).coins < delegate.wei) yield `the delegate of ${name} lacks coins`;
+    if (delegate === undefined) continue;
+    const spent = pricesOf(trades.filter((trade) => trade.buyer === delegate.address && isCharged(trade)));
+    if (balanceOf(delegate.address).coins + spent < delegate.wei) yield `the delegate of ${name} lacks coins`;
   }
   for (const buyer of buyers) {
     for (const trade of trades.filter((each) => each.buyer === buyer.address && isRunning(each)))

@@ -6,11 +6,12 @@ import { providerOf } from '../../../core/adapters/chain/connect.ts';
 import { createProver } from '../../../core/adapters/proving/prover.ts';
 import type { Hex } from '../../../core/base/bytes.ts';
 import { english } from '../../../core/base/sentence.ts';
-import { createPhrase } from '../../../core/crypto/key-derivation.ts';
+import { createPhrase, type PseudonymKeys } from '../../../core/crypto/key-derivation.ts';
 import type { HealthView } from '../../../core/operations/health.ts';
 import { openForBackup, restoreBackup, saveBackup } from '../../../core/services/backup/backup.ts';
 import type { ParticipantConfig } from '../../../core/services/member/home/participant.ts';
 import { createParticipant } from '../../../core/services/member/home/participant-home.ts';
+import { createDelegateHome, type DelegateGrant } from '../../../core/services/member/membership/delegates/grant.ts';
 import { ReopeningProgram, restored } from '../../../core/services/member/program/reopening-program.ts';
 import { runEnded } from '../../../core/services/member/program/run/messages.ts';
 import type { Call, Member, MemberEvents, MemberHost } from '../../../core/services/member/work/member.ts';
@@ -38,6 +39,7 @@ export class Computer {
   readonly home: string;
   readonly link = new ChainLink();
   address: Hex = '0x';
+  keys!: PseudonymKeys;
   clockErrorMs = 0;
   /** The member's delegate, with the balance that the member has asked for. */
   delegate: { readonly number: number; readonly address: Hex; wei: bigint } | undefined;
@@ -90,13 +92,22 @@ export class Computer {
   async join(roles: number): Promise<void> {
     const { network, story } = this.#environment;
     const participant = await this.#createHome();
-    this.address = participant.keysOf(0).account.address;
+    this.keys = participant.keysOf(0);
+    this.address = this.keys.account.address;
     const { applicationId } = await participant.membership.apply({ name: this.name, contact: this.name, roles });
     await network.admit(applicationId, STARTING_WEI);
     await participant.membership.enrol(1);
     await participant.close();
     story.add(`${this.name} has joined`);
     await this.start();
+  }
+
+  /** Creates the home of a member's delegate, and starts its program. */
+  async becomeDelegate(grant: DelegateGrant): Promise<void> {
+    await createDelegateHome(this.#config, grant);
+    await this.start();
+    this.keys = (await this.member()).participant.keysOf(0);
+    this.address = grant.address;
   }
 
   async start(): Promise<void> {

@@ -1,8 +1,7 @@
 /** The table of what can happen in a run. */
 
-import { existsSync, readFileSync, rmSync, truncateSync } from 'node:fs';
+import { existsSync, rmSync, truncateSync } from 'node:fs';
 import type { Hex } from '../../../core/base/bytes.ts';
-import type { ShareChoice } from '../../../core/operations/shares.ts';
 import {
   droppedEvents,
   failedReceipts,
@@ -17,10 +16,11 @@ import { honest } from '../../kit/ledger/lying-node.ts';
 import { companyEvents } from './company-events.ts';
 import type { Computer } from './computer.ts';
 import { COIN } from './network.ts';
-import { AMPLE_BUDGET, type Buyer, type GivenShare, type Owner } from './people.ts';
-import { ATTEMPTS_MAX, type Context, command, type Event, event, noteFailure, parts, type Steps, waitFor } from './steps.ts';
+import { AMPLE_BUDGET, type Buyer, type Owner } from './people.ts';
+import { shareEvents } from './share-events.ts';
+import { ATTEMPTS_MAX, addDelegate, type Context, command, type Event, event, noteFailure, parts, type Steps, waitFor } from './steps.ts';
 import { dataFilesOf } from './tables.ts';
-import { DAY_MS, HOUR_MS, MINUTE_MS, startOfDay, today } from './time.ts';
+import { DAY_MS, HOUR_MS, MINUTE_MS, today } from './time.ts';
 import type { World } from './world.ts';
 
 const members = (world: World): readonly Computer[] => [...world.owners, ...world.buyers];
@@ -47,9 +47,7 @@ export const events: Readonly<Record<string, Event>> = {
     yield* command(context, () => buyer.call('order.place', { listing: owner.dataset.link, pseudonymIndex: 0, waitSeconds: 0 }));
   }),
 
-  'shared-dataset': event(owners, (owner, context) => playShare(owner, { datasetId: owner.dataset.datasetId }, context)),
-
-  'shared-feed': event(owners, (owner, context) => playShare(owner, { feed: owner.feed.name }, context)),
+  ...shareEvents,
 
   restart: event(members, (computer, context) => switchOff(computer, context.random.pick([0, 0, 2, 6]), context)),
 
@@ -263,41 +261,4 @@ async function* subscribeAgain(buyer: Buyer, owner: Owner, oldTable: string, con
   const format = context.random.pick(buyer.tableChoices);
   context.note(`subscribes to ${owner.name} again, into ${format === 'old' ? 'the old' : `a new ${format}`} table`);
   yield* command(context, () => buyer.subscribe(owner, format === 'old' ? oldTable : buyer.newTable(owner, format)));
-}
-
-/** The plant's buyer gets the invitation too. The partner accepts it each day, because it may lose its home meanwhile. */
-async function* playShare(owner: Owner, choice: ShareChoice, context: Context): Steps {
-  const { world, note } = context;
-  const [partner] = world.buyers;
-  const stranger = world.plant.buyer;
-  const path = `${owner.home}.vouchsafe-share`;
-  const firstDay = today() - 1;
-  const fromMs = choice.feed === undefined ? undefined : startOfDay(firstDay);
-  const { shareId, listingId, kind, feed } = yield* command(context, () =>
-    owner.call('share.add', { ...choice, fromMs, with: partner.name, path }),
-  );
-  const given: GivenShare = { shareId, listingId, firstDay };
-  owner.shares.push(given);
-  note(`shares its ${kind} with ${partner.name}`);
-  const accept = ({ call }: Computer) => call('invitation.accept', { invitation: readFileSync(path, 'utf8') });
-  // A subscription without deliveries would alarm the plant's buyer.
-  if (feed === null) yield* waitFor(context, 'the stranger asks', async () => (await accept(stranger)).code);
-  const code = yield* waitFor(context, 'the partner asks', async () => (await accept(partner)).code);
-  given.partner = partner.address;
-  yield* command(context, () => owner.call('share.confirm', { shareId, code }));
-  yield* waitFor(context, 'the partner gets data', async () => (await accept(partner)).delivered > 0);
-  note('ends the share');
-  yield* waitFor(context, 'the share ends', async () => (await owner.call('share.end', { shareId })).state === 'ended');
-  given.endBlock = await world.network.index.provider.getBlockNumber();
-  yield* waitFor(context, 'the partner hears of the end', async () => (await accept(partner)).state === 'ended');
-  if (feed !== null) yield* command(context, () => owner.call('feed.end', { name: feed }));
-}
-
-async function* addDelegate(computer: Computer, context: Context) {
-  const workingBalance = String(COIN);
-  context.note('adds a delegate');
-  const { number, address } = yield* command(context, () => computer.call('delegate.add', { name: 'server', workingBalance }));
-  computer.delegate = { number, address: address as Hex, wei: COIN };
-  yield* command(context, () => computer.call('delegate.change', { number, workingBalance }));
-  return computer.delegate;
 }

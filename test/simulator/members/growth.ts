@@ -2,6 +2,7 @@
 import { readdirSync } from 'node:fs';
 import { releaseGarbage } from '../../../core/adapters/system/small-heap.ts';
 import { KEEP_DAYS } from './people.ts';
+import type { Trade } from './snapshot.ts';
 import { today } from './time.ts';
 import type { World } from './world.ts';
 
@@ -20,7 +21,10 @@ const measures = [
   { key: 'processorMs', name: 'processor ms for a delivery', ratioMax: 1.5 },
 ] as const;
 
-export type Sample = Readonly<Record<(typeof measures)[number]['key'], number>> & { readonly fileKinds: readonly string[] };
+export type Sample = Readonly<Record<(typeof measures)[number]['key'], number>> & {
+  readonly fileKinds: readonly string[];
+  readonly deliveries: number;
+};
 type Cost = Pick<Sample, 'chainCalls' | 'processorMs'>;
 
 export function costSoFar({ members }: World): Cost {
@@ -28,17 +32,24 @@ export function costSoFar({ members }: World): Cost {
   return { chainCalls: members.reduce((sum, { link }) => sum + link.calls, 0), processorMs: (user + system) / 1000 };
 }
 
-/** Only the days on which one period reaches both of its subscribers are comparable. Other days give no sample. */
-export function sampleOfDay({ owners }: World, before: Cost, after: Cost, deliveries: number): Sample[] {
-  if (deliveries !== 2 || today() < RETENTION_DAYS) return [];
+/** Only the days on which one period reaches both subscribers and any lasting partner are comparable. Other days give no sample. */
+export function sampleOfDay({ owners, lastingShare }: World, before: Cost, after: Cost, paid: readonly Trade[]): Sample[] {
+  const deliveries = paid.length;
+  const partners = paid[0]?.owner === lastingShare.owner.address ? 1 : 0;
+  if (deliveries !== 2 + partners || today() < RETENTION_DAYS) return [];
   releaseGarbage();
   // A source trims its journal on a real timer, which a run outpaces.
   const files = owners.flatMap(({ home }) => readdirSync(home, { recursive: true, encoding: 'utf8' }));
-  const fileKinds = files.filter((path) => !path.startsWith('journals')).map((path) => path.replaceAll(/(0x)?[0-9a-f]*\d[0-9a-f]*/g, '*'));
+  // The part of a sealed share stays too, until its owner deletes it.
+  const shares = owners.flatMap((owner) => owner.shares);
+  const parts = shares.flatMap(({ isSealed, datasetId }) => (isSealed && datasetId !== null ? datasetId.slice(2) : []));
+  const counted = files.filter((path) => !path.startsWith('journals') && !parts.some((id) => path.includes(id)));
+  const fileKinds = counted.map((path) => path.replaceAll(/(0x)?[0-9a-f]*\d[0-9a-f]*/g, '*'));
   const sample = {
     heapMegabytes: process.memoryUsage().heapUsed / 1e6,
-    ownerFiles: fileKinds.length - DOCUMENTS_PER_SHARE * owners.flatMap(({ shares }) => shares).length,
+    ownerFiles: fileKinds.length - DOCUMENTS_PER_SHARE * shares.length,
     fileKinds,
+    deliveries,
     chainCalls: (after.chainCalls - before.chainCalls) / deliveries,
     processorMs: (after.processorMs - before.processorMs) / deliveries,
   };
@@ -49,10 +60,18 @@ export function sampleOfDay({ owners }: World, before: Cost, after: Cost, delive
 export function growthOf(samples: readonly Sample[]) {
   if (samples.length < SAMPLES_MIN) return [];
   const third = Math.floor(samples.length / 3);
-  return measures.map(({ key, name, ratioMax }) => {
-    const values = samples.map((sample) => sample[key]);
-    return { name, ratioMax, early: median(values.slice(0, third)), late: median(values.slice(-third)) };
-  });
+  return measures.map(({ key, name, ratioMax }) => ({
+    name,
+    ratioMax,
+    early: typical(samples.slice(0, third), key),
+    late: typical(samples.slice(-third), key),
+  }));
+}
+
+/** A day with the lasting share's delivery costs more. One median of both kinds of days would jump between them. */
+function typical(samples: readonly Sample[], key: (typeof measures)[number]['key']): number {
+  const kinds = [...Map.groupBy(samples, ({ deliveries }) => deliveries).values()];
+  return Math.round(kinds.reduce((sum, days) => sum + median(days.map((day) => day[key])), 0) / kinds.length);
 }
 
 /** Names each kind of the owners' files whose median differs between the first and the last third. */

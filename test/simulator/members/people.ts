@@ -12,15 +12,21 @@ export const SERIES = Array.from({ length: 12 }, (_, place) => `s${place + 1}`);
 /** A feed begins with this many series, and so does the fleet's template. */
 export const FIRST_COLUMNS = 2;
 export const AMPLE_BUDGET = 400n * COIN;
+export const UNIT = 'Cel';
 const NAME = 'press';
 
 export const readingTimes = (day: number): number[] => [0, 6, 12, 18].map((hour) => startOfDay(day) + hour * HOUR_MS);
-const columnOf = (title: string) => ({ series: `${NAME}.${title}`, title, unit: 'Cel' });
+const columnOf = (title: string) => ({ series: `${NAME}.${title}`, title, unit: UNIT });
 
 export interface GivenShare {
   readonly shareId: string;
-  readonly listingId: string;
+  readonly listingId: Hex;
+  /** What the listing sells, or null for a feed. */
+  readonly datasetId: Hex | null;
   readonly firstDay: number;
+  /** What the owner has chosen. */
+  readonly isSealed: boolean;
+  /** The confirmed partner, or the delegate that has its mandate. */
   partner?: Hex;
   /** The newest block at the time when the program called the share ended. */
   endBlock?: number;
@@ -88,7 +94,7 @@ export class Owner extends Computer {
     const { columns } = await this.call('feed.get', { name: NAME });
     // An attempt that has failed may have added the column.
     const addColumns = SERIES.slice(columns.length, this.feed.columns + 1).map(columnOf);
-    this.feed.columns = (await this.call('feed.change', { name: NAME, addColumns })).columns.length;
+    this.feed.columns = (await this.call('feed.change', { name: NAME, addColumns, acceptUnsealed: true })).columns.length;
     this.owedDays = [];
   }
 

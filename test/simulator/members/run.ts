@@ -1,6 +1,6 @@
 /**
  * The simulated year: plays one seed, day by day, with the real programs of the members and the real nodes of four companies.
- * A seed picks who meets each event (events.ts, company-events.ts) and when. checks.ts says what must hold.
+ * A seed picks who meets each event (events.ts, share-events.ts, company-events.ts) and when. checks.ts says what must hold.
  * When all programs are idle, a virtual clock jumps ahead. Proofs are forged with a trapdoor in the verifying keys.
  *
  * A seed fixes the events, the readings and the members' keys. It fixes neither the services' keys nor the order of work on real sockets
@@ -22,7 +22,7 @@ import { HOUR_MS, startOfDay } from './time.ts';
 import { checkStatus } from './trading.ts';
 import { awaitVerdicts, idle, POLL_TICK_MS, RETRY_TICK_MS, settle, type World } from './world.ts';
 
-/** Each machine runs on one day of five, so 400 days bring up to 320 deliveries. */
+/** Each machine runs on one day of five, so 400 days bring up to 400 deliveries. */
 const MACHINE_DAYS = 5;
 const DAYS_PER_EVENT = 6;
 
@@ -101,9 +101,10 @@ async function check(when: Check['when'], observed: Observed): Promise<void> {
   for (const { name, violations } of checks.filter((each) => each.when === when)) await requireNone(name, violations(observed));
 }
 
-function notePayment({ members, story }: World, { buyer, owner, day }: Trade): void {
-  const nameOf = (account: string) => members.find(({ address }) => address === account)?.name;
-  story.add(`${nameOf(buyer)} has paid ${nameOf(owner)} for ${day === null ? 'its dataset' : `day ${day}`}`);
+function notePayment({ members, gateways, story }: World, { buyer, owner, day, shareId }: Trade): void {
+  const nameOf = (account: string) => [...members, ...gateways].findLast(({ address }) => address === account)?.name;
+  const subject = `${day === null ? 'its dataset' : `day ${day}`}${shareId === undefined ? '' : ' of a share'}`;
+  story.add(`${nameOf(buyer)} has paid ${nameOf(owner)} for ${subject}`);
 }
 
 /** Events begin within `days`. The run goes on until they have ended, and both machines have run once more. */
@@ -119,6 +120,7 @@ export async function play(world: World, days: number, eventNames: readonly stri
     world.time.skip(startOfDay(day) + 2 * HOUR_MS - Date.now());
     const hasPlayed = await playEvents(world, plan, day);
     if (hasPlayed || [...plan].some(({ hasBegun }) => hasBegun)) lastEventDay = day;
+    await world.lastingShare.tend();
     const before = costSoFar(world);
     const hasReadings = await runMachines(world, day);
     await settle(world, POLL_TICK_MS, hasPlayed || hasReadings ? 2 : 1);
@@ -138,7 +140,7 @@ export async function play(world: World, days: number, eventNames: readonly stri
       notePayment(world, trade);
     }
     const daily = fresh.filter(({ owner }) => owner !== world.plant.owner.address);
-    if (!hasPlayed) samples.push(...sampleOfDay(world, before, after, daily.length));
+    if (!hasPlayed) samples.push(...sampleOfDay(world, before, after, daily));
     await check('daily', observed);
     if (isCalm) await check('calm', observed);
     if (!isLast) continue;

@@ -25,10 +25,12 @@ export async function takeSnapshot({ network: { index, held }, members }: World)
     const balances = await accountBalances(index.provider, held.network, accounts);
     const trades = await index.read((tables) =>
       tables.offers({}).items.map((offer) => {
-        const order = orderIn(tables.request(offer.requestId)?.words ?? '');
+        const requestWords = tables.request(offer.requestId)?.words ?? '';
+        const order = orderIn(requestWords);
         const delivery = deliveryIn(offer.words);
         return {
           ...offer,
+          requestWords,
           listingId: order?.listing,
           shareId: order?.share?.id,
           subscriptionId: order?.subscription?.id,

@@ -1,6 +1,9 @@
 /** What events are made of. */
 import { isAppError } from '../../../core/base/app-error.ts';
+import type { Hex } from '../../../core/base/bytes.ts';
 import type { Seeded } from '../seeded.ts';
+import type { Computer } from './computer.ts';
+import { COIN } from './network.ts';
 import type { World } from './world.ts';
 
 /** An event in progress. It yields the number of days until its next step, and undoes its fault before it ends. */
@@ -71,4 +74,13 @@ export async function* command<Result>(context: Context, run: () => Promise<Resu
 export function noteFailure({ note }: Context, error: unknown): void {
   if (!isAppError(error)) throw error;
   note(`sees its command fail: ${error.code} ${error.text.what}`);
+}
+
+export async function* addDelegate(computer: Computer, context: Context) {
+  const workingBalance = String(COIN);
+  context.note('adds a delegate');
+  const { number, address } = yield* command(context, () => computer.call('delegate.add', { name: 'server', workingBalance }));
+  computer.delegate = { number, address: address as Hex, wei: COIN };
+  yield* command(context, () => computer.call('delegate.change', { number, workingBalance }));
+  return computer.delegate;
 }

@@ -4,6 +4,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { entityRoles } from '../../../core/sharing/chain-reader.ts';
 import type { Computer, Environment } from './computer.ts';
 import { FleetBuyer } from './fleet-buyer.ts';
+import { LastingShare } from './lasting-share.ts';
 import { SimulatedNetwork } from './network.ts';
 import { Buyer, Owner } from './people.ts';
 import { Plant } from './plant.ts';
@@ -20,7 +21,10 @@ export interface World extends Environment {
   readonly owners: readonly [Owner, Owner];
   readonly buyers: readonly [FleetBuyer, Buyer, Buyer];
   readonly plant: Plant;
+  readonly lastingShare: LastingShare;
   readonly members: Computer[];
+  /** The computers on which a delegate runs, or has run. */
+  readonly gateways: Computer[];
   /** The sets of faults under which a trial trade has succeeded. */
   readonly tradedDespite: Set<string>;
 }
@@ -45,7 +49,9 @@ export async function createWorld(seed: number, folder: string, story: Story): P
   await buyers[1].subscribe(owners[0], buyers[1].newTable(owners[0], 'csv'));
   await buyers[2].subscribe(owners[1], buyers[2].newTable(owners[1], 'delta'));
   await plant.begin();
-  return { ...environment, owners, buyers, plant, members, tradedDespite: new Set() };
+  const lastingShare = new LastingShare(owners[0], buyers[2], story);
+  await lastingShare.begin();
+  return { ...environment, owners, buyers, plant, lastingShare, members, gateways: [], tradedDespite: new Set() };
 }
 
 /** Lets time pass in ticks of `tickMs`, until `quietTicks` of them in a row bring no block. */
@@ -67,10 +73,10 @@ export async function settle(world: World, tickMs: number, quietTicks: number): 
 }
 
 /** Resolves when no program has a task running. The clock jumps only then, so no signed request expires on its way. */
-export async function idle({ members, network, time }: World): Promise<void> {
+export async function idle({ members, gateways, network, time }: World): Promise<void> {
   for (let fired = -1; fired !== time.fired; ) {
     fired = time.fired;
-    for (const computer of members) {
+    for (const computer of [...members, ...gateways]) {
       // A newer network file replaces the program.
       for (let member: unknown; computer.isRunning && member !== (await computer.member()); ) {
         const current = await computer.member();

@@ -1,0 +1,108 @@
+/** Looks at the shares as the operator could: at the storage nodes' files and at the chain. What it finds of unsealed ones tests the search. */
+import { globSync } from 'node:fs';
+import { join } from 'node:path';
+import { PayloadIsSealed, readPayload } from '../../../core/adapters/datasets/payload-file.ts';
+import { fromHex, type Hex, toHex } from '../../../core/base/bytes.ts';
+import { decodeSourceContext } from '../../../core/crypto/context.ts';
+import { fileLabelOf } from '../../../core/crypto/file-stream.ts';
+import { decapsulate } from '../../../core/crypto/identity-encryption.ts';
+import { decodeHeader, decodeIdentityKey } from '../../../core/crypto/scheme-encodings.ts';
+import type { Participant } from '../../../core/services/member/home/participant.ts';
+import { datasetDocument, type ReadyDataset } from '../../../core/sharing/dataset-record.ts';
+import { columnsHash } from '../../../core/sharing/listings/delivery.ts';
+import { periodOfSalt } from '../../../core/sharing/listings/period-salt.ts';
+import { openInnerKey, partnerKeyOf } from '../../../core/sharing/seal/keys.ts';
+import { type GivenShare, SERIES, UNIT } from './people.ts';
+import type { Snapshot, Trade } from './snapshot.ts';
+import type { World } from './world.ts';
+
+/** The hashes of the files and grants that have been checked. */
+const checked = new Set<string>();
+
+const belongsTo = ({ listingId, datasetId }: GivenShare, dataset: ReadyDataset) =>
+  datasetId === dataset.datasetId || periodOfSalt(listingId, dataset.salt) !== null;
+
+/** The share decides what must be sealed, because the fault could be in the dataset's own mark. */
+export async function* unsealedFiles({ owners, folder }: World) {
+  for (const owner of owners.filter(({ isRunning }) => isRunning)) {
+    const { participant } = await owner.member();
+    for (const dataset of await participant.records(datasetDocument)) {
+      if (dataset.state !== 'ready') continue;
+      const share = owner.shares.find((each) => belongsTo(each, dataset));
+      if (share === undefined || checked.has(dataset.ciphertextHash)) continue;
+      const [file] = globSync(`company-*/proxy-*/ciphertexts/${dataset.ciphertextHash.slice(2)}`, { cwd: folder });
+      if (file === undefined) continue;
+      checked.add(dataset.ciphertextHash);
+      const isRead = await canBeRead(join(folder, file), dataset, participant);
+      if (isRead === share.isSealed) yield `the operator ${isRead ? 'reads' : 'cannot read'} "${dataset.name}" of ${owner.name}`;
+    }
+  }
+}
+
+/** Uses the key of the dataset's identity, which the authorities can make. */
+async function canBeRead(file: string, dataset: ReadyDataset, { engine, parameters }: Participant): Promise<boolean> {
+  const context = decodeSourceContext(fromHex(dataset.context));
+  const identityKey = decodeIdentityKey(engine, fromHex(dataset.identityKey));
+  const key = decapsulate(engine, parameters, identityKey, decodeHeader(engine, fromHex(dataset.header)), context) as Uint8Array;
+  try {
+    return await readPayload(file, { key, label: fileLabelOf(context) }, undefined, async () => true);
+  } catch (error) {
+    if (error instanceof PayloadIsSealed) return false;
+    throw error;
+  }
+}
+
+function* offersOfShares({ owners, trades }: World & Snapshot) {
+  const shares = owners.flatMap((owner) => owner.shares);
+  for (const trade of trades) {
+    const share = shares.find(({ shareId }) => shareId === trade.shareId);
+    if (share !== undefined) yield { trade, share };
+  }
+}
+
+/** The dataset of each inner key that a partner has got. */
+const datasetsByKey = new Map<Hex, Hex>();
+
+/** Tries each box with every member's key for that listing, and with the key of its enrolment. */
+export async function* wrongBoxes(observed: World & Snapshot) {
+  for (const { trade, share } of offersOfShares(observed)) {
+    if (!share.isSealed || checked.has(trade.grantHash)) continue;
+    checked.add(trade.grantHash);
+    const { offerId, words, datasetId } = trade;
+    for (const { name, address, keys } of [...observed.members, ...observed.gateways]) {
+      if ((await openInnerKey(keys.messageKey, offerId, words)) !== null) yield `a box opens with the enrolment's key of ${name}`;
+      const innerKey = await openInnerKey(partnerKeyOf(keys.account, share.listingId), offerId, words);
+      if (innerKey === null) {
+        if (address === share.partner) yield `an offer has no box for ${name}`;
+        continue;
+      }
+      if (address !== share.partner) yield `a box opens for ${name}, who is not the partner`;
+      if ((datasetsByKey.get(toHex(innerKey)) ?? datasetId) !== datasetId) yield `${name} has got one inner key for two datasets`;
+      datasetsByKey.set(toHex(innerKey), datasetId);
+    }
+  }
+}
+
+const columnHashes = SERIES.map((_, last) => columnsHash(SERIES.slice(0, last + 1).map((title) => ({ title, unit: UNIT }))));
+/** The shares prove only their time column. */
+const unproved: Readonly<Record<string, readonly string[]>> = {
+  'a title': SERIES.map((title) => `"${title}"`),
+  'a unit': [UNIT],
+  'the hash of the columns': columnHashes,
+  'the extent': ['"extent"', '"rows"'],
+  'the rounding': ['"rounding"'],
+};
+
+function shownBy({ words, requestWords }: Trade): string[] {
+  const published = words + requestWords;
+  return Object.entries(unproved).flatMap(([what, texts]) => (texts.some((text) => published.includes(text)) ? what : []));
+}
+
+export function* publishedColumns(observed: World & Snapshot) {
+  for (const { trade, share } of offersOfShares(observed)) {
+    const shown = shownBy(trade);
+    const expected = ['the extent', ...(trade.day === null ? [] : ['a unit', 'the hash of the columns'])];
+    if (share.isSealed) for (const what of shown) yield `the chain shows ${what} of a sealed share`;
+    else for (const what of expected) if (!shown.includes(what)) yield `the search overlooks ${what} of an unsealed share`;
+  }
+}
