@@ -15,13 +15,13 @@ import { createParticipant } from '../../core/services/member/home/participant-h
 import { networkFolders } from '../../core/services/network/folders.ts';
 import { createStoryNetwork, freePortsInARow, type ServiceHomes, storyShape, writeSampleRows } from '../kit/networks/story-network.ts';
 import type { StoryLine } from '../kit/networks/story-process.ts';
+import { cheapCost } from '../kit/runner/cheap-passphrase.ts';
 import { allowedPlaces } from './allowed-places.ts';
 import { findSecrets, type SecretsReport } from './findings.ts';
 import { knownSecrets, type Person } from './known-secrets.ts';
 import { copyMemory, keepersOf } from './process-memory.ts';
-import { recordService, type TrafficRecorder } from './traffic-recorder.ts';
 import { playShares } from './share-story.ts';
-import { cheapCost } from '../kit/runner/cheap-passphrase.ts';
+import { recordService, type TrafficRecorder } from './traffic-recorder.ts';
 
 const passphrase = 'planted passphrase 7c1e: whoever reads this found a leak';
 const storyProcess = fileURLToPath(new URL('../kit/networks/story-process.ts', import.meta.url));

@@ -104,7 +104,9 @@ async function openRecorded({ folder }: Place, name: string, participant: Partic
 
 /** Prints a value with everything in it. Bytes become hexadecimal, so the search can find them. */
 function printed(value: unknown): string {
-  const json = JSON.stringify(value, (_, each) => (each instanceof Uint8Array ? toHex(each) : typeof each === 'bigint' ? String(each) : each));
+  const json = JSON.stringify(value, (_, each) =>
+    each instanceof Uint8Array ? toHex(each) : typeof each === 'bigint' ? String(each) : each,
+  );
   return value instanceof Error ? `${inspect(value, { depth: null })} ${json}` : json;
 }
 

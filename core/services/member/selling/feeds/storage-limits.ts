@@ -2,11 +2,11 @@
 import { askAll } from '../../../../adapters/http/connection/several-hosts.ts';
 import { responseTimeout } from '../../../../adapters/system/timeout.ts';
 import { type LocalizedText, say } from '../../../../base/sentence.ts';
+import { sealedLength } from '../../../../sharing/seal/payload.ts';
 import type { NodeLimits } from '../../../../sharing/trade/messages.ts';
 import type { Participant } from '../../home/participant.ts';
 import { feedError } from './choice.ts';
 import { maxPeriods, type StoredFeed } from './records.ts';
-import { sealedLength } from '../../../../sharing/seal/payload.ts';
 
 /** A node that announces no limits holds 10,000 datasets for a pseudonym. The rest is for other datasets, and for deletions under way. */
 const OUTDATED_PERIODS_MAX = 9000;
@@ -67,8 +67,7 @@ function listingWarnings({ limits, spare }: Nodes): LocalizedText[] {
 function byteWarnings(nodes: Nodes, feed: FeedSize, others: readonly FeedSize[]): LocalizedText[] {
   const shortages = nodes.limits.flatMap((limits) => {
     if (typeof limits === 'string') return [];
-    const growthOf = (each: FeedSize) =>
-      Math.max(0, periodsOf(each) - each.closed) * (each.bytes + limits.datasetOverheadBytes);
+    const growthOf = (each: FeedSize) => Math.max(0, periodsOf(each) - each.closed) * (each.bytes + limits.datasetOverheadBytes);
     const needed = others.reduce((sum, other) => sum + growthOf(other), growthOf(feed));
     return needed > limits.freeBytes ? { needed, free: limits.freeBytes } : [];
   });
