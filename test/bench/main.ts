@@ -38,6 +38,7 @@ const benches: Readonly<Record<string, Bench>> = {
   rest: { title: 'A network and a node at rest', arguments: [] },
   'silent-company': { title: 'Commands while the founder is silent', arguments: [] },
   trade: { title: 'Trades at the size of a plant, compared with DuckDB', arguments: [] },
+  sealing: { title: 'Sealed shares, compared with unsealed ones', arguments: [] },
   feeds: { title: 'Sources, feeds and subscriptions, compared with InfluxDB', arguments: [] },
   sources: { title: 'MQTT and OPC UA sources, compared with mosquitto_sub', arguments: [] },
   names: { title: 'A catalogue of 1,000 listings, with and without names', arguments: [] },

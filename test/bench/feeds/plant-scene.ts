@@ -28,8 +28,10 @@ export async function openBuyers(net: TradeNetwork) {
   return buyers;
 }
 
-/** Starts the owner's `run`. The start counts until the program has come to rest. */
-export async function startOwner({ owner: { home }, lock }: TradeNetwork) {
+export const startOwner = ({ owner, lock }: TradeNetwork) => startRun(owner.home, lock);
+
+/** Starts a member's `run`. The start counts until the program has come to rest. */
+export async function startRun(home: string, lock: TradeNetwork['lock']) {
   const program = begin(['run', '--home', home], lock);
   await program.says('ready: ');
   const usage = () => usageOf(program);
