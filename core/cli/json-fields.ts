@@ -139,7 +139,19 @@ const importedColumns = list(pick(importReport.shape.columns.element, 'title', '
 const imported = { datasetId, rows, report: flat(object({ columns: importedColumns, ...reading })) };
 const inspectedColumns = list({ name, unit: textOrNull, kind: text, missing: int, min: textOrNull, max: textOrNull, sum: textOrNull });
 const inspectedTime = object({ columns: texts, first: time.nullable(), last: time.nullable(), duplicates: int, order: text }).nullable();
-const dataset = pick(datasetView, 'datasetId', 'name', 'state', 'publishing', 'owner', 'rows', 'hasOriginal', 'datasetRoot', 'offers');
+const dataset = pick(
+  datasetView,
+  'datasetId',
+  'name',
+  'state',
+  'publishing',
+  'owner',
+  'rows',
+  'hasOriginal',
+  'datasetRoot',
+  'offers',
+  'sealed',
+);
 const original = { name, bytes: int, sha256: text };
 const deletionProgress = {
   askedAtMs: field(int, { name: 'deletedAt', conversion: 'timeInWholeSeconds' }),
@@ -228,7 +240,7 @@ const withLink = 'The `link` of an unlisted feed is **secret**.';
 const summary = {
   ...pick(subscriptionView, 'subscriptionId', 'listingId', 'version', 'title', 'owner', 'state', 'price', 'budget', 'spent', 'paid'),
   ...pick(subscriptionView, 'fromMs', 'untilMs', 'into', 'fleet', 'compact', 'keepDays', 'bucket', 'notInTable', 'months', 'promise'),
-  ...pick(subscriptionView, 'recordWithinSeconds', 'everyReading', 'newVersion', 'warnings', 'obstacle', 'health'),
+  ...pick(subscriptionView, 'recordWithinSeconds', 'everyReading', 'newVersion', 'warnings', 'obstacle', 'health', 'readers'),
   cadence: flat(object(pick(cadenceView, 'every', 'takes', 'hours'))),
   ownerName,
 };
@@ -240,7 +252,11 @@ const subscription = object(
 const exportedPeriods = object({ file, periods: int, rows: int, warnings: messages });
 
 const sharedData = pick(shareView, 'kind', 'title', 'price', 'periodSeconds', 'fromMs', 'untilMs', 'sealed', 'readers');
-const shared = { ...pick(shareView, 'shareId', 'delivered', 'delivery', 'obstacle'), side: z.enum(['owner', 'partner']), ...sharedData };
+const shared = {
+  ...pick(shareView, 'shareId', 'delivered', 'delivery', 'obstacle', 'isVouched'),
+  side: z.enum(['owner', 'partner']),
+  ...sharedData,
+};
 const confirmedName = (printedName: string) => flat(object({ name: named(printedName, text) }).nullable());
 const ownerSide = {
   ...pick(shareView, 'listingId', 'datasetId', 'with', 'openOffers', 'stretches'),
@@ -508,6 +524,7 @@ const declarations = {
       partOf: datasetId.optional(),
       misreadUnits: list({ title: text, recorded: text, inFile: text }).optional(),
       archived: flag.optional(),
+      sealed: flag.optional(),
     },
     'A part follows its source, whose id is `partOf`. `misreadUnits` appears if [a unit may be wrong](operate/upgrade.md#from-the-second-build-of-010). Unfinished deletions follow, as `dataset delete` prints them.',
   ),
@@ -733,8 +750,8 @@ const declarations = {
   'fleet dissolve': object({ removed: flag }),
 
   'share add': object(
-    { ...optional(savedShare), ...sharedData, columns: texts, becomesPublic: messages },
-    '`until` is the first moment that is not shared.',
+    { ...optional(savedShare), ...sharedData, columns: texts, becomesPublic: messages, needsConsent: localizedText.nullable() },
+    '`until` is the first moment that is not shared. `needsConsent` is null unless the share needs `--public-conditions`.',
   ),
   'share accept': object(
     {

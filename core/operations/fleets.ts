@@ -29,8 +29,9 @@ export const fleetMachineView = z.strictObject({
   /** The newest subscription of the feed. Null, like `state`, if there is none yet. */
   subscriptionId: line(66).nullable(),
   state: subscriptionView.shape.state.nullable(),
-  /** For a shared feed, until its first delivery: the code by which the owner confirms the buyer. */
+  /** For a shared feed: the code by which the owner confirms the buyer. A sealed feed keeps it after a confirmation by name. */
   code: line(40).nullable(),
+  readers: subscriptionView.shape.readers,
   health: healthView,
   /** Its health needs attention, or paid periods cannot go into the table. */
   needsAttention: z.boolean(),

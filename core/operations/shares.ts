@@ -52,7 +52,7 @@ export type ShareChoice = z.infer<typeof shareChoice>;
  * Who can read a share. `partners`: only its owner and partners who were confirmed by code. `unconfirmed`: sealed, without a partner yet.
  * `vouched`: sealed, but the authorities vouch for a partner. `operator`: not sealed.
  */
-const shareReadersView = z.strictObject({ level: z.enum(['partners', 'unconfirmed', 'vouched', 'operator']), text: localizedText });
+export const shareReadersView = z.strictObject({ level: z.enum(['partners', 'unconfirmed', 'vouched', 'operator']), text: localizedText });
 export type ShareReadersView = z.infer<typeof shareReadersView>;
 
 /** What sealing does not hide or prevent. Both sides read this before they agree. */
@@ -129,6 +129,8 @@ export const shareView = sharedData.extend({
    */
   state: z.enum(['invited', 'asking', 'active', 'restored', 'ending', 'ended']),
   partner: partyView.nullable(),
+  /** Whether the partner of a sealed share was confirmed only by name. `share.confirm` then still takes its code. */
+  isVouched: z.boolean(),
   /** The others who have asked with this invitation, or with only its link. Only those who `canBeConfirmed` have the invitation. */
   attempts: z.array(partyView.extend({ atMs: z.int(), canBeConfirmed: z.boolean() })),
   /** The number of deliveries, and for a feed their unbroken stretches of time. */
@@ -198,6 +200,8 @@ export const invitationView = sharedData.extend({
   code: line(40).nullable(),
   /** Whether the owner's listing or an offer shows that the owner needs no code. */
   isConfirmed: z.boolean(),
+  /** Whether a running sealed share was confirmed only by name. The owner can still add the code. */
+  isVouched: z.boolean(),
   /** Null before the request, and after the owner's or the partner's own end. */
   delivery: shareDeliveryView.nullable(),
   /** The received dataset, or the subscription of the feed. */

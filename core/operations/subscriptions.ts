@@ -10,6 +10,7 @@ import { delegate, noWindow, vault } from './operation.ts';
 import { pageRequest, pageView } from './page.ts';
 import { requirementWordsView } from './requests.ts';
 import { address, errorView, id32, line, localizedText, offerIdText, path, wei } from './shapes.ts';
+import { shareReadersView } from './shares.ts';
 
 /** The end of a subscription for which the user has chosen none. */
 export const OPEN_END_MS = Date.UTC(2100, 0);
@@ -65,6 +66,8 @@ export const subscriptionView = z.strictObject({
   /** A later version that the buyer can accept. */
   newVersion: newVersionView.nullable(),
   owner: address,
+  /** Who can read a shared feed. Null without an invitation. */
+  readers: shareReadersView.nullable(),
   /** `paused`: a delivery failed its check, and the buyer must look at it. `used-up`: the budget allows no further period. */
   state: z.enum(['running', 'paused', 'used-up', 'stopped', 'ended']),
   budget: wei,

@@ -10,8 +10,8 @@ import { linkOf } from '../../sharing/listings/link.ts';
 import { argumentInvalid } from '../arguments.ts';
 import { command } from '../command-hints.ts';
 import { nameArgument } from '../feeds/feed-options.ts';
-import { addResult, setExitCode, warn, warnIgnored } from '../output.ts';
-import { printInvitation } from '../shares/share-output.ts';
+import { addResult, printMessage, setExitCode, warn, warnIgnored } from '../output.ts';
+import { limitLines, printInvitation } from '../shares/share-output.ts';
 import { type AcceptingOptions, acceptListing } from '../subscriptions/listing-consent.ts';
 import { parseLimits, subscribe } from '../subscriptions/subscription-actions.ts';
 import { withMember } from '../unlock.ts';
@@ -67,5 +67,6 @@ export async function add(name: string, feed: string, options: AddOptions): Prom
 async function acceptInvitation(call: Call, invitation: string, options: AddOptions): Promise<void> {
   const { price, terms, pseudonymIndex } = await acceptListing(call, linkOf(readInvitation(invitation).share), options);
   const view = await call('invitation.accept', { invitation, pseudonymIndex, price, terms, budget: parseLimits(options).budget });
+  printMessage(...limitLines(view));
   printInvitation(view, options.home, 'fleet add');
 }

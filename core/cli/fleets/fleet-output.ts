@@ -53,7 +53,9 @@ function templateFields(template: FleetView['template']) {
 /** A message that several machines share is printed once. */
 export function printMachines(machines: readonly FleetMachineView[]): void {
   const header = ['machine', 'health', 'last delivery', 'coverage', 'spent', 'budget left', 'subscription'];
-  print('', ...alignedRows([header, ...machines.map(machineRow)]));
+  const hasShares = machines.some(({ readers }) => readers !== null);
+  const rows = machines.map((machine) => [...machineRow(machine), ...(hasShares ? [machine.readers?.level ?? '-'] : [])]);
+  print('', ...alignedRows([[...header, ...(hasShares ? ['readers'] : [])], ...rows]));
   const messages = machines.flatMap((machine) => machineMessages(machine).map((text) => ({ text, name: machine.name })));
   for (const [text, same] of Map.groupBy(messages, (message) => message.text)) {
     const names = same.slice(0, NAMES_SHOWN).map(({ name }) => name);
@@ -73,8 +75,9 @@ function machineRow({ name, health, lastDeliveryMs, coverage, spent, budgetLeft,
   ];
 }
 
-function machineMessages({ health: { needsAttention, cause, why, remedy }, warnings, code }: FleetMachineView): string[] {
+function machineMessages({ health: { needsAttention, cause, why, remedy }, warnings, code, readers }: FleetMachineView): string[] {
   const trouble = needsAttention || cause === 'waiting' ? [`${english(why)}${remedy === null ? '' : ` ${english(remedy)}`}`] : [];
-  const confirmation = code === null ? [] : [`Tell the owner this code by phone, unless you are confirmed: ${code}`];
-  return [...confirmation, ...trouble, ...warnings.map(english).filter((warning) => !warning.startsWith(english(why)))];
+  const vouched = readers?.level === 'vouched' ? [english(readers.text)] : [];
+  const confirmation = code === null ? [] : [`Tell the owner this code by phone, unless you have done so: ${code}`];
+  return [...vouched, ...confirmation, ...trouble, ...warnings.map(english).filter((warning) => !warning.startsWith(english(why)))];
 }

@@ -53,7 +53,8 @@ function entryFields(offer: RequestOffer, names: PartyNames) {
 
 function printOffer(offer: RequestOffer, names: PartyNames, trust: TradeTrustView, home: string): void {
   const { offerId, owner, words, sale, stated, sales, checkOnDelivery = false } = offer;
-  print(`${offerId}  ${stateLabel(sale?.state ?? 'none', 'buyer')}, ${stated?.extent?.rows ?? 0} rows stated by ${owner}`);
+  const rows = stated?.sealed ? 'sealed' : `${stated?.extent?.rows ?? 0} rows stated`;
+  print(`${offerId}  ${stateLabel(sale?.state ?? 'none', 'buyer')}, ${rows} by ${owner}`);
   print(names.recordedBy(owner));
   if (!stated?.columns || !words || !sale || !sales) {
     print('  Do not buy this offer. Its description does not match the proved columns.');

@@ -19,7 +19,7 @@ import { addResult, print, printMessage, setExitCode, warn } from '../output.ts'
 import { type DestinationOptions, keepDaysWarning, parseDestination } from '../subscriptions/destination.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
 import { invitationPath } from './share-actions.ts';
-import { printInvitation } from './share-output.ts';
+import { limitLines, printInvitation } from './share-output.ts';
 
 type TextOption = 'price' | 'budget' | 'terms' | 'pseudonym' | 'name' | 'networkCode' | 'delegate' | 'out';
 
@@ -41,6 +41,7 @@ export async function accept(file: string, options: AcceptOptions): Promise<void
     terms: terms === undefined ? undefined : hexArgument(terms, 32, 'the hash of terms of use'),
   };
 
+  printMessage(...limitLines(invited.share));
   if (delegate !== undefined) return withMember(options, (call) => handOver(call, { invitation }, options));
   const hadHome = await HomeStore.exists(home);
   if (!hadHome) await joinNetwork(file, invited, options);

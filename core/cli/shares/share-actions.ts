@@ -21,7 +21,7 @@ import { addEntries, addResult, print, warn } from '../output.ts';
 import { printProgress } from '../progress.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
 import { type ExtrasOptions, parseExtras } from './invitation-extras.ts';
-import { dataLines, indented, printInvitation, printShare } from './share-output.ts';
+import { dataLines, indented, limitLines, printInvitation, printShare } from './share-output.ts';
 
 interface AddOptions extends ExtrasOptions, Partial<Record<'out' | 'from' | 'until' | 'price' | 'period' | 'every' | 'take', string>> {
   readonly with: string;
@@ -50,7 +50,7 @@ export async function add(data: string, options: AddOptions): Promise<void> {
     const plan = await call('share.plan', choice);
     addResult('share add', plan);
     warn(...plan.warnings.map(english));
-    print(`Columns: ${plan.columns.join(', ')}`, ...plan.becomesPublic.map(english), '');
+    print(`Columns: ${plan.columns.join(', ')}`, ...plan.becomesPublic.map(english), ...limitLines(plan), '');
     if (path === undefined) {
       if (plan.needsConsent !== null) warn(`${english(plan.needsConsent)} To agree, add --public-conditions.`);
       return print(...dataLines(plan), 'Nothing was shared.');

@@ -25,7 +25,7 @@ export function shareCommand(): Command {
     .option('--period <length>', 'for a source: the length of a period (default: 1h)')
     .option('--every <length>', 'for a source: one row for each interval, such as 1min')
     .option('--take <value>', 'the value of an interval: mean, min, max or last')
-    .option('--dry-run', 'only say what would be shared, and what other members could see');
+    .option('--dry-run', 'only say what would be shared, who could read it, and what other members could see');
   invitationOptions(add).action(async (data, options) => (await owner()).add(data, options));
   const accept = homeCommand(share, 'accept', 'accept an invitation, and join its network first if the home is new; repeat it to go on')
     .argument('<file>', 'the invitation')
@@ -49,9 +49,11 @@ export function shareCommand(): Command {
   homeCommand(share, 'list', 'list what you share, who has asked for it, and what is shared with you').action(async (options) =>
     (await owner()).list(options),
   );
-  named('confirm', 'say who your partner is; nobody gets data before')
+  named('confirm', 'say who your partner is; nothing is delivered before')
     .addOption(new Option('--code <code>', 'the code that the partner tells you by phone').conflicts(['name', 'again']))
-    .addOption(new Option('--name <name>', "the partner's confirmed name, letter for letter").conflicts('again'))
+    .addOption(
+      new Option('--name <name>', "the partner's confirmed name, letter for letter; the authorities then vouch for it").conflicts('again'),
+    )
     .option('--again', 'after a restore from a backup: the same partner as before')
     .action(async (shareId, options) => (await owner()).confirm(shareId, options));
   const save = named('save', 'write the invitation again').requiredOption('--out <file>', 'the file to write');

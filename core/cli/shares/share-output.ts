@@ -5,7 +5,7 @@ import { english } from '../../base/sentence.ts';
 import { intervalText } from '../../dataset/table/intervals.ts';
 import { confirmedWords } from '../../operations/confirmed-names.ts';
 import { shownObstacle } from '../../operations/share-obstacle.ts';
-import type { InvitationView, SharePlanView, ShareView } from '../../operations/shares.ts';
+import { type InvitationView, limitsOfSealing, type SharePlanView, type ShareView } from '../../operations/shares.ts';
 import { describeTime } from '../arguments.ts';
 import { command } from '../command-hints.ts';
 import { coins } from '../formats.ts';
@@ -23,6 +23,11 @@ export function dataLines({ kind, title, price, periodSeconds, fromMs, untilMs, 
   const from = fromMs === null ? '' : ` from ${describeTime(fromMs)}`;
   const until = untilMs === null ? '' : ` until before ${describeTime(untilMs)}`;
   return [`The ${kind} ${JSON.stringify(title)}, ${cost}`, `All readings${from}${until}`, english(readers.text)];
+}
+
+/** Both sides read this before a sealed share begins. */
+export function limitLines({ sealed }: { readonly sealed?: boolean }): string[] {
+  return sealed ? ['Limits of the seal:', ...indented(limitsOfSealing.map(english))] : [];
 }
 
 const describeParty = ({ address, name }: Party) => `${address}, ${name === null ? 'no confirmed name' : english(confirmedWords(name))}`;
@@ -60,6 +65,9 @@ export function printShare(view: ShareView, home: string): void {
     `Delivered: ${describeDelivered(view)}`,
     ...view.stretches.map(({ fromMs, untilMs }) => `  ${describeTime(fromMs)} to ${describeTime(untilMs)}`),
     ...troubleLines(view),
+    ...(view.isVouched && state === 'active'
+      ? [`To rely on nobody, ask your partner for its code, and run: ${confirm('--code CODE')}`]
+      : []),
     ...next[state],
   ];
   print(`${shareId}  ${state}${view.with && `  with ${view.with}`}`, ...indented(lines));
@@ -78,9 +86,8 @@ export function printInvitation(view: InvitationView, home: string, step = 'shar
   const sender = view.ownerLabel === null || owner.name !== null ? '' : `${english(view.ownerLabel)}, `;
   const lines = [
     ...dataLines(view),
-    ...(code === null || state === 'ended' || (view.isConfirmed && view.readers.level !== 'vouched') || isTaken
-      ? []
-      : [`Your code: ${code}`]),
+    ...(code === null || state === 'ended' || view.isConfirmed || isTaken ? [] : [`Your code: ${code}`]),
+    ...(code !== null && view.isVouched ? [`To rely on nobody, tell the owner your code by phone: ${code}`] : []),
     `Delivered: ${describeDelivered(view)}${into === null || view.delivered === 0 ? '' : `, into ${into}`}`,
     ...(subject === null || view.delivered === 0 ? [] : [`Look at it with: ${command(`view ${subject}`, home)}`]),
     ...troubleLines(view),
@@ -94,7 +101,7 @@ function nextSteps({ state, kind, price, terms, code, isConfirmed, delivered }: 
   const whileRunning = `Deliveries arrive only while this runs: ${command('run', home)}`;
   const phone = isConfirmed
     ? []
-    : ['Tell the owner your code by phone, unless you have done so. Only the partner whom it confirms gets data.'];
+    : ['Tell the owner your code by phone, unless you have done so. It delivers only to the partner whom it confirms.'];
   const meanwhile = isConfirmed ? `To get the data, repeat ${step}, or leave this running: ${command('run', home)}` : goOn;
   const forFeed = isConfirmed ? whileRunning : `Then leave this running: ${command('run', home)}`;
   const priceFlags = price === '0' ? '' : ` --price ${coins(price)}${kind === 'feed' ? ' --budget COINS' : ''}`;

@@ -40,10 +40,11 @@ export function buy(listing: string, options: AcceptingOptions & { readonly wait
     addResult('catalogue buy', { ...(purchase === null ? waiting : purchaseFields(purchase)), listingId, price, order: state, ownerName });
     printOrder(order, names, home);
 
+    const aboutPrice = state === 'refunded' ? 'You have the price back.' : 'The price stays locked until the judges have checked the data.';
     if (state === 'refunded' || (state === 'buying' && reason !== null))
       throw new AppError('PURCHASE_NOT_AS_RECORDED', {
         what: 'The data failed its check, or was not checked in time.',
-        consequence: state === 'refunded' ? 'You have the price back.' : 'The price stays locked until the judges have checked the data.',
+        consequence: purchase?.sealed ? 'The data is not used. It is sealed, so no judge checks it.' : aboutPrice,
         remedy: `See the purchase with: ${command('purchase list', home)}`,
       });
     if (state === 'waiting' || state === 'buying')

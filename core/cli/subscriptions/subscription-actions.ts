@@ -170,6 +170,7 @@ async function report(
     subscription: subscriptionId,
     feed: title,
     'recorded by': names.words(view.owner),
+    ...(view.readers !== null && { readers: english(view.readers.text) }),
     state,
     health: describeHealth(view.health),
     price: describePeriodPrice(price),

@@ -20,7 +20,7 @@ import { previewLine } from './preview-actions.ts';
 import { purchaseFields } from './trade-fields.ts';
 import { showRecords } from './trade-records.ts';
 import { describeEnd, describeNextStep, describeUnknownStep } from './trade-text.ts';
-import { checkClause, judgesClause, printBeforeFirstTrade } from './trust-text.ts';
+import { checkClause, judgesClause, printBeforeFirstTrade, unjudged } from './trust-text.ts';
 
 /** Runs the next steps of a purchase. Only `accept` buys, and only `confirm` confirms. */
 export function resume(
@@ -50,6 +50,12 @@ export function resume(
 
     const trust = await call('offer.trust', {});
     const checked = judgesClause(trust, purchase.sale?.isEarlierMarket) ?? 'the operator has checked the data';
+    if (purchase.sealed && purchase.record?.reason != null)
+      throw new AppError('PURCHASE_NOT_AS_RECORDED', {
+        what: `The sealed data fails its check: ${purchase.record.reason.replace(/\.$/, '')}.`,
+        consequence: 'The data is not used. The share was free, and no judge checks it.',
+        remedy: 'Ask the owner to share the data again.',
+      });
     if (purchase.record?.reason === FALSE_PREVIEW)
       throw new AppError('PURCHASE_NOT_AS_RECORDED', {
         what: 'The data differs from the preview of the offer.',
@@ -99,6 +105,10 @@ function nextStep(purchase: OfferView, trust: TradeTrustView, home: string): str
     if (isDeleted(purchase)) return `${end} The data is deleted from this computer.`;
     return record.received ? `${end} Copy the file with: ${command(`purchase save ${offerId} FILE`, home)}` : end;
   }
+  if (purchase.sealed && workState === 'received')
+    return `Received and checked. ${unjudged} Your turn: ${command(`purchase confirm ${offerId}`, home)}`;
+  if (purchase.sealed && workState === 'refused')
+    return `The sealed data fails its check: ${record?.reason}. It is not used. Ask the owner to share it again.`;
   if (workState === 'received')
     return `Received and checked against the chain. If you do nothing, ${checkClause(trust, sale?.isEarlierMarket)}. Your turn: ${command(`purchase confirm ${offerId}`, home)}`;
   if (workState === 'refused') {

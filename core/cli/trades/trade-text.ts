@@ -18,7 +18,7 @@ import { stateSentences, type TradeSide } from '../../sharing/trade/turn.ts';
 import { describeTime } from '../arguments.ts';
 import { command } from '../command-hints.ts';
 import { addResult, formatSeconds, print, printMessage } from '../output.ts';
-import { checkClause, judgesClause } from './trust-text.ts';
+import { checkClause, judgesClause, unjudged } from './trust-text.ts';
 
 /** Reports that a command has nothing to do. This is not a failure. */
 export function notNeeded(why: string): void {
@@ -48,7 +48,12 @@ export function describeEnd(state: SaleState, side: TradeSide): string {
 }
 
 /** Describes an offer's next step. `side` says whether the text is for the owner or for the buyer. */
-export function describeNextStep({ offerId, sale, price }: OfferView, side: TradeSide, trust: TradeTrustView, home: string): string {
+export function describeNextStep(
+  { offerId, sale, price, sealed }: OfferView,
+  side: TradeSide,
+  trust: TradeTrustView,
+  home: string,
+): string {
   const run = (words: string) => command(`${words} ${offerId}`, home);
   if (sale === undefined) return `Not on the chain yet. ${side === 'owner' ? `Your turn: ${run('offer continue')}` : "The owner's turn."}`;
   const { state, hasTimedOut, isEarlierMarket } = sale;
@@ -58,6 +63,7 @@ export function describeNextStep({ offerId, sale, price }: OfferView, side: Trad
     if (state === 'open' && side === 'buyer') return `Your turn${by}: ${run('purchase accept')}`;
     if (state === 'open')
       return `Verified by the contract. The buyer's turn${by}. You may be offline. To take it back: ${run('offer revoke')}`;
+    if (sealed) return `${unjudged} ${side === 'buyer' ? `Your turn${by}: ${run('purchase confirm')}` : 'You may be offline.'}`;
     if (side === 'buyer') return `If you do nothing, ${checkClause(trust, isEarlierMarket)}. Your turn${by}: ${run('purchase confirm')}`;
     return `Granted. The buyer's turn to confirm${by}. You may be offline. If the buyer does nothing, ${judgesClause(trust, isEarlierMarket) ?? 'the operator checks the data'}.`;
   }

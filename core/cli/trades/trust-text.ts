@@ -21,6 +21,8 @@ export function checkClause(trust: TradeTrustView, isEarlierMarket = false): str
   return judgesClause(trust, isEarlierMarket) ?? 'the operator of this network checks the data and decides';
 }
 
+export const unjudged = 'The data is sealed, so no judge checks it. If the buyer does nothing, the trade ends by itself.';
+
 /**
  * Returns lines that describe the judges and the proving keys.
  * The list is empty if the network has only one authority and has held no ceremony.
@@ -32,8 +34,8 @@ export function trustLines(trust: TradeTrustView): string[] {
   const judges = [
     `If a buyer does not confirm, ${checkClause(trust)}.`,
     names.length === 1
-      ? 'The operator can read all traded data.'
-      : `If any ${needed} of these companies worked together, they could read all traded data.`,
+      ? 'The operator can read all traded data, except sealed shares.'
+      : `If any ${needed} of these companies worked together, they could read all traded data, except sealed shares.`,
   ];
   if (contributors.length === 0) return [...judges, 'The network uses development keys. The party that made them could forge proofs.'];
   return [

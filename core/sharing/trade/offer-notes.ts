@@ -22,14 +22,16 @@ export interface OfferNotes {
 export function offerNotes(
   { slots }: Requirement,
   mapping: ColumnMapping,
-  stated: StatedRounding | null,
+  statement: StatedRounding | 'sealed' | null,
   outliers?: StatedOutliers,
 ): OfferNotes {
+  const stated = statement === 'sealed' ? null : statement;
   const offered = slots.map((slot, index) => ({ slot, column: mapping.columns[index] as ColumnMapping['columns'][number] }));
   const proved = offered.flatMap(({ slot, column }) => roundingNote({ ...column, kind: slot.kind }) ?? []);
   const others = stated === null ? [] : otherRounding(stated, mapping);
   const rounding = [...proved, ...(proved.length > 0 ? [say`The proof is about the rounded values.`] : []), ...others];
-  if (stated === null) rounding.push(say`The offer does not say whether columns that you did not request are rounded.`);
+  if (statement === 'sealed') rounding.push(say`The offer is sealed. Its rows, time range and rounding arrive with the data.`);
+  else if (stated === null) rounding.push(say`The offer does not say whether columns that you did not request are rounded.`);
   else if (rounding.length === 0) rounding.push(say`The owner states that no column is rounded.`);
   else if (others.length === 0) rounding.push(say`The owner states that no other column is rounded.`);
   const titleAt = (position: number) => mapping.columns.find((column) => column.position === position)?.title;

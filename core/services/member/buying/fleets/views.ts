@@ -10,6 +10,7 @@ import { isExpected } from '../../../../sharing/listings/calendar.ts';
 import { promiseOf } from '../../../../sharing/listings/coverage.ts';
 import type { FeedBooks } from '../../../../sharing/listings/feed-books.ts';
 import { periodAt, periodRange } from '../../../../sharing/listings/periods.ts';
+import { readersFor } from '../../market/shares/accepted-invitations.ts';
 import type { Member } from '../../work/member.ts';
 import type { Invitations } from '../invitations/invitations.ts';
 import type { FleetRecord, Machine } from '../subscriptions/fleet-records.ts';
@@ -101,7 +102,17 @@ export async function machineView(context: FleetContext, machine: Machine): Prom
   const common = { name, listingId, owner, health, needsAttention, notInTable, paid, spent, lastDeliveryMs: lastDeliveryMs(snapshots) };
   const [snapshot] = snapshots;
   if (current === undefined || snapshot === undefined)
-    return { ...common, title, subscriptionId: null, state: null, code: null, coverage: null, budgetLeft: null, warnings: [] };
+    return {
+      ...common,
+      title,
+      subscriptionId: null,
+      state: null,
+      code: null,
+      readers: null,
+      coverage: null,
+      budgetLeft: null,
+      warnings: [],
+    };
 
   const { books } = snapshot;
   const { subscriptionId } = current;
@@ -111,7 +122,8 @@ export async function machineView(context: FleetContext, machine: Machine): Prom
     title: current.record.listing.title,
     subscriptionId,
     state: stateOf(snapshot),
-    code: holdsFeed(snapshot) && books.paidCount(subscriptionId) === 0 ? context.invitations.codeOf(subscriptionId) : null,
+    code: holdsFeed(snapshot) ? context.invitations.codeOf(subscriptionId, books.paidCount(subscriptionId) > 0) : null,
+    readers: await readersFor(context.member.participant, subscriptionId, current.record.listing),
     coverage: coverageOf(current, snapshot, snapshots),
     budgetLeft: snapshot.subscribed.isFree || !holdsFeed(snapshot) ? null : String(left > 0n ? left : 0n),
     warnings: [...current.warnings(snapshot).values(), ...(error && health.cause !== 'error' ? [error.what, error.remedy] : [])],

@@ -19,7 +19,13 @@ import type { CallContext } from '../../../hosting/link.ts';
 import type { Task } from '../../../scheduler/task.ts';
 import { termsView } from '../../data/terms-of-use.ts';
 import { readListing } from '../../market/catalogue/read-listings.ts';
-import { confirmationOf, type InvitationRecord, invitationDocument } from '../../market/shares/accepted-invitations.ts';
+import {
+  confirmationOf,
+  type InvitationRecord,
+  invitationDocument,
+  isVouched,
+  readersOf,
+} from '../../market/shares/accepted-invitations.ts';
 import { shortageOf } from '../../market/shares/coins.ts';
 import {
   allDelivered,
@@ -32,7 +38,6 @@ import {
   unknown,
 } from '../../market/shares/delivery.ts';
 import { shareError } from '../../market/shares/lookup.ts';
-import { sealedReaders, unsealedReaders } from '../../market/shares/readers.ts';
 import { enrolFirst } from '../../membership/identity/renewal.ts';
 import { confirmedNames } from '../../membership/names/directory.ts';
 import { privateLabel } from '../../membership/names/private-names.ts';
@@ -109,7 +114,7 @@ export class Invitation {
 
   async view(): Promise<InvitationView> {
     const { participant } = this.#member;
-    const { share, askedWith, savedAs, destination, isEnded, audience = 'unconfirmed' } = this.record;
+    const { share, askedWith, savedAs, destination, isEnded } = this.record;
     const { shareId, kind, title, price, fromMs, untilMs, owner } = share;
     const { offer = null, refusal = null, ...progress } = await participant.index.reading(() => this.#progress(), { orOld: true });
     const isConfirmed = this.record.isConfirmed === true || offer !== null || (progress.delivered ?? 0) > 0;
@@ -119,7 +124,6 @@ export class Invitation {
     const outcome = isEnded ? null : (progress.delivery ?? null);
     const readDelivery = () => (isRunning ? this.#delivery({ isConfirmed, offer, refusal, obstacle }, progress.price ?? price) : outcome);
     const [name = null] = await confirmedNames(participant, { addresses: [owner] });
-    const ownerLabel = await privateLabel(participant, owner);
 
     return {
       shareId,
@@ -132,9 +136,9 @@ export class Invitation {
       fromMs,
       untilMs,
       owner: { address: owner, name },
-      ownerLabel,
+      ownerLabel: await privateLabel(participant, owner),
       sealed: share.sealed === true,
-      readers: share.sealed ? sealedReaders(audience, 'partner', ownerLabel ?? say`the owner`) : unsealedReaders(progress.price ?? price),
+      readers: await readersOf(participant, this.record, progress.price ?? price),
       terms: termsView(share.terms),
       code: askedWith && this.code,
       offerId: null,
@@ -144,6 +148,7 @@ export class Invitation {
       ...progress,
       state: isEnded ? 'ended' : progress.state,
       isConfirmed,
+      isVouched: isVouched(this.record),
       delivery: isTaken ? takenByOther : await readDelivery(),
       obstacle,
     };
@@ -181,7 +186,10 @@ export class Invitation {
     if (progress.offerId) await this.#writeDataset(progress.offerId, caller);
     const summary = `${progress.state} ${progress.delivered}`;
     if (summary !== this.#lastProgress) changed('shares');
+    const isNewDelivery = summary !== this.#lastProgress && (progress.delivered ?? 0) > 0;
     this.#lastProgress = summary;
+    // Only the listing says how the owner has confirmed this partner, and the next pause can be long.
+    if (isNewDelivery && this.record.audience === 'unconfirmed') await this.refresh();
     if (this.record.isEnded) return null;
     return isOver(progress) ? PAUSE_MS.over : this.#pauseMs;
   }
@@ -209,7 +217,7 @@ export class Invitation {
       if (confirmation !== confirmationOf(this.record))
         await this.save({ isConfirmed: confirmation === 'own', hasOtherPartner: confirmation === 'other' });
       const audience = audienceOf(listing, share.shareId, confirmation === 'own' ? partnerTag(share.key, this.#claimant) : null);
-      if (share.sealed && audience !== (this.record.audience ?? 'unconfirmed')) await this.save({ audience });
+      if (share.sealed && audience !== this.record.audience) await this.save({ audience });
       return;
     }
 

@@ -12,7 +12,13 @@ import { principalOf, signMandate } from '../../../../sharing/listings/share-rul
 import { readNetworkFile } from '../../../../sharing/network-file.ts';
 import { type CallContext, viewOfError } from '../../../hosting/link.ts';
 import { networkTextOf } from '../../home/person-home.ts';
-import { confirmationOf, type InvitationRecord, invitationDocument, invitationRecords } from '../../market/shares/accepted-invitations.ts';
+import {
+  confirmationOf,
+  type InvitationRecord,
+  invitationDocument,
+  invitationRecords,
+  isVouched,
+} from '../../market/shares/accepted-invitations.ts';
 import { findShare, shareError } from '../../market/shares/lookup.ts';
 import { delegatesIn, predecessorsIn } from '../../membership/delegates/records.ts';
 import { saveSenderName, unconfirmedNames } from '../../membership/names/private-names.ts';
@@ -49,8 +55,11 @@ export class Invitations implements Feature<'invitation.'> {
       return this.#advance(invitation, caller);
     },
     'invitation.handOver': ({ shareId, delegate }) => this.#handOver(this.#require(shareId).record, delegate as Hex),
-    'invitation.list': (request, { isCommand }) =>
-      mapConcurrently(this.#listed(request), 4, (each) => (isCommand ? refreshedView(each) : each.view())),
+    'invitation.list': (request, { isCommand }) => {
+      // A partner who tells the owner its code after a confirmation by name waits at the share's page.
+      const isAwaited = ({ record }: Invitation) => request.shareId !== undefined && isVouched(record);
+      return mapConcurrently(this.#listed(request), 4, (each) => (isCommand || isAwaited(each) ? refreshedView(each) : each.view()));
+    },
     'invitation.remove': async ({ shareId }, caller) => {
       await this.#mutex(() => this.#remove(this.#require(shareId), caller));
       return {};
@@ -66,9 +75,12 @@ export class Invitations implements Feature<'invitation.'> {
     for (const { task } of this.#all) task.start();
   }
 
-  /** Returns the partner code of the invitation that made a subscription, or null if there is none or the owner has confirmed a partner. */
-  codeOf(subscriptionId: Hex): string | null {
-    return this.#all.find(({ record }) => record.askedWith === subscriptionId && confirmationOf(record) === 'none')?.code ?? null;
+  /** Returns the partner code of the invitation that made a subscription, or null if there is none or the owner has no use for it. */
+  codeOf(subscriptionId: Hex, hasDelivery: boolean): string | null {
+    const invitation = this.#all.find(({ record }) => record.askedWith === subscriptionId);
+    if (invitation === undefined) return null;
+    const isUnconfirmed = confirmationOf(invitation.record) === 'none' && !hasDelivery;
+    return isUnconfirmed || isVouched(invitation.record) ? invitation.code : null;
   }
 
   #listed({ shareId, withoutFleets }: RequestOf<'invitation.list'>): Invitation[] {

@@ -12,6 +12,7 @@ import { FALSE_PREVIEW } from '../../../../dataset/table/preview-shape.ts';
 import { type ColumnMapping, readPublishedMapping } from '../../../../proofs/conditions/column-mapping.ts';
 import type { Requirement } from '../../../../proofs/conditions/words.ts';
 import { deliveryIn, FALSE_DELIVERY } from '../../../../sharing/listings/delivery.ts';
+import { sealIn } from '../../../../sharing/seal/keys.ts';
 import { NOT_SEALED } from '../../../../sharing/seal/purpose.ts';
 import type { Offered } from '../../../../sharing/trade/as-requested.ts';
 import type { TradeOffer } from '../../../../sharing/trade/market.ts';
@@ -48,6 +49,7 @@ export interface DescribedOffer extends TradeOffer, Stated {
   /** The offered columns; null if the owner's description does not match the proof. */
   readonly answer: ColumnMapping | null;
   readonly described: Hex;
+  readonly isSealed: boolean;
   /** Null if `answer` is null. */
   readonly notes: OfferNotes | null;
   readonly preview: ReturnType<typeof claimIn>;
@@ -58,8 +60,9 @@ export async function readDescribedOffer({ trade }: ReadingHome, offer: TradeOff
   const { words, answer: proved } = await trade.offerWords(offer.offerId);
   const stated = statedIn(words);
   const mapping = readPublishedMapping(words, requirement, proved, await loadPoseidon());
-  const notes = mapping && offerNotes(requirement, mapping, stated.rounding, stated.outliers);
-  return { ...offer, ...stated, answer: mapping, described: describedHash(proved, words), notes, preview: claimIn(words) };
+  const isSealed = sealIn(words) !== null;
+  const notes = mapping && offerNotes(requirement, mapping, isSealed ? 'sealed' : stated.rounding, stated.outliers);
+  return { ...offer, ...stated, answer: mapping, described: describedHash(proved, words), isSealed, notes, preview: claimIn(words) };
 }
 
 /** Starts the purchase of an offer, or returns the existing purchase. The offer must be for one of the user's own requests. */

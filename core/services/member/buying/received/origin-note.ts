@@ -92,6 +92,7 @@ function noteText(paragraphs: readonly (readonly LocalizedText[])[], { spoken }:
 function checkLines(origin: Origin | null): LocalizedText[] {
   return [
     say`Checked after delivery: the data is exactly what the owner recorded.`,
+    ...(origin?.isSealed ? [say`The data was delivered sealed, with the owner's signature for this share.`] : []),
     ...(origin?.isAsStated === true ? [say`Rows and time range are as the offer stated.`] : []),
     ...(origin?.isAsStated === false ? [say`Rows or time range differ from what the offer stated.`] : []),
     ...(origin?.hasFalsePreview ? [say`The data differs from the preview of the offer.`] : []),

@@ -43,6 +43,7 @@ export interface Origin extends StoredOrigin, KnownRequest {
   readonly extent: Extent;
   /** Whether the row count and the period of the received data match what the offer stated. Null if the offer did not state them. */
   readonly isAsStated: boolean | null;
+  readonly isSealed: boolean;
   /** The columns of the received data. */
   readonly columns: readonly Column[];
   /** The position of each requested column. Null if the offer described its columns wrongly, or cannot be read now. */
@@ -84,11 +85,14 @@ export async function originOf(participant: TradingHome, offerId: string): Promi
   const { stated } = stored;
   const tables = await participant.tables;
   const extent = await tables.receivedExtent(offerId);
-  const isAsStated = stated.extent && isSameExtent(stated.extent, extent);
+  const { columns, seal } = await tables.received(offerId);
+  const isSealed = seal !== undefined;
+  // A sealed offer states no extent. The stored one comes from the data itself.
+  const isAsStated = isSealed ? null : stated.extent && isSameExtent(stated.extent, extent);
   const known = await requestOfPurchase(participant, stored.requestId);
   const positions = await whileOnline(() => provedPositions(participant, offerId, known.requirement), null);
   const confirmed = await nameOfPurchase(participant, offerId, stored.owner);
-  return { ...stored, ...known, confirmed, extent, isAsStated, columns: (await tables.received(offerId)).columns, positions };
+  return { ...stored, ...known, confirmed, extent, isAsStated, isSealed, columns, positions };
 }
 
 /** What a buyer must know about the columns of received data. */

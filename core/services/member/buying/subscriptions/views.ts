@@ -23,6 +23,7 @@ import { sealedForOf } from '../../../../sharing/seal/purpose.ts';
 import { licenceOf, statedIn } from '../../../../sharing/trade/terms-of-use.ts';
 import { viewOfError } from '../../../hosting/link.ts';
 import { rulesAndHours } from '../../market/catalogue/read-listings.ts';
+import { readersFor } from '../../market/shares/accepted-invitations.ts';
 import type { Member } from '../../work/member.ts';
 import { whyAbsent } from '../orders/automatic-purchase.ts';
 import { failedCheckOf } from '../orders/order.ts';
@@ -94,6 +95,7 @@ export function subscriptionView(member: Member, subscription: Subscription, isB
         changes: changesBetween(listing, next),
       },
       owner,
+      readers: await readersFor(member.participant, subscriptionId, listing),
       state,
       into,
       fleet: fleet === undefined ? null : { name: fleet.name, machine: fleet.machine },
@@ -256,6 +258,8 @@ function unpaidOutcome({ setAside, versions }: Subscription, snapshot: Snapshot,
   if (offer === undefined && isOff(versions.calendar, periodRange(snapshot.subscribed.cadence, period)))
     return { state: 'off-hours', reason: null };
   if (offer === undefined) return { state: 'missing', reason: say`The owner has not offered this period.` };
+  if (snapshot.subscribed.promised.sealedData && (offer.state === 'at-fault' || offer.state === 'no-verdict'))
+    return { state: 'refused', reason: say`This delivery has ended without your confirmation.` };
   if (offer.state === 'at-fault')
     return { state: 'refused', reason: say`The data was faulty. You have the price back, and the owner's deposit.` };
   if (offer.state === 'no-verdict') return { state: 'refused', reason: say`Nobody checked the data in time. You have the price back.` };

@@ -24,7 +24,8 @@ export function storedHandlers(folders: HomeFolders, documents: Documents, datas
         const { datasetId, state, name, archived } = item;
         const sourceId = sources.get(datasetId);
         const misreadUnits = await misreadUnitsIn(folders.ownFiles(datasetId));
-        all.push({ datasetId, state, name, misreadUnits, ...(archived && { archived }), ...(sourceId && { part: { sourceId, depth } }) });
+        const marks = { ...(archived && { archived }), ...(item.sealed && { sealed: true as const }) };
+        all.push({ datasetId, state, name, misreadUnits, ...marks, ...(sourceId && { part: { sourceId, depth } }) });
       }
       return all;
     },

@@ -35,6 +35,7 @@ export async function datasetView(member: Member, work: DatasetWork, offerCount:
     ...(older && { hasOriginal: true, isOfVersion1: true }),
     ...file,
     part: await partView(member, datasetId),
+    sealed: work.sealed !== undefined,
     state: work.state,
     publishing: job !== undefined && job.state !== 'paused',
     obstacle: file === undefined ? filesMissing : jobError(),

@@ -78,6 +78,7 @@ function statedView(seen: DescribedOffer | null): StatedView {
     columns: columnsView(seen),
     terms: termsView(terms),
     extent,
+    ...(seen.isSealed && { sealed: true }),
     described,
     notes,
     ...(preview && { preview: preview === 'unknown' ? preview : preview.level }),

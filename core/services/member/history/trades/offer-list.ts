@@ -13,7 +13,7 @@ import { searchedNames } from '../../membership/names/searched-names.ts';
 import { type Member, whileOnline } from '../../work/member.ts';
 import type { Caller } from '../../work/progress.ts';
 import { largeSellers } from './large-sellers.ts';
-import { briefView, isReceived, listedView } from './offer-views.ts';
+import { briefView, isReceived, listedView, withSeal } from './offer-views.ts';
 import { archivedTrades, type OwnTrade, ownTrades } from './own-trades.ts';
 
 export interface ListEntry {
@@ -250,5 +250,6 @@ async function listRecords(member: Member, query: RequestOf<'offer.list'>): Prom
   const now = await timeFor(member, trades);
   const entries = trades.map((trade) => listEntry(member, trade, now));
   const { items, total } = pageOf(entries, query);
-  return { items: items.map(({ view }) => view), total, wei: String(totalPrice(entries)) };
+  const views = await Promise.all(items.map(({ view }) => (view.workState === 'ended' ? view : withSeal(member, view))));
+  return { items: views, total, wei: String(totalPrice(entries)) };
 }

@@ -11,6 +11,7 @@ import { depositOf, marketOutcomes } from '../../../../sharing/trade/market.ts';
 import { saleDocument } from '../../../../sharing/trade/offer-workflow.ts';
 import { nextTurn, type Turn } from '../../../../sharing/trade/turn.ts';
 import { type DescribedOffer, loadPurchase, readDescribedOffer } from '../../buying/purchases/purchases.ts';
+import { sealedListingOf } from '../../buying/purchases/sealed-purchase.ts';
 import { loadOrigin } from '../../buying/received/origin.ts';
 import { sourceOfCopy } from '../../data/datasets/copy-records.ts';
 import { loadDeletion } from '../../data/datasets/deletion-records.ts';
@@ -39,6 +40,7 @@ export function briefView({ participant, agenda }: Member, trade: OwnTrade, now:
     chainState: offer?.state ?? 'none',
     waitsFor: waitsFor(trade, turn),
     ...(isInProgress(agenda, trade) && { isInProgress: true }),
+    ...(work && 'listed' in work && work.listed?.seal && { sealed: true }),
     dueAt: offer === null || turn?.silence == null ? null : secondsView(offer.dueAt),
     owner: offer?.owner ?? nobody,
     consumer: offer?.buyer ?? nobody,
@@ -85,6 +87,12 @@ function waitsFor({ side, work }: OwnTrade, turn: Turn | null): OfferView['waits
   return party === side ? 'me' : party;
 }
 
+/** Marks a purchase as sealed if the home's own request says so. An owner's record says it by itself. */
+export async function withSeal({ participant }: Member, view: OfferView): Promise<OfferView> {
+  const isSealed = view.side === 'consumer' && (await sealedListingOf(participant, view.requestId as Hex, '')) !== null;
+  return isSealed ? { ...view, sealed: true } : view;
+}
+
 /** Adds the dataset's name and the request's conditions to a brief view. */
 export async function listedView(member: Member, view: OfferView): Promise<OfferView> {
   const { offerId, side, requestId, datasetId } = view;
@@ -98,7 +106,7 @@ export async function listedView(member: Member, view: OfferView): Promise<Offer
   // The market records no reason. But up to the request's deadline, only the owner can end an open offer.
   const isTakenBack = sale?.state === 'unsold' && known !== undefined && BigInt(sale.atSeconds) <= known.request.deadline;
   return {
-    ...view,
+    ...(await withSeal(member, view)),
     ...(isTakenBack && { sale: { ...sale, isTakenBack } }),
     datasetName: (dataset ?? (await loadDeletion(member.participant.documents, ownId)))?.name ?? null,
     owner: owned?.owner ?? nobody,
@@ -152,7 +160,7 @@ export async function findTrade(
   const view = await listedView(member, briefView(member, trade, now, isReceived(member, offerId)));
   // A member sees its delegate's trades, but only the delegate can take steps in them.
   const watching = delegated.length > 0 && { possibleSteps: [], waitsFor: view.waitsFor === 'me' ? side : view.waitsFor };
-  return { view: { ...view, ...watching, answer: columnsView(seen) }, seen };
+  return { view: { ...view, ...watching, ...(seen?.isSealed && { sealed: true }), answer: columnsView(seen) }, seen };
 }
 
 export function columnsView(seen: DescribedOffer | null): OfferView['answer'] {

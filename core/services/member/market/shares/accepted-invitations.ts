@@ -1,9 +1,10 @@
 /** Stores the invitations that a partner has accepted. Its orders and subscriptions use them to prove that they may ask for a share. */
 import { z } from 'zod';
 import type { Hex } from '../../../../base/bytes.ts';
+import { say } from '../../../../base/sentence.ts';
 import type { ChainAccount } from '../../../../crypto/key-derivation.ts';
 import { destinationFields } from '../../../../operations/destination.ts';
-import { shareConsent } from '../../../../operations/shares.ts';
+import { type ShareReadersView, shareConsent } from '../../../../operations/shares.ts';
 import { documentFamily } from '../../../../sharing/documents.ts';
 import { hexOfLength } from '../../../../sharing/enrolment.ts';
 import { invitedShareSchema } from '../../../../sharing/listings/invitation.ts';
@@ -12,6 +13,8 @@ import type { ShareClaim } from '../../../../sharing/listings/order.ts';
 import { type Confirmation, shareClaim, signPartnerKey } from '../../../../sharing/listings/share-rules.ts';
 import { audiences } from '../../../../sharing/seal/audience.ts';
 import type { LocalHome } from '../../home/ports.ts';
+import { privateLabel } from '../../membership/names/private-names.ts';
+import { claimedReaders, sealedReaders } from './readers.ts';
 
 const invitationRecordSchema = z.strictObject({
   version: z.literal(1),
@@ -31,7 +34,7 @@ const invitationRecordSchema = z.strictObject({
   isConfirmed: z.boolean().exactOptional(),
   /** Whether it named somebody else. */
   hasOtherPartner: z.boolean().exactOptional(),
-  /** Who else could read a sealed share, by that listing. */
+  /** Who else could read a sealed share, by that listing. Missing until the listing has been read. */
   audience: z.enum(audiences).exactOptional(),
 });
 export type InvitationRecord = z.infer<typeof invitationRecordSchema>;
@@ -49,10 +52,28 @@ export function confirmationOf({ isConfirmed, hasOtherPartner }: InvitationRecor
   return hasOtherPartner ? 'other' : 'none';
 }
 
+export const isVouched = ({ audience, isEnded }: InvitationRecord): boolean => audience === 'vouched' && !isEnded;
+
+/** Says who can read an accepted share. `price` is what the partner pays, which can differ from the listing's newest price. */
+export async function readersOf(participant: LocalHome, { share, audience }: InvitationRecord, price: string): Promise<ShareReadersView> {
+  if (!share.sealed || audience === undefined) return claimedReaders({ ...share, price });
+  return sealedReaders(audience, 'partner', (await privateLabel(participant, share.owner)) ?? say`the owner`);
+}
+
+async function recordFor(participant: LocalHome, id: Hex): Promise<InvitationRecord | undefined> {
+  return (await participant.records(invitationDocument)).find(({ askedWith }) => askedWith === id);
+}
+
 /** Returns undefined unless an invitation has made this order or subscription. */
 export async function confirmationFor(participant: LocalHome, id: Hex): Promise<Confirmation | undefined> {
-  const record = (await participant.records(invitationDocument)).find(({ askedWith }) => askedWith === id);
+  const record = await recordFor(participant, id);
   return record && confirmationOf(record);
+}
+
+/** Returns null unless a stored invitation has made this order or subscription. */
+export async function readersFor(participant: LocalHome, id: Hex, { partnersOnly, price }: Listing): Promise<ShareReadersView | null> {
+  const record = partnersOnly ? await recordFor(participant, id) : undefined;
+  return record === undefined ? null : readersOf(participant, record, price);
 }
 
 export async function claimFor(participant: LocalHome, listing: Listing, buyer: ChainAccount): Promise<ShareClaim | undefined> {

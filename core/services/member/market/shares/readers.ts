@@ -1,6 +1,7 @@
 /** Says who can read a share, in the same words for the dialog, the command and the pages of both sides. */
 import { type LocalizedText, say } from '../../../../base/sentence.ts';
 import type { ShareReadersView } from '../../../../operations/shares.ts';
+import type { InvitedShare } from '../../../../sharing/listings/invitation.ts';
 import type { Audience } from '../../../../sharing/seal/audience.ts';
 
 export function unsealedReaders(price: string): ShareReadersView {
@@ -9,6 +10,12 @@ export function unsealedReaders(price: string): ShareReadersView {
       ? say`This share is not sealed, so the operator of the network can read it.`
       : say`A share with a price is not sealed, because the judges must be able to check it. The operator of the network can read it.`;
   return { level: 'operator', text };
+}
+
+/** Who can read a share according to its invitation. Anybody can edit that file, so this promises no seal. */
+export function claimedReaders({ sealed, price }: Pick<InvitedShare, 'sealed' | 'price'>): ShareReadersView {
+  if (!sealed) return unsealedReaders(price);
+  return { level: 'unconfirmed', text: say`The invitation says that this share is sealed. Vouchsafe checks that before it asks for data.` };
 }
 
 /** `other` names the other side. */
@@ -26,8 +33,8 @@ export function sealedReaders(audience: Audience, side: 'owner' | 'partner', oth
     case 'vouched': {
       const text =
         side === 'owner'
-          ? say`This share is sealed. You confirmed ${other} by name, so the authorities vouch for your partner. Confirm its code to rely on nobody.`
-          : say`This share is sealed. You were confirmed by name, so the authorities vouch for you. Tell the owner your code to rely on nobody.`;
+          ? say`This share is sealed. You confirmed ${other} by name, so the authorities vouch for your partner.`
+          : say`This share is sealed. You were confirmed by name, so the authorities vouch for you.`;
       return { level: 'vouched', text };
     }
     case 'unconfirmed':

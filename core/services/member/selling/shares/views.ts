@@ -79,6 +79,7 @@ export async function shareView({ participant }: Member, selling: Selling, own: 
     feed: feed && title,
     state,
     partner: confirmed && { address: confirmed.partner, name: nameOf(confirmed.partner) },
+    isVouched: confirmed?.isVouched === true,
     attempts: askers.map((asker) => ({ ...asker, name: nameOf(asker.address) })),
     delivered: delivered.size,
     stretches: feed === null ? [] : stretchesOf(feed.cadence, delivered),

@@ -111,3 +111,8 @@ test('an offer of a column in ppm for a request without a unit has a doubt', () 
   const { doubts } = offerNotes(asking(1, ''), columnMappingOf([number('CO2', 0, false, '[ppm]')], [0]), null);
   expect(doubts.map(english)).toEqual([expect.stringContaining('ppm')]);
 });
+
+test('a sealed offer says that its rounding arrives with the data', () => {
+  const { rounding } = offerNotes(asking(1), columnMappingOf(columns, [3]), 'sealed');
+  expect(rounding.map(english)).toEqual(['The offer is sealed. Its rows, time range and rounding arrive with the data.']);
+});
