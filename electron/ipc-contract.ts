@@ -95,9 +95,13 @@ const networkInvitationView = z.strictObject({
 export type NetworkInvitationView = z.infer<typeof networkInvitationView>;
 /** The invitation to a share. */
 const pendingInvitationView = sharePlanView
-  .pick({ kind: true, title: true, price: true, fromMs: true, untilMs: true })
+  .pick({ kind: true, title: true, price: true, fromMs: true, untilMs: true, sealed: true, readers: true })
   .extend(networkInvitationView.shape);
 export type PendingInvitationView = z.infer<typeof pendingInvitationView>;
+
+/** What the unsigned file of an invitation says. */
+const claimedSeal = pendingInvitationView.pick({ sealed: true, readers: true });
+export type ClaimedSeal = z.infer<typeof claimedSeal>;
 
 const linkRef = z.strictObject({ id: localId });
 const invitedMachine = operations['fleet.add'].request.omit({ listing: true }).extend({ file: fileToken });
@@ -147,7 +151,7 @@ export const contract = {
   /** Moves the active profile's invitations to feeds into its delegate. */
   'link.handOver': main.action(nothing, done),
   /** `fleet.check` and `fleet.add` for the feed of an invitation, whose link the window must not see. */
-  'link.checkMachine': main.query(invitedMachine, operations['fleet.check'].response),
+  'link.checkMachine': main.query(invitedMachine, operations['fleet.check'].response.extend({ share: claimedSeal })),
   /** Also accepts the invitation. `shareId` is null if the profile buys that feed already. */
   'link.addMachine': main.action(invitedMachine, z.strictObject({ shareId: shareView.shape.shareId.nullable() })),
 

@@ -28,12 +28,16 @@ export function inLanguage(message: LocalizedText, language: Language): string {
   return spoken(message, speech[language]);
 }
 
+/** A message names the option of a command in brackets, such as " (--replace)". The app has its own controls for these. */
+const withoutFlags = (template: string) => template.replaceAll(/ \(--[a-z-]+\)/g, '');
+
 function speechOf(language: Language): Speech {
+  const catalogue = catalogues[language];
   // By default, Intl keeps three decimals, and would show 0.0004 as 0.
   const numbers = new Intl.NumberFormat(localeOf[language], { useGrouping: 'min2', maximumSignificantDigits: 17 });
   const moments = new Intl.DateTimeFormat(localeOf[language], { dateStyle: 'medium', timeStyle: 'medium' });
   return {
-    template: (english) => (Object.hasOwn(catalogues[language], english) ? (catalogues[language][english] as string) : english),
+    template: (english) => withoutFlags(Object.hasOwn(catalogue, english) ? (catalogue[english] as string) : english),
     number: (value) => numbers.format(value),
     moment: ({ atMs }) => moments.format(atMs),
   };

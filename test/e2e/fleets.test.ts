@@ -12,6 +12,7 @@ import { willChoose, willSaveTo } from './system-dialogs.ts';
 import { bilingualPicture } from './window-checks.ts';
 
 const MENU = 'More for this fleet';
+const partnerCode = /^[0-9A-F]{4}(-[0-9A-F]{4}){5}$/;
 const files = newFolder();
 const table = newFolder();
 const template = join(files, 'presses.json');
@@ -100,12 +101,9 @@ test('an invitation waits for consent to its price, and its row then shows the c
   await hands.type({ Budget: '2' });
   await expectGoodLayout(running, 'fleet-consent');
   await hands.agree('Accept the price');
-  const code = await window
-    .getByRole('dialog')
-    .getByText(/^[0-9A-F]{4}(-[0-9A-F]{4}){5}$/)
-    .innerText(patience);
+  const code = await window.getByRole('dialog').getByText(partnerCode).innerText(patience);
   await hands.agree('Close');
-  await hands.row(new RegExp(`SN-3.*${code}`)).waitFor();
+  await hands.row(new RegExp(`SN-3.*${code}.*Also the operator`)).waitFor();
   await expectGoodLayout(running, 'fleet-machines');
 });
 
@@ -227,4 +225,52 @@ test('a dissolved fleet leaves its subscriptions, and its template makes a new o
   await hands.agree('Choose the folder');
   await openTab('Table and template');
   await says(running, /^Oil.*°C.*: 0 to 120$/);
+});
+
+test('a free share of a template’s feed needs consent to its conditions, and arrives sealed', async () => {
+  const { app, window } = running;
+  const sealed = join(files, 'sealed.vouchsafe-share');
+  await hands.become('Ada');
+  await hands.open('Feeds');
+  await hands.choose(/Press 2/, 'Feeds');
+  await hands.press('Share');
+  await hands.type({ Partner: 'Carl' });
+  await says(running, /^Conditions are not sealed.*Oil/);
+  expect(await hands.button('Save the invitation').isDisabled()).toBe(true);
+  await window.getByText('Allow public conditions').click();
+  await bilingualPicture(running, 'fleet-public-conditions');
+  await willSaveTo(app, sealed);
+  await hands.agree('Save the invitation');
+  await says(running, 'Send the invitation');
+
+  await hands.become('Carl');
+  await hands.open('Purchases');
+  await hands.choose(/Again/);
+  await hands.press('Add a machine');
+  await hands.type({ Name: 'SN-4' });
+  await hands.select('Data from', 'An invitation');
+  await willChoose(app, sealed);
+  await hands.press('Choose the file');
+  await hands.agree('Check the feed');
+  await says(running, /^The invitation says that this share is sealed/);
+  await expectGoodLayout(running, 'fleet-sealed-add');
+  await hands.agree('Add');
+  const code = await window.getByRole('dialog').getByText(partnerCode).innerText(patience);
+  await hands.agree('Close');
+
+  await hands.become('Ada');
+  await hands.open('Shares');
+  await hands.choose(/Press 2/);
+  await hands.type({ 'Partner’s code': code });
+  await hands.press('Confirm');
+  await says(running, 'Only you and Carl can read this.');
+
+  await hands.become('Carl');
+  await hands.open('Purchases');
+  await hands.choose(/Again/);
+  await hands.row(/SN-4.*Only the partners/).waitFor(patience);
+  await expectGoodLayout(running, 'fleet-sealed');
+  await hands.choose(/SN-4/);
+  await says(running, /^Only you and .* can read this/);
+  await bilingualPicture(running, 'fleet-sealed-subscription');
 });

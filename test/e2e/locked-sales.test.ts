@@ -110,7 +110,7 @@ test("after a restart, the locked app runs the network and sells, without any pe
   expect([(await state()).lock, await pidsOf(app, 'vault'), await pidsOf(app, 'operator')]).toEqual(['locked', [], []]);
 });
 
-test('a confirmed partner gets a share while the app is locked', async () => {
+test('a confirmed partner gets a sealed share while the app is locked', async () => {
   const { app, window } = running;
   const [{ shareId, code }] = await buyer.types('share', 'list');
   await ask(window, 'lock.unlock', {});
@@ -120,7 +120,8 @@ test('a confirmed partner gets a share while the app is locked', async () => {
   // The owner may have answered the first request before the lock, so the partner asks again.
   await buyer.types('share', 'leave', shareId);
   const into = newFolder();
-  expect(await buyer.types('share', 'accept', invitation, '--into', into, '--wait', '180')).toMatchObject({ state: 'delivered' });
+  const accepted = await buyer.types('share', 'accept', invitation, '--into', into, '--wait', '180');
+  expect(accepted).toMatchObject({ state: 'delivered', sealed: true, readers: { level: 'partners' } });
   expect(readdirSync(into).map((name) => readFileSync(join(into, name), 'utf8'))).toContainEqual(expect.stringContaining('88.25'));
   expect(await pidsOf(app, 'vault')).toEqual([]);
 });

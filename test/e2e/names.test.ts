@@ -154,7 +154,7 @@ test('a request for named owners takes an offer only from a named pseudonym', as
   await window.waitForURL(/grants/, patient);
 });
 
-test('an owner confirms the partner of a share by its name, without a code', async () => {
+test('an owner confirms the partner of a share by its name, and adds the code later', async () => {
   const { app, window } = running;
   const invitation = join(newFolder(), 'insurer.vouchsafe-share');
   await hands.become('Ada');
@@ -171,9 +171,32 @@ test('an owner confirms the partner of a share by its name, without a code', asy
   await hands.choose(/Boiler/);
   await check('partner', CARL);
   await hands.press('This is my partner');
+  await check('by-name', 'The authorities then vouch for your partner');
+  await hands.agree('Confirm by name');
   await sees('All shared data');
   expect(await ask(window, 'share.list', {})).toMatchObject([{ state: 'active', partner: { name: { name: CARL } } }]);
+  await check('vouched', 'You confirmed Insurer by name, so the authorities vouch');
   await hands.become('Carl');
+  await hands.open('Shares');
+  await hands.choose(/Boiler/);
+  await check('vouched-partner', 'You were confirmed by name, so the authorities vouch');
+  const code = await window.getByText(/^[0-9A-F]{4}(-[0-9A-F]{4}){5}$/).innerText();
+  await hands.become('Ada');
+  await hands.open('Shares');
+  await hands.choose(/Boiler/);
+  await hands.type({ 'Partner’s code': code });
+  await hands.press('Confirm');
+  await sees('Only you and Insurer can read this.');
+  await hands.open('My data');
+  await window.getByRole('searchbox').fill('Boiler');
+  await hands.choose(/Sealed for one share/);
+  await check('sealed-part', 'This part is sealed for one share');
+  expect(await window.getByRole('main').locator('a[href$="/sell"]').count()).toBe(0);
+  await hands.become('Carl');
+  await hands.open('Shares');
+  await hands.choose(/Boiler/);
+  await sees('Only you and');
+  expect(await window.getByText(code).count()).toBe(0);
   await hands.open('Purchases');
   await hands.row(/Boiler.*Ada Machines Ltd/).waitFor(patient);
   await check('purchases', 'Boiler');

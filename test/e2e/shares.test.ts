@@ -17,6 +17,7 @@ import { bilingualPicture } from './window-checks.ts';
 const HOUR = 3600;
 /** The start of the first of the kiln's three hours, in seconds. */
 const first = (Math.floor(Date.now() / 1000 / HOUR) - 3) * HOUR;
+const aLimit = 'An installer from the operator must be trusted like the operator.';
 const folder = newFolder();
 const fileOf = (name: string) => join(folder, `${name}.vouchsafe-share`);
 let owner: RunningApp;
@@ -84,7 +85,17 @@ test('the owner reads what others can see, and gets an invitation with its mail'
     await press('Share');
     await says(owner, 'What others can see');
   });
+  await says(owner, /^This share is sealed\./);
+  await says(owner, aLimit);
   await expectGoodLayout(owner, 'share-dialog');
+  const dialog = owner.window.getByRole('dialog');
+  await dialog.getByText('Time, price and more').click();
+  await dialog.getByText('Share without a seal').click();
+  await says(owner, 'This share is not sealed, so the operator of the network can read it.');
+  expect(await dialog.getByText(aLimit).count()).toBe(0);
+  await bilingualPicture(owner, 'share-unsealed');
+  await dialog.getByText('Share without a seal').click();
+  await says(owner, aLimit);
   // Without an admission, the newcomer waits for the operator, as in a network that runs elsewhere.
   await owner.window.getByText('Let the partner join the network with this file').click();
   ownersClicks += await clicksDuring(owner, async () => {
@@ -105,6 +116,8 @@ test('a newcomer only joins, and the invitation survives a restart before and af
   const { press, type } = handsAt(partner.window);
   const clicks = await clicksDuring(partner, async () => {
     await says(partner, /^Ask the operator or the sender for the network’s code/);
+    await says(partner, /^The invitation says that this share is sealed/);
+    await says(partner, aLimit);
     await expectGoodLayout(partner, 'share-join');
     await press('Join this network');
     await bilingualPicture(partner, 'share-profile');
@@ -138,6 +151,9 @@ test('after the approval without coins and the owner’s fifth click, the chart 
   expect(await partner.window.getByRole('main').innerText()).not.toMatch(/coin|budget|\bbuy\b/i);
   await says(owner, 'All shared data');
   await says(owner, 'Active');
+  await says(owner, 'Only you and Maker can read this.');
+  await says(partner, /^Only you and .*Ada Pumps Ltd.* can read this/);
+  await bilingualPicture(owner, 'share-active');
   await bilingualPicture(partner, 'share-delivered');
 });
 
@@ -159,12 +175,39 @@ test('a member needs three clicks from the file to the chart of a source', async
     await open('Shares');
     await press('Open an invitation');
     await says(partner, /^Invitation to/);
+    await says(partner, aLimit);
     await expectGoodLayout(partner, 'share-accept');
     await agree('Accept');
     await confirm();
     await chart();
   });
   expect(clicks).toBe(3);
+});
+
+test('a sealed feed takes no price, and a further condition needs consent', async () => {
+  const { open, choose, pick, agree, select, type } = handsAt(owner.window);
+  const dialog = owner.window.getByRole('dialog');
+  await open('Feeds');
+  await choose(/Kiln/, 'Feeds');
+  await pick('More for this feed', 'Change the feed');
+  await says(owner, /^A sealed feed takes no price/);
+  expect(await dialog.getByRole('textbox', { name: 'Price per period' }).count()).toBe(0);
+  await bilingualPicture(owner, 'share-feed-change');
+  await agree('Cancel');
+  await pick('More for this feed', 'Change the conditions');
+  await select('Add a range for', 'kiln.heat');
+  await type({ 'At least': '0', 'At most': '900' });
+  await agree('Publish');
+  await says(owner, 'If that is acceptable, agree to public conditions.');
+  await expectGoodLayout(owner, 'share-feed-conditions');
+  await dialog.getByText('Allow public conditions').click();
+  await agree('Publish');
+  await dialog.waitFor({ state: 'detached' });
+  expect(await ask(owner.window, 'feed.get', { name: 'Kiln' })).toMatchObject({ sealed: true, promise: { between: [{ high: '900' }] } });
+  await open('Shares');
+  await owner.window.getByRole('row', { name: /Pump 7.*Only the partners/ }).waitFor();
+  await bilingualPicture(owner, 'share-list');
+  await choose(/Kiln/);
 });
 
 test('ending lists what was delivered and tells the partner, who keeps the readings', async () => {
@@ -188,6 +231,7 @@ test('a view with a price needs the partner’s consent and coins, and My data s
   await type({ Partner: 'Maker', Price: '2' });
   await says(owner, 'Your other share with Maker goes on unchanged');
   await says(owner, 'Pump 7 · No limit · Free');
+  await says(owner, /^A share with a price is not sealed/);
   await expectGoodLayout(owner, 'share-earlier');
   await owner.window
     .getByRole('dialog')
@@ -197,6 +241,7 @@ test('a view with a price needs the partner’s consent and coins, and My data s
   await openOutside(partner, fileOf('priced'));
   await handsAt(partner.window).agree('Accept');
   await says(partner, 'This share costs 2 coins');
+  await says(partner, /^A share with a price is not sealed/);
   expect((await ask(partner.window, 'order.list', { withoutData: true })).items).toEqual([]);
   await expectGoodLayout(partner, 'share-consent');
   await handsAt(partner.window).press('Accept the price');
@@ -214,7 +259,9 @@ test('a view with a price needs the partner’s consent and coins, and My data s
 });
 
 test('sharing a paused feed says so, and its price needs a budget', async () => {
-  await ask(owner.window, 'feed.change', { name: 'Kiln', price: String(10n ** 18n) });
+  await ask(owner.window, 'feed.end', { name: 'Kiln' });
+  await willSaveTo(owner.app, fileOf('lab'));
+  await ask(owner.window, 'share.add', { inDelegate: true, source: 'Kiln', with: 'Lab', price: String(10n ** 18n) });
   await ask(owner.window, 'feed.pause', { name: 'Kiln' });
   await sendHours(1);
   const plant = handsAt(owner.window);

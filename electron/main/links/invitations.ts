@@ -8,10 +8,11 @@ import { AppError, isAppError } from '../../../core/base/app-error.ts';
 import { createQueue } from '../../../core/base/task-queue.ts';
 import type { OperationName, RequestOf, ResponseOf } from '../../../core/operations/table.ts';
 import { viewOfError } from '../../../core/services/hosting/link.ts';
+import { claimedReaders } from '../../../core/services/member/market/shares/readers.ts';
 import { readJoiningFile } from '../../../core/sharing/joining-file.ts';
-import { invitationText, readInvitation } from '../../../core/sharing/listings/invitation.ts';
+import { type InvitedShare, invitationText, readInvitation } from '../../../core/sharing/listings/invitation.ts';
 import { linkOf } from '../../../core/sharing/listings/link.ts';
-import { events, type NetworkInvitationView, type PendingInvitationView } from '../../ipc-contract.ts';
+import { type ClaimedSeal, events, type NetworkInvitationView, type PendingInvitationView } from '../../ipc-contract.ts';
 import type { CallContext } from '../calls/call-routing.ts';
 import type { Installation } from '../installation/installation.ts';
 import { networkIdentity, networkOf, readNetworkText } from '../networks/network-files.ts';
@@ -57,8 +58,9 @@ export class Invitations {
   }
 
   async shareViewOf(link: PendingLink): Promise<PendingInvitationView> {
-    const { kind, title, price, fromMs, untilMs } = readInvitation(link.text).share;
-    return { ...(await this.viewOf(link)), kind, title, price, fromMs, untilMs };
+    const { share } = readInvitation(link.text);
+    const { kind, title, price, fromMs, untilMs } = share;
+    return { ...(await this.viewOf(link)), kind, title, price, fromMs, untilMs, ...claimedSeal(share) };
   }
 
   async networkFile(id: string): Promise<string> {
@@ -104,9 +106,14 @@ export class Invitations {
     return { shareId };
   }
 
-  async checkMachine(profile: string, invitation: string, machine: NamedMachine): Promise<ResponseOf<'fleet.check'>> {
-    const listing = linkOf(readInvitation(invitation).share);
-    return this.#ask(await this.#ports.delegates.of(profile), 'fleet.check', { ...machine, listing });
+  async checkMachine(
+    profile: string,
+    invitation: string,
+    machine: NamedMachine,
+  ): Promise<ResponseOf<'fleet.check'> & { share: ClaimedSeal }> {
+    const { share } = readInvitation(invitation);
+    const checked = await this.#ask(await this.#ports.delegates.of(profile), 'fleet.check', { ...machine, listing: linkOf(share) });
+    return { ...checked, share: claimedSeal(share) };
   }
 
   /** Like {@link accept}, it agrees to no price or terms. */
@@ -172,6 +179,10 @@ export class Invitations {
   #ask<Name extends OperationName>(service: string, name: Name, request: RequestOf<Name>): Promise<ResponseOf<Name>> {
     return this.#ports.services.call(service, name, request);
   }
+}
+
+function claimedSeal(share: InvitedShare): ClaimedSeal {
+  return { sealed: share.sealed === true, readers: claimedReaders(share) };
 }
 
 function noInvitation(): AppError {

@@ -58,14 +58,15 @@ export function DatasetDetail({ datasetId }: { readonly datasetId: string }) {
 function Dataset({ dataset, onClose }: { readonly dataset: DatasetView; readonly onClose: () => void }) {
   const t = useTexts('datasets');
   const [, navigate] = useLocation();
-  const { datasetId, name, state, publishing } = dataset;
+  const { datasetId, name, state, publishing, sealed } = dataset;
   const publish = useTask('dataset.publish');
   const pause = useAction('dataset.pause');
   const ofListings = useTexts('listings');
   const [showsSale] = useRoute('/datasets/:datasetId/sale');
   const [isSharing] = useRoute('/datasets/:datasetId/share');
-  const [tab, setTab] = useState(showsSale ? 'terms' : 'overview');
-  const next = nextAction(dataset);
+  const [tab, setTab] = useState(showsSale && !sealed ? 'terms' : 'overview');
+  // Its share records a sealed part, and nobody else can be offered it.
+  const next = sealed ? null : nextAction(dataset);
   const { listed } = useOwnListing(datasetId);
   const buyers = listed?.buyers ?? [];
   const isTable = dataset.columns.length > 0 && !dataset.isOfVersion1;
@@ -84,7 +85,7 @@ function Dataset({ dataset, onClose }: { readonly dataset: DatasetView; readonly
       onClose={onClose}
       actions={
         <>
-          {isTable && (
+          {isTable && !sealed && (
             <LinkButton
               to={`/datasets/${datasetId}/sell`}
               kind={listed === null && next !== 'continue' ? 'primary' : 'secondary'}
@@ -121,6 +122,7 @@ function Dataset({ dataset, onClose }: { readonly dataset: DatasetView; readonly
       <Stack gap={5}>
         {state === 'ready' ? <ErrorPanel error={dataset.obstacle} compact /> : <Progress dataset={dataset} publish={publish} />}
         <ErrorPanel error={pause.error} />
+        {sealed && <Notice>{t('sealed')}</Notice>}
         <MisreadUnits dataset={dataset} />
         {tab !== 'terms' && <AskingBuyers buyers={buyers} onShow={() => setTab('terms')} />}
         <Partners of={(share) => share.datasetId === datasetId} />
@@ -131,7 +133,7 @@ function Dataset({ dataset, onClose }: { readonly dataset: DatasetView; readonly
           tabs={[
             { id: 'overview', label: t('tab.overview'), content: <DatasetReadings dataset={dataset} /> },
             { id: 'sharing', label: t('tab.sharing'), count: offers, content: <DatasetSharing dataset={dataset} /> },
-            { id: 'terms', label: t('tab.terms'), content: <Sale dataset={dataset} publish={publish} /> },
+            ...(sealed ? [] : [{ id: 'terms', label: t('tab.terms'), content: <Sale dataset={dataset} publish={publish} /> }]),
             { id: 'details', label: t('tab.details'), content: <DatasetFacts dataset={dataset} /> },
           ]}
         />

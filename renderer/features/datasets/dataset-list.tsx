@@ -153,7 +153,11 @@ function DatasetTable({
         );
       },
     },
-    { id: 'access', header: ofShares('access'), cell: ({ datasetId }) => <DatasetAccess datasetId={datasetId} /> },
+    {
+      id: 'access',
+      header: ofShares('access'),
+      cell: ({ datasetId, sealed }) => (sealed ? t('sealed.short') : <DatasetAccess datasetId={datasetId} />),
+    },
     { id: 'state', header: t('state'), width: '7rem', secondary: true, cell: (row) => <DatasetState dataset={row} /> },
     {
       id: 'wanted',

@@ -20,11 +20,13 @@ export function DatasetSharing({ dataset }: { readonly dataset: DatasetView }) {
             <EmptyState
               icon={<Handshake />}
               title={t('sharing.none')}
-              text={t('sharing.none-text')}
+              text={t(dataset.sealed ? 'sharing.none-sealed' : 'sharing.none-text')}
               action={
-                <LinkButton to={`/open-requirements/for/${dataset.datasetId}`} kind="secondary">
-                  {t('action.offer')}
-                </LinkButton>
+                dataset.sealed ? undefined : (
+                  <LinkButton to={`/open-requirements/for/${dataset.datasetId}`} kind="secondary">
+                    {t('action.offer')}
+                  </LinkButton>
+                )
               }
             />
           );

@@ -4,7 +4,7 @@ import type { FeedView } from '../../../core/operations/feeds.ts';
 import { call } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { columnName } from '../../model/column-name.ts';
-import { Button, ErrorPanel, Notice, Row, Select, Skeleton, Stack, Text } from '../../ui/index.ts';
+import { Button, Checkbox, ErrorPanel, Notice, Row, Select, Skeleton, Stack, Text } from '../../ui/index.ts';
 import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
 import { Fields } from '../listings/fields.tsx';
 import { PeriodStrip } from '../listings/period-strip.tsx';
@@ -27,8 +27,10 @@ interface ConditionsProps {
 export function ChangeConditions({ feed, suggested, onClose }: ConditionsProps) {
   const t = useTexts('feeds');
   const ofListings = useTexts('listings');
+  const ofShares = useTexts('shares');
   const language = useLanguage();
   const [draft, setDraft] = useState(() => conditionsDraftOf(feed, language, suggested));
+  const [publicConditions, setPublicConditions] = useState(false);
   const change = (changed: Partial<ConditionsDraft>) => setDraft((before) => ({ ...before, ...changed }));
   const { columns } = draft;
   const others = numberColumns(feed).filter(({ series }) => !columns.some((column) => column.series === series));
@@ -37,7 +39,7 @@ export function ChangeConditions({ feed, suggested, onClose }: ConditionsProps) 
   const plan = usePlan(promised && trialOf(feed, promised));
   const ranged = withRanges(columns, plan.data?.suggested ?? [], language);
   // A failed trial forbids no change, because a restored feed may lack its source.
-  const save = correction && (() => call('feed.change', { name: feed.name, ...correction }));
+  const save = correction && (() => call('feed.change', { name: feed.name, ...correction, publicConditions }));
   return (
     <DecisionDialog title={t('conditions')} confirmLabel={ofListings('publish')} onConfirm={save} onClose={onClose}>
       <Text tone="quiet">{t('conditions.text')}</Text>
@@ -74,6 +76,11 @@ export function ChangeConditions({ feed, suggested, onClose }: ConditionsProps) 
         <Row>
           <Button onPress={() => change({ columns: ranged })}>{t('plan.suggest')}</Button>
         </Row>
+      )}
+      {feed.sealed && (
+        <Checkbox isSelected={publicConditions} onChange={setPublicConditions} help={t('conditions.public')}>
+          {ofShares('conditions')}
+        </Checkbox>
       )}
       {promised !== null && <Trial {...plan} />}
     </DecisionDialog>

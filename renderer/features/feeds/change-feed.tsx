@@ -49,15 +49,15 @@ export function ChangeFeed({ feed, onClose }: ChangeProps) {
   const termsField = (text: string | null) => <TermsField value={terms === undefined ? text : terms} onChange={setTerms} />;
   return (
     <DecisionDialog title={t('change')} confirmLabel={ofListings('publish')} onConfirm={isComplete ? save : null} onClose={onClose}>
-      <TextField label={t('name')} value={name} onChange={setName} maxLength={80} help={t('name.help')} />
+      <TextField label={t('name')} value={name} onChange={setName} maxLength={80} help={t('name.help')} autoFocus={feed.sealed} />
       <Fields>
-        <CoinsField label={t('price')} value={typedPrice} onChange={setPrice} help={ofListings('price.help')} autoFocus />
+        {!feed.sealed && <CoinsField label={t('price')} value={typedPrice} onChange={setPrice} help={ofListings('price.help')} autoFocus />}
         <SettingFields settings={settings} onChange={(changed) => setSettings({ ...settings, ...changed })} />
       </Fields>
       {settings.keepDays < feed.keepDays && <Notice kind="warning">{t('keepDays.fewer')}</Notice>}
       <DescriptionField value={description} onChange={setDescription} />
       {feed.terms === null ? termsField(null) : <Query result={stored}>{({ text }) => termsField(text)}</Query>}
-      <Text tone="quiet">{t('change.text')}</Text>
+      <Text tone="quiet">{t(feed.sealed ? 'change.sealed' : 'change.text')}</Text>
     </DecisionDialog>
   );
 }

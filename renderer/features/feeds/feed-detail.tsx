@@ -204,6 +204,7 @@ function Overview({ feed }: Shown) {
         items={[
           { label: ofListings('price'), value: priceOf(feed.price, cadence) },
           { label: ofListings('admits'), value: feed.partnersOnly ? t('partnersOnly') : ofListings(`admits.${admits}`) },
+          ...(feed.partnersOnly ? [{ label: t('sealed'), value: t(feed.sealed ? 'sealed.yes' : 'sealed.no') }] : []),
           ...(state === 'ended' || feed.partnersOnly ? [] : [{ label: ofListings('link'), value: <ListingLink link={feed.link} /> }]),
           // The source of an ended feed may have been removed.
           { label: t('source'), value: state === 'ended' ? source : <Link to={sourceRoute(source)}>{source}</Link> },

@@ -13,7 +13,8 @@ export function SuggestedRanges({ feed }: { readonly feed: FeedView }) {
   const t = useTexts('feeds');
   const planning = useAction('feed.plan');
   const { state, promise, recent, cadence } = feed;
-  const lacksRanges = feed.template === null && promise.between.length === 0 && numberColumns(feed).length > 0;
+  // The ranges of a sealed feed would be public.
+  const lacksRanges = !feed.sealed && feed.template === null && promise.between.length === 0 && numberColumns(feed).length > 0;
   const isDue = state === 'running' && lacksRanges && recent.some(({ rows }) => rows > 0) && Date.now() < cadence.firstMs + YOUNG_MS;
   const suggest = () => planning.run(trialOf(feed, { ...promise, coverage: null, maxGapSeconds: null })).catch(toastError);
   const action = (

@@ -6,7 +6,7 @@
 import { useState } from 'react';
 import type { TrustView } from '../../../core/operations/network.ts';
 import { signerCode } from '../../../core/sharing/signer-code.ts';
-import type { NetworkInvitationView } from '../../../electron/ipc-contract.ts';
+import type { NetworkInvitationView, PendingInvitationView } from '../../../electron/ipc-contract.ts';
 import type { FileView, InvitationView } from '../../../electron/views.ts';
 import { errorViewOf, useAction, useCall } from '../../api/client.ts';
 import { useInvitation } from '../../app/links.tsx';
@@ -15,6 +15,7 @@ import { Button, Card, Copyable, DropZone, ErrorPanel, KeyValueList, Notice, Que
 import { Judges } from '../authorities/trust.tsx';
 import { Keys } from '../ceremony/contributors.tsx';
 import { Disclosure } from '../my-requests/disclosure.tsx';
+import { InvitedSeal } from '../shares/readers.tsx';
 import { ConnectionProblem } from './connection-problem.tsx';
 import { useSenderFacts } from './sender-facts.ts';
 
@@ -55,7 +56,7 @@ export function NetworkFile({ onAccept, isJoining = false }: NetworkFileProps) {
 interface ContentsProps extends NetworkFileProps {
   readonly file: FileView;
   /** The invitation that carries the file. */
-  readonly opened?: NetworkInvitationView;
+  readonly opened?: NetworkInvitationView | PendingInvitationView;
   readonly onOther: () => void;
 }
 
@@ -100,6 +101,7 @@ export function NetworkContents({ file, opened, isJoining = false, onAccept, onO
                 </Disclosure>
               </Stack>
             </Card>
+            {opened !== undefined && 'readers' in opened && <InvitedSeal share={opened} />}
             {isOther(invitation, network) && (
               <Notice kind="danger" title={t('join.other-signer')}>
                 {t('join.other-signer.text', { name: invitation?.name ?? network.name })}

@@ -1,6 +1,6 @@
 /** The dialogs that add a machine or replace its feed. The feed is checked against the template before anything is bought. */
 import { useState } from 'react';
-import type { RequestOf, ResponseOf } from '../../../electron/ipc-contract.ts';
+import type { ClaimedSeal, RequestOf, ResponseOf } from '../../../electron/ipc-contract.ts';
 import type { FileView } from '../../../electron/views.ts';
 import { call } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
@@ -10,12 +10,15 @@ import type { PricedEntry } from '../listings/accepted.ts';
 import { useKeepRunningChoice } from '../listings/keep-running.tsx';
 import { LocalizedLines } from '../my-requests/offer-notes.tsx';
 import { InvitationFacts, InvitationStep } from '../shares/invitation-detail.tsx';
+import { InvitedSeal } from '../shares/readers.tsx';
 import { useInvitation } from '../shares/use-shares.ts';
 import { SubscribeDialog } from '../subscriptions/subscribe-dialog.tsx';
 import { useFeedChoice } from './feed-choice.tsx';
 
 interface Checked extends ResponseOf<'fleet.check'> {
   readonly choice: RequestOf<'fleet.add' | 'link.addMachine'>;
+  /** Only for an invitation. */
+  readonly share?: ClaimedSeal;
   /** Set if the buyer must subscribe first. */
   readonly entry: PricedEntry | null;
 }
@@ -85,7 +88,7 @@ interface AddProps {
   readonly onClose: () => void;
 }
 
-function AddDialog({ checked: { choice, entry, subscriptionId, warnings }, onInvited, onClose }: AddProps) {
+function AddDialog({ checked: { choice, entry, subscriptionId, warnings, share }, onInvited, onClose }: AddProps) {
   const t = useTexts('fleets');
   const keep = useKeepRunningChoice();
   const isInvited = 'file' in choice && subscriptionId === null;
@@ -105,6 +108,7 @@ function AddDialog({ checked: { choice, entry, subscriptionId, warnings }, onInv
     <DecisionDialog title={t('add.title', { machine: choice.machine })} confirmLabel={t('add.confirm')} onConfirm={add} onClose={onClose}>
       <Text>{t(isInvited ? 'add.invited' : 'add.subscribed')}</Text>
       {notice}
+      {isInvited && share && <InvitedSeal share={share} />}
       {isInvited && keep.field}
     </DecisionDialog>
   );

@@ -25,6 +25,7 @@ import {
 import { percentText } from '../listings/coverage.tsx';
 import { HealthBadge } from '../listings/health.tsx';
 import { refOf, ShareBadge } from '../shares/facts.tsx';
+import { Readers } from '../shares/readers.tsx';
 import { useInvitations } from '../shares/use-shares.ts';
 import type { MachineDialogs } from './add-machine.tsx';
 import styles from './machine-list.module.css';
@@ -41,7 +42,8 @@ export function MachineList({ fleet, dialogs }: { readonly fleet: FleetView; rea
   const invitations = useInvitations().all.filter(({ state }) => state !== 'ended');
   const [search, setSearch] = useState('');
   const [removed, setRemoved] = useState<MachineRow | null>(null);
-  const columns = useColumns(dialogs.replace, setRemoved);
+  const hasShares = fleet.machines.some(({ readers }) => readers !== null);
+  const columns = useColumns(dialogs.replace, setRemoved, hasShares);
   if (fleet.machineCount === 0) return <EmptyState icon={<Factory />} title={t('empty')} text={t('empty.text')} />;
   const rows = fleet.machines
     .filter(({ name, title, owner }) => search === '' || matches(search, name, title, nameOf(owner, 'owner')))
@@ -88,9 +90,14 @@ export function MachineList({ fleet, dialogs }: { readonly fleet: FleetView; rea
   );
 }
 
-function useColumns(onReplace: (name: string) => void, onRemove: (machine: MachineRow) => void): DataColumn<MachineRow>[] {
+function useColumns(
+  onReplace: (name: string) => void,
+  onRemove: (machine: MachineRow) => void,
+  hasShares: boolean,
+): DataColumn<MachineRow>[] {
   const t = useTexts('fleets');
   const ofListings = useTexts('listings');
+  const ofShares = useTexts('shares');
   const language = useLanguage();
   const usesCoins = useUsesCoins();
   const menu = (machine: MachineRow) => {
@@ -104,6 +111,12 @@ function useColumns(onReplace: (name: string) => void, onRemove: (machine: Machi
   };
   const figure = { width: '6rem', align: 'end', secondary: true } as const;
   const cost: DataColumn<MachineRow> = { ...figure, id: 'cost', header: t('cost'), cell: ({ spent }) => <Amount wei={spent} /> };
+  const readers: DataColumn<MachineRow> = {
+    id: 'readers',
+    header: ofShares('readers'),
+    secondary: true,
+    cell: (machine) => <MachineReaders machine={machine} />,
+  };
   return [
     {
       id: 'machine',
@@ -115,6 +128,7 @@ function useColumns(onReplace: (name: string) => void, onRemove: (machine: Machi
       ),
     },
     { id: 'state', header: ofListings('state'), width: '1.5fr', cell: (machine) => <MachineState machine={machine} /> },
+    ...(hasShares ? [readers] : []),
     {
       ...figure,
       id: 'last',
@@ -131,6 +145,12 @@ function useColumns(onReplace: (name: string) => void, onRemove: (machine: Machi
     ...(usesCoins ? [cost] : []),
     { id: 'more', header: t('more.column'), width: '2.25rem', align: 'end', cell: menu },
   ];
+}
+
+/** Only a machine that came by an invitation has a share. */
+function MachineReaders({ machine }: { readonly machine: MachineRow }) {
+  const readers = machine.invitation?.readers ?? machine.readers;
+  return readers === null ? '–' : <Readers level={readers.level} />;
 }
 
 function MachineState({ machine }: { readonly machine: MachineRow }) {

@@ -14,6 +14,7 @@ export type TurnKey =
   | 'openLate'
   | 'sold'
   | 'refused'
+  | 'refusedSealed'
   | 'soldLate'
   | 'at-fault'
   | 'no-verdict'
@@ -97,13 +98,13 @@ export function buyerTurn(offer: OfferView, nowSeconds: number): BuyerTurn {
  * Returns the buyer's status for an open or sold offer.
  * `nextTurn` says which actions the market allows. `workState` says how far the purchase has progressed on this computer.
  */
-function saleTurn({ workState, dueAt, received }: OfferView, state: 'open' | 'sold', nowSeconds: number): BuyerTurn {
+function saleTurn({ workState, dueAt, received, sealed }: OfferView, state: 'open' | 'sold', nowSeconds: number): BuyerTurn {
   const now = Math.floor(nowSeconds);
   const { actions } = nextTurn('buyer', { state, dueAt: BigInt(dueAt ?? now) }, BigInt(now));
   if (actions.includes('settle')) return waiting(state === 'open' ? 'openLate' : 'soldLate');
   // Once the buyer has decided to buy, the purchase continues automatically.
   if (actions.includes('buy')) return workState === null || workState === 'fetched' ? mine('open', 'buy', []) : waiting('sold');
-  if (workState === 'refused') return waiting('refused');
+  if (workState === 'refused') return waiting(sealed ? 'refusedSealed' : 'refused');
   return received ? mine('received', 'confirm', []) : mine('sold', 'receive', []);
 }
 

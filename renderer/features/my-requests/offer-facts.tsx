@@ -13,7 +13,7 @@ export function OfferFacts({ offer }: { readonly offer: OfferView }) {
   const t = useTexts('catalogue');
   const ofData = useTexts('received');
   const { data, isError } = useCall('market.stated', { offerId: offer.offerId });
-  const absent = data !== undefined ? t('notStated') : isError ? t('unknown') : '…';
+  const absent = data !== undefined ? t(data.sealed ? 'inSeal' : 'notStated') : isError ? t('unknown') : '…';
   const facts = [
     { label: t('period'), value: data?.extent ? <Period period={data.extent.period} /> : absent },
     { label: t('rows'), value: data?.extent ? <Count value={data.extent.rows} /> : absent },

@@ -20,6 +20,7 @@ import {
 } from '../../ui/index.ts';
 import { type AnyShare, routeOfShare, ShareBadge, useShareWords } from './facts.tsx';
 import { InvitationDetail } from './invitation-detail.tsx';
+import { Readers } from './readers.tsx';
 import { ShareDetail } from './share-detail.tsx';
 import { REFRESH_MS, useInvitation, useInvitations, useShares } from './use-shares.ts';
 
@@ -77,6 +78,7 @@ function ShareTable({ shares, search }: { readonly shares: readonly AnyShare[]; 
         return <TitleCell title={share.title}>{t(isOwn ? 'to' : 'from', { name: words.party(share) })}</TitleCell>;
       },
     },
+    { id: 'readers', header: t('readers'), secondary: true, cell: ({ readers }) => <Readers level={readers.level} /> },
     { id: 'price', header: t('price'), secondary: true, cell: words.price },
     { id: 'state', header: t('state'), width: '10rem', cell: (share) => <ShareBadge share={share} /> },
   ];

@@ -31,6 +31,7 @@ import { Naming } from '../people/naming.tsx';
 import { MissingRole } from '../roles/add-role.tsx';
 import { Viewer } from '../viewer/viewer.tsx';
 import { DeliveryNotice, refOf, ShareBadge, useShareWords } from './facts.tsx';
+import { useSealFacts } from './readers.tsx';
 import { isTaken, useHandOver } from './use-shares.ts';
 
 interface Shown {
@@ -86,11 +87,13 @@ export function InvitationFacts({ invitation }: Shown) {
   const t = useTexts('shares');
   const ofCatalogue = useTexts('catalogue');
   const words = useShareWords();
+  const seal = useSealFacts();
   const { owner, terms } = invitation;
   return (
     <KeyValueList
       items={[
         { label: t('owner'), value: <Owner address={owner.address} /> },
+        seal.folded(invitation),
         { label: t('time'), value: words.time(invitation) },
         { label: t('price'), value: words.price(invitation) },
         ...(terms === null ? [] : [{ label: ofCatalogue('terms.title'), value: <TermsName terms={terms} /> }]),
@@ -119,6 +122,7 @@ export function InvitationStep({ invitation }: Shown) {
       <DeliveryNotice share={invitation} />
       {invitation.state === 'needs-delegate' && invitation.obstacle === null && <ErrorPanel error={handOverError} compact />}
       <NextStep invitation={invitation} />
+      {invitation.isVouched && invitation.code !== null && <Code code={invitation.code} why="vouched" />}
     </>
   );
 }
@@ -137,7 +141,7 @@ function NextStep({ invitation }: Shown) {
     case 'needs-delegate':
     case 'waiting':
       if (code === null) return <Notice>{t('next.preparing')}</Notice>;
-      return isConfirmed ? null : <Code code={code} />;
+      return isConfirmed ? null : <Code code={code} why="unconfirmed" />;
     case 'receiving':
       return <NewVersion invitation={invitation} />;
     case 'delivered':
@@ -162,7 +166,7 @@ function Joining() {
   );
 }
 
-function Code({ code }: { readonly code: string }) {
+function Code({ code, why }: { readonly code: string; readonly why: 'unconfirmed' | 'vouched' }) {
   const t = useTexts('shares');
   return (
     <Card title={t('next.code')}>
@@ -170,7 +174,7 @@ function Code({ code }: { readonly code: string }) {
         <Text size="title" strong>
           {code}
         </Text>
-        <Text tone="quiet">{t('next.code.text')}</Text>
+        <Text tone="quiet">{t(`next.code.${why}`)}</Text>
       </Stack>
     </Card>
   );

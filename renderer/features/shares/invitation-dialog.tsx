@@ -12,6 +12,7 @@ import { Button, Dialog, ErrorPanel, KeyValueList, Select, Stack, Text } from '.
 import { useSenderFacts } from '../first-start/sender-facts.ts';
 import { useKeepRunningChoice } from '../listings/keep-running.tsx';
 import { useShareWords } from './facts.tsx';
+import { useSealFacts } from './readers.tsx';
 
 /** The mutation takes a profile, and returns the route of the accepted share. */
 export function useAccepting(id: string) {
@@ -30,6 +31,7 @@ export function InvitationDialog({ invitation }: { readonly invitation: PendingI
   const ofApp = useTexts('app');
   const [, navigate] = useLocation();
   const words = useShareWords();
+  const seal = useSealFacts();
   const app = useApp();
   const sender = useSenderFacts(invitation);
   const keep = useKeepRunningChoice();
@@ -56,7 +58,7 @@ export function InvitationDialog({ invitation }: { readonly invitation: PendingI
     </>
   );
   return (
-    <Dialog isOpen isDismissable={false} onClose={() => discardLink(id)} title={t('invitation', { title })} footer={footer}>
+    <Dialog isOpen size="large" isDismissable={false} onClose={() => discardLink(id)} title={t('invitation', { title })} footer={footer}>
       <Stack gap={4}>
         <KeyValueList
           items={[
@@ -64,6 +66,8 @@ export function InvitationDialog({ invitation }: { readonly invitation: PendingI
             { label: t('network'), value: networkName },
             { label: t('time'), value: words.time(invitation) },
             { label: t('price'), value: price === '0' ? words.price({ price, periodSeconds: null }) : t('price.next') },
+            seal.readers(invitation),
+            ...seal.limits(invitation),
           ]}
         />
         {member !== undefined && app.profiles.length > 1 && (

@@ -30,6 +30,7 @@ import { Disclosure } from '../my-requests/disclosure.tsx';
 import { Party } from '../names/party.tsx';
 import { DeliveryNotice, refOf, ShareBadge, useShareWords } from './facts.tsx';
 import { InvitationMail } from './invitation-mail.tsx';
+import { useSealFacts } from './readers.tsx';
 import { isOver } from './use-shares.ts';
 
 const STRETCHES_SHOWN = 5;
@@ -73,6 +74,11 @@ export function ShareDetail({ share, onClose }: Shown & { readonly onClose: () =
         {isOver(share) && <Notice kind={state === 'ending' ? 'warning' : 'info'}>{`${t(state, { name })} ${t('end.stays')}`}</Notice>}
         {state === 'invited' && <InvitationMail share={share} />}
         {needsPartner && <Call share={share} confirming={confirming} />}
+        {share.isVouched && state === 'active' && (
+          <Section title={t('vouched')} lead={t('vouched.text', { name })}>
+            <CodeForm share={share} confirming={confirming} />
+          </Section>
+        )}
         <ErrorPanel error={confirming.error} compact />
         {share.attempts.length > 0 && <Attempts share={share} confirming={confirming} needsPartner={needsPartner} />}
         <Facts share={share} />
@@ -156,7 +162,14 @@ function CodeForm({ share, confirming }: Confirming) {
   return (
     <form onSubmit={submit}>
       <Stack gap={3}>
-        <TextField label={t('code')} value={code} onChange={setCode} help={t('code.help', { name })} maxLength={100} autoFocus />
+        <TextField
+          label={t('code')}
+          value={code}
+          onChange={setCode}
+          help={t('code.help', { name })}
+          maxLength={100}
+          autoFocus={share.partner === null}
+        />
         <Row>
           <Button kind="primary" type="submit" busy={confirming.running} isDisabled={code.trim() === ''}>
             {t('confirm')}
@@ -169,6 +182,8 @@ function CodeForm({ share, confirming }: Confirming) {
 
 function Attempts({ share, confirming, needsPartner }: Confirming & { readonly needsPartner: boolean }) {
   const t = useTexts('shares');
+  const [vouchedFor, setVouchedFor] = useState<string | null>(null);
+  const confirmName = (name: string) => (share.sealed ? setVouchedFor(name) : confirming.start({ ...refOf(share), name }));
   const key = needsPartner ? 'asking' : 'attempts';
   // The stored names can be ten minutes old, and a newcomer gets its name just before it asks.
   const addresses = share.attempts.filter(({ name, canBeConfirmed }) => canBeConfirmed && name === null).map(({ address }) => address);
@@ -189,13 +204,26 @@ function Attempts({ share, confirming, needsPartner }: Confirming & { readonly n
               </Text>
             </div>
             {needsPartner && canBeConfirmed && name !== null && (
-              <Button isDisabled={confirming.running} onPress={() => confirming.start({ ...refOf(share), name: name.name })}>
+              <Button isDisabled={confirming.running} onPress={() => confirmName(name.name)}>
                 {t('confirm.name')}
               </Button>
             )}
           </li>
         ))}
       </ul>
+      {vouchedFor !== null && (
+        <ConfirmDialog
+          isOpen
+          onClose={() => setVouchedFor(null)}
+          title={t('byName.title', { name: vouchedFor })}
+          confirmLabel={t('byName')}
+          onConfirm={() => call('share.confirm', { ...refOf(share), name: vouchedFor })}
+        >
+          <p>{t('byName.text')}</p>
+          {share.kind === 'feed' && <p>{t('byName.feed')}</p>}
+          <p>{t('byName.later')}</p>
+        </ConfirmDialog>
+      )}
     </Section>
   );
 }
@@ -203,12 +231,14 @@ function Attempts({ share, confirming, needsPartner }: Confirming & { readonly n
 function Facts({ share }: Shown) {
   const t = useTexts('shares');
   const words = useShareWords();
+  const seal = useSealFacts();
   const { partner, datasetId, feed, title } = share;
   const route = feed === null ? datasetId && `/datasets/${datasetId}` : feedRoute(feed);
   return (
     <KeyValueList
       items={[
         ...(partner === null ? [] : [{ label: t('partner'), value: <Party address={partner.address} side="consumer" /> }]),
+        seal.folded(share),
         { label: t('data'), value: route === null ? title : <Link to={route}>{feed ?? title}</Link> },
         { label: t('time'), value: words.time(share) },
         { label: t('price'), value: words.price(share) },

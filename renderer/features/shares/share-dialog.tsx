@@ -7,8 +7,9 @@ import type { Zone } from '../../../core/dataset/import/time/zones.ts';
 import type { DatasetView } from '../../../core/operations/datasets.ts';
 import type { ShareChoice, SharePlanView } from '../../../core/operations/shares.ts';
 import { addressWarning } from '../../../core/sharing/address-warning.ts';
+import { english } from '../../../electron/language.ts';
 import { sampleNetworkName } from '../../../electron/views.ts';
-import { useCall, useTask } from '../../api/client.ts';
+import { errorViewOf, useCall, useTask } from '../../api/client.ts';
 import { useNextScreen } from '../../app/next-screen.ts';
 import { useApp, useProfile } from '../../app/state.tsx';
 import { UsesCoins, useLanguage, useLocalizedText, useTexts, useUsesCoins } from '../../app/texts.ts';
@@ -19,6 +20,7 @@ import {
   ErrorPanel,
   KeyValueList,
   Notice,
+  Row,
   Skeleton,
   Stack,
   TaskProgress,
@@ -42,6 +44,7 @@ import { zoneOfDataset } from '../parts/part-draft.ts';
 import type { Range } from '../viewer/ranges.ts';
 import { routeOfShare, useShareWords } from './facts.tsx';
 import { useRememberSaved } from './invitation-mail.tsx';
+import { useSealFacts } from './readers.tsx';
 import { useSenderField } from './sender-field.tsx';
 import { limitsOf, shareDraftOf } from './share-draft.ts';
 import { isOver, useShares } from './use-shares.ts';
@@ -155,9 +158,18 @@ function ShareDialog({ name, subject, range, zone, keep, children, onClose }: Di
   const usesCoins = useUsesCoins();
   const [draft, setDraft] = useState(() => shareDraftOf(range, zone, language));
   const limits = limitsOf(draft, zone, language);
-  const { plan, error, planned } = usePlan(limits && { ...subject, ...limits });
+  const [unsealed, setUnsealed] = useState(false);
+  const { plan, error, planned } = usePlan(limits && { ...subject, ...limits, ...(unsealed && { unsealed }) });
+  const conditions = useConditionsConsent(error === null ? plan : undefined);
   const save = async (choice: ShareChoice) => {
-    const request = { ...choice, ...keep.consent, with: partner.trim(), from: sender.from, admits: admission.isWanted };
+    const request = {
+      ...choice,
+      ...conditions.consent,
+      ...keep.consent,
+      with: partner.trim(),
+      from: sender.from,
+      admits: admission.isWanted,
+    };
     const saved = await adding.run(request).catch(() => null); // TaskProgress shows it
     if (saved === null) return;
     keep.save?.();
@@ -171,7 +183,7 @@ function ShareDialog({ name, subject, range, zone, keep, children, onClose }: Di
       <Button
         kind="primary"
         busy={adding.running}
-        isDisabled={planned === null || partner.trim() === ''}
+        isDisabled={planned === null || partner.trim() === '' || conditions.isMissing}
         onPress={() => planned && void save(planned)}
       >
         {t('save')}
@@ -204,11 +216,22 @@ function ShareDialog({ name, subject, range, zone, keep, children, onClose }: Di
               />
             </Fields>
             {children}
+            {(limits?.price ?? '0') === '0' && (
+              <Checkbox isSelected={unsealed} onChange={setUnsealed} help={t('unsealed.help')}>
+                {t('unsealed')}
+              </Checkbox>
+            )}
           </Stack>
         </Disclosure>
         <ErrorPanel error={error} compact />
+        {error !== null && errorViewOf(error).code === 'SHARE_NEEDS_UPDATE' && (
+          <Row>
+            <Button onPress={() => setUnsealed(true)}>{t('unsealed')}</Button>
+          </Row>
+        )}
         {limits === null && <Text tone="danger">{t('options.unclear')}</Text>}
         {limits !== null && error === null && (plan ? <Plan plan={plan} /> : <Skeleton lines={4} />)}
+        {conditions.field}
         {admission.field}
         <UsesCoins value={usesCoins || draft.price.trim() !== ''}>{keep.field}</UsesCoins>
       </Stack>
@@ -225,6 +248,22 @@ function usePlan(choice: ShareChoice | null) {
   });
   const isCurrent = isSuccess && !isPlaceholderData && JSON.stringify(settled) === JSON.stringify(choice);
   return { plan: data, error, planned: isCurrent ? choice : null };
+}
+
+/** Asks for consent to a sealed share's public conditions. The consent holds only for the columns that the owner has read. */
+function useConditionsConsent(plan: SharePlanView | undefined) {
+  const t = useTexts('shares');
+  const inWords = useLocalizedText();
+  const [agreedTo, setAgreedTo] = useState<string | null>(null);
+  const asked = plan?.needsConsent ?? null;
+  if (asked === null) return { field: null, isMissing: false, consent: {} };
+  const isAgreed = agreedTo === english(asked);
+  const field = (
+    <Checkbox isSelected={isAgreed} onChange={(agrees) => setAgreedTo(agrees ? english(asked) : null)} help={inWords(asked)}>
+      {t('conditions')}
+    </Checkbox>
+  );
+  return { field, isMissing: !isAgreed, consent: { publicConditions: isAgreed } };
 }
 
 /** A new share with narrower limits looks like a correction. All feeds count, because several can have the same series. */
@@ -279,8 +318,9 @@ function Plan({ plan }: { readonly plan: SharePlanView }) {
   const inWords = useLocalizedText();
   const words = useShareWords();
   const { columns, becomesPublic, warnings } = plan;
+  const seal = useSealFacts();
   const trust = useCall('network.status', {}).data?.trust;
-  const readers = trust === undefined ? [] : [t('public.judges', { needed: trust.needed })];
+  const hasMajority = !plan.sealed && trust !== undefined && trust.authorities.length > 1;
   const titles = columns.join(', ');
   const folded = <Disclosure title={t('columns', { number: columns.length })}>{titles}</Disclosure>;
   return (
@@ -290,7 +330,9 @@ function Plan({ plan }: { readonly plan: SharePlanView }) {
           { label: t('gets'), value: columns.length > COLUMNS_SHOWN ? folded : titles },
           { label: t('time'), value: words.time(plan), ...(plan.kind === 'feed' && { help: t('time.feed') }) },
           { label: t('price'), value: words.price(plan) },
-          { label: t('public'), value: <Lines lines={[...becomesPublic.map(inWords), ...readers]} /> },
+          { ...seal.readers(plan), ...(hasMajority && { help: t('readers.majority', { needed: trust.needed }) }) },
+          { label: t('public'), value: <Lines lines={becomesPublic.map(inWords)} /> },
+          ...seal.limits(plan),
         ]}
       />
       {warnings.length > 0 && (

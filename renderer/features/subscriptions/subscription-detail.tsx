@@ -39,6 +39,7 @@ import { KeepRunning } from '../listings/keep-running.tsx';
 import { PeriodList, type ShownPeriod } from '../listings/period-strip.tsx';
 import { LocalizedLines } from '../my-requests/offer-notes.tsx';
 import { Party } from '../names/party.tsx';
+import { useSealFacts } from '../shares/readers.tsx';
 import { Viewer } from '../viewer/viewer.tsx';
 import { AcceptDialog } from './accept-dialog.tsx';
 import { Destination, DestinationDialog, SavingStatus, ShowFolder } from './destination.tsx';
@@ -198,7 +199,8 @@ function Overview({ subscription, saving }: WithSaving) {
   const priceOf = usePriceText();
   const facts = useFacts();
   const monthName = new Intl.DateTimeFormat(localeOf[useLanguage()], { month: 'long', year: 'numeric', timeZone: 'UTC' });
-  const { price, cadence, paid, spent, budget, months } = subscription;
+  const seal = useSealFacts();
+  const { price, cadence, paid, spent, budget, months, readers } = subscription;
   const money = [
     { label: t('spent'), value: <Total wei={spent} side="consumer" of={subscription.subscriptionId} /> },
     { label: t('budget'), value: <Amount wei={budget} at="now" /> },
@@ -221,6 +223,7 @@ function Overview({ subscription, saving }: WithSaving) {
           { label: t('from'), value: <Time ms={subscription.fromMs} /> },
           { label: t('until'), value: <Time ms={subscription.untilMs - 1} /> },
           { label: ofCatalogue('recordedBy'), value: <Party address={subscription.owner} side="owner" /> },
+          ...(readers === null ? [] : [seal.folded({ readers })]),
           ...facts.cadence(cadence),
           facts.promises(subscription.conditions),
           facts.check(subscription),
