@@ -185,7 +185,7 @@ test('a member needs three clicks from the file to the chart of a source', async
 });
 
 test('a sealed feed takes no price, and a further condition needs consent', async () => {
-  const { open, choose, pick, agree, select, type } = handsAt(owner.window);
+  const { open, choose, pick, agree, type } = handsAt(owner.window);
   const dialog = owner.window.getByRole('dialog');
   await open('Feeds');
   await choose(/Kiln/, 'Feeds');
@@ -195,7 +195,6 @@ test('a sealed feed takes no price, and a further condition needs consent', asyn
   await bilingualPicture(owner, 'share-feed-change');
   await agree('Cancel');
   await pick('More for this feed', 'Change the conditions');
-  await select('Add a range for', 'kiln.heat');
   await type({ 'At least': '0', 'At most': '900' });
   await agree('Publish');
   await says(owner, 'If that is acceptable, agree to public conditions.');

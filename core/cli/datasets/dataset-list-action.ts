@@ -30,9 +30,8 @@ export async function listDatasets(options: HomeOptions & { readonly archived?: 
   addEntries('dataset list', [...entries, ...deletions]);
 
   for (const dataset of all) {
-    print(
-      `${dataset.datasetId}  ${dataset.state.padEnd(9)}  ${marker(dataset.part?.depth ?? 0)}${dataset.name}${dataset.sealed ? '  (sealed for a share)' : ''}`,
-    );
+    const seal = dataset.sealed ? '  (sealed for a share)' : '';
+    print(`${dataset.datasetId}  ${dataset.state.padEnd(9)}  ${marker(dataset.part?.depth ?? 0)}${dataset.name}${seal}`);
     warnOfMisreadUnits(home, dataset);
   }
   for (const each of deletions) print(`${each.datasetId}  ${each.state.padEnd(9)}  ${each.name}`, ...nodeLines(each));

@@ -35,7 +35,7 @@ export function DatasetReadings({ dataset }: { readonly dataset: DatasetView }) 
         subject={{ kind: 'dataset', id: datasetId }}
         name={name}
         bandOf={({ id, unit }) => asking && rangesAsked([asking], { source: Number(id), unit })[0]?.range}
-        sell={dataset.isOfVersion1 ? undefined : sell}
+        sell={dataset.isOfVersion1 || dataset.sealed ? undefined : sell}
         share={dataset.isOfVersion1 ? undefined : share}
       />
       {asking !== undefined && (

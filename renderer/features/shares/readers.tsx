@@ -16,7 +16,7 @@ interface WithReaders {
 
 const icons = { partners: LockKeyhole, unconfirmed: Lock, vouched: Lock, operator: LockOpen } as const;
 
-/** Only the level `partners` has a colour, because only the code earns it. Without a text, it shows a short label for lists. */
+/** Only the level `partners` stands out, because only the code earns it. Without a text, it shows a short label for lists. */
 export function Readers({ level, text }: { readonly level: Level; readonly text?: ShareReadersView['text'] }) {
   const t = useTexts('shares');
   const inWords = useLocalizedText();
@@ -31,7 +31,11 @@ export function Readers({ level, text }: { readonly level: Level; readonly text?
 
 function Limits() {
   const inWords = useLocalizedText();
-  return <Lines lines={limitsOfSealing.map(inWords)} />;
+  return (
+    <div className={styles.limits}>
+      <Lines lines={limitsOfSealing.map(inWords)} />
+    </div>
+  );
 }
 
 /** Returns functions that give rows for a KeyValueList. */

@@ -230,8 +230,8 @@ function ShareDialog({ name, subject, range, zone, keep, children, onClose }: Di
           </Row>
         )}
         {limits === null && <Text tone="danger">{t('options.unclear')}</Text>}
-        {limits !== null && error === null && (plan ? <Plan plan={plan} /> : <Skeleton lines={4} />)}
         {conditions.field}
+        {limits !== null && error === null && (plan ? <Plan plan={plan} /> : <Skeleton lines={4} />)}
         {admission.field}
         <UsesCoins value={usesCoins || draft.price.trim() !== ''}>{keep.field}</UsesCoins>
       </Stack>
@@ -325,6 +325,11 @@ function Plan({ plan }: { readonly plan: SharePlanView }) {
   const folded = <Disclosure title={t('columns', { number: columns.length })}>{titles}</Disclosure>;
   return (
     <>
+      {warnings.length > 0 && (
+        <Notice kind="warning">
+          <LocalizedLines lines={warnings} />
+        </Notice>
+      )}
       <KeyValueList
         items={[
           { label: t('gets'), value: columns.length > COLUMNS_SHOWN ? folded : titles },
@@ -335,11 +340,6 @@ function Plan({ plan }: { readonly plan: SharePlanView }) {
           ...seal.limits(plan),
         ]}
       />
-      {warnings.length > 0 && (
-        <Notice kind="warning">
-          <LocalizedLines lines={warnings} />
-        </Notice>
-      )}
     </>
   );
 }

@@ -37,10 +37,12 @@ export function sealedReaders(audience: Audience, side: 'owner' | 'partner', oth
           : say`This share is sealed. You were confirmed by name, so the authorities vouch for you.`;
       return { level: 'vouched', text };
     }
-    case 'unconfirmed':
-      return {
-        level: 'unconfirmed',
-        text: say`This share is sealed. Only a partner whom the owner confirms gets its key.`,
-      };
+    case 'unconfirmed': {
+      const text =
+        side === 'owner'
+          ? say`This share is sealed. Only a partner whom you confirm gets its key.`
+          : say`This share is sealed. Only a partner whom the owner confirms gets its key.`;
+      return { level: 'unconfirmed', text };
+    }
   }
 }
