@@ -1,0 +1,178 @@
+/** An operator with every secret of its network, and all traffic, reads an unsealed share and fails on sealed ones. */
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { type Hex, toHex } from '../../../core/base/bytes.ts';
+import { type MessageKey, messageKeyFrom } from '../../../core/crypto/message-box.ts';
+import type { Participant } from '../../../core/services/member/home/participant.ts';
+import { openParticipant } from '../../../core/services/member/home/participant-home.ts';
+import { columnsHash, deliveryIn } from '../../../core/sharing/listings/delivery.ts';
+import { orderIn } from '../../../core/sharing/listings/order.ts';
+import { innerKeyOf, openInnerKey, partnerKeyOf } from '../../../core/sharing/seal/keys.ts';
+import { lock, type Person, type ShareScene, startShareScene } from '../../kit/feeds/share-scene.ts';
+import { curiousOperator, recordTraffic } from '../../kit/networks/curious-operator.ts';
+import { freePortsInARow } from '../../kit/networks/story-network.ts';
+import { type InfluxSource, sendLines } from '../../kit/sources/line-protocol.ts';
+
+const patiently = { timeout: 120_000, interval: 1000 };
+const firstHour = Math.floor(Date.now() / 3_600_000) - 20;
+const rowsIn = (file: string) => (existsSync(file) ? readFileSync(file, 'utf8').trim().split('\n').slice(1) : []);
+
+const traffic = recordTraffic();
+let scene: ShareScene;
+let plant: Person;
+let maker: Person;
+let lab: Person;
+let spy: Participant;
+let operator: Awaited<ReturnType<typeof curiousOperator>>;
+let source: InfluxSource;
+let feedId: Hex;
+let owner: ReturnType<Participant['keysOf']>;
+let labKeys: ReturnType<Participant['keysOf']>;
+
+async function keysOf({ home }: Person) {
+  const participant = await openParticipant({ home, lock });
+  const keys = participant.keysOf(0);
+  await participant.close();
+  return keys;
+}
+
+beforeAll(async () => {
+  scene = await startShareScene();
+  plant = await scene.member('plant');
+  maker = await scene.member('maker');
+  lab = await scene.member('lab', 'Lab Ltd');
+  spy = await openParticipant({ home: (await scene.member('spy')).home, lock });
+  operator = await curiousOperator(scene.at('network'), lock, spy);
+  owner = await keysOf(plant);
+  labKeys = await keysOf(lab);
+  for (const person of [plant, maker, lab]) await person.start();
+});
+afterAll(async () => {
+  traffic.stop();
+  await spy.close();
+  await scene.end();
+});
+
+async function share(data: string, partner: Person, name: string, ...options: string[]) {
+  const { shareId, listingId, file } = await plant.types(
+    'share',
+    'add',
+    data,
+    '--with',
+    name,
+    '--out',
+    scene.at(`${name}.share`),
+    ...options,
+  );
+  const table = scene.at(`${name}.csv`);
+  const { code } = await partner.types('share', 'accept', file, '--into', table);
+  return { shareId, listingId, table, code };
+}
+
+async function shareDataset(title: string, name: string, ...options: string[]) {
+  const file = scene.at(`${title}.csv`);
+  writeFileSync(file, `time,${title} (kPa)\n2026-01-01T00:00:00Z,1.1234567890123456\n2026-01-02T00:00:00Z,2000.5\n`);
+  const shared = await share((await plant.types('dataset', 'import', file)).datasetId, maker, name, ...options);
+  await plant.types('share', 'confirm', name, '--code', shared.code);
+  await expect.poll(() => rowsIn(shared.table), patiently).toHaveLength(2);
+  const [offer] = await offersOf(shared.listingId);
+  return { ...shared, offer: offer as NonNullable<typeof offer> };
+}
+
+/** Oldest first. */
+async function offersOf(listingId: string) {
+  const requests = (await spy.index.requests({})).items.filter(({ words }) => orderIn(words)?.listing === listingId);
+  const { items } = await spy.index.offers({});
+  return items.filter(({ requestId }) => requests.some((request) => request.requestId === requestId)).reverse();
+}
+
+/** Tries the operator's secrets as inner keys, and as keys of the boxes of `offers`. */
+async function readWith(datasetId: Hex, offers: Awaited<ReturnType<typeof offersOf>>, ...more: MessageKey[]) {
+  const innerKeys = [...operator.secrets];
+  for (const key of [...operator.secrets.map(messageKeyFrom), ...more])
+    for (const { offerId, words } of offers) innerKeys.push((await openInnerKey(key, offerId, words)) ?? key.privateKey);
+  return operator.read(datasetId, [...new Set(innerKeys)]);
+}
+
+function isInTraffic(secret: Uint8Array | string): boolean {
+  const bytes = Buffer.from(secret);
+  const all = traffic.bytes();
+  return [bytes, bytes.toString('hex')].some((form) => all.includes(form));
+}
+
+const send = (hour: number) => sendLines(source, `press spindleheat=${hour} ${3600 * (firstHour + hour)}`);
+
+test('the operator reads an unsealed share, and both sides are told so', async () => {
+  const { offer, shareId } = await shareDataset('coolant', 'Old', '--unsealed');
+  expect(await readWith(offer.datasetId, [offer])).toEqual(['time', 'coolant (kPa)']);
+  expect(JSON.parse(offer.words)).toMatchObject({ extent: { rows: 2 }, rounding: { count: 1 } });
+  for (const side of [plant, maker]) expect(await side.share(shareId)).toMatchObject({ sealed: false, readers: { level: 'operator' } });
+});
+
+test('the operator cannot read a sealed dataset, whose offer and size say nothing about its table', async () => {
+  const { offer, shareId } = await shareDataset('hydraulics', 'Maker');
+  const innerKey = innerKeyOf(owner.account, offer.datasetId);
+  expect(await readWith(offer.datasetId, [offer])).toBeNull();
+  expect(await operator.read(offer.datasetId, [innerKey])).toEqual(['time', 'hydraulics (kPa)']);
+
+  expect(Object.keys(JSON.parse(offer.words)).sort()).toEqual(['columns', 'price', 'seal', 'terms', 'version']);
+  expect(JSON.parse(offer.words).columns).toMatchObject([{ title: 'time' }]);
+  expect((await spy.chain.dataRecord(offer.datasetId))?.ciphertextSize).toBe(8288n);
+  expect(isInTraffic(JSON.parse(offer.words).seal.box)).toBe(true);
+  expect([innerKey, 'hydraulics', '"kPa"'].filter(isInTraffic)).toEqual([]);
+
+  expect((await plant.share(shareId)).readers).toEqual({ level: 'partners', text: 'Only you and Maker can read this.' });
+  expect(await maker.share(shareId)).toMatchObject({ sealed: true, readers: { level: 'partners' } });
+});
+
+test('after a confirmation by name, all sides of the feed read that the authorities vouch, until the code follows', async () => {
+  const port = await freePortsInARow(1);
+  source = { port, token: (await plant.types('source', 'add', 'press', `influx://127.0.0.1:${port}`)).token };
+  for (const hour of [0, 1]) await send(hour);
+  const forMaker = await share('press', maker, 'Service');
+  const forLab = await share('press', lab, 'Lab');
+  feedId = forMaker.listingId;
+  await plant.types('feed', 'change', 'press', '--grace', '1s');
+  await plant.types('share', 'confirm', 'Service', '--code', forMaker.code);
+  await plant.types('share', 'confirm', 'Lab', '--name', 'Lab Ltd');
+  const levels = async () => {
+    const views = [plant.share(forMaker.shareId), plant.share(forLab.shareId), maker.share(forMaker.shareId), lab.share(forLab.shareId)];
+    return (await Promise.all(views)).map(({ readers }) => readers.level);
+  };
+  expect(await levels()).toEqual(Array(4).fill('vouched'));
+  await plant.types('share', 'confirm', 'Lab', '--code', forLab.code);
+  expect(await levels()).toEqual(Array(4).fill('partners'));
+  expect((await plant.share(forLab.shareId)).readers.text).toContain('other partners');
+
+  for (const { table } of [forMaker, forLab]) await expect.poll(() => rowsIn(table), patiently).toHaveLength(2);
+  for (const { words } of await offersOf(feedId)) expect(deliveryIn(words)).toMatchObject({ units: [], columns: columnsHash([]) });
+  expect(isInTraffic('spindleheat')).toBe(false);
+  expect(await plant.tries('feed', 'change', 'press', '--price', '1')).toMatchObject({ error: { code: 'LISTING_INVALID' } });
+  const promise = ['feed', 'change', 'press', '--between', `${(await plant.types('feed', 'show', 'press')).columns[0].title}=0..9`];
+  expect(await plant.tries(...promise)).toMatchObject({ error: { code: 'SHARE_NEEDS_CONSENT' } });
+});
+
+test('a replaced enrolment and the keys of an ended partner open no later period, and the judge pays for it unseen', async () => {
+  await plant.types('share', 'end', 'Lab');
+  const earlier = await offersOf(feedId);
+  const partner = earlier.find(({ buyer }) => buyer !== labKeys.account.address)?.buyer as Hex;
+  const replaced = messageKeyFrom(spy.random.bytes(32));
+  await operator.replaceMessageKey(partner, replaced.publicKey);
+  expect((await spy.chain.entity(partner))?.messageKey).toBe(toHex(replaced.publicKey));
+
+  // The partner buys the period, but cannot open what the authority sends for its enrolment.
+  await send(2);
+  await expect
+    .poll(async () => (await offersOf(feedId)).slice(earlier.length), patiently)
+    .toMatchObject([{ state: 'sold', buyer: partner }]);
+  const offers = await offersOf(feedId);
+  const { datasetId, offerId } = offers.at(-1) as (typeof offers)[number];
+  const ended = [partnerKeyOf(labKeys.account, feedId), labKeys.messageKey];
+  expect(await readWith(datasetId, offers, replaced, ...ended)).toBeNull();
+  expect(await readWith(earlier[0]?.datasetId as Hex, offers, ...ended)).toHaveLength(2);
+  expect(isInTraffic(innerKeyOf(owner.account, datasetId))).toBe(false);
+
+  await scene.stopStorageNodes();
+  await scene.withOperator((judge) => judge.judge(offerId, true));
+  await expect.poll(async () => (await spy.trade.offer(offerId))?.state, patiently).toBe('paid');
+});

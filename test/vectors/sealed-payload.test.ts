@@ -1,0 +1,72 @@
+/** Compares the seal with known answers, and with a plain reading of docs/spec/sealed-shares.md that shares no code with it. */
+import { createDecipheriv, createHash, createHmac, hkdfSync } from 'node:crypto';
+import { buffer } from 'node:stream/consumers';
+import { verifyMessage } from 'ethers';
+import { expect, test } from 'vitest';
+import { nodeAead } from '../../core/adapters/system/node-aead.ts';
+import { fromHex, type Hex, toHex } from '../../core/base/bytes.ts';
+import { addressOfPrivateKey } from '../../core/crypto/key-derivation.ts';
+import { listingIdOf } from '../../core/sharing/listings/listing.ts';
+import { innerKeyOf, partnerKeyOf } from '../../core/sharing/seal/keys.ts';
+import { signOrigin } from '../../core/sharing/seal/origin.ts';
+import { sealPayload } from '../../core/sharing/seal/payload.ts';
+
+const filled = (byte: string): Hex => `0x${byte.repeat(32)}`;
+const privateKey = fromHex(filled('11'));
+const account = { privateKey, address: addressOfPrivateKey(privateKey) };
+const datasetId = filled('22');
+const listingSalt = filled('33');
+const salt = filled('44');
+const listingId = listingIdOf(account.address, listingSalt);
+const payload = Buffer.from('a payload');
+const origin = signOrigin(account, { listingSalt, period: 490_000 }, { datasetId, datasetRoot: 5n });
+const innerKey = innerKeyOf(account, datasetId);
+
+async function sealed(): Promise<Buffer> {
+  const sealing = { innerKey, salt: fromHex(salt), origin, owner: account.address };
+  const pieces = sealPayload(nodeAead, sealing, { bytes: payload.length, pieces: ReadableStream.from([payload]) });
+  return buffer(ReadableStream.from(pieces));
+}
+
+function derived(key: Uint8Array, purpose: string, ...subjects: Uint8Array[]): Buffer {
+  const hmac = createHmac('sha256', key);
+  for (const part of [Buffer.from(`vouchsafe:listing:1:${purpose}`), ...subjects]) {
+    const length = Buffer.alloc(4);
+    length.writeUInt32BE(part.length);
+    hmac.update(length).update(part);
+  }
+  return hmac.digest();
+}
+
+test('gives the known answers', async () => {
+  const answers = {
+    privateKey: toHex(privateKey),
+    datasetId,
+    listingSalt,
+    salt,
+    payload: toHex(payload),
+    innerKey: toHex(innerKey),
+    partnerKey: toHex(partnerKeyOf(account, listingId).publicKey),
+    origin,
+    sealedSha256: toHex(createHash('sha256').update(await sealed()).digest()),
+  };
+  await expect(`${JSON.stringify(answers, null, 2)}\n`).toMatchFileSnapshot('sealed-payload.json');
+});
+
+test('follows the specification', async () => {
+  expect(toHex(innerKey)).toBe(toHex(derived(privateKey, 'inner-key', fromHex(datasetId))));
+  expect(toHex(partnerKeyOf(account, listingId).privateKey)).toBe(toHex(derived(privateKey, 'partner-key', fromHex(listingId))));
+  const root = fromHex(`0x${'00'.repeat(31)}05`);
+  const signed = derived(fromHex(listingId), 'origin', fromHex(datasetId), root, Buffer.from('[490000,null]'));
+  expect(verifyMessage(signed, JSON.parse(origin).signature).toLowerCase()).toBe(account.address);
+
+  const file = await sealed();
+  const mark = Buffer.from('VOUCHSAFEPAYLOAD\x00\x03');
+  expect(file.subarray(0, 50)).toEqual(Buffer.concat([mark, fromHex(salt)]));
+  const key = Buffer.from(hkdfSync('sha256', innerKey, fromHex(salt), 'vouchsafe:1:seal', 32));
+  const fileKey = Buffer.from(hkdfSync('sha256', key, 'vouchenc\x00\x01\x00\x01\x00\x00', 'vouchsafe:1:file', 32));
+  const cipher = createDecipheriv('aes-256-gcm', fileKey, fromHex(`0x${'00'.repeat(11)}01`));
+  cipher.setAAD(mark).setAuthTag(file.subarray(-16));
+  const content = Buffer.concat([cipher.update(file.subarray(50, -16)), cipher.final()]);
+  expect(content).toEqual(Buffer.concat([Buffer.from(origin.padEnd(1024)), fromHex('0x0000000000000009'), payload], 8192));
+});
