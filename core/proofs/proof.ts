@@ -106,6 +106,7 @@ export interface Prover {
   /**
    * Proves a statement with the given circuit. If cancelled, throws `signal.reason`.
    * @throws AppError `PROOF_WITNESS_REFUSED` if the statement is false
+   * @throws AppError `PROOF_PROGRAM_UNKNOWN` or `PROOF_KEY_FAULTY` if the network's files could leak the data
    * @throws AppError `PROOF_FILES_DAMAGED`, `PROOF_MEMORY_SHORT`, `PROOF_PROVER_CRASHED` or `PROOF_QUEUE_FULL`
    */
   prove(circuit: string, statement: Statement, options?: ProofOptions): Promise<Groth16Proof>;

@@ -3,22 +3,25 @@
  * false statements, damaged files, cancellation and crashes.
  */
 import { fork } from 'node:child_process';
+import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { groth16 } from 'snarkjs';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import type { DevelopmentKeys } from '../../circuits/development-keys.ts';
 import { preparedKeys } from '../../circuits/prepared-keys.ts';
-import type { ProvingFiles } from '../../core/adapters/proving/artifact-files.ts';
+import type { ArtifactFile, ProvingFiles } from '../../core/adapters/proving/artifact-files.ts';
 import { loadPoseidon } from '../../core/adapters/proving/poseidon.ts';
 import type { ProofJob, ProofResponse } from '../../core/adapters/proving/proof-jobs.ts';
 import { createProver, decimalInputs } from '../../core/adapters/proving/prover.ts';
 import type { ProverRequest, ProverResponse } from '../../core/adapters/proving/prover-process.ts';
 import { WitnessCalculator } from '../../core/adapters/proving/witness-calculator.ts';
+import { marketCircuits } from '../../core/proofs/conditions/statements.ts';
 import { type Groth16Proof, type Prover, proofShape, type Statement } from '../../core/proofs/proof.ts';
+import { hasReleasedPrograms, releasedPrograms } from '../../core/proofs/released-programs.ts';
 import { provingFiles, readingsExample } from './readings-example.ts';
 import { calculateWitness, witnessValues } from './witness.ts';
 
@@ -145,6 +148,40 @@ it('the prover stops a cancelled job and completes the other jobs', async () => 
   stop.abort(new Error('enough'));
   await expect(cancelled).rejects.toThrow('enough');
   for (const other of await Promise.all(others)) expect(await prover.verify(keys.verifyingKey, statement.publicSignals, other)).toBe(true);
+});
+
+describe('a witness program that is not the released one', () => {
+  /** Returns the circuit's program with an empty custom section at its end. It would compute the same witness. */
+  function changedProgram(): ArtifactFile {
+    const bytes = Buffer.concat([readFileSync(files.witnessCalculator.path), Buffer.of(0, 1, 0)]);
+    const file = path.join(folder, 'changed.wasm');
+    writeFileSync(file, bytes);
+    return { path: file, bytes: bytes.length, sha256: `0x${createHash('sha256').update(bytes).digest('hex')}` };
+  }
+
+  it.each<[string, string, () => ArtifactFile]>([
+    ['a changed program', circuit, changedProgram],
+    ["another circuit's program", 'readings', () => files.witnessCalculator],
+  ])('gets no inputs: %s', async (_, name, program) => {
+    const runner = { run: vi.fn(), close: vi.fn() };
+    const refusing = createProver(async () => ({ ...files, witnessCalculator: program() }), runner);
+    await expect(refusing.prove(name, statement)).rejects.toMatchObject({ code: 'PROOF_PROGRAM_UNKNOWN' });
+    expect(runner.run).not.toHaveBeenCalled();
+  });
+
+  it("is not run by the prover's process, under its own hash or under the released one", async () => {
+    const calculate = (program: ArtifactFile) => new WitnessCalculator().calculate(decimalInputs(statement.inputs), program);
+    const program = changedProgram();
+    await expect(calculate(program)).rejects.toThrow('the witness program is not a released one');
+    await expect(calculate({ ...program, sha256: files.witnessCalculator.sha256 })).rejects.toThrow('is missing or damaged');
+  });
+
+  it.each(marketCircuits)('is noticed in a market: %s', (name) => {
+    const entries = [...releasedPrograms].map(([known, sha256]) => [known, { witnessCalculator: { sha256 } }]);
+    const circuits = Object.fromEntries(entries);
+    expect(hasReleasedPrograms(circuits)).toBe(true);
+    expect(hasReleasedPrograms({ ...circuits, [name]: files })).toBe(false);
+  });
 });
 
 describe('a damaged file', () => {

@@ -6,7 +6,9 @@ import { createHash } from 'node:crypto';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
+import { bn254 } from '@noble/curves/bn254.js';
+import { numberToBytesLE } from '@noble/curves/utils.js';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { preparedKeys } from '../../circuits/prepared-keys.ts';
 import type { ArtifactFile } from '../../core/adapters/proving/artifact-files.ts';
 import { loadPoseidon } from '../../core/adapters/proving/poseidon.ts';
@@ -14,15 +16,20 @@ import type { ProofEngine } from '../../core/adapters/proving/proof-engine.ts';
 import { createProver } from '../../core/adapters/proving/prover.ts';
 import { createWasmProver } from '../../core/adapters/proving/wasm-prover.ts';
 import { provingFiles, readingsExample } from './readings-example.ts';
+import { calculateWitness, witnessValues } from './witness.ts';
 
 const circuit = 'small-readings';
 const files = await provingFiles(circuit);
 const { verifyingKey } = await preparedKeys(circuit);
-const statement = readingsExample(circuit, await loadPoseidon());
+const hash = await loadPoseidon();
+const statement = readingsExample(circuit, hash);
 const folder = mkdtempSync(path.join(os.tmpdir(), 'vouchsafe-proving-key-'));
 const ALL = [1, 2, 3, 4, 5, 6, 7, 8, 9, 10];
+/** The fast prover cannot read the matrices before the header, so this order forces the fallback to snarkjs. */
+const FOR_SNARKJS = [1, 4, 2, 3, 5, 6, 7, 8, 9, 10];
+const G1_BYTES = 64;
 /** The byte ranges of points in section 2 of the key file. */
-const header = { beta1: [148, 212], delta1: [468, 532], delta2: [532, 660] } as const;
+const header = { alpha1: [84, 148], beta1: [148, 212], gamma2: [340, 468], delta1: [468, 532], delta2: [532, 660] } as const;
 
 let provingKey = files.provingKey;
 const prover = createProver(async () => ({ ...files, provingKey }));
@@ -75,15 +82,64 @@ describe('the key loader', () => {
   });
 });
 
+/** Returns a point of G2's curve that is outside the prime-order group, in the encoding of a key file. */
+function pointOutsideGroup(): Buffer {
+  const { Fp, Fp2 } = bn254.fields;
+  const x = Fp2.ONE;
+  const y = Fp2.sqrt(Fp2.add(x, bn254.G2.Point.CURVE().b));
+  return Buffer.concat([x.c0, x.c1, y.c0, y.c1].map((value) => numberToBytesLE(Fp.create(value << 256n), 32)));
+}
+
+/** Returns a change of section 8 that gives a private wire a wrong point. Point C then leaks the wire's value, unless that is 0. */
+function leaking(wire: number): (points: Buffer) => Buffer {
+  const start = (wire - 1 - statement.publicSignals.length) * G1_BYTES;
+  return (points) => points.fill(Buffer.from(points.subarray(0, G1_BYTES)), start, start + G1_BYTES);
+}
+
 describe('a hostile key', () => {
-  it('yields no proof if delta is zero', async () => {
-    provingKey = saved(keyWith(ALL, { 2: (points) => points.fill(0, ...header.delta2) }));
-    await expect(prover.prove(circuit, statement)).rejects.toThrow('the proving key would not hide the data');
+  const refusal = (reason: string) => ({ code: 'PROOF_KEY_FAULTY', data: { reason } });
+  const notHidden = refusal('the proving key would not hide the data');
+  const invalid = refusal('the proof does not verify');
+  const other = readingsExample(circuit, hash, 1);
+  /** A private wire that is 0 for `statement`, but not for `other`. */
+  let wire: number;
+
+  beforeAll(async () => {
+    const values = witnessValues(await calculateWitness(circuit, statement.inputs));
+    const otherValues = witnessValues(await calculateWitness(circuit, other.inputs));
+    wire = values.findIndex((value, index) => value === 0n && otherValues[index] !== 0n);
+  });
+
+  // In these cases the fast prover tries first, and snarkjs second.
+  it.each<[string, () => Buffer | number]>([
+    ['is zero', () => 0],
+    ['is outside its group', pointOutsideGroup],
+  ])('yields no proof if delta %s', async (_, delta) => {
+    provingKey = saved(keyWith(ALL, { 2: (points) => points.fill(delta(), ...header.delta2) }));
+    await expect(prover.prove(circuit, statement)).rejects.toMatchObject(notHidden);
+  });
+
+  it('cannot turn off the verification with points at infinity', async () => {
+    const withZeros = (points: Buffer) => points.fill(0, ...header.alpha1).fill(0, ...header.gamma2);
+    provingKey = saved(keyWith(ALL, { 2: withZeros, 8: leaking(wire) }));
+    await expect(prover.prove(circuit, other)).rejects.toMatchObject(invalid);
+  });
+
+  it('yields no proof from snarkjs if its two copies of delta disagree', async () => {
+    const withOtherDelta = (points: Buffer) => points.fill(Buffer.from(points.subarray(...header.alpha1)), ...header.delta1);
+    provingKey = saved(keyWith(FOR_SNARKJS, { 2: withOtherDelta }));
+    await expect(prover.prove(circuit, statement)).rejects.toMatchObject(invalid);
+  });
+
+  it('cannot put a private value into a proof, but can fail for chosen data', async () => {
+    provingKey = saved(keyWith(ALL, { 8: leaking(wire) }));
+    expect(await prover.verify(verifyingKey, statement.publicSignals, await prover.prove(circuit, statement))).toBe(true);
+    await expect(prover.prove(circuit, other)).rejects.toMatchObject(invalid);
   });
 
   it('cannot make point A of a proof predictable, even if the key forces the fallback to snarkjs', async () => {
     const withoutDelta = (points: Buffer) => points.fill(0, ...header.beta1).fill(0, ...header.delta1);
-    provingKey = saved(keyWith([1, 4, 2, 3, 5, 6, 7, 8, 9, 10], { 2: withoutDelta, 6: (points) => points.fill(0) }));
+    provingKey = saved(keyWith(FOR_SNARKJS, { 2: withoutDelta, 6: (points) => points.fill(0) }));
     const first = await prover.prove(circuit, statement);
     const second = await prover.prove(circuit, statement);
     expect(await prover.engine()).toBe('snarkjs');

@@ -33,6 +33,23 @@ test.each([1, 2, 3, 40])('a table of %i rows meets bounds that are derived from 
   expect(values.slice(1, 1 + statement.publicSignals.length)).toEqual([...statement.publicSignals]);
 });
 
+test('a proof about the time column gets only salted hashes of the other columns', async () => {
+  const columns = exampleColumns(40, 'first');
+  const inputsFor = async (table: typeof columns) => {
+    const dataset = await commit(table, hash);
+    const slot = slotFor(dataset.columns[0] as ColumnCommitment, [[0, false]]);
+    return { dataset, inputs: requirementStatement(dataset, eightSlots([slot]), [0], 5n, hash).inputs };
+  };
+  const { dataset, inputs } = await inputsFor(columns);
+  const other = await inputsFor([...columns.slice(0, 1), ...exampleColumns(40, 'second').slice(1)]);
+  const differing = Object.keys(inputs).filter((name) => String(inputs[name]) !== String(other.inputs[name]));
+  expect(differing).toEqual(['datasetRoot', 'children', 'columnsRoot']);
+
+  const witness = new Set(witnessValues(await calculateWitness('requirement', inputs)));
+  const secrets = dataset.columns.map(({ salt, summary, content }) => [salt, summary?.salt, content]);
+  expect(secrets.map((values) => values.some((value) => value !== undefined && witness.has(value)))).toEqual([true, false, false, false]);
+});
+
 test('the circuit accepts true statements and refuses false ones', async () => {
   const cases = (await tableCases(hash)).filter(({ circuit }) => circuit === 'requirement');
   await expectVerdicts(cases.filter((_, index) => index % 8 === 0));

@@ -9,6 +9,7 @@ import { expect, test } from 'vitest';
 import { buildCircuits, circuitFolder } from '../../circuits/build.ts';
 import { defaultCircuits } from '../../circuits/catalogue.ts';
 import { buildContracts, type CompiledContract } from '../../contracts/build.ts';
+import { releasedPrograms } from '../../core/proofs/released-programs.ts';
 import { projectRoot, readProjectFile } from '../tidy/project.ts';
 
 const released = JSON.parse(readProjectFile('test/vectors/released-code.json'));
@@ -31,4 +32,8 @@ test('every circuit has the released constraints and witness calculator', async 
     return [name, { r1cs: hashOf('circuit.r1cs'), wasm: hashOf('circuit.wasm') }];
   });
   expect(Object.fromEntries(hashes)).toEqual(released.circuits);
+});
+
+test('the prover accepts the released witness calculators', () => {
+  for (const name of defaultCircuits) expect(releasedPrograms.get(name)).toBe(`0x${released.circuits[name].wasm}`);
 });

@@ -1,7 +1,7 @@
 /**
  * Computes witnesses, makes proofs and verifies them, all in a separate process.
  * The command line starts that process as a child (prover-process.ts), and the desktop app runs it as a service.
- * Invariant: a proof is returned only after it has been verified against the public signals in the job.
+ * Invariant: a proof is returned only after it has been re-randomised, and verified against the public signals in the job.
  */
 
 import { setImmediate as pause } from 'node:timers/promises';
@@ -42,6 +42,8 @@ export type ProofResponse =
   | { readonly kind: 'refused'; readonly reason: string }
   /** The witness calculator or the proving key is missing or damaged. */
   | { readonly kind: 'damaged'; readonly reason: string }
+  /** The proving key is intact, but its proof is invalid or would not hide the witness. */
+  | { readonly kind: 'faulty-key'; readonly reason: string }
   | { readonly kind: 'no-memory' }
   | { readonly kind: 'failed'; readonly reason: string };
 
@@ -50,6 +52,9 @@ interface Turn {
   readonly witness: Uint8Array;
   endTurn(): void;
 }
+
+/** A proof failed its check. If snarkjs fails in this way too, the cause is the proving key. */
+class BadProofError extends Error {}
 
 /** Runs the jobs of one process. While a proof runs, it computes the next witness and verifies the previous proof. */
 export class ProofJobs {
@@ -79,6 +84,7 @@ export class ProofJobs {
       if (error instanceof RangeError) return { kind: 'no-memory' };
       const reason = (error instanceof Error ? error.message : String(error)).slice(0, 2048);
       if (error instanceof StatementFalseError) return { kind: 'refused', reason };
+      if (error instanceof BadProofError) return { kind: 'faulty-key', reason };
       return { kind: error instanceof DamagedFileError ? 'damaged' : 'failed', reason };
     }
   }
@@ -152,15 +158,14 @@ export class ProofJobs {
       if (engine !== this.#snarkjs) wipe(witness);
       const made = (await proving) as Groth16Proof;
       const curve = await singleThreadedCurve();
-      // Re-randomise a proof from snarkjs. snarkjs blinds the proof's point A with a value from the proving key.
-      // Verifying the proof does not check that value.
-      // Without re-randomisation, an attacker who made the key could choose a value that makes the proof leak the private data.
-      const proof = engine === this.#snarkjs ? rerandomised(curve, key, made) : made;
-      await this.#verifying(async () => {
+      const proof = await this.#verifying(async () => {
         if (engine !== this.#snarkjs) endTurn();
         await pause();
-        if (!hidesWitness(curve, key, proof)) throw new Error('the proving key would not hide the data');
-        if (!(await verifyProof(key, publicSignals, proof))) throw new Error('the proof does not verify');
+        // Both engines blind with what they read from the key. Blinding again here keeps the data hidden, whatever a key does to them.
+        const blinded = rerandomised(curve, key, made);
+        if (!hidesWitness(curve, key, blinded)) throw new BadProofError('the proving key would not hide the data');
+        if (!(await verifyProof(key, publicSignals, blinded))) throw new BadProofError('the proof does not verify');
+        return blinded;
       });
       this.#lastEngine = engine.name;
       return proof;

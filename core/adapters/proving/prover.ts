@@ -5,8 +5,10 @@
 
 import type { ChildProcess } from 'node:child_process';
 import { AppError, isAppError } from '../../base/app-error.ts';
+import type { Hex } from '../../base/bytes.ts';
 import { type Sentence, say, verbatim } from '../../base/sentence.ts';
 import { type Groth16Proof, type Prover, proofShape, type WitnessInput, type WitnessInputs } from '../../proofs/proof.ts';
+import { releasedPrograms } from '../../proofs/released-programs.ts';
 import { startOwnProcess } from '../system/own-process.ts';
 import type { ProvingFiles } from './artifact-files.ts';
 import type { ArtifactOptions } from './artifact-store.ts';
@@ -37,6 +39,7 @@ export function createProver(filesOf: FilesOfCircuit, runner: JobRunner = new Ch
     prove: (circuit, statement, { signal, key } = {}) =>
       withSoundFiles(async (options) => {
         const { witnessCalculator, provingKey } = await filesOf(circuit, { ...options, key });
+        if (witnessCalculator.sha256 !== releasedPrograms.get(circuit)) throw programUnknown(circuit, witnessCalculator.sha256);
         const inputs = decimalInputs(statement.inputs);
         const publicSignals = statement.publicSignals.map(String);
         const response = await runner.run({ kind: 'prove', inputs, publicSignals, witnessCalculator, provingKey }, signal);
@@ -154,11 +157,12 @@ class ChildRunner implements JobRunner {
   }
 }
 
-/** @throws AppError `PROOF_WITNESS_REFUSED`, `PROOF_FILES_DAMAGED`, `PROOF_MEMORY_SHORT`, `PROOF_PROVER_CRASHED` */
+/** @throws AppError `PROOF_WITNESS_REFUSED`, `PROOF_FILES_DAMAGED`, `PROOF_KEY_FAULTY`, `PROOF_MEMORY_SHORT`, `PROOF_PROVER_CRASHED` */
 function proofOf(response: ProofResponse, circuit: string): Groth16Proof {
   if (response.kind === 'proof') return proofShape.parse(response.proof);
   if (response.kind === 'refused') throw witnessRefused(circuit, response.reason);
   if (response.kind === 'damaged') throw filesDamaged(circuit, response.reason);
+  if (response.kind === 'faulty-key') throw keyFaulty(circuit, response.reason);
   if (response.kind === 'no-memory') throw memoryShort();
   throw crashed(response.kind === 'failed' ? verbatim(response.reason) : say`it gave no proof`);
 }
@@ -201,6 +205,31 @@ function filesDamaged(circuit: string, reason: string): AppError<'PROOF_FILES_DA
       what: say`A proving file of the circuit ${circuit} is missing or damaged.`,
       consequence: 'This proof was not made. Earlier proofs are kept.',
       remedy: 'Connect to the network and prove again. The file is then downloaded from a storage node.',
+    },
+    { data: { circuit, reason } },
+  );
+}
+
+function programUnknown(circuit: string, sha256: Hex): AppError<'PROOF_PROGRAM_UNKNOWN'> {
+  return new AppError(
+    'PROOF_PROGRAM_UNKNOWN',
+    {
+      what: say`The network names a program for the circuit ${circuit} that is not part of this version of Vouchsafe.`,
+      consequence: 'The program was not run and got none of your data. No proof was made.',
+      remedy:
+        'Update Vouchsafe, but not with an installer from the operator. If the error stays, tell the operator, and use another network.',
+    },
+    { data: { circuit, sha256 } },
+  );
+}
+
+function keyFaulty(circuit: string, reason: string): AppError<'PROOF_KEY_FAULTY'> {
+  return new AppError(
+    'PROOF_KEY_FAULTY',
+    {
+      what: say`The network's proving key for the circuit ${circuit} gave a proof that is invalid or would not hide your data.`,
+      consequence: 'The proof was not sent. A dishonest key can fail on chosen data, so a missing proof may tell its maker something.',
+      remedy: 'Pause your feeds, and offer no other data. Ask the operator for new proving keys from a ceremony.',
     },
     { data: { circuit, reason } },
   );

@@ -1,9 +1,11 @@
 /**
  * Computes witnesses with a circuit's program (circuit.wasm).
+ * Invariant: a program is compiled only if its bytes have a released hash.
  * The most recently used program is cached, because compiling it takes as long as computing two witnesses.
  */
 
 import { setFlagsFromString } from 'node:v8';
+import { releasedPrograms } from '../../proofs/released-programs.ts';
 import { releaseGarbage } from '../system/small-heap.ts';
 import type { ArtifactFile } from './artifact-files.ts';
 import { type CircomProgram, runProgram } from './circom-program.ts';
@@ -58,6 +60,8 @@ function compileOnce(program: Uint8Array<ArrayBuffer>): WebAssembly.Module {
 }
 
 async function load(program: ArtifactFile): Promise<CircomProgram> {
+  // `readArtifact` checks that the bytes have this hash.
+  if (![...releasedPrograms.values()].includes(program.sha256)) throw new Error('the witness program is not a released one');
   let messages = '';
   const instance = await WebAssembly.instantiate(compileOnce(await readArtifact(program)), {
     runtime: {
