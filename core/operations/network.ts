@@ -72,6 +72,8 @@ export const networkStatusView = z.strictObject({
   clockAheadSeconds: z.int().nullable(),
   /** Whether the chain can make new blocks, or null if that is unknown. It can if enough groups of validators are able to vote. */
   makesBlocks: z.boolean().nullable(),
+  /** Whether the newest market names the released witness programs. Otherwise this member makes no proofs for it. */
+  hasKnownCircuits: z.boolean(),
   pkg: z.enum(['reachable', 'unreachable']),
   proxies: z.array(z.strictObject({ index: z.int(), url: line(300), reachable: z.boolean() })),
   threshold: z.int(),

@@ -19,6 +19,12 @@ const chainLabels = {
   unknown: 'has not answered yet',
 };
 
+const unknownCircuitsLines = [
+  'Warning: the network names programs for proofs that are not part of this version of Vouchsafe.',
+  'They are not run and get none of your data, so requests, offers and deliveries fail.',
+  'Update Vouchsafe, but not with an installer from the operator. If the warning stays, tell the operator.',
+];
+
 export async function showStatus(options: HomeOptions & { readonly dismiss?: string }): Promise<void> {
   const answers = await withMember(options, async (call) => {
     if (options.dismiss !== undefined) await call('network.dismissWarning', { company: options.dismiss.slice(0, 80) });
@@ -72,6 +78,7 @@ export async function showStatus(options: HomeOptions & { readonly dismiss?: str
   const explanation = explainParts(connectionParts.map((part) => connection[part])).map(english);
   if (explanation.length > 0) print('', ...explanation);
   if (test.problem !== null) print('', ...problemLines(test.problem).filter((line) => !explanation.includes(line)));
+  if (!status.hasKnownCircuits) print('', ...unknownCircuitsLines);
   for (const { company, warning } of status.warnings) print(`Warning about ${company}: ${english(warning)}`);
   if (needsAttention(reconciliation))
     print(`${reconciliationLabels[reconciliation.state]} See: ${command('network reconcile', options.home)}`);

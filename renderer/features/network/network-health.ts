@@ -12,13 +12,23 @@ export const CLOCK_TOLERANCE_SECONDS = 120;
 
 /** Selects the UI text `problem.<key>`. */
 export type NetworkProblem =
-  'offline' | 'noBlocks' | 'clockAhead' | 'clockBehind' | 'tooFewProxies' | 'noOffers' | 'someProxies' | 'pkg' | 'someAuthorities';
+  | 'offline'
+  | 'noBlocks'
+  | 'unknownCircuits'
+  | 'clockAhead'
+  | 'clockBehind'
+  | 'tooFewProxies'
+  | 'noOffers'
+  | 'someProxies'
+  | 'pkg'
+  | 'someAuthorities';
 
 /** Returns the network problems that affect a profile, the most serious first. */
 export function networkProblems(status: NetworkStatusView): NetworkProblem[] {
   const { chain, authorities, storage } = status.connection;
   if (chain.state === 'down') return ['offline'];
   const problems: NetworkProblem[] = status.makesBlocks === false ? ['noBlocks'] : [];
+  if (!status.hasKnownCircuits) problems.push('unknownCircuits');
   const ahead = status.clockAheadSeconds ?? 0;
   if (Math.abs(ahead) > CLOCK_TOLERANCE_SECONDS) problems.push(ahead > 0 ? 'clockAhead' : 'clockBehind');
   if (storage.state === 'down') problems.push('tooFewProxies');
@@ -47,6 +57,6 @@ export function connectionStateOf(
   if (freshness === 'offline' || status?.connection.state === 'offline') return 'offline';
   if (status === undefined || status.connection.state === 'unknown') return null;
   if (status.makesBlocks === false) return 'halted';
-  if (status.connection.state === 'impaired') return 'impaired';
+  if (status.connection.state === 'impaired' || !status.hasKnownCircuits) return 'impaired';
   return freshness === 'unknown' ? null : 'online';
 }

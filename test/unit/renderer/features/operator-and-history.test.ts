@@ -78,6 +78,7 @@ describe('a network', () => {
     blockSeconds: 1000,
     clockAheadSeconds: 10,
     makesBlocks: true,
+    hasKnownCircuits: true,
     pkg: 'reachable',
     proxies: [1, 2, 3].map((index) => ({ index, url: `http://127.0.0.1:${4700 + index}`, reachable: true })),
     threshold: 2,
@@ -98,6 +99,7 @@ describe('a network', () => {
     [{ clockAheadSeconds: 3600 }, ['clockAhead']],
     [{ makesBlocks: false, clockAheadSeconds: 3600 }, ['noBlocks', 'clockAhead']],
     [{ makesBlocks: null }, []],
+    [{ hasKnownCircuits: false }, ['unknownCircuits']],
     [connected({ storage: part('working', 'a:1'), authorities: part('working', 'a:2') }), ['someProxies', 'someAuthorities']],
     [connected({ storage: part('limited', 'a:1') }), ['noOffers']],
     [connected({ storage: part('down', 'a:1'), authorities: part('down', 'a:2') }), ['tooFewProxies', 'pkg']],
@@ -110,6 +112,7 @@ describe('a network', () => {
     expect([connectionStateOf(undefined, 'current'), connectionStateOf(status({}), 'unknown')]).toEqual([null, null]);
     expect(connectionStateOf(status(connected({ storage: part('unknown') })), 'current')).toBeNull();
     expect(connectionStateOf(status(connected({ authorities: part('down') })), 'current')).toBe('impaired');
+    expect(connectionStateOf(status({ hasKnownCircuits: false }), 'current')).toBe('impaired');
     expect(connectionStateOf(status({}), 'offline')).toBe('offline');
   });
 });

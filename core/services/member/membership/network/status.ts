@@ -1,6 +1,7 @@
 /** Reports which of the network's services answer, and how old the member's view of the chain is. */
 
 import type { FreshnessView } from '../../../../operations/network.ts';
+import { hasReleasedPrograms } from '../../../../proofs/released-programs.ts';
 import { noContract } from '../../../../sharing/chain.ts';
 import type { IndexStatus } from '../../../../sharing/chain-index.ts';
 import { trustOf } from '../../../network/trust-view.ts';
@@ -81,6 +82,7 @@ export function networkStatusHandler({ participant, warnings }: Member): Handler
       online: view.chain.state === 'working',
       connection: view,
       ...chain,
+      hasKnownCircuits: network.markets.length === 0 || hasReleasedPrograms(network.circuits),
       pkg: responding.pkg ? 'reachable' : 'unreachable',
       proxies: network.proxies.map(({ index, url }, position) => ({ index, url, reachable: responding.proxies[position] === true })),
       threshold: network.threshold,
