@@ -463,6 +463,7 @@ const declarations = {
   status: object(
     {
       ...pick(networkStatusView, 'name', 'chainId', 'makesBlocks', 'clockAheadSeconds', 'pkg', 'proxies', 'threshold', 'connection'),
+      hasKnownCircuits: flag,
       connectionTest,
       chain: freshnessView.shape.state.exclude(['unknown']),
       checkedAtMs: int.nullable(),
