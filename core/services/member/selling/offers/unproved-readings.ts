@@ -55,6 +55,7 @@ export async function readingsBeingProved(
   const all = await datasets(participant);
   return wanted.flatMap(({ datasetId, ...columns }) => {
     const dataset = all.find((work) => work.datasetId === datasetId);
-    return dataset?.state === 'ready' && dataset.version === 2 ? { dataset, ...columns } : [];
+    // Only an offer's job proves a sealed dataset, because it checks the request against the listing.
+    return dataset?.state === 'ready' && dataset.version === 2 && !dataset.sealed ? { dataset, ...columns } : [];
   });
 }
