@@ -83,6 +83,8 @@ export const datasetView = z.strictObject({
   zone: line(100).nullable(),
   /** Null unless the dataset is a part. `depth` counts the sources above it. It is 0, and the name is null, if the source was deleted. */
   part: z.strictObject({ sourceId: id32, sourceName: line(200).nullable(), depth: z.int(), forOffer: z.boolean() }).nullable(),
+  /** Whether it is the part of a sealed share. It cannot be offered, priced or proved. */
+  sealed: z.boolean(),
   rows: z.int(),
   columns: z.array(columnView),
   /** One sentence for each column whose recorded unit disagrees with the imported file. */
@@ -116,6 +118,7 @@ export function resumesAutomatically({ publishing, obstacle }: Pick<DatasetView,
 /** A dataset as its home stores it. `misreadUnits` lists the columns whose recorded unit disagrees with the imported file. */
 const storedDataset = datasetView.pick({ datasetId: true, state: true, name: true }).extend({
   archived: z.literal(true).exactOptional(),
+  sealed: z.literal(true).exactOptional(),
   misreadUnits: z.array(z.strictObject({ title: z.string(), recorded: z.string(), inFile: z.string() })).readonly(),
   /** Set for a part. */
   part: z.strictObject({ sourceId: id32, depth: z.int() }).exactOptional(),

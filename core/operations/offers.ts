@@ -61,6 +61,8 @@ export const offerView = z.strictObject({
   words: requirementWordsView.nullable(),
   /** As in the terms of the request. Missing if the request is unknown. */
   checkOnDelivery: z.boolean().exactOptional(),
+  /** Set for the trade of a sealed share, which no judge checks. A list of `records` leaves it out for ended purchases. */
+  sealed: z.literal(true).exactOptional(),
   /** Null in `offer.list`, and in version 1. */
   answer: offeredColumns,
   outcome: line(40).nullable(),
@@ -98,6 +100,8 @@ export const statedView = z.strictObject({
   columns: offeredColumns,
   terms: termsOfUseView,
   extent: extentShape.nullable(),
+  /** Set if extent, rounding and outliers are inside the seal. */
+  sealed: z.literal(true).exactOptional(),
   notes: z
     .strictObject({
       doubts: z.array(localizedText),

@@ -35,7 +35,7 @@ const shareChoice = home.extend({
   price: wei.optional(),
   /** A free share is sealed, unless the owner chooses this for a partner or a network that needs an update. */
   unsealed: z.boolean().optional(),
-  /** The owner agrees that a sealed share has public conditions on other columns than the time. `ranges` says so too. */
+  /** The owner agrees that a sealed share has public conditions, beyond that its time has a value. `ranges` says so too. */
   publicConditions: z.boolean().optional(),
   /** Only for a dataset: its columns by position, its original file, and a public promise of its ranges. */
   columns: cutChoice.shape.columns,

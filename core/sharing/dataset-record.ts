@@ -33,7 +33,8 @@ const facts = z.strictObject({
   /** Set from the start if the dataset belongs to a sealed listing. */
   sealed: sealPurposeSchema.exactOptional(),
 });
-const committed = facts.extend({ datasetRoot: decimal, payloadBytes: z.int().positive() });
+/** `manifestHash` is set only for a dataset that is about to be sealed. */
+const committed = facts.extend({ datasetRoot: decimal, payloadBytes: z.int().positive(), manifestHash: hexOfLength(32).exactOptional() });
 export type CommittedDataset = z.infer<typeof committed>;
 const encrypted = committed.extend({
   context: hexUpTo(2048),

@@ -6,6 +6,7 @@
  */
 
 import type { AppError } from '../base/app-error.ts';
+import { assert } from '../base/assert.ts';
 import { fromHex, type Hex, toBigEndian, toHex } from '../base/bytes.ts';
 import type { Clock, Random } from '../base/ports.ts';
 import { createQueue } from '../base/task-queue.ts';
@@ -32,8 +33,8 @@ import { bring, type Machine } from './workflow.ts';
 
 /** The file operations that the workflow needs. */
 export interface DatasetFiles {
-  /** Computes the commitment to the imported data. Returns the commitment's root, and the number of bytes to encrypt (the payload). */
-  commit(work: DatasetWork, options: TransferOptions): Promise<{ datasetRoot: bigint; payloadBytes: number }>;
+  /** Computes the commitment to the imported data. Returns its root, and the length and the manifest's hash of the payload. */
+  commit(work: DatasetWork, options: TransferOptions): Promise<{ datasetRoot: bigint; payloadBytes: number; manifestHash: Hex }>;
   /** Encrypts the payload, and seals it first with `seal`. Replaces any file left by an earlier attempt. */
   encrypt(
     work: DatasetWork & { readonly seal?: Sealing | undefined },
@@ -90,12 +91,13 @@ export function datasetMachine(ports: DatasetPorts): Machine<DatasetState, Datas
       imported: {
         waitsFor: 'me',
         step: async (work) => {
-          const { datasetRoot, payloadBytes } = await files.commit(work, transfer);
+          const { datasetRoot, payloadBytes, manifestHash } = await files.commit(work, transfer);
+          const payload = work.sealed ? { payloadBytes: sealedLength(payloadBytes), manifestHash } : { payloadBytes };
           return {
             ...work,
             state: 'committed',
             datasetRoot: datasetRoot.toString(),
-            payloadBytes: work.sealed ? sealedLength(payloadBytes) : payloadBytes,
+            ...payload,
           };
         },
       },
@@ -124,8 +126,9 @@ function sourceContext(network: Network, work: CommittedDataset): SourceContext 
 function sealingOf({ keysOf, random }: DatasetPorts, work: CommittedDataset): Sealing | undefined {
   if (work.sealed === undefined) return undefined;
   const { account } = keysOf(work.pseudonymIndex);
-  const { datasetId, owner } = work;
-  const origin = signOrigin(account, work.sealed, { datasetId, datasetRoot: BigInt(work.datasetRoot) });
+  const { datasetId, owner, manifestHash } = work;
+  assert(manifestHash !== undefined, 'the commitment of a sealed dataset notes its manifest');
+  const origin = signOrigin(account, work.sealed, { datasetId, datasetRoot: BigInt(work.datasetRoot), manifestHash });
   return { innerKey: innerKeyOf(account, datasetId), salt: random.bytes(SEAL_SALT_BYTES), origin, owner };
 }
 

@@ -17,9 +17,10 @@ const account = { privateKey, address: addressOfPrivateKey(privateKey) };
 const datasetId = filled('22');
 const listingSalt = filled('33');
 const salt = filled('44');
+const manifestHash = filled('55');
 const listingId = listingIdOf(account.address, listingSalt);
 const payload = Buffer.from('a payload');
-const origin = signOrigin(account, { listingSalt, period: 490_000 }, { datasetId, datasetRoot: 5n });
+const origin = signOrigin(account, { listingSalt, period: 490_000 }, { datasetId, datasetRoot: 5n, manifestHash });
 const innerKey = innerKeyOf(account, datasetId);
 
 async function sealed(): Promise<Buffer> {
@@ -44,6 +45,8 @@ test('gives the known answers', async () => {
     datasetId,
     listingSalt,
     salt,
+    datasetRoot: '5',
+    manifestHash,
     payload: toHex(payload),
     innerKey: toHex(innerKey),
     partnerKey: toHex(partnerKeyOf(account, listingId).publicKey),
@@ -57,7 +60,7 @@ test('follows the specification', async () => {
   expect(toHex(innerKey)).toBe(toHex(derived(privateKey, 'inner-key', fromHex(datasetId))));
   expect(toHex(partnerKeyOf(account, listingId).privateKey)).toBe(toHex(derived(privateKey, 'partner-key', fromHex(listingId))));
   const root = fromHex(`0x${'00'.repeat(31)}05`);
-  const signed = derived(fromHex(listingId), 'origin', fromHex(datasetId), root, Buffer.from('[490000,null]'));
+  const signed = derived(fromHex(listingId), 'origin', fromHex(datasetId), root, fromHex(manifestHash), Buffer.from('[490000,null]'));
   expect(verifyMessage(signed, JSON.parse(origin).signature).toLowerCase()).toBe(account.address);
 
   const file = await sealed();

@@ -13,7 +13,7 @@ export interface TableKey {
 }
 
 /** `origin` is the unchecked text in the seal, or null if the payload has no seal. */
-type Payload = PayloadStream & { readonly origin: string | null };
+export type Payload = PayloadStream & { readonly origin: string | null };
 
 /** The error codes that mean that the file cannot be decrypted with the given key. */
 const undecryptable: readonly string[] = [

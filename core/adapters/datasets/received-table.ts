@@ -9,7 +9,7 @@ import { fromHex, type Hex } from '../../base/bytes.ts';
 import { english } from '../../base/sentence.ts';
 import type { FieldHash } from '../../dataset/field.ts';
 import { type Commitment, commitTable } from '../../dataset/table/commitment.ts';
-import { readManifest, UnknownPayloadVersion } from '../../dataset/table/payload.ts';
+import { type Manifest, manifestHashOf, readManifest, UnknownPayloadVersion } from '../../dataset/table/payload.ts';
 import { MalformedTable } from '../../dataset/table/table.ts';
 import { hasTextOfSameNumber } from '../../proofs/conditions/texts.ts';
 import type { Requirement } from '../../proofs/conditions/words.ts';
@@ -17,7 +17,7 @@ import { checkOrigin } from '../../sharing/seal/origin.ts';
 import { type CheckedSeal, isSealedFor, NOT_SEALED, type SealedFor } from '../../sharing/seal/purpose.ts';
 import type { TransferOptions } from '../../sharing/service-ports.ts';
 import type { KeyedFolder } from './keyed-folder.ts';
-import { isUndecryptable, PayloadIsSealed, readPayload, type TableKey } from './payload-file.ts';
+import { isUndecryptable, type Payload, PayloadIsSealed, readPayload, type TableKey } from './payload-file.ts';
 import { TableFile } from './table-file.ts';
 import { describeFolder, openCells, type TableDocument, writeCells, writeOriginal } from './table-folder.ts';
 
@@ -59,12 +59,8 @@ export async function openTable(
   let kept = false;
   try {
     await mkdir(folder.path, { recursive: true, mode: 0o700 });
-    const manifest = await readPayload(ciphertext, key, signal, async ({ pieces, origin }) => {
-      const seal = requireOrigin(origin, expected);
-      return { ...(await unpack(pieces, folder)), seal };
-    });
-    const { original, seal } = manifest;
-    const document = { ...manifest.document, ...(seal && { seal }) };
+    const manifest = await readPayload(ciphertext, key, signal, (payload) => unpack(payload, folder, expected));
+    const { document, original } = manifest;
     const table = await openCells(folder, document);
     try {
       const facts = { seed: fromHex(manifest.seed), original, datasetId: BigInt(expected.datasetId) };
@@ -92,24 +88,31 @@ export async function openTable(
 
 class FalseOrigin extends Error {}
 
-/** Checks the signature against the expected root, before anything is unpacked. The table must then give that root. */
-function requireOrigin(text: string | null, expected: ExpectedTable): CheckedSeal | undefined {
+/** Checks the signature against the expected root, before any cell is unpacked. The table must then give that root. */
+function requireOrigin(text: string | null, manifest: Manifest, expected: ExpectedTable): CheckedSeal | undefined {
   const { origin } = expected;
-  const seal = text === null ? undefined : origin && checkOrigin(text, origin.owner, expected);
+  const seal =
+    text === null ? undefined : origin && checkOrigin(text, origin.owner, { ...expected, manifestHash: manifestHashOf(manifest) });
   if ((text !== null && !seal) || (origin?.sealedFor && !isSealedFor(seal ?? undefined, origin.sealedFor))) throw new FalseOrigin();
   return seal ?? undefined;
 }
 
-/** Writes each part of a payload to its own file in `folder`. @throws MalformedTable, UnknownPayloadVersion */
+/** Writes each part of a payload to its own file in `folder`. @throws MalformedTable, UnknownPayloadVersion, FalseOrigin */
 async function unpack(
-  payload: AsyncIterable<Uint8Array>,
+  payload: Payload,
   folder: KeyedFolder,
+  expected: ExpectedTable,
 ): Promise<{ readonly document: TableDocument; readonly seed: Hex; readonly original: Uint8Array | null }> {
-  const bytes = new ByteSource(payload, () => new MalformedTable('the payload is truncated'));
+  const bytes = new ByteSource(payload.pieces, () => new MalformedTable('the payload is truncated'));
   const manifest = await readManifest(bytes);
+  const seal = requireOrigin(payload.origin, manifest, expected);
   await writeCells(folder, (file) => TableFile.receive(file, manifest, bytes));
   const { columns, rows, seed, original: named } = manifest;
   const original = named && { ...named, ...(await writeOriginal(folder, bytes.pieces(named.size))) };
   if (!(await bytes.ended())) throw new MalformedTable('the payload has extra bytes after its last part');
-  return { document: { columns: [...columns], rows, seed, original }, seed, original: original && fromHex(original.sha256) };
+  return {
+    document: { columns: [...columns], rows, seed, original, ...(seal && { seal }) },
+    seed,
+    original: original && fromHex(original.sha256),
+  };
 }

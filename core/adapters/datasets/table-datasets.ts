@@ -27,6 +27,7 @@ import type { CutChoice } from '../../dataset/table/cut-choice.ts';
 import { type CutPlan, countBlankRows, planCut } from '../../dataset/table/cut-plan.ts';
 import { type Extent, extentOf } from '../../dataset/table/extent.ts';
 import type { ColumnOutliers } from '../../dataset/table/outliers.ts';
+import { manifestHashOf } from '../../dataset/table/payload.ts';
 import { previewOf } from '../../dataset/table/preview.ts';
 import type { PreviewLevel } from '../../dataset/table/preview-shape.ts';
 import type { MisreadUnit } from '../../dataset/units/misread.ts';
@@ -345,9 +346,10 @@ export class TableDatasets extends HomeFolders {
   }
 
   /** Computes an imported table's commitment. The commitment is stored, because each proof needs it. */
-  async commit(facts: TableFacts, options: TransferOptions): Promise<{ datasetRoot: bigint; payloadBytes: number }> {
+  async commit(facts: TableFacts, options: TransferOptions): Promise<{ datasetRoot: bigint; payloadBytes: number; manifestHash: Hex }> {
     const { root } = await this.commitment(facts, options);
-    return { datasetRoot: root, payloadBytes: (await payloadOf(this.ownFiles(facts.datasetId), facts.seed)).bytes };
+    const { bytes, manifest } = await payloadOf(this.ownFiles(facts.datasetId), facts.seed);
+    return { datasetRoot: root, payloadBytes: bytes, manifestHash: manifestHashOf(manifest) };
   }
 
   /** A restored dataset has no stored commitment. Concurrent calls wait for each other, so only the first hashes the table. */

@@ -153,9 +153,12 @@ export async function withTable<Result>(
 }
 
 /**
- * Returns the size of a folder's payload in bytes, and a function `source` that reads the payload. You can call `source` more than once.
+ * Returns the size and the manifest of a folder's payload, and a function `source` that reads it. You can call `source` more than once.
  */
-export async function payloadOf(folder: KeyedFolder, seed: Hex): Promise<{ readonly bytes: number; source(): AsyncGenerator<Uint8Array> }> {
+export async function payloadOf(
+  folder: KeyedFolder,
+  seed: Hex,
+): Promise<{ readonly bytes: number; readonly manifest: Manifest; source(): AsyncGenerator<Uint8Array> }> {
   const { columns, rows, original } = await readTableDocument(folder);
   const manifest: Manifest = { columns, rows, seed, original: original && { name: original.name, size: original.size } };
   const begin = encodeManifest(manifest);
@@ -165,6 +168,7 @@ export async function payloadOf(folder: KeyedFolder, seed: Hex): Promise<{ reado
   await file.close();
   return {
     bytes: begin.length + file.size + (original?.size ?? 0),
+    manifest,
     source: async function* () {
       yield begin;
       for (const part of parts) yield* KeyedFile.pieces(part);

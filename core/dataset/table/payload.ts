@@ -3,8 +3,10 @@
  * The payload contains a manifest, the table in compressed frames, and the original file. A frame is one block of rows of one column.
  * Frames are read and written one at a time.
  */
+
+import { sha256 } from '@noble/hashes/sha2.js';
 import { z } from 'zod';
-import { concatBytes, type Hex, isHex, utf8 } from '../../base/bytes.ts';
+import { concatBytes, type Hex, isHex, toHex, utf8 } from '../../base/bytes.ts';
 import { Decoder, Encoder } from '../../base/codec.ts';
 import { BLOCK_ROWS, COLUMNS_MAX, KINDS, ROWS_MAX } from './constants.ts';
 import { type Column, checkColumns, MalformedTable, requireTable } from './table.ts';
@@ -48,6 +50,10 @@ export function encodeManifest(value: Manifest): Uint8Array {
   const text = utf8(JSON.stringify({ columns: members, rows, seed, original }));
   requireTable(text.length <= MANIFEST_BYTES_MAX, 'the manifest must not exceed 1 MiB');
   return concatBytes(utf8(MAGIC), new Encoder().uint(PAYLOAD_VERSION, 2).bytes(text).finish());
+}
+
+export function manifestHashOf(value: Manifest): Hex {
+  return toHex(sha256(encodeManifest(value)));
 }
 
 /**

@@ -84,17 +84,20 @@ export function claimantOf(key: Hex, buyer: Hex, { mac, mandate }: ShareClaim): 
   return mac === claimMac(key, buyer, claimant) ? claimant : null;
 }
 
-const partnerKeyDigest = (key: Hex, partnerKey: Hex) => hashMessage(derived(fromHex(key), 'partner-key', partnerKey));
+/** It names the listing, and so the owner. Otherwise an edited invitation could bind the partner to a stranger, with the true code. */
+const partnerKeyDigest = (key: Hex, listingId: Hex, partnerKey: Hex) =>
+  hashMessage(derived(fromHex(key), 'partner-key', listingId, partnerKey));
 
 /** Signs the buyer's key for one sealed share. The chain cannot say who has sent a request, because its operator can forge it. */
 export function signPartnerKey(buyer: ChainAccount, key: Hex, listingId: Hex): NonNullable<ShareClaim['seal']> {
   const partnerKey = toHex(partnerKeyOf(buyer, listingId).publicKey);
-  return { key: partnerKey, signature: new SigningKey(toHex(buyer.privateKey)).sign(partnerKeyDigest(key, partnerKey)).serialized as Hex };
+  const signature = new SigningKey(toHex(buyer.privateKey)).sign(partnerKeyDigest(key, listingId, partnerKey)).serialized as Hex;
+  return { key: partnerKey, signature };
 }
 
 /** S8: whether the buyer has signed the claim's key for this share. */
-export function hasSignedKey(key: Hex, buyer: Hex, { seal }: ShareClaim): boolean {
-  return seal !== undefined && isDigestSignedBy(buyer, seal.signature, partnerKeyDigest(key, seal.key));
+export function hasSignedKey(key: Hex, listingId: Hex, buyer: Hex, { seal }: ShareClaim): boolean {
+  return seal !== undefined && isDigestSignedBy(buyer, seal.signature, partnerKeyDigest(key, listingId, seal.key));
 }
 
 type Ends = Pick<Listing, 'ended' | 'endedShares'>;

@@ -1,4 +1,4 @@
-/** Works out from a sealed listing who can read one of its shares. Both sides use the same rule. */
+/** Works out from a sealed listing who can read one of its shares. Both sides use this rule. */
 import type { Hex } from '../../base/bytes.ts';
 import type { Listing } from '../listings/listing.ts';
 
@@ -9,11 +9,11 @@ import type { Listing } from '../listings/listing.ts';
 export const audiences = ['unconfirmed', 'two', 'several', 'vouched', 'others-vouched'] as const;
 export type Audience = (typeof audiences)[number];
 
-/** `tag` is the `partnerTag` of the share's partner, or null before the confirmation. An ended partner keeps what it has read. */
-export function audienceOf(listing: Pick<Listing, 'partners' | 'vouched' | 'endedShares'>, shareId: Hex, tag: Hex | null): Audience {
-  const { partners = [], vouched = [], endedShares = [] } = listing;
+/** `tag` is the `partnerTag` of the share's partner, or null before the confirmation. */
+export function audienceOf(listing: Pick<Listing, 'partners' | 'vouched'>, tag: Hex | null): Audience {
+  const { partners = [], vouched = [] } = listing;
   if (tag !== null && vouched.includes(tag)) return 'vouched';
   if (vouched.length > 0) return 'others-vouched';
   if (tag === null) return 'unconfirmed';
-  return partners.some((other) => other !== tag) || endedShares.some((other) => other !== shareId) ? 'several' : 'two';
+  return partners.some((other) => other !== tag) ? 'several' : 'two';
 }

@@ -17,12 +17,19 @@ const originSchema = sealPurposeSchema.extend({ signature: hexOfLength(65) });
 export interface SignedData {
   readonly datasetId: Hex;
   readonly datasetRoot: bigint;
+  /** The root covers neither the time zone nor the name of the original file. */
+  readonly manifestHash: Hex;
 }
 
-function digestOf(owner: Hex, { listingSalt, period, outliers }: SealPurpose, { datasetId, datasetRoot }: SignedData): string {
+function digestOf(
+  owner: Hex,
+  { listingSalt, period, outliers }: SealPurpose,
+  { datasetId, datasetRoot, manifestHash }: SignedData,
+): string {
   const counts = outliers && [outliers.count, outliers.columns.map(({ position, cells, exact }) => [position, cells, exact])];
   const stated = toHex(utf8(JSON.stringify([period, counts ?? null])));
-  return hashMessage(derived(fromHex(listingIdOf(owner, listingSalt)), 'origin', datasetId, toHex(toBigEndian(datasetRoot, 32)), stated));
+  const root = toHex(toBigEndian(datasetRoot, 32));
+  return hashMessage(derived(fromHex(listingIdOf(owner, listingSalt)), 'origin', datasetId, root, manifestHash, stated));
 }
 
 /** Returns the text that goes into the seal. */

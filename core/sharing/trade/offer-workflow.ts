@@ -93,6 +93,8 @@ export interface SalePorts {
   leaveTerms(words: string): Promise<void>;
   /** Uploads the preview that `words` names, if any. A proxy takes a preview only after the offer's grant. */
   leavePreview(words: string): Promise<void>;
+  /** Throws if the offer must not be sent any more. The network can delay the earlier steps for as long as it likes. */
+  requireStillWanted(): Promise<void>;
 }
 
 /** Returns the fields that an offer has in every state. */
@@ -243,7 +245,7 @@ export async function uploadFiles(
 
 async function sendOffer(
   { trade, outbox, keysOf }: TradeTools,
-  { request }: SalePorts,
+  { request, requireStillWanted }: SalePorts,
   work: GrantedWork,
   receipts: readonly Hex[],
 ): Promise<void> {
@@ -251,8 +253,10 @@ async function sendOffer(
   const { account } = keysOf(work.pseudonymIndex);
   const offer = { requestId, datasetId, grantHash: hash, statement: contractStatement(statement), receipts, words };
   // Use `performAgain`, because an offer that ended unsold can be made again under the same id.
-  const send = (value: bigint) =>
-    outbox.performAgain(`offer-${work.offerId}`, account, { contract: 'tradeMarket', method: 'offer', arguments: [offer], value });
+  const send = async (value: bigint) => {
+    await requireStillWanted();
+    return outbox.performAgain(`offer-${work.offerId}`, account, { contract: 'tradeMarket', method: 'offer', arguments: [offer], value });
+  };
   await bring(
     async () => (await trade.offer(BigInt(work.offerId)))?.state === 'open',
     () => fromBalance(depositOf(request), () => trade.balanceOf(account.address), send),

@@ -216,7 +216,7 @@ export class Invitation {
       const confirmation = confirmationIn(listing, share.key, this.#claimant);
       if (confirmation !== confirmationOf(this.record))
         await this.save({ isConfirmed: confirmation === 'own', hasOtherPartner: confirmation === 'other' });
-      const audience = audienceOf(listing, share.shareId, confirmation === 'own' ? partnerTag(share.key, this.#claimant) : null);
+      const audience = audienceOf(listing, confirmation === 'own' ? partnerTag(share.key, this.#claimant) : null);
       if (share.sealed && audience !== this.record.audience) await this.save({ audience });
       return;
     }

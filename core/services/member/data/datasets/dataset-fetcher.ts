@@ -14,8 +14,9 @@ import { decodeHeader, encodeIdentityKey } from '../../../../crypto/scheme-encod
 import { headerHash } from '../../../../crypto/scheme-hashes.ts';
 import { datasetIdOf } from '../../../../proofs/identifiers.ts';
 import type { ChainDataRecord } from '../../../../sharing/chain-reader.ts';
-import { datasetDocument, type ReadyDataset } from '../../../../sharing/dataset-record.ts';
+import { type DatasetWork, datasetDocument, type ReadyDataset } from '../../../../sharing/dataset-record.ts';
 import { datasetIdentity } from '../../../../sharing/dataset-workflow.ts';
+import { listingIdOf } from '../../../../sharing/listings/listing.ts';
 import { periodOfSalt } from '../../../../sharing/listings/period-salt.ts';
 import { everyProxy } from '../../../../sharing/network-proxies.ts';
 import { type Keyed, notRestorable, type Restored } from '../../../../sharing/restored.ts';
@@ -44,8 +45,13 @@ interface FetchOptions {
 /** The background work, an operation and a feed can all fetch the same dataset at once. */
 const mutexOf = createKeyedQueue<string>();
 
-/** Returns what a record must be sealed for, by the home's own listings. A forged chain could otherwise put readings into a share. */
-async function sealedForRecord(participant: Participant, datasetId: Hex, salt: Hex): Promise<SealedFor | null> {
+/** Returns what a record must be sealed for, by the home's own documents. A forged chain could otherwise put readings into a share. */
+async function sealedForRecord(
+  participant: Participant,
+  { datasetId, salt, owner }: Pick<DatasetWork, 'datasetId' | 'salt' | 'owner'>,
+  known: DatasetWork | undefined,
+): Promise<SealedFor | null> {
+  if (known?.sealed) return { listingId: listingIdOf(owner, known.sealed.listingSalt), period: known.sealed.period };
   for (const listing of (await storedListings(participant)).map(newestListing).filter(({ sealedData }) => sealedData)) {
     const period = listing.feed && periodOfSalt(listing.listingId, salt);
     if (listing.datasetId === datasetId || period !== null) return { listingId: listing.listingId, period };
@@ -98,7 +104,8 @@ export class DatasetFetcher {
     const belongs = sourceContext.datasetId === datasetId && BigInt(sourceContext.datasetRoot) === record.datasetRoot;
     if (key === null || !belongs) throw notRestorable(say`The recorded header cannot be decrypted with the dataset's key.`);
 
-    if (folder === undefined) await this.#fetchTable(keys, record, key, context, await sealedForRecord(this.#participant, datasetId, salt));
+    if (folder === undefined)
+      await this.#fetchTable(keys, record, key, context, await sealedForRecord(this.#participant, { datasetId, salt, owner }, known));
     const found = folder ?? (await this.#describeFolder(datasetId));
     if (found?.seed == null)
       throw notRestorable(say`The import of this dataset was interrupted, so its folder lacks a secret that proofs need.`);

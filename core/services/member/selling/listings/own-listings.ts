@@ -30,6 +30,7 @@ import {
 } from '../../../../sharing/listings/listing.ts';
 import { fitsInOrders } from '../../../../sharing/listings/order.ts';
 import { hasShareEnded, partnerTag, type Share, shareKey } from '../../../../sharing/listings/share-rules.ts';
+import { type Audience, audienceOf } from '../../../../sharing/seal/audience.ts';
 import { whileOnline } from '../../../../sharing/while-online.ts';
 import { leaveTerms } from '../../data/terms-of-use.ts';
 import { listingDocument, newestListing, type StoredListing, storedListings, type Version } from '../../home/listing-records.ts';
@@ -251,7 +252,7 @@ export function storeShare(participant: LocalHome, listingId: Hex, share: Share)
 }
 
 /** Returns the newest version with the tags of the partners whom this home has confirmed. */
-export function withPartners({ keysOf }: LocalHome, stored: StoredListing): Listing {
+function withPartners({ keysOf }: LocalHome, stored: StoredListing): Listing {
   const listing = newestListing(stored);
   const { account } = keysOf(stored.pseudonymIndex);
   const partners: Hex[] = [];
@@ -265,6 +266,14 @@ export function withPartners({ keysOf }: LocalHome, stored: StoredListing): List
     else vouched.delete(tag);
   }
   return { ...listing, partners: partners.toSorted(), ...(listing.sealedData && { vouched: [...vouched].toSorted() }) };
+}
+
+/** Says who can read a sealed share. Every partner of any version counts, also one whose share has ended or was lost in a restore. */
+export function audienceOfShare(participant: LocalHome, stored: StoredListing, { shareId, confirmed }: Share): Audience {
+  const listing = withPartners(participant, stored);
+  const key = shareKey(participant.keysOf(stored.pseudonymIndex).account, listing.listingId, shareId);
+  const partners = [listing, ...stored.versions.map((version) => version.listing)].flatMap((version) => version.partners ?? []);
+  return audienceOf({ ...listing, partners }, confirmed && partnerTag(key, confirmed.partner));
 }
 
 /** Stores a version that shows the partners their confirmation. A listing without room for it stays as it is. */
@@ -297,7 +306,7 @@ function withEndedShares(listing: Listing, shareIds: readonly Hex[]): Listing {
 /** Applies the strictest admission of all `versions`, so a merge admits nobody whom one of them excludes. */
 function withStrictest(listing: Listing, ...versions: readonly Listing[]): Listing {
   const ended = versions.flatMap(({ endedShares = [] }) => endedShares);
-  const vouched = [...new Set(versions.flatMap((version) => version.vouched ?? []))].slice(0, SHARES_MAX);
+  const vouched = [...new Set(versions.flatMap((version) => version.vouched ?? []))].slice(0, SHARES_MAX).sort();
   if (listing.partnersOnly) return withEndedShares({ ...listing, ...(vouched.length > 0 && { vouched }) }, ended);
   return listing.admits === 'link' && versions.some(({ needsApproval }) => needsApproval) ? { ...listing, needsApproval: true } : listing;
 }
@@ -373,7 +382,10 @@ async function rebase(participant: TradingHome, stored: StoredListing): Promise<
   const newer = newestListing(next);
   if (own.version > sent && !newer.ended)
     return withVersion(participant, next, foreign.salt, withStrictest(mergeChange(base, own, newer), own, newer));
-  return { ...next, sent: stored.sent && { ...stored.sent, version: foreign.version } };
+  const adopted = { ...next, sent: stored.sent && { ...stored.sent, version: foreign.version } };
+  // The nodes may have hidden this version while the home ended the listing or a share. An end is never undone.
+  const strictest = { ...(newer.partnersOnly ? withStrictest(newer, newer, own) : newer), ended: own.ended };
+  return newer.ended || isDeepStrictEqual(strictest, newer) ? adopted : withVersion(participant, adopted, foreign.salt, strictest);
 }
 
 /** Applies an unsent change of a feed to a newer version. Otherwise a new price would bring back the conditions of the backup. */

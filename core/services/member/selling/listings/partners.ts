@@ -64,10 +64,10 @@ export function validClaim(participant: LocalHome, stored: StoredListing, { buye
   const { share: claim, version } = order;
   const share = sharesOf(stored).find(({ shareId }) => shareId === claim?.id);
   if (claim === undefined || share === undefined) return undefined;
-  const { sealedData } = newestListing(stored);
+  const { listingId, sealedData } = newestListing(stored);
   if (!claimants.has(claim)) {
     const key = keyOfShare(participant, stored, share.shareId);
-    claimants.set(claim, sealedData && !hasSignedKey(key, buyer, claim) ? null : claimantOf(key, buyer, claim));
+    claimants.set(claim, sealedData && !hasSignedKey(key, listingId, buyer, claim) ? null : claimantOf(key, buyer, claim));
   }
   const claimant = claimants.get(claim);
   return claimant ? { share, claimant, version, partnerKey: sealedData && claim.seal?.key } : undefined;
@@ -82,10 +82,11 @@ export async function orderOfSale({ index }: ReadingHome, { requestId }: SaleWor
 
 /** Whether a draft would bypass a share's rules: it was made by hand, or before an end or a restore. */
 export async function breaksShare(participant: ReadingHome, sale: SaleWork): Promise<boolean> {
-  const shared = (await storedListings(participant)).filter((stored) => newestListing(stored).partnersOnly);
-  if (shared.length === 0) return false;
+  const shared = async () => (await storedListings(participant)).filter((stored) => newestListing(stored).partnersOnly);
+  if ((await shared()).length === 0) return false;
+  // The chain can hold up this read until the share has ended, so the listing is read after it.
   const ordered = await orderOfSale(participant, sale);
-  const stored = shared.find((each) => newestListing(each).listingId === (sale.listed?.listingId ?? ordered?.order.listing));
+  const stored = (await shared()).find((each) => newestListing(each).listingId === (sale.listed?.listingId ?? ordered?.order.listing));
   if (stored === undefined) return false;
 
   const listing = newestListing(stored);

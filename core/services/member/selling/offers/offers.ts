@@ -37,6 +37,7 @@ import { provingKeyOf, tradeTools } from '../../home/trade-tools.ts';
 import { claimOf, isDraftUsable, leavePreview, requirePreviewNodes } from '../../market/previews/previews.ts';
 import { type KnownRequest, requirePublishedRequest } from '../../market/requests/published-requests.ts';
 import { requireOwnName } from '../../membership/names/demands.ts';
+import { breaksShare } from '../listings/partners.ts';
 import { guardedOutbox, requireFree } from './exclusive-offers.ts';
 import { askedFacts, readKnownColumns } from './requested-part.ts';
 import { describeSealedOffer, requireSealKept } from './sealed-offers.ts';
@@ -203,12 +204,23 @@ export async function advanceSale(participant: TradingHome, offerId: string, wat
     },
     leaveTerms: (words) => leaveTerms(participant, work.pseudonymIndex, statedIn(words).terms),
     leavePreview: (words) => leavePreview(participant, work, request, words),
+    requireStillWanted: async () => {
+      if (await breaksShare(participant, work)) throw shareOver();
+    },
     proveReadings: async ({ positions }) => {
       requireSealKept(dataset, request, work.listed);
       if (request.everyReading) await proveReadings(participant, work.datasetId, watch, positions, request.market);
     },
   });
   return advance(machine, work, { ...(watch.signal ? { signal: watch.signal } : {}), onState: ({ state }) => watch.onState?.(state) });
+}
+
+function shareOver(): AppError {
+  return new AppError('SHARE_ENDED', {
+    what: 'The share of this offer has ended, or needs a new confirmation.',
+    consequence: 'The offer was not sent.',
+    remedy: 'You need not do anything.',
+  });
 }
 
 /** Submits an offer without checking the given proof. The demo uses this to show that the contract refuses an invalid proof. */
@@ -236,6 +248,7 @@ export async function sendSale(
     proveReadings: async () => undefined,
     leaveTerms: async () => undefined,
     leavePreview: async () => undefined,
+    requireStillWanted: async () => undefined,
   };
   return advance(saleMachine(tradeTools(participant, {}, request.market), ports), work);
 }

@@ -29,5 +29,5 @@ export const wantsSeal = ({ price = '0', unsealed }: ShareChoice): boolean => pr
 /** Who can read a share that has no partner yet. `listing` is the feed that it joins, if that exists. */
 export function plannedReaders(sealed: boolean, price: string, listing?: Listing): Pick<SharePlanView, 'sealed' | 'readers'> {
   if (!sealed) return { sealed, readers: unsealedReaders(price) };
-  return { sealed, readers: sealedReaders(audienceOf(listing ?? {}, '0x', null), 'owner', say`your partner`) };
+  return { sealed, readers: sealedReaders(audienceOf(listing ?? {}, null), 'owner', say`your partner`) };
 }

@@ -3,8 +3,7 @@ import type { Hex } from '../../../../base/bytes.ts';
 import { say } from '../../../../base/sentence.ts';
 import type { ShareReadersView, ShareView } from '../../../../operations/shares.ts';
 import { type Cadence, periodRange } from '../../../../sharing/listings/periods.ts';
-import { hasShareEnded, partnerTag } from '../../../../sharing/listings/share-rules.ts';
-import { audienceOf } from '../../../../sharing/seal/audience.ts';
+import { hasShareEnded } from '../../../../sharing/listings/share-rules.ts';
 import { newestListing } from '../../home/listing-records.ts';
 import type { LocalHome, ReadingHome } from '../../home/ports.ts';
 import { unknown } from '../../market/shares/delivery.ts';
@@ -13,8 +12,8 @@ import { confirmedNames } from '../../membership/names/directory.ts';
 import type { Member } from '../../work/member.ts';
 import type { BookState } from '../listings/book.ts';
 import type { Selling } from '../listings/listings.ts';
-import { isSent, withPartners } from '../listings/own-listings.ts';
-import { keyOfShare, loadEpoch, orderOfSale, validClaim } from '../listings/partners.ts';
+import { audienceOfShare, isSent } from '../listings/own-listings.ts';
+import { loadEpoch, orderOfSale, validClaim } from '../listings/partners.ts';
 import { sales } from '../offers/offers.ts';
 import { deliveryOf } from './delivery-status.ts';
 import type { OwnShare } from './own-share.ts';
@@ -90,9 +89,7 @@ export async function shareView({ participant }: Member, selling: Selling, own: 
 }
 
 function ownerReaders(participant: LocalHome, { stored, share }: OwnShare): ShareReadersView {
-  const { shareId, confirmed } = share;
-  const tag = confirmed && partnerTag(keyOfShare(participant, stored, shareId), confirmed.partner);
-  return sealedReaders(audienceOf(withPartners(participant, stored), shareId, tag), 'owner', share.with || say`your partner`);
+  return sealedReaders(audienceOfShare(participant, stored, share), 'owner', share.with || say`your partner`);
 }
 
 /** Returns the price that the partner has accepted. It stays in force until the partner accepts a new one. */

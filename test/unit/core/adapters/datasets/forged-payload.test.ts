@@ -11,6 +11,7 @@ import { encryptToFile } from '../../../../../core/adapters/system/encrypted-fil
 import { nodeAead } from '../../../../../core/adapters/system/node-aead.ts';
 import { toHex } from '../../../../../core/base/bytes.ts';
 import { pseudonymKeys, storedSeed } from '../../../../../core/crypto/key-derivation.ts';
+import { manifestHashOf } from '../../../../../core/dataset/table/payload.ts';
 import type { Column } from '../../../../../core/dataset/table/table.ts';
 import { listingIdOf } from '../../../../../core/sharing/listings/listing.ts';
 import { signOrigin } from '../../../../../core/sharing/seal/origin.ts';
@@ -48,7 +49,8 @@ async function tableWith({ time, heat, last = 22n }: Change) {
 
 /** Seals a changed table with the origin of the true one, and records whichever root it has. */
 async function isAccepted(change: Change): Promise<boolean> {
-  const origin = signOrigin(owner, purpose, { ...facts, datasetRoot: (await tableWith({})).root });
+  const signed = await tableWith({});
+  const origin = signOrigin(owner, purpose, { ...facts, datasetRoot: signed.root, manifestHash: manifestHashOf(signed.manifest) });
   const { home, root: datasetRoot, bytes, source } = await tableWith(change);
   const label = { context: random.bytes(8), plaintextBytes: sealedLength(bytes), chunkBytes: 65_536 };
   const sealed = sealPayload(nodeAead, { innerKey, salt: random.bytes(32), origin, owner: owner.address }, { bytes, pieces: source() });

@@ -37,8 +37,8 @@ async function encrypted(signer: typeof owner | null) {
   writeFileSync(join(home, 'pump.csv'), 'time,P (bar)\n2026-07-01T12:00:00Z,2.5\n');
   await tables.importTable(join(home, 'pump.csv'), datasetId, { units: new Map() }, {});
   await tables.finishImport(datasetId);
-  const { datasetRoot, payloadBytes } = await tables.commit(facts, {});
-  const origin = signer && signOrigin(signer, purpose, { datasetId, datasetRoot });
+  const { datasetRoot, payloadBytes, manifestHash } = await tables.commit(facts, {});
+  const origin = signer && signOrigin(signer, purpose, { datasetId, datasetRoot, manifestHash });
   const seal = signer && origin ? { innerKey, salt: fromHex(randomKey()), origin, owner: signer.address } : undefined;
   const label = { chunkBytes: 65_536, plaintextBytes: seal ? sealedLength(payloadBytes) : payloadBytes, context: new Uint8Array(32) };
   const key = fromHex(randomKey());
