@@ -37,6 +37,7 @@ import { deliveryView, foundSubscriptionView, subscriptionView } from '../operat
 import { scheduleView } from '../operations/unattended.ts';
 import { viewerOutline, viewerPeriod, viewerPeriods, viewerStatistics } from '../operations/viewer.ts';
 import { webhookView } from '../operations/webhook.ts';
+import { auditorSchema, chainReadersSchema } from '../sharing/auditors.ts';
 import { planProgressSchema } from '../sharing/nodes/plan-progress.ts';
 import type { PlannedField } from './json-conversion.ts';
 import { derive, field, flat, omit, optional, pick, renamed } from './json-schema.ts';
@@ -363,6 +364,13 @@ const declarations = {
   'node remove': plan,
   'node move': plan,
   'node close-old-ports': object({ port: int }),
+  'node close-chain': object(
+    { withoutToken: chainReadersSchema.shape.withoutToken, changed: flag },
+    '`withoutToken` lists the approved members who have never fetched a token from your node.',
+  ),
+  'node auditor add': object({ ...auditorSchema.shape, path: named('file', file), node: z.string() }),
+  'node auditor list': list(auditorSchema.shape),
+  'node auditor remove': object(pick(auditorSchema, 'auditorId', 'name')),
 
   'node ceremony': plan,
   'ceremony begin': object(ceremony),

@@ -68,6 +68,8 @@ export const nodeStatusView = z.strictObject({
   /** Why the node's own authority does not answer. */
   authorityError: localizedText.nullable(),
   network: line(80).nullable(),
+  /** `closed`: only members, services and auditors read the chain. Null while the node has no network. */
+  chain: z.enum(['open', 'closed']).nullable(),
   /**
    * `waiting`: the node has no network. `unlisted`: the network knows only the company's authority.
    * `outdated`: the network lists an earlier address or earlier keys of the node.

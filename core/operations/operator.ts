@@ -10,6 +10,7 @@ import { planProgressSchema } from '../sharing/nodes/plan-progress.ts';
 import { currencyCode, moneyText, rateChange, ratesSchema } from '../sharing/rates.ts';
 import { noteLengthMax } from '../sharing/settlement.ts';
 import { admissionOperations } from './admissions.ts';
+import { chainReaderOperations } from './chain-readers.ts';
 import { authorityAddresses, foundingOperations } from './founding.ts';
 import { ceremonyView } from './network.ts';
 import { networkHealthView } from './network-health.ts';
@@ -71,6 +72,7 @@ const storageNodes = z.array(z.int().min(1).max(99)).min(1).max(99);
 export const operatorOperations = {
   ...foundingOperations,
   ...admissionOperations,
+  ...chainReaderOperations,
   'ownNetwork.applications': operator.query(nothing, z.array(views.applicationView)),
   'ownNetwork.decide': operator.task(decision, views.applicationView, { cancellable: false }),
   /** For a pseudonym whose application a restore has lost. */

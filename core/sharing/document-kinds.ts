@@ -235,6 +235,8 @@ export const serviceKinds = {
   'pkg-application-': 'authority',
   /** The public half of an admission, and its use. */
   'pkg-admission-': 'authority',
+  /** The members who have fetched a token for the chain, and the auditors. */
+  'chain-readers': 'authority',
   /** The names that a member has asked for. */
   'pkg-names-': 'authority',
   /** The question which members a change of the authorities keeps. */

@@ -212,10 +212,11 @@ const secondVersion = z.object({
   authorities: authorities.optional(),
   earlier: earlier.optional(),
   rates: ratesSchema.optional(),
-  // These three are outside `chain`, because older programs refuse unknown fields there.
+  // These four are outside `chain`, because older programs refuse unknown fields there.
   nodes: nodes.optional(),
   checkpoint: checkpointSchema.optional(),
   agreement: z.int().min(1).max(CHAIN_NODES_MAX).optional(),
+  closed: z.literal(true).optional(),
   contracts: z.object({
     entityRegistry: hexOf(20),
     dataRecords: hexOf(20),
@@ -251,6 +252,8 @@ export interface Network extends Omit<z.infer<typeof firstVersion>, 'version' | 
   readonly checkpoint?: Checkpoint | undefined;
   /** Only on an external chain: the number of listed nodes that must give the same answer. The default is 1. */
   readonly agreement?: number | undefined;
+  /** Set if only members read the chain (docs/spec/chain-access.md). */
+  readonly closed?: true | undefined;
   /** The markets of version 2, oldest first. New trades use the last market. */
   readonly markets: readonly TradeMarket[];
   /** The chain node of the operator's own company. It is a setting of the company's folder, and no part of the file. */

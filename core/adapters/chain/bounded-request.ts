@@ -16,9 +16,13 @@ export const errorBytesMax = 65_536;
 const bytesPerExtraMs = 8;
 const extraMsMax = 120_000;
 
-/** `request.timeout` limits each silence of the node. @throws `TIMEOUT` or `BAD_DATA` of ethers, or a connection error of Node */
-export async function boundedRequest(request: FetchRequest, agent: Agent): Promise<GetUrlResponse> {
-  const { url, method, headers, body, timeout } = request;
+/**
+ * `request.timeout` limits each silence of the node. `token` is no part of `request`, because errors of ethers hold that.
+ * @throws `TIMEOUT` or `BAD_DATA` of ethers, or a connection error of Node
+ */
+export async function boundedRequest(request: FetchRequest, agent: Agent, token?: string): Promise<GetUrlResponse> {
+  const { url, method, body, timeout } = request;
+  const headers = token === undefined ? request.headers : { ...request.headers, authorization: `Bearer ${token}` };
   const protocol = URL.parse(url)?.protocol;
   if (protocol !== 'http:' && protocol !== 'https:')
     throw makeError('the address is no HTTP address', 'UNSUPPORTED_OPERATION', { operation: 'request' });

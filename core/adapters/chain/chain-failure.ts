@@ -5,6 +5,7 @@ import { hostsAndPorts } from '../../base/hosts.ts';
 import { listed, type Sentence, say } from '../../base/sentence.ts';
 import { connectionFault, firewallRemedy } from '../http/connection/connection-reason.ts';
 import { NodeBusyError } from './busy-responses.ts';
+import { accessErrorIn, isRefusedReader } from './chain-access.ts';
 
 /** The node lacks a block that it, or another node, has shown before. It may be honest. */
 export class NodeBehind extends Error {
@@ -25,6 +26,8 @@ export function orMoved(remedy: Sentence): Sentence {
  */
 export function chainFailure(error: unknown): unknown {
   if (error instanceof AppError) return error;
+  const accessError = accessErrorIn(error);
+  if (accessError !== undefined) return withoutAccess(accessError);
   if (error instanceof NodeBusyError)
     return new AppError(
       'CHAIN_UNREACHABLE',
@@ -52,6 +55,17 @@ export function chainFailure(error: unknown): unknown {
       remedy: orMoved(fault?.remedy ?? retryRemedy),
     },
     { cause: error },
+  );
+}
+
+/** Uses the code of an outage, so all work waits as it does offline. */
+function withoutAccess(reason: AppError): AppError {
+  const isRefused = isRefusedReader(reason);
+  const { what, remedy } = reason.sentences;
+  return new AppError(
+    'CHAIN_UNREACHABLE',
+    { what, consequence: 'The chain was not read. Any transactions in the outbox are kept.', remedy },
+    { data: { isRefused }, cause: reason },
   );
 }
 

@@ -1,11 +1,22 @@
 /** The connection to one JSON-RPC node. */
 import type { Agent } from 'node:http';
 import { setTimeout as delay } from 'node:timers/promises';
-import { type FetchGetUrlFunc, FetchRequest, isError, type JsonRpcPayload, type JsonRpcResult, makeError } from 'ethers';
+import {
+  type FetchGetUrlFunc,
+  FetchRequest,
+  type FetchResponse,
+  isError,
+  type JsonRpcPayload,
+  type JsonRpcResult,
+  makeError,
+} from 'ethers';
+import { isAppError } from '../../base/app-error.ts';
 import { tryParseJson } from '../../base/json.ts';
+import { challengeTimeMs, tokenNeeded } from '../../sharing/chain-access.ts';
 import { type Destination, newAgent } from '../http/connection/outgoing.ts';
 import { boundedRequest, errorBytesMax } from './bounded-request.ts';
 import { askedPauseMs, isBusyResponse, NodeBusyError } from './busy-responses.ts';
+import { accessFailure, type ChainAccess, type NodeAccess } from './chain-access.ts';
 
 export type Payload = JsonRpcPayload | JsonRpcPayload[];
 
@@ -20,10 +31,10 @@ const resetsMax = 2;
 export const closed = (): Error => makeError('the connection to the chain is closed', 'CANCELLED');
 
 /** Sends requests through `agent`. Follows a redirect only within the node's origin, because ethers would follow it to any host. */
-function stayingAtOrigin(agent: Agent): FetchGetUrlFunc {
+function stayingAtOrigin(agent: Agent, token: string | undefined): FetchGetUrlFunc {
   return async (request) => {
     for (let redirects = 0; ; redirects++) {
-      const response = await boundedRequest(request, agent);
+      const response = await boundedRequest(request, agent, token);
       const { location, ...headers } = response.headers;
       const target = location !== undefined && response.statusCode >= 300 ? URL.parse(location, request.url) : null;
       if (target?.origin !== new URL(request.url).origin || redirects === redirectsMax) return { ...response, headers };
@@ -35,11 +46,13 @@ function stayingAtOrigin(agent: Agent): FetchGetUrlFunc {
 export class ChainNode {
   readonly url: string;
   readonly #destination: Destination;
+  readonly #access: NodeAccess | undefined;
   #agent: Agent | undefined;
 
-  constructor(destination: Destination) {
+  constructor(destination: Destination, access?: ChainAccess) {
     this.url = destination.url;
     this.#destination = destination;
+    this.#access = access?.at(destination);
   }
 
   /** Asks the node, and repeats the calls that the node refuses as busy, until `isLeft`. @throws NodeBusyError */
@@ -85,23 +98,48 @@ export class ChainNode {
   }
 
   async #post(payload: Payload, timeoutMs: number): Promise<JsonRpcResult[]> {
-    this.#agent ??= newAgent(this.#destination);
-    const request = new FetchRequest(this.url);
-    request.getUrlFunc = stayingAtOrigin(this.#agent);
-    // We repeat requests ourselves, because ethers reads `Retry-After` as milliseconds.
-    request.retryFunc = async () => false;
-    request.timeout = timeoutMs;
-    request.body = JSON.stringify(payload);
-    request.setHeader('content-type', 'application/json');
-    const response = await request.send().catch((error: unknown) => {
-      if (isError(error, 'TIMEOUT')) this.disconnect();
-      throw error;
-    });
+    const response = await this.#sendWithAccess(payload, timeoutMs);
     response.assertOk();
     const text = new TextDecoder().decode(response.body ?? undefined);
     const parsed = tryParseJson(text) ?? null;
     if (parsed === null && text.length > errorBytesMax) throw makeError('the answer is not JSON-RPC', 'BAD_DATA');
     // `bodyJson` decodes UTF-8 slowly, so it only reports a body that is no JSON.
     return [parsed ?? response.bodyJson].flat();
+  }
+
+  /** Fetches a token if the node asks for one, and then repeats the request once. */
+  async #sendWithAccess(payload: Payload, timeoutMs: number): Promise<FetchResponse> {
+    const access = this.#access;
+    const token = access?.token;
+    const response = await this.#send(payload, timeoutMs, token);
+    const nodeMs = challengeTimeMs(response.headers['www-authenticate']);
+    if (nodeMs === undefined) return response;
+    if (response.statusCode !== 401) {
+      access?.fetchInBackground(nodeMs);
+      return response;
+    }
+
+    if (access === undefined) throw accessFailure(tokenNeeded());
+    const renewed = await access.renew(token, nodeMs).catch((error: unknown) => {
+      throw isAppError(error) ? accessFailure(error) : error;
+    });
+    const repeated = await this.#send(payload, timeoutMs, renewed);
+    if (repeated.statusCode === 401) throw accessFailure(tokenNeeded());
+    return repeated;
+  }
+
+  #send(payload: Payload, timeoutMs: number, token: string | undefined): Promise<FetchResponse> {
+    this.#agent ??= newAgent(this.#destination);
+    const request = new FetchRequest(this.url);
+    request.getUrlFunc = stayingAtOrigin(this.#agent, token);
+    // We repeat requests ourselves, because ethers reads `Retry-After` as milliseconds.
+    request.retryFunc = async () => false;
+    request.timeout = timeoutMs;
+    request.body = JSON.stringify(payload);
+    request.setHeader('content-type', 'application/json');
+    return request.send().catch((error: unknown) => {
+      if (isError(error, 'TIMEOUT')) this.disconnect();
+      throw error;
+    });
   }
 }

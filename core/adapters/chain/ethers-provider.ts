@@ -20,6 +20,7 @@ import { chainNodesOf, type Network } from '../../sharing/network-file.ts';
 import { notifySlowService } from '../http/connection/slow-services.ts';
 import { systemClock } from '../system/system-clock.ts';
 import { NodeBusyError } from './busy-responses.ts';
+import type { ChainAccess } from './chain-access.ts';
 import { ChainNode, closed, type Payload } from './chain-node.ts';
 import { failoverFrom, forgetFailover, rememberFailover, respondingNode, silenceMs } from './failovers.ts';
 import { type NodeLink, nodeLink } from './node-link.ts';
@@ -37,6 +38,7 @@ interface ProviderOptions extends Pick<Network, 'authority' | 'nodes'> {
   /** The only node to ask, in place of every list. */
   readonly rpcUrl?: string | undefined;
   readonly acceptsAnyCertificate?: boolean | undefined;
+  readonly access?: ChainAccess | undefined;
 }
 
 type Work<Result> = (node: NodeLink) => Promise<Result>;
@@ -112,13 +114,13 @@ export class ChainProvider extends JsonRpcProvider {
   /** Replaces the list of nodes. The current node stays in use if the new list contains it. Running requests are not cancelled. */
   setNodes(rpcUrls: readonly string[]): void {
     assert(rpcUrls.length > 0, 'a chain needs the URL of at least one node');
-    const { rpcUrl, acceptsAnyCertificate } = this.#options;
+    const { rpcUrl, acceptsAnyCertificate, access } = this.#options;
     const urls = rpcUrl === undefined ? [...new Set(rpcUrls)] : [rpcUrl];
     this.#current = Math.max(0, urls.indexOf(this.#url));
     this.#nodes = urls.map((url) => {
       const authority = issuerAt(this.#options, url);
       const key = JSON.stringify([url, authority]);
-      const node = this.#opened.get(key) ?? new ChainNode({ url, authority, acceptsAnyCertificate });
+      const node = this.#opened.get(key) ?? new ChainNode({ url, authority, acceptsAnyCertificate }, access);
       this.#opened.set(key, node);
       return node;
     });

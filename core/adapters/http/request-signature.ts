@@ -16,6 +16,8 @@ import { type RequestKey, signWithRequestKey, verifyRequestSignature } from '../
 
 /** The maximum difference between a signature's `created` time and the service's clock, in either direction. */
 export const signatureWindowMs = 5 * 60 * 1000;
+/** Every signed request of a program that can read a closed network has this header. */
+export const accessHeader = 'vouchsafe-access';
 const nonceBytes = 16;
 const signatureTag = 'vouchsafe';
 const signatureLabel = 'vouchsafe';

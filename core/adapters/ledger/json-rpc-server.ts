@@ -2,7 +2,7 @@
  * Serves JSON-RPC over HTTP POST and WebSocket on one port. To block websites, an Origin header is allowed only if it has a loopback host.
  * To prevent DNS rebinding, the Host header must be a loopback host or a configured public name.
  * Clients that come over TLS or through a node's front may be on other machines ("guests").
- * The server accepts only POST requests from them, and limits their rate.
+ * The server accepts only POST requests from them, and limits their rate. In a closed network, they need a token.
  */
 import { once } from 'node:events';
 import { promisify } from 'node:util';
@@ -12,9 +12,11 @@ import fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest }
 import type { WebSocket } from 'ws';
 import { AppError } from '../../base/app-error.ts';
 import { urlHost } from '../../base/hosts.ts';
+import { tryParseJson } from '../../base/json.ts';
 import { say } from '../../base/sentence.ts';
 import { handleRpc, type RpcGuest, type RpcHandler, type RpcSession, refuseRpc, rpcErrorCodes } from '../../ledger/json-rpc.ts';
 import { requestBytesMax, webSocketBufferedBytesMax, webSocketsMax } from '../../ledger/limits.ts';
+import { tokenNeeded } from '../../sharing/chain-access.ts';
 import { keepCertificateFresh, readCertificate } from '../http/certificates/service-certificate.ts';
 import { frontAddress, isForwarded, trustInFront } from '../http/server/forwarding.ts';
 import { defaultHttpLimits, type ListenAddress } from '../http/server/http-service.ts';
@@ -47,18 +49,37 @@ const packedLengthPerMs = 50_000;
 const guests = new Guests();
 const limiter = new RateLimiter(requestsPerNetwork, systemClock);
 
+/** These methods tell nothing of members, listings or trades (docs/spec/chain-access.md). */
+const publicMethods: ReadonlySet<unknown> = new Set([
+  'eth_blockNumber',
+  'eth_chainId',
+  'vouchsafe_genesis',
+  'vouchsafe_status',
+  'vouchsafe_validators',
+  'web3_clientVersion',
+]);
+/** A longer request without a token is not parsed. */
+const publicLengthMax = 1_024;
+
+export interface RpcGate {
+  readonly isClosed: boolean;
+  /** Returns the value of `WWW-Authenticate`, or null if the token is valid. */
+  challengeFor(token: string): string | null;
+}
+
 interface ServerOptions {
   readonly listen: ListenAddress;
   readonly handler: RpcHandler;
   /** If set, every request is refused with this message and status 503. Clients then ask another node. */
   readonly refusal?: string | undefined;
+  readonly gate?: RpcGate | undefined;
 }
 
 /**
  * Starts the server. Port 0 picks a free port.
  * @throws AppError `LEDGER_PORT_TAKEN`, `LEDGER_HOST_REFUSED`, `SERVICE_CERTIFICATE_UNUSABLE`
  */
-export async function startJsonRpcServer({ listen, handler, refusal }: ServerOptions): Promise<JsonRpcServer> {
+export async function startJsonRpcServer({ listen, handler, refusal, gate }: ServerOptions): Promise<JsonRpcServer> {
   const { host, port, tls, front, publicHosts = [] } = listen;
   if (!loopbackNames.has(urlHost(host)) && tls === undefined) {
     throw new AppError('LEDGER_HOST_REFUSED', {
@@ -106,6 +127,7 @@ export async function startJsonRpcServer({ listen, handler, refusal }: ServerOpt
     },
   });
   server.post('/', async (request, reply) => {
+    if (gate !== undefined && isGuest(request) && isTurnedAway(gate, request, reply)) return reply;
     const responseFor = async (guest: RpcGuest | null): Promise<void> => {
       if (request.raw.socket.destroyed) return; // the client disconnected while queued
       const response = await handleRpc(handler, typeof request.body === 'string' ? request.body : '', { guest, session: null });
@@ -152,6 +174,22 @@ function createServer({ tls, front }: ListenAddress): FastifyInstance {
     trustProxy: trustInFront(front),
     https: tls === undefined ? null : readCertificate(tls),
   }) as unknown as FastifyInstance;
+}
+
+/** Asks a guest without a valid token for one. Only a closed network also refuses the request. */
+function isTurnedAway(gate: RpcGate, { headers, body }: FastifyRequest, reply: FastifyReply): boolean {
+  const challenge = gate.challengeFor(headers.authorization?.replace(/^Bearer /, '') ?? '');
+  if (challenge === null) return false;
+  reply.header('www-authenticate', challenge);
+  if (!gate.isClosed || isPublicCall(body)) return false;
+  const { code, text } = tokenNeeded();
+  reply.code(401).send({ error: { code, ...text } });
+  return true;
+}
+
+function isPublicCall(body: unknown): boolean {
+  if (typeof body !== 'string' || body.length > publicLengthMax) return false;
+  return publicMethods.has((tryParseJson(body) as { method?: unknown } | null | undefined)?.method);
 }
 
 function acceptsGzip({ headers }: FastifyRequest): boolean {

@@ -1,7 +1,7 @@
 /**
  * Connects validators over TLS 1.3 with pinned Ed25519 keys. Each pair of validators has one connection.
  * The validator with the smaller public key (`name`) dials, which means that it opens the connection.
- * A few other nodes may connect as observers, with lower rate limits.
+ * A few other nodes may connect as observers, with lower rate limits. In a closed network, strangers among them learn only heights.
  * Delivery is not guaranteed: the transport drops messages for slow or offline peers, and counts the dropped messages.
  */
 import { constants, type KeyObject, type X509Certificate } from 'node:crypto';
@@ -25,7 +25,8 @@ import {
 } from './peer-connection.ts';
 import { type PeerFault, type PeerFaultCode, peerFault } from './peer-faults.ts';
 import { type ListenerLimits, PeerListener, type StrangerStatus, serverNameOf } from './peer-listener.ts';
-import { certifiedKey, publicKeyName, transportIdentity } from './transport-certificate.ts';
+import { heightShownBy, pollFor } from './peer-progress.ts';
+import { certifiedCard, certifiedKey, publicKeyName, transportIdentity } from './transport-certificate.ts';
 
 /** Another validator. */
 export interface PeerAddress {
@@ -35,6 +36,18 @@ export interface PeerAddress {
   readonly transportKey: Hex;
   readonly host: string;
   readonly port: number;
+}
+
+/** What an observer has shown in its handshake. Only the key is proved. */
+export interface Observer {
+  readonly transportKey: Hex;
+  readonly card: string | undefined;
+}
+
+export interface PeerGate {
+  /** The card of this validator's node, which it shows to its peers. */
+  readonly card: string | undefined;
+  mayRead(observer: Observer): boolean;
 }
 
 /** The limits and timeouts of the transport. Times are in milliseconds. */
@@ -94,6 +107,7 @@ interface TransportOptions {
   /** Returns a random number from 0 to 1, for the jitter of the reconnect delay. */
   readonly random: () => number;
   readonly limits?: Partial<TransportLimits>;
+  readonly gate?: PeerGate | undefined;
 }
 
 type PeerState = 'waiting' | 'calling' | 'greeting' | 'connected' | 'cut-off';
@@ -113,6 +127,8 @@ export interface PeerStatus extends Readonly<PeerCounters> {
 
 interface Peer {
   address: PeerAddress;
+  /** Set if the peer is an observer. */
+  observer?: Observer;
   readonly counters: PeerCounters;
   readonly allowance: Allowance;
   connection: PeerConnection | null;
@@ -151,7 +167,7 @@ export class PeerTransport {
     this.#limits = { ...transportLimits, ...options.limits };
     this.#lies = new RateLimiter(this.#limits.lies, { nowMs });
     this.#security = {
-      ...transportIdentity(options.privateKey),
+      ...transportIdentity(options.privateKey, options.gate?.card),
       minVersion: 'TLSv1.3',
       maxVersion: 'TLSv1.3',
       sigalgs: 'ed25519',
@@ -210,7 +226,9 @@ export class PeerTransport {
   send(to: Hex, envelope: Envelope): void {
     const peer = this.#peers.get(to) ?? this.#observers.get(to);
     if (peer === undefined) return; // the peer was removed
-    if (peer.connection?.isGreeted) peer.connection.send(envelope);
+    const isStranger = peer.observer !== undefined && this.#options.gate?.mayRead(peer.observer) === false;
+    const allowed = isStranger ? onlyHeight(envelope) : envelope;
+    if (allowed !== null && peer.connection?.isGreeted) peer.connection.send(allowed);
     else peer.counters.dropped++;
   }
 
@@ -329,8 +347,9 @@ export class PeerTransport {
 
   /** Admits an unknown node as an observer, and uses the node's transport key as its `name`. Returns null if the node is refused. */
   #admit(key: Hex, socket: TLSSocket): Peer | null {
+    const observer = { transportKey: key, card: certifiedCard(socket.getPeerX509Certificate()) };
     const known = this.#observers.get(key);
-    if (known !== undefined) return known;
+    if (known !== undefined) return Object.assign(known, { observer });
     // An observer must not take the name of a validator or of this node.
     if (this.#limits.observersMax === 0 || this.#peers.has(key) || key === this.#options.name || key === this.#ownKey) return null;
     if (this.#observers.size >= this.#limits.observersMax) {
@@ -346,6 +365,7 @@ export class PeerTransport {
       port: socket.remotePort ?? 0,
     };
     const peer = newPeer(address, { bytes: new TokenBucket(observerRate), partCost: observerPartCostBytes });
+    peer.observer = observer;
     this.#observers.set(key, peer);
     return peer;
   }
@@ -394,6 +414,12 @@ export class PeerTransport {
     hangUp(peer);
     peer.connection?.close();
   }
+}
+
+/** Returns a poll with the height that an envelope shows. A check of the validators needs no more (learner-check.ts). */
+function onlyHeight({ epoch, messages }: Envelope): Envelope | null {
+  const heights = messages.flatMap((message) => heightShownBy(message) ?? []);
+  return heights.length === 0 ? null : pollFor(Math.max(...heights) + 1, epoch);
 }
 
 function statusOf(peer: Peer): PeerStatus {

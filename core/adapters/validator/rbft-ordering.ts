@@ -26,7 +26,7 @@ import { LedgerPeers, pauseFetching, type Seeds, type SyncState } from './ledger
 import { filesIn } from './log-files.ts';
 import { MisbehaviourReporter } from './misbehaviour-reporter.ts';
 import type { StrangerStatus } from './peer-listener.ts';
-import { PeerTransport } from './peer-transport.ts';
+import { type PeerGate, PeerTransport } from './peer-transport.ts';
 import type { ProposedBlocks } from './proposed-blocks.ts';
 import { type CopyPlace, SnapshotClient } from './snapshot-client.ts';
 import { SnapshotServer } from './snapshot-server.ts';
@@ -66,6 +66,7 @@ interface RbftOptions {
   readonly seeds?: Seeds | undefined;
   /** The address on which this validator accepts connections from the other validators. */
   readonly listen: { readonly host: string; readonly port: number };
+  readonly gate?: PeerGate | undefined;
   readonly keccak256: Keccak256;
   /** Decodes blocks. All validators in one process use the same cache of decoded blocks. */
   readonly blocks: ProposedBlocks;
@@ -236,7 +237,7 @@ function failureLatch(onFailure: (error: unknown) => void) {
 }
 
 async function startTransport(
-  { ledger, keys, listen }: RbftOptions,
+  { ledger, keys, listen, gate }: RbftOptions,
   mayBeRestored: boolean,
   onEnvelope: (from: Hex, envelope: Envelope) => void,
 ): Promise<PeerTransport> {
@@ -245,7 +246,7 @@ async function startTransport(
   const listed = epoch.validators.flat().find(({ key }) => key === name);
   if (mayBeRestored && listed !== undefined) await (await import('./learner-check.ts')).requireOnlyCopy(listed, genesisHash);
   const random = () => randomInt(2 ** 32) / 2 ** 32;
-  return PeerTransport.start({ name, privateKey: keys.transport, genesisHash, ...listen, onEnvelope, random });
+  return PeerTransport.start({ name, privateKey: keys.transport, genesisHash, ...listen, onEnvelope, random, gate });
 }
 
 /**

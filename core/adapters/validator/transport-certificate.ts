@@ -1,5 +1,5 @@
 /**
- * Creates a node's self-signed TLS certificate. Peers check only the certificate's Ed25519 key, so the other fields are constants.
+ * Creates a node's self-signed TLS certificate. Peers check its Ed25519 key, and read a node's card from it. The other fields are constants.
  * The certificate is therefore simple enough to encode without a certificate library (X.690 DER, RFC 5280, RFC 8410).
  */
 import { createPublicKey, type KeyObject, sign, type X509Certificate } from 'node:crypto';
@@ -21,7 +21,7 @@ interface TransportIdentity {
   readonly cert: string;
 }
 
-export function transportIdentity(privateKey: KeyObject): TransportIdentity {
+export function transportIdentity(privateKey: KeyObject, card?: string): TransportIdentity {
   assert(privateKey.type === 'private' && privateKey.asymmetricKeyType === 'ed25519', 'the transport key must be a private Ed25519 key');
   const algorithm = sequence(bytesOf('06032b6570')); // id-Ed25519
   const attribute = sequence(bytesOf('0603550403'), element(0x0c, utf8(commonName)));
@@ -30,12 +30,33 @@ export function transportIdentity(privateKey: KeyObject): TransportIdentity {
   const keyInfo = new Uint8Array(createPublicKey(privateKey).export({ format: 'der', type: 'spki' }));
   const version3 = element(0xa0, bytesOf('020102'));
   const serialNumber = element(0x02, Uint8Array.of(orderVersionMax));
-  const content = sequence(version3, serialNumber, algorithm, name, validity, name, keyInfo);
+  const content = sequence(
+    version3,
+    serialNumber,
+    algorithm,
+    name,
+    validity,
+    name,
+    keyInfo,
+    ...(card === undefined ? [] : [cardExtension(card)]),
+  );
   const signature = element(0x03, Uint8Array.of(0), new Uint8Array(sign(null, content, privateKey)));
   return {
     key: privateKey.export({ format: 'pem', type: 'pkcs8' }).toString(),
     cert: pem(sequence(content, algorithm, signature)),
   };
+}
+
+/** The card is a subject's alternative name, because Node reads no other extension. */
+function cardExtension(card: string): Uint8Array {
+  const uri = element(0x86, utf8(`card:${Buffer.from(card).toString('base64url')}`));
+  return element(0xa3, sequence(sequence(bytesOf('0603551d11'), element(0x04, sequence(uri)))));
+}
+
+/** Returns the unchecked text of the node's card in a certificate. */
+export function certifiedCard(certificate: X509Certificate | undefined): string | undefined {
+  const encoded = /^URI:card:([\w-]+)$/.exec(certificate?.subjectAltName ?? '')?.[1];
+  return encoded && Buffer.from(encoded, 'base64url').toString();
 }
 
 /** Returns a certificate's Ed25519 key. Returns null if there is no certificate or its key has another type. */

@@ -1,11 +1,16 @@
 /** Implements `vouchsafe verify`. */
 
 import { BlockClient } from '../../adapters/chain/block-client.ts';
+import { ChainAccess } from '../../adapters/chain/chain-access.ts';
 import { ChainProvider } from '../../adapters/chain/ethers-provider.ts';
+import { keySigner } from '../../adapters/http/request-signature.ts';
 import { readGenesisFile } from '../../adapters/ledger/genesis-file.ts';
 import { textFile } from '../../adapters/system/text-file.ts';
+import { fromHex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
+import { requestKeyFrom } from '../../crypto/request-key.ts';
 import { verifyBlock } from '../../services/operator/inspection/block-verification.ts';
+import { readAccessFile } from '../../sharing/access-file.ts';
 import { readNetworkFile } from '../../sharing/network-file.ts';
 import { argumentInvalid, wholeNumber } from '../arguments.ts';
 import { addResult, formatSeconds, print, printFields } from '../output.ts';
@@ -16,16 +21,20 @@ export async function verify(options: {
   readonly genesis: string;
   readonly node: string;
   readonly network?: string;
+  readonly access?: string;
 }): Promise<void> {
   const height = wholeNumber(options.block, '--block');
   if (height < 1) throw argumentInvalid('--block must be at least 1, because the genesis block has no certificate');
   if (!URL.canParse(options.node)) throw argumentInvalid(`"${options.node}" is not an address such as http://127.0.0.1:17604`);
 
   const document = await readGenesisFile(options.genesis);
-  const file = options.network === undefined ? undefined : readNetworkFile(await textFile(options.network, say`the network file`));
-  const provider = new ChainProvider([options.node], document.chainId, { authority: file?.network.authority, nodes: file?.network.nodes });
+  const auditor = options.access === undefined ? undefined : readAccessFile(await textFile(options.access, say`the access file`));
+  const text = options.network === undefined ? auditor?.network : await textFile(options.network, say`the network file`);
+  const network = text === undefined ? undefined : readNetworkFile(text).network;
+  const access = auditor && new ChainAccess(() => [keySigner(requestKeyFrom(fromHex(auditor.secret)))]);
+  const provider = new ChainProvider([options.node], document.chainId, { authority: network?.authority, nodes: network?.nodes, access });
   try {
-    const verified = await verifyBlock(document, new BlockClient((payload) => provider._send(payload)), height, file?.network.checkpoint);
+    const verified = await verifyBlock(document, new BlockClient((payload) => provider._send(payload)), height, network?.checkpoint);
     if (verified === null) throw argumentInvalid(`there is no final block ${height} yet`);
     const { hash, block, signers, committee } = verified;
     const { header, transactions } = block;

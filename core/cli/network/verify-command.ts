@@ -8,5 +8,6 @@ export function verifyCommand(): Command {
     .requiredOption('--genesis <file>', "the network's genesis.json")
     .requiredOption('--node <url>', 'the validator to fetch the block from; it need not be trusted')
     .option('--network <file>', 'the network file, for its checkpoint and its certificate authority')
+    .option('--access <file>', "an auditor's access file, which a closed network needs")
     .action(async (options) => (await import('./verify-action.ts')).verify(options));
 }

@@ -5,6 +5,7 @@ import { metricsOption } from '../hosting/metrics-option.ts';
 import { addFoundCommand } from './found-command.ts';
 import { addInviteCommands } from './invite-commands.ts';
 import { addPlanCommands } from './plan-commands.ts';
+import { addReaderCommands } from './reader-commands.ts';
 
 export function nodeCommand(): Command {
   const node = new Command('node').description("run your company's part of a network: authority, validators and storage");
@@ -37,5 +38,6 @@ export function nodeCommand(): Command {
     .action(async (role) => (await import('./role-action.ts')).runRole(role));
   addInviteCommands(node);
   addPlanCommands(node);
+  addReaderCommands(node);
   return node;
 }

@@ -18,7 +18,8 @@ export async function status(options: HomeOptions): Promise<void> {
 
   // A lone node keeps the validators' port to itself.
   const ports = seen.reach === null ? `${seen.port} for members, ${seen.validatorPort} for validators` : `${seen.port} for members`;
-  printFields({ company: name, network: seen.network ?? 'none yet', address, ports, disk: describeDisk(seen.disk) });
+  const chain = seen.chain && { chain: describeChain(seen.chain, options.home) };
+  printFields({ company: name, network: seen.network ?? 'none yet', ...chain, address, ports, disk: describeDisk(seen.disk) });
   if (seen.authorityError !== null)
     print('', english(seen.authorityError), `If your node is stopped, start it with: ${command('node up', options.home)}`);
   if (companies.length > 0) print('', ...alignedRows([headers, ...companies.map(companyRow)]));
@@ -31,6 +32,11 @@ export async function status(options: HomeOptions): Promise<void> {
   }
   if (seen.changes.length === 0 && seen.membership !== 'listed') print('', ...nextStep(seen.membership, address, options.home));
   print('', `Can we switch off now? ${switchOffLabels[switchOff.answer]}`, ...switchOff.reasons.map((reason) => `  ${english(reason)}`));
+}
+
+function describeChain(chain: 'open' | 'closed', home: string): string {
+  if (chain === 'closed') return 'closed: only members, services and auditors can read it';
+  return `open: anybody who reaches a node can see all trades. To close it: ${command('node close-chain', home)}`;
 }
 
 function describeDisk(disk: DiskForecast): string {

@@ -2,6 +2,7 @@
 
 import type { DatabaseSync } from 'node:sqlite';
 import type { FastifyRequest } from 'fastify';
+import type { ChainAccess } from '../../adapters/chain/chain-access.ts';
 import type { ChainProvider } from '../../adapters/chain/ethers-provider.ts';
 import type { ServiceLog } from '../../adapters/http/server/http-service.ts';
 import type { Clock, Random } from '../../base/ports.ts';
@@ -24,6 +25,8 @@ export interface AuthorityBase {
   readonly home: string;
   /** The URL of the company's own chain node. If this URL is set, the authority must read the chain only through that node. */
   readonly rpcUrl?: string | undefined;
+  /** With this, a joining node reads a closed chain at the other companies' nodes. */
+  readonly access: ChainAccess;
   readonly documents: Documents;
   /** Stores the nonces of past HTTP requests, and the log of issued keys. */
   readonly database: DatabaseSync;

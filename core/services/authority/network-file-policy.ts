@@ -1,7 +1,7 @@
 /**
  * Checks a proposed network file before the operator sees the proposal.
- * Invariant: an accepted file adds one market, or changes the chain nodes with their agreement, one rate, the checkpoint or the root
- * certificate. All other content is unchanged, except for the serial number and the signer.
+ * Invariant: an accepted file adds one market, closes the chain, or changes the chain nodes with their agreement, one rate, the
+ * checkpoint or the root certificate. All other content is unchanged, except for the serial number and the signer.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -12,6 +12,7 @@ import { isAppError } from '../../base/app-error.ts';
 import { listed, type Sentence, say } from '../../base/sentence.ts';
 import { chainNodeWords, marketWords, rateWords } from '../../sharing/authorities/call-words.ts';
 import type { AuthoritiesCall } from '../../sharing/authorities/calls.ts';
+import { closingChange, closingFault } from '../../sharing/chain-access.ts';
 import { type Network, networkFileHash, readNetworkFile, type TradeMarket } from '../../sharing/network-file.ts';
 import { readStepSupport } from '../../sharing/nodes/plan.ts';
 import { changedRates } from '../../sharing/rates.ts';
@@ -28,7 +29,8 @@ export type KeysCheck = (known: Network, next: Network) => Promise<Ruling>;
 
 const refuse = (reason: Sentence): Ruling => ({ kind: 'refuse', reason });
 
-export function networkFilePolicy(context: AuthorityContext, checkKeys: KeysCheck): CallPolicy {
+/** `countUnready` returns how many members have never fetched a token. */
+export function networkFilePolicy(context: AuthorityContext, checkKeys: KeysCheck, countUnready: () => number): CallPolicy {
   const { followed, home } = context;
   const isNaming = (call: AuthoritiesCall) => argumentsOf(call, 'authorities', followed.network.authorities?.contract, 'name') !== null;
   return {
@@ -44,6 +46,7 @@ export function networkFilePolicy(context: AuthorityContext, checkKeys: KeysChec
       if (!isCurrent()) return refuse(say`the proposed network file is missing or is not based on the current network file`);
       if (networkFile === null) return { kind: 'ask', words: say`Require a majority of the authorities for changes to the network file.` };
       const proposed = readNetworkFile(text).network;
+      if (proposed.closed !== followed.network.closed) return ruleOnClosing(followed, text, countUnready());
       if (!isDeepStrictEqual(proposed.checkpoint, followed.network.checkpoint)) return ruleOnCheckpoint(context, text);
       if (!isDeepStrictEqual(proposed.rates, followed.network.rates)) return ruleOnRates(followed, text);
       if (!isDeepStrictEqual(proposed.authority, followed.network.authority)) return ruleOnCertificates(followed, text);
@@ -78,6 +81,17 @@ export function ruleOnRates({ network, text: presentText }: Pick<AuthorityContex
     throw error;
   }
   return changesOnly(presentText, text, { rates }) ? { kind: 'ask', words: rateWords(known, rates) } : refusal;
+}
+
+function ruleOnClosing({ network, text: presentText }: AuthorityContext['followed'], text: string, unready: number): Ruling {
+  const fault = closingFault(network);
+  if (fault !== null) return refuse(fault);
+  if (!changesOnly(presentText, text, closingChange(network))) return refuse(say`the proposed network file may only close the chain`);
+  const words = [
+    say`Close the chain for good, so that only members, services and auditors can read it.`,
+    say`Members who have never fetched a token from your node: ${unready}. With an older Vouchsafe, they could not trade until they update.`,
+  ];
+  return { kind: 'ask', words: listed(words, ' ') };
 }
 
 async function ruleOnNodes({ network, text: presentText }: AuthorityContext['followed'], text: string): Promise<Ruling> {

@@ -1,7 +1,9 @@
 /** Runs an authority's HTTP server, both before and after the authority joins a network. The caller adds the routes. */
 import type { DatabaseSync } from 'node:sqlite';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
+import { ChainAccess } from '../../adapters/chain/chain-access.ts';
 import { openServiceDatabase } from '../../adapters/home/service-database.ts';
+import { keySigner } from '../../adapters/http/request-signature.ts';
 import {
   createHttpServer,
   defaultHttpLimits,
@@ -48,6 +50,8 @@ const statuses = {
   APPROVAL_UNKNOWN: 404,
   APPROVAL_FINAL: 409,
   APPROVALS_FULL: 503,
+  AUDITOR_UNKNOWN: 404,
+  AUDITORS_FULL: 409,
   CALL_REFUSED: 403,
   CEREMONY_NOT_OPEN: 404,
   CEREMONY_EXISTS: 409,
@@ -131,6 +135,7 @@ async function openBase(config: ServerConfig, database: DatabaseSync, scheduler:
   return {
     home,
     rpcUrl,
+    access: new ChainAccess(() => [keySigner(keys.requestKey)]),
     documents,
     database,
     engine,

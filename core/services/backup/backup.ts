@@ -39,6 +39,7 @@ import { type DocumentLock, openDocument, type PassphraseCost, requireAcceptable
 import { readNetworkFile } from '../../sharing/network-file.ts';
 import { cancelOpenAdmissions } from '../authority/pkg/admission-store.ts';
 import { type KnownBackup, noteBackup } from '../authority/pkg/backups.ts';
+import { removeAuditors } from '../authority/pkg/reader-store.ts';
 import { noteLastBackup, shareIn } from '../company/backup-notes.ts';
 import { isNode } from '../company/node-folder.ts';
 import { closing, withDocuments } from '../hosting/open-home.ts';
@@ -280,13 +281,16 @@ async function notePkgBackup(kind: BackupSummary['kind'], folder: string, backup
   if (kind === 'pkg' || kind === 'network') await noteBackup(kind === 'pkg' ? folder : join(folder, 'pkg'), backup);
 }
 
-/** Returns the number of open admissions that a restored authority had. */
+/** Ends a restored authority's open admissions, and its auditors' access. Returns the number of those admissions. */
 async function cancelAdmissions(kind: BackupSummary['kind'], folder: string, manifest: BackupManifest): Promise<number> {
   const found = homesOf(manifest).find(([name]) => kind === 'pkg' || name === 'pkg');
   if (found === undefined) return 0;
   const [name, key] = found;
   const opening = HomeStore.openWithKey({ folder: join(folder, name), key: fromHex(key) });
-  return withDocuments(opening, (documents) => cancelOpenAdmissions(documents, manifest.createdAtMs));
+  return withDocuments(opening, async (documents) => {
+    await removeAuditors(documents);
+    return cancelOpenAdmissions(documents, manifest.createdAtMs);
+  });
 }
 
 function homesOf(manifest: BackupManifest): [name: string, key: Hex][] {

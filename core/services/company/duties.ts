@@ -15,6 +15,10 @@ const dutiesSchema = z.object({
   storage: keys.optional(),
   /** The most companies at the end of a running plan. */
   companies: z.int().optional(),
+  /** The keys of the companies in recent plans, which may read a closed chain. */
+  readers: z.array(z.object({ key: z.string().max(66), untilMs: z.number() })).optional(),
+  /** The node's own card, as JSON. */
+  card: z.string().optional(),
 });
 export type Duties = z.infer<typeof dutiesSchema>;
 

@@ -5,6 +5,7 @@
 
 import { existsSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
+import { ChainAccess } from '../../adapters/chain/chain-access.ts';
 import { providerOf } from '../../adapters/chain/connect.ts';
 import { createAuthoritiesReader } from '../../adapters/chain/ethers-authorities.ts';
 import { EthersTransactionSender } from '../../adapters/chain/ethers-transaction-sender.ts';
@@ -13,6 +14,7 @@ import { indexedMarkets } from '../../adapters/chain/index/indexed-trade.ts';
 import { homeDocuments } from '../../adapters/home/home-documents.ts';
 import { HomeStore } from '../../adapters/home/home-store.ts';
 import { addLocalRoute } from '../../adapters/http/connection/local-routes.ts';
+import { keySigner } from '../../adapters/http/request-signature.ts';
 import { addressFor, type ListenAddress, type RunningService, type ServiceLog } from '../../adapters/http/server/http-service.ts';
 import { readGenesisFile } from '../../adapters/ledger/genesis-file.ts';
 import { systemRandom } from '../../adapters/system/system-random.ts';
@@ -39,8 +41,10 @@ import { networkIn } from '../network/renewal.ts';
 import { servedCertificate } from '../network/served-certificate.ts';
 import { verificationOf } from '../network/verification-view.ts';
 import type { ProxyStorage } from '../proxy/proxy.ts';
+import { openProxyKeys } from '../proxy/state.ts';
 import { ServiceScheduler, type ServiceWorld, systemWorld } from '../scheduler/service-scheduler.ts';
 import { superviseService } from '../scheduler/supervised-service.ts';
+import type { ChainGate } from '../validator/chain-gate.ts';
 import { sharedLedgerFolders } from '../validator/ledger-sharing.ts';
 import { seedsDocument } from '../validator/seeds.ts';
 import type { ValidatorConfig } from '../validator/validator.ts';
@@ -95,6 +99,7 @@ export async function startOpened(
   onFailure: (error: unknown) => void = () => undefined,
   parentWorld = systemWorld,
   colocated: readonly string[] = [],
+  gate?: ChainGate,
 ): Promise<Running> {
   const scheduler = new ServiceScheduler(log, parentWorld, basename(store.folder)).start();
   const { world } = scheduler;
@@ -103,7 +108,7 @@ export async function startOpened(
     routeToLocalPort(store.folder, description.listen, scheduler.signal);
     const running =
       description.service === 'validator'
-        ? await startOrderingValidator(description, { store, log, world }, onFailure, { parentWorld, colocated })
+        ? await startOrderingValidator(description, { store, log, world }, onFailure, { parentWorld, colocated, gate })
         : await startPkgOrProxy(description, { store, log, world });
     // With TLS, the service listens on all interfaces, so report the URL with the host name from its certificate.
     const url = description.listen.tls === undefined ? running.url : addressFor(description.listen);
@@ -131,7 +136,7 @@ async function startOrderingValidator(
   { listen, listenForPeers }: Extract<ServiceDescription, { service: 'validator' }>,
   context: ServiceContext,
   onFailure: (error: unknown) => void,
-  { parentWorld, colocated }: { parentWorld: ServiceWorld; colocated: readonly string[] },
+  { parentWorld, colocated, gate }: { parentWorld: ServiceWorld; colocated: readonly string[]; gate: ChainGate | undefined },
 ): Promise<Started> {
   const { store, log, world } = context;
   const home = store.folder;
@@ -158,6 +163,7 @@ async function startOrderingValidator(
     ...(await listenAddress(listen, context)),
     log: (line) => log({ event: 'validator', data: { line } }),
     onFailure,
+    gate,
     order: (ledger, surroundings) => {
       blocks ??= new ProposedBlocks(surroundings.keccak256);
       return startRbftOrdering({
@@ -168,6 +174,7 @@ async function startOrderingValidator(
         validators: document.validators,
         seeds,
         listen: listenForPeers,
+        gate,
         blocks,
         verify: shared,
         onEvent: (event) => log({ event: event.kind, data: loggedOf(event) }),
@@ -243,6 +250,11 @@ async function startWithoutNetwork(description: PkgOrProxy, context: ServiceCont
   return { name: 'pkg', ...(await startNewcomer(config, description.card, restart)) };
 }
 
+async function proxyAccess(store: HomeStore): Promise<ChainAccess> {
+  const { signing } = await openProxyKeys(homeDocuments(store), systemRandom);
+  return new ChainAccess(() => [keySigner(signing)]);
+}
+
 /**
  * Starts a PKG or proxy that belongs to a network.
  * If the PKG is later split into several authorities, the network gets a new `EntityRegistry`.
@@ -252,10 +264,12 @@ async function startInNetwork(description: PkgOrProxy, context: ServiceContext, 
   const { store, log, world } = context;
   const home = store.folder;
   const rpcUrl = description.service === 'pkg' ? description.rpcUrl : undefined;
-  const followed = new FollowedNetwork(home, await networkIn(home), rpcUrl);
+  // An authority reads from its own validator, which asks for no token.
+  const access = description.service === 'proxy' ? await proxyAccess(store) : undefined;
+  const followed = new FollowedNetwork(home, await networkIn(home), { rpcUrl, access });
   const { network } = followed;
   const { chainId, confirmations } = network.chain;
-  const provider = providerOf(network, { rpcUrl, trust: trustIn(home), log });
+  const provider = providerOf(network, { rpcUrl, access, trust: trustIn(home), log });
   const engine = await createMclEngine();
   const hasMarket = network.markets.length > 0;
   const index = new ChainIndex(provider, followed, home);
@@ -323,6 +337,7 @@ async function startInNetwork(description: PkgOrProxy, context: ServiceContext, 
   const proxy = await startProxy({
     ...common,
     chain: withJudges(common.chain, followed),
+    index,
     artifactsFolder,
     quotas: () => readServiceDescription(home).then((read) => (read.service === 'proxy' && read.quotas) || {}),
     ...(hasMarket && { sales: { trade, index }, copying: { followed } }),

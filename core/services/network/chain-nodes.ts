@@ -6,11 +6,15 @@ import { providerOf } from '../../adapters/chain/connect.ts';
 import { asking } from '../../adapters/chain/contract-events.ts';
 import type { ChainProvider } from '../../adapters/chain/ethers-provider.ts';
 import { checkNetworkOnChain } from '../../adapters/chain/network-check.ts';
+import { askFirst } from '../../adapters/http/connection/several-hosts.ts';
 import { loopbackHosts } from '../../adapters/http/server/http-service.ts';
 import { isAppError } from '../../base/app-error.ts';
 import { say } from '../../base/sentence.ts';
+import { genesisHash } from '../../ledger/genesis.ts';
+import { nodeEndpoints } from '../../sharing/chain-access.ts';
 import { CHAIN_NODES_MAX, isValidAgreement, type Network, serviceUrl } from '../../sharing/network-file.ts';
 import { refuseChange } from './proxy-clients.ts';
+import { validatorAt } from './validator-survey.ts';
 
 export interface NodeChange {
   readonly add: readonly string[];
@@ -58,6 +62,10 @@ export async function requireServingNodes(network: Network, next: string[], agre
   const lists = added.map((url) => [url]);
   if (added.length === 0 || agreement !== undefined) lists.push(next);
   for (const rpcUrls of lists) {
+    if (network.closed) {
+      await requireClosedNode(network, rpcUrls);
+      continue;
+    }
     const needed = rpcUrls === next ? agreement : undefined;
     const provider = providerOf({ ...network, ownNode: undefined, agreement: needed, chain: { ...network.chain, rpcUrls } });
     try {
@@ -72,6 +80,17 @@ export async function requireServingNodes(network: Network, next: string[], agre
       provider.destroy();
     }
   }
+}
+
+/** Uses only the public methods, because a joining node issues no tokens yet. */
+async function requireClosedNode(network: Network, rpcUrls: readonly string[]): Promise<void> {
+  const endpoints = rpcUrls.filter((url) => nodeEndpoints(network).includes(url));
+  if (endpoints.length === 0) refuseChange(say`A closed network has only the chain endpoints of its companies' nodes.`);
+  const { found } = await askFirst(endpoints, async (url, signal) => {
+    const node = validatorAt(network, url, signal);
+    return (genesisHash(await node.genesis()) === network.chain.genesisHash && (await node.status()).isCaughtUp) || null;
+  });
+  if (found === null) refuseChange(say`The chain node at ${endpoints.join(', ')} does not answer, or is still catching up with the chain.`);
 }
 
 const hasGenesisOf = asking(

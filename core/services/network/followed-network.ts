@@ -4,23 +4,25 @@ import type { ServiceLog } from '../../adapters/http/server/http-service.ts';
 import type { Network } from '../../sharing/network-file.ts';
 import type { ServiceScheduler } from '../scheduler/service-scheduler.ts';
 import type { Task } from '../scheduler/task.ts';
-import { type HeldNetwork, networkIn, renewNetworkFile } from './renewal.ts';
+import { type Asking, type HeldNetwork, networkIn, renewNetworkFile } from './renewal.ts';
 
 /** The interval at which a service looks for a newer network file. */
 export const FOLLOW_MS = 10_000;
+
+/** How the service reads the chain. */
+type Reading = Pick<Asking, 'rpcUrl' | 'access'>;
 
 export class FollowedNetwork {
   /** Called after each newer file. */
   readonly onRenewed: (() => void)[] = [];
   readonly #home: string;
-  readonly #rpcUrl: string | undefined;
+  readonly #reading: Reading;
   #held: HeldNetwork;
   #refreshing: Promise<void> | undefined;
   #task: Task | undefined;
 
-  /** @param rpcUrl The chain node to ask instead of the nodes that the network file lists. */
-  constructor(home: string, held: HeldNetwork, rpcUrl?: string) {
-    this.#rpcUrl = rpcUrl;
+  constructor(home: string, held: HeldNetwork, reading: Reading = {}) {
+    this.#reading = reading;
     this.#home = home;
     this.#held = held;
   }
@@ -51,7 +53,7 @@ export class FollowedNetwork {
   }
 
   async #poll(service: 'pkg' | 'proxy', log: ServiceLog, signal: AbortSignal): Promise<void> {
-    const asking = { isPkg: service === 'pkg', rpcUrl: this.#rpcUrl, signal, stored: await networkIn(this.#home) };
+    const asking = { ...this.#reading, isPkg: service === 'pkg', signal, stored: await networkIn(this.#home) };
     const next = await renewNetworkFile(this.#home, this.#held, { ...asking, log });
     if (next === undefined) return;
     this.#held = next;

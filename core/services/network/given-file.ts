@@ -8,6 +8,7 @@ import { hostsAndPorts } from '../../base/hosts.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 import { type Network, networkFileHash } from '../../sharing/network-file.ts';
 import { keepsContracts, mayReplace } from '../../sharing/network-succession.ts';
+import { withEndorsedNodes } from './endorsed-nodes.ts';
 import { trustIn } from './home-trust.ts';
 import { type Asking, adoptNetworkFile, currentHash, firstServed, type HeldNetwork, namedHash } from './renewal.ts';
 
@@ -57,11 +58,15 @@ async function approvedFile(known: HeldNetwork, given: HeldNetwork, asking: Aski
 }
 
 /** `keepsContracts` has checked the address of the contract `Authorities`. */
-function hashAtNewAddress(known: HeldNetwork, given: HeldNetwork, asking: Asking): ReturnType<typeof namedHash> {
+async function hashAtNewAddress(known: HeldNetwork, given: HeldNetwork, asking: Asking): ReturnType<typeof namedHash> {
   const { authorities, chain } = given.network;
   const network = { ...known.network, authorities };
   // The answers of an external chain prove nothing, so its nodes need the same backing as those of a fetched file.
   if (network.chain.genesisHash === null) return currentHash(known, network, { ...asking, stored: given });
+  if (given.network.closed || network.closed) {
+    const endorsed = await withEndorsedNodes(known.network, given.network, asking.signal);
+    return endorsed && namedHash({ ...endorsed, authorities }, asking);
+  }
   // The file's pins are as unverified as its addresses. Without them, proofs are compulsory even if the network has no checkpoint.
   return namedHash({ ...network, chain: { ...network.chain, rpcUrls: chain.rpcUrls } }, { ...asking, acceptsAnyCertificate: true });
 }

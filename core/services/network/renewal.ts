@@ -26,6 +26,7 @@ import { type Network, networkFileHash, readNetworkFile, type SignedNetwork } fr
 import { keepsContracts, mayReplace } from '../../sharing/network-succession.ts';
 import { networkResponseSchema } from '../../sharing/trade/messages.ts';
 import { readServiceDescription } from '../hosting/service-description.ts';
+import { withEndorsedNodes } from './endorsed-nodes.ts';
 import { networkFileName } from './folders.ts';
 import { trustIn } from './home-trust.ts';
 import { connectTo } from './service-connection.ts';
@@ -64,7 +65,7 @@ function withOwnNode(held: HeldNetwork, ownNode: string | undefined): HeldNetwor
   return ownNode === undefined ? held : { ...held, network: { ...held.network, ownNode } };
 }
 
-export interface Asking extends Pick<ConnectOptions, 'rpcUrl' | 'trust' | 'log' | 'acceptsAnyCertificate'> {
+export interface Asking extends Pick<ConnectOptions, 'rpcUrl' | 'trust' | 'access' | 'log' | 'acceptsAnyCertificate'> {
   /** Set if the caller is an authority. The PKG is then not asked for its latest file, because the caller may be that PKG. */
   readonly isPkg?: boolean;
   /**
@@ -105,7 +106,8 @@ export async function renewNetworkFile(home: string, known: HeldNetwork, options
 export async function adoptNetworkFile(home: string, known: HeldNetwork, approved: HeldNetwork, asking: Asking): Promise<HeldNetwork> {
   const next = withOwnNode(approved, known.network.ownNode);
   // The validators switch to a new CA after the other services, so they may present either certificate.
-  const acceptsAnyCertificate = !isSameIssuer(next.network.authority, known.network.authority);
+  // A closed network consists of nodes, which switch before the file names their certificate.
+  const acceptsAnyCertificate = !next.network.closed && !isSameIssuer(next.network.authority, known.network.authority);
   await requireKnownContracts(next.network, known.network, { ...asking, acceptsAnyCertificate });
   await asking.onAccepted?.(next);
   await writeFileAtomically(join(home, networkFileName), utf8(next.text));
@@ -134,6 +136,7 @@ export async function fileInForce(known: HeldNetwork, asking: Asking): Promise<H
 /**
  * Looks for a file with a new CA, if the network's host presents an unknown certificate.
  * The connections are unchecked, so they carry only the file and proofs from the chain. Both are verified as usual.
+ * A closed chain needs a token, so it is read only over checked connections.
  */
 async function fileAfterCertificateError(home: string, known: HeldNetwork, asking: Asking): Promise<HeldNetwork | undefined> {
   const { network } = known;
@@ -143,8 +146,12 @@ async function fileAfterCertificateError(home: string, known: HeldNetwork, askin
   const unchecked = { ...asking, acceptsAnyCertificate: true };
   // Without such a file, no chain node is asked. Otherwise a hotel's login page would count as a lying node.
   const stored = asking.stored && hasNewIssuer(asking.stored) ? asking.stored : await firstServed(hasNewIssuer, network, unchecked);
+  if (stored === undefined) return undefined;
   // Nothing works without the new file, so the caller's short timeout must not end every attempt.
-  return stored && latestFile(home, known, { ...unchecked, stored, signal: undefined });
+  if (!stored.network.closed) return latestFile(home, known, { ...unchecked, stored, signal: undefined });
+  const endorsed = await withEndorsedNodes(network, network);
+  const named = endorsed && (await namedHash(endorsed, { ...asking, signal: undefined }));
+  return named === networkFileHash(stored.text) && keepsContracts(known, stored.network) ? stored : undefined;
 }
 
 /** Returns the valid file, which may be `known` itself. Returns undefined if that file cannot be found out or fetched. */

@@ -30,7 +30,9 @@ async function relay(home: string, log: ServiceLog): Promise<void> {
   const assigned = await dutiesIn(join(home, 'pkg'));
   const genesis = await textIn(join(home, 'pkg', 'genesis.json'));
   const networkFile = joined ?? (genesis === undefined ? assigned.networkFile : undefined);
-  await putJson(join(home, 'validators', dutiesFile), { networkFile, genesis, validators: assigned.validators } satisfies Duties);
+  const { validators, readers } = assigned;
+  const duties: Duties = { networkFile, genesis, validators, readers, card: JSON.stringify(settings.card) };
+  await putJson(join(home, 'validators', dutiesFile), duties);
   if (networkFile !== undefined) await supplyStorage(home, settings, networkFile, assigned.storage ?? []);
   const members = joined === undefined ? undefined : readNetworkFile(joined).network.authorities?.members;
   if (members?.every(({ account }) => account !== settings.card.authority.account)) log({ event: 'node-removed', data: {} });

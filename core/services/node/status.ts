@@ -27,10 +27,11 @@ import { foundingAt } from './founding.ts';
 import { membershipOf } from './membership.ts';
 import { plansAt } from './plans.ts';
 
-type NetworkStatus = NetworkHealth & Pick<NodeStatusView, 'network' | 'membership' | 'companies' | 'limits' | 'switchOff'>;
+type NetworkStatus = NetworkHealth & Pick<NodeStatusView, 'network' | 'chain' | 'membership' | 'companies' | 'limits' | 'switchOff'>;
 
 const withoutNetwork: Omit<NetworkStatus, 'findings'> = {
   network: null,
+  chain: null,
   membership: 'waiting',
   trading: 'unknown',
   waitedSeconds: null,
@@ -70,6 +71,7 @@ async function networkStatus(home: string, card: NodeCard, clock: Clock): Promis
   const running = (await readChainState(home))?.own ?? [];
   return {
     network: network.name,
+    chain: network.closed ? 'closed' : 'open',
     membership: membershipOf(card, network),
     ...verdictOf(network, survey, local),
     companies: companyStatuses(network, survey, account),

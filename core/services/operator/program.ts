@@ -172,6 +172,14 @@ export function openOperatorProgram({ home, lock, signal, peer, network, log }: 
     'ownNetwork.admissions': async () => (await ownAuthority()).admissions(),
     'ownNetwork.admitsWithCoins': async () => (await ownAuthority()).admitsWithCoins(),
     'ownNetwork.withdrawAdmission': async ({ admissionId }) => (await ownAuthority()).withdrawAdmission(admissionId as Hex),
+    'ownNetwork.chainReaders': async () => (await ownAuthority()).chainReaders(),
+    'ownNetwork.closeChain': async ({ locksOutOlderMembers }) => {
+      const { closeChain } = await import('./changes/closing.ts');
+      const authority = await ownAuthority();
+      return operator.whileClosed(() => closeChain(home, lock, authority, locksOutOlderMembers));
+    },
+    'ownNetwork.addAuditor': async (order) => (await import('./auditors.ts')).addAuditor(home, await ownAuthority(), order),
+    'ownNetwork.removeAuditor': async ({ auditorId }) => (await ownAuthority()).removeAuditor(auditorId),
     'ownNetwork.revokePseudonym': async ({ address }) => {
       await operator.use((open) => open.revokePseudonym(address as Hex));
       return {};

@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import type { DatabaseSync } from 'node:sqlite';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { DiskBlobStore } from '../../adapters/blobs/blob-store.ts';
+import type { ChainIndex } from '../../adapters/chain/index/chain-index.ts';
 import { openServiceDatabase, throwIfDiskFull } from '../../adapters/home/service-database.ts';
 import { blobNameOf, sendBlob } from '../../adapters/http/server/blob-response.ts';
 import {
@@ -38,6 +39,7 @@ import { type ProxyInfo, proxyMessagesVersion, uploadChunkBytesMax } from '../..
 import { ENTRIES_MAX } from '../../sharing/trade/catalogue.ts';
 import { type NodeLimits, tradeMessagesVersion } from '../../sharing/trade/messages.ts';
 import { CLOCK_POLL_MS, checkClock } from '../hosting/clock-jumps.ts';
+import { accessEnded, hasLostAccess, refuseOlderPrograms } from '../hosting/closed-network.ts';
 import { type EntityTerms, RequestAuthentication } from '../hosting/request-authentication.ts';
 import type { Freshness } from '../hosting/service-chain.ts';
 import { failureLog, ServiceScheduler, type ServiceWorld } from '../scheduler/service-scheduler.ts';
@@ -106,6 +108,8 @@ export interface ProxyConfig {
   readonly sales?: SaleMarket;
   /** With this and `sales`, the proxy keeps names, copies from the other proxies, and checks its files. */
   readonly copying?: Copying;
+  /** Tells when a pseudonym was revoked. A closed network needs it. */
+  readonly index?: Pick<ChainIndex, 'events'>;
   readonly clock: Clock;
   readonly world?: ServiceWorld;
   readonly random: Random;
@@ -251,8 +255,15 @@ async function addProxy(
   const authenticateOwner = authenticated(liveOwner);
   // A version 2 network accepts revoked pseudonyms here, because a revoked buyer must still receive the data that they have bought.
   const party: EntityTerms = { roles: 0, expiredAllowed: true, revokedAllowed: config.sales !== undefined };
-  const authenticateParty = authenticated(party);
-  const authenticateReceiver = authenticated({ ...party, freshness });
+  const isClosed = () => config.copying?.followed.network.closed === true;
+  const withAccess = (terms: EntityTerms) => async (request: FastifyRequest) => {
+    const entity = await authentication.entity(request, chain, terms);
+    if (isClosed() && config.index && (await hasLostAccess(config.index, entity, clock.nowMs()))) throw accessEnded();
+    return entity;
+  };
+  const authenticateParty = withAccess(party);
+  const authenticateReceiver = withAccess({ ...party, freshness });
+  refuseOlderPrograms(app, isClosed);
   const { authenticatePeer, authenticateReader } = peerAuthentication(authentication, config.copying, authenticateParty);
   const damaged = new DamagedFiles(database);
   const orders = new DeletionOrders(database);

@@ -2,7 +2,7 @@
 
 import { setImmediate as nextEvents } from 'node:timers/promises';
 import type { ListenAddress } from '../../adapters/http/server/http-service.ts';
-import { type JsonRpcServer, startJsonRpcServer } from '../../adapters/ledger/json-rpc-server.ts';
+import { type JsonRpcServer, type RpcGate, startJsonRpcServer } from '../../adapters/ledger/json-rpc-server.ts';
 import { rememberingVerifier } from '../../adapters/system/node-ed25519.ts';
 import { systemClock } from '../../adapters/system/system-clock.ts';
 import { systemRandom } from '../../adapters/system/system-random.ts';
@@ -35,6 +35,8 @@ export interface ValidatorConfig extends Omit<ListenAddress, 'host'>, Partial<Om
   readonly order: StartOrdering;
   /** Defaults to 127.0.0.1. */
   readonly host?: string;
+  /** Set for the validators of a node. */
+  readonly gate?: RpcGate | undefined;
   /** Called once when a failure stops the production of blocks. The usual cause is a disk error. */
   readonly onFailure?: (error: unknown) => void;
 }
@@ -164,6 +166,7 @@ function serve(config: ValidatorConfig, chain: OrderedChain, keccak256: Keccak25
   return startJsonRpcServer({
     listen: { host, port, front, ...(tls && { tls }), ...(publicHosts && { publicHosts }) },
     handler: { methods: new Map([...ofEthereum, ...orderingMethods(chain)]), onFailure, pause: nextEvents },
+    gate: config.gate,
     refusal: chain.ordering.isRefilling ? 'this validator is copying the ledger: ask another one' : undefined,
   });
 }

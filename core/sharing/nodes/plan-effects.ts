@@ -144,6 +144,8 @@ function ceremonyEffects(plan: Plan, start: SharedContent): PlanEffects {
 
 /** Whether members of a release without nodes lose the last chain endpoint that they can verify. */
 export function locksOutOlderMembers({ start, settled, authorities }: PlanEffects): boolean {
+  // A closed network has no such members.
+  if (start.closed) return false;
   const before = unpinnedEndpoints(start);
   const keepsIssuer = (url: string) => isSameIssuer(start.authority, settled.authority) || hostOf(url) !== start.authority?.host;
   // A lone node still serves its former address, where members find the new one.

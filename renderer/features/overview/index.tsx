@@ -14,6 +14,7 @@ import { Health } from '../network/health.tsx';
 import { isUp, useOwnNetwork, WhileRunning } from '../network/network-choice.tsx';
 import { useNetworkHealth } from '../network/use-health.ts';
 import { WebhookSection } from '../network/webhook.tsx';
+import { ChainReaders } from '../node/chain-readers.tsx';
 import { CompanyTable } from '../node/company-table.tsx';
 import { DiskForecast } from '../node/disk-forecast.tsx';
 import { LoneAddress } from '../node/lone-address.tsx';
@@ -110,6 +111,7 @@ function NetworkOverview({ network, choice }: { readonly network: OwnNetworkView
               {network.isNode && isAlone === false && <CompanyTable network={network} />}
               {hasNodes && isAlone && <LoneAddress network={network} />}
               {network.isNode && <DiskForecast network={network} />}
+              {network.isNode && <ChainReaders network={network} />}
             </>
           )}
         </WhileRunning>

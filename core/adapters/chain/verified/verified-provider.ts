@@ -7,6 +7,7 @@ import { chainNodesOf } from '../../../sharing/network-file.ts';
 import type { ServiceLog } from '../../http/server/http-service.ts';
 import { systemClock } from '../../system/system-clock.ts';
 import { systemRandom } from '../../system/system-random.ts';
+import type { ChainAccess } from '../chain-access.ts';
 import { closed } from '../chain-node.ts';
 import { ChainProvider, type ConnectedNetwork, type NodeLink } from '../ethers-provider.ts';
 import { blockMethods } from './block-methods.ts';
@@ -28,6 +29,8 @@ export interface VerifiedOptions {
   readonly trust?: TrustStore | undefined;
   /** Skips the check of TLS certificates, and makes proofs of state compulsory. External chains ignore it. */
   readonly acceptsAnyCertificate?: boolean | undefined;
+  /** Fetches the tokens that the nodes of a closed network ask for. */
+  readonly access?: ChainAccess | undefined;
   readonly log?: ServiceLog | undefined;
   readonly clock?: Clock | undefined;
   readonly random?: Random | undefined;
@@ -44,9 +47,9 @@ export class VerifiedProvider extends ChainProvider {
   constructor(network: ConnectedNetwork, options: VerifiedOptions = {}) {
     const { authority, nodes, firstBlock } = network;
     const { chainId, genesisHash } = network.chain;
-    const { rpcUrl, trust, log, acceptsAnyCertificate = false, clock = systemClock, random = systemRandom } = options;
+    const { rpcUrl, trust, access, log, acceptsAnyCertificate = false, clock = systemClock, random = systemRandom } = options;
     assert(genesisHash !== null, 'an external chain cannot be verified');
-    super(chainNodesOf(network), chainId, { authority, nodes, firstBlock, rpcUrl, acceptsAnyCertificate });
+    super(chainNodesOf(network), chainId, { authority, nodes, firstBlock, rpcUrl, acceptsAnyCertificate, access });
     const transport: Transport = {
       links: () => this.links(),
       withFailover: (work) => this.withFailover(work),

@@ -15,6 +15,7 @@ import {
   issuedAdmissionSchema,
   type NewAdmission,
 } from '../../../sharing/admission-messages.ts';
+import { type Auditor, auditorResponseSchema, type ChainReaders, chainReadersSchema, type NewAuditor } from '../../../sharing/auditors.ts';
 import {
   type Approval,
   approvalListSchema,
@@ -149,6 +150,23 @@ export class AuthorityOperatorClient {
   withdrawAdmission(admissionId: Hex): Promise<IssuedAdmission> {
     const request = { method: 'POST', path: '/v3/admission-withdrawals', signer: this.signer, value: { version: 3, admissionId } };
     return this.connection.requestJson(request, issuedAdmissionSchema).catch(explainMissingRoute);
+  }
+
+  chainReaders(): Promise<ChainReaders> {
+    const request = { method: 'GET', path: '/v3/chain-readers', signer: this.signer, responseBytesMax: 32 << 20 };
+    return this.connection.requestJson(request, chainReadersSchema);
+  }
+
+  /** @throws AppError `AUDITORS_FULL` */
+  async addAuditor(auditor: NewAuditor): Promise<Auditor> {
+    const request = { method: 'POST', path: '/v3/auditors', signer: this.signer, value: { version: 3, ...auditor } };
+    return (await this.connection.requestJson(request, auditorResponseSchema)).auditor;
+  }
+
+  /** @throws AppError `AUDITOR_UNKNOWN` */
+  async removeAuditor(auditorId: Hex): Promise<Auditor> {
+    const request = { method: 'POST', path: '/v3/auditor-removals', signer: this.signer, value: { version: 3, auditorId } };
+    return (await this.connection.requestJson(request, auditorResponseSchema)).auditor;
   }
 
   /** Lets the authority propose a member's starting coins. Returns the amount that applies, which is fixed once the member has enrolled. */

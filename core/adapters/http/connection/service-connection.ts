@@ -15,7 +15,7 @@ import { english, type Sentence, say, sentenceOf, verbatim } from '../../../base
 import { isAllowedUrl } from '../../../sharing/network-file.ts';
 import { sleep } from '../../system/polling.ts';
 import { setResponseTimeout } from '../../system/timeout.ts';
-import { type RequestSigner, signRequest } from '../request-signature.ts';
+import { accessHeader, type RequestSigner, signRequest } from '../request-signature.ts';
 import { connectionFault } from './connection-reason.ts';
 import { type Destination, send } from './outgoing.ts';
 import { TooLateError } from './several-hosts.ts';
@@ -161,7 +161,8 @@ export class ServiceConnection {
     const { authority, acceptsAnyCertificate, clock, random, timeoutMs = defaultTimeoutMs } = this.#options;
     const body = request.body ?? empty;
     const unsigned = { method: request.method, url: this.addressOf(request.path), headers: request.headers ?? {}, body };
-    const headers = request.signer === undefined ? unsigned.headers : await signRequest(unsigned, request.signer, clock, random);
+    const signed = request.signer && (await signRequest(unsigned, request.signer, clock, random));
+    const headers = signed === undefined ? unsigned.headers : { ...signed, [accessHeader]: '1' };
     request.signal?.throwIfAborted();
     // A signal from `AbortSignal.any` would stay in memory until its timeout, long after the request.
     const stop = new AbortController();

@@ -154,11 +154,11 @@ export async function finalInvitations(base: AuthorityBase): Promise<Invitation[
   return final;
 }
 
-function invitedState(proposal: Proposal, { rpcUrl }: AuthorityBase): Promise<AuthoritiesState> {
+function invitedState(proposal: Proposal, { rpcUrl, access }: AuthorityBase): Promise<AuthoritiesState> {
   const { contract } = termsOf(proposal);
   // The terms lack the file's checkpoint, which makes proofs compulsory. The home keeps no anchor of a network that it has not joined.
   const { network } = proposal.kind === 'change' ? readNetworkFile(proposal.file) : proposal;
-  const provider = providerOf(network, { rpcUrl });
+  const provider = providerOf(network, { rpcUrl, access });
   const reader = createAuthoritiesReader(provider, contract, network.chain.confirmations);
   return reader.state().finally(() => provider.destroy());
 }
@@ -167,13 +167,13 @@ function invitedState(proposal: Proposal, { rpcUrl }: AuthorityBase): Promise<Au
  * Checks that every contract in an invitation has bytecode that this program knows.
  * Otherwise the inviting company could deploy a forged `EntityRegistry`, and then request the keys of any owner.
  */
-async function requireKnownCode(proposal: Proposal, { rpcUrl }: AuthorityBase): Promise<void> {
+async function requireKnownCode(proposal: Proposal, { rpcUrl, access }: AuthorityBase): Promise<void> {
   if (proposal.kind === 'change') {
     const { network } = readNetworkFile(proposal.file);
-    return asking(requireKnownContracts)(network, { ...network, markets: [], authorities: undefined }, { rpcUrl });
+    return asking(requireKnownContracts)(network, { ...network, markets: [], authorities: undefined }, { rpcUrl, access });
   }
   const { network, contract } = proposal;
-  const provider = providerOf(network, { rpcUrl });
+  const provider = providerOf(network, { rpcUrl, access });
   const isKnown = await asking(isKnownCode)(provider, 'authorities', contract).finally(() => provider.destroy());
   if (!isKnown) throw changeInvalid(say`The contract in the invitation has code that this program does not know.`);
 }

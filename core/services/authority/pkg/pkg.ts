@@ -11,6 +11,7 @@ import type { TransactionSender } from '../../../sharing/chain.ts';
 import type { AuthorityCard } from '../../../sharing/network-file.ts';
 import { Outbox } from '../../../sharing/outbox.ts';
 import { tradeMessagesVersion } from '../../../sharing/trade/messages.ts';
+import { refuseOlderPrograms } from '../../hosting/closed-network.ts';
 import { addAllowances } from '../allowance-task.ts';
 import { Approvals } from '../approvals.ts';
 import { Ceremonies } from '../ceremony/ceremonies.ts';
@@ -33,10 +34,12 @@ import { Signatures } from '../signatures.ts';
 import { StartingSignatures } from '../starting-signatures.ts';
 import { AdmissionStore } from './admission-store.ts';
 import { PkgAdmissions } from './admissions.ts';
+import { addChainTokens, membersWithoutToken } from './chain-tokens.ts';
 import { type EnrolmentLimits, PkgEnrolments } from './enrolments.ts';
 import { addGrantedCoinsRoutes } from './granted-coins.ts';
 import { KeptMembers } from './kept-members.ts';
 import { PkgNames } from './names.ts';
+import { ReaderStore } from './reader-store.ts';
 import { addRoleRoutes } from './roles.ts';
 import { StartingPayments } from './starting-payments.ts';
 import { Applications } from './state.ts';
@@ -46,7 +49,7 @@ export interface PkgConfig
     Pick<AuthorityContext, 'followed' | 'provider' | 'chain' | 'freshness' | 'trade' | 'authorities'> {
   readonly card?: AuthorityCard | undefined;
   readonly sender: TransactionSender;
-  /** Lists the enrolled accounts. Without it, the authority sends no allowances. */
+  /** Lists the enrolled accounts. Without it, the authority sends no allowances and issues no tokens. */
   readonly index?: ChainIndex;
   readonly limits?: Partial<EnrolmentLimits>;
 }
@@ -66,6 +69,7 @@ export async function startPkg(config: PkgConfig): Promise<RunningService> {
 
 /** Adds the routes and signing policies of all modules. Returns their background tasks. */
 async function addModules(app: FastifyInstance, context: AuthorityContext, config: PkgConfig): Promise<BackgroundTask[]> {
+  refuseOlderPrograms(app, () => context.followed.network.closed === true);
   addInfo(app, context, config.card);
   const tasks: BackgroundTask[] = [];
   app.get('/v2/network', async () => ({ version: tradeMessagesVersion, file: context.followed.text }));
@@ -84,7 +88,8 @@ async function addModules(app: FastifyInstance, context: AuthorityContext, confi
   signatures.addPolicy(planPolicy(context, plans));
   signatures.addPolicy(paymentPolicy(context, startingSignatures));
   for (const policy of [revocationPolicy, validatorPolicy]) signatures.addPolicy(policy(context, signatures));
-  signatures.addPolicy(networkFilePolicy(context, ceremonies.checkKeys));
+  const readers = await ReaderStore.open(context.documents);
+  signatures.addPolicy(networkFilePolicy(context, ceremonies.checkKeys, () => membersWithoutToken(context, readers).length));
   tasks.push(startingPayments, proposals, ceremonies);
   const changes = addMemberChanges(app, context, approvals, signatures, planDecision(plans, context));
   tasks.push(changes, addMemberPlans(app, context, { store: plans, signatures, changes, ceremonies }));
@@ -93,6 +98,7 @@ async function addModules(app: FastifyInstance, context: AuthorityContext, confi
   new PkgAdmissions(context, await AdmissionStore.open(context.documents)).addRoutes(app);
   addRoleRoutes(app, context);
   addGrantedCoinsRoutes(app, context);
+  if (config.index !== undefined) addChainTokens(app, context, { index: config.index, plans, readers });
   addHealth(app, context, config);
   const issuer = await KeyIssuer.open(context, approvals);
   issuer.addRoutes(app);

@@ -13,7 +13,7 @@ import { addConsentRoute, ConsentExchange } from './consents.ts';
 import { type DriverParts, PlanDriver } from './driver.ts';
 import { propose } from './proposing.ts';
 import { verifiedState } from './state.ts';
-import { isAgreed, type PlanStore, progressOf } from './store.ts';
+import { isAgreed, type PlanStore, progressOf, readersOf } from './store.ts';
 
 const POLL_MS = 1000;
 /** The operator waits at most this long until the other companies have a new plan. */
@@ -77,7 +77,7 @@ function upkeepOf({ home }: AuthorityBase, store: PlanStore): () => Promise<void
     const storage = running.flatMap(({ effects }) => effects.market?.proxies ?? []).map(({ signingKey }) => signingKey);
     const networkFile = running.at(-1)?.effects.plan.start.file;
     const companies = Math.max(0, ...running.map(({ effects }) => effects.authorities.length));
-    await assignDuties(home, { validators, storage, companies, ...(networkFile && { networkFile }) });
+    await assignDuties(home, { validators, storage, companies, readers: readersOf(store), ...(networkFile && { networkFile }) });
     assigned = ids;
   };
 }

@@ -7,6 +7,7 @@ import type { Hex } from '../../../base/bytes.ts';
 import { listed, type Sentence, say } from '../../../base/sentence.ts';
 import { createQueue } from '../../../base/task-queue.ts';
 import { isSignedPiece, signPiece } from '../../../sharing/authorities/changes/document.ts';
+import { REVOKED_ACCESS_MS } from '../../../sharing/chain-access.ts';
 import { documentFamily, loadAll } from '../../../sharing/documents.ts';
 import { hexOfLength } from '../../../sharing/enrolment.ts';
 import { type Consents, consentsSchema, lastSecondOf, planCode, planId, planSchema } from '../../../sharing/nodes/plan.ts';
@@ -203,6 +204,18 @@ export class PlanStore {
 
 export function isAgreed({ effects, record }: StoredPlan): boolean {
   return missingApprovals(effects, record.consents).count === 0;
+}
+
+/** Returns the request keys and storage keys of the companies in approved plans. They read a closed chain while they join or leave. */
+export function readersOf(store: PlanStore): { key: Hex; untilMs: number }[] {
+  return store
+    .all()
+    .filter(isAgreed)
+    .flatMap(({ effects: { start, listed: withCards, authorities }, record }) => {
+      const requestKeys = [...start.authorities.members, ...authorities].map(({ requestKey }) => requestKey);
+      const storageKeys = (withCards.nodes ?? []).flatMap(({ storage }) => storage);
+      return [...new Set([...requestKeys, ...storageKeys])].map((key) => ({ key, untilMs: record.receivedAtMs + REVOKED_ACCESS_MS }));
+    });
 }
 
 export function progressOf(stored: StoredPlan): PlanProgress {

@@ -23,13 +23,17 @@ export function hasAnswered({ answeredAtMs, failure }: Evidence, nowMs: number, 
   return failure === null && answeredAtMs !== null && Math.abs(nowMs - answeredAtMs) < validMs;
 }
 
+export function answeringPart(answeredAtMs: number | null): ConnectionPartView {
+  return { state: 'working', answeredAtMs, failing: [], why: null, remedy: null };
+}
+
 export function chainPart(status: IndexStatus, urls: readonly string[], nowMs: number): ConnectionPartView {
   const { answeredAtMs, failure } = status;
   if (failure !== null) {
     const failing = failure.data.isSilent ? hostsAndPorts(urls) : [];
     return { state: 'down', answeredAtMs, failing, why: failure.sentences.what, remedy: failure.sentences.remedy };
   }
-  if (hasAnswered(status, nowMs, VALID_MS.chain)) return { state: 'working', answeredAtMs, failing: [], why: null, remedy: null };
+  if (hasAnswered(status, nowMs, VALID_MS.chain)) return answeringPart(answeredAtMs);
   const why = say`Vouchsafe is waiting for an answer from the chain at ${hostsAndPorts(urls).join(', ')}.`;
   return { state: 'unknown', answeredAtMs, failing: [], why, remedy: null };
 }

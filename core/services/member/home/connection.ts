@@ -11,7 +11,7 @@ import { isAppError } from '../../../base/app-error.ts';
 import type { Clock } from '../../../base/ports.ts';
 import { type ConnectionView, connectionParts } from '../../../operations/connection.ts';
 import type { Network } from '../../../sharing/network-file.ts';
-import { authoritiesPart, chainPart, connectionOf, type Evidence, hasAnswered, storagePart } from './connection-rules.ts';
+import { answeringPart, authoritiesPart, chainPart, connectionOf, type Evidence, hasAnswered, storagePart } from './connection-rules.ts';
 import type { MemberAuthorities } from './member-authorities.ts';
 
 /** How long a view waits for new evidence. */
@@ -22,6 +22,7 @@ interface ConnectionPorts {
   readonly clock: Clock;
   readonly index: ChainIndex;
   readonly pkg: Pick<MemberAuthorities, 'listed'>;
+  readonly pseudonyms: readonly unknown[];
 }
 
 export class Connection {
@@ -39,6 +40,11 @@ export class Connection {
     this.#storageNodes = storageNodes;
   }
 
+  /** Whether a closed network has refused a newcomer. Its connection works, and only the approval is missing. */
+  get awaitsAccess(): boolean {
+    return this.#ports.pseudonyms.length === 0 && this.#ports.index.status().failure?.data.isRefused === true;
+  }
+
   /** Uses only the evidence so far, and sends no request. */
   view(): ConnectionView {
     const { network, clock, index, pkg } = this.#ports;
@@ -47,7 +53,7 @@ export class Connection {
     const authorities = members.map(({ url }) => ({ url, ...this.#evidenceOf(`authority ${url}`) }));
     const storageNodes = network.proxies.map(({ url }) => ({ url, ...this.#evidenceOf(`storage ${url}`) }));
     return connectionOf({
-      chain: chainPart(index.status(), index.provider.urls, nowMs),
+      chain: this.awaitsAccess ? answeringPart(nowMs) : chainPart(index.status(), index.provider.urls, nowMs),
       authorities: authoritiesPart(authorities, threshold, nowMs),
       storage: storagePart(storageNodes, network.threshold, nowMs),
     });

@@ -7,6 +7,7 @@
 import { join } from 'node:path';
 import { type AccountBalances, accountBalances } from '../../../adapters/chain/account-balances.ts';
 import { BlockClock } from '../../../adapters/chain/block-clock.ts';
+import { ChainAccess } from '../../../adapters/chain/chain-access.ts';
 import { createAuthoritiesReader } from '../../../adapters/chain/ethers-authorities.ts';
 import type { ChainProvider } from '../../../adapters/chain/ethers-provider.ts';
 import { EthersTransactionSender } from '../../../adapters/chain/ethers-transaction-sender.ts';
@@ -72,6 +73,7 @@ import { MemberAuthorities } from './member-authorities.ts';
 import { Membership } from './membership.ts';
 import { otherDatasetIds } from './period-names.ts';
 import { datasetIdsIn, type Identity, pinNetworkFiles, readHome } from './person-home.ts';
+import { readerKeys } from './reader-keys.ts';
 import { completeWorld, type World } from './world.ts';
 
 export interface ParticipantConfig extends SealingWatch {
@@ -114,6 +116,8 @@ export class Participant {
   readonly documents: Documents;
   /** The index of the chain. `chain`, `trade` and `blockClock` answer from it. */
   readonly index: ChainIndex;
+  /** Holds the home's tokens for a closed network. Every provider of the home needs it. */
+  readonly access = new ChainAccess(() => readerKeys(this, keySigner(applicantKey(this.#seed))));
   readonly memory: ChainMemory;
   readonly chain: ChainReader;
   /** The markets of version 2. */
@@ -167,7 +171,7 @@ export class Participant {
     ({ record: this.record, records: this.records } = recordReader(documents, config.onUnreadable ?? (() => undefined)));
 
     const { confirmations } = network.chain;
-    const provider = world.chain(network, { rpcUrl: config.rpcUrl, trust: trustIn(store.folder), clock: world.clock });
+    const provider = world.chain(network, { rpcUrl: config.rpcUrl, trust: trustIn(store.folder), access: this.access, clock: world.clock });
     this.#provider = provider;
     this.memory = new ChainMemory(documents, world.clock, (account) => this.pseudonyms.some(({ address }) => address === account));
     this.index = new ChainIndex(provider, { network, hasHistory: () => this.#hasHistory() }, store.folder, world.clock, this.memory);
@@ -235,7 +239,10 @@ export class Participant {
       if (anchor !== undefined) await this.memory.relyOn(markOfAnchor(anchor));
       await pinNetworkFiles(documents, [text, next.text]);
     };
-    return { known: { network, text, signer: identity.networkSigner }, options: { rpcUrl: this.#config.rpcUrl, onAccepted } };
+    return {
+      known: { network, text, signer: identity.networkSigner },
+      options: { rpcUrl: this.#config.rpcUrl, access: this.access, onAccepted },
+    };
   }
 
   /** Whether the chain has earlier work of this home. A delegate is enrolled by its member, so only its own transactions count. */

@@ -5,6 +5,7 @@ import { textIn } from '../../company/files.ts';
 import { readServiceDescription } from '../../hosting/service-description.ts';
 import { type Running, startOpened } from '../../launch/service-home.ts';
 import { type ServicePlan, type Stoppable, stopAll, superviseService } from '../../scheduler/supervised-service.ts';
+import type { ChainGate } from '../../validator/chain-gate.ts';
 import type { RoleContext } from './context.ts';
 
 export function startAuthority(context: RoleContext): Promise<Stoppable> {
@@ -29,6 +30,7 @@ export async function startStorage(context: RoleContext): Promise<Stoppable> {
 export function serviceIn(
   { home, names, log: roleLog, metrics, services, scheduler, open }: RoleContext,
   name: string,
+  gate?: ChainGate,
 ): ServicePlan<Running> {
   const folder = join(home, name);
   const colocated = names.map((each) => join(home, each));
@@ -40,7 +42,7 @@ export function serviceIn(
     // A storage node reads its quotas while it runs.
     settings: async () => JSON.stringify({ ...(await readServiceDescription(folder)), quotas: undefined }),
     async start(onFailure) {
-      const service = await startOpened(await open(name), log, onFailure, scheduler.world, colocated);
+      const service = await startOpened(await open(name), log, onFailure, scheduler.world, colocated, gate);
       await metrics?.add(folder, service);
       services.set(name, service);
       log({ event: 'ready', data: { service: service.name, home: name } });

@@ -18,6 +18,7 @@ import { closing } from '../../hosting/open-home.ts';
 import type { Running } from '../../launch/service-home.ts';
 import { serveLedgerCopies } from '../../node/ledger-copies.ts';
 import { POLL_MS, type Stoppable, stopAll, superviseService } from '../../scheduler/supervised-service.ts';
+import { ChainGate } from '../../validator/chain-gate.ts';
 import { companiesAgree } from './company-clocks.ts';
 import type { RoleContext } from './context.ts';
 import { serviceIn } from './services.ts';
@@ -40,6 +41,7 @@ export async function startValidators(context: RoleContext): Promise<Stoppable> 
 
 class Validators {
   readonly #context: RoleContext;
+  readonly #gate: ChainGate;
   readonly #supervised = new Map<string, Stoppable & { current(): Running | undefined }>();
   /** The consensus key, the genesis hash and the time of the last use of each home. */
   readonly #keys = new Map<string, string>();
@@ -50,10 +52,13 @@ class Validators {
 
   constructor(context: RoleContext) {
     this.#context = context;
+    this.#gate = new ChainGate(context.scheduler.world.clock);
   }
 
   async start(): Promise<void> {
     const { home, names, log, scheduler } = this.#context;
+    // The gate must know the network before any validator listens.
+    this.#gate.update(await dutiesIn(join(home, 'validators')));
     for (const name of names) {
       const listed = await jsonIn(join(home, name, 'validator.json'), listedValidatorSchema);
       if (listed !== undefined) this.#keys.set(name, listed.key);
@@ -73,8 +78,9 @@ class Validators {
   async #reconcile(): Promise<void> {
     const { home, open, scheduler } = this.#context;
     const nowMs = scheduler.world.clock.nowMs();
-    const listed = await this.#listedKeys();
     const duties = await dutiesIn(join(home, 'validators'));
+    this.#gate.update(duties);
+    const listed = await this.#listedKeys();
     const source = chainSource(duties);
     if (source === undefined) return;
     const wanted = [...source.founders, ...(duties.validators ?? []), ...(listed ?? [])];
@@ -145,7 +151,7 @@ class Validators {
   async #run(name: string): Promise<void> {
     this.#chains.set(name, await chainHashIn(join(this.#context.home, name)));
     this.#neededAtMs.set(name, this.#context.scheduler.world.clock.nowMs());
-    this.#supervised.set(name, await superviseService(serviceIn(this.#context, name)));
+    this.#supervised.set(name, await superviseService(serviceIn(this.#context, name, this.#gate)));
   }
 
   async #end(name: string): Promise<void> {

@@ -123,7 +123,8 @@ async function listAndHandOver(home: string, lock: DocumentLock, known: HeldNetw
   const listed = listedAlone(sharedContentOf(known.text), card);
   // No member knows the first ports. Members with 0.1.0 trust only the network's own root for a chain endpoint.
   const chain = { ...listed.chain, rpcUrls: listed.chain.rpcUrls.slice(0, 1) };
-  const file = signNetworkFile({ ...listed, serial: listed.serial + 1, chain, authority: card.authority.authority }, fromHex(networkKey));
+  const content = { ...listed, serial: listed.serial + 1, chain, authority: card.authority.authority, closed: true as const };
+  const file = signNetworkFile(content, fromHex(networkKey));
   await handOverAlone(home, lock, known, file);
   for (const name of [...settings.storage, 'pkg', '']) await putText(join(home, name, 'network.json'), file);
   await writeRoleFiles(home, settings);

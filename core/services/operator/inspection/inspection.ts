@@ -76,7 +76,9 @@ export function inspectNetwork(network: Network, document: GenesisDocument) {
     survey: () => surveyNetwork(network, members),
     /** Returns throughput and latency statistics for the blocks since `fromMs`, or null if no validator answers. */
     async pace(fromMs: number) {
-      const responses = await askAll(network.chain.rpcUrls, (url, signal) => validatorAt(network, url, signal).pace(fromMs));
+      // In a closed network, the operator reads only from its own node.
+      const urls = network.closed ? chainNodesOf(network).slice(0, 1) : network.chain.rpcUrls;
+      const responses = await askAll(urls, (url, signal) => validatorAt(network, url, signal).pace(fromMs));
       return joinedPace(responses.flatMap((response) => (response.status === 'fulfilled' ? [response.value] : [])));
     },
     /** @throws AppError `BLOCK_NOT_VERIFIED`, `BLOCK_UNKNOWN`, `SERVICE_UNREACHABLE` */

@@ -27,6 +27,8 @@ export function networkHandlers(member: Member): Handlers<'network.' | 'ceremony
   return {
     'network.status': networkStatusHandler(member),
     'network.freshness': async (_, caller) => {
+      // A newcomer has read nothing that could be out of date.
+      if (participant.connection.awaitsAccess) return { state: 'current', checkedAtMs: null, fraction: null };
       const backlog = await loadBacklog(participant.documents);
       const freshness = freshnessOf(participant.index.status(), hasChainAnswered(participant, caller));
       return backlog ? { ...freshness, restoredPercent: backlog.percent } : freshness;

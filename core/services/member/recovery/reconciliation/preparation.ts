@@ -2,7 +2,7 @@
  * Prepares a home for being stepped back. It uses up its nonces, so nobody can replay a lost transaction (L4).
  * It then gets the file of the restored network. An older file needs the user's consent (L9).
  */
-import { providerOf } from '../../../../adapters/chain/connect.ts';
+import { type ConnectOptions, providerOf } from '../../../../adapters/chain/connect.ts';
 import { asking } from '../../../../adapters/chain/contract-events.ts';
 import { createAuthoritiesReader } from '../../../../adapters/chain/ethers-authorities.ts';
 import type { ChainProvider } from '../../../../adapters/chain/ethers-provider.ts';
@@ -21,7 +21,7 @@ import { delegatesIn } from '../../membership/delegates/records.ts';
 
 /** Returns the file that needs the user's consent. Without one, the program must be reopened. @throws AppError `CHAIN_*`, `NETWORK_*` */
 export async function prepare(participant: Participant, signal: AbortSignal): Promise<HeldNetwork | undefined> {
-  const { index, memory, outbox, network, home } = participant;
+  const { index, memory, outbox, network, home, access } = participant;
   const { provider } = index;
   await fillAllNonces(participant, provider, signal);
   await index.tablesDespiteLoss();
@@ -31,16 +31,16 @@ export async function prepare(participant: Participant, signal: AbortSignal): Pr
 
   const held = await networkIn(home);
   const trust = trustIn(home);
-  const current = await fileInForce({ ...held, signer: participant.membership.identity.networkSigner }, { trust, signal });
+  const current = await fileInForce({ ...held, signer: participant.membership.identity.networkSigner }, { trust, access, signal });
   if (networkFileHash(current.text) !== networkFileHash(held.text) && !(await dropsPurchases(participant, provider, current.network))) {
     requireSameNetwork(held, current);
-    await requireOnChain(current.network, trust);
+    await requireOnChain(current.network, { trust, access });
     if (current.network.serial <= network.serial || !keepsContracts(held, current.network)) return current;
     await participant.replaceNetworkFile(current.text);
     return undefined;
   }
 
-  await requireOnChain(held.network, trust);
+  await requireOnChain(held.network, { trust, access });
   await outbox.keepFinished(async ({ hash }) => (await (provider.follower as Follower).locate(hash)) !== null);
   if (loss !== null) await memory.notePrepared(loss);
   return undefined;
@@ -48,12 +48,12 @@ export async function prepare(participant: Participant, signal: AbortSignal): Pr
 
 /** Goes back to a file that the user has chosen. The program must be reopened afterwards. @throws AppError `CHAIN_*`, `NETWORK_*` */
 export async function revertToFile(participant: Participant, file: HeldNetwork, signal: AbortSignal): Promise<void> {
-  const { index, memory, membership, clock } = participant;
+  const { index, memory, membership, clock, access } = participant;
   const held = await networkIn(participant.home);
   requireSameNetwork(held, file);
   // The file is not verified yet, so its own checkpoint must not vouch for it.
   const network = { ...file.network, checkpoint: { height: 0, hash: held.network.chain.genesisHash as Hex } };
-  const provider = providerOf(network, { clock });
+  const provider = providerOf(network, { clock, access });
   try {
     const follower = provider.follower as Follower;
     const isOnChain = async (block: Network['checkpoint']) => block === undefined || (await follower.hashAt(block.height)) === block.hash;
@@ -61,7 +61,7 @@ export async function revertToFile(participant: Participant, file: HeldNetwork, 
     const named = network.authorities && (await createAuthoritiesReader(provider, network.authorities.contract, 0).state()).networkFile;
     const isInForce = named ? named === networkFileHash(file.text) : file.signer === membership.identity.networkSigner;
     if (!isInForce || !(await isOnChain(file.network.checkpoint))) throw olderFileRefused(say`The network does not use this file.`);
-    await requireOnChain(network, undefined);
+    await requireOnChain(network, { access });
 
     await fillAllNonces(participant, provider, signal);
     if (await dropsPurchases(participant, provider, network))
@@ -93,8 +93,8 @@ async function fillAllNonces(participant: Participant, provider: ChainProvider, 
 }
 
 /** Checks the code of every market again, because the address of a lost market can hold other code now (L5). */
-function requireOnChain(network: Network, trust: ReturnType<typeof trustIn>): Promise<void> {
-  return requireKnownContracts(network, { ...network, markets: [] }, { trust });
+function requireOnChain(network: Network, options: ConnectOptions): Promise<void> {
+  return requireKnownContracts(network, { ...network, markets: [] }, options);
 }
 
 function requireSameNetwork(held: HeldNetwork, { network }: HeldNetwork): void {

@@ -1,0 +1,23 @@
+/** Defines `vouchsafe node close-chain` and `vouchsafe node auditor add|list|remove`. */
+import type { Command } from 'commander';
+import { homeCommand } from '../home-command.ts';
+
+const actions = () => import('./reader-actions.ts');
+const own = { home: "your node's folder" };
+
+export function addReaderCommands(node: Command): void {
+  homeCommand(node, 'close-chain', 'let only members read the chain, for good; first lists the members who are not ready', own)
+    .option('--lock-out-older-members', 'confirm that the listed members cannot trade until they update')
+    .action(async (options) => (await actions()).closeChain(options));
+
+  const auditor = node.command('auditor').description('let somebody who is no member read the chain at your node');
+  homeCommand(auditor, 'add', 'write an access file for `vouchsafe verify`', own)
+    .requiredOption('--for <name>', "the auditor's name")
+    .requiredOption('--out <file>', 'the file to write, such as audit.vouchsafe-access')
+    .option('--days <number>', 'days until the access ends', '30')
+    .action(async (options) => (await actions()).addAuditor(options));
+  homeCommand(auditor, 'list', 'list the auditors who have access', own).action(async (options) => (await actions()).listAuditors(options));
+  homeCommand(auditor, 'remove', "take back an auditor's access", own)
+    .argument('<auditor>', 'id of the auditor')
+    .action(async (id, options) => (await actions()).removeAuditor(id, options));
+}

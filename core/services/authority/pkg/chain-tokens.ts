@@ -1,0 +1,155 @@
+/** Issues the tokens for this node's chain endpoint, and lets the operator manage its auditors (docs/spec/chain-access.md). */
+import type { FastifyInstance, FastifyRequest } from 'fastify';
+import type { ChainIndex } from '../../../adapters/chain/index/chain-index.ts';
+import { bodyBytes, readJsonBody } from '../../../adapters/http/server/http-service.ts';
+import { AppError } from '../../../base/app-error.ts';
+import type { Hex } from '../../../base/bytes.ts';
+import { type Sentence, say } from '../../../base/sentence.ts';
+import { type Auditor, auditorIdOf, auditorRemovalSchema, type ChainReaders, newAuditorSchema } from '../../../sharing/auditors.ts';
+import { chainToken, chainTokenPath, type ServedNetwork, servedNetwork, servedNetworkPath } from '../../../sharing/chain-access.ts';
+import { accessEnded, hasLostAccess } from '../../hosting/closed-network.ts';
+import type { AuthorityContext } from '../context.ts';
+import { type PlanStore, readersOf } from '../plans/store.ts';
+import type { ReaderStore, StoredAuditor } from './reader-store.ts';
+import type { Application } from './state.ts';
+
+const DAY_MS = 24 * 3600_000;
+const AUDITORS_MAX = 100;
+
+interface Parts {
+  readonly index: ChainIndex;
+  readonly plans: PlanStore;
+  readonly readers: ReaderStore;
+}
+
+export function addChainTokens(app: FastifyInstance, context: AuthorityContext, parts: Parts): void {
+  const { keys, clock, followed } = context;
+  app.post(chainTokenPath, async (request) => {
+    const isPseudonym = context.authentication.claimedSigner(request).length === 42;
+    const member = await (isPseudonym ? admitPseudonym : admitKey)(context, parts, request);
+    if (member !== undefined) await parts.readers.noteFetched(member.applicationId);
+    return { version: 3, token: chainToken(keys.requestKey, clock.nowMs()) };
+  });
+
+  let served: ServedNetwork | undefined;
+  app.get(servedNetworkPath, async () => {
+    if (served?.file !== followed.text) served = servedNetwork(keys.requestKey, followed.text);
+    return served;
+  });
+  addOperatorRoutes(app, context, parts.readers);
+}
+
+/** Returns the pseudonym's member, if this authority knows it. */
+async function admitPseudonym(context: AuthorityContext, { index }: Parts, request: FastifyRequest): Promise<Application | undefined> {
+  const { authentication, chain, applications, clock } = context;
+  const entity = await authentication.entity(request, chain, { roles: 0, expiredAllowed: true, revokedAllowed: true });
+  if (await hasLostAccess(index, entity, clock.nowMs())) throw accessEnded();
+  return applications.byPseudonym(entity.pseudonym);
+}
+
+/** Returns the application if an applicant has signed. */
+async function admitKey(context: AuthorityContext, parts: Parts, request: FastifyRequest): Promise<Application | undefined> {
+  const { authentication, applications, clock } = context;
+  const key = await authentication.signer(request, (keyId) => keyId);
+  if (isService(context, parts.plans, key) || currentAuditors(parts.readers.auditors, clock.nowMs()).some((each) => each.key === key))
+    return undefined;
+  const application = applications.byApplicant(key);
+  if (application === undefined)
+    throw new AppError('REQUEST_KEY_UNKNOWN', {
+      what: 'Only members may read this network, and it does not know you.',
+      consequence: 'Nothing was read.',
+      remedy: 'Apply for membership, or ask the operator for a new access file if you are an auditor.',
+    });
+  if (application.state === 'pending')
+    throw refused(
+      say`Only members may read this network, and your application waits for approval.`,
+      say`Ask the operator to approve it. If you were a member already, the network was restored from a backup or has a new company.`,
+    );
+  if (application.state === 'refused')
+    throw refused(say`Only members may read this network, and your application was refused.`, say`Ask the operator of the network.`);
+  if (application.state === 'revoked' || (await isOutvoted(context, parts, application))) throw accessEnded();
+  return application;
+}
+
+function isService({ followed: { network }, clock }: AuthorityContext, plans: PlanStore, key: Hex): boolean {
+  return (
+    network.proxies.some(({ signingKey }) => signingKey === key) ||
+    network.nodes?.some(({ storage }) => storage.includes(key)) ||
+    network.authorities?.members.some(({ requestKey }) => requestKey === key) ||
+    readersOf(plans).some((reader) => reader.key === key && clock.nowMs() < reader.untilMs)
+  );
+}
+
+/** A majority can revoke a member whom this company still approves. */
+async function isOutvoted({ followed, chain, clock }: AuthorityContext, { index }: Parts, { enrolments }: Application): Promise<boolean> {
+  if ((followed.network.authorities?.members.length ?? 1) === 1) return false;
+  let wasEnrolled = false;
+  for (const { enrolment } of enrolments) {
+    const entity = await chain.entity(enrolment.pseudonym);
+    if (entity === null) continue;
+    if (!(await hasLostAccess(index, entity, clock.nowMs()))) return false;
+    wasEnrolled = true;
+  }
+  return wasEnrolled;
+}
+
+function addOperatorRoutes(app: FastifyInstance, context: AuthorityContext, readers: ReaderStore): void {
+  const { requireOperator, clock, log } = context;
+  app.get('/v3/chain-readers', async (request): Promise<ChainReaders & { version: 3 }> => {
+    await requireOperator(request);
+    const withoutToken = membersWithoutToken(context, readers).map(({ applicationId, name, contact }) => ({
+      applicationId,
+      name,
+      contact,
+    }));
+    return { version: 3, auditors: currentAuditors(readers.auditors, clock.nowMs()).map(describeAuditor), withoutToken };
+  });
+
+  app.post('/v3/auditors', async (request) => {
+    await requireOperator(request);
+    const { key, name, days } = readJsonBody(bodyBytes(request), newAuditorSchema);
+    const auditor = { auditorId: auditorIdOf(key), key, name, expiresAtMs: clock.nowMs() + days * DAY_MS };
+    await readers.changeAuditors((auditors) => {
+      const others = currentAuditors(auditors, clock.nowMs()).filter((other) => other.key !== key);
+      if (others.length < AUDITORS_MAX) return [...others, auditor];
+      throw new AppError('AUDITORS_FULL', {
+        what: say`A node can have at most ${AUDITORS_MAX} auditors.`,
+        consequence: 'Nothing was changed.',
+        remedy: 'Remove an auditor, and repeat the step.',
+      });
+    });
+    log({ event: 'auditor-added', data: { auditorId: auditor.auditorId } });
+    return { version: 3, auditor: describeAuditor(auditor) };
+  });
+
+  app.post('/v3/auditor-removals', async (request) => {
+    await requireOperator(request);
+    const { auditorId } = readJsonBody(bodyBytes(request), auditorRemovalSchema);
+    const auditor = readers.auditors.find((each) => each.auditorId === auditorId);
+    if (auditor === undefined)
+      throw new AppError('AUDITOR_UNKNOWN', {
+        what: say`No auditor has the id ${auditorId}.`,
+        consequence: 'Nothing was changed.',
+        remedy: 'Look up the id with `vouchsafe node auditor list`.',
+      });
+    await readers.changeAuditors((auditors) => auditors.filter((each) => each.auditorId !== auditorId));
+    log({ event: 'auditor-removed', data: { auditorId } });
+    return { version: 3, auditor: describeAuditor(auditor) };
+  });
+}
+
+export function membersWithoutToken({ applications }: AuthorityContext, readers: ReaderStore): Application[] {
+  return applications.all().filter(({ state, applicationId }) => state === 'approved' && !readers.hasFetched(applicationId));
+}
+
+function currentAuditors(auditors: readonly StoredAuditor[], nowMs: number): StoredAuditor[] {
+  return auditors.filter(({ expiresAtMs }) => nowMs < expiresAtMs);
+}
+
+function describeAuditor({ auditorId, name, expiresAtMs }: StoredAuditor): Auditor {
+  return { auditorId, name, expiresAtMs };
+}
+
+function refused(what: Sentence, remedy: Sentence): AppError {
+  return new AppError('CHAIN_ACCESS_REFUSED', { what, consequence: 'Nothing was read.', remedy });
+}

@@ -1,0 +1,63 @@
+/** Stores which members have fetched a token, and the auditors. It holds only the public half of an auditor's key. */
+import { z } from 'zod';
+import type { Hex } from '../../../base/bytes.ts';
+import { createQueue } from '../../../base/task-queue.ts';
+import { auditorSchema } from '../../../sharing/auditors.ts';
+import { type Documents, singleDocument } from '../../../sharing/documents.ts';
+import { hexOfLength } from '../../../sharing/enrolment.ts';
+
+const readersSchema = z.strictObject({
+  version: z.literal(1),
+  applicationIds: z.array(hexOfLength(16)),
+  auditors: z.array(auditorSchema.extend({ key: hexOfLength(32) })),
+});
+type Readers = z.infer<typeof readersSchema>;
+export type StoredAuditor = Readers['auditors'][number];
+const document = singleDocument('chain-readers', readersSchema);
+
+export class ReaderStore {
+  readonly #documents: Documents;
+  readonly #saving = createQueue();
+  #readers: Readers;
+
+  private constructor(documents: Documents, readers: Readers) {
+    this.#documents = documents;
+    this.#readers = readers;
+  }
+
+  static async open(documents: Documents): Promise<ReaderStore> {
+    return new ReaderStore(documents, (await documents.load(document)) ?? { version: 1, applicationIds: [], auditors: [] });
+  }
+
+  get auditors(): readonly StoredAuditor[] {
+    return this.#readers.auditors;
+  }
+
+  hasFetched(applicationId: Hex): boolean {
+    return this.#readers.applicationIds.includes(applicationId);
+  }
+
+  /** The list is sorted, so it does not tell who came when. */
+  async noteFetched(applicationId: Hex): Promise<void> {
+    if (this.hasFetched(applicationId)) return;
+    await this.#change(({ applicationIds }) => ({ applicationIds: [...new Set([...applicationIds, applicationId])].sort() }));
+  }
+
+  changeAuditors(change: (auditors: readonly StoredAuditor[]) => StoredAuditor[]): Promise<void> {
+    return this.#change(({ auditors }) => ({ auditors: change(auditors) }));
+  }
+
+  #change(change: (readers: Readers) => Partial<Readers>): Promise<void> {
+    return this.#saving(async () => {
+      const readers = { ...this.#readers, ...change(this.#readers) };
+      await this.#documents.save(document, readers);
+      this.#readers = readers;
+    });
+  }
+}
+
+/** Ends the access of a restored home's auditors, because each may have been taken back after the backup. */
+export async function removeAuditors(documents: Documents): Promise<void> {
+  const store = await ReaderStore.open(documents);
+  if (store.auditors.length > 0) await store.changeAuditors(() => []);
+}

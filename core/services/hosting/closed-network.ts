@@ -1,0 +1,37 @@
+/** What authorities and storage nodes both refuse in a closed network (docs/spec/chain-access.md). */
+import type { FastifyInstance } from 'fastify';
+import type { ChainIndex } from '../../adapters/chain/index/chain-index.ts';
+import { accessHeader } from '../../adapters/http/request-signature.ts';
+import { AppError } from '../../base/app-error.ts';
+import { REVOKED_ACCESS_MS } from '../../sharing/chain-access.ts';
+import type { ChainEntity } from '../../sharing/chain-reader.ts';
+
+/** Older programs show no text from a chain node, so the services tell them to update. */
+export function refuseOlderPrograms(app: FastifyInstance, isClosed: () => boolean): void {
+  app.addHook('onRequest', async ({ headers }) => {
+    if (headers.signature !== undefined && headers[accessHeader] === undefined && isClosed()) throw programOutdated();
+  });
+}
+
+/** Whether the pseudonym was revoked more than 37 days ago. */
+export async function hasLostAccess(index: Pick<ChainIndex, 'events'>, entity: ChainEntity, nowMs: number): Promise<boolean> {
+  if (!entity.revoked) return false;
+  const [revocation] = (await index.events({ about: [entity.pseudonym], names: ['Revoked'] }, { limit: 1 })).items;
+  return revocation === undefined || nowMs >= 1000 * revocation.atSeconds + REVOKED_ACCESS_MS;
+}
+
+export function accessEnded(): AppError {
+  return new AppError('CHAIN_ACCESS_REFUSED', {
+    what: 'Your membership was revoked, and your access to this network has ended.',
+    consequence: 'Nothing was read. The data on your computer is unchanged.',
+    remedy: 'Ask the operator of the network.',
+  });
+}
+
+function programOutdated(): AppError {
+  return new AppError('PROGRAM_OUTDATED', {
+    what: 'Only members may read this network, and your version of Vouchsafe is too old to show that you are one.',
+    consequence: 'The request was refused. Your data and your money are unchanged.',
+    remedy: 'Update Vouchsafe to 0.4.0 or later, start it again, and repeat the step.',
+  });
+}

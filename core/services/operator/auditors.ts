@@ -1,0 +1,35 @@
+/** Gives an auditor access to the chain of the operator's node. The secret goes only into the auditor's file. */
+import { existsSync } from 'node:fs';
+import type { AuthorityOperatorClient } from '../../adapters/http/clients/authority.ts';
+import { writeFileAtomically } from '../../adapters/system/atomic-file.ts';
+import { systemRandom } from '../../adapters/system/system-random.ts';
+import { AppError } from '../../base/app-error.ts';
+import { toHex, utf8 } from '../../base/bytes.ts';
+import { say } from '../../base/sentence.ts';
+import { requestKeyFrom } from '../../crypto/request-key.ts';
+import type { OperatorRequest } from '../../operations/operator.ts';
+import { accessFileText } from '../../sharing/access-file.ts';
+import { nodeUrls } from '../../sharing/nodes/urls.ts';
+import { ownNodeCard } from '../company/node-folder.ts';
+import { companyNetwork } from '../network/renewal.ts';
+
+/** @throws AppError `ACCESS_FILE_EXISTS`, `AUDITORS_FULL`, `NODE_MISSING`, `SERVICE_*` */
+export async function addAuditor(home: string, own: AuthorityOperatorClient, { path, ...order }: OperatorRequest<'ownNetwork.addAuditor'>) {
+  if (existsSync(path))
+    throw new AppError('ACCESS_FILE_EXISTS', {
+      what: say`The file ${path} exists already.`,
+      consequence: 'Nothing was changed.',
+      remedy: 'Choose another name for the file.',
+    });
+  const node = nodeUrls((await ownNodeCard(home)).url).chain;
+  const { text } = await companyNetwork(home);
+  const key = requestKeyFrom(systemRandom.bytes(32));
+  const auditor = await own.addAuditor({ ...order, key: toHex(key.publicKey) });
+  try {
+    await writeFileAtomically(path, utf8(accessFileText(toHex(key.privateKey), text)));
+  } catch (error) {
+    await own.removeAuditor(auditor.auditorId);
+    throw error;
+  }
+  return { ...auditor, path, node };
+}

@@ -1,0 +1,53 @@
+/** Closes a network of nodes, so that only members read its chain (docs/spec/chain-access.md). */
+import type { AuthorityOperatorClient } from '../../../adapters/http/clients/authority.ts';
+import { AppError, isAppError } from '../../../base/app-error.ts';
+import { type Sentence, say } from '../../../base/sentence.ts';
+import type { DocumentLock } from '../../../crypto/sealed-document.ts';
+import { closingChange, closingFault } from '../../../sharing/chain-access.ts';
+import type { Network } from '../../../sharing/network-file.ts';
+import { nodeUrls } from '../../../sharing/nodes/urls.ts';
+import { validatorAt } from '../../network/validator-survey.ts';
+import { changeNetworkFile } from './publishing.ts';
+
+/** The releases whose nodes would stay open. */
+const withoutTokens = /^0\.[0-3]\./;
+
+/** Safe to repeat. @throws AppError `CHAIN_NOT_CLOSED`, `CLOSING_NEEDS_CONFIRMATION`, `AUTHORITIES_WAITING`, `CHAIN_*`, `SERVICE_*` */
+export async function closeChain(home: string, lock: DocumentLock, own: AuthorityOperatorClient, locksOutOlderMembers: boolean) {
+  const { isNew } = await changeNetworkFile(home, lock, async ({ network }) => {
+    if (network.closed) return null;
+    const fault = closingFault(network);
+    if (fault !== null)
+      throw notClosed(
+        say`The chain cannot be closed, because ${fault}.`,
+        say`Finish the steps that \`vouchsafe node status\` and \`vouchsafe network checkpoint\` show. Then repeat this step.`,
+      );
+    await requireUpdatedNodes(network);
+    const { withoutToken } = await own.chainReaders();
+    if (withoutToken.length > 0 && !locksOutOlderMembers)
+      throw new AppError('CLOSING_NEEDS_CONFIRMATION', {
+        what: say`Members who have never fetched a token from your node: ${withoutToken.length}. With an older Vouchsafe, they could not trade until they update.`,
+        consequence: 'The chain stays open.',
+        remedy: 'Ask them to update and to start Vouchsafe once. To close the chain anyway, add `--lock-out-older-members`.',
+      });
+    return { isFree: true, intent: 'close', build: async (content) => ({ ...content, ...closingChange(network) }) };
+  });
+  return { isNew };
+}
+
+async function requireUpdatedNodes(network: Network): Promise<void> {
+  for (const { name, url } of network.nodes ?? []) {
+    const release = await validatorAt(network, nodeUrls(url).chain)
+      .release()
+      .catch((error: unknown) => (isAppError(error) ? null : Promise.reject(error)));
+    if (release === null || withoutTokens.test(release))
+      throw notClosed(
+        say`The node of ${name} does not answer with Vouchsafe 0.4.0 or later, so it might stay open.`,
+        say`Ask that company to update and start its node. Then repeat this step.`,
+      );
+  }
+}
+
+function notClosed(what: Sentence, remedy: Sentence): AppError {
+  return new AppError('CHAIN_NOT_CLOSED', { what, consequence: 'Nothing was changed.', remedy });
+}

@@ -1,0 +1,73 @@
+/**
+ * Decides who reads from a node's validators: by token at the chain endpoint, and by card at the validators' port.
+ * docs/spec/chain-access.md has the rules.
+ */
+import type { RpcGate } from '../../adapters/ledger/json-rpc-server.ts';
+import type { Observer, PeerGate } from '../../adapters/validator/peer-transport.ts';
+import type { Hex } from '../../base/bytes.ts';
+import { tryParseJson } from '../../base/json.ts';
+import type { Clock } from '../../base/ports.ts';
+import { isTokenCurrent, isTokenOf, tokenChallenge } from '../../sharing/chain-access.ts';
+import { type Network, readNetworkFile } from '../../sharing/network-file.ts';
+import { nodeCardSchema } from '../../sharing/nodes/card.ts';
+import type { Duties } from '../company/duties.ts';
+
+export class ChainGate implements RpcGate, PeerGate {
+  readonly #clock: Clock;
+  /** The tokens whose signature is verified. An honest authority has at most two current ones. */
+  readonly #verified = new Set<string>();
+  /** The request key of each observer's company, or null if the observer has shown no valid card. */
+  readonly #companies = new WeakMap<Observer, Hex | null>();
+  #duties: Duties = {};
+  #network: Network | undefined;
+  #issuer: Hex | undefined;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  get isClosed(): boolean {
+    return this.#network?.closed === true;
+  }
+
+  get card(): string | undefined {
+    return this.#duties.card;
+  }
+
+  update(duties: Duties): void {
+    if (duties.card !== this.card) this.#issuer = cardIn(duties.card)?.authority.requestKey;
+    this.#network = duties.networkFile === undefined ? undefined : readNetworkFile(duties.networkFile).network;
+    this.#duties = duties;
+  }
+
+  challengeFor(token: string): string | null {
+    const nowMs = this.#clock.nowMs();
+    return isTokenCurrent(token, nowMs) && this.#isGenuine(token, nowMs) ? null : tokenChallenge(nowMs);
+  }
+
+  mayRead(observer: Observer): boolean {
+    if (!this.isClosed) return true;
+    if (!this.#companies.has(observer)) this.#companies.set(observer, companyOf(observer));
+    const company = this.#companies.get(observer);
+    if (this.#network?.authorities?.members.some(({ requestKey }) => requestKey === company)) return true;
+    return (this.#duties.readers ?? []).some(({ key, untilMs }) => key === company && this.#clock.nowMs() < untilMs);
+  }
+
+  #isGenuine(token: string, nowMs: number): boolean {
+    if (this.#verified.has(token)) return true;
+    if (this.#issuer === undefined || !isTokenOf(this.#issuer, token)) return false;
+    for (const known of this.#verified) if (!isTokenCurrent(known, nowMs)) this.#verified.delete(known);
+    this.#verified.add(token);
+    return true;
+  }
+}
+
+/** The schema checks the card's signature. */
+function cardIn(text: string | undefined) {
+  return nodeCardSchema.safeParse(tryParseJson(text)).data;
+}
+
+function companyOf({ transportKey, card }: Observer): Hex | null {
+  const shown = cardIn(card);
+  return shown?.validators.some((validator) => validator.transportKey === transportKey) ? shown.authority.requestKey : null;
+}

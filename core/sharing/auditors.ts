@@ -1,0 +1,28 @@
+/** The messages with which an operator lists the chain's readers, and manages the auditors (docs/spec/chain-access.md). */
+import { z } from 'zod';
+import type { Hex } from '../base/bytes.ts';
+import { statedName } from './admission.ts';
+import { hexOfLength } from './enrolment.ts';
+
+export const AUDITOR_DAYS_MAX = 365;
+
+const auditorIdSchema = hexOfLength(8);
+export const auditorSchema = z.strictObject({ auditorId: auditorIdSchema, name: statedName, expiresAtMs: z.int() });
+export type Auditor = z.infer<typeof auditorSchema>;
+
+export const auditorOrderSchema = z.strictObject({ name: statedName, days: z.int().min(1).max(AUDITOR_DAYS_MAX) });
+export const newAuditorSchema = auditorOrderSchema.extend({ version: z.literal(3), key: hexOfLength(32) });
+export type NewAuditor = Omit<z.infer<typeof newAuditorSchema>, 'version'>;
+export const auditorResponseSchema = z.object({ version: z.literal(3), auditor: auditorSchema });
+export const auditorRemovalSchema = z.strictObject({ version: z.literal(3), auditorId: auditorIdSchema });
+
+export const chainReadersSchema = z.object({
+  auditors: z.array(auditorSchema),
+  /** The approved members who have never fetched a token from this node. */
+  withoutToken: z.array(z.strictObject({ applicationId: hexOfLength(16), name: z.string(), contact: z.string() })),
+});
+export type ChainReaders = z.infer<typeof chainReadersSchema>;
+
+export function auditorIdOf(key: Hex): Hex {
+  return key.slice(0, 18) as Hex;
+}

@@ -1,0 +1,116 @@
+/**
+ * Two companies close their network, whose member Rita runs 91ee2ac. A third company then joins, and restores its node.
+ * The tests build on each other.
+ */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, test } from 'vitest';
+import { pseudonymSigner } from '../../../core/adapters/http/request-signature.ts';
+import type { Hex } from '../../../core/base/bytes.ts';
+import { release } from '../../../core/base/release.ts';
+import { pseudonymKeys, seedOfPhrase } from '../../../core/crypto/key-derivation.ts';
+import { networkIn } from '../../../core/services/network/renewal.ts';
+import { type Run, vouchsafe } from '../../kit/commands/command-line.ts';
+import { type Member, memberAt } from '../../kit/commands/typing-member.ts';
+import { nodePassphrase, startTestNode, type TestNode } from '../../kit/nodes/nodes.ts';
+import { askNode, callChain, observe } from '../../kit/nodes/stranger.ts';
+import { admitAtNodes, agree, approve, type Company, expectWorking, pay, types } from '../../kit/released/released-nodes.ts';
+import { releasedCheckout } from '../../kit/released/released-program.ts';
+
+const patiently = { timeout: 300_000, interval: 1000 };
+const folder = mkdtempSync(join(tmpdir(), 'closing-'));
+const program: Run = { passphrase: nodePassphrase };
+const released: Run = { ...program, checkout: await releasedCheckout('91ee2ac') };
+const started: TestNode[] = [];
+let alder: TestNode & Company;
+let birch: TestNode & Company;
+let cedar: TestNode & Company;
+let rita: Member;
+let nina: Member;
+
+async function start(name: string, options = {}): Promise<TestNode & Company> {
+  const node = await startTestNode(folder, name, options);
+  started.push(node);
+  return { ...node, program };
+}
+
+const close = (...words: string[]) => vouchsafe(['node', 'close-chain', ...words, '--home', alder.home], program);
+const statusOfHead = async ({ card }: TestNode, token?: string) => (await callChain(card, 'vouchsafe_head', [], token)).status;
+const observed = async ({ card }: TestNode) => observe(card, (await networkIn(alder.home)).network.chain.genesisHash as Hex);
+
+async function ninasToken({ card }: TestNode): Promise<string> {
+  const signer = pseudonymSigner(pseudonymKeys(await seedOfPhrase((await nina.types('identity', 'phrase')).phrase), 0));
+  return JSON.parse((await askNode(card, 'POST', '/authority/v3/chain-tokens', { signer })).text).token;
+}
+
+afterAll(async () => {
+  await Promise.all(started.map((node) => node.stop()));
+  rmSync(folder, { recursive: true, force: true });
+});
+
+test('a network of several founders is open, and the closing first names the member who has never fetched a token', async () => {
+  alder = await start('Alder');
+  birch = await start('Birch');
+  await agree(['node', 'found', birch.address], alder, birch);
+  rita = await admitAtNodes([alder, birch], 'Rita', released);
+  nina = await admitAtNodes([alder, birch], 'Nina', program);
+  expect(await types(alder, 'node', 'status')).toMatchObject({ chain: 'open' });
+  expect(await statusOfHead(alder)).toBe(200);
+  expect(await observed(alder)).toContain('blocks');
+
+  const { output, errors } = await close();
+  expect(output).toContain('"Rita"');
+  expect(output).not.toContain('"Nina"');
+  expect(errors).toContain('CLOSING_NEEDS_CONFIRMATION');
+});
+
+test('both nodes close once both companies have approved, and each takes only its own tokens', async () => {
+  expect((await close('--lock-out-older-members')).errors).toContain('AUTHORITIES_WAITING');
+  const proposals: { id: string; words: string }[] = await types(birch, 'authorities', 'approve');
+  const proposal = proposals.find(({ words }) => words.includes('Close the chain'));
+  expect(proposal?.words).toContain('never fetched a token from your node: 1.');
+  expect(await statusOfHead(birch)).toBe(200);
+  await approve(proposal?.id ?? '', birch);
+
+  for (const node of [alder, birch]) await expect.poll(() => statusOfHead(node), patiently).toBe(401);
+  expect(await observed(birch)).toEqual(['poll']);
+  expect((await close()).output).toContain('closed already');
+  const token = await ninasToken(alder);
+  expect([await statusOfHead(alder, token), await statusOfHead(birch, token)]).toEqual([200, 401]);
+  await pay(nina, alder, birch, 1);
+});
+
+test('91ee2ac is told to update, and its home works after the update', async () => {
+  const network = join(alder.home, 'network.json');
+  for (const words of [
+    ['identity', 'show', '--home', rita.home],
+    ['join', '--network', network, '--name', 'Olga', '--home', join(folder, 'Olga')],
+  ])
+    expect(await vouchsafe(words, released)).toMatchObject({ code: 1, errors: expect.stringContaining('Update Vouchsafe to 0.4.0') });
+  expect(await memberAt(rita.home, program).types('request', 'browse')).toEqual([]);
+});
+
+test('a third company joins the closed network, and its node is closed too', async () => {
+  cedar = await start('Cedar');
+  await agree(['node', 'add', cedar.address], alder, birch, cedar);
+  await expectWorking(cedar, release, release, release);
+  expect([await statusOfHead(cedar), await statusOfHead(cedar, await ninasToken(cedar))]).toEqual([401, 200]);
+  expect(await observed(cedar)).toEqual(['poll']);
+});
+
+test("a restored node's new validators catch up before the network lists them", async () => {
+  const backup = [join(folder, 'cedar.backup'), '--backup-passphrase-file', join(folder, 'secret')];
+  writeFileSync(join(folder, 'secret'), 'the passphrase of a backup', { mode: 0o600 });
+  await types(cedar, 'backup', 'save', ...backup);
+  await cedar.stop();
+  await pay(nina, alder, birch, 1);
+  const heightAt = async ({ card }: TestNode) => Number(JSON.parse((await callChain(card, 'eth_blockNumber')).text || '{}').result);
+  const height = await heightAt(alder);
+
+  const home = join(folder, 'restored');
+  await types({ home, program }, 'backup', 'restore', ...backup);
+  const restored = await start('Cedar', { home });
+  expect(restored.card.validators[0]?.transportKey).not.toBe(cedar.card.validators[0]?.transportKey);
+  await expect.poll(() => heightAt(restored), patiently).toBeGreaterThanOrEqual(height);
+});
