@@ -29,7 +29,7 @@ export const fleetMachineView = z.strictObject({
   /** The newest subscription of the feed. Null, like `state`, if there is none yet. */
   subscriptionId: line(66).nullable(),
   state: subscriptionView.shape.state.nullable(),
-  /** For a shared feed: the code by which the owner confirms the buyer. A sealed feed keeps it after a confirmation by name. */
+  /** For a shared feed: the code by which the owner confirms the buyer. A sealed feed keeps it after the confirmation. */
   code: line(40).nullable(),
   readers: subscriptionView.shape.readers,
   health: healthView,

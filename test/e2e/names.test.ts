@@ -196,7 +196,8 @@ test('an owner confirms the partner of a share by its name, and adds the code la
   await hands.open('Shares');
   await hands.choose(/Boiler/);
   await sees('Only you and');
-  expect(await window.getByText(code).count()).toBe(0);
+  await sees(code);
+  expect(await window.getByText('Tell the owner this code').count()).toBe(0);
   await hands.open('Purchases');
   await hands.row(/Boiler.*Ada Machines Ltd/).waitFor(patient);
   await check('purchases', 'Boiler');

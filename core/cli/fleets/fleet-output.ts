@@ -54,8 +54,8 @@ function templateFields(template: FleetView['template']) {
 export function printMachines(machines: readonly FleetMachineView[]): void {
   const header = ['machine', 'health', 'last delivery', 'coverage', 'spent', 'budget left', 'subscription'];
   const hasShares = machines.some(({ readers }) => readers !== null);
-  const rows = machines.map((machine) => [...machineRow(machine), ...(hasShares ? [machine.readers?.level ?? '-'] : [])]);
-  print('', ...alignedRows([[...header, ...(hasShares ? ['readers'] : [])], ...rows]));
+  const rows = machines.map((machine) => [...machineRow(machine), ...(hasShares ? [machine.readers?.level ?? '-', machine.code ?? '-'] : [])]);
+  print('', ...alignedRows([[...header, ...(hasShares ? ['readers', 'your code'] : [])], ...rows]));
   const messages = machines.flatMap((machine) => machineMessages(machine).map((text) => ({ text, name: machine.name })));
   for (const [text, same] of Map.groupBy(messages, (message) => message.text)) {
     const names = same.slice(0, NAMES_SHOWN).map(({ name }) => name);
@@ -78,6 +78,7 @@ function machineRow({ name, health, lastDeliveryMs, coverage, spent, budgetLeft,
 function machineMessages({ health: { needsAttention, cause, why, remedy }, warnings, code, readers }: FleetMachineView): string[] {
   const trouble = needsAttention || cause === 'waiting' ? [`${english(why)}${remedy === null ? '' : ` ${english(remedy)}`}`] : [];
   const vouched = readers?.level === 'vouched' ? [english(readers.text)] : [];
-  const confirmation = code === null ? [] : [`Tell the owner this code by phone, unless you have done so: ${code}`];
+  const isConfirmed = readers?.level === 'partners';
+  const confirmation = code === null || isConfirmed ? [] : [`Tell the owner this code by phone, unless you have done so: ${code}`];
   return [...vouched, ...confirmation, ...trouble, ...warnings.map(english).filter((warning) => !warning.startsWith(english(why)))];
 }

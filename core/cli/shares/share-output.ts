@@ -86,8 +86,8 @@ export function printInvitation(view: InvitationView, home: string, step = 'shar
   const sender = view.ownerLabel === null || owner.name !== null ? '' : `${english(view.ownerLabel)}, `;
   const lines = [
     ...dataLines(view),
-    ...(code === null || state === 'ended' || view.isConfirmed || isTaken ? [] : [`Your code: ${code}`]),
-    ...(code !== null && view.isVouched ? [`To rely on nobody, tell the owner your code by phone: ${code}`] : []),
+    ...(code === null || state === 'ended' || (view.isConfirmed && !view.sealed) || isTaken ? [] : [`Your code: ${code}`]),
+    ...(view.isVouched ? ['To rely on nobody, tell the owner your code by phone.'] : []),
     `Delivered: ${describeDelivered(view)}${into === null || view.delivered === 0 ? '' : `, into ${into}`}`,
     ...(subject === null || view.delivered === 0 ? [] : [`Look at it with: ${command(`view ${subject}`, home)}`]),
     ...troubleLines(view),

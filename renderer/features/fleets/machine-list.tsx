@@ -156,7 +156,7 @@ function MachineReaders({ machine }: { readonly machine: MachineRow }) {
 function MachineState({ machine }: { readonly machine: MachineRow }) {
   const t = useTexts('fleets');
   const inWords = useLocalizedText();
-  const { invitation, health, needsAttention, notInTable, warnings, code } = machine;
+  const { invitation, health, needsAttention, notInTable, warnings, code, readers } = machine;
   if (invitation !== undefined) return <ShareBadge share={invitation} />;
   const [reason] = health.needsAttention ? [health.why] : warnings;
   return (
@@ -174,7 +174,7 @@ function MachineState({ machine }: { readonly machine: MachineRow }) {
       {code !== null && (
         <>
           <Text size="small" tone="quiet">
-            {t('code')}
+            {t(readers?.level === 'partners' ? 'code.confirmed' : 'code')}
           </Text>
           <Text size="small" strong>
             {code}

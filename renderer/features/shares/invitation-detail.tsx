@@ -88,12 +88,15 @@ export function InvitationFacts({ invitation }: Shown) {
   const ofCatalogue = useTexts('catalogue');
   const words = useShareWords();
   const seal = useSealFacts();
-  const { owner, terms } = invitation;
+  const { owner, terms, code, sealed, isConfirmed, isVouched, state } = invitation;
+  // Somebody who has replaced the invitation needs no call. So the true owner may still ask for the code.
+  const keepsCode = code !== null && sealed && isConfirmed && !isVouched && state !== 'ended';
   return (
     <KeyValueList
       items={[
         { label: t('owner'), value: <Owner address={owner.address} /> },
         seal.folded(invitation),
+        ...(keepsCode ? [{ label: t('code.own'), value: code }] : []),
         { label: t('time'), value: words.time(invitation) },
         { label: t('price'), value: words.price(invitation) },
         ...(terms === null ? [] : [{ label: ofCatalogue('terms.title'), value: <TermsName terms={terms} /> }]),

@@ -76,8 +76,8 @@ test("the owner cannot confirm the code of a partner whose invitation names a st
 });
 
 test('the true invitation is not taken for a repetition of the false one', async () => {
-  const { owner } = await maker.tries('share', 'accept', fromPlant);
-  expect(owner).not.toBe(shareIn(fromEve).owner);
+  const { error } = await maker.tries('share', 'accept', fromPlant);
+  expect(error).toMatchObject({ code: 'INVITATION_EXISTS', what: expect.stringContaining('name different owners') });
 });
 
 let offerId: string;
@@ -93,7 +93,8 @@ test('a partner is not told that only the sender can read, if nobody has asked f
   await Promise.all([eve.stop(), maker.stop()]);
   ({ offerId } = await maker.share(shareId));
   const { output } = await maker.run('share', 'list');
-  expect(output).not.toMatch(/Only you and .*plant.* can read this\.$/m);
+  expect(output).toMatch(/Only you and .*plant.* can read this, if the owner has asked you for your code\./);
+  expect(output).toContain(`Your code: ${(await maker.share(shareId)).code}`);
 });
 
 test("a stranger's data does not become the delivery of the plant's share", async () => {

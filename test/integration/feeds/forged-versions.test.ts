@@ -46,7 +46,8 @@ afterAll(() => scene.end());
 let labCode: string;
 
 test('a partner who has heard of a partner by name does not forget it for an older version', async () => {
-  expect(await maker.share(shareId)).toMatchObject({ readers: { level: 'partners' } });
+  const text = expect.stringContaining('the partners whom it confirms');
+  expect(await maker.share(shareId)).toMatchObject({ readers: { level: 'partners', text } });
   ({ code: labCode } = await lab.types('share', 'accept', (await share('Lab')).file));
   await plant.types('share', 'confirm', 'Lab', '--name', 'Lab Ltd');
   expect(await maker.share(shareId)).toMatchObject({ readers: { level: 'vouched' } });

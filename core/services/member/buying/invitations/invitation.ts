@@ -209,15 +209,18 @@ export class Invitation {
         say`Ask the owner to send it again.`,
       );
 
-    const { title, price, terms } = listing;
+    const { title, price, terms, version } = listing;
+    const hasEnded = hasShareEnded(listing, share.shareId);
+    if (version < (this.record.listingVersion ?? 0) && !hasEnded) return;
     if (title !== share.title || price !== share.price || terms !== share.terms)
       await this.save({ share: { ...share, title, price, terms } });
-    if (!hasShareEnded(listing, share.shareId)) {
+    if (!hasEnded) {
       const confirmation = confirmationIn(listing, share.key, this.#claimant);
       if (confirmation !== confirmationOf(this.record))
         await this.save({ isConfirmed: confirmation === 'own', hasOtherPartner: confirmation === 'other' });
       const audience = audienceOf(listing, confirmation === 'own' ? partnerTag(share.key, this.#claimant) : null);
-      if (share.sealed && audience !== this.record.audience) await this.save({ audience });
+      const isKnown = audience === this.record.audience && version === this.record.listingVersion;
+      if (share.sealed && !isKnown) await this.save({ audience, listingVersion: version });
       return;
     }
 

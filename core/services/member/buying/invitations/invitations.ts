@@ -75,12 +75,12 @@ export class Invitations implements Feature<'invitation.'> {
     for (const { task } of this.#all) task.start();
   }
 
-  /** Returns the partner code of the invitation that made a subscription, or null if there is none or the owner has no use for it. */
+  /** Returns the partner code of the invitation that made a subscription, or null. That of a sealed share stays after the confirmation. */
   codeOf(subscriptionId: Hex, hasDelivery: boolean): string | null {
     const invitation = this.#all.find(({ record }) => record.askedWith === subscriptionId);
     if (invitation === undefined) return null;
     const isUnconfirmed = confirmationOf(invitation.record) === 'none' && !hasDelivery;
-    return isUnconfirmed || isVouched(invitation.record) ? invitation.code : null;
+    return isUnconfirmed || invitation.record.share.sealed ? invitation.code : null;
   }
 
   #listed({ shareId, withoutFleets }: RequestOf<'invitation.list'>): Invitation[] {
@@ -117,7 +117,7 @@ export class Invitations implements Feature<'invitation.'> {
   async #store(request: Acceptance, caller: CallContext): Promise<Invitation> {
     const share = this.#readShare(request);
     await this.#requireOwnMandate(share);
-    const known = this.#all.find(({ record }) => record.share.shareId === share.shareId);
+    const known = await this.#sameInvitation(share, caller);
     if (known?.record.isEnded) return known;
 
     const rivals = this.#all.filter((other) => other !== known && other.record.share.listingId === share.listingId);
@@ -148,6 +148,22 @@ export class Invitations implements Feature<'invitation.'> {
     await invitation.task.mutex(() => this.#update(invitation, record, caller));
     this.#all = [...new Set([invitation, ...this.#all])].sort((left, right) => right.record.number - left.record.number);
     return invitation;
+  }
+
+  /** Returns the stored invitation that `share` repeats. Anybody can copy a share's id into the invitation to another listing. */
+  async #sameInvitation(share: InvitedShare, caller: CallContext): Promise<Invitation | undefined> {
+    const known = this.#all.find(({ record }) => record.share.shareId === share.shareId);
+    if (known === undefined) return undefined;
+    const { share: stored, askedWith, isEnded } = known.record;
+    if (stored.listingId === share.listingId && stored.secret === share.secret && stored.owner === share.owner) return known;
+    if (askedWith !== null && !isEnded)
+      throw shareError(
+        'INVITATION_EXISTS',
+        say`You have accepted another invitation with this id. The two files name different owners or data, so one of them is false.`,
+        say`Ask the owner by phone which file is true. To use this one, first leave the share ${stored.shareId} from ${stored.owner}.`,
+      );
+    await this.#remove(known, caller);
+    return undefined;
   }
 
   /** Stores a repeated acceptance. If the invitation has already ordered or subscribed, only its destination can change. */

@@ -36,7 +36,7 @@ import type { LocalHome, ReadingHome, TradingHome } from '../../home/ports.ts';
 import { guarded, tradeTools } from '../../home/trade-tools.ts';
 import { isAsPreviewed } from '../../market/previews/previews.ts';
 import { requestOfPurchase, requirePublishedRequest } from '../../market/requests/published-requests.ts';
-import { provedPositions, saveOrigin } from '../received/origin.ts';
+import { provedPositions, saveOrigin, loadOrigin } from '../received/origin.ts';
 import { dropCiphertexts, isFinished } from './bought-ciphertexts.ts';
 import { isAsDelivered } from './delivery-check.ts';
 import { deliveredPeriod } from './lost-payments.ts';
@@ -148,7 +148,9 @@ export async function advanceBuying(
     },
     ciphertextPath: tables.ciphertextPath(work.datasetId),
     hasCiphertext: () => existsSync(tables.ciphertextPath(work.datasetId)),
-    unpack: async ({ offerId: id, requestId, datasetId }, key, label, { owner, datasetRoot, ciphertextHash }) => {
+    unpack: async ({ offerId: id, requestId, datasetId }, key, label, { owner: recorder, datasetRoot, ciphertextHash }) => {
+      // Stored data was checked against the stored owner, whom a forged chain must not replace.
+      const owner = (hasReceived(participant, id) ? (await loadOrigin(participant, id))?.owner : undefined) ?? recorder;
       const { words: sold } = await participant.trade.offerWords(offerId);
       const delivery = deliveredPeriod.safeParse(deliveryIn(sold)).data;
       const origin = { owner, requestId, datasetId, stated: statedIn(sold), ...(delivery && { delivery }) };

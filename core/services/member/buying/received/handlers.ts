@@ -19,6 +19,9 @@ import { checkReceived, exportReceived, saveBought } from '../purchases/purchase
 import { requireNotDeleted } from './deletion.ts';
 import { columnNotes, originOf } from './origin.ts';
 import { type SavedFile, writeOriginNote } from './origin-note.ts';
+import type { Listing } from '../../../../sharing/listings/listing.ts';
+import { sealedForOf } from '../../../../sharing/seal/purpose.ts';
+import { isReceivedFor } from '../purchases/sealed-purchase.ts';
 
 export function receivedHandlers(member: Member): Omit<Handlers<'received.' | 'market.origin'>, 'received.delete'> {
   const { participant } = member;
@@ -72,11 +75,11 @@ export async function listReceived(
   const { entries: trades, rest } = await listedTrades(member, { ...request, side: 'consumer', onlyWithData: true }, {});
   const all = [...trades, ...older.filter((view) => view.offerId === (offerId ?? view.offerId))];
   const orders = await member.participant.records(orderDocument);
-  const titles = new Map<string, string>(orders.flatMap((order) => requestsOf(order).map((id) => [id, order.listing.title] as const)));
+  const listings = new Map<string, Listing>(orders.flatMap((order) => requestsOf(order).map((id) => [id, order.listing] as const)));
   const viewsOf = async (entries: typeof all) => {
     const views: ReceivedView[] = [];
     for (const entry of entries)
-      views.push('view' in entry ? await receivedView(member, entry.view, titles.get(entry.view.requestId)) : entry);
+      views.push('view' in entry ? await receivedView(member, entry.view, listings.get(entry.view.requestId)) : entry);
     return views;
   };
 
@@ -93,8 +96,11 @@ type FileFacts = Pick<ReceivedView, 'fileName' | 'fileBytes' | 'fileSha256' | 'r
 /** Cached by offer id, because these facts never change and a search needs those of every purchase. */
 const factsCache = new WeakMap<Member, Map<string, FileFacts>>();
 
-async function receivedView(member: Member, brief: OfferView, listingTitle: string | undefined): Promise<ReceivedView> {
+async function receivedView(member: Member, brief: OfferView, listing: Listing | undefined): Promise<ReceivedView> {
   const { offerId, requestId, datasetId, owner, workState, words } = await listedView(member, brief);
+  // A forged chain can show any purchase as the answer to a sealed order.
+  const sealedFor = listing && sealedForOf(listing, null);
+  const listingTitle = !sealedFor || (await isReceivedFor(member.participant, offerId, sealedFor)) ? listing?.title : undefined;
   const known = factsCache.get(member) ?? new Map<string, FileFacts>();
   const facts = known.get(offerId) ?? (await fileFacts(member, offerId));
   factsCache.set(member, known.set(offerId, facts));

@@ -11,7 +11,7 @@ import { depositOf, marketOutcomes } from '../../../../sharing/trade/market.ts';
 import { saleDocument } from '../../../../sharing/trade/offer-workflow.ts';
 import { nextTurn, type Turn } from '../../../../sharing/trade/turn.ts';
 import { type DescribedOffer, loadPurchase, readDescribedOffer } from '../../buying/purchases/purchases.ts';
-import { sealedListingOf } from '../../buying/purchases/sealed-purchase.ts';
+import { sealedListingOf, isReceivedFor } from '../../buying/purchases/sealed-purchase.ts';
 import { loadOrigin } from '../../buying/received/origin.ts';
 import { sourceOfCopy } from '../../data/datasets/copy-records.ts';
 import { loadDeletion } from '../../data/datasets/deletion-records.ts';
@@ -87,10 +87,12 @@ function waitsFor({ side, work }: OwnTrade, turn: Turn | null): OfferView['waits
   return party === side ? 'me' : party;
 }
 
-/** Marks a purchase as sealed if the home's own request says so. An owner's record says it by itself. */
+/** Marks a purchase as sealed if the home's own request says so, and its data too. An owner's record says it by itself. */
 export async function withSeal({ participant }: Member, view: OfferView): Promise<OfferView> {
-  const isSealed = view.side === 'consumer' && (await sealedListingOf(participant, view.requestId as Hex, '')) !== null;
-  return isSealed ? { ...view, sealed: true } : view;
+  const listingId = view.side === 'consumer' ? await sealedListingOf(participant, view.requestId as Hex, '') : null;
+  if (listingId === null) return view;
+  const period = (await loadOrigin(participant, view.offerId))?.delivery?.period ?? null;
+  return !view.received || (await isReceivedFor(participant, view.offerId, { listingId, period })) ? { ...view, sealed: true } : view;
 }
 
 /** Adds the dataset's name and the request's conditions to a brief view. */
@@ -100,8 +102,9 @@ export async function listedView(member: Member, view: OfferView): Promise<Offer
   const dataset = await member.participant.documents.load(datasetDocument(ownId));
   const known = await whileOnline(() => loadPublishedRequest(member, requestId as Hex), undefined);
   const price = known?.request.price ?? BigInt(view.price);
-  // The chain lacks a draft, and a purchase that a restore has lost.
-  const owned = view.owner === nobody ? (dataset ?? (await loadOrigin(member.participant, offerId))) : view;
+  // Received data keeps the owner against whom it was checked. The chain lacks a draft, and a purchase that a restore has lost.
+  const origin = view.received || view.owner === nobody ? await loadOrigin(member.participant, offerId) : undefined;
+  const owned = view.owner === nobody ? (dataset ?? origin) : (origin ?? view);
   const { sale } = view;
   // The market records no reason. But up to the request's deadline, only the owner can end an open offer.
   const isTakenBack = sale?.state === 'unsold' && known !== undefined && BigInt(sale.atSeconds) <= known.request.deadline;
@@ -160,7 +163,7 @@ export async function findTrade(
   const view = await listedView(member, briefView(member, trade, now, isReceived(member, offerId)));
   // A member sees its delegate's trades, but only the delegate can take steps in them.
   const watching = delegated.length > 0 && { possibleSteps: [], waitsFor: view.waitsFor === 'me' ? side : view.waitsFor };
-  return { view: { ...view, ...watching, ...(seen?.isSealed && { sealed: true }), answer: columnsView(seen) }, seen };
+  return { view: { ...view, ...watching, ...(seen?.isSealed && !view.received && { sealed: true }), answer: columnsView(seen) }, seen };
 }
 
 export function columnsView(seen: DescribedOffer | null): OfferView['answer'] {

@@ -36,6 +36,8 @@ const invitationRecordSchema = z.strictObject({
   hasOtherPartner: z.boolean().exactOptional(),
   /** Who else could read a sealed share, by that listing. Missing until the listing has been read. */
   audience: z.enum(audiences).exactOptional(),
+  /** The highest version of a sealed listing that was read. The storage nodes could show a lower one later. */
+  listingVersion: z.int().exactOptional(),
 });
 export type InvitationRecord = z.infer<typeof invitationRecordSchema>;
 
@@ -57,7 +59,9 @@ export const isVouched = ({ audience, isEnded }: InvitationRecord): boolean => a
 /** Says who can read an accepted share. `price` is what the partner pays, which can differ from the listing's newest price. */
 export async function readersOf(participant: LocalHome, { share, audience }: InvitationRecord, price: string): Promise<ShareReadersView> {
   if (!share.sealed || audience === undefined) return claimedReaders({ ...share, price });
-  return sealedReaders(audience, 'partner', (await privateLabel(participant, share.owner)) ?? say`the owner`);
+  // The storage nodes can hide the version that names a feed's further partners.
+  const shown = audience === 'two' && share.kind === 'feed' ? 'several' : audience;
+  return sealedReaders(shown, 'partner', (await privateLabel(participant, share.owner)) ?? say`the owner`);
 }
 
 async function recordFor(participant: LocalHome, id: Hex): Promise<InvitationRecord | undefined> {

@@ -21,10 +21,21 @@ export function claimedReaders({ sealed, price }: Pick<InvitedShare, 'sealed' | 
 /** `other` names the other side. */
 export function sealedReaders(audience: Audience, side: 'owner' | 'partner', other: LocalizedText): ShareReadersView {
   switch (audience) {
-    case 'two':
-      return { level: 'partners', text: say`Only you and ${other} can read this.` };
-    case 'several':
-      return { level: 'partners', text: say`Only you, ${other} and the other partners of this feed can read this.` };
+    // A partner cannot know whether the true owner has confirmed it, or somebody who has replaced the invitation.
+    case 'two': {
+      const text =
+        side === 'owner'
+          ? say`Only you and ${other} can read this.`
+          : say`Only you and ${other} can read this, if the owner has asked you for your code. If nobody has, call the owner.`;
+      return { level: 'partners', text };
+    }
+    case 'several': {
+      const text =
+        side === 'owner'
+          ? say`Only you, ${other} and your other partners can read this.`
+          : say`Only you, ${other} and the partners whom it confirms can read this, if the owner has asked you for your code. If nobody has, call the owner.`;
+      return { level: 'partners', text };
+    }
     case 'others-vouched':
       return {
         level: 'vouched',

@@ -21,7 +21,7 @@ export interface SharePlan {
 }
 
 export const publicTrade = say`Every member can see your member address, your partner's, their confirmed names, the price and the terms of use.`;
-export const seenWithInvitation = say`Anybody with the invitation also sees the title and all columns, but no reading.`;
+export const seenWithInvitation = say`Anybody with the invitation also sees the title, all columns, the number of rows and the days, but no reading.`;
 
 /** A new share is sealed if it is free, unless the owner has chosen otherwise. */
 export const wantsSeal = ({ price = '0', unsealed }: ShareChoice): boolean => price === '0' && unsealed !== true;
