@@ -54,7 +54,10 @@ function templateFields(template: FleetView['template']) {
 export function printMachines(machines: readonly FleetMachineView[]): void {
   const header = ['machine', 'health', 'last delivery', 'coverage', 'spent', 'budget left', 'subscription'];
   const hasShares = machines.some(({ readers }) => readers !== null);
-  const rows = machines.map((machine) => [...machineRow(machine), ...(hasShares ? [machine.readers?.level ?? '-', machine.code ?? '-'] : [])]);
+  const rows = machines.map((machine) => [
+    ...machineRow(machine),
+    ...(hasShares ? [machine.readers?.level ?? '-', machine.code ?? '-'] : []),
+  ]);
   print('', ...alignedRows([[...header, ...(hasShares ? ['readers', 'your code'] : [])], ...rows]));
   const messages = machines.flatMap((machine) => machineMessages(machine).map((text) => ({ text, name: machine.name })));
   for (const [text, same] of Map.groupBy(messages, (message) => message.text)) {

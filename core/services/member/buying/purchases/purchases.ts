@@ -36,7 +36,7 @@ import type { LocalHome, ReadingHome, TradingHome } from '../../home/ports.ts';
 import { guarded, tradeTools } from '../../home/trade-tools.ts';
 import { isAsPreviewed } from '../../market/previews/previews.ts';
 import { requestOfPurchase, requirePublishedRequest } from '../../market/requests/published-requests.ts';
-import { provedPositions, saveOrigin, loadOrigin } from '../received/origin.ts';
+import { loadOrigin, provedPositions, saveOrigin } from '../received/origin.ts';
 import { dropCiphertexts, isFinished } from './bought-ciphertexts.ts';
 import { isAsDelivered } from './delivery-check.ts';
 import { deliveredPeriod } from './lost-payments.ts';

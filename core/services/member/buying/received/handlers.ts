@@ -6,6 +6,8 @@ import type { OfferView } from '../../../../operations/offers.ts';
 import { matches, pageOf } from '../../../../operations/page.ts';
 import type { ReceivedView } from '../../../../operations/purchases.ts';
 import type { RequestOf, ResponseOf } from '../../../../operations/table.ts';
+import type { Listing } from '../../../../sharing/listings/listing.ts';
+import { sealedForOf } from '../../../../sharing/seal/purpose.ts';
 import { renamedColumns } from '../../../../sharing/trade/as-requested.ts';
 import { clipped, tableColumnView } from '../../../data/column-view.ts';
 import { termsView } from '../../data/terms-of-use.ts';
@@ -16,12 +18,10 @@ import type { Handlers, Member } from '../../work/member.ts';
 import { watchFor } from '../../work/progress.ts';
 import { orderDocument, requestsOf } from '../orders/record.ts';
 import { checkReceived, exportReceived, saveBought } from '../purchases/purchases.ts';
+import { isReceivedFor } from '../purchases/sealed-purchase.ts';
 import { requireNotDeleted } from './deletion.ts';
 import { columnNotes, originOf } from './origin.ts';
 import { type SavedFile, writeOriginNote } from './origin-note.ts';
-import type { Listing } from '../../../../sharing/listings/listing.ts';
-import { sealedForOf } from '../../../../sharing/seal/purpose.ts';
-import { isReceivedFor } from '../purchases/sealed-purchase.ts';
 
 export function receivedHandlers(member: Member): Omit<Handlers<'received.' | 'market.origin'>, 'received.delete'> {
   const { participant } = member;

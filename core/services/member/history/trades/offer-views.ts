@@ -11,7 +11,7 @@ import { depositOf, marketOutcomes } from '../../../../sharing/trade/market.ts';
 import { saleDocument } from '../../../../sharing/trade/offer-workflow.ts';
 import { nextTurn, type Turn } from '../../../../sharing/trade/turn.ts';
 import { type DescribedOffer, loadPurchase, readDescribedOffer } from '../../buying/purchases/purchases.ts';
-import { sealedListingOf, isReceivedFor } from '../../buying/purchases/sealed-purchase.ts';
+import { isReceivedFor, sealedListingOf } from '../../buying/purchases/sealed-purchase.ts';
 import { loadOrigin } from '../../buying/received/origin.ts';
 import { sourceOfCopy } from '../../data/datasets/copy-records.ts';
 import { loadDeletion } from '../../data/datasets/deletion-records.ts';
