@@ -7,6 +7,7 @@ import { transientErrors } from '../sharing/service-ports.ts';
 import { noWindow, vault } from './operation.ts';
 import { pageView, searchRequest } from './page.ts';
 import {
+  acceptUnsealed,
   address,
   datasetRef,
   done,
@@ -220,7 +221,7 @@ export const datasetOperations = {
    * With `prove`, it also proves the readings of all columns and names the prover. Otherwise an offer proves what it needs.
    */
   'dataset.publish': vault.task(
-    datasetRef.extend({ prove: z.boolean().exactOptional() }),
+    datasetRef.extend({ prove: z.boolean().exactOptional(), acceptUnsealed }),
     datasetView.extend({ engine: proofEngine.exactOptional() }),
   ),
   'dataset.pause': vault.action(datasetRef, datasetView),

@@ -15,7 +15,7 @@ import { type Admitted, admitted, cadenceView, columnCoverageView, listingBuyerV
 import { delegate } from './operation.ts';
 import { pageRequest, pageView } from './page.ts';
 import { requirementWordsView } from './requests.ts';
-import { address, errorView, id32, line, localizedText, nothing, shortName, wei } from './shapes.ts';
+import { acceptUnsealed, address, errorView, id32, line, localizedText, nothing, shortName, wei } from './shapes.ts';
 import { seriesName, sourceRef } from './sources.ts';
 
 /** The app sets aside the deposits for one subscriber's 24 open offers. Each sale frees its deposit again. */
@@ -85,6 +85,7 @@ export const feedChoice = feedRef.extend({
   pseudonymIndex: z.int().min(0),
   /** The feed must fit it. `columns` then begins with its titles, and a `unit` only confirms the template's. */
   template: templateSchema.optional(),
+  acceptUnsealed,
 });
 export type FeedChoice = z.infer<typeof feedChoice>;
 
@@ -116,6 +117,7 @@ const feedChange = feedRef.extend({
   ...promises.partial().shape,
   dropRanges: z.array(z.string().max(300)).optional(),
   addColumns: z.array(columnChoice).optional(),
+  acceptUnsealed,
   newName: shortName.optional(),
   /** The owner agrees that a sealed feed gets public conditions on further columns. */
   publicConditions: z.boolean().optional(),

@@ -12,7 +12,20 @@ import { pageView, searchRequest } from './page.ts';
 import { offerContentsView } from './parts.ts';
 import { previewView } from './previews.ts';
 import { requirementWordsView } from './requests.ts';
-import { address, datasetRef, done, errorView, id32, line, localizedText, nothing, offerIdText, seconds, wei } from './shapes.ts';
+import {
+  acceptUnsealed,
+  address,
+  datasetRef,
+  done,
+  errorView,
+  id32,
+  line,
+  localizedText,
+  nothing,
+  offerIdText,
+  seconds,
+  wei,
+} from './shapes.ts';
 
 /** Who may buy: every member, the buyers whom the owner approves, or those who have the link. */
 export const admitted = z.enum(['all', 'approved', 'link']);
@@ -205,6 +218,7 @@ export const listingOperations = {
       conditions: requirementWordsView.optional(),
       /** False sells a copy without the original file. By default, a new listing includes the file and a new version changes nothing. */
       original: z.boolean().optional(),
+      acceptUnsealed,
     }),
     ownListingView,
     { windowRequest: (request) => request.extend({ keepsSelling }) },

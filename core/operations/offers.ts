@@ -15,6 +15,7 @@ import { offeredData } from './parts.ts';
 import { previewOperations } from './previews.ts';
 import { dryRunView, requirementWordsView } from './requests.ts';
 import {
+  acceptUnsealed,
   address,
   errorView,
   final,
@@ -156,11 +157,12 @@ export const offerOperations = {
     offeredData.extend({
       acceptOverlap: z.boolean().exactOptional(),
       acceptUnits: z.boolean().exactOptional(),
+      acceptUnsealed,
       preview: previewLevel.exactOptional(),
     }),
     offerView,
   ),
-  'offer.continue': vault.task(offerRef, offerView),
+  'offer.continue': vault.task(offerRef.extend({ acceptUnsealed }), offerView),
   /** Lists the trades of both sides. `wei` is the sum of the prices of all trades that pass the filters (offer-states.ts). */
   'offer.list': vault.query(
     searchRequest.extend({

@@ -104,6 +104,8 @@ export const nothing = z.strictObject({});
 export const done = z.strictObject({});
 export const shortName = line(80).trim().min(1);
 export const final = z.strictObject({ blockNumber: z.int() });
+/** The owner agrees that readings of a sealed share leave without a seal. Otherwise the operation fails with `READINGS_SEALED`. */
+export const acceptUnsealed = z.boolean().optional();
 export const datasetRef = z.strictObject({ datasetId: id32 });
 export const requirementRef = z.strictObject({ requestId: id32 });
 export const offerRef = z.strictObject({ offerId: offerIdText });

@@ -11,7 +11,7 @@ import { destinationFields } from './destination.ts';
 import { feedChoice } from './feeds.ts';
 import { keepsSelling } from './listings.ts';
 import { noWindow, vault } from './operation.ts';
-import { address, done, errorView, id32, line, localizedText, offerIdText, path, shortName, wei } from './shapes.ts';
+import { acceptUnsealed, address, done, errorView, id32, line, localizedText, offerIdText, path, shortName, wei } from './shapes.ts';
 
 /** A profile of the app has two homes, and a window says which one it means. The program ignores this field. */
 const home = z.strictObject({ inDelegate: z.boolean().optional() });
@@ -35,6 +35,7 @@ const shareChoice = home.extend({
   price: wei.optional(),
   /** A free share is sealed, unless the owner chooses this for a partner or a network that needs an update. */
   unsealed: z.boolean().optional(),
+  acceptUnsealed,
   /** The owner agrees that a sealed share has public conditions on other columns than the time. `ranges` says so too. */
   publicConditions: z.boolean().optional(),
   /** Only for a dataset: its columns by position, its original file, and a public promise of its ranges. */
@@ -79,6 +80,8 @@ export const sharePlanView = sharedData.extend({
   columns: z.array(line(300)),
   /** Whether the feed has other partners, whose price applies. */
   isPriceFixed: z.boolean(),
+  /** Set if the share needs `acceptUnsealed`. It is one of the `warnings`. */
+  exposure: localizedText.nullable(),
   /** Set if the share needs `publicConditions`. It says what they show. */
   needsConsent: localizedText.nullable(),
   /** What other members can see, and what a forwarded invitation shows. */

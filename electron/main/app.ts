@@ -11,6 +11,7 @@ import { CallRouting, type RoutingPorts, unhandled } from './calls/call-routing.
 import { askDelegate } from './calls/delegate-calls.ts';
 import { ChosenFiles } from './calls/file-tokens.ts';
 import { mainHandlers } from './calls/main-handlers.ts';
+import { concernsOutlets, withOutlets } from './calls/outlet-calls.ts';
 import type { WindowCalls } from './calls/router.ts';
 import { askBothHomes, concernsBothHomes } from './calls/sale-calls.ts';
 import { Backups } from './installation/backups.ts';
@@ -274,6 +275,8 @@ function callsOf(parts: Parts, languageChanged: () => void): WindowCalls {
       askDelegate({ ...ports, ...homes, askSecret: parts.askSecret }, profiles.activeId(), { name, request }, context),
     askBothHomes: (name, request, context) =>
       concernsBothHomes(name) ? askBothHomes({ ...ports, ...homes }, profiles.activeId(), name, request, context) : undefined,
+    withOutlets: (name, request, handle) =>
+      concernsOutlets(name, request) ? withOutlets(parts.copies, profiles.activeId(), name, handle) : handle(),
     async askWebhookUrl() {
       let url: string | null = null;
       await parts.askSecret({ kind: 'webhook-url' }, (typed) => {

@@ -25,7 +25,7 @@ import {
   type RequestOf,
   type ResponseOf,
 } from '../../electron/ipc-contract.ts';
-import { english, say } from '../../electron/language.ts';
+import { english, type LocalizedText, say } from '../../electron/language.ts';
 import { type FileView, fileView } from '../../electron/views.ts';
 import { channelsOf } from './topics.ts';
 
@@ -106,8 +106,32 @@ function responseValue(channel: string, response: unknown): unknown {
   throw responseNotUnderstood(channel, 'neither a value nor an error');
 }
 
-/** Calls `channel` and returns the validated response. */
+type Question = (warning: LocalizedText) => Promise<boolean>;
+let unsealedQuestion: Question | undefined;
+
+/** Sets the dialog for {@link agreesToUnsealed}. */
+export function setUnsealedQuestion(question: Question | undefined): void {
+  unsealedQuestion = question;
+}
+
+/** Asks the owner whether readings of a sealed share may leave without a seal. */
+export async function agreesToUnsealed(warning: LocalizedText): Promise<boolean> {
+  return (await unsealedQuestion?.(warning)) ?? false;
+}
+
+/** Calls `channel` and returns the validated response. A call that would expose sealed readings is repeated if the owner agrees. */
 export async function call<Name extends ChannelName>(channel: Name, request: RequestOf<Name>): Promise<ResponseOf<Name>> {
+  try {
+    return await callOnce(channel, request);
+  } catch (error) {
+    const view = errorViewOf(error);
+    if (view.code !== 'READINGS_SEALED') throw error;
+    if (!(await agreesToUnsealed(view.what))) throw new CallError({ ...view, code: 'CANCELLED' });
+    return callOnce(channel, { ...request, acceptUnsealed: true });
+  }
+}
+
+async function callOnce<Name extends ChannelName>(channel: Name, request: RequestOf<Name>): Promise<ResponseOf<Name>> {
   const value = responseValue(channel, await bridge().call(channel, request));
   const parsed = contract[channel].response.safeParse(value);
   if (!parsed.success) throw responseNotUnderstood(channel, parsed.error.message);

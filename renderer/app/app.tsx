@@ -16,6 +16,7 @@ import { Starting } from './starting.tsx';
 import { AppStateProvider } from './state.tsx';
 import { changeLanguage, useLanguage } from './texts.ts';
 import { useTheme } from './theme.ts';
+import { UnsealedQuestion } from './unsealed-question.tsx';
 
 const FirstStart = lazy(() => import('../features/first-start/index.tsx'));
 
@@ -74,7 +75,12 @@ function Content({ app }: { readonly app: AppView }) {
       </Suspense>
     );
   }
-  return <Shell />;
+  return (
+    <>
+      <Shell />
+      <UnsealedQuestion key={app.activeProfile} />
+    </>
+  );
 }
 
 /** Clears the cached data of a profile when the user switches profiles or the app locks. */

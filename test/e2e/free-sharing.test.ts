@@ -171,7 +171,56 @@ test('the first price brings the coins', async () => {
   const { app, window } = running;
   await become('Ada');
   await willSaveTo(app, join(folder, 'priced.vouchsafe-share'));
-  await ask(window, 'share.add', { datasetId, with: 'Lab', price: String(COIN) });
+  await ask(window, 'share.add', { datasetId, with: 'Lab', price: String(COIN), acceptUnsealed: true });
   await window.getByRole('link', { name: /^Balance \d/ }).waitFor();
   await handsAt(window).open('Earnings');
 });
+
+test('readings that the delegate has sealed leave the vault only if the owner agrees', async () => {
+  const { app, window } = running;
+  const { open, choose, press, agree, type } = handsAt(window);
+  const [port = 0] = await freePorts(1);
+  const source = await ask(window, 'source.add', { name: 'Dryer', url: `influx://127.0.0.1:${port}` });
+  const first = (Math.floor(Date.now() / 1000 / HOUR) - 2) * HOUR;
+  await sendLines({ port, token: source?.token ?? '' }, `dryer heat=1 ${first}\ndryer heat=2 ${first + 600}`);
+  await expect.poll(() => ask(window, 'source.get', { name: 'Dryer' }), patience).toMatchObject({ series: 1 });
+  await willSaveTo(app, join(folder, 'dryer.vouchsafe-share'));
+  await ask(window, 'share.add', { source: 'Dryer', with: 'Lab', inDelegate: true });
+  const stretch = { name: 'Dryer', datasetName: 'Drying', fromMs: 1000 * first, toMs: 1000 * (first + HOUR), pseudonymIndex: 0 };
+  const drying = { datasetId: (await ask(window, 'source.import', stretch)).datasetId };
+  const question = window.getByRole('dialog', { name: 'Send sealed readings without a seal?' });
+
+  await open('My data');
+  await choose(/Drying/);
+  await press('Sell');
+  await type({ Price: '2' });
+  await press('Publish');
+  await question.getByText('in a sealed share: "Dryer".').waitFor();
+  await expectGoodLayout(running, 'unsealed-question');
+  await agree('Cancel');
+  await says(running, /Nothing was sent/);
+  await picture(app, 'unsealed-refused');
+  expect(await ask(window, 'listing.mine', drying)).toMatchObject({ total: 0 });
+
+  await open('My data');
+  await choose(/Drying/);
+  await window.getByRole('tab', { name: 'Sale' }).click();
+  await press('Upload encrypted copy');
+  await agree('Send without a seal');
+  await expect.poll(() => ask(window, 'dataset.get', drying), patience).toMatchObject({ state: 'ready' });
+  await expect.poll(async () => JSON.stringify((await ask(window, 'share.list', { inDelegate: true }))[0]), patience).toContain('Drying');
+
+  await press('Share');
+  await type({ Partner: 'Lab' });
+  await says(running, /uploaded without a seal too: "Drying"/);
+  await picture(app, 'unsealed-plan');
+  await window.getByRole('dialog').getByText('Time, price and more').click();
+  await type({ Price: '1' });
+  await says(running, /in a sealed share: "Dryer"/);
+  await press('Save the invitation');
+  await question.waitFor();
+  await picture(app, 'unsealed-share');
+  await willSaveTo(app, join(folder, 'drying.vouchsafe-share'));
+  await agree('Send without a seal');
+  await says(running, 'Send the invitation');
+}, 600_000);

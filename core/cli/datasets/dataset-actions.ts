@@ -13,6 +13,7 @@ import { printProgress } from '../progress.ts';
 import { warnIfStale } from '../stale-index.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
 import { warnOfMisreadUnits } from './misread-units.ts';
+import type { UnsealedOptions } from './unsealed-option.ts';
 
 /** Shows what a dataset holds, and how far it is published. */
 export async function show(text: string, options: HomeOptions): Promise<void> {
@@ -74,10 +75,11 @@ const proverLabels = {
 } as const;
 
 /** Encrypts and uploads a dataset, records it on the chain, and makes the proofs for its readings. */
-export async function publish(text: string, options: HomeOptions & { readonly proofs: boolean }): Promise<void> {
+export async function publish(text: string, options: HomeOptions & UnsealedOptions & { readonly proofs: boolean }): Promise<void> {
   const dataset = await withMember(options, async (call) => {
     const datasetId = await currentId(call, text, options.home);
-    return call('dataset.publish', { datasetId, prove: options.proofs }, { onProgress: printPublishing });
+    const { proofs: prove, acceptUnsealed } = options;
+    return call('dataset.publish', { datasetId, prove, acceptUnsealed }, { onProgress: printPublishing });
   });
   addResult('dataset publish', dataset);
   if (dataset.engine === undefined) print('No reading was proved now. If a request needs proofs, the offer makes them for its columns.');

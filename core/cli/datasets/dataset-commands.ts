@@ -4,6 +4,7 @@ import { Command, Option } from 'commander';
 import { ignoredOption } from '../help.ts';
 import { homeCommand } from '../home-command.ts';
 import { homeVariableOnlyIf } from '../shared-options.ts';
+import { acceptUnsealedOption } from './unsealed-option.ts';
 
 const datasetActions = () => import('./dataset-actions.ts');
 const deletionActions = () => import('./deletion-actions.ts');
@@ -91,6 +92,7 @@ export function datasetCommand(): Command {
   homeCommand(dataset, 'publish', 'encrypt, upload and record a dataset, and prove its readings')
     .argument('<dataset>', 'id of the dataset')
     .option('--no-proofs', 'only record the dataset; an offer later proves the columns that it needs')
+    .addOption(acceptUnsealedOption())
     .action(async (datasetId, options) => (await datasetActions()).publish(datasetId, options));
   homeCommand(dataset, 'pause', 'stop publishing a dataset until you publish it again')
     .argument('<dataset>', 'id of the dataset')

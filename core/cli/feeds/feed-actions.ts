@@ -35,7 +35,7 @@ export async function add(name: string, options: AddOptions): Promise<void> {
     const columns = await (template
       ? templateColumns(call, template, options)
       : parseColumns(call, source, options.columns ?? [], options));
-    const choice = { ...chosen, columns };
+    const choice = { ...chosen, columns, acceptUnsealed: options.acceptUnsealed };
     const plan = await call('feed.plan', choice);
 
     const mustAgree = template !== undefined && !options.yes;
@@ -92,7 +92,8 @@ export async function change(name: string, options: ChangeOptions): Promise<void
     const addColumns = await parseColumns(call, source, options.addColumns ?? [], options);
     const hours = changesHours ? hoursOf(options, cadence.hours) : undefined;
     if (hours === null && options.zone !== undefined) throw argumentInvalid('--zone needs --hours. The zone of the periods cannot change');
-    const feed = await call('feed.change', { name, ...changes, addColumns, hours, publicConditions: options.publicConditions });
+    const { publicConditions, acceptUnsealed } = options;
+    const feed = await call('feed.change', { name, ...changes, addColumns, hours, publicConditions, acceptUnsealed });
 
     await report(call, feed, options);
     warn(...feed.warnings.map(english));

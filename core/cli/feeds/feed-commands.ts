@@ -2,6 +2,7 @@
 import { Command, Option } from 'commander';
 import { feedSettingList, settingText } from '../../base/feed-settings.ts';
 import { licenceNames } from '../../base/licences.ts';
+import { acceptUnsealedOption } from '../datasets/unsealed-option.ts';
 import { homeCommand } from '../home-command.ts';
 
 const actions = () => import('./feed-actions.ts');
@@ -67,6 +68,7 @@ export function feedCommand(): Command {
   addSettings(add, true);
   withPromises(add)
     .option('--pseudonym <index>', 'the pseudonym that sells', '0')
+    .addOption(acceptUnsealedOption())
     .option('--dry-run', 'only show what the feed would do')
     .action(async (name, options) => (await actions()).add(name, options));
   const change = named('change', 'correct a feed; subscribers keep their price, terms and conditions until they accept');
@@ -77,6 +79,7 @@ export function feedCommand(): Command {
       'further series, which present subscribers get too',
     ),
   )
+    .addOption(acceptUnsealedOption())
     .option('--drop-range <title...>', 'promise no range for these columns')
     .option('--public-conditions', 'for a sealed feed: agree to further conditions, which every member can see')
     .option('--zone <zone>', 'the time zone of the working hours')

@@ -13,6 +13,7 @@ import { DAY_SECONDS } from '../../sharing/listings/periods.ts';
 import { readTemplate } from '../../sharing/listings/template.ts';
 import { argumentInvalid, numberArgument, parseCoins, timeArgument, wholeNumber, zoneArgument } from '../arguments.ts';
 import { parseInterval } from '../datasets/cut-action.ts';
+import type { UnsealedOptions } from '../datasets/unsealed-option.ts';
 import type { HomeOptions } from '../unlock.ts';
 import { type HoursOptions, hoursOf } from './hours-options.ts';
 
@@ -30,14 +31,14 @@ export interface PromiseOptions extends HomeOptions, HoursOptions {
   readonly maxGap?: string | false;
 }
 
-export interface ChangeOptions extends PromiseOptions, Partial<Record<'price' | 'name', string>> {
+export interface ChangeOptions extends PromiseOptions, UnsealedOptions, Partial<Record<'price' | 'name', string>> {
   readonly addColumns?: readonly string[];
   readonly dropRange?: string[];
   readonly publicConditions?: boolean;
   readonly terms: boolean;
 }
 
-export interface AddOptions extends PromiseOptions, Partial<Record<TextOption, string>> {
+export interface AddOptions extends PromiseOptions, UnsealedOptions, Partial<Record<TextOption, string>> {
   readonly source: string;
   readonly columns?: readonly string[];
   readonly listed?: boolean;

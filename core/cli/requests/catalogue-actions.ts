@@ -18,6 +18,7 @@ import { licenceOf } from '../../sharing/trade/terms-of-use.ts';
 import { whileOnline } from '../../sharing/while-online.ts';
 import { addressArgument, argumentInvalid, hexArgument, id32, parseCoins } from '../arguments.ts';
 import { command } from '../command-hints.ts';
+import type { UnsealedOptions } from '../datasets/unsealed-option.ts';
 import {
   describeDeadline,
   describeHours,
@@ -137,7 +138,7 @@ export async function sales(typed: string, options: HomeOptions): Promise<void> 
   print(`Paid sales: ${paid}`, `Different buyers: ${buyers}`, `Sales in which the data did not match its record: ${atFault}`);
 }
 
-interface AddOptions extends HomeOptions {
+interface AddOptions extends HomeOptions, UnsealedOptions {
   readonly title?: string;
   readonly keyword: string[];
   readonly price?: string;
@@ -186,6 +187,7 @@ async function addPriced(datasetId: Hex, price: string, options: AddOptions): Pr
       preview: preview === 'none' ? undefined : preview,
       admits: unlisted ? 'link' : askMe ? 'approved' : options.public ? 'all' : (earlier?.priced.admits ?? 'all'),
       needsApproval: askMe,
+      acceptUnsealed: options.acceptUnsealed,
     } as const;
     const added = await call('listing.add', asked, { onProgress: printProgress });
     await warnOfOriginal(call, datasetId);

@@ -2,6 +2,7 @@
 import { Command, Option } from 'commander';
 import { licenceNames } from '../../base/licences.ts';
 import { alsoUnder } from '../command-names.ts';
+import { acceptUnsealedOption } from '../datasets/unsealed-option.ts';
 import { homeCommand } from '../home-command.ts';
 
 const actions = () => import('./catalogue-actions.ts');
@@ -37,6 +38,7 @@ export function catalogueCommands(): Command[] {
     .addOption(new Option('--ask-me', 'sell only to buyers whom you approve').conflicts('public'))
     .addOption(new Option('--unlisted', 'show and sell it only to those who have the link').conflicts('public'))
     .option('--public', 'sell to every member (default for a new listing)')
+    .addOption(acceptUnsealedOption())
     .action(async (datasetId, options) => (await actions()).add(datasetId, options));
   homeCommand(listing, 'remove', 'remove your dataset from the catalogue, and end its listing')
     .argument('<dataset>', 'id of the dataset or the listing')

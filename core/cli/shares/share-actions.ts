@@ -31,6 +31,7 @@ interface AddOptions extends ExtrasOptions, Partial<Record<'out' | 'from' | 'unt
   readonly unsealed?: boolean;
   readonly publicConditions?: boolean;
   readonly dryRun?: boolean;
+  readonly acceptUnsealed?: boolean;
 }
 
 /** Resolves `--out`. It refuses to overwrite a file that is not an invitation. */
@@ -57,7 +58,11 @@ export async function add(data: string, options: AddOptions): Promise<void> {
     }
     await warnOfAddress(options.home);
     const saved = await withExtras(call, partner, (extras) =>
-      call('share.add', { ...choice, with: partner, path, ...extras }, { onProgress: printProgress }),
+      call(
+        'share.add',
+        { ...choice, with: partner, path, acceptUnsealed: options.acceptUnsealed, ...extras },
+        { onProgress: printProgress },
+      ),
     );
     reportSaved(saved, options.home);
     await warnOfEarlier(call, saved, options.home);

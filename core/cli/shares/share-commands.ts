@@ -1,5 +1,6 @@
 /** Defines `vouchsafe share ...`. */
 import { Command, Option } from 'commander';
+import { acceptUnsealedOption } from '../datasets/unsealed-option.ts';
 import { homeCommand } from '../home-command.ts';
 import { destinationOptions } from '../subscriptions/destination-options.ts';
 
@@ -25,6 +26,7 @@ export function shareCommand(): Command {
     .option('--period <length>', 'for a source: the length of a period (default: 1h)')
     .option('--every <length>', 'for a source: one row for each interval, such as 1min')
     .option('--take <value>', 'the value of an interval: mean, min, max or last')
+    .addOption(acceptUnsealedOption())
     .option('--dry-run', 'only say what would be shared, and what other members could see');
   invitationOptions(add).action(async (data, options) => (await owner()).add(data, options));
   const accept = homeCommand(share, 'accept', 'accept an invitation, and join its network first if the home is new; repeat it to go on')

@@ -13,6 +13,7 @@ import type { Progress } from '../../services/member/work/progress.ts';
 import { argumentInvalid, id32, offerIdArgument, wholeNumber } from '../arguments.ts';
 import { command } from '../command-hints.ts';
 import { currentId } from '../datasets/dataset-actions.ts';
+import type { UnsealedOptions } from '../datasets/unsealed-option.ts';
 import { addEntries, addResult, print, printMessage, setExitCode, warnIgnored } from '../output.ts';
 import { partiesOf, partyNames } from '../party-names.ts';
 import { printProgress } from '../progress.ts';
@@ -25,7 +26,7 @@ import { showRecords } from './trade-records.ts';
 import { describeNextStep, describeUnknownStep, printTrial, stateLabel } from './trade-text.ts';
 import { printBeforeFirstTrade } from './trust-text.ts';
 
-interface OfferOptions extends HomeOptions {
+interface OfferOptions extends HomeOptions, UnsealedOptions {
   readonly columns?: string;
   readonly onlyAsked?: boolean;
   readonly acceptUnits?: boolean;
@@ -83,7 +84,7 @@ export function check(requestId: string, datasetId: string, options: OfferOption
 
 /** Proves that a dataset meets a request, and offers the dataset. */
 export function make(requestId: string, datasetId: string, options: OfferOptions): Promise<void> {
-  const { home, acceptUnits = false, acceptOverlap = false, preview } = options;
+  const { home, acceptUnits = false, acceptOverlap = false, acceptUnsealed, preview } = options;
   warnIgnored('--short-windows', options.shortWindows, 'you need not act after making the offer');
   return withMember(options, async (call) => {
     const { asked, slots } = await tryOffer(call, requestId, datasetId, options);
@@ -110,7 +111,11 @@ export function make(requestId: string, datasetId: string, options: OfferOptions
       print(`Your deposit is ${deposit} coins. You lose it only if the data differs from what you recorded.`);
     };
 
-    const offer = await call('offer.make', { ...asked, acceptUnits, acceptOverlap, ...(preview && { preview }) }, { onProgress });
+    const offer = await call(
+      'offer.make',
+      { ...asked, acceptUnits, acceptOverlap, acceptUnsealed, ...(preview && { preview }) },
+      { onProgress },
+    );
     if (asked.part !== undefined) print(`The offer holds the dataset ${offer.datasetId}.`);
     await printOffer(call, offer, home);
     if (preview !== undefined) await printPreview(call, offer.offerId, preview, home);
@@ -118,11 +123,12 @@ export function make(requestId: string, datasetId: string, options: OfferOptions
 }
 
 /** Resumes the work on an offer after an interruption. */
-export function resume(offer: string, options: HomeOptions): Promise<void> {
+export function resume(offer: string, options: HomeOptions & UnsealedOptions): Promise<void> {
   return withMember(options, async (call) => {
     if (await version1.continueOffer(call, offer, options.home)) return;
     const offerId = String(offerIdArgument(offer));
-    await printOffer(call, await call('offer.continue', { offerId }, { onProgress: printProgress }), options.home);
+    const resumed = await call('offer.continue', { offerId, acceptUnsealed: options.acceptUnsealed }, { onProgress: printProgress });
+    await printOffer(call, resumed, options.home);
   });
 }
 

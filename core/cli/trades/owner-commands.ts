@@ -2,6 +2,7 @@
 
 import { Command, Option } from 'commander';
 import { datasetCommand } from '../datasets/dataset-commands.ts';
+import { acceptUnsealedOption } from '../datasets/unsealed-option.ts';
 import { ignoredOption } from '../help.ts';
 import { homeCommand } from '../home-command.ts';
 
@@ -28,6 +29,7 @@ function offerCommand(): Command {
     .option('--only-asked', 'cut out the requested columns and period, record that part, and offer it without the original file')
     .option('--accept-overlap', 'offer although it is unknown whether an exclusive trade has the same readings')
     .option('--accept-units', 'offer although the check doubts that a unit means what the buyer asked for')
+    .addOption(acceptUnsealedOption())
     .addOption(previewOption('let the buyer see a chart, or also up to 20 rows, before paying'))
     .addOption(ignoredOption('--short-windows'))
     .action(async (requestId, datasetId, options) => (await offerActions()).make(requestId, datasetId, options));
@@ -36,6 +38,7 @@ function offerCommand(): Command {
     .action(async (offerId, options) => (await import('./preview-actions.ts')).showPreview(offerId, options));
   homeCommand(offer, 'continue', 'resume an interrupted offer, or see how it ended')
     .argument('<offer>', 'id of the offer')
+    .addOption(acceptUnsealedOption())
     .action(async (offerId, options) => (await offerActions()).resume(offerId, options));
   homeCommand(offer, 'list', 'list your offers and their next steps').action(async (options) => (await offerActions()).list(options));
   homeCommand(offer, 'earnings', 'show what you earned in each month, or list the paid sales of one period')

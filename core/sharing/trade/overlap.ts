@@ -12,7 +12,7 @@ export const footprintShape = z.strictObject({
   root: hexOfLength(32),
   /** The SHA-256 of the imported files. The list is empty if they are unknown, as after a restore from the recovery phrase. */
   files: z.array(hexOfLength(32)).readonly(),
-  /** Identifies how the files were read. Titles and times can be compared only if it is equal. Null if it is unknown. */
+  /** Identifies how the files or the source were read. Titles and times can be compared only if it is equal. Null if it is unknown. */
   reading: z.string().nullable(),
   /** Whether the buyer gets the file, and with it all columns. */
   hasOriginal: z.boolean(),

@@ -58,6 +58,8 @@ export interface RoutingPorts {
   askDelegate(name: ChannelName, request: Record<string, unknown>, context: CallContext): Promise<unknown>;
   /** Answers a call that concerns both homes of the active profile (sale-calls.ts). Returns undefined for any other call. */
   askBothHomes?(name: ChannelName, request: Record<string, unknown>, context: CallContext): Promise<unknown> | undefined;
+  /** Runs `handle`, and informs both homes of the active profile if the call needs that (outlet-calls.ts). */
+  withOutlets?(name: ChannelName, request: Record<string, unknown>, handle: () => Promise<unknown>): Promise<unknown>;
   /** @throws AppError `FILE_TOKEN_UNKNOWN` */
   fileOf(token: string): FileView;
   /** Returns the chosen path, or null if the user cancels. */
@@ -126,7 +128,8 @@ export class CallRouting {
     if (!whileLocked && !(atFirstStart && this.#ports.isFirstStart?.())) this.#ports.requireUnlocked();
     this.#ports.onCall?.(name);
     const work = async (context: CallContext) => {
-      const response = contract[name].response.safeParse(await this.#handle(name, request, context));
+      const handle = () => this.#handle(name, request, context);
+      const response = contract[name].response.safeParse(await (this.#ports.withOutlets?.(name, request, handle) ?? handle()));
       if (response.success) return response.data;
       this.#ports.log(`the answer to ${name} does not match the contract: ${response.error.issues.map(placeOf).join('; ')}`);
       throw new TypeError(`the answer to ${name} is malformed`);

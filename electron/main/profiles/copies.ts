@@ -44,6 +44,7 @@ export class Copies {
       await this.#mutexOf(profile, async () =>
         this.#askDelegate(profile, 'takeCopy', await this.#askVault(profile, 'grantCopy', sale.datasetId)),
       );
+      await this.exchangeOutlets(profile);
       signal.throwIfAborted();
       const { limit } = await this.#askVault<{ limit: string }>(profile, 'listing.deposits', {});
       await this.#askDelegate(profile, 'listing.limitDeposits', { limit });
@@ -77,7 +78,28 @@ export class Copies {
 
   /** Call this after each unlock. */
   async reconcileAll(): Promise<void> {
-    for (const { id } of this.#ports.installation.state.profiles) if (this.#ports.delegates.has(id)) await this.reconcile(id);
+    for (const { id } of this.#ports.installation.state.profiles) {
+      if (!this.#ports.delegates.has(id)) continue;
+      await this.reconcile(id);
+      await this.exchangeOutlets(id);
+    }
+  }
+
+  /**
+   * Tells each home which readings the other has sealed, or sent without a seal. Only a plan needs that before the first sealed share.
+   * After a failure, a home goes by what it knew before. The vault's datasets thus do not depend on the delegate's process.
+   */
+  async exchangeOutlets(profile: string, { isForPlan = false } = {}): Promise<void> {
+    if (!this.#ports.delegates.has(profile)) return;
+    const vault = (method: string, value: unknown = {}) => this.#askVault(profile, method, value);
+    const delegate = (method: string, value: unknown = {}) => this.#askDelegate(profile, method, value);
+    try {
+      if (!isForPlan && !(await vault('hasSeals')) && !(await delegate('hasSeals'))) return;
+      await vault('noteOutlets', await delegate('reportOutlets'));
+      await delegate('noteOutlets', await vault('reportOutlets'));
+    } catch (error) {
+      this.#ports.log(`the sealed and unsealed readings were not compared: ${viewOfError(error).code}`);
+    }
   }
 
   /** Tells the vault what the delegate has. A failure is safe: the datasets go on counting as on sale. */

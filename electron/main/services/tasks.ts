@@ -93,7 +93,8 @@ export class Tasks {
       return result;
     } catch (error) {
       const view = viewOfError(error);
-      if (view.code === 'CANCELLED') end('cancelled', null);
+      // The window answers `READINGS_SEALED` with a question, and then starts a new task.
+      if (view.code === 'CANCELLED' || view.code === 'READINGS_SEALED') end('cancelled', null);
       else if (view.code === 'AUTHORITIES_WAITING') end('proposed', null);
       else end('failed', view);
       throw error;

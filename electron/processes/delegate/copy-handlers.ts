@@ -14,6 +14,7 @@ import {
 } from '../../../core/services/member/selling/copies/delegate-copies.ts';
 import { copyGrant, datasetIds } from '../../../core/services/member/selling/copies/messages.ts';
 import type { Call } from '../../../core/services/member/work/member.ts';
+import { outletHandlers } from '../outlet-handlers.ts';
 
 /** The operations of a vault that main also sends to the delegate. */
 export const listingNames: readonly OperationName[] = [
@@ -60,6 +61,7 @@ export async function aboutInProfile(kept: ReopeningProgram, about: AboutView): 
 
 export function copyHandlers(kept: ReopeningProgram, call: Call): Handlers {
   return {
+    ...outletHandlers((work) => kept.use(({ member }) => work(member))),
     takeCopy: (grant: unknown) => inHome(kept, (home) => takeCopy(home, copyGrant.parse(grant))),
     reportCopies: () => inHome(kept, reportCopies),
     salePrices: () => inHome(kept, salePrices),

@@ -31,6 +31,7 @@ import { admissionSchema } from '../../../core/sharing/admission.ts';
 import { serviceWords } from '../../service-words.ts';
 import { collectingReporter } from '../collecting-report.ts';
 import { homeConfig, hostingOf, operationHandlers } from '../member-service.ts';
+import { outletHandlers } from '../outlet-handlers.ts';
 import type { StartedService, Surroundings } from '../service-process.ts';
 import { remoteWorkers } from './workers.ts';
 
@@ -104,6 +105,7 @@ function serve(program: MemberProgram, surroundings: Surroundings): StartedServi
         const { reports, starting } = z.strictObject({ reports: z.array(copyReport), starting: datasetIds }).parse(value);
         return noteCopies(participant, reports, starting);
       },
+      ...outletHandlers(async (work) => work(member)),
       coinsForDelegate: async () => String(await totalBalance(participant, participant.keysOf(0).account.address)),
       grantDelegate: async (value: unknown) => {
         const { name, coins } = z.strictObject({ name: shortName, coins: wei }).parse(value);

@@ -8,7 +8,7 @@ import type { DatasetView } from '../../../core/operations/datasets.ts';
 import type { ShareChoice, SharePlanView } from '../../../core/operations/shares.ts';
 import { addressWarning } from '../../../core/sharing/address-warning.ts';
 import { sampleNetworkName } from '../../../electron/views.ts';
-import { useCall, useTask } from '../../api/client.ts';
+import { agreesToUnsealed, useCall, useTask } from '../../api/client.ts';
 import { useNextScreen } from '../../app/next-screen.ts';
 import { useApp, useProfile } from '../../app/state.tsx';
 import { UsesCoins, useLanguage, useLocalizedText, useTexts, useUsesCoins } from '../../app/texts.ts';
@@ -158,7 +158,9 @@ function ShareDialog({ name, subject, range, zone, keep, children, onClose }: Di
   const { plan, error, planned } = usePlan(limits && { ...subject, ...limits });
   const save = async (choice: ShareChoice) => {
     const request = { ...choice, ...keep.consent, with: partner.trim(), from: sender.from, admits: admission.isWanted };
-    const saved = await adding.run(request).catch(() => null); // TaskProgress shows it
+    const exposure = plan?.exposure ?? null;
+    if (exposure !== null && !(await agreesToUnsealed(exposure))) return;
+    const saved = await adding.run({ ...request, acceptUnsealed: exposure !== null }).catch(() => null); // TaskProgress shows it
     if (saved === null) return;
     keep.save?.();
     await remember(saved);

@@ -12,13 +12,13 @@ import { publishRequest } from '../buying/requests/publish-request.ts';
 import { requireDataset } from '../data/datasets/datasets.ts';
 import { loadDeletion } from '../data/datasets/deletion-records.ts';
 import { advanceTable, proveReadings, tableOfDataset } from '../data/datasets/tables.ts';
-import type { Participant } from '../home/participant.ts';
 import type { ReadingHome } from '../home/ports.ts';
 import { renewFirst } from '../membership/identity/renewal.ts';
 import { advanceDeletion } from '../selling/deletion/delete-dataset.ts';
 import { breaksShare } from '../selling/listings/partners.ts';
 import { advanceSale } from '../selling/offers/offers.ts';
 import { isDraft, withdrawSale } from '../selling/offers/withdrawal.ts';
+import { requireAgreementFor } from '../selling/shares/exposure.ts';
 import type { Attendant } from '../work/agenda/agenda.ts';
 import type { Outcome } from '../work/agenda/schedule.ts';
 import type { Job } from '../work/agenda/stored-jobs.ts';
@@ -58,7 +58,7 @@ async function advanceJob(member: Member, job: Job, caller: Attendant): Promise<
   const { participant } = member;
   const { documents } = participant;
   if (kind === 'dataset' && (await loadDeletion(documents, id as Hex)) !== undefined) return done;
-  if (kind === 'dataset') return publishDataset(participant, job, watch, caller);
+  if (kind === 'dataset') return publishDataset(member, job, watch, caller);
   if (kind === 'requirement') {
     // A draft of version 1 has no such document. It is published only when the user asks.
     if (!(await hasDocument(documents, requestDocument(id)))) return done;
@@ -111,9 +111,12 @@ async function recordFirst({ participant, agenda }: Member, datasetId: Hex, call
   if (error && !(await isReady())) throw error;
 }
 
-async function publishDataset(participant: Participant, job: Job, watch: CallerWatch, { isCommand }: Caller): Promise<Outcome> {
+async function publishDataset(member: Member, job: Job, watch: CallerWatch, { isCommand, acceptUnsealed }: Caller): Promise<Outcome> {
+  const { participant } = member;
   requireUpgraded(participant);
-  const { datasetId, state } = await tableOfDataset(participant, job.id as Hex, watch);
+  const table = await tableOfDataset(participant, job.id as Hex, watch);
+  await requireAgreementFor(member, acceptUnsealed, table);
+  const { datasetId, state } = table;
   watch.begin(state);
   const work = await advanceTable(participant, datasetId, watch);
   const recorded = work.state === 'ready' ? { datasetId, block: work.recordedInBlock, datasetRoot: work.datasetRoot } : undefined;

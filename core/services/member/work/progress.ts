@@ -22,6 +22,8 @@ export interface Caller {
   readonly onProgress: (progress: Progress) => void;
   /** A command fails if the network is down. A window waits, or shows old data. */
   readonly isCommand?: boolean;
+  /** The owner agrees that readings of a sealed share leave without a seal. No job stores this, so it ends with the call. */
+  readonly acceptUnsealed?: boolean | undefined;
 }
 
 /** Returns the part of `progress` that a window may get. */

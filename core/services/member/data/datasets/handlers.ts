@@ -13,6 +13,7 @@ import { requireUpgraded } from '../../../network/upgraded.ts';
 import { requirePublishedRequest } from '../../market/requests/published-requests.ts';
 import { contentsView, lossesOf } from '../../selling/offers/contents.ts';
 import { Matcher } from '../../selling/offers/matcher.ts';
+import { requireAgreementFor } from '../../selling/shares/exposure.ts';
 import { type Handlers, type Member, progressOf } from '../../work/member.ts';
 import { type Caller, watchFor } from '../../work/progress.ts';
 import type { WatchedFolder } from '../watched-folder/watched-folder.ts';
@@ -59,7 +60,8 @@ export function datasetHandlers(
       return contentsView(await (await participant.tables).cutContents(source.datasetId, cut));
     },
     'dataset.copyWithUnits': ({ datasetId, requestId, columns }) => copyForRequest(member, datasetId as Hex, requestId as Hex, columns),
-    'dataset.publish': ({ datasetId, prove = false }, caller) => publishDataset(member, datasetId as Hex, prove, caller),
+    'dataset.publish': ({ datasetId, prove = false, acceptUnsealed }, caller) =>
+      publishDataset(member, datasetId as Hex, prove, { ...caller, acceptUnsealed }),
     'dataset.pause': async ({ datasetId }) => {
       await member.agenda.pause(jobOf(datasetId as Hex));
       return describeDatasetById(member, datasetId as Hex);
@@ -160,6 +162,7 @@ async function publishDataset(member: Member, datasetId: Hex, prove: boolean, ca
   const { participant, agenda } = member;
   requireUpgraded(participant);
   const work = await tableOfDataset(participant, datasetId, { signal: caller.signal });
+  await requireAgreementFor(member, caller.acceptUnsealed, work);
   await agenda.attend(jobOf(work.datasetId), caller, prove ? { prove } : {});
   return { ...(await describeDatasetById(member, work.datasetId)), ...(prove ? { engine: await participant.prover.engine() } : {}) };
 }

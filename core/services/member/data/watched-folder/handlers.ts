@@ -1,10 +1,13 @@
 /** Watches a folder of the user's choice, and automatically imports and publishes its new files. Each import appears as a task. */
 import { hash } from 'node:crypto';
 import { isCancelled } from '../../../../base/app-error.ts';
+import { say } from '../../../../base/sentence.ts';
 import type { WatchedFolderView } from '../../../../operations/datasets.ts';
 import { viewOfError } from '../../../hosting/link.ts';
 import { tradesByVersion2 } from '../../../network/upgraded.ts';
+import { exposureWarning } from '../../selling/shares/exposure.ts';
 import type { Handlers, Member, MemberEvents } from '../../work/member.ts';
+import { lineageOf } from '../datasets/lineage.ts';
 import { POLL_MS, type WatchedFile, WatchedFolder } from './watched-folder.ts';
 
 const FILES_SHOWN = 500;
@@ -25,7 +28,16 @@ export async function openWatched(member: Member, onFault: (error: unknown) => v
   const watched = await WatchedFolder.open({
     participant,
     publish: async (id) => {
-      if (tradesByVersion2(participant)) await agenda.add({ kind: 'dataset', id });
+      if (!tradesByVersion2(participant)) return;
+      await agenda.add({ kind: 'dataset', id });
+      // That job then stops, and waits for the owner.
+      const body = await exposureWarning(member, false, [await lineageOf(participant, id)]);
+      if (body !== null)
+        host.notify('notice', {
+          about: { kind: 'dataset', id, side: 'owner' },
+          title: say`A file of the watched folder waits for you`,
+          body,
+        });
     },
     onChange: (file) => {
       if (file.state !== 'changing') host.notify('work', taskView(home, file));

@@ -7,6 +7,9 @@ import { type FeedChoice, type FeedView, type feedOperations, feedSettings } fro
 import type { RequestOf } from '../../../../operations/table.ts';
 import { removeRecord } from '../../../../sharing/documents.ts';
 import { listingIdOf } from '../../../../sharing/listings/listing.ts';
+import { periodRange } from '../../../../sharing/listings/periods.ts';
+import { footprintOfSeries } from '../../../../sharing/seal/exposure.ts';
+import type { Footprint } from '../../../../sharing/trade/overlap.ts';
 import { requireUpgraded } from '../../../network/upgraded.ts';
 import type { Sources } from '../../data/sources/sources.ts';
 import { saveTerms } from '../../data/terms-of-use.ts';
@@ -15,7 +18,9 @@ import { requireNoNewPublicColumns } from '../../market/shares/public-conditions
 import type { Feature } from '../../work/feature.ts';
 import type { Handlers, Member } from '../../work/member.ts';
 import type { Selling } from '../listings/listings.ts';
-import { currentListing, loadListing } from '../listings/own-listings.ts';
+import { currentListing, loadListing, requireListing } from '../listings/own-listings.ts';
+import { exposureWarning, requireAgreement } from '../shares/exposure.ts';
+import { spansOf } from '../shares/outlets.ts';
 import { feedError, invalidChoice, requireTimeToRecord } from './choice.ts';
 import { Feed, type FeedPorts } from './feed.ts';
 import { demandOf, feedSubject } from './health.ts';
@@ -53,7 +58,7 @@ export class OpenFeeds implements Feature<Operation> {
   }
 
   readonly handlers: Handlers<Operation> = {
-    'feed.plan': async ({ isChange, ...choice }) => (await (isChange ? this.#planUnchecked(choice) : this.plan(choice))).view,
+    'feed.plan': async ({ isChange, ...choice }) => (isChange ? (await this.#planUnchecked(choice)).view : this.#planForSale(choice)),
     'feed.add': async (choice) => feedView(this.#ports, await this.#mutex(() => this.#add(choice))),
     'feed.change': (request) => this.#mutex(() => this.#change(request.name, (stored) => this.#publishRevision(stored, request))),
     'feed.list': () => mapConcurrently(this.#all, 1, (feed) => feedView(this.#ports, feed)),
@@ -138,12 +143,18 @@ export class OpenFeeds implements Feature<Operation> {
     return planFeed(await sources.journalOf(choice.source), choice, member.participant.clock.nowMs());
   }
 
-  async plan(choice: FeedChoice): Promise<Plan> {
+  async plan(choice: FeedChoice, isSealed = false): Promise<Plan> {
     this.#requireFreeName(choice.name);
     const plan = await this.#planUnchecked(choice);
-    const size = { ...plan, pseudonymIndex: choice.pseudonymIndex, ...feedSettings.parse(choice) };
+    const size = { ...plan, pseudonymIndex: choice.pseudonymIndex, ...feedSettings.parse(choice), ...(isSealed && { sealedData: true as const }) };
     const warnings = await this.#checkRoom(size, plan.typicalRows);
     return { ...plan, view: { ...plan.view, warnings: [...plan.view.warnings, ...warnings] } };
+  }
+
+  async #planForSale(choice: FeedChoice): Promise<Plan['view']> {
+    const plan = await this.plan(choice);
+    const exposure = await exposureWarning(this.#ports.member, false, [footprintOfPlan(choice.source, plan)]);
+    return exposure === null ? plan.view : { ...plan.view, warnings: [exposure, ...plan.view.warnings] };
   }
 
   #requireFreeName(name: string): void {
@@ -174,7 +185,10 @@ export class OpenFeeds implements Feature<Operation> {
         say`Finish joining the network, or choose another pseudonym.`,
       );
 
-    const { columns, cadence, promised, firstPeriod, typicalRows: rows, example, chartLater } = await this.plan(choice);
+    const plan = await this.plan(choice, isSealed);
+    // A feed for partners sends only what its shares cover, and each share asks for itself.
+    if (shared === undefined) await requireAgreement(member, choice.acceptUnsealed, [footprintOfPlan(source, plan)]);
+    const { columns, cadence, promised, firstPeriod, typicalRows: rows, example, chartLater } = plan;
     const terms = await saveTerms(participant, choice.terms ?? null);
     const salt = toHex(participant.random.bytes(32));
     const stored: StoredFeed = {
@@ -236,6 +250,15 @@ export class OpenFeeds implements Feature<Operation> {
     const revised = { ...stored, ...storedSettings(settings), name, columns };
     const lost = lostColumnError(revised, before);
     if (lost !== null) throw lost;
+    if (addColumns.length > 0 && !stored.sealedData) {
+      const added = addColumns.map(({ series }) => series);
+      const spans = spansOf(stored, await requireListing(member.participant, stored.listingId));
+      await requireAgreement(
+        member,
+        request.acceptUnsealed,
+        spans.map((span) => footprintOfSeries(stored.source, added, span)),
+      );
+    }
 
     const promised = await revisedConditions(journal, revised, before, request);
     if (before.sealedData && !request.publicConditions) requireNoNewPublicColumns(promised.conditions, before.conditions);
@@ -248,6 +271,11 @@ export class OpenFeeds implements Feature<Operation> {
     await publishFeed(member.participant, selling, revised, content);
     return revised;
   }
+}
+
+function footprintOfPlan(source: string, { columns, cadence, firstPeriod }: Plan): Footprint {
+  const series = columns.map((column) => column.series);
+  return footprintOfSeries(source, series, { fromMs: periodRange(cadence, firstPeriod).fromMs, untilMs: null });
 }
 
 export function requireUnended(stored: StoredFeed): StoredFeed {

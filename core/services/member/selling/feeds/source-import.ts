@@ -8,6 +8,7 @@ import type { JournalReader } from '../../../../dataset/readings/readings.ts';
 import { type MadeTable, readableTable, tableOfReadings } from '../../../../dataset/readings/table-of-readings.ts';
 import { extentOf } from '../../../../dataset/table/extent.ts';
 import type { RequestOf, ResponseOf } from '../../../../operations/table.ts';
+import { readingOfStretch } from '../../../../sharing/seal/exposure.ts';
 import { lineageOfTable } from '../../data/datasets/lineage.ts';
 import { addDataset, newDataset } from '../../data/datasets/tables.ts';
 import { describeDatasetById } from '../../data/datasets/views.ts';
@@ -53,7 +54,7 @@ export function fitForMessage(table: MadeTable): MadeTable {
 
 export async function addStretch(
   member: Member,
-  { name, datasetName, pseudonymIndex, columns: chosen, every }: RequestOf<'source.import'>,
+  { name, fromMs, toMs, datasetName, pseudonymIndex, columns: chosen, every }: RequestOf<'source.import'>,
   table: MadeTable,
   signal: AbortSignal,
 ): Promise<ResponseOf<'source.import'>> {
@@ -61,14 +62,16 @@ export async function addStretch(
   const days = new Set((await extentOf(readableTable(table))).period);
   const work = newDataset(participant, pseudonymIndex, datasetName ?? `${name} (${[...days].join(' – ')})`);
   const { datasetId } = work;
-  await (await participant.tables).writeTable(datasetId, table, { signal });
-  await addDataset(participant, work, lineageOfTable(datasetId, { columns: [...table.columns], original: null }));
-  member.changed('datasets');
-
   const columns = table.columns.slice(1).map(({ title, unit, kind }, place): FeedColumn => {
     const { series = title, take } = chosen?.[place] ?? {};
     return { series, title, unit, take, kind: kind === 'number' ? kind : 'text' };
   });
+  const series = columns.map((column): [string, string] => [column.title, column.series]);
+  const reading = readingOfStretch({ source: name, series, fromMs, untilMs: toMs, everyMs: every?.ms ?? 0 });
+  await (await participant.tables).writeTable(datasetId, table, { signal });
+  await addDataset(participant, work, { ...lineageOfTable(datasetId, { columns: [...table.columns], original: null }), reading });
+  member.changed('datasets');
+
   const { warnings } = withRules(columns, every ?? null, rolesByName(columns));
   const rounded = table.columns.filter((column) => column.rounded).map(({ title }) => title);
   return { ...(await describeDatasetById(member, datasetId)), warnings, rounded };

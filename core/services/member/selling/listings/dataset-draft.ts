@@ -27,6 +27,7 @@ import type { Member } from '../../work/member.ts';
 import { type Caller, watchFor } from '../../work/progress.ts';
 import { originalOf } from '../offers/contents.ts';
 import { readKnownColumns } from '../offers/requested-part.ts';
+import { requireAgreementFor } from '../shares/exposure.ts';
 import { invalidListing, type ListingDraft, listingsOf, saltOf } from './own-listings.ts';
 
 async function knownColumns(participant: LocalHome, datasetId: Hex) {
@@ -80,11 +81,12 @@ async function soldDataset(participant: LocalHome, request: RequestOf<'listing.a
 
 /** Checks the owner's choice, and records the dataset if needed. @throws AppError `LISTING_NOT_MET`, `LISTING_NEEDS_UPDATE` */
 export async function draftOfDataset(
-  { participant, agenda, changed }: Member,
+  member: Member,
   request: RequestOf<'listing.add'>,
   caller: Caller,
   { partnersOnly = false } = {},
 ): Promise<ListingDraft> {
+  const { participant, agenda, changed } = member;
   const sourceId = request.datasetId as Hex;
   const columns = await knownColumns(participant, sourceId);
   const conditions = request.conditions ?? suggestedConditions(columns);
@@ -109,15 +111,18 @@ export async function draftOfDataset(
 
   const datasetId = partnersOnly ? sourceId : await soldDataset(participant, request, caller);
   if (datasetId !== sourceId) changed('datasets');
-  if (!partnersOnly) requireUnsealed(await requireDataset(participant, datasetId));
+  const sold = await requireDataset(participant, datasetId);
+  if (!partnersOnly) requireUnsealed(sold);
   const seal = partnersOnly ? sealed : undefined;
-  if ((await requireDataset(participant, datasetId)).state !== 'ready') await agenda.attend({ kind: 'dataset', id: datasetId }, caller);
+  const { price, admits, preview: level, acceptUnsealed } = request;
+  const running = level && (await runningListing(participant, datasetId));
+  await requireAgreementFor(member, acceptUnsealed, sold, level !== (running && newestListing(running).preview?.level));
+  if (sold.state !== 'ready') await agenda.attend({ kind: 'dataset', id: datasetId }, { ...caller, acceptUnsealed });
 
   // An entry leaves out the columns that do not fit.
   const entry: Entry = JSON.parse(wordsOfListing(await proposedListing(participant, datasetId)));
   const earlier = partnersOnly ? undefined : await runningListing(participant, datasetId);
   const { outliers } = await lineageOf(participant, datasetId);
-  const { price, admits, preview: level } = request;
   return {
     ...entry,
     pseudonymIndex,

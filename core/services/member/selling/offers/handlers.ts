@@ -14,8 +14,10 @@ import { requirePublishedRequest } from '../../market/requests/published-request
 import { removeCopies } from '../../market/requests/request-copies.ts';
 import type { Handlers, Member } from '../../work/member.ts';
 import { type Caller, watchFor } from '../../work/progress.ts';
+import { requireAgreement, requireAgreementFor } from '../shares/exposure.ts';
+import { hasSeals } from '../shares/outlets.ts';
 import { offerContents } from './contents.ts';
-import { partForOffer } from './offered-data.ts';
+import { offeredData, partForOffer } from './offered-data.ts';
 import { draftSale, loadActiveSale, requireSale, tryRequest } from './offers.ts';
 import { openRequests, requestMatches, wantedCounts } from './open-requests.ts';
 
@@ -50,22 +52,31 @@ export function offerHandlers(member: Member) {
       requireUpgraded(participant);
       return offerContents(participant, query);
     },
-    'offer.make': (query, caller) => makeOffer(member, query, caller),
-    'offer.continue': async ({ offerId }, caller) => {
+    'offer.make': (query, caller) => makeOffer(member, query, { ...caller, acceptUnsealed: query.acceptUnsealed }),
+    'offer.continue': async ({ offerId, acceptUnsealed }, caller) => {
       await requireSale(participant, offerId);
-      return continueOffer(member, offerId, caller);
+      return continueOffer(member, offerId, { ...caller, acceptUnsealed });
     },
   } satisfies Partial<Handlers>;
 }
 
 async function makeOffer(member: Member, query: RequestOf<'offer.make'>, caller: Caller): Promise<OfferView> {
   const { participant } = member;
-  const { requestId, datasetId, columns, part, ...accepted } = query;
+  const { requestId, datasetId, columns, part, acceptUnsealed, ...accepted } = query;
   requireUpgraded(participant);
   // The prover's process starts on another core while the offer is checked.
   if (caller.isCommand) participant.prover.engine().catch(() => undefined); // the proof reports a prover that does not start
   const source = await tableOfDataset(participant, datasetId as Hex, { signal: caller.signal });
   const choices = { ...accepted, columns: columns ?? undefined };
+  // A window's user has seen that the offer records the dataset. A script asks for that with `dataset publish` or `--only-asked`.
+  const records = !caller.isCommand || part !== undefined;
+  const hasPreview = query.preview !== undefined;
+  if (part !== undefined && hasSeals(participant)) {
+    const { existing, planned } = await offeredData(participant, requestId as Hex, source, { ...choices, part });
+    if (existing === undefined) await requireAgreement(member, acceptUnsealed, [planned.footprint]);
+    else await requireAgreementFor(member, acceptUnsealed, existing, hasPreview);
+  } else if (records || hasPreview) await requireAgreementFor(member, acceptUnsealed, source, hasPreview);
+
   const { work, positions } =
     part === undefined
       ? { work: source, positions: choices.columns }
@@ -77,8 +88,6 @@ async function makeOffer(member: Member, query: RequestOf<'offer.make'>, caller:
   if (known && known.preview !== query.preview && member.agenda.view({ kind: 'offer', id: known.offerId })?.state === 'running')
     throw otherPreviewError(known);
 
-  // A window's user has seen that the offer records the dataset. A script asks for that with `dataset publish` or `--only-asked`.
-  const records = !caller.isCommand || part !== undefined;
   const { offerId } = await draftSale(participant, requestId as Hex, work.datasetId, { ...choices, columns: positions, records });
   member.changed('offers', 'datasets');
   const deposit = String(depositOf((await requirePublishedRequest(participant, requestId as Hex)).request));

@@ -22,6 +22,7 @@ import type { Selling } from '../listings/listings.ts';
 import { type ListingDraft, listingsOf, loadListing, storeShare } from '../listings/own-listings.ts';
 import { firstShareOf, sharesOf } from '../listings/partners.ts';
 import { originalOf } from '../offers/contents.ts';
+import { exposureWarning, requireAgreement } from './exposure.ts';
 import { plannedReaders, publicTrade, type SharePlan, seenWithInvitation, wantsSeal } from './own-share.ts';
 
 export async function planDatasetShare(member: Member, selling: Selling, choice: ShareChoice): Promise<SharePlan> {
@@ -43,7 +44,9 @@ export async function planDatasetShare(member: Member, selling: Selling, choice:
 
   const warnings = original ? [...((await originalOf(participant, planned))?.beyond ?? [])] : [];
   if (warnings.length > 0) warnings.unshift(say`Your partner also gets the original file, which holds more than the table:`);
-  if ((await runningListing(participant, sourceId)) !== undefined)
+  const exposure = await exposureWarning(member, sealed, [planned.footprint]);
+  if (exposure !== null) warnings.push(exposure);
+  if (!sealed && (await runningListing(participant, sourceId)) !== undefined)
     warnings.push(say`This dataset is also on sale. Ending the share does not end that sale.`);
   return {
     view: {
@@ -56,16 +59,18 @@ export async function planDatasetShare(member: Member, selling: Selling, choice:
       untilMs,
       columns: columns.map((column) => column.title),
       isPriceFixed: false,
+      exposure: sealed ? null : exposure,
       needsConsent: unagreed ? newPublicConditions(unagreed) : null,
       becomesPublic: becomesPublic(planned, conditions?.slots[0]?.asks, sealed),
       warnings,
     },
     async add(partner, caller) {
       if (unagreed) requireNoNewPublicColumns(unagreed);
+      if (!sealed) await requireAgreement(member, choice.acceptUnsealed, [planned.footprint]);
       const draftOf = async (datasetId: Hex): Promise<ListingDraft> => {
         member.changed('datasets');
         const request = { datasetId, title, price, conditions, keywords: [], checkOnDelivery: true, admits: 'link' as const };
-        const draft = await draftOfDataset(member, request, caller, { partnersOnly: true });
+        const draft = await draftOfDataset(member, { ...request, acceptUnsealed: choice.acceptUnsealed }, caller, { partnersOnly: true });
         return { ...draft, sourceId: datasetId === sourceId ? undefined : sourceId };
       };
       const made = await (sealed ? sealedDraft : unsealedDraft)(participant, { planned, partner, draftOf, watch: watchFor(caller, 'cut') });

@@ -11,6 +11,7 @@ import { type Listing, SHARES_MAX } from '../../../../sharing/listings/listing.t
 import { type Cadence, periodAt, periodRange } from '../../../../sharing/listings/periods.ts';
 import { type Bounds, hasShareEnded, sharedPeriods } from '../../../../sharing/listings/share-rules.ts';
 import { misfitOf } from '../../../../sharing/listings/template.ts';
+import { footprintOfSeries } from '../../../../sharing/seal/exposure.ts';
 import type { Sources } from '../../data/sources/sources.ts';
 import { newestListing, type StoredListing } from '../../home/listing-records.ts';
 import type { LocalHome } from '../../home/ports.ts';
@@ -23,6 +24,7 @@ import { type FeedColumn, type StoredFeed, settingsOf } from '../feeds/records.t
 import { misfitWarnings } from '../feeds/template-plan.ts';
 import { requireListing, storeShare } from '../listings/own-listings.ts';
 import { sharesOf } from '../listings/partners.ts';
+import { exposureWarning, requireAgreement } from './exposure.ts';
 import { plannedReaders, publicTrade, type SharePlan, seenWithInvitation, wantsSeal } from './own-share.ts';
 
 /** The settings of the feed that a share needs. */
@@ -30,7 +32,8 @@ interface Wanted extends Omit<FeedChoice, 'price' | 'between' | 'checkOnDelivery
   readonly fromMs: number;
 }
 
-export async function planFeedShare({ participant }: Member, feeds: OpenFeeds, sources: Sources, choice: ShareChoice): Promise<SharePlan> {
+export async function planFeedShare(member: Member, feeds: OpenFeeds, sources: Sources, choice: ShareChoice): Promise<SharePlan> {
+  const { participant } = member;
   const feed = choice.feed === undefined ? undefined : requireUnended(feeds.find(choice.feed)[1].stored);
   const listed = feed && newestListing(await requireListing(participant, feed.listingId));
   const wanted = feed && listed ? twinOf(feed, listed) : await feedOfSource(sources, choice);
@@ -50,7 +53,7 @@ export async function planFeedShare({ participant }: Member, feeds: OpenFeeds, s
   const fresh: FeedChoice = { ...wanted, ...promised, fromMs, name, price, chart: false, admits: 'link' };
 
   const { warnings, conditions } =
-    existing === undefined ? await planOf(feeds, fresh) : { warnings: misfitWarnings(template, existing), conditions: existing.conditions };
+    existing === undefined ? await planOf(feeds, fresh, sealed) : { warnings: misfitWarnings(template, existing), conditions: existing.conditions };
   const unagreed = sealed && existing === undefined && !choice.publicConditions ? conditions : undefined;
   if (listed?.partnersOnly && listed.listingId !== existing?.listingId)
     warnings.push(
@@ -65,6 +68,14 @@ export async function planFeedShare({ participant }: Member, feeds: OpenFeeds, s
   if (feeds.running().some(({ listingId, state }) => listingId === existing?.listingId && state === 'paused'))
     warnings.push(say`The feed "${name}" is paused. Your partner gets nothing until you resume it.`);
 
+  // A new feed with a deadline uploads every period, also outside the share.
+  const uploadsAll = hasDeadline && existing === undefined && !sealed;
+  const span = uploadsAll ? { fromMs, untilMs: null } : { ...bounds, fromMs: bounds.fromMs ?? fromMs };
+  const series = wanted.columns.map((column) => column.series);
+  const footprint = footprintOfSeries(wanted.source, series, span);
+  const exposure = await exposureWarning(member, sealed, [footprint]);
+  if (exposure !== null) warnings.push(exposure);
+
   return {
     view: {
       ...plannedReaders(sealed, price, existing),
@@ -75,6 +86,7 @@ export async function planFeedShare({ participant }: Member, feeds: OpenFeeds, s
       ...bounds,
       columns: existing?.columns.slice(1).map(({ title }) => title) ?? wanted.columns.map(({ series, title }) => title ?? series),
       isPriceFixed: existing !== undefined,
+      exposure: sealed ? null : exposure,
       needsConsent: unagreed ? newPublicConditions(unagreed) : null,
       becomesPublic: [
         publicTrade,
@@ -91,14 +103,15 @@ export async function planFeedShare({ participant }: Member, feeds: OpenFeeds, s
     },
     async add(partner) {
       if (unagreed) requireNoNewPublicColumns(unagreed);
+      if (!sealed) await requireAgreement(member, choice.acceptUnsealed, [footprint]);
       const listingId = existing?.listingId ?? (await feeds.addForPartners(fresh, terms, sealed));
       return addShare(participant, await requireListing(participant, listingId), partner, bounds);
     },
   };
 }
 
-async function planOf(feeds: OpenFeeds, choice: FeedChoice) {
-  const { warnings, suggestedEvery, conditions } = (await feeds.plan(choice)).view;
+async function planOf(feeds: OpenFeeds, choice: FeedChoice, isSealed: boolean) {
+  const { warnings, suggestedEvery, conditions } = (await feeds.plan(choice, isSealed)).view;
   return { conditions, warnings: suggestedEvery === null ? [...warnings] : [...warnings, suggestedEvery.why] };
 }
 

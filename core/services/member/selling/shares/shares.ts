@@ -1,7 +1,7 @@
 /** Handles the owner's operations on shares (docs/spec/shares.md). The listings' background work delivers them. */
 import { say } from '../../../../base/sentence.ts';
 import { createQueue, mapConcurrently } from '../../../../base/task-queue.ts';
-import type { ShareChoice } from '../../../../operations/shares.ts';
+import type { ShareChoice, ShareView } from '../../../../operations/shares.ts';
 import type { RequestOf } from '../../../../operations/table.ts';
 import { hasShareEnded } from '../../../../sharing/listings/share-rules.ts';
 import { whileOnline } from '../../../../sharing/while-online.ts';
@@ -21,6 +21,7 @@ import { currentListing, isSent, sendListing, storeShare } from '../listings/own
 import { ensureEpoch, sharesOf } from '../listings/partners.ts';
 import { identifyPartner } from './confirm-partner.ts';
 import { planDatasetShare } from './dataset-share.ts';
+import { withExposure } from './exposure.ts';
 import { planFeedShare } from './feed-share.ts';
 import { type InvitationFile, requireAdmissionFits, writeInvitation } from './invitation-file.ts';
 import type { OwnShare, SharePlan } from './own-share.ts';
@@ -37,7 +38,9 @@ export function openShares(member: Member, selling: Selling, features: LazyFeatu
   const adding = createQueue();
   const confirming = createQueue();
 
-  const currentView = async (shareId: string) => shareView(member, selling, await requireShare(participant, shareId));
+  const viewsOf = async (shares: readonly OwnShare[]) =>
+    withExposure(member, await mapConcurrently(shares, 1, (own) => shareView(member, selling, own)));
+  const currentView = async (shareId: string) => (await viewsOf([await requireShare(participant, shareId)]))[0] as ShareView;
   const plan = async (choice: ShareChoice): Promise<SharePlan> => {
     requireUpgraded(participant);
     requireConsistent(choice);
@@ -92,7 +95,7 @@ export function openShares(member: Member, selling: Selling, features: LazyFeatu
         requireAdmissionFits(participant, request);
         return save(request.shareId, request);
       },
-      'share.list': async () => mapConcurrently(await ownShares(participant), 1, (own) => shareView(member, selling, own)),
+      'share.list': async () => viewsOf(await ownShares(participant)),
       'share.confirm': (request) => confirming(() => confirm(request)),
       'share.end': async ({ shareId }) => {
         const { stored, share } = await requireShare(participant, shareId);

@@ -277,12 +277,13 @@ export class Agenda {
       this.#notify(item);
     };
     const isCommand = [...item.callers].some((caller) => caller.isCommand);
+    const acceptUnsealed = [...item.callers].some((caller) => caller.acceptUnsealed);
 
     item.run = controller;
     let end: RunEnd;
     try {
       controller.signal.throwIfAborted();
-      end = await this.#ports.run(job, { signal: controller.signal, onProgress, isCommand, rule });
+      end = await this.#ports.run(job, { signal: controller.signal, onProgress, isCommand, acceptUnsealed, rule });
     } catch (error) {
       end = { kind: 'error', error };
     }

@@ -1,0 +1,61 @@
+/** Warns the owner if the same readings are both sealed and unsealed (docs/spec/sealed-shares.md, "The same readings, unsealed"). */
+import { AppError } from '../../../../base/app-error.ts';
+import { type Sentence, say } from '../../../../base/sentence.ts';
+import type { ShareView } from '../../../../operations/shares.ts';
+import type { DatasetWork } from '../../../../sharing/dataset-record.ts';
+import { namesWithReadings } from '../../../../sharing/seal/exposure.ts';
+import type { Footprint } from '../../../../sharing/trade/overlap.ts';
+import { lineageOf } from '../../data/datasets/lineage.ts';
+import type { Member } from '../../work/member.ts';
+import { footprintComparer, hasSeals, isStillAtHome, profileOutlets } from './outlets.ts';
+
+const NAMES_SHOWN = 5;
+
+function listOf(names: readonly string[]): string {
+  return [...names.slice(0, NAMES_SHOWN).map((name) => `"${name}"`), ...(names.length > NAMES_SHOWN ? ['…'] : [])].join(', ');
+}
+
+/** Returns the warning for readings that are about to leave, or null. It names the outlets that treat them the other way. */
+export async function exposureWarning(member: Member, isSealed: boolean, footprints: readonly Footprint[]): Promise<Sentence | null> {
+  if (footprints.length === 0 || (!isSealed && !hasSeals(member.participant))) return null;
+  const { sealed, unsealed } = await profileOutlets(member);
+  const names = namesWithReadings(isSealed ? unsealed : sealed, footprints.map(await footprintComparer(member.participant)));
+  if (names.length === 0) return null;
+  if (isSealed)
+    return say`Some of these readings are uploaded without a seal too: ${listOf(names)}. The operator of the network can read those, even after you delete them or end their sale.`;
+  return say`Some of these readings are in a sealed share: ${listOf(names)}. If they also leave without a seal, the operator of the network can read them. That cannot be undone.`;
+}
+
+/** Call this before readings leave without a seal. @throws AppError `READINGS_SEALED` */
+export async function requireAgreement(member: Member, hasAgreed: boolean | undefined, footprints: readonly Footprint[]): Promise<void> {
+  const what = hasAgreed ? null : await exposureWarning(member, false, footprints);
+  if (what === null) return;
+  throw new AppError('READINGS_SEALED', {
+    what,
+    consequence: 'Nothing was sent.',
+    remedy: 'Leave these readings out, or repeat the step and agree. On the command line, add --accept-unsealed.',
+  });
+}
+
+/**
+ * Like {@link requireAgreement}, before the upload of a dataset or a new preview of it. A feed asks when it is added or changed.
+ * The dataset's job calls this. An operation calls it first, so that a refusal leaves no failed job.
+ */
+export async function requireAgreementFor(member: Member, hasAgreed: boolean | undefined, work: DatasetWork, hasNewPreview = false) {
+  const { participant } = member;
+  if (!hasSeals(participant) || work.sealed || work.ofFeed || !(isStillAtHome(work) || hasNewPreview)) return;
+  await requireAgreement(member, hasAgreed, [await lineageOf(participant, work.datasetId)]);
+}
+
+/** Tells the owner of each sealed share, next to who can read it, if its readings are unsealed elsewhere. */
+export async function withExposure(member: Member, views: ShareView[]): Promise<ShareView[]> {
+  if (!views.some((view) => view.sealed)) return views;
+  const { sealed, unsealed } = await profileOutlets(member);
+  return views.map((view) => {
+    const footprints = sealed.filter(({ id }) => id === view.shareId).map(({ footprint }) => footprint);
+    const names = namesWithReadings(unsealed, footprints);
+    if (names.length === 0) return view;
+    const text = say`${view.readers.text} But the operator can read the readings that you also upload without a seal: ${listOf(names)}.`;
+    return { ...view, readers: { ...view.readers, text } };
+  });
+}

@@ -1,0 +1,153 @@
+/** Lists the shares, feeds and datasets with which readings leave a home. In the app, each home also knows those of the other. */
+import { isDeepStrictEqual } from 'node:util';
+import { z } from 'zod';
+import type { Hex } from '../../../../base/bytes.ts';
+import type { DatasetWork } from '../../../../sharing/dataset-record.ts';
+import { singleDocument } from '../../../../sharing/documents.ts';
+import type { Listing } from '../../../../sharing/listings/listing.ts';
+import { periodRange } from '../../../../sharing/listings/periods.ts';
+import { hasShareEnded } from '../../../../sharing/listings/share-rules.ts';
+import {
+  comparableFootprint,
+  footprintOfSeries,
+  haveSameReadings,
+  type Outlet,
+  outletSchema,
+  SERIES_READING,
+  type Span,
+} from '../../../../sharing/seal/exposure.ts';
+import type { Footprint } from '../../../../sharing/trade/overlap.ts';
+import { copiedDatasets } from '../../data/datasets/copy-records.ts';
+import { datasets } from '../../data/datasets/datasets.ts';
+import { allDeletions } from '../../data/datasets/deletion-records.ts';
+import { lineages } from '../../data/datasets/lineage.ts';
+import { linkedFilesFinder } from '../../data/datasets/shared-rows.ts';
+import { renewedDocument } from '../../data/datasets/tables.ts';
+import { newestListing, type StoredListing, storedListings } from '../../home/listing-records.ts';
+import type { Participant } from '../../home/participant.ts';
+import type { LocalHome } from '../../home/ports.ts';
+import type { Member } from '../../work/member.ts';
+import { feedDocument, type StoredFeed } from '../feeds/records.ts';
+import { sharesOf } from '../listings/partners.ts';
+
+export const outletList = z.array(outletSchema);
+const otherHomeDocument = singleDocument('other-home-outlets', z.strictObject({ version: z.literal(1), outlets: outletList }));
+/** A profile without sealed shares stores no such document, so 0.3.0 can still open it. */
+const unstored = new WeakMap<LocalHome, Outlet[]>();
+
+export const hasSeals = ({ membership }: Participant): boolean => membership.identity.hasSeals === true;
+
+/** An encrypted dataset may be on its way to the storage nodes. */
+export const isStillAtHome = ({ state }: DatasetWork): boolean => state === 'imported' || state === 'committed';
+
+export async function footprintComparer(participant: LocalHome): Promise<(footprint: Footprint) => Footprint> {
+  const linkedTo = await linkedFilesFinder(participant);
+  return (footprint) => comparableFootprint(footprint, footprint.files.flatMap(linkedTo));
+}
+
+/** Lists the outlets of both homes. The id of a share's outlet is that of the share. */
+export async function profileOutlets(member: Member): Promise<{ readonly sealed: Outlet[]; readonly unsealed: Outlet[] }> {
+  const all = await knownOutlets(member);
+  return { sealed: all.filter(({ isSealed }) => isSealed), unsealed: all.filter(({ isSealed }) => !isSealed) };
+}
+
+/** The other home may report this home's own outlets back. */
+async function knownOutlets(member: Member): Promise<Outlet[]> {
+  return newestOf(await otherHomeOutlets(member.participant), await ownOutlets(member));
+}
+
+function newestOf(earlier: readonly Outlet[], later: readonly Outlet[]): Outlet[] {
+  return [...new Map([...earlier, ...later].map((outlet) => [outlet.id, outlet])).values()];
+}
+
+async function ownOutlets(member: Member): Promise<Outlet[]> {
+  return [...(await datasetOutlets(member)), ...(await feedOutlets(member.participant))];
+}
+
+async function datasetOutlets({ participant, agenda }: Member): Promise<Outlet[]> {
+  const known = await lineages(participant);
+  const comparable = await footprintComparer(participant);
+  const outlets: Outlet[] = [];
+  const add = async (datasetId: Hex, outlet: Omit<Outlet, 'footprint'>) => {
+    // A dataset of version 1 has no lineage, but its version 2 copy has.
+    const lineage = known.get(datasetId) ?? known.get((await participant.documents.load(renewedDocument(datasetId)))?.datasetId ?? '0x');
+    if (lineage !== undefined) outlets.push({ ...outlet, footprint: comparable(lineage) });
+  };
+
+  const sealedIds = new Set<Hex>();
+  for (const stored of await storedListings(participant)) {
+    const { datasetId, sealedData, title } = newestListing(stored);
+    if (!sealedData || datasetId === null) continue;
+    sealedIds.add(datasetId);
+    for (const { shareId } of sharesOf(stored)) await add(datasetId, { id: shareId, name: title, isSealed: true });
+  }
+
+  const isLeaving = (work: DatasetWork) =>
+    !isStillAtHome(work) || agenda.view({ kind: 'dataset', id: work.datasetId })?.state === 'running';
+  const leaving = (await datasets(participant)).filter((work) => work.sealed === undefined && isLeaving(work));
+  const deleted = (await allDeletions(participant)).filter(({ datasetId, sent, ofFeed }) => sent && !ofFeed && !sealedIds.has(datasetId));
+  for (const { datasetId, name } of [...leaving, ...deleted]) await add(datasetId, { id: datasetId, name, isSealed: false });
+  return outlets;
+}
+
+async function feedOutlets(participant: LocalHome): Promise<Outlet[]> {
+  const listings = new Map((await storedListings(participant)).map((stored) => [newestListing(stored).listingId, stored]));
+  return (await participant.records(feedDocument)).flatMap((feed) => {
+    const stored = listings.get(feed.listingId);
+    const series = feed.columns.map((column) => column.series);
+    return (stored === undefined ? [] : spansOf(feed, stored)).map(({ id, ...span }) => ({
+      id,
+      name: feed.name,
+      isSealed: feed.sealedData === true,
+      footprint: footprintOfSeries(feed.source, series, span),
+    }));
+  });
+}
+
+/** Returns the times whose readings a feed has sent, or may send. A feed for partners sends only what its shares cover. */
+export function spansOf(feed: StoredFeed, stored: StoredListing): (Span & { readonly id: Hex })[] {
+  const startMs = periodRange(feed.cadence, feed.firstPeriod).fromMs;
+  const endMs = (hasEnded: (listing: Listing) => boolean) =>
+    1000 * (stored.versions.find(({ listing }) => hasEnded(listing))?.listing.sinceSeconds ?? Infinity);
+  const spanOf = (id: Hex, fromMs: number, untilMs: number) => ({ id, fromMs, untilMs: untilMs === Infinity ? null : untilMs });
+
+  // A feed with a deadline records its periods even without a subscriber.
+  const sendsAll = !newestListing(stored).partnersOnly || (feed.recordWithinSeconds !== undefined && !feed.sealedData);
+  const feedEndMs = endMs(({ ended }) => ended);
+  if (sendsAll) return [spanOf(feed.listingId, startMs, feedEndMs)];
+  return sharesOf(stored).map(({ shareId, fromMs, untilMs, confirmed }) => {
+    const shareEndMs = endMs((listing) => hasShareEnded(listing, shareId));
+    const hasSentNothing = shareEndMs < Infinity && confirmed === null && !feed.sealedData;
+    return spanOf(shareId, fromMs ?? startMs, hasSentNothing ? 0 : Math.min(untilMs ?? Infinity, shareEndMs));
+  });
+}
+
+async function otherHomeOutlets(participant: LocalHome): Promise<Outlet[]> {
+  return unstored.get(participant) ?? (await participant.documents.load(otherHomeDocument))?.outlets ?? [];
+}
+
+/** Returns the outlets that the profile's other home must know. A delegate learns only of its sources, and of what it has copied. */
+export async function reportOutlets(member: Member): Promise<Outlet[]> {
+  const { participant } = member;
+  if (participant.delegate !== undefined) return ownOutlets(member);
+  const known = await lineages(participant);
+  const comparable = await footprintComparer(participant);
+  const copied = (await copiedDatasets(participant)).flatMap(({ datasetId }) => known.get(datasetId) ?? []).map(comparable);
+  const isRelevant = ({ footprint }: Outlet) =>
+    footprint.reading === SERIES_READING || copied.some((copy) => haveSameReadings(copy, footprint));
+  // A new delegate thus learns of its predecessor's outlets.
+  return (await knownOutlets(member)).filter(isRelevant);
+}
+
+/** Stores what the profile's other home has reported. Earlier outlets stay, because a new delegate lacks those of the last one. */
+export async function noteOutlets(member: Member, reported: readonly Outlet[]): Promise<void> {
+  const { participant } = member;
+  const before = await otherHomeOutlets(participant);
+  const outlets = newestOf(before, reported);
+  if (!hasSeals(participant) && !outlets.some(({ isSealed }) => isSealed)) return void unstored.set(participant, outlets);
+  if (!unstored.has(participant) && isDeepStrictEqual(outlets, before)) return;
+  await participant.membership.noteSeals();
+  await participant.documents.save(otherHomeDocument, { version: 1, outlets });
+  unstored.delete(participant);
+  member.changed('shares');
+}

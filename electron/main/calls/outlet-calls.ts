@@ -1,0 +1,18 @@
+/** Keeps both homes of a profile informed, so each can warn of readings that the other has sealed, or sent without a seal. */
+import type { ChannelName } from '../../ipc-contract.ts';
+import type { Copies } from '../profiles/copies.ts';
+
+type Request = Record<string, unknown>;
+
+/** Whether a call plans a share, can seal readings, or can send sealed ones without a seal. */
+export function concernsOutlets(name: ChannelName, request: Request): boolean {
+  return ['share.plan', 'share.add', 'feed.add'].includes(name) || request.addColumns !== undefined || request.acceptUnsealed === true;
+}
+
+export async function withOutlets(copies: Copies, profile: string, name: ChannelName, handle: () => Promise<unknown>): Promise<unknown> {
+  const isForPlan = name === 'share.plan';
+  await copies.exchangeOutlets(profile, { isForPlan });
+  if (isForPlan) return handle();
+  // A call that fails may have sent something.
+  return handle().finally(() => copies.exchangeOutlets(profile));
+}

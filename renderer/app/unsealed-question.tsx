@@ -1,0 +1,49 @@
+/** Asks the owner before the readings of a sealed share leave without a seal. One dialog serves every step that sends readings. */
+import { useEffect, useState } from 'react';
+import type { LocalizedText } from '../../electron/language.ts';
+import { setUnsealedQuestion } from '../api/client.ts';
+import { Button, Dialog } from '../ui/index.ts';
+import { useLocalizedText, useTexts } from './texts.ts';
+
+interface Question {
+  readonly warning: LocalizedText;
+  readonly resolve: (agrees: boolean) => void;
+}
+
+export function UnsealedQuestion() {
+  const t = useTexts('ui');
+  const inWords = useLocalizedText();
+  const [questions, setQuestions] = useState<readonly Question[]>([]);
+  useEffect(() => {
+    // A lock or another profile ends the open questions with a no.
+    const gone = Promise.withResolvers<boolean>();
+    const ask = (warning: LocalizedText) => new Promise<boolean>((resolve) => setQuestions((open) => [...open, { warning, resolve }]));
+    setUnsealedQuestion((warning) => Promise.race([ask(warning), gone.promise]));
+    return () => {
+      setUnsealedQuestion(undefined);
+      gone.resolve(false);
+    };
+  }, []);
+
+  const [first, ...others] = questions;
+  if (first === undefined) return null;
+  const reply = (agrees: boolean) => {
+    setQuestions(others);
+    first.resolve(agrees);
+  };
+  const footer = (
+    <>
+      <Button onPress={() => reply(false)} autoFocus>
+        {t('dialog.cancel')}
+      </Button>
+      <Button kind="danger" onPress={() => reply(true)}>
+        {t('unsealed.agree')}
+      </Button>
+    </>
+  );
+  return (
+    <Dialog isOpen size="small" title={t('unsealed.title')} onClose={() => reply(false)} footer={footer}>
+      <p>{inWords(first.warning)}</p>
+    </Dialog>
+  );
+}
