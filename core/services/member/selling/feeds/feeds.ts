@@ -146,7 +146,12 @@ export class OpenFeeds implements Feature<Operation> {
   async plan(choice: FeedChoice, isSealed = false): Promise<Plan> {
     this.#requireFreeName(choice.name);
     const plan = await this.#planUnchecked(choice);
-    const size = { ...plan, pseudonymIndex: choice.pseudonymIndex, ...feedSettings.parse(choice), ...(isSealed && { sealedData: true as const }) };
+    const size = {
+      ...plan,
+      pseudonymIndex: choice.pseudonymIndex,
+      ...feedSettings.parse(choice),
+      ...(isSealed && { sealedData: true as const }),
+    };
     const warnings = await this.#checkRoom(size, plan.typicalRows);
     return { ...plan, view: { ...plan.view, warnings: [...plan.view.warnings, ...warnings] } };
   }

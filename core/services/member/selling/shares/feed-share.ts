@@ -53,7 +53,9 @@ export async function planFeedShare(member: Member, feeds: OpenFeeds, sources: S
   const fresh: FeedChoice = { ...wanted, ...promised, fromMs, name, price, chart: false, admits: 'link' };
 
   const { warnings, conditions } =
-    existing === undefined ? await planOf(feeds, fresh, sealed) : { warnings: misfitWarnings(template, existing), conditions: existing.conditions };
+    existing === undefined
+      ? await planOf(feeds, fresh, sealed)
+      : { warnings: misfitWarnings(template, existing), conditions: existing.conditions };
   const unagreed = sealed && existing === undefined && !choice.publicConditions ? conditions : undefined;
   if (listed?.partnersOnly && listed.listingId !== existing?.listingId)
     warnings.push(
