@@ -9,7 +9,7 @@ import type { ShareChoice, SharePlanView } from '../../../core/operations/shares
 import { addressWarning } from '../../../core/sharing/address-warning.ts';
 import { english } from '../../../electron/language.ts';
 import { sampleNetworkName } from '../../../electron/views.ts';
-import { errorViewOf, useCall, useTask } from '../../api/client.ts';
+import { agreesToUnsealed, errorViewOf, useCall, useTask } from '../../api/client.ts';
 import { useNextScreen } from '../../app/next-screen.ts';
 import { useApp, useProfile } from '../../app/state.tsx';
 import { UsesCoins, useLanguage, useLocalizedText, useTexts, useUsesCoins } from '../../app/texts.ts';
@@ -162,6 +162,8 @@ function ShareDialog({ name, subject, range, zone, keep, children, onClose }: Di
   const { plan, error, planned } = usePlan(limits && { ...subject, ...limits, ...(unsealed && { unsealed }) });
   const conditions = useConditionsConsent(error === null ? plan : undefined);
   const save = async (choice: ShareChoice) => {
+    const exposure = plan?.exposure ?? null;
+    if (exposure !== null && !(await agreesToUnsealed(exposure))) return;
     const request = {
       ...choice,
       ...conditions.consent,
@@ -169,6 +171,7 @@ function ShareDialog({ name, subject, range, zone, keep, children, onClose }: Di
       with: partner.trim(),
       from: sender.from,
       admits: admission.isWanted,
+      acceptUnsealed: exposure !== null,
     };
     const saved = await adding.run(request).catch(() => null); // TaskProgress shows it
     if (saved === null) return;
