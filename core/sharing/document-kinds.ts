@@ -144,6 +144,8 @@ export const memberKinds = {
   'listing-': { belongsTo: 'home', afterPhrase: 'rebuilt', afterNetwork: 'stepped-back' },
   /** The preview of a listing, until a later version replaces it. */
   'listed-preview-': { belongsTo: 'listing-', whenDeleted: 'kept', afterPhrase: 'lost', afterNetwork: 'kept' },
+  /** The shares, feeds and uploads of the profile's other home, to warn of readings that are both sealed and unsealed. */
+  'other-home-outlets': { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'kept' },
   /** The limit for the deposits of automatic offers. */
   'deposit-limit': { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'kept' },
   /** A feed's source, columns and settings. */
