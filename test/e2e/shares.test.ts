@@ -54,12 +54,13 @@ const application = async () =>
 const chart = () => partner.window.locator('canvas').first().waitFor(patience);
 const code = () => partner.window.getByText(/^[0-9A-F]{4}(-[0-9A-F]{4}){5}$/).innerText(patience);
 
-/** Finishes the open dialog, whose field for the partner has the focus. */
-async function invite(file: string): Promise<void> {
+/** Finishes the open dialog, whose field for the partner has the focus. `unseals` is set if a sealed share has the same readings. */
+async function invite(file: string, { unseals = false } = {}): Promise<void> {
   const { type, press } = handsAt(owner.window);
   await type({ Partner: 'Maker' });
   await willSaveTo(owner.app, fileOf(file));
   await press('Save the invitation');
+  if (unseals) await press('Send without a seal');
   await says(owner, 'Send the invitation');
 }
 
@@ -236,7 +237,7 @@ test('a view with a price needs the partner’s consent and coins, and My data s
     .getByRole('dialog')
     .getByText(/^Keep .* locked$/)
     .click();
-  await invite('priced');
+  await invite('priced', { unseals: true });
   await openOutside(partner, fileOf('priced'));
   await handsAt(partner.window).agree('Accept');
   await says(partner, 'This share costs 2 coins');
@@ -260,7 +261,7 @@ test('a view with a price needs the partner’s consent and coins, and My data s
 test('sharing a paused feed says so, and its price needs a budget', async () => {
   await ask(owner.window, 'feed.end', { name: 'Kiln' });
   await willSaveTo(owner.app, fileOf('lab'));
-  await ask(owner.window, 'share.add', { inDelegate: true, source: 'Kiln', with: 'Lab', price: String(10n ** 18n) });
+  await ask(owner.window, 'share.add', { inDelegate: true, source: 'Kiln', with: 'Lab', price: String(10n ** 18n), acceptUnsealed: true });
   await ask(owner.window, 'feed.pause', { name: 'Kiln' });
   await sendHours(1);
   const plant = handsAt(owner.window);
@@ -271,7 +272,7 @@ test('sharing a paused feed says so, and its price needs a budget', async () => 
   await says(owner, /^The feed "Kiln" is paused/);
   expect(await owner.window.getByText('Your other share').count()).toBe(0);
   await bilingualPicture(owner, 'share-paused-plan');
-  await invite('paused');
+  await invite('paused', { unseals: true });
   await says(owner, /^The feed is paused/);
   await bilingualPicture(owner, 'share-paused');
   await openOutside(partner, fileOf('paused'));
