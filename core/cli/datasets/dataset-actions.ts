@@ -29,6 +29,7 @@ export async function show(text: string, options: HomeOptions): Promise<void> {
     owner,
     imported: formatMs(dataset.createdAtMs),
     ...(part === null ? {} : { 'part of': `${part.sourceId} (${part.sourceName ?? 'deleted'})` }),
+    ...(dataset.sealed && { sealed: 'for the partners of one share, so it cannot be offered, priced or proved' }),
     ...(rows === 0 ? {} : { file: hasOriginal ? `${file.name}, ${file.bytes} bytes` : 'none; buyers get only the table', rows }),
     ...(block === null ? {} : { recorded: `in block ${block}` }),
     offers,
@@ -36,7 +37,7 @@ export async function show(text: string, options: HomeOptions): Promise<void> {
   printColumns(dataset);
   print(...dataset.misreadUnits.map((warning) => `! ${english(warning)}`));
   if (dataset.obstacle !== null) print(`! ${english(dataset.obstacle.what)} ${english(dataset.obstacle.remedy)}`);
-  if (state === 'ready') return;
+  if (state === 'ready' || dataset.sealed) return;
   const begin = publishing || state !== 'imported' ? 'Publishing has begun. Continue it with' : 'Publish it with';
   print(`${begin}: ${command(`dataset publish ${datasetId}`, options.home)}`);
 }

@@ -7,6 +7,7 @@ import { intervalText } from '../../dataset/table/intervals.ts';
 import { unitForPeople } from '../../dataset/units/for-people.ts';
 import { type FeedChoice, type FeedPeriodView, type FeedPlanView, type FeedView, readersOfHours } from '../../operations/feeds.ts';
 import { refusalEffect } from '../../operations/listings.ts';
+import { newPublicConditions } from '../../services/member/market/shares/public-conditions.ts';
 import type { Call } from '../../services/member/work/member.ts';
 import { contentOf, type Template, takeOf } from '../../sharing/listings/template.ts';
 import { addressArgument, argumentInvalid, timeArgument, wholeNumber } from '../arguments.ts';
@@ -71,11 +72,14 @@ function leavingLines({ name, columns, cadence, recordWithinSeconds }: Template,
   ];
 }
 
-function sendingLines({ listingId, price }: FeedView, { home }: HomeOptions): string[] {
-  const share = `share add ${listingId} --with buyer --price ${coins(price)} --out buyer.vouchsafe-share`;
+function sendingLines({ listingId, price, conditions }: FeedView, { home }: HomeOptions): string[] {
+  const consent = price === '0' ? newPublicConditions(conditions) : null;
+  const flags = `--price ${coins(price)}${consent === null ? '' : ' --public-conditions'}`;
+  const share = `share add ${listingId} --with buyer ${flags} --out buyer.vouchsafe-share`;
   return [
     'Send the link to the buyer, and say which machine this is.',
     `To send an invitation instead, which you can end for that buyer, run: ${command(share, home)}`,
+    ...(consent === null ? [] : [`That share is sealed. ${english(consent)}`]),
   ];
 }
 
@@ -122,7 +126,8 @@ export async function list(options: HomeOptions): Promise<void> {
   if (feeds.length === 0) print('You have no feeds.');
   for (const feed of feeds) {
     const active = feed.subscribers.filter(({ isActive, state }) => isActive && state === 'admitted').length;
-    print(`${feed.name}  ${feed.state}  ${describePeriodPrice(feed)}  subscribers: ${active}  earned: ${describeSum(feed.earned)}`);
+    const price = `${describePeriodPrice(feed)}${feed.sealed ? ', sealed' : ''}`;
+    print(`${feed.name}  ${feed.state}  ${price}  subscribers: ${active}  earned: ${describeSum(feed.earned)}`);
     if (feed.state !== 'ended') print(`  ${describeHealth(feed.health)}`);
   }
 }
@@ -204,6 +209,7 @@ async function report(call: Call, feed: FeedView, options: HomeOptions): Promise
     'First period': iso(feed.cadence.firstMs),
     Listing: `${feed.listingId}, version ${feed.version}`,
     Link: feed.partnersOnly ? 'none, only for partners (see share list)' : feed.link,
+    ...(feed.partnersOnly && { Sealed: feed.sealed ? 'yes' : 'no, the operator can read it' }),
     Earned: describeSum(feed.earned),
     ...(feed.late > 0 && { 'Late readings': feed.late }),
   });

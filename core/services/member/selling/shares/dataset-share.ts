@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Hex } from '../../../../base/bytes.ts';
 import { type Sentence, say } from '../../../../base/sentence.ts';
-import { limitsOfSealing, type ShareChoice } from '../../../../operations/shares.ts';
+import type { ShareChoice } from '../../../../operations/shares.ts';
 import { SLOTS_MAX, TITLE_LENGTH_MAX } from '../../../../proofs/conditions/words.ts';
 import { listingIdOf } from '../../../../sharing/listings/listing.ts';
 import { leastConditions } from '../../../../sharing/listings/suggestion.ts';
@@ -130,8 +130,7 @@ function becomesPublic({ plan, outliers }: PlannedPart, onlyColumn: string | und
     onlyColumn === undefined
       ? say`They can see the names, units, decimal places and rough ranges of up to ${SLOTS_MAX} columns.`
       : say`They can see the name, unit and decimal places of the column "${onlyColumn}".`;
-  if (isSealed)
-    return [publicTrade, say`They can see the rough size of the encrypted file.`, proved, seenWithInvitation, ...limitsOfSealing];
+  if (isSealed) return [publicTrade, say`They can see the rough size of the encrypted file.`, proved, seenWithInvitation];
   return [
     publicTrade,
     plan.period === null

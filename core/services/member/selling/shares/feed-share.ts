@@ -6,7 +6,7 @@ import { feedSuggestions } from '../../../../base/defaults.ts';
 import { say } from '../../../../base/sentence.ts';
 import { roleByName } from '../../../../dataset/column-role.ts';
 import { type FeedChoice, templateChoice } from '../../../../operations/feeds.ts';
-import { limitsOfSealing, type ShareChoice } from '../../../../operations/shares.ts';
+import type { ShareChoice } from '../../../../operations/shares.ts';
 import { type Listing, SHARES_MAX } from '../../../../sharing/listings/listing.ts';
 import { type Cadence, periodAt, periodRange } from '../../../../sharing/listings/periods.ts';
 import { type Bounds, hasShareEnded, sharedPeriods } from '../../../../sharing/listings/share-rules.ts';
@@ -99,7 +99,6 @@ export async function planFeedShare(member: Member, feeds: OpenFeeds, sources: S
         ...(hasDeadline ? [say`Even without buyers, the records show when the machine ran and met the conditions.`] : []),
         seenWithInvitation,
         ...((existing ? existing.feed?.hours : wanted.hours) ? [say`The invitation also shows the working hours.`] : []),
-        ...(sealed ? limitsOfSealing : []),
       ],
       warnings,
     },
