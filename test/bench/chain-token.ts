@@ -53,7 +53,7 @@ for (let read = 0; read < READS; read++) {
     await provider._send({ jsonrpc: '2.0', id: 0, method: 'vouchsafe_head', params: [] });
     times.push(performance.now() - begunMs);
   }
-  await sleep(PAUSE_MS);
+  await sleep(PAUSE_MS, {});
 }
 
 if (tokens === 0) throw new Error('the closed endpoint has asked for no token');

@@ -25,6 +25,7 @@ import { parseReach, type ReachOptions } from '../hosting/reach-options.ts';
 import { serveUntilStopped } from '../hosting/service-actions.ts';
 import { addEntries, addResult, formatSeconds, print, printError, printFields, printMessage, warnIgnored } from '../output.ts';
 import { type HomeOptions, newLockOf } from '../unlock.ts';
+import { auditorAccess } from './auditor-access.ts';
 import { fetchChainId } from './external-chain-id.ts';
 import { withOperator } from './with-operator.ts';
 
@@ -146,14 +147,15 @@ export async function fund(account: string, coins: string, options: HomeOptions 
 }
 
 /** Shows the misbehaviour that the chain has recorded. */
-export async function showMisbehaviour(options: { readonly home?: string; readonly network?: string }): Promise<void> {
+export async function showMisbehaviour(options: Readonly<Partial<Record<'home' | 'network' | 'access', string>>>): Promise<void> {
   if ((options.home === undefined) === (options.network === undefined))
     throw argumentInvalid('specify the network with either --home or --network');
   const { network } =
     options.network === undefined
       ? await companyNetwork(options.home as string)
       : readNetworkFile(await textFile(options.network, say`the network file`));
-  const provider = providerOf(network);
+  const { access } = await auditorAccess(options.access);
+  const provider = providerOf(network, { access });
   try {
     const records = await recordedMisbehaviour(provider);
     const entries = records.map((record) => {

@@ -112,6 +112,7 @@ export function networkCommand(): Command {
     .description('list the recorded proofs that validators broke the rules')
     .option('--home <folder>', 'folder of the network')
     .option('--network <file>', 'the network file')
+    .option('--access <file>', "an auditor's access file, which a closed network needs without --home")
     .hook(
       'preAction',
       homeVariableOnlyIf(({ network }) => network === undefined),

@@ -1,19 +1,15 @@
 /** Implements `vouchsafe verify`. */
 
 import { BlockClient } from '../../adapters/chain/block-client.ts';
-import { ChainAccess } from '../../adapters/chain/chain-access.ts';
 import { ChainProvider } from '../../adapters/chain/ethers-provider.ts';
-import { keySigner } from '../../adapters/http/request-signature.ts';
 import { readGenesisFile } from '../../adapters/ledger/genesis-file.ts';
 import { textFile } from '../../adapters/system/text-file.ts';
-import { fromHex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
-import { requestKeyFrom } from '../../crypto/request-key.ts';
 import { verifyBlock } from '../../services/operator/inspection/block-verification.ts';
-import { readAccessFile } from '../../sharing/access-file.ts';
 import { readNetworkFile } from '../../sharing/network-file.ts';
 import { argumentInvalid, wholeNumber } from '../arguments.ts';
 import { addResult, formatSeconds, print, printFields } from '../output.ts';
+import { auditorAccess } from './auditor-access.ts';
 
 /** Verifies and prints a block's certificate. */
 export async function verify(options: {
@@ -28,10 +24,9 @@ export async function verify(options: {
   if (!URL.canParse(options.node)) throw argumentInvalid(`"${options.node}" is not an address such as http://127.0.0.1:17604`);
 
   const document = await readGenesisFile(options.genesis);
-  const auditor = options.access === undefined ? undefined : readAccessFile(await textFile(options.access, say`the access file`));
-  const text = options.network === undefined ? auditor?.network : await textFile(options.network, say`the network file`);
+  const { access, networkFile } = await auditorAccess(options.access);
+  const text = options.network === undefined ? networkFile : await textFile(options.network, say`the network file`);
   const network = text === undefined ? undefined : readNetworkFile(text).network;
-  const access = auditor && new ChainAccess(() => [keySigner(requestKeyFrom(fromHex(auditor.secret)))]);
   const provider = new ChainProvider([options.node], document.chainId, { authority: network?.authority, nodes: network?.nodes, access });
   try {
     const verified = await verifyBlock(document, new BlockClient((payload) => provider._send(payload)), height, network?.checkpoint);

@@ -101,10 +101,26 @@ export async function chainAt(path: string): Promise<Chain> {
   const company = isCompany ? (await companyNetwork(folder)).network : undefined;
   if (isNetworkFile(text)) {
     const { network } = readNetworkFile(text);
-    return chainOf(company?.chain.genesisHash === network.chain.genesisHash ? company : network);
+    return openChainOf(company?.chain.genesisHash === network.chain.genesisHash ? company : network);
   }
   const genesis = await readGenesisFile(path);
-  return { genesis, seeds: company?.chain.genesisHash === genesisHash(genesis) ? await seedsOf(company) : undefined };
+  if (company?.chain.genesisHash !== genesisHash(genesis)) return { genesis, seeds: undefined };
+  requireOpen(company);
+  return { genesis, seeds: await seedsOf(company) };
+}
+
+/** Like {@link chainOf}, for a validator that belongs to no node. @throws AppError `VALIDATOR_PLAN_INVALID` */
+export async function openChainOf(network: Network): Promise<Chain> {
+  requireOpen(network);
+  return chainOf(network);
+}
+
+function requireOpen({ closed }: Network): void {
+  if (closed)
+    throw planInvalid(
+      say`a closed network gives blocks only to the validators of its nodes`,
+      'Create a node with `vouchsafe node up`, and ask the operator to add it.',
+    );
 }
 
 /** Asks the network's chain nodes. @throws the errors of {@link genesisOf} */

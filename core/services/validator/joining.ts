@@ -6,7 +6,7 @@ import { z } from 'zod';
 import { ValidatorClient } from '../../adapters/chain/validator-client.ts';
 import { freePorts } from '../../adapters/system/free-ports.ts';
 import { type NetworkAuthority, readNetworkFile } from '../../sharing/network-file.ts';
-import { chainOf, createValidator } from './creation.ts';
+import { createValidator, openChainOf } from './creation.ts';
 
 /** The timeout for a status request. It can be short, because the validator runs in this process. */
 const timeoutMs = 5_000;
@@ -21,7 +21,7 @@ export async function makeJoiningValidator(home: string, key: Uint8Array, joinin
   await createValidator({
     home,
     lock: { key },
-    ...(await chainOf(readNetworkFile(networkFile).network)),
+    ...(await openChainOf(readNetworkFile(networkFile).network)),
     host,
     port: 0,
     // Choose a fixed RPC port, because the company's authority may read the chain from this validator. The authority would lose that

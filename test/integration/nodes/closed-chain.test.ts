@@ -92,6 +92,10 @@ const applicantsRoutes = [
 /** These check the form of the request first. They only store what an enrolled owner has signed. */
 const storingRoutes = ['PUT /v2/catalogue', 'PUT /v2/listings'];
 
+function refusesSigner({ status, text }: { status: number; text: string }): boolean {
+  return status === 401 || status === 403 || text.includes('Only an authority of this network');
+}
+
 /** Returns the routes that do not refuse the request for its signer. */
 async function routesOpenTo(signer: RequestSigner | undefined): Promise<string[]> {
   const open: string[] = [];
@@ -100,7 +104,7 @@ async function routesOpenTo(signer: RequestSigner | undefined): Promise<string[]
     const [method = '', pattern = ''] = route.split(' ');
     const path = pattern.replace(/:\w+(\([^/]*\))?/g, (parameter) => (parameter.includes('0x') ? `0x${'1'.repeat(64)}` : '1'));
     const responses = [await askNode(card, method, path, { signer }), await askNode(card, method, `/authority${path}`, { signer })];
-    if (!responses.some(({ status }) => status === 401 || status === 403) || responses.some(({ status }) => status < 400)) open.push(route);
+    if (!responses.some(refusesSigner) || responses.some(({ status }) => status < 400)) open.push(route);
   }
   return open.sort();
 }
@@ -145,6 +149,8 @@ test("the validators' port shows a stranger only the height, also if it copies t
   const genesisHash = (await networkIn(maker.home)).network.chain.genesisHash as Hex;
   expect(await observe(card, genesisHash)).toEqual(['poll']);
   expect(await observe(card, genesisHash, card)).toEqual(['poll']);
+  const outsider = ['validator', 'init', '--network', join(maker.home, 'network.json'), '--host', '127.0.0.1', '--port', '0'];
+  expect((await vouchsafe([...outsider, '--home', join(folder, 'outsider')], run)).errors).toContain('only to the validators of its nodes');
 });
 
 test('a signed request of an older program is told to update', async () => {
@@ -159,6 +165,7 @@ test('an auditor verifies blocks until the operator takes the access back', asyn
   const { auditorId } = await types('node', 'auditor', 'add', '--for', 'Audit Ltd', '--out', file);
   expect(await types('node', 'auditor', 'list')).toMatchObject([{ auditorId, name: 'Audit Ltd' }]);
   expect(await verify('--access', file)).toMatchObject({ code: 0, output: expect.stringContaining('which is a quorum') });
+  expect(await vouchsafe(['network', 'misbehaviour', ...network, '--access', file])).toMatchObject({ code: 0 });
 
   // The backup has this auditor, and lacks every later member.
   await types('backup', 'save', ...backup);

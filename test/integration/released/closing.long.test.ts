@@ -103,8 +103,9 @@ test("a restored node's new validators catch up before the network lists them", 
   const backup = [join(folder, 'cedar.backup'), '--backup-passphrase-file', join(folder, 'secret')];
   writeFileSync(join(folder, 'secret'), 'the passphrase of a backup', { mode: 0o600 });
   await types(cedar, 'backup', 'save', ...backup);
+  await pay(nina, alder, birch, 2);
   await cedar.stop();
-  await pay(nina, alder, birch, 1);
+  expect(await nina.types('request', 'browse')).toEqual([]);
   const heightAt = async ({ card }: TestNode) => Number(JSON.parse((await callChain(card, 'eth_blockNumber')).text || '{}').result);
   const height = await heightAt(alder);
 
