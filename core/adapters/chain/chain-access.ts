@@ -10,6 +10,7 @@ import { nodeUrls } from '../../sharing/nodes/urls.ts';
 import type { Destination } from '../http/connection/outgoing.ts';
 import { ServiceConnection } from '../http/connection/service-connection.ts';
 import type { RequestSigner } from '../http/request-signature.ts';
+import { systemClock } from '../system/system-clock.ts';
 import { systemRandom } from '../system/system-random.ts';
 
 /** Returns the keys with which a reader asks, in order. The next one is tried only after a refusal. */
@@ -17,6 +18,8 @@ export type Signers = () => Iterable<RequestSigner> | AsyncIterable<RequestSigne
 
 /** An open node's silent authority must not keep a command from ending. */
 const OPTIONAL_MS = 4000;
+/** A false node could name a far time, and keep the signed request until then. */
+const AHEAD_MS_MAX = 2 * 24 * 3600_000;
 
 /** All providers of a reader share one object, so they share its tokens. */
 export class ChainAccess {
@@ -72,7 +75,7 @@ export class NodeAccess {
 
   /** The authority says most about a key that it knows, so that refusal is the one to report. */
   async #fetch(nodeMs: number, timeoutMs: number | undefined): Promise<string> {
-    const ports = { clock: { nowMs: () => nodeMs }, random: systemRandom };
+    const ports = { clock: { nowMs: () => Math.min(nodeMs, systemClock.nowMs() + AHEAD_MS_MAX) }, random: systemRandom };
     const connection = new ServiceConnection({ ...this.#issuer, ...ports, serviceName: say`node`, ...(timeoutMs && { timeoutMs }) });
     let refusal: unknown = tokenNeeded();
     for await (const signer of this.#signers()) {

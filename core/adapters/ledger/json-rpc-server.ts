@@ -127,9 +127,10 @@ export async function startJsonRpcServer({ listen, handler, refusal, gate }: Ser
     },
   });
   server.post('/', async (request, reply) => {
-    if (gate !== undefined && isGuest(request) && isTurnedAway(gate, request, reply)) return reply;
     const responseFor = async (guest: RpcGuest | null): Promise<void> => {
       if (request.raw.socket.destroyed) return; // the client disconnected while queued
+      // A wrong token costs a signature check, so it counts against the guest's budget.
+      if (gate !== undefined && guest?.finish(() => isTurnedAway(gate, request, reply))) return;
       const response = await handleRpc(handler, typeof request.body === 'string' ? request.body : '', { guest, session: null });
       if (response === null) reply.code(204).send();
       else if (response.length < packedLengthMin || !acceptsGzip(request)) reply.type('application/json').send(response);

@@ -77,8 +77,12 @@ export class LedgerPeers {
     return 2 * ahead.length >= heights.length || performance.now() < this.#fetchesUntilMs ? 'catching-up' : 'caught-up';
   }
 
-  get statuses(): (PeerStatus & { readonly isCaughtUp: boolean })[] {
-    return this.#transport.peers.map((peer) => ({ ...peer, isCaughtUp: this.#progress.isCaughtUp(peer.name) }));
+  /** Omits the bytes, because the status is public and they would show each block's size. */
+  get statuses(): (Omit<PeerStatus, 'sentBytes' | 'receivedBytes'> & { readonly isCaughtUp: boolean })[] {
+    return this.#transport.peers.map(({ sentBytes: _sent, receivedBytes: _received, ...peer }) => ({
+      ...peer,
+      isCaughtUp: this.#progress.isCaughtUp(peer.name),
+    }));
   }
 
   /** Passes to the runtime the part of an envelope that the consensus may see. Notes the sender's progress, and ours. */

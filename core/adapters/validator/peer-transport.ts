@@ -226,8 +226,7 @@ export class PeerTransport {
   send(to: Hex, envelope: Envelope): void {
     const peer = this.#peers.get(to) ?? this.#observers.get(to);
     if (peer === undefined) return; // the peer was removed
-    const isStranger = peer.observer !== undefined && this.#options.gate?.mayRead(peer.observer) === false;
-    const allowed = isStranger ? onlyHeight(envelope) : envelope;
+    const allowed = this.#isStranger(peer) ? onlyHeight(envelope) : envelope;
     if (allowed !== null && peer.connection?.isGreeted) peer.connection.send(allowed);
     else peer.counters.dropped++;
   }
@@ -270,6 +269,10 @@ export class PeerTransport {
     if (this.#ticking !== null) clearInterval(this.#ticking);
     for (const [name, peer] of [...this.#peers, ...this.#observers]) this.#forget(name, peer);
     await this.#listener.leave(this.#ownKey);
+  }
+
+  #isStranger({ observer }: Peer): boolean {
+    return observer !== undefined && this.#options.gate?.mayRead(observer) === false;
   }
 
   #tick(): void {
@@ -387,7 +390,7 @@ export class PeerTransport {
         peer.connections++;
         peer.fault = null;
       },
-      onEnvelope: (envelope) => this.#options.onEnvelope(peer.address.name, envelope),
+      onEnvelope: (envelope) => this.#options.onEnvelope(peer.address.name, this.#isStranger(peer) ? onlyPolls(envelope) : envelope),
       onClosed: (code, cause) => {
         if (peer.connection !== connection) return;
         peer.connection = null;
@@ -420,6 +423,10 @@ export class PeerTransport {
 function onlyHeight({ epoch, messages }: Envelope): Envelope | null {
   const heights = messages.flatMap((message) => heightShownBy(message) ?? []);
   return heights.length === 0 ? null : pollFor(Math.max(...heights) + 1, epoch);
+}
+
+function onlyPolls({ epoch, messages }: Envelope): Envelope {
+  return { epoch, messages: messages.filter(({ kind }) => kind === 'poll') };
 }
 
 function statusOf(peer: Peer): PeerStatus {

@@ -3,8 +3,8 @@
  * `network.json` describes the network. A validator has `genesis.json` instead. The service's keys are stored in sealed documents.
  */
 
-import { existsSync } from 'node:fs';
-import { basename, join, resolve } from 'node:path';
+import { existsSync, realpathSync } from 'node:fs';
+import { basename, dirname, join, resolve } from 'node:path';
 import { ChainAccess } from '../../adapters/chain/chain-access.ts';
 import { providerOf } from '../../adapters/chain/connect.ts';
 import { createAuthoritiesReader } from '../../adapters/chain/ethers-authorities.ts';
@@ -20,6 +20,7 @@ import { readGenesisFile } from '../../adapters/ledger/genesis-file.ts';
 import { systemRandom } from '../../adapters/system/system-random.ts';
 import type { ProposedBlocks } from '../../adapters/validator/proposed-blocks.ts';
 import type { OrderingEvent, OrderingStatus } from '../../adapters/validator/rbft-ordering.ts';
+import { AppError } from '../../base/app-error.ts';
 import { fromHex } from '../../base/bytes.ts';
 import type { Verify } from '../../consensus/signing.ts';
 import { createMclEngine } from '../../crypto/mcl-engine.ts';
@@ -32,6 +33,7 @@ import type { CopyStatus } from '../../sharing/copies.ts';
 import { startKeeper } from '../authority/keeper/keeper-client.ts';
 import type { Keeper } from '../authority/keeper/share-keeper.ts';
 import { copyKeyFiles } from '../ceremony/key-copies.ts';
+import { isNode } from '../company/node-folder.ts';
 import { freshnessOf, serviceChainReader } from '../hosting/service-chain.ts';
 import { readServiceDescription, type ServiceDescription, type ServiceName, type ServicePlace } from '../hosting/service-description.ts';
 import { artifactsOf } from '../network/folders.ts';
@@ -85,8 +87,21 @@ export async function startService(
   onFailure: (error: unknown) => void = () => undefined,
   colocated: readonly string[] = [],
 ): Promise<Running> {
-  await readServiceDescription(home); // fail before the passphrase is checked
+  const { service } = await readServiceDescription(home); // fail before the passphrase is checked
+  if (service === 'validator') await refuseInClosedNode(home);
   return startOpened(await HomeStore.open(home, lock), log, onFailure, systemWorld, colocated);
+}
+
+/** Only `node up` gives a validator its gate. */
+async function refuseInClosedNode(home: string): Promise<void> {
+  const parent = dirname(realpathSync(home));
+  const node = basename(parent) === 'validators' ? dirname(parent) : parent;
+  if (!isNode(node) || !existsSync(join(node, 'network.json')) || !(await networkIn(node)).network.closed) return;
+  throw new AppError('VALIDATOR_OF_NODE', {
+    what: 'This validator belongs to a node of a closed network. Alone, it would show the chain to anybody.',
+    consequence: 'Nothing was started and nothing was changed.',
+    remedy: 'Start the whole node with `vouchsafe node up`.',
+  });
 }
 
 /**

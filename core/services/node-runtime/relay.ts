@@ -1,5 +1,5 @@
 /** Carries what the authority has learnt to the other roles, because confined roles cannot see each other's homes. */
-import { statSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ServiceLog } from '../../adapters/http/server/http-service.ts';
 import { readNetworkFile } from '../../sharing/network-file.ts';
@@ -11,13 +11,13 @@ import { writeRoleFiles } from '../node/role-files.ts';
 
 const sources = ['node.json', 'network.json', 'pkg/network.json', 'pkg/genesis.json', `pkg/${dutiesFile}`, chainStateFile];
 
-/** Returns a step that relays the files if one of them has changed. */
+/** Returns a step that relays the files if one of them has changed, or if the validators' copy is lost. */
 export function relayIn(home: string, log: ServiceLog): () => Promise<void> {
   let relayed: string | undefined;
   return async () => {
     const stats = sources.map((name) => statSync(join(home, name), { throwIfNoEntry: false }));
     const stamp = stats.map((found) => `${found?.ino} ${found?.mtimeMs}`).join();
-    if (stamp === relayed) return;
+    if (stamp === relayed && existsSync(join(home, 'validators', dutiesFile))) return;
     await relay(home, log);
     relayed = stamp;
   };

@@ -21,22 +21,29 @@ export class ChainGate implements RpcGate, PeerGate {
   #duties: Duties = {};
   #network: Network | undefined;
   #issuer: Hex | undefined;
+  /** Closed until the duties say otherwise. */
+  #isClosed = true;
 
   constructor(clock: Clock) {
     this.#clock = clock;
   }
 
   get isClosed(): boolean {
-    return this.#network?.closed === true;
+    return this.#isClosed;
   }
 
   get card(): string | undefined {
     return this.#duties.card;
   }
 
+  /** Neither a lost file nor an older one opens a closed chain. */
   update(duties: Duties): void {
+    if (duties.networkFile === undefined && duties.genesis === undefined) return;
     if (duties.card !== this.card) this.#issuer = cardIn(duties.card)?.authority.requestKey;
-    this.#network = duties.networkFile === undefined ? undefined : readNetworkFile(duties.networkFile).network;
+    const network = duties.networkFile === undefined ? undefined : readNetworkFile(duties.networkFile).network;
+    const isSameChain = network !== undefined && network.chain.genesisHash === this.#network?.chain.genesisHash;
+    this.#isClosed = network?.closed === true || (isSameChain && this.#isClosed);
+    this.#network = network;
     this.#duties = duties;
   }
 

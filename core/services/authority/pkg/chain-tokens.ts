@@ -44,7 +44,11 @@ async function admitPseudonym(context: AuthorityContext, { index }: Parts, reque
   const { authentication, chain, applications, clock } = context;
   const entity = await authentication.entity(request, chain, { roles: 0, expiredAllowed: true, revokedAllowed: true });
   if (await hasLostAccess(index, entity, clock.nowMs())) throw accessEnded();
-  return applications.byPseudonym(entity.pseudonym);
+  const member = applications.byPseudonym(entity.pseudonym);
+  // A refusal or an unfinished revocation leaves the pseudonym on the chain. Its expiry then ends the membership.
+  const hasLapsed = !entity.revoked && BigInt(Math.floor(clock.nowMs() / 1000)) > entity.expiry;
+  if (hasLapsed && member !== undefined) requireNotRejected(member);
+  return member;
 }
 
 /** Returns the application if an applicant has signed. */
@@ -65,10 +69,15 @@ async function admitKey(context: AuthorityContext, parts: Parts, request: Fastif
       say`Only members may read this network, and your application waits for approval.`,
       say`Ask the operator to approve it. If you were a member already, the network was restored from a backup or has a new company.`,
     );
-  if (application.state === 'refused')
-    throw refused(say`Only members may read this network, and your application was refused.`, say`Ask the operator of the network.`);
-  if (application.state === 'revoked' || (await isOutvoted(context, parts, application))) throw accessEnded();
+  requireNotRejected(application);
+  if (await isOutvoted(context, parts, application)) throw accessEnded();
   return application;
+}
+
+function requireNotRejected({ state }: Application): void {
+  if (state === 'refused')
+    throw refused(say`Only members may read this network, and your application was refused.`, say`Ask the operator of the network.`);
+  if (state === 'revoked') throw accessEnded();
 }
 
 function isService({ followed: { network }, clock }: AuthorityContext, plans: PlanStore, key: Hex): boolean {

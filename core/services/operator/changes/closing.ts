@@ -1,4 +1,5 @@
 /** Closes a network of nodes, so that only members read its chain (docs/spec/chain-access.md). */
+import type { ValidatorStatus } from '../../../adapters/chain/validator-client.ts';
 import type { AuthorityOperatorClient } from '../../../adapters/http/clients/authority.ts';
 import { AppError, isAppError } from '../../../base/app-error.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
@@ -23,6 +24,8 @@ export async function closeChain(home: string, lock: DocumentLock, own: Authorit
         say`Finish the steps that \`vouchsafe node status\` and \`vouchsafe network checkpoint\` show. Then repeat this step.`,
       );
     await requireUpdatedNodes(network);
+    const statuses = await Promise.all((network.nodes ?? []).map(({ url }) => validatorAt(network, nodeUrls(url).chain).status()));
+    requireValidatorsInNodes(network, statuses);
     const { withoutToken } = await own.chainReaders();
     if (withoutToken.length > 0 && !locksOutOlderMembers)
       throw new AppError('CLOSING_NEEDS_CONFIRMATION', {
@@ -46,6 +49,21 @@ async function requireUpdatedNodes(network: Network): Promise<void> {
         say`Ask that company to update and start its node. Then repeat this step.`,
       );
   }
+}
+
+/** A validator outside every node has no gate. The file omits a node's first validators, but its status names them. */
+export function requireValidatorsInNodes(
+  { nodes = [] }: Pick<Network, 'nodes'>,
+  statuses: readonly Pick<ValidatorStatus, 'groups' | 'colocated'>[],
+): void {
+  const running = statuses.flatMap(({ colocated = [] }) => colocated.map(({ key }) => key));
+  const inside = new Set([...running, ...nodes.flatMap(({ validators }) => validators)]);
+  const outside = statuses.flatMap(({ groups }) => groups.flat()).find((key) => !inside.has(key));
+  if (outside !== undefined)
+    throw notClosed(
+      say`The validator ${outside} runs in no node, so it would still show the chain to anybody.`,
+      say`Replace it with a validator of a node, and stop it. Then repeat this step.`,
+    );
 }
 
 function notClosed(what: Sentence, remedy: Sentence): AppError {

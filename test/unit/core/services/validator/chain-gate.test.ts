@@ -1,7 +1,9 @@
 import { expect, test } from 'vitest';
 import type { Hex } from '../../../../../core/base/bytes.ts';
+import { requireValidatorsInNodes } from '../../../../../core/services/operator/changes/closing.ts';
 import { ChainGate } from '../../../../../core/services/validator/chain-gate.ts';
 import { chainToken, TOKEN_MS_MAX } from '../../../../../core/sharing/chain-access.ts';
+import { networkNodeOf } from '../../../../../core/sharing/nodes/card.ts';
 import { foundedState, type PaperCompany, paperCompany, withContent } from '../../../../kit/nodes/plan-scene.ts';
 
 const [alder, birch, cedar] = [paperCompany('Alder'), paperCompany('Birch'), paperCompany('Cedar')];
@@ -45,4 +47,24 @@ test("gives no blocks for a stranger's card, a copied card or an edited one", ()
   const elm = paperCompany('Elm', { host: 'birch.example' });
   const edited = { ...birch.card, validators: elm.card.validators };
   for (const shown of [elm.card, birch.card, edited, {}]) expect(gate.mayRead(observerOf(elm, shown))).toBe(false);
+});
+
+test('is closed until it knows the network, and an older file does not open it again', () => {
+  const open = { networkFile: foundedState([alder, birch]).file };
+  const fresh = new ChainGate({ nowMs: () => START_MS });
+  fresh.update({});
+  expect(fresh.isClosed).toBe(true);
+  fresh.update(open);
+  expect(fresh.isClosed).toBe(false);
+  const { gate } = closedGate();
+  gate.update(open);
+  expect(gate.isClosed).toBe(true);
+});
+
+test('the closing refuses a validator that runs in no node', () => {
+  const nodes = [networkNodeOf(alder.card)];
+  const [listed, first, outside] = [alder, birch, cedar].map(({ card }) => card.validators[0]?.key) as [Hex, Hex, Hex];
+  const colocated = [{ key: first, cannotVote: null }];
+  requireValidatorsInNodes({ nodes }, [{ groups: [[listed, first]], colocated }]);
+  expect(() => requireValidatorsInNodes({ nodes }, [{ groups: [[listed, first, outside]], colocated }])).toThrow(outside);
 });
