@@ -54,11 +54,12 @@ test('a script starts an unlisted feed that can keep the deadline', async () => 
 
 test('after a restart, the link and the invitations both fit the fleet', async () => {
   await plant.stop();
-  const share = (partner: string) => plant.types('share', 'add', 'press', '--with', partner, '--out', scene.at(partner));
-  await share('maker.vouchsafe-share');
-  await share('lab.vouchsafe-share');
+  const share = (partner: string) => ['share', 'add', 'press', '--with', partner, '--out', scene.at(partner)];
+  expect(await plant.tries(...share('maker.vouchsafe-share'))).toMatchObject({ error: { code: 'SHARE_NEEDS_CONSENT' } });
+  await plant.types(...share('maker.vouchsafe-share'), '--public-conditions');
+  await plant.types(...share('lab.vouchsafe-share'));
   const [{ link }, ...twins] = await plant.types('feed', 'list');
-  expect(twins).toMatchObject([{ partnersOnly: true, template: 'presses', warnings: [] }]);
+  expect(twins).toMatchObject([{ partnersOnly: true, sealed: true, template: 'presses', warnings: [] }]);
 
   const maker = await scene.member('maker');
   await maker.types('fleet', 'create', 'presses', '--like', link, '--into', scene.at('table'), '--out', scene.at('again.json'));

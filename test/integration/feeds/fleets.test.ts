@@ -127,7 +127,8 @@ test('machines join by link and by invitation, while another has used up its bud
   await Promise.all([send('a', 2, 22), send('b', 0, 30), send('c', 0, 40.25)]);
   await buyer.types('fleet', 'add', 'presses', await addFeed('b', ...byTemplate()), '--as', '=SN/18', '--budget', '5', ...from);
   await addFeed('c', ...byTemplate());
-  await owner.types('share', 'add', 'c', '--with', 'maker', '--price', '0', '--out', at('c.vouchsafe-share'));
+  const share = ['share', 'add', 'c', '--with', 'maker', '--price', '0', '--out', at('c.vouchsafe-share')];
+  expect(await owner.types(...share, '--public-conditions')).toMatchObject({ sealed: true });
   const { code } = await buyer.types('fleet', 'add', 'presses', at('c.vouchsafe-share'), '--as', 'SN-19');
   await expect.poll(() => owner.types('share', 'confirm', 'maker', '--code', code), patiently).toMatchObject({ state: 'active' });
 

@@ -1,10 +1,22 @@
-/** Gateways without coins share feeds with partners without coins. All periods close together, within the validators' shared quota. */
-import { afterAll, beforeAll, expect, test } from 'vitest';
+/** Free shares, which are sealed: from gateways without coins, with all kinds of data, and after each restore of either side. */
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { vouchsafe } from '../../kit/commands/command-line.ts';
 import { lock, type Person, type ShareScene, startShareScene } from '../../kit/feeds/share-scene.ts';
 import { freePortsInARow } from '../../kit/networks/story-network.ts';
 import { makeOpeningCheap } from '../../kit/runner/cheap-passphrase.ts';
-import { sendLines } from '../../kit/sources/line-protocol.ts';
+import { sendLines, type InfluxSource } from '../../kit/sources/line-protocol.ts';
+import type { Hex } from '../../../core/base/bytes.ts';
+import { english } from '../../../core/base/sentence.ts';
+import { notePathOf } from '../../../core/operations/purchases.ts';
+import { openForBackup, restoreBackup, saveBackup } from '../../../core/services/backup/backup.ts';
+import { archiveFinished } from '../../../core/services/member/buying/subscriptions/archiving.ts';
+import { openSubscriptions } from '../../../core/services/member/buying/subscriptions/subscriptions.ts';
+import { openParticipant } from '../../../core/services/member/home/participant-home.ts';
+import { openProgram } from '../../../core/services/member/program/program.ts';
+import { takeCopy } from '../../../core/services/member/selling/copies/delegate-copies.ts';
+import { grantCopy } from '../../../core/services/member/selling/copies/member-copies.ts';
+import { draft } from '../../kit/commands/typing-member.ts';
 
 const GATEWAYS = 4;
 const PARTNERS = 2;
@@ -18,13 +30,19 @@ beforeAll(async () => {
 });
 afterAll(() => scene.end());
 
-/** Shares one series with each partner, so each share has a feed of its own. */
-async function addGateway(name: string, plant: Person, partners: readonly Person[]) {
-  const passphrase = 'the passphrase of a gateway';
+const passphrase = 'the passphrase of a gateway';
+
+async function createGateway(name: string, plant: Person): Promise<Person> {
   const gateway = scene.personAt(name, passphrase);
   const create = ['delegate', 'create', gateway.home, '--coins', '0', '--home', plant.home];
   expect(await vouchsafe(create, { passphrase: `${lock.passphrase}\n${passphrase}` })).toMatchObject({ code: 0 });
   await makeOpeningCheap(gateway.home, passphrase);
+  return gateway;
+}
+
+/** Shares one series with each partner, so each share has a feed of its own. */
+async function addGateway(name: string, plant: Person, partners: readonly Person[]) {
+  const gateway = await createGateway(name, plant);
   await gateway.start();
   const port = await freePortsInARow(1);
   const source = { port, token: (await gateway.types('source', 'add', 'press', `influx://127.0.0.1:${port}`)).token };
@@ -41,6 +59,7 @@ async function addGateway(name: string, plant: Person, partners: readonly Person
   return { gateway, send };
 }
 
+// Nobody has coins. All periods close together, within the validators' shared quota.
 test('every period of every feed arrives', { timeout: 1_800_000 }, async () => {
   const plant = await scene.member('plant', undefined, 0n);
   const partners: Person[] = [];
@@ -50,9 +69,177 @@ test('every period of every feed arrives', { timeout: 1_800_000 }, async () => {
   for (const place of range(GATEWAYS)) plants.push(await addGateway(`gateway-${place}`, plant, partners));
 
   await Promise.all(plants.map(({ send }) => send(1).then(() => send(2))));
-  const flowing = { delivered: 3, obstacle: null, delivery: { state: 'working' } };
+  const flowing = { sealed: true, delivered: 3, obstacle: null, delivery: { state: 'working' } };
   for (const partner of partners)
     await expect.poll(() => partner.types('share', 'list'), patiently).toMatchObject(Array(GATEWAYS).fill(flowing));
   for (const { gateway } of plants)
     await expect.poll(() => gateway.types('share', 'list'), patiently).toMatchObject(Array(PARTNERS).fill(flowing));
+  await Promise.all([...partners, ...plants.map(({ gateway }) => gateway)].map((member) => member.stop()));
+});
+
+describe('a sealed share', () => {
+  const soon = { timeout: 180_000, interval: 1000 };
+  const linesIn = (name: string) => (existsSync(scene.at(name)) ? readFileSync(scene.at(name), 'utf8').trim().split('\n') : []);
+  const valuesIn = (name: string) => linesIn(name).map((line) => line.replace(/^[^,]*,/, ''));
+  const send = (hour: number) => sendLines(source, `mill heat=${20 + hour},force=${hour} ${(firstHour + hour) * 3600}`);
+  let owner: Person;
+  let maker: Person;
+  let source: InfluxSource;
+  let feed: { readonly shareId: string; readonly file: string };
+  let subscriptionId: string;
+
+  /** Returns the share and the partner's code. The partner is not confirmed yet. */
+  async function invite(from: Person, data: string, name: string, ...options: string[]) {
+    const added = await from.types('share', 'add', data, '--with', name, '--out', scene.at(`${name}.vouchsafe-share`), ...options);
+    expect(added).toMatchObject({ sealed: true });
+    const { code } = await maker.types('share', 'accept', added.file, '--into', scene.at(`${name}.csv`));
+    return { ...added, code };
+  }
+
+  /** Confirms the maker, and returns the offer that it has received. */
+  async function deliver(from: Person, { shareId, code }: { readonly shareId: string; readonly code: string }): Promise<string> {
+    await from.types('share', 'confirm', shareId, '--code', code);
+    await expect.poll(() => maker.share(shareId), soon).toMatchObject({ state: 'delivered', obstacle: null });
+    return (await maker.share(shareId)).offerId;
+  }
+
+  async function backUp(member: Person): Promise<() => Promise<void>> {
+    const file = `${member.home}.backup`;
+    await saveBackup(await openForBackup(member.home, lock), file, lock.passphrase, { cost: lock.cost });
+    return async () => {
+      await member.stop();
+      rmSync(member.home, { recursive: true });
+      await restoreBackup(file, lock.passphrase, member.home, lock);
+      await member.start();
+    };
+  }
+
+  beforeAll(async () => {
+    owner = await scene.member('owner');
+    maker = await scene.member('maker');
+    await Promise.all([owner.start(), maker.start()]);
+  });
+
+  test('delivers the original file, and its rounding is no surprise', async () => {
+    const { datasetId, file } = await draft(owner);
+    const offerId = await deliver(owner, await invite(owner, datasetId, 'Original', '--original'));
+    await maker.types('purchase', 'save', offerId, scene.at('original'));
+    expect(readFileSync(scene.at('original'), 'utf8')).toBe(readFileSync(file, 'utf8'));
+    expect(await maker.types('purchase', 'check', offerId)).toMatchObject({ holds: true, checks: [{}, {}] });
+    const origin = { extent: { rows: 40 }, rounding: [expect.stringContaining('Temperature')], warnings: [] };
+    expect(await maker.types('purchase', 'origin', offerId)).toMatchObject(origin);
+    expect(await maker.types('view', 'purchase', offerId)).toMatchObject({ series: [{ unit: '[degF]', count: 40 }] });
+  });
+
+  test('without a time column needs consent, and the note beside an export names its outliers', async () => {
+    writeFileSync(scene.at('meter.csv'), 'level\n1.5\n2.5\n-1.8e17\n3.5\n4.5\n');
+    const { datasetId } = await owner.types('dataset', 'import', scene.at('meter.csv'));
+    const refused = await owner.tries('share', 'add', datasetId, '--with', 'Meter', '--out', scene.at('refused'));
+    expect(refused).toMatchObject({ error: { code: 'SHARE_NEEDS_CONSENT' } });
+    const offerId = await deliver(owner, await invite(owner, datasetId, 'Levels', '--public-conditions'));
+    await maker.types('purchase', 'export', offerId, scene.at('exported.csv'));
+    expect(linesIn('exported.csv')).toEqual(expect.arrayContaining(['1.5', '2.5', '3.5', '4.5']));
+    expect(linesIn(notePathOf('exported.csv'))).toContainEqual(expect.stringContaining('missing in column "level" (cells: 1)'));
+  });
+
+  test("comes from a delegate's copy, as while the app is locked", async () => {
+    const member = await scene.member('locked');
+    const { datasetId } = await draft(member);
+    const gateway = await createGateway('delegate', member);
+    const vault = await openParticipant({ home: member.home, lock });
+    const holder = await openParticipant({ home: gateway.home, lock: { passphrase } });
+    const copyId = await takeCopy(holder, await grantCopy(vault, datasetId as Hex));
+    await Promise.all([vault.close(), holder.close()]);
+    await gateway.start();
+    await deliver(gateway, await invite(gateway, copyId, 'Copy', '--ranges'));
+    await expect.poll(() => linesIn('Copy.csv'), soon).toHaveLength(41);
+    await gateway.stop();
+  });
+
+  test('of a feed delivers an added column', async () => {
+    const port = await freePortsInARow(1);
+    source = { port, token: (await owner.types('source', 'add', 'mill', `influx://127.0.0.1:${port}`)).token };
+    await send(0);
+    const invited = await invite(owner, 'source:mill', 'Mill', '--columns', 'mill.heat=heat');
+    feed = invited;
+    await owner.types('feed', 'change', 'mill', '--grace', '1s');
+    await owner.types('share', 'confirm', 'Mill', '--code', invited.code);
+    await expect.poll(() => valuesIn('Mill.csv'), soon).toEqual(['heat', '20']);
+    await owner.types('feed', 'change', 'mill', '--add-columns', 'mill.force=force');
+    await send(1);
+    await expect.poll(() => valuesIn('Mill.csv'), soon).toEqual(['heat,force', '20,', '21,1']);
+    ({ subscriptionId } = await maker.share(feed.shareId));
+  });
+
+  const threeHours = ['heat,force', '20,', '21,1', '22,2'];
+
+  test('delivers a period that was recorded after the backups of both sides', async () => {
+    const restores = [await backUp(owner), await backUp(maker)];
+    await send(2);
+    await expect.poll(() => valuesIn('Mill.csv'), soon).toEqual(threeHours);
+    await maker.stop();
+    rmSync(scene.at('Mill.csv'));
+    for (const restore of restores) await restore();
+    await expect.poll(() => valuesIn('Mill.csv'), soon).toEqual(threeHours);
+
+    // The owner's backup has no readings, so only the adopted record can give this period to a new partner.
+    const lab = await scene.member('lab');
+    const from = new Date((firstHour + 2) * 3_600_000).toISOString();
+    const { file } = await owner.types('share', 'add', 'mill', '--with', 'Lab', '--from', from, '--out', scene.at('lab.vouchsafe-share'));
+    const { code } = await lab.types('share', 'accept', file, '--into', scene.at('lab.csv'));
+    await owner.types('share', 'confirm', 'Lab', '--code', code);
+    await lab.start();
+    await expect.poll(() => valuesIn('lab.csv'), soon).toEqual(['heat,force', '22,2']);
+    await lab.stop();
+    await owner.types('share', 'confirm', 'Mill', '--again');
+  });
+
+  test("is exported and viewed from the partner's archive", async () => {
+    await maker.stop();
+    const host = { notify: () => undefined, log: () => undefined, translate: english };
+    const program = await openProgram(await openParticipant({ home: maker.home, lock }), host);
+    const { member } = program;
+    await archiveFinished(member, (await openSubscriptions(member)).all, member.closing, 1).finally(() => program.close());
+    expect(existsSync(scene.at('maker', 'archive.sqlite'))).toBe(true);
+    expect(await maker.types('subscription', 'export', subscriptionId, scene.at('archived.csv'))).toMatchObject({ rows: 3, warnings: [] });
+    expect(valuesIn('archived.csv')).toEqual(threeHours);
+    const series = [
+      { title: 'heat', count: 3, greatest: 22 },
+      { title: 'force', count: 2 },
+    ];
+    expect(await maker.types('view', 'subscription', subscriptionId)).toMatchObject({ series, warnings: [] });
+  });
+
+  test("comes back with the partner's phrase, and goes on when it accepts the file again", async () => {
+    const received = async () => (await maker.types('purchase', 'received')).map(({ offerId }: { offerId: string }) => offerId).sort();
+    const before = await received();
+    maker = await scene.withPhraseOf(maker, 'maker-again');
+    expect(await maker.types('identity', 'restore')).toMatchObject({ missing: [] });
+    expect(await received()).toEqual(before);
+    await maker.start();
+    await maker.types('share', 'accept', scene.at('Original.vouchsafe-share'), '--into', scene.at('original-again.csv'));
+    await expect.poll(() => linesIn('original-again.csv'), soon).toEqual(linesIn('Original.csv'));
+    await maker.types('share', 'accept', feed.file, '--into', scene.at('mill-again.csv'));
+    await send(3);
+    await expect.poll(() => valuesIn('mill-again.csv'), soon).toEqual([...threeHours, '23,3']);
+  });
+
+  test("comes back with the owner's phrase, delivers after a confirmation, and its data can be used again", async () => {
+    const { datasetId, file } = await draft(owner);
+    const invited = await invite(owner, datasetId, 'Late', '--original');
+    await owner.stop();
+    owner = await scene.withPhraseOf(owner, 'owner-again');
+    expect(await owner.types('identity', 'restore')).toMatchObject({ missing: [] });
+    await owner.start();
+    await deliver(owner, invited);
+
+    const { datasetId: restoredId } = await owner.share(invited.shareId);
+    await maker.types('purchase', 'save', await deliver(owner, await invite(owner, restoredId, 'Again', '--original')), scene.at('again'));
+    expect(readFileSync(scene.at('again'), 'utf8')).toBe(readFileSync(file, 'utf8'));
+    const { error } = await owner.tries('catalogue', 'add', restoredId, '--price', '1');
+    expect(error).toMatchObject({ code: 'DATASET_SEALED', remedy: expect.stringContaining('cut a part') });
+    const part = await owner.types('dataset', 'cut', restoredId);
+    const { link } = await owner.types('catalogue', 'add', part.datasetId, '--price', '1', '--check-on-delivery');
+    expect(await maker.types('catalogue', 'buy', link, '--price', '1', '--wait', '180')).toMatchObject({ order: 'paid' });
+  });
 });

@@ -5,7 +5,7 @@ import type { Hex } from '../../../core/base/bytes.ts';
 import { ALLOWANCE_WEI, formatCoins } from '../../../core/base/coins.ts';
 import { pseudonymKeys, storedSeed } from '../../../core/crypto/key-derivation.ts';
 import { openForBackup, restoreBackup, saveBackup } from '../../../core/services/backup/backup.ts';
-import { createParticipant, openParticipant } from '../../../core/services/member/home/participant-home.ts';
+import { openParticipant } from '../../../core/services/member/home/participant-home.ts';
 import { linkOf } from '../../../core/sharing/listings/link.ts';
 import { signMandate } from '../../../core/sharing/listings/share-rules.ts';
 import { vouchsafe } from '../../kit/commands/command-line.ts';
@@ -62,7 +62,7 @@ afterAll(() => scene.end());
 test("a newcomer joins with the invitation and the network's code", async () => {
   const bounds = ['--from', '2026-01-01T00:10Z', '--until', '2026-01-01T00:40Z'];
   part = await share(datasetId, 'Maker', ...bounds);
-  expect(await share(datasetId, 'Maker', ...bounds)).toMatchObject({ shareId: part.shareId, state: 'invited', price: '0', datasetId });
+  expect(await share(datasetId, 'Maker', ...bounds)).toMatchObject({ shareId: part.shareId, state: 'invited', price: '0', datasetId, sealed: true });
   expect(await plant.tries('share', 'add', datasetId, '--with', 'M', ...bounds, '--original', '--dry-run')).toMatchObject(
     failure('SHARE_INVALID'),
   );
@@ -132,6 +132,7 @@ test('a partner gets only the whole periods within its bounds, even if it edits 
   await send(0, 1, 2);
   forMaker = await share('press', 'Service', '--from', timeOf(0.5), '--until', timeOf(2.5));
   await plant.types('feed', 'change', 'press', '--grace', '1s');
+  expect(await plant.tries('feed', 'change', 'press', '--price', '1')).toMatchObject(failure('LISTING_INVALID'));
   const { code } = await maker.types(
     'share',
     'accept',
@@ -262,19 +263,18 @@ test('a share of means does not reuse a feed of maxima', async () => {
 });
 
 test('a restore from the recovery phrase finds the shares of datasets, without their partners', async () => {
-  const { phrase } = await plant.types('identity', 'phrase');
-  const restored = scene.personAt('restored');
-  await (await createParticipant({ home: restored.home, lock, networkFile: scene.networkFile, phrase })).participant.close();
-  await restored.types('identity', 'restore');
-  expect(await restored.share(priced.shareId)).toMatchObject({ state: 'ended' });
-  expect(await restored.share(part.shareId)).toMatchObject({ state: 'asking', partner: null, delivered: 1 });
+  const restored = await scene.withPhraseOf(plant, 'restored');
+  expect(await restored.types('identity', 'restore')).toMatchObject({ missing: [] });
+  expect(await restored.share(priced.shareId)).toMatchObject({ state: 'ended', sealed: false });
+  expect(await restored.share(part.shareId)).toMatchObject({ state: 'asking', partner: null, delivered: 1, sealed: true });
   const { code } = await maker.share(part.shareId);
   expect(await restored.types('share', 'confirm', part.shareId, '--code', code)).toMatchObject({ state: 'active' });
 });
 
-async function shareFromWorkshop(partner: string) {
+async function shareFromWorkshop(partner: string, ...options: string[]) {
   const { datasetId: data } = await workshop.types('dataset', 'import', writeReadings(scene.at(`${partner}.csv`), partner.length));
-  const { shareId, file } = await workshop.types('share', 'add', data, '--with', partner, '--out', scene.at(`${partner}.vouchsafe-share`));
+  const file = scene.at(`${partner}.vouchsafe-share`);
+  const { shareId } = await workshop.types('share', 'add', data, '--with', partner, '--out', file, ...options);
   const { code } = await maker.types('share', 'accept', file);
   return { shareId, confirming: await workshop.run('share', 'confirm', partner, '--code', code) };
 }
@@ -299,7 +299,7 @@ test('both sides see that the owner has passed its allowance on, and the advice 
   await participant.outbox.perform('pass-on', account, { method: 'transfer', to, value: await participant.coins(account.address) });
   await participant.close();
 
-  const { shareId, confirming } = await shareFromWorkshop('Spent');
+  const { shareId, confirming } = await shareFromWorkshop('Spent', '--unsealed');
   const why = `The owner's account ${account.address} has no coins, and even a free share needs a tiny amount.`;
   expect(confirming.output).toContain(`WARNING  ${why}`);
   await workshop.start();
@@ -311,7 +311,7 @@ test('both sides see that the owner has passed its allowance on, and the advice 
   expect(output).not.toContain('phone');
 
   await scene.withOperator((operator) => operator.fund(account.address, 10n ** 16n));
-  await expect.poll(() => maker.share(shareId), patiently).toMatchObject({ state: 'delivered' });
+  await expect.poll(() => maker.share(shareId), patiently).toMatchObject({ state: 'delivered', readers: { level: 'operator' } });
   await workshop.stop();
 });
 

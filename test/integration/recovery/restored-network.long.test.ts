@@ -354,3 +354,57 @@ test('the operator revokes a pseudonym that has replayed its lost enrolment', as
   expect(await operatorTypes('revoke-pseudonym', stranger.address)).toMatchObject({ output: `${stranger.address} is revoked\n` });
   expect(await entity()).toMatchObject({ revoked: true });
 });
+
+test('sealed shares are recorded again with the same files, and go on in a new market', async () => {
+  await Promise.all([owner.stop(), buyer.stop()]);
+  const plant = await net.join('plant', entityRoles.owner);
+  const maker = await net.join('maker', entityRoles.consumer);
+  await Promise.all([plant.start(), maker.start()]);
+  await net.backUp();
+
+  const { address, token } = await plant.call('source.add', { name: 'press', url: 'influx://127.0.0.1:0', keepDays: 15 });
+  source = { port: Number(new URL(address).port), token: token as string };
+  await send(0);
+  const file = writeReadings(join(net.folder, 'shared.csv'), 10);
+  const { datasetId } = await memberAt(plant.home, lock).types('dataset', 'import', file);
+  table = join(net.folder, 'sealed.csv');
+  const share = async (data: { datasetId: string } | { source: string }, into: string) => {
+    const path = `${into}.vouchsafe-share`;
+    const { shareId, sealed } = await plant.call('share.add', { ...data, with: into.slice(-12), path });
+    const { code } = await maker.call('invitation.accept', { invitation: readFileSync(path, 'utf8'), path: into });
+    expect(sealed).toBe(true);
+    return () => plant.call('share.confirm', { shareId, code: code as string });
+  };
+  for (const confirm of [await share({ datasetId }, join(net.folder, 'first.csv')), await share({ source: 'press' }, table)]) await confirm();
+  await plant.call('feed.change', { name: 'press', graceSeconds: 0 });
+  const paid = async () => (await net.offers()).filter(({ owner, state }) => owner === plant.address && state === 'paid');
+  const files = async () => {
+    const home = await maker.open();
+    const records = Promise.all((await paid()).map((offer) => home.chain.dataRecord(offer.datasetId)));
+    return (await records.finally(() => home.close())).map((record) => record?.ciphertextHash).sort();
+  };
+  await soon(paid).toHaveLength(2);
+  await soon(rowsInTable).toBe(4);
+  await maker.stop();
+  const lostFiles = await files();
+
+  await net.restore();
+  await maker.start();
+  await soon(paid).toHaveLength(2);
+  await soon(() => viewOf(maker)).toMatchObject({ state: 'done', lost: { purchase: 2 }, unpaid: [] });
+  await soon(() => viewOf(plant)).toMatchObject({ state: 'done', lost: { dataset: 2 } });
+  await maker.stop();
+  expect(await files()).toEqual(lostFiles);
+
+  await maker.start();
+  const confirmLater = await share({ datasetId }, join(net.folder, 'second.csv'));
+  const { network } = await changeProxies(net.home, lock, { join: [], retire: [], threshold: 1 });
+  for (const member of [plant, maker]) await soon(() => member.call('network.status', {})).toMatchObject({ threshold: 1 });
+  await confirmLater();
+  await send(1);
+  await soon(rowsInTable).toBe(8);
+  await soon(() => readFileSync(join(net.folder, 'second.csv'), 'utf8')).toBe(readFileSync(join(net.folder, 'first.csv'), 'utf8'));
+  const next = await share({ datasetId }, join(net.folder, 'third.csv'));
+  await next();
+  await soon(async () => (await paid()).map(({ market }) => market)).toContain(network.contracts.tradeMarket);
+});

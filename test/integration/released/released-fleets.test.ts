@@ -87,7 +87,8 @@ test('the unopened invitation delivers the dataset, and the ended one nothing', 
   const accept = (name: string) => ['share', 'accept', homes.at(`${name}.vouchsafe-share`), '--into', homes.at(`${name}.csv`)];
   await vouchsafe([...accept('gone'), '--home', homes.at('maker')], program);
   const { code } = await homes.json('maker', ...accept('later'));
-  await expect.poll(() => homes.json('plant', 'share', 'confirm', 'Later', '--code', code), patiently).toMatchObject({ state: 'active' });
+  const unsealed = { state: 'active', sealed: false, readers: { level: 'operator' } };
+  await expect.poll(() => homes.json('plant', 'share', 'confirm', 'Later', '--code', code), patiently).toMatchObject(unsealed);
   await expect.poll(() => textOf('later.csv'), patiently).toBe(textOf('lab.csv'));
   const ended = expect.objectContaining({ state: 'ended', delivered: 0 });
   await expect.poll(() => homes.json('maker', 'share', 'list'), patiently).toContainEqual(ended);

@@ -1,33 +1,43 @@
-/** The released program meets shares: as a buyer, and on the owner's home, backup and recovery phrase. */
-import { afterAll, beforeAll, expect, test } from 'vitest';
-import { createParticipant } from '../../../core/services/member/home/participant-home.ts';
+/** Released programs meet shares that they do not know: as a buyer, on a home, backup or recovery phrase, and as the network's services. */
+import { readFileSync } from 'node:fs';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { openForBackup, saveBackup } from '../../../core/services/backup/backup.ts';
 import { linkOf } from '../../../core/sharing/listings/link.ts';
-import { vouchsafe } from '../../kit/commands/command-line.ts';
-import { draft, memberAt } from '../../kit/commands/typing-member.ts';
+import { type Run, serve, vouchsafe } from '../../kit/commands/command-line.ts';
+import { draft, type Member, memberAt } from '../../kit/commands/typing-member.ts';
 import { lock, type Person, type ShareScene, shareIn, startShareScene } from '../../kit/feeds/share-scene.ts';
 import { releasedCheckout } from '../../kit/released/released-program.ts';
 
-const released = { passphrase: lock.passphrase, checkout: await releasedCheckout('61c4464') };
+const patiently = { timeout: 300_000, interval: 1000 };
 let scene: ShareScene;
+let released: Run;
 let plant: Person;
 let datasetId: string;
 let share: { readonly shareId: string; readonly listingId: string; readonly file: string };
 
+/** Also gives the passphrase of a backup. */
+const twice = (): Run => ({ ...released, passphrase: `${lock.passphrase}\n${lock.passphrase}` });
+
 beforeAll(async () => {
   scene = await startShareScene();
-  plant = await scene.member('plant');
-  ({ datasetId } = await draft(plant));
-  share = await plant.types('share', 'add', datasetId, '--with', 'Maker', '--original', '--out', scene.at('invitation'));
-  const { code } = await (await scene.member('maker')).types('share', 'accept', share.file);
-  await plant.types('share', 'confirm', 'Maker', '--code', code);
 });
 afterAll(() => scene.end());
 
+describe('0.2.0, which knows no shares', () => {
+beforeAll(async () => {
+  released = { passphrase: lock.passphrase, checkout: await releasedCheckout('61c4464') };
+  plant = await scene.member('plant');
+  ({ datasetId } = await draft(plant));
+  share = await plant.types('share', 'add', datasetId, '--with', 'Maker', '--original', '--unsealed', '--out', scene.at('invitation'));
+  const { code } = await (await scene.member('maker')).types('share', 'accept', share.file);
+  await plant.types('share', 'confirm', 'Maker', '--code', code);
+});
+afterAll(() => plant.stop());
+
 test('it refuses the home, and its own backup and restore drop the confirmations', async () => {
   const restored = scene.personAt('from-backup');
-  const twice = { ...released, passphrase: `${lock.passphrase}\n${lock.passphrase}` };
-  await memberAt(plant.home, twice).types('backup', 'save', scene.at('backup'), '--backup-passphrase-fd', '3');
-  await memberAt(restored.home, twice).types('backup', 'restore', scene.at('backup'), '--backup-passphrase-fd', '3');
+  await memberAt(plant.home, twice()).types('backup', 'save', scene.at('backup'), '--backup-passphrase-fd', '3');
+  await memberAt(restored.home, twice()).types('backup', 'restore', scene.at('backup'), '--backup-passphrase-fd', '3');
   for (const { home } of [plant, restored])
     expect(await vouchsafe(['run', '--home', home], released)).toMatchObject({
       code: 1,
@@ -37,9 +47,7 @@ test('it refuses the home, and its own backup and restore drop the confirmations
 });
 
 test('it restores no share from the recovery phrase', async () => {
-  const { phrase } = await plant.types('identity', 'phrase');
-  const restored = scene.personAt('from-phrase');
-  await (await createParticipant({ home: restored.home, lock, networkFile: scene.networkFile, phrase })).participant.close();
+  const restored = await scene.withPhraseOf(plant, 'from-phrase');
   await memberAt(restored.home, released).types('identity', 'restore');
   expect(await restored.types('catalogue', 'show', datasetId)).toMatchObject({ listed: false });
 });
@@ -55,4 +63,102 @@ test('it buys an unlisted listing that needs approval, but gets no share with a 
   await plant.types('catalogue', 'approve', link, buyers[0].buyer);
   expect(await buyer.types('catalogue', 'buy', link, '--wait', '300')).toMatchObject({ order: 'paid' });
   expect(await buyer.types('request', 'offers', requestId)).toEqual([]);
+});
+});
+
+describe('0.3.0, which knows no seals', () => {
+  let partner: Person;
+
+  /** Shares a new file with its original, and confirms the partner. `expectDelivery` waits for that file at the partner. */
+  async function shareFile(owner: Member, receiver: Member, name: string, ...options: string[]) {
+    const { datasetId: data, file } = await draft(owner);
+    const added = await owner.types('share', 'add', data, '--with', name, '--original', '--out', scene.at(`${name}.file`), ...options);
+    const accepted = await receiver.types('share', 'accept', added.file);
+    await owner.types('share', 'confirm', name, '--code', accepted.code);
+    async function expectDelivery(): Promise<void> {
+      const { offerId } = await receiver.types('share', 'accept', added.file, '--wait', '300');
+      await receiver.types('purchase', 'save', offerId, `${file}.copy`);
+      expect(readFileSync(`${file}.copy`, 'utf8')).toBe(readFileSync(file, 'utf8'));
+    }
+    return { ...added, accepted, expectDelivery };
+  }
+
+  async function refusal({ home }: Member, ...words: string[]): Promise<string> {
+    const { code, errors, output } = await vouchsafe([...words, '--home', home], released);
+    console.log('REFUSAL', words, code, errors, output);
+    expect(code).toBe(1);
+    return errors;
+  }
+
+  let sealed: Awaited<ReturnType<typeof shareFile>>;
+
+  beforeAll(async () => {
+    released = { passphrase: lock.passphrase, checkout: await releasedCheckout('91ee2ac') };
+    plant = await scene.member('sealing-plant');
+    partner = await scene.member('partner');
+    sealed = await shareFile(plant, partner, 'Sealed');
+    await plant.start();
+    await expect.poll(() => plant.share(sealed.shareId), patiently).toMatchObject({ sealed: true, openOffers: 1 });
+    await plant.stop();
+  });
+
+  test('it refuses the homes of both sides, and a restored backup', async () => {
+    const restored = scene.personAt('sealed-backup');
+    await saveBackup(await openForBackup(plant.home, lock), scene.at('sealed.backup'), lock.passphrase, { cost: lock.cost });
+    await memberAt(restored.home, twice()).types('backup', 'restore', scene.at('sealed.backup'), '--backup-passphrase-fd', '3');
+    for (const member of [plant, partner, restored])
+      expect(await refusal(member, 'run')).toMatch(/HOME_DOCUMENT_INVALID.*the version of Vouchsafe that wrote it/s);
+    expect(await restored.share(sealed.shareId)).toMatchObject({ state: 'restored', sealed: true });
+  });
+
+  test('it refuses the invitation and the listing, and gets an unsealed share', async () => {
+    const older = memberAt((await scene.member('older-partner')).home, released);
+    expect(await refusal(older, 'share', 'accept', sealed.file)).toMatch(/INVITATION_UNREADABLE.*Update Vouchsafe/s);
+    expect(await refusal(older, 'catalogue', 'buy', linkOf(shareIn(sealed.file)), '--wait', '0')).toMatch(/LISTING/s);
+    expect(await older.types('catalogue', 'orders')).toEqual([]);
+
+    const unsealed = await shareFile(plant, older, 'Older', '--unsealed');
+    await plant.start();
+    await unsealed.expectDelivery().finally(plant.stop);
+  });
+
+  test("with the owner's phrase, it leaves sealed shares alone, and its own shares stay unsealed after an update", async () => {
+    const unoffered = await shareFile(plant, partner, 'Unoffered');
+    const listings = () => Promise.all([sealed, unoffered].map(({ file }) => partner.types('catalogue', 'show', linkOf(shareIn(file)))));
+    const before = await listings();
+    const updated = await scene.withPhraseOf(plant, 'sealed-phrase');
+    const older = memberAt(updated.home, released);
+    const restored = await vouchsafe(['identity', 'restore', '--home', older.home], released);
+    console.log('RESTORE', restored);
+    expect(await older.types('share', 'list')).not.toContainEqual(expect.objectContaining({ shareId: sealed.shareId }));
+
+    const own = await shareFile(older, partner, 'Own');
+    expect(own.accepted).toMatchObject({ sealed: false, readers: { level: 'operator', text: expect.stringContaining('can read it') } });
+    const running = await serve(['run', '--home', older.home], 1, released);
+    await own.expectDelivery().finally(running.stop);
+    expect(await listings()).toEqual(before);
+    expect(await plant.share(sealed.shareId)).toMatchObject({ state: 'active', openOffers: 1 });
+    expect(await plant.share(unoffered.shareId)).toMatchObject({ state: 'active', openOffers: 0 });
+
+    expect(await updated.types('identity', 'restore')).toMatchObject({ missing: [] });
+    expect(await updated.share(own.shareId)).toMatchObject({ state: 'active', sealed: false, delivered: 1 });
+    await updated.types('share', 'confirm', unoffered.shareId, '--code', unoffered.accepted.code);
+    await updated.start();
+    await unoffered.expectDelivery().finally(updated.stop);
+  });
+
+  test('its authority makes a new sealed share ask for an update, and the advice works', () =>
+    scene.whileAuthorityRuns(released, async () => {
+      const add = ['share', 'add', (await draft(plant)).datasetId, '--with', 'Early', '--out', scene.at('early')];
+      expect((await plant.run(...add)).errors).toMatch(/SHARE_NEEDS_UPDATE.*update the network.*--unsealed/s);
+      expect(await plant.types(...add, '--unsealed')).toMatchObject({ sealed: false });
+    }));
+
+  test('its storage nodes carry a sealed share', async () => {
+    await scene.restartStorageNodes(released);
+    const carried = await shareFile(plant, partner, 'Carried');
+    expect(carried).toMatchObject({ sealed: true });
+    await plant.start();
+    await carried.expectDelivery();
+  });
 });

@@ -29,6 +29,8 @@ describe.each([
 ] as const)('a %s owner and a %s buyer', (ownerProgram, buyerProgram) => {
   const release = (ownerProgram === 'current' ? buyerProgram : ownerProgram) as Release;
   const hasShares = release !== 'c9ea441' && release !== '61c4464';
+  // A released partner or network cannot take a sealed share.
+  const unsealed = ownerProgram === 'current' ? ['--unsealed'] : [];
   const folder = mkdtempSync(join(tmpdir(), 'released-subscriptions-'));
   const network = join(folder, 'network');
   const table = join(folder, 'press.csv');
@@ -142,7 +144,7 @@ describe.each([
       const { datasetId, file } = await draft(owner);
       const invitation = join(folder, 'lab.vouchsafe-share');
       // The released buyer must ignore an admission. A released authority makes none, so the file gets an invented one.
-      await owner.types('share', 'add', datasetId, '--with', 'Lab', '--original', '--out', invitation);
+      await owner.types('share', 'add', datasetId, '--with', 'Lab', '--original', '--out', invitation, ...unsealed);
       const { share, network: networkFile } = readInvitation(readFileSync(invitation, 'utf8'));
       const admission = { secret: share.key, authority: share.owner, expiresAtMs: firstMs };
       writeFileSync(invitation, invitationText(share, networkFile, { admission, invitee: 'Lab', from: 'Plant' }));
@@ -161,7 +163,7 @@ describe.each([
       await buyer.types('fleet', 'create', 'lathes', '--like', model.link, '--into', fleetTable, '--out', template);
       await owner.types('feed', 'add', 'Lathe', '--template', template, ...columns, '--yes');
       const invitation = join(folder, 'lathe.vouchsafe-share');
-      await owner.types('share', 'add', 'Lathe', '--with', 'Maker', '--out', invitation);
+      await owner.types('share', 'add', 'Lathe', '--with', 'Maker', '--out', invitation, ...unsealed);
       await confirmShare('Maker', (await buyer.types('fleet', 'add', 'lathes', invitation, '--as', 'SN-1')).code);
       await expectInFleet(0);
     });

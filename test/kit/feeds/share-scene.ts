@@ -7,8 +7,8 @@ import { createParticipant } from '../../../core/services/member/home/participan
 import { openNetworkOperator } from '../../../core/services/operator/operator.ts';
 import { entityRoles } from '../../../core/sharing/chain-reader.ts';
 import { type InvitedShare, invitationText, readInvitation } from '../../../core/sharing/listings/invitation.ts';
-import { type Service, serve, vouchsafe } from '../commands/command-line.ts';
-import { memberAt } from '../commands/typing-member.ts';
+import { type Run, type Service, serve, vouchsafe } from '../commands/command-line.ts';
+import { type Member, memberAt } from '../commands/typing-member.ts';
 import { createCertifiedNetwork } from '../ledger/certified-network.ts';
 import { nameMember } from '../networks/names.ts';
 import { cheapCost } from '../runner/cheap-passphrase.ts';
@@ -24,7 +24,8 @@ export async function startShareScene() {
   const failures: unknown[] = [];
   const onFailure = (error: unknown) => void failures.push(error);
   const { network, folders, validator, nodes } = await createCertifiedNetwork(plan, onFailure);
-  const services = await Promise.all([folders.pkg, ...folders.proxies].map((home) => startService(home, lock, () => undefined, onFailure)));
+  const start = (home: string): Promise<Service> => startService(home, lock, () => undefined, onFailure);
+  const services = await Promise.all([folders.pkg, ...folders.proxies].map(start));
   const networkFile = readFileSync(at('network', 'network.json'), 'utf8');
   const running = new Map<string, Service>();
 
@@ -60,7 +61,23 @@ export async function startShareScene() {
     async whileAuthorityIsDown(work: () => Promise<void>) {
       await services[0]?.stop();
       await work();
-      services[0] = await startService(folders.pkg, lock, () => undefined, onFailure);
+      services[0] = await start(folders.pkg);
+    },
+    async whileAuthorityRuns(program: Run, work: () => Promise<void>) {
+      await this.whileAuthorityIsDown(async () => {
+        const authority = await serve(['pkg', '--home', folders.pkg], 1, program);
+        await work().finally(authority.stop);
+      });
+    },
+    async restartStorageNodes(program: Run) {
+      await this.stopStorageNodes();
+      services.push(await serve(['proxy', '--home', ...folders.proxies], folders.proxies.length, program));
+    },
+    /** Makes a new home from the recovery phrase of `member`. Its history is not restored yet. */
+    async withPhraseOf(member: Member, name: string) {
+      const { phrase } = await member.types('identity', 'phrase');
+      await (await createParticipant({ home: at(name), lock, networkFile, phrase })).participant.close();
+      return personAt(name);
     },
     /** Admits a member with both roles and two pseudonyms. The first has the coins and the confirmed name. */
     async member(name: string, confirmedName?: string, coins = 20n) {

@@ -30,11 +30,14 @@ test('tells the three files apart', () => {
   expect(() => readInvitation(invitation)).toThrow('holds no share');
   expect(readJoiningFile(invitationText(share, network))).toEqual({ kind: 'share', network, share });
   expect(readJoiningFile(invitationText(share, network, extras))).toEqual({ kind: 'share', network, share, ...extras });
+  const sealed = { ...share, sealed: true } as const;
+  expect(readJoiningFile(invitationText(sealed, network))).toEqual({ kind: 'share', network, share: sealed });
 });
 
 test.each([
   ['cut off', invitation.slice(0, 300)],
   ['newer', invitation.replace('invitation-1', 'invitation-2')],
+  ['of a sealed share, without its seal', invitationText(share, network).replace('share-1', 'share-2')],
   ['from a name with a hidden character', invitation.replace('Maker', 'Ma\u202eker')],
 ])('refuses an invitation that is %s, without quoting it', (_, text) => {
   expect(() => readJoiningFile(text)).toThrow(expect.objectContaining({ code: 'INVITATION_UNREADABLE', data: {} }));
