@@ -207,7 +207,10 @@ describe('a sealed share', () => {
       { title: 'heat', count: 3, greatest: 22 },
       { title: 'force', count: 2 },
     ];
-    expect(await maker.types('view', 'subscription', subscriptionId)).toMatchObject({ series, warnings: [] });
+    // Only a running program reads the version that has added the column.
+    await maker.start();
+    await expect.poll(() => maker.types('view', 'subscription', subscriptionId), soon).toMatchObject({ series, warnings: [] });
+    await maker.stop();
   });
 
   test("comes back with the partner's phrase, and goes on when it accepts the file again", async () => {

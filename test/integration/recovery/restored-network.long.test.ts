@@ -367,17 +367,18 @@ test('sealed shares are recorded again with the same files, and go on in a new m
   await send(0);
   const file = writeReadings(join(net.folder, 'shared.csv'), 10);
   const { datasetId } = await memberAt(plant.home, lock).types('dataset', 'import', file);
-  table = join(net.folder, 'sealed.csv');
-  const share = async (data: { datasetId: string } | { source: string }, into: string) => {
-    const path = `${into}.vouchsafe-share`;
-    const { shareId, sealed } = await plant.call('share.add', { ...data, with: into.slice(-12), path });
-    const { code } = await maker.call('invitation.accept', { invitation: readFileSync(path, 'utf8'), path: into });
+  const tableOf = (name: string) => join(net.folder, `${name}.csv`);
+  table = tableOf('feed');
+  const share = async (data: { datasetId: string } | { source: string }, name: string) => {
+    const path = join(net.folder, `${name}.vouchsafe-share`);
+    const { shareId, sealed } = await plant.call('share.add', { ...data, with: name, path });
+    const { code } = await maker.call('invitation.accept', { invitation: readFileSync(path, 'utf8'), path: tableOf(name) });
     expect(sealed).toBe(true);
     return () => plant.call('share.confirm', { shareId, code: code as string });
   };
-  for (const confirm of [await share({ datasetId }, join(net.folder, 'first.csv')), await share({ source: 'press' }, table)]) await confirm();
+  for (const confirm of [await share({ datasetId }, 'first'), await share({ source: 'press' }, 'feed')]) await confirm();
   await plant.call('feed.change', { name: 'press', graceSeconds: 0 });
-  const paid = async () => (await net.offers()).filter(({ owner, state }) => owner === plant.address && state === 'paid');
+  const paid = async () => (await net.offers()).filter((offer) => offer.owner === plant.address && offer.state === 'paid');
   const files = async () => {
     const home = await maker.open();
     const records = Promise.all((await paid()).map((offer) => home.chain.dataRecord(offer.datasetId)));
@@ -397,14 +398,14 @@ test('sealed shares are recorded again with the same files, and go on in a new m
   expect(await files()).toEqual(lostFiles);
 
   await maker.start();
-  const confirmLater = await share({ datasetId }, join(net.folder, 'second.csv'));
+  const confirmLater = await share({ datasetId }, 'second');
   const { network } = await changeProxies(net.home, lock, { join: [], retire: [], threshold: 1 });
   for (const member of [plant, maker]) await soon(() => member.call('network.status', {})).toMatchObject({ threshold: 1 });
   await confirmLater();
   await send(1);
   await soon(rowsInTable).toBe(8);
-  await soon(() => readFileSync(join(net.folder, 'second.csv'), 'utf8')).toBe(readFileSync(join(net.folder, 'first.csv'), 'utf8'));
-  const next = await share({ datasetId }, join(net.folder, 'third.csv'));
-  await next();
+  await soon(() => readFileSync(tableOf('second'), 'utf8')).toBe(readFileSync(tableOf('first'), 'utf8'));
+  const confirmNewest = await share({ datasetId }, 'third');
+  await confirmNewest();
   await soon(async () => (await paid()).map(({ market }) => market)).toContain(network.contracts.tradeMarket);
 });

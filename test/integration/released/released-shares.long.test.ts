@@ -1,6 +1,6 @@
 /** Released programs meet shares that they do not know: as a buyer, on a home, backup or recovery phrase, and as the network's services. */
 import { readFileSync } from 'node:fs';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { openForBackup, saveBackup } from '../../../core/services/backup/backup.ts';
 import { linkOf } from '../../../core/sharing/listings/link.ts';
 import { type Run, serve, vouchsafe } from '../../kit/commands/command-line.ts';
@@ -84,8 +84,7 @@ describe('0.3.0, which knows no seals', () => {
   }
 
   async function refusal({ home }: Member, ...words: string[]): Promise<string> {
-    const { code, errors, output } = await vouchsafe([...words, '--home', home], released);
-    console.log('REFUSAL', words, code, errors, output);
+    const { code, errors } = await vouchsafe([...words, '--home', home], released);
     expect(code).toBe(1);
     return errors;
   }
@@ -98,7 +97,7 @@ describe('0.3.0, which knows no seals', () => {
     partner = await scene.member('partner');
     sealed = await shareFile(plant, partner, 'Sealed');
     await plant.start();
-    await expect.poll(() => plant.share(sealed.shareId), patiently).toMatchObject({ sealed: true, openOffers: 1 });
+    await vi.waitFor(async () => expect(await plant.share(sealed.shareId)).toMatchObject({ sealed: true, openOffers: 1 }), patiently);
     await plant.stop();
   });
 
@@ -114,7 +113,7 @@ describe('0.3.0, which knows no seals', () => {
   test('it refuses the invitation and the listing, and gets an unsealed share', async () => {
     const older = memberAt((await scene.member('older-partner')).home, released);
     expect(await refusal(older, 'share', 'accept', sealed.file)).toMatch(/INVITATION_UNREADABLE.*Update Vouchsafe/s);
-    expect(await refusal(older, 'catalogue', 'buy', linkOf(shareIn(sealed.file)), '--wait', '0')).toMatch(/LISTING/s);
+    expect(await refusal(older, 'catalogue', 'buy', linkOf(shareIn(sealed.file)), '--wait', '0')).toContain('LISTING_NEEDS_LINK');
     expect(await older.types('catalogue', 'orders')).toEqual([]);
 
     const unsealed = await shareFile(plant, older, 'Older', '--unsealed');
@@ -124,7 +123,8 @@ describe('0.3.0, which knows no seals', () => {
 
   test("with the owner's phrase, it leaves sealed shares alone, and its own shares stay unsealed after an update", async () => {
     const unoffered = await shareFile(plant, partner, 'Unoffered');
-    const listings = () => Promise.all([sealed, unoffered].map(({ file }) => partner.types('catalogue', 'show', linkOf(shareIn(file)))));
+    const show = ({ file }: typeof sealed) => partner.types('catalogue', 'show', linkOf(shareIn(file)));
+    const listings = async () => [await show(sealed), await show(unoffered)];
     const before = await listings();
     const updated = await scene.withPhraseOf(plant, 'sealed-phrase');
     const older = memberAt(updated.home, released);

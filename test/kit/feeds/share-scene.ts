@@ -71,7 +71,7 @@ export async function startShareScene() {
     },
     async restartStorageNodes(program: Run) {
       await this.stopStorageNodes();
-      services.push(await serve(['proxy', '--home', ...folders.proxies], folders.proxies.length, program));
+      for (const home of folders.proxies) services.push(await serve(['proxy', '--home', home], 1, program));
     },
     /** Makes a new home from the recovery phrase of `member`. Its history is not restored yet. */
     async withPhraseOf(member: Member, name: string) {
