@@ -242,7 +242,7 @@ describe('a sealed share', () => {
     const { error } = await owner.tries('catalogue', 'add', restoredId, '--price', '1');
     expect(error).toMatchObject({ code: 'DATASET_SEALED', remedy: expect.stringContaining('cut a part') });
     const part = await owner.types('dataset', 'cut', restoredId);
-    const { link } = await owner.types('catalogue', 'add', part.datasetId, '--price', '1', '--check-on-delivery');
+    const { link } = await owner.types('catalogue', 'add', part.datasetId, '--price', '1', '--check-on-delivery', '--accept-unsealed');
     expect(await maker.types('catalogue', 'buy', link, '--price', '1', '--wait', '180')).toMatchObject({ order: 'paid' });
   });
 });

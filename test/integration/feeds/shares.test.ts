@@ -103,7 +103,7 @@ test('only the confirmed partner gets the chosen rows, without any coins', async
   const [{ requestId }] = await eve.types('catalogue', 'orders');
   const sold = (await eve.types('catalogue', 'show', link)).datasetId;
   expect(await plant.tries('offer', 'make', requestId, sold)).toMatchObject(failure('DATASET_SEALED'));
-  await plant.types('dataset', 'publish', datasetId);
+  await plant.types('dataset', 'publish', datasetId, '--accept-unsealed');
   expect(await plant.tries('offer', 'make', requestId, datasetId)).toMatchObject(failure('OFFER_FOR_SHARE'));
   expect(await eve.types('request', 'offers', requestId)).toEqual([]);
 });
@@ -184,7 +184,7 @@ test('a named partner signs for its delegate, and nobody else can use or replace
 });
 
 test('a price needs consent, whatever the file says', async () => {
-  priced = await share(datasetId, 'Priced', '--price', '2', '--original');
+  priced = await share(datasetId, 'Priced', '--price', '2', '--original', '--accept-unsealed');
   expect(await lab.tries('share', 'accept', edited(priced.file, { price: '0' }))).toMatchObject({
     state: 'needs-consent',
     price: '2',
@@ -242,12 +242,12 @@ test('after a refusal, an unlisted listing keeps its buyers, and new pseudonyms 
 
 test('a feed that others can buy gets a twin for partners', async () => {
   const columns = ['--source', 'press', '--columns', 'press.heat=heat', '--period', '1h', '--price', '1'];
-  expect(await plant.types('feed', 'add', 'Heat', ...columns, '--unlisted', '--ask-me')).toMatchObject({
+  expect(await plant.types('feed', 'add', 'Heat', ...columns, '--unlisted', '--ask-me', '--accept-unsealed')).toMatchObject({
     admits: 'link',
     needsApproval: true,
   });
-  expect(await share('Heat', 'Twin', '--price', '3')).toMatchObject({ title: 'Heat (2)', columns: ['heat'] });
-  const second = await share('Heat', 'Second');
+  expect(await share('Heat', 'Twin', '--price', '3', '--accept-unsealed')).toMatchObject({ title: 'Heat (2)', columns: ['heat'] });
+  const second = await share('Heat', 'Second', '--accept-unsealed');
   expect(second).toMatchObject({ title: 'Heat (2)', price: '3' });
   expect(await lab.tries('share', 'accept', second.file, '--price', '3')).toMatchObject({ state: 'needs-consent' });
 });
@@ -256,7 +256,7 @@ test('a share of means does not reuse a feed of maxima', async () => {
   const means = ['--columns', 'press.heat=heat', '--period', '1h', '--every', '1min', '--take', 'mean'];
   await plant.start();
   await send(3);
-  await plant.types('feed', 'add', 'Peaks', '--source', 'press', ...means, '--column-take', 'heat=max', '--price', '1');
+  await plant.types('feed', 'add', 'Peaks', '--source', 'press', ...means, '--column-take', 'heat=max', '--price', '1', '--accept-unsealed');
   const { listingId } = await share('Peaks', 'Maxima');
   expect((await share('source:press', 'Means', ...means)).listingId).not.toBe(listingId);
   await plant.stop();
@@ -299,7 +299,7 @@ test('both sides see that the owner has passed its allowance on, and the advice 
   await participant.outbox.perform('pass-on', account, { method: 'transfer', to, value: await participant.coins(account.address) });
   await participant.close();
 
-  const { shareId, confirming } = await shareFromWorkshop('Spent', '--unsealed');
+  const { shareId, confirming } = await shareFromWorkshop('Spent', '--unsealed', '--accept-unsealed');
   const why = `The owner's account ${account.address} has no coins, and even a free share needs a tiny amount.`;
   expect(confirming.output).toContain(`WARNING  ${why}`);
   await workshop.start();

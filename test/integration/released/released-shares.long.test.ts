@@ -128,8 +128,8 @@ describe('0.3.0, which knows no seals', () => {
     const before = await listings();
     const updated = await scene.withPhraseOf(plant, 'sealed-phrase');
     const older = memberAt(updated.home, released);
-    const restored = await vouchsafe(['identity', 'restore', '--home', older.home], released);
-    console.log('RESTORE', restored);
+    const { output } = await vouchsafe(['identity', 'restore', '--home', older.home], released);
+    expect(output.match(/Not restored: The dataset .*payload version 3/g)).toHaveLength(2);
     expect(await older.types('share', 'list')).not.toContainEqual(expect.objectContaining({ shareId: sealed.shareId }));
 
     const own = await shareFile(older, partner, 'Own');
