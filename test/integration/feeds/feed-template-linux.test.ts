@@ -75,7 +75,16 @@ test('warns of a change that misses the template', async () => {
 
 test('at a terminal, the owner answers questions and sees what leaves before it agrees', async () => {
   writeFileSync(scene.at('passphrase'), lock.passphrase, { mode: 0o600 });
-  const words = [process.execPath, 'build/cli/main.js', ...add('asked'), '--accept-unsealed', '--home', plant.home, '--passphrase-file', scene.at('passphrase')];
+  const words = [
+    process.execPath,
+    'build/cli/main.js',
+    ...add('asked'),
+    '--accept-unsealed',
+    '--home',
+    plant.home,
+    '--passphrase-file',
+    scene.at('passphrase'),
+  ];
   const terminal = spawn('script', ['--quiet', '--return', '--command', words.map(shellWord).join(' '), '/dev/null']);
   const answers = ['', '', 'press.state', 'press.count', '', 'yes', 'yes'];
   let screen = '';

@@ -1,11 +1,6 @@
 /** Free shares, which are sealed: from gateways without coins, with all kinds of data, and after each restore of either side. */
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { vouchsafe } from '../../kit/commands/command-line.ts';
-import { lock, type Person, type ShareScene, startShareScene } from '../../kit/feeds/share-scene.ts';
-import { freePortsInARow } from '../../kit/networks/story-network.ts';
-import { makeOpeningCheap } from '../../kit/runner/cheap-passphrase.ts';
-import { sendLines, type InfluxSource } from '../../kit/sources/line-protocol.ts';
 import type { Hex } from '../../../core/base/bytes.ts';
 import { english } from '../../../core/base/sentence.ts';
 import { notePathOf } from '../../../core/operations/purchases.ts';
@@ -16,7 +11,12 @@ import { openParticipant } from '../../../core/services/member/home/participant-
 import { openProgram } from '../../../core/services/member/program/program.ts';
 import { takeCopy } from '../../../core/services/member/selling/copies/delegate-copies.ts';
 import { grantCopy } from '../../../core/services/member/selling/copies/member-copies.ts';
+import { vouchsafe } from '../../kit/commands/command-line.ts';
 import { draft } from '../../kit/commands/typing-member.ts';
+import { lock, type Person, type ShareScene, startShareScene } from '../../kit/feeds/share-scene.ts';
+import { freePortsInARow } from '../../kit/networks/story-network.ts';
+import { makeOpeningCheap } from '../../kit/runner/cheap-passphrase.ts';
+import { type InfluxSource, sendLines } from '../../kit/sources/line-protocol.ts';
 
 const GATEWAYS = 4;
 const PARTNERS = 2;

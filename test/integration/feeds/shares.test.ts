@@ -62,7 +62,13 @@ afterAll(() => scene.end());
 test("a newcomer joins with the invitation and the network's code", async () => {
   const bounds = ['--from', '2026-01-01T00:10Z', '--until', '2026-01-01T00:40Z'];
   part = await share(datasetId, 'Maker', ...bounds);
-  expect(await share(datasetId, 'Maker', ...bounds)).toMatchObject({ shareId: part.shareId, state: 'invited', price: '0', datasetId, sealed: true });
+  expect(await share(datasetId, 'Maker', ...bounds)).toMatchObject({
+    shareId: part.shareId,
+    state: 'invited',
+    price: '0',
+    datasetId,
+    sealed: true,
+  });
   expect(await plant.tries('share', 'add', datasetId, '--with', 'M', ...bounds, '--original', '--dry-run')).toMatchObject(
     failure('SHARE_INVALID'),
   );
@@ -256,7 +262,19 @@ test('a share of means does not reuse a feed of maxima', async () => {
   const means = ['--columns', 'press.heat=heat', '--period', '1h', '--every', '1min', '--take', 'mean'];
   await plant.start();
   await send(3);
-  await plant.types('feed', 'add', 'Peaks', '--source', 'press', ...means, '--column-take', 'heat=max', '--price', '1', '--accept-unsealed');
+  await plant.types(
+    'feed',
+    'add',
+    'Peaks',
+    '--source',
+    'press',
+    ...means,
+    '--column-take',
+    'heat=max',
+    '--price',
+    '1',
+    '--accept-unsealed',
+  );
   const { listingId } = await share('Peaks', 'Maxima');
   expect((await share('source:press', 'Means', ...means)).listingId).not.toBe(listingId);
   await plant.stop();

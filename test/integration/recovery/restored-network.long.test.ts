@@ -359,14 +359,14 @@ test('sealed shares are recorded again with the same files, and go on in a new m
   await Promise.all([owner.stop(), buyer.stop()]);
   const plant = await net.join('plant', entityRoles.owner);
   const maker = await net.join('maker', entityRoles.consumer);
-  await Promise.all([plant.start(), maker.start()]);
+  const file = writeReadings(join(net.folder, 'shared.csv'), 10);
+  const { datasetId } = await memberAt(plant.home, lock).types('dataset', 'import', file);
   await net.backUp();
+  await Promise.all([plant.start(), maker.start()]);
 
   const { address, token } = await plant.call('source.add', { name: 'press', url: 'influx://127.0.0.1:0', keepDays: 15 });
   source = { port: Number(new URL(address).port), token: token as string };
   await send(0);
-  const file = writeReadings(join(net.folder, 'shared.csv'), 10);
-  const { datasetId } = await memberAt(plant.home, lock).types('dataset', 'import', file);
   const tableOf = (name: string) => join(net.folder, `${name}.csv`);
   table = tableOf('feed');
   const share = async (data: { datasetId: string } | { source: string }, name: string) => {
@@ -377,7 +377,7 @@ test('sealed shares are recorded again with the same files, and go on in a new m
     return () => plant.call('share.confirm', { shareId, code: code as string });
   };
   for (const confirm of [await share({ datasetId }, 'first'), await share({ source: 'press' }, 'feed')]) await confirm();
-  await plant.call('feed.change', { name: 'press', graceSeconds: 0 });
+  await plant.call('feed.change', { name: 'press', graceSeconds: 0, waitSeconds: 0 });
   const paid = async () => (await net.offers()).filter((offer) => offer.owner === plant.address && offer.state === 'paid');
   const files = async () => {
     const home = await maker.open();
@@ -402,7 +402,7 @@ test('sealed shares are recorded again with the same files, and go on in a new m
   const { network } = await changeProxies(net.home, lock, { join: [], retire: [], threshold: 1 });
   for (const member of [plant, maker]) await soon(() => member.call('network.status', {})).toMatchObject({ threshold: 1 });
   await confirmLater();
-  await send(1);
+  await soon(() => send(1)).toBeUndefined();
   await soon(rowsInTable).toBe(8);
   await soon(() => readFileSync(tableOf('second'), 'utf8')).toBe(readFileSync(tableOf('first'), 'utf8'));
   const confirmNewest = await share({ datasetId }, 'third');

@@ -24,46 +24,46 @@ beforeAll(async () => {
 afterAll(() => scene.end());
 
 describe('0.2.0, which knows no shares', () => {
-beforeAll(async () => {
-  released = { passphrase: lock.passphrase, checkout: await releasedCheckout('61c4464') };
-  plant = await scene.member('plant');
-  ({ datasetId } = await draft(plant));
-  share = await plant.types('share', 'add', datasetId, '--with', 'Maker', '--original', '--unsealed', '--out', scene.at('invitation'));
-  const { code } = await (await scene.member('maker')).types('share', 'accept', share.file);
-  await plant.types('share', 'confirm', 'Maker', '--code', code);
-});
-afterAll(() => plant.stop());
+  beforeAll(async () => {
+    released = { passphrase: lock.passphrase, checkout: await releasedCheckout('61c4464') };
+    plant = await scene.member('plant');
+    ({ datasetId } = await draft(plant));
+    share = await plant.types('share', 'add', datasetId, '--with', 'Maker', '--original', '--unsealed', '--out', scene.at('invitation'));
+    const { code } = await (await scene.member('maker')).types('share', 'accept', share.file);
+    await plant.types('share', 'confirm', 'Maker', '--code', code);
+  });
+  afterAll(() => plant.stop());
 
-test('it refuses the home, and its own backup and restore drop the confirmations', async () => {
-  const restored = scene.personAt('from-backup');
-  await memberAt(plant.home, twice()).types('backup', 'save', scene.at('backup'), '--backup-passphrase-fd', '3');
-  await memberAt(restored.home, twice()).types('backup', 'restore', scene.at('backup'), '--backup-passphrase-fd', '3');
-  for (const { home } of [plant, restored])
-    expect(await vouchsafe(['run', '--home', home], released)).toMatchObject({
-      code: 1,
-      errors: expect.stringContaining('HOME_DOCUMENT_INVALID'),
-    });
-  expect(await restored.share(share.shareId)).toMatchObject({ state: 'restored' });
-});
+  test('it refuses the home, and its own backup and restore drop the confirmations', async () => {
+    const restored = scene.personAt('from-backup');
+    await memberAt(plant.home, twice()).types('backup', 'save', scene.at('backup'), '--backup-passphrase-fd', '3');
+    await memberAt(restored.home, twice()).types('backup', 'restore', scene.at('backup'), '--backup-passphrase-fd', '3');
+    for (const { home } of [plant, restored])
+      expect(await vouchsafe(['run', '--home', home], released)).toMatchObject({
+        code: 1,
+        errors: expect.stringContaining('HOME_DOCUMENT_INVALID'),
+      });
+    expect(await restored.share(share.shareId)).toMatchObject({ state: 'restored' });
+  });
 
-test('it restores no share from the recovery phrase', async () => {
-  const restored = await scene.withPhraseOf(plant, 'from-phrase');
-  await memberAt(restored.home, released).types('identity', 'restore');
-  expect(await restored.types('catalogue', 'show', datasetId)).toMatchObject({ listed: false });
-});
+  test('it restores no share from the recovery phrase', async () => {
+    const restored = await scene.withPhraseOf(plant, 'from-phrase');
+    await memberAt(restored.home, released).types('identity', 'restore');
+    expect(await restored.types('catalogue', 'show', datasetId)).toMatchObject({ listed: false });
+  });
 
-test('it buys an unlisted listing that needs approval, but gets no share with a link', async () => {
-  const buyer = memberAt((await scene.member('buyer')).home, released);
-  const { link } = await plant.types('catalogue', 'add', datasetId, '--price', '1', '--unlisted', '--ask-me', '--check-on-delivery');
-  await plant.start();
-  const { requestId } = await buyer.types('catalogue', 'buy', linkOf(shareIn(share.file)), '--wait', '0');
-  await buyer.types('catalogue', 'buy', link, '--wait', '0');
-  const { buyers } = await plant.types('catalogue', 'show', link);
-  expect(buyers).toMatchObject([{ state: 'asking', openOffers: 0 }]);
-  await plant.types('catalogue', 'approve', link, buyers[0].buyer);
-  expect(await buyer.types('catalogue', 'buy', link, '--wait', '300')).toMatchObject({ order: 'paid' });
-  expect(await buyer.types('request', 'offers', requestId)).toEqual([]);
-});
+  test('it buys an unlisted listing that needs approval, but gets no share with a link', async () => {
+    const buyer = memberAt((await scene.member('buyer')).home, released);
+    const { link } = await plant.types('catalogue', 'add', datasetId, '--price', '1', '--unlisted', '--ask-me', '--check-on-delivery');
+    await plant.start();
+    const { requestId } = await buyer.types('catalogue', 'buy', linkOf(shareIn(share.file)), '--wait', '0');
+    await buyer.types('catalogue', 'buy', link, '--wait', '0');
+    const { buyers } = await plant.types('catalogue', 'show', link);
+    expect(buyers).toMatchObject([{ state: 'asking', openOffers: 0 }]);
+    await plant.types('catalogue', 'approve', link, buyers[0].buyer);
+    expect(await buyer.types('catalogue', 'buy', link, '--wait', '300')).toMatchObject({ order: 'paid' });
+    expect(await buyer.types('request', 'offers', requestId)).toEqual([]);
+  });
 });
 
 describe('0.3.0, which knows no seals', () => {
