@@ -54,11 +54,12 @@ test('a script starts an unlisted feed that can keep the deadline', async () => 
 
 test('after a restart, the link and the invitations both fit the fleet', async () => {
   await plant.stop();
-  const share = (partner: string) => plant.types('share', 'add', 'press', '--with', partner, '--out', scene.at(partner));
-  await share('maker.vouchsafe-share');
-  await share('lab.vouchsafe-share');
+  const share = (partner: string) => ['share', 'add', 'press', '--with', partner, '--out', scene.at(partner)];
+  expect(await plant.tries(...share('maker.vouchsafe-share'))).toMatchObject({ error: { code: 'SHARE_NEEDS_CONSENT' } });
+  await plant.types(...share('maker.vouchsafe-share'), '--public-conditions');
+  await plant.types(...share('lab.vouchsafe-share'));
   const [{ link }, ...twins] = await plant.types('feed', 'list');
-  expect(twins).toMatchObject([{ partnersOnly: true, template: 'presses', warnings: [] }]);
+  expect(twins).toMatchObject([{ partnersOnly: true, sealed: true, template: 'presses', warnings: [] }]);
 
   const maker = await scene.member('maker');
   await maker.types('fleet', 'create', 'presses', '--like', link, '--into', scene.at('table'), '--out', scene.at('again.json'));
@@ -74,7 +75,16 @@ test('warns of a change that misses the template', async () => {
 
 test('at a terminal, the owner answers questions and sees what leaves before it agrees', async () => {
   writeFileSync(scene.at('passphrase'), lock.passphrase, { mode: 0o600 });
-  const words = [process.execPath, 'build/cli/main.js', ...add('asked'), '--home', plant.home, '--passphrase-file', scene.at('passphrase')];
+  const words = [
+    process.execPath,
+    'build/cli/main.js',
+    ...add('asked'),
+    '--accept-unsealed',
+    '--home',
+    plant.home,
+    '--passphrase-file',
+    scene.at('passphrase'),
+  ];
   const terminal = spawn('script', ['--quiet', '--return', '--command', words.map(shellWord).join(' '), '/dev/null']);
   const answers = ['', '', 'press.state', 'press.count', '', 'yes', 'yes'];
   let screen = '';
