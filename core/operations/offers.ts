@@ -15,6 +15,7 @@ import { offeredData } from './parts.ts';
 import { previewOperations } from './previews.ts';
 import { dryRunView, requirementWordsView } from './requests.ts';
 import {
+  acceptUnsealed,
   address,
   errorView,
   final,
@@ -61,6 +62,8 @@ export const offerView = z.strictObject({
   words: requirementWordsView.nullable(),
   /** As in the terms of the request. Missing if the request is unknown. */
   checkOnDelivery: z.boolean().exactOptional(),
+  /** Set for the trade of a sealed share, which no judge checks. A list of `records` leaves it out for ended purchases. */
+  sealed: z.literal(true).exactOptional(),
   /** Null in `offer.list`, and in version 1. */
   answer: offeredColumns,
   outcome: line(40).nullable(),
@@ -98,6 +101,8 @@ export const statedView = z.strictObject({
   columns: offeredColumns,
   terms: termsOfUseView,
   extent: extentShape.nullable(),
+  /** Set if extent, rounding and outliers are inside the seal. */
+  sealed: z.literal(true).exactOptional(),
   notes: z
     .strictObject({
       doubts: z.array(localizedText),
@@ -156,11 +161,12 @@ export const offerOperations = {
     offeredData.extend({
       acceptOverlap: z.boolean().exactOptional(),
       acceptUnits: z.boolean().exactOptional(),
+      acceptUnsealed,
       preview: previewLevel.exactOptional(),
     }),
     offerView,
   ),
-  'offer.continue': vault.task(offerRef, offerView),
+  'offer.continue': vault.task(offerRef.extend({ acceptUnsealed }), offerView),
   /** Lists the trades of both sides. `wei` is the sum of the prices of all trades that pass the filters (offer-states.ts). */
   'offer.list': vault.query(
     searchRequest.extend({

@@ -13,6 +13,7 @@ import { printProgress } from '../progress.ts';
 import { warnIfStale } from '../stale-index.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
 import { warnOfMisreadUnits } from './misread-units.ts';
+import type { UnsealedOptions } from './unsealed-option.ts';
 
 /** Shows what a dataset holds, and how far it is published. */
 export async function show(text: string, options: HomeOptions): Promise<void> {
@@ -28,6 +29,7 @@ export async function show(text: string, options: HomeOptions): Promise<void> {
     owner,
     imported: formatMs(dataset.createdAtMs),
     ...(part === null ? {} : { 'part of': `${part.sourceId} (${part.sourceName ?? 'deleted'})` }),
+    ...(dataset.sealed && { sealed: 'for the partners of one share, so it cannot be offered, priced or proved' }),
     ...(rows === 0 ? {} : { file: hasOriginal ? `${file.name}, ${file.bytes} bytes` : 'none; buyers get only the table', rows }),
     ...(block === null ? {} : { recorded: `in block ${block}` }),
     offers,
@@ -35,7 +37,7 @@ export async function show(text: string, options: HomeOptions): Promise<void> {
   printColumns(dataset);
   print(...dataset.misreadUnits.map((warning) => `! ${english(warning)}`));
   if (dataset.obstacle !== null) print(`! ${english(dataset.obstacle.what)} ${english(dataset.obstacle.remedy)}`);
-  if (state === 'ready') return;
+  if (state === 'ready' || dataset.sealed) return;
   const begin = publishing || state !== 'imported' ? 'Publishing has begun. Continue it with' : 'Publish it with';
   print(`${begin}: ${command(`dataset publish ${datasetId}`, options.home)}`);
 }
@@ -74,10 +76,11 @@ const proverLabels = {
 } as const;
 
 /** Encrypts and uploads a dataset, records it on the chain, and makes the proofs for its readings. */
-export async function publish(text: string, options: HomeOptions & { readonly proofs: boolean }): Promise<void> {
+export async function publish(text: string, options: HomeOptions & UnsealedOptions & { readonly proofs: boolean }): Promise<void> {
   const dataset = await withMember(options, async (call) => {
     const datasetId = await currentId(call, text, options.home);
-    return call('dataset.publish', { datasetId, prove: options.proofs }, { onProgress: printPublishing });
+    const { proofs: prove, acceptUnsealed } = options;
+    return call('dataset.publish', { datasetId, prove, acceptUnsealed }, { onProgress: printPublishing });
   });
   addResult('dataset publish', dataset);
   if (dataset.engine === undefined) print('No reading was proved now. If a request needs proofs, the offer makes them for its columns.');

@@ -9,6 +9,7 @@ import { verifyBlock } from '../../services/operator/inspection/block-verificati
 import { readNetworkFile } from '../../sharing/network-file.ts';
 import { argumentInvalid, wholeNumber } from '../arguments.ts';
 import { addResult, formatSeconds, print, printFields } from '../output.ts';
+import { auditorAccess } from './auditor-access.ts';
 
 /** Verifies and prints a block's certificate. */
 export async function verify(options: {
@@ -16,16 +17,19 @@ export async function verify(options: {
   readonly genesis: string;
   readonly node: string;
   readonly network?: string;
+  readonly access?: string;
 }): Promise<void> {
   const height = wholeNumber(options.block, '--block');
   if (height < 1) throw argumentInvalid('--block must be at least 1, because the genesis block has no certificate');
   if (!URL.canParse(options.node)) throw argumentInvalid(`"${options.node}" is not an address such as http://127.0.0.1:17604`);
 
   const document = await readGenesisFile(options.genesis);
-  const file = options.network === undefined ? undefined : readNetworkFile(await textFile(options.network, say`the network file`));
-  const provider = new ChainProvider([options.node], document.chainId, { authority: file?.network.authority, nodes: file?.network.nodes });
+  const { access, networkFile } = await auditorAccess(options.access);
+  const text = options.network === undefined ? networkFile : await textFile(options.network, say`the network file`);
+  const network = text === undefined ? undefined : readNetworkFile(text).network;
+  const provider = new ChainProvider([options.node], document.chainId, { authority: network?.authority, nodes: network?.nodes, access });
   try {
-    const verified = await verifyBlock(document, new BlockClient((payload) => provider._send(payload)), height, file?.network.checkpoint);
+    const verified = await verifyBlock(document, new BlockClient((payload) => provider._send(payload)), height, network?.checkpoint);
     if (verified === null) throw argumentInvalid(`there is no final block ${height} yet`);
     const { hash, block, signers, committee } = verified;
     const { header, transactions } = block;

@@ -21,7 +21,7 @@ import { addEntries, addResult, print, warn } from '../output.ts';
 import { printProgress } from '../progress.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
 import { type ExtrasOptions, parseExtras } from './invitation-extras.ts';
-import { dataLines, indented, printInvitation, printShare } from './share-output.ts';
+import { dataLines, indented, limitLines, printInvitation, printShare } from './share-output.ts';
 
 interface AddOptions extends ExtrasOptions, Partial<Record<'out' | 'from' | 'until' | 'price' | 'period' | 'every' | 'take', string>> {
   readonly with: string;
@@ -31,6 +31,7 @@ interface AddOptions extends ExtrasOptions, Partial<Record<'out' | 'from' | 'unt
   readonly unsealed?: boolean;
   readonly publicConditions?: boolean;
   readonly dryRun?: boolean;
+  readonly acceptUnsealed?: boolean;
 }
 
 /** Resolves `--out`. It refuses to overwrite a file that is not an invitation. */
@@ -50,14 +51,18 @@ export async function add(data: string, options: AddOptions): Promise<void> {
     const plan = await call('share.plan', choice);
     addResult('share add', plan);
     warn(...plan.warnings.map(english));
-    print(`Columns: ${plan.columns.join(', ')}`, ...plan.becomesPublic.map(english), '');
+    print(`Columns: ${plan.columns.join(', ')}`, ...plan.becomesPublic.map(english), ...limitLines(plan), '');
     if (path === undefined) {
       if (plan.needsConsent !== null) warn(`${english(plan.needsConsent)} To agree, add --public-conditions.`);
       return print(...dataLines(plan), 'Nothing was shared.');
     }
     await warnOfAddress(options.home);
     const saved = await withExtras(call, partner, (extras) =>
-      call('share.add', { ...choice, with: partner, path, ...extras }, { onProgress: printProgress }),
+      call(
+        'share.add',
+        { ...choice, with: partner, path, acceptUnsealed: options.acceptUnsealed, ...extras },
+        { onProgress: printProgress },
+      ),
     );
     reportSaved(saved, options.home);
     await warnOfEarlier(call, saved, options.home);

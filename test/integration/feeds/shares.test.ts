@@ -5,7 +5,7 @@ import type { Hex } from '../../../core/base/bytes.ts';
 import { ALLOWANCE_WEI, formatCoins } from '../../../core/base/coins.ts';
 import { pseudonymKeys, storedSeed } from '../../../core/crypto/key-derivation.ts';
 import { openForBackup, restoreBackup, saveBackup } from '../../../core/services/backup/backup.ts';
-import { createParticipant, openParticipant } from '../../../core/services/member/home/participant-home.ts';
+import { openParticipant } from '../../../core/services/member/home/participant-home.ts';
 import { linkOf } from '../../../core/sharing/listings/link.ts';
 import { signMandate } from '../../../core/sharing/listings/share-rules.ts';
 import { vouchsafe } from '../../kit/commands/command-line.ts';
@@ -62,7 +62,13 @@ afterAll(() => scene.end());
 test("a newcomer joins with the invitation and the network's code", async () => {
   const bounds = ['--from', '2026-01-01T00:10Z', '--until', '2026-01-01T00:40Z'];
   part = await share(datasetId, 'Maker', ...bounds);
-  expect(await share(datasetId, 'Maker', ...bounds)).toMatchObject({ shareId: part.shareId, state: 'invited', price: '0', datasetId });
+  expect(await share(datasetId, 'Maker', ...bounds)).toMatchObject({
+    shareId: part.shareId,
+    state: 'invited',
+    price: '0',
+    datasetId,
+    sealed: true,
+  });
   expect(await plant.tries('share', 'add', datasetId, '--with', 'M', ...bounds, '--original', '--dry-run')).toMatchObject(
     failure('SHARE_INVALID'),
   );
@@ -103,7 +109,7 @@ test('only the confirmed partner gets the chosen rows, without any coins', async
   const [{ requestId }] = await eve.types('catalogue', 'orders');
   const sold = (await eve.types('catalogue', 'show', link)).datasetId;
   expect(await plant.tries('offer', 'make', requestId, sold)).toMatchObject(failure('DATASET_SEALED'));
-  await plant.types('dataset', 'publish', datasetId);
+  await plant.types('dataset', 'publish', datasetId, '--accept-unsealed');
   expect(await plant.tries('offer', 'make', requestId, datasetId)).toMatchObject(failure('OFFER_FOR_SHARE'));
   expect(await eve.types('request', 'offers', requestId)).toEqual([]);
 });
@@ -132,6 +138,7 @@ test('a partner gets only the whole periods within its bounds, even if it edits 
   await send(0, 1, 2);
   forMaker = await share('press', 'Service', '--from', timeOf(0.5), '--until', timeOf(2.5));
   await plant.types('feed', 'change', 'press', '--grace', '1s');
+  expect(await plant.tries('feed', 'change', 'press', '--price', '1')).toMatchObject(failure('LISTING_INVALID'));
   const { code } = await maker.types(
     'share',
     'accept',
@@ -183,7 +190,7 @@ test('a named partner signs for its delegate, and nobody else can use or replace
 });
 
 test('a price needs consent, whatever the file says', async () => {
-  priced = await share(datasetId, 'Priced', '--price', '2', '--original');
+  priced = await share(datasetId, 'Priced', '--price', '2', '--original', '--accept-unsealed');
   expect(await lab.tries('share', 'accept', edited(priced.file, { price: '0' }))).toMatchObject({
     state: 'needs-consent',
     price: '2',
@@ -241,12 +248,12 @@ test('after a refusal, an unlisted listing keeps its buyers, and new pseudonyms 
 
 test('a feed that others can buy gets a twin for partners', async () => {
   const columns = ['--source', 'press', '--columns', 'press.heat=heat', '--period', '1h', '--price', '1'];
-  expect(await plant.types('feed', 'add', 'Heat', ...columns, '--unlisted', '--ask-me')).toMatchObject({
+  expect(await plant.types('feed', 'add', 'Heat', ...columns, '--unlisted', '--ask-me', '--accept-unsealed')).toMatchObject({
     admits: 'link',
     needsApproval: true,
   });
-  expect(await share('Heat', 'Twin', '--price', '3')).toMatchObject({ title: 'Heat (2)', columns: ['heat'] });
-  const second = await share('Heat', 'Second');
+  expect(await share('Heat', 'Twin', '--price', '3', '--accept-unsealed')).toMatchObject({ title: 'Heat (2)', columns: ['heat'] });
+  const second = await share('Heat', 'Second', '--accept-unsealed');
   expect(second).toMatchObject({ title: 'Heat (2)', price: '3' });
   expect(await lab.tries('share', 'accept', second.file, '--price', '3')).toMatchObject({ state: 'needs-consent' });
 });
@@ -255,26 +262,37 @@ test('a share of means does not reuse a feed of maxima', async () => {
   const means = ['--columns', 'press.heat=heat', '--period', '1h', '--every', '1min', '--take', 'mean'];
   await plant.start();
   await send(3);
-  await plant.types('feed', 'add', 'Peaks', '--source', 'press', ...means, '--column-take', 'heat=max', '--price', '1');
+  await plant.types(
+    'feed',
+    'add',
+    'Peaks',
+    '--source',
+    'press',
+    ...means,
+    '--column-take',
+    'heat=max',
+    '--price',
+    '1',
+    '--accept-unsealed',
+  );
   const { listingId } = await share('Peaks', 'Maxima');
   expect((await share('source:press', 'Means', ...means)).listingId).not.toBe(listingId);
   await plant.stop();
 });
 
 test('a restore from the recovery phrase finds the shares of datasets, without their partners', async () => {
-  const { phrase } = await plant.types('identity', 'phrase');
-  const restored = scene.personAt('restored');
-  await (await createParticipant({ home: restored.home, lock, networkFile: scene.networkFile, phrase })).participant.close();
-  await restored.types('identity', 'restore');
-  expect(await restored.share(priced.shareId)).toMatchObject({ state: 'ended' });
-  expect(await restored.share(part.shareId)).toMatchObject({ state: 'asking', partner: null, delivered: 1 });
+  const restored = await scene.withPhraseOf(plant, 'restored');
+  expect(await restored.types('identity', 'restore')).toMatchObject({ missing: [] });
+  expect(await restored.share(priced.shareId)).toMatchObject({ state: 'ended', sealed: false });
+  expect(await restored.share(part.shareId)).toMatchObject({ state: 'asking', partner: null, delivered: 1, sealed: true });
   const { code } = await maker.share(part.shareId);
   expect(await restored.types('share', 'confirm', part.shareId, '--code', code)).toMatchObject({ state: 'active' });
 });
 
-async function shareFromWorkshop(partner: string) {
+async function shareFromWorkshop(partner: string, ...options: string[]) {
   const { datasetId: data } = await workshop.types('dataset', 'import', writeReadings(scene.at(`${partner}.csv`), partner.length));
-  const { shareId, file } = await workshop.types('share', 'add', data, '--with', partner, '--out', scene.at(`${partner}.vouchsafe-share`));
+  const file = scene.at(`${partner}.vouchsafe-share`);
+  const { shareId } = await workshop.types('share', 'add', data, '--with', partner, '--out', file, ...options);
   const { code } = await maker.types('share', 'accept', file);
   return { shareId, confirming: await workshop.run('share', 'confirm', partner, '--code', code) };
 }
@@ -299,7 +317,7 @@ test('both sides see that the owner has passed its allowance on, and the advice 
   await participant.outbox.perform('pass-on', account, { method: 'transfer', to, value: await participant.coins(account.address) });
   await participant.close();
 
-  const { shareId, confirming } = await shareFromWorkshop('Spent');
+  const { shareId, confirming } = await shareFromWorkshop('Spent', '--unsealed', '--accept-unsealed');
   const why = `The owner's account ${account.address} has no coins, and even a free share needs a tiny amount.`;
   expect(confirming.output).toContain(`WARNING  ${why}`);
   await workshop.start();
@@ -311,7 +329,7 @@ test('both sides see that the owner has passed its allowance on, and the advice 
   expect(output).not.toContain('phone');
 
   await scene.withOperator((operator) => operator.fund(account.address, 10n ** 16n));
-  await expect.poll(() => maker.share(shareId), patiently).toMatchObject({ state: 'delivered' });
+  await expect.poll(() => maker.share(shareId), patiently).toMatchObject({ state: 'delivered', readers: { level: 'operator' } });
   await workshop.stop();
 });
 

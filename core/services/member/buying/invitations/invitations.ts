@@ -12,7 +12,13 @@ import { principalOf, signMandate } from '../../../../sharing/listings/share-rul
 import { readNetworkFile } from '../../../../sharing/network-file.ts';
 import { type CallContext, viewOfError } from '../../../hosting/link.ts';
 import { networkTextOf } from '../../home/person-home.ts';
-import { confirmationOf, type InvitationRecord, invitationDocument, invitationRecords } from '../../market/shares/accepted-invitations.ts';
+import {
+  confirmationOf,
+  type InvitationRecord,
+  invitationDocument,
+  invitationRecords,
+  isVouched,
+} from '../../market/shares/accepted-invitations.ts';
 import { findShare, shareError } from '../../market/shares/lookup.ts';
 import { delegatesIn, predecessorsIn } from '../../membership/delegates/records.ts';
 import { saveSenderName, unconfirmedNames } from '../../membership/names/private-names.ts';
@@ -49,8 +55,11 @@ export class Invitations implements Feature<'invitation.'> {
       return this.#advance(invitation, caller);
     },
     'invitation.handOver': ({ shareId, delegate }) => this.#handOver(this.#require(shareId).record, delegate as Hex),
-    'invitation.list': (request, { isCommand }) =>
-      mapConcurrently(this.#listed(request), 4, (each) => (isCommand ? refreshedView(each) : each.view())),
+    'invitation.list': (request, { isCommand }) => {
+      // A partner who tells the owner its code after a confirmation by name waits at the share's page.
+      const isAwaited = ({ record }: Invitation) => request.shareId !== undefined && isVouched(record);
+      return mapConcurrently(this.#listed(request), 4, (each) => (isCommand || isAwaited(each) ? refreshedView(each) : each.view()));
+    },
     'invitation.remove': async ({ shareId }, caller) => {
       await this.#mutex(() => this.#remove(this.#require(shareId), caller));
       return {};
@@ -66,9 +75,12 @@ export class Invitations implements Feature<'invitation.'> {
     for (const { task } of this.#all) task.start();
   }
 
-  /** Returns the partner code of the invitation that made a subscription, or null if there is none or the owner has confirmed a partner. */
-  codeOf(subscriptionId: Hex): string | null {
-    return this.#all.find(({ record }) => record.askedWith === subscriptionId && confirmationOf(record) === 'none')?.code ?? null;
+  /** Returns the partner code of the invitation that made a subscription, or null. That of a sealed share stays after the confirmation. */
+  codeOf(subscriptionId: Hex, hasDelivery: boolean): string | null {
+    const invitation = this.#all.find(({ record }) => record.askedWith === subscriptionId);
+    if (invitation === undefined) return null;
+    const isUnconfirmed = confirmationOf(invitation.record) === 'none' && !hasDelivery;
+    return isUnconfirmed || invitation.record.share.sealed ? invitation.code : null;
   }
 
   #listed({ shareId, withoutFleets }: RequestOf<'invitation.list'>): Invitation[] {
@@ -105,7 +117,7 @@ export class Invitations implements Feature<'invitation.'> {
   async #store(request: Acceptance, caller: CallContext): Promise<Invitation> {
     const share = this.#readShare(request);
     await this.#requireOwnMandate(share);
-    const known = this.#all.find(({ record }) => record.share.shareId === share.shareId);
+    const known = await this.#sameInvitation(share, caller);
     if (known?.record.isEnded) return known;
 
     const rivals = this.#all.filter((other) => other !== known && other.record.share.listingId === share.listingId);
@@ -136,6 +148,22 @@ export class Invitations implements Feature<'invitation.'> {
     await invitation.task.mutex(() => this.#update(invitation, record, caller));
     this.#all = [...new Set([invitation, ...this.#all])].sort((left, right) => right.record.number - left.record.number);
     return invitation;
+  }
+
+  /** Returns the stored invitation that `share` repeats. Anybody can copy a share's id into the invitation to another listing. */
+  async #sameInvitation(share: InvitedShare, caller: CallContext): Promise<Invitation | undefined> {
+    const known = this.#all.find(({ record }) => record.share.shareId === share.shareId);
+    if (known === undefined) return undefined;
+    const { share: stored, askedWith, isEnded } = known.record;
+    if (stored.listingId === share.listingId && stored.secret === share.secret && stored.owner === share.owner) return known;
+    if (askedWith !== null && !isEnded)
+      throw shareError(
+        'INVITATION_EXISTS',
+        say`You have accepted another invitation with this id. The two files name different owners or data, so one of them is false.`,
+        say`Ask the owner by phone which file is true. To use this one, first leave the share ${stored.shareId} from ${stored.owner}.`,
+      );
+    await this.#remove(known, caller);
+    return undefined;
   }
 
   /** Stores a repeated acceptance. If the invitation has already ordered or subscribed, only its destination can change. */

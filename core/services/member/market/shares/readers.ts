@@ -1,6 +1,7 @@
 /** Says who can read a share, in the same words for the dialog, the command and the pages of both sides. */
 import { type LocalizedText, say } from '../../../../base/sentence.ts';
 import type { ShareReadersView } from '../../../../operations/shares.ts';
+import type { InvitedShare } from '../../../../sharing/listings/invitation.ts';
 import type { Audience } from '../../../../sharing/seal/audience.ts';
 
 export function unsealedReaders(price: string): ShareReadersView {
@@ -11,13 +12,30 @@ export function unsealedReaders(price: string): ShareReadersView {
   return { level: 'operator', text };
 }
 
+/** Who can read a share according to its invitation. Anybody can edit that file, so this promises no seal. */
+export function claimedReaders({ sealed, price }: Pick<InvitedShare, 'sealed' | 'price'>): ShareReadersView {
+  if (!sealed) return unsealedReaders(price);
+  return { level: 'unconfirmed', text: say`The invitation says that this share is sealed. Vouchsafe checks that before it asks for data.` };
+}
+
 /** `other` names the other side. */
 export function sealedReaders(audience: Audience, side: 'owner' | 'partner', other: LocalizedText): ShareReadersView {
   switch (audience) {
-    case 'two':
-      return { level: 'partners', text: say`Only you and ${other} can read this.` };
-    case 'several':
-      return { level: 'partners', text: say`Only you, ${other} and the other partners of this feed can read this.` };
+    // A partner cannot know whether the true owner has confirmed it, or somebody who has replaced the invitation.
+    case 'two': {
+      const text =
+        side === 'owner'
+          ? say`Only you and ${other} can read this.`
+          : say`Only you and ${other} can read this, if the owner has asked you for your code. If nobody has, call the owner.`;
+      return { level: 'partners', text };
+    }
+    case 'several': {
+      const text =
+        side === 'owner'
+          ? say`Only you, ${other} and your other partners can read this.`
+          : say`Only you, ${other} and the partners whom it confirms can read this, if the owner has asked you for your code. If nobody has, call the owner.`;
+      return { level: 'partners', text };
+    }
     case 'others-vouched':
       return {
         level: 'vouched',
@@ -26,14 +44,16 @@ export function sealedReaders(audience: Audience, side: 'owner' | 'partner', oth
     case 'vouched': {
       const text =
         side === 'owner'
-          ? say`This share is sealed. You confirmed ${other} by name, so the authorities vouch for your partner. Confirm its code to rely on nobody.`
-          : say`This share is sealed. You were confirmed by name, so the authorities vouch for you. Tell the owner your code to rely on nobody.`;
+          ? say`This share is sealed. You confirmed ${other} by name, so the authorities vouch for your partner.`
+          : say`This share is sealed. You were confirmed by name, so the authorities vouch for you.`;
       return { level: 'vouched', text };
     }
-    case 'unconfirmed':
-      return {
-        level: 'unconfirmed',
-        text: say`This share is sealed. Only a partner whom the owner confirms gets its key.`,
-      };
+    case 'unconfirmed': {
+      const text =
+        side === 'owner'
+          ? say`This share is sealed. Only a partner whom you confirm gets its key.`
+          : say`This share is sealed. Only a partner whom the owner confirms gets its key.`;
+      return { level: 'unconfirmed', text };
+    }
   }
 }
