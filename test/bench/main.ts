@@ -37,6 +37,7 @@ const benches: Readonly<Record<string, Bench>> = {
   'command-start': { title: 'The processor time of a command', arguments: [] },
   rest: { title: 'A network and a node at rest', arguments: [] },
   'silent-company': { title: 'Commands while the founder is silent', arguments: [] },
+  'chain-token': { title: 'A read of the chain, with and without a token', arguments: [] },
   trade: { title: 'Trades at the size of a plant, compared with DuckDB', arguments: [] },
   sealing: { title: 'Sealed shares, compared with unsealed ones', arguments: [] },
   feeds: { title: 'Sources, feeds and subscriptions, compared with InfluxDB', arguments: [] },
