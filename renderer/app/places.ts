@@ -1,4 +1,5 @@
 /** Maps datasets, requests, offers and other items to routes. Code outside the renderer does not know the routes. */
+import type { FeedView } from '../../core/operations/feeds.ts';
 import type { AboutView } from '../../core/operations/shapes.ts';
 import { routePart } from '../model/route-part.ts';
 
@@ -8,6 +9,9 @@ export const sourceRoute = (name: string) => `/feeds/sources/${routePart(name)}`
 /** Returns the route of "Connect a machine". With a source's name, the page changes that source. */
 export const machineRoute = (name?: string) => (name === undefined ? '/feeds/connect' : `/feeds/connect/${routePart(name)}`);
 export const feedRoute = (name: string) => `/feeds/feed/${routePart(name)}`;
+/** A new feed can take the name of an ended one, so an ended feed is opened by the id of its listing. */
+export const routeOfFeed = ({ name, listingId, state }: Pick<FeedView, 'name' | 'listingId' | 'state'>) =>
+  feedRoute(state === 'ended' ? listingId : name);
 export const fleetRoute = (name: string) => `/received/fleet/${routePart(name)}`;
 export const shareRoute = (shareId: string, side: AboutView['side']) => `/shares/${side === 'owner' ? '' : 'received/'}${shareId}`;
 

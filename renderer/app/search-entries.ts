@@ -27,7 +27,7 @@ import { onlyRole } from '../features/people/only-role.ts';
 import { receivedName } from '../features/received/received-name.ts';
 import { personalParts, settingsTopics } from '../features/settings/topics.ts';
 import { toastError, usePersonName } from '../ui/index.ts';
-import { feedRoute, fleetRoute, sourceRoute } from './places.ts';
+import { fleetRoute, routeOfFeed, sourceRoute } from './places.ts';
 import { operatorPath, screensFor } from './routes.tsx';
 import { useApp } from './state.tsx';
 import { hasText, useTexts } from './texts.ts';
@@ -152,11 +152,11 @@ function useFlows(search: string): { readonly sections: SearchSections; readonly
     (items ?? []).map(entryOf).filter(({ label, detail }) => matches(search, label, detail));
   return {
     sections: {
-      feeds: found(feeds.data, ({ name, columns }) => ({
-        label: name,
-        detail: columns.map(({ title }) => title).join(', '),
+      feeds: found(feeds.data, (feed) => ({
+        label: feed.name,
+        detail: feed.columns.map(({ title }) => title).join(', '),
         icon: Activity,
-        to: feedRoute(name),
+        to: routeOfFeed(feed),
       })),
       sources: found(sources.data, ({ name, address }) => ({ label: name, detail: address, icon: Cable, to: sourceRoute(name) })),
       fleets: found(fleets.data, ({ name }) => ({ label: name, icon: Factory, to: fleetRoute(name) })),

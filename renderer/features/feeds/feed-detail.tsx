@@ -67,7 +67,7 @@ export function FeedDetail({ feed, onClose }: Shown & { readonly onClose: () => 
         admits={feed.admits}
         buyers={subscribers}
         newest={feed.version}
-        onDecide={(decision) => call('feed.approve', { name, ...decision })}
+        onDecide={(decision) => call('feed.approve', { name: feed.listingId, ...decision })}
       />
     );
   return (
@@ -89,7 +89,7 @@ export function FeedDetail({ feed, onClose }: Shown & { readonly onClose: () => 
           <Notice action={<ListingLink link={feed.link} />}>{t('template.send')}</Notice>
         )}
         <SuggestedRanges feed={feed} />
-        <Partners of={(share) => share.feed === name} />
+        <Partners of={(share) => share.listingId === feed.listingId} />
         {!feed.partnersOnly && tab !== 'subscribers' && <AskingBuyers buyers={subscribers} onShow={() => setTab('subscribers')} />}
         <Tabs
           label={t('feed')}
@@ -224,17 +224,17 @@ function Overview({ feed }: Shown) {
   );
 }
 
-function Periods({ feed: { name } }: Shown) {
+function Periods({ feed: { listingId } }: Shown) {
   const t = useTexts('feeds');
   const ofListings = useTexts('listings');
   const language = useLanguage();
-  const { result, pager } = usePage('feed.periods', { name }, { limit: 24 });
+  const { result, pager } = usePage('feed.periods', { name: listingId }, { limit: 24 });
   return (
     <Query result={result}>
       {({ items }) => (
         <PeriodList
           pager={pager}
-          coverageAt={(atMs) => <Coverage name={name} atMs={atMs} />}
+          coverageAt={(atMs) => <Coverage name={listingId} atMs={atMs} />}
           periods={items.map((period) => ({
             ...period,
             ...shownPeriod(period),

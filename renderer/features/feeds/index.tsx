@@ -4,7 +4,7 @@ import { useState } from 'react';
 import { Redirect, useRoute } from 'wouter';
 import { useCall } from '../../api/client.ts';
 import { useNextScreen } from '../../app/next-screen.ts';
-import { feedRoute, machineRoute, sourceRoute } from '../../app/places.ts';
+import { machineRoute, routeOfFeed, sourceRoute } from '../../app/places.ts';
 import { routePart, textOfPart } from '../../model/route-part.ts';
 import { Query } from '../../ui/index.ts';
 import { ConnectMachine, type TickedSeries } from '../machines/connect-machine.tsx';
@@ -63,6 +63,6 @@ function OwnListing({ listingId }: { readonly listingId: string | null }) {
   const feed = feeds.data?.find((each) => each.listingId === listingId);
   const datasetId = listings.data?.items.find(({ priced }) => priced.listingId === listingId)?.datasetId;
   if (datasetId) return <Redirect to={`/datasets/${datasetId}`} replace />;
-  if (feed !== undefined) return <Redirect to={feedRoute(feed.name)} replace />;
+  if (feed !== undefined) return <Redirect to={routeOfFeed(feed)} replace />;
   return <Query result={listings}>{() => <Query result={feeds}>{() => <Redirect to="/feeds" replace />}</Query>}</Query>;
 }

@@ -2,7 +2,7 @@
 import { useLocation } from 'wouter';
 import type { FeedView } from '../../../core/operations/feeds.ts';
 import type { SourceView } from '../../../core/operations/sources.ts';
-import { feedRoute, sourceRoute } from '../../app/places.ts';
+import { routeOfFeed, sourceRoute } from '../../app/places.ts';
 import { useTexts, useUsesCoins } from '../../app/texts.ts';
 import { Count, type DataColumn, DataTable, matches, Time, TitleCell, Total } from '../../ui/index.ts';
 import { usePriceText } from '../listings/facts.tsx';
@@ -26,7 +26,7 @@ export function FeedTable({ feeds, search }: { readonly feeds: readonly FeedView
     <Table
       title={t('title')}
       rows={feeds.filter((feed) => matches(search, feed.name, feed.source, ...feed.columns.map(({ title }) => title)))}
-      routeOf={feedRoute}
+      routeOf={routeOfFeed}
       empty={feeds.length === 0 ? t('empty.next') : ofListings('noMatch')}
       columns={[
         {
@@ -55,7 +55,7 @@ export function SourceTable({ sources, search }: { readonly sources: readonly So
     <Table
       title={t('sources')}
       rows={sources.filter(({ name, address }) => matches(search, name, address))}
-      routeOf={sourceRoute}
+      routeOf={({ name }) => sourceRoute(name)}
       empty={sources.length === 0 ? t('sources.empty') : ofListings('noMatch')}
       columns={[
         { id: 'name', header: t('source'), cell: (source) => <TitleCell title={source.name}>{placeOf(source)}</TitleCell> },
@@ -76,7 +76,7 @@ interface TableProps<Row> {
   readonly title: string;
   readonly rows: readonly Row[];
   readonly columns: readonly DataColumn<Row>[];
-  readonly routeOf: (name: string) => string;
+  readonly routeOf: (row: Row) => string;
   readonly empty: string;
 }
 
@@ -90,9 +90,9 @@ function Table<Row extends FeedView | SourceView>({ title, rows, columns, routeO
         label={title}
         columns={[...columns, { id: 'state', header: t('state'), width: '7.5rem', cell: ({ health }) => <HealthBadge health={health} /> }]}
         rows={rows}
-        rowKey={({ name }) => routeOf(name)}
+        rowKey={routeOf}
         selected={path}
-        onOpen={({ name }) => navigate(routeOf(name))}
+        onOpen={(row) => navigate(routeOf(row))}
         empty={<p className={styles.none}>{empty}</p>}
       />
     </div>

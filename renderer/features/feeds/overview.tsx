@@ -2,6 +2,7 @@
 import { Activity, Plus } from 'lucide-react';
 import { useState } from 'react';
 import { useLocation } from 'wouter';
+import type { FeedView } from '../../../core/operations/feeds.ts';
 import { useCall } from '../../api/client.ts';
 import { useNextScreen } from '../../app/next-screen.ts';
 import { machineRoute, sourceRoute } from '../../app/places.ts';
@@ -25,7 +26,7 @@ export function Overview({ view, name }: { readonly view: string | undefined; re
   const [withToken, setWithToken] = useState<AddedSource>();
   const feeds = useCall('feed.list', {}, { everyMs: REFRESH_MS });
   const sources = useCall('source.list', {}, { everyMs: SOURCE_REFRESH_MS });
-  const feed = view === 'feed' ? feeds.data?.find((each) => each.name === name) : undefined;
+  const feed = view === 'feed' ? feedNamed(feeds.data ?? [], name) : undefined;
   const source = view === 'sources' ? sources.data?.find((each) => each.name === name) : undefined;
   const close = () => navigate('/feeds');
   const added = async (newSource: AddedSource) => {
@@ -37,7 +38,7 @@ export function Overview({ view, name }: { readonly view: string | undefined; re
   const detail = source ? (
     <SourceDetail key={name} source={source} token={token} onToken={setWithToken} onClose={close} />
   ) : (
-    feed && <FeedDetail key={name} feed={feed} onClose={close} />
+    feed && <FeedDetail key={feed.listingId} feed={feed} onClose={close} />
   );
   const isEmpty = feeds.data?.length === 0 && sources.data?.length === 0;
   const actions = (
@@ -75,6 +76,12 @@ export function Overview({ view, name }: { readonly view: string | undefined; re
       {isAdding && <AddSource onAdded={(newSource) => void added(newSource)} onClose={() => setAdding(false)} />}
     </>
   );
+}
+
+/** Finds a feed by its name or the id of its listing. As in the operations, a name means an ended feed only if no other has it. */
+function feedNamed(feeds: readonly FeedView[], name: string | null): FeedView | undefined {
+  const found = feeds.filter((feed) => feed.name === name || feed.listingId === name);
+  return found.find(({ state }) => state !== 'ended') ?? found.at(-1);
 }
 
 function NoFeed() {

@@ -233,7 +233,7 @@ function Facts({ share }: Shown) {
   const words = useShareWords();
   const seal = useSealFacts();
   const { partner, datasetId, feed, title } = share;
-  const route = feed === null ? datasetId && `/datasets/${datasetId}` : feedRoute(feed);
+  const route = feed === null ? datasetId && `/datasets/${datasetId}` : feedRoute(share.listingId);
   return (
     <KeyValueList
       items={[
