@@ -3,11 +3,16 @@ import { cpSync, existsSync, readFileSync } from 'node:fs';
 import type { DatabaseSync } from 'node:sqlite';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { Hex } from '../../../core/base/bytes.ts';
+import { listingDocument, newestListing } from '../../../core/services/member/home/listing-records.ts';
+import { openParticipant } from '../../../core/services/member/home/participant-home.ts';
+import { catalogueSources } from '../../../core/services/member/home/storage-nodes.ts';
+import { requireListing, saltOf } from '../../../core/services/member/selling/listings/own-listings.ts';
 import type { IndexedOffer } from '../../../core/sharing/chain-index.ts';
 import { deliveryIn } from '../../../core/sharing/listings/delivery.ts';
+import { signListing, VERSIONS_MAX } from '../../../core/sharing/listings/listing.ts';
 import { saleStates } from '../../../core/sharing/trade/market.ts';
 import { forgeEvents, listingDatabases, readChain } from '../../kit/feeds/forging-operator.ts';
-import { edited, type Person, type ShareScene, startShareScene } from '../../kit/feeds/share-scene.ts';
+import { edited, lock, type Person, type ShareScene, startShareScene } from '../../kit/feeds/share-scene.ts';
 import { freePortsInARow } from '../../kit/networks/story-network.ts';
 import { sendLines } from '../../kit/sources/line-protocol.ts';
 
@@ -22,6 +27,8 @@ let plant: Person;
 let lab: Person;
 let databases: DatabaseSync[];
 let listingId: Hex;
+let makerShareId: string;
+let makerCode: string;
 let labShareId: string;
 let hiddenVersion: number;
 
@@ -43,10 +50,10 @@ beforeAll(async () => {
   const { token } = await plant.types('source', 'add', 'press', `influx://127.0.0.1:${port}`);
   for (const hour of [0, 1]) await sendLines({ port, token }, `press heat=${70 + hour} ${3600 * (firstHour + hour)}`);
   const added = await share('Maker');
-  ({ listingId } = added);
+  ({ listingId, shareId: makerShareId } = added);
   await plant.types('feed', 'change', 'press', '--grace', '1s');
   await plant.stop();
-  await maker.types('share', 'accept', added.file);
+  ({ code: makerCode } = await maker.types('share', 'accept', added.file));
 
   const copy = scene.personAt('copy');
   cpSync(plant.home, copy.home, { recursive: true });
@@ -85,4 +92,43 @@ test('a delivery that the chain shows under another period does not count for it
   const { subscriptionId } = await lab.share(labShareId);
   const { error } = await lab.tries('subscription', 'export', subscriptionId, scene.at('export.csv'), '--until', secondHour);
   expect(error).toMatchObject({ code: 'EXPORT_NOT_POSSIBLE', what: expect.stringContaining('has not sealed it') });
+});
+
+test('the owner still counts an ended partner whose versions the storage nodes have refused', async () => {
+  await plant.run('share', 'end', 'Lab');
+  expect(await plant.share(labShareId)).toMatchObject({ state: 'ending' });
+  showAsNewest(hiddenVersion);
+  const { readers } = await plant.types('share', 'confirm', 'Maker', '--code', makerCode);
+  expect(await plant.share(labShareId)).toMatchObject({ state: 'ended' });
+  expect(readers.text).toContain('other partners');
+});
+
+/** Gives the home an unsent change, and the nodes another branch with the last version but one. Each merge of branches takes a number. */
+async function forkNearLastVersion(): Promise<void> {
+  const participant = await openParticipant({ home: plant.home, lock });
+  try {
+    const stored = await requireListing(participant, listingId);
+    const { place } = catalogueSources(participant, 0);
+    const versionOf = async (version: number) => {
+      const listing = { ...newestListing(stored), version };
+      return { listing, signed: await signListing(participant.random, participant.keysOf(0).account, place, saltOf(stored), listing) };
+    };
+    const [sent, unsent, other] = [await versionOf(VERSIONS_MAX - 3), await versionOf(VERSIONS_MAX - 2), await versionOf(VERSIONS_MAX - 1)];
+    await participant.documents.save(listingDocument(listingId), {
+      ...stored,
+      versions: [...stored.versions, sent, unsent],
+      sent: stored.sent && { ...stored.sent, version: sent.listing.version },
+    });
+    for (const database of databases)
+      database.prepare('INSERT INTO listing_version VALUES (?, ?, ?)').run(listingId, other.listing.version, JSON.stringify(other.signed));
+    showAsNewest(other.listing.version);
+  } finally {
+    await participant.close();
+  }
+}
+
+test('a share can be ended after a merge has taken the last version of its listing', async () => {
+  await forkNearLastVersion();
+  await plant.run('share', 'save', 'Maker', '--out', scene.at('again'));
+  expect(await plant.tries('share', 'end', makerShareId)).toMatchObject({ state: 'ended' });
 });
