@@ -200,7 +200,9 @@ function requireValid(draft: Listing, before: Listing | undefined): Listing {
 async function withVersion(participant: TradingHome, stored: StoredListing, salt: Hex, content: Listing): Promise<StoredListing> {
   const { random, trade, clock } = participant;
   const sinceSeconds = Number(await whileOnline(() => trade.timeSeconds(), Math.floor(clock.nowMs() / 1000)));
-  const listing = { ...content, version: (stored.versions.at(-1)?.listing.version ?? 0) + 1, sinceSeconds };
+  const version = (stored.versions.at(-1)?.listing.version ?? 0) + 1;
+  // A merge can take the last number, and no end could follow it.
+  const listing = { ...content, version, sinceSeconds, ended: content.ended || version === VERSIONS_MAX };
   const { place } = catalogueSources(participant, stored.pseudonymIndex);
   const signed = await signListing(random, participant.keysOf(stored.pseudonymIndex).account, place, salt, listing);
   return { ...stored, versions: [...stored.versions, { listing, signed }] };
@@ -269,11 +271,15 @@ function withPartners({ keysOf }: LocalHome, stored: StoredListing): Listing {
 }
 
 /** Says who can read a sealed share. Every partner of any version counts, also one whose share has ended or was lost in a restore. */
-export function audienceOfShare(participant: LocalHome, stored: StoredListing, { shareId, confirmed }: Share): Audience {
+export function audienceOfShare(participant: LocalHome, stored: StoredListing, share: Share): Audience {
   const listing = withPartners(participant, stored);
-  const key = shareKey(participant.keysOf(stored.pseudonymIndex).account, listing.listingId, shareId);
-  const partners = [listing, ...stored.versions.map((version) => version.listing)].flatMap((version) => version.partners ?? []);
-  return audienceOf({ ...listing, partners }, confirmed && partnerTag(key, confirmed.partner));
+  const { account } = participant.keysOf(stored.pseudonymIndex);
+  const tagOf = ({ shareId, confirmed }: Share) =>
+    confirmed && partnerTag(shareKey(account, listing.listingId, shareId), confirmed.partner);
+  // A merge drops the versions that the nodes have refused, and those may be the only ones with an ended partner.
+  const confirmedHere = (stored.shares ?? []).flatMap((each) => tagOf(each) ?? []);
+  const published = stored.versions.flatMap((version) => version.listing.partners ?? []);
+  return audienceOf({ ...listing, partners: [...confirmedHere, ...published] }, tagOf(share));
 }
 
 /** Stores a version that shows the partners their confirmation. A listing without room for it stays as it is. */
@@ -384,7 +390,8 @@ async function rebase(participant: TradingHome, stored: StoredListing): Promise<
     return withVersion(participant, next, foreign.salt, withStrictest(mergeChange(base, own, newer), own, newer));
   const adopted = { ...next, sent: stored.sent && { ...stored.sent, version: foreign.version } };
   // The nodes may have hidden this version while the home ended the listing or a share. An end is never undone.
-  const strictest = { ...(newer.partnersOnly ? withStrictest(newer, newer, own) : newer), ended: own.ended };
+  const merged = newer.partnersOnly ? withStrictest(newer, newer, own) : newer;
+  const strictest = { ...merged, ended: merged.ended || own.ended };
   return newer.ended || isDeepStrictEqual(strictest, newer) ? adopted : withVersion(participant, adopted, foreign.salt, strictest);
 }
 
