@@ -21,7 +21,8 @@ function printOrder(
 ): void {
   print(`${requestId}  ${state}  ${price === '0' ? 'free' : `${coins(price)} coins`}  ${title}`, names.recordedBy(owner));
   for (const message of [reason, obstacle?.what]) if (message) print(`  ${english(message)}`);
-  if (state === 'paid') print(`  Write the data into a file with: ${command(`purchase export ${offerId} FILE.csv`, home)}`);
+  if (state === 'paid' && reason === null)
+    print(`  Write the data into a file with: ${command(`purchase export ${offerId} FILE.csv`, home)}`);
 }
 
 export function buy(listing: string, options: AcceptingOptions & { readonly wait: string }): Promise<void> {
