@@ -749,7 +749,10 @@ const declarations = {
   'subscription stop': subscription,
 
   'fleet create': object({ ...fleetView.shape, file: file.optional() }, '`file` comes with `--out`.'),
-  'fleet add': object(fleetMachineView.shape, '`code` comes with an invitation. Tell it to the owner by phone.'),
+  'fleet add': object(
+    fleetMachineView.shape,
+    '`code` comes with an invitation. Tell it to the owner by phone. For a sealed share, `sealedCode` keeps it after the confirmation.',
+  ),
   'fleet list': list(fleetSummaryView.shape),
   'fleet show': object(fleetView.shape, '`coverage` is the percentage of the due periods of the last 30 days that were delivered.'),
   'fleet template': object({ file }),

@@ -29,8 +29,10 @@ export const fleetMachineView = z.strictObject({
   /** The newest subscription of the feed. Null, like `state`, if there is none yet. */
   subscriptionId: line(66).nullable(),
   state: subscriptionView.shape.state.nullable(),
-  /** For a shared feed: the code by which the owner confirms the buyer. A sealed feed keeps it after the confirmation. */
+  /** For a shared feed, until its first delivery: the code by which the owner confirms the buyer. */
   code: line(40).nullable(),
+  /** The same code for a sealed feed, also after the confirmation. */
+  sealedCode: line(40).nullable(),
   readers: subscriptionView.shape.readers,
   health: healthView,
   /** Its health needs attention, or paid periods cannot go into the table. */

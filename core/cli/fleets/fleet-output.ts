@@ -56,7 +56,7 @@ export function printMachines(machines: readonly FleetMachineView[]): void {
   const hasShares = machines.some(({ readers }) => readers !== null);
   const rows = machines.map((machine) => [
     ...machineRow(machine),
-    ...(hasShares ? [machine.readers?.level ?? '-', machine.code ?? '-'] : []),
+    ...(hasShares ? [machine.readers?.level ?? '-', machine.code ?? machine.sealedCode ?? '-'] : []),
   ]);
   print('', ...alignedRows([[...header, ...(hasShares ? ['readers', 'your code'] : [])], ...rows]));
   const messages = machines.flatMap((machine) => machineMessages(machine).map((text) => ({ text, name: machine.name })));
@@ -78,7 +78,9 @@ function machineRow({ name, health, lastDeliveryMs, coverage, spent, budgetLeft,
   ];
 }
 
-function machineMessages({ health: { needsAttention, cause, why, remedy }, warnings, code, readers }: FleetMachineView): string[] {
+function machineMessages({ health, warnings, readers, ...machine }: FleetMachineView): string[] {
+  const { needsAttention, cause, why, remedy } = health;
+  const code = machine.code ?? machine.sealedCode;
   const trouble = needsAttention || cause === 'waiting' ? [`${english(why)}${remedy === null ? '' : ` ${english(remedy)}`}`] : [];
   const vouched = readers?.level === 'vouched' ? [english(readers.text)] : [];
   const isConfirmed = readers?.level === 'partners';

@@ -156,7 +156,8 @@ function MachineReaders({ machine }: { readonly machine: MachineRow }) {
 function MachineState({ machine }: { readonly machine: MachineRow }) {
   const t = useTexts('fleets');
   const inWords = useLocalizedText();
-  const { invitation, health, needsAttention, notInTable, warnings, code, readers } = machine;
+  const { invitation, health, needsAttention, notInTable, warnings, readers } = machine;
+  const code = machine.code ?? machine.sealedCode;
   if (invitation !== undefined) return <ShareBadge share={invitation} />;
   const [reason] = health.needsAttention ? [health.why] : warnings;
   return (

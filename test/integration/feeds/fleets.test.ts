@@ -141,7 +141,7 @@ test('machines join by link and by invitation, while another has used up its bud
       { name: 'SN-17', health: { cause: 'used-up' }, spent: '1', budgetLeft: '0', lastDelivery: startOf(2).toISOString() },
       // The hour can change while the test runs.
       { name: '=SN/18', health: { state: 'working' }, budgetLeft: '4.5', coverage: expect.toBeOneOf([11.1, 10]) },
-      { name: 'SN-19', spent: '0', budgetLeft: null, code: null },
+      { name: 'SN-19', spent: '0', budgetLeft: null, code: null, sealedCode: code },
     ],
   });
 });

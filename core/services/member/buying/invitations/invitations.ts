@@ -75,12 +75,14 @@ export class Invitations implements Feature<'invitation.'> {
     for (const { task } of this.#all) task.start();
   }
 
-  /** Returns the partner code of the invitation that made a subscription, or null. That of a sealed share stays after the confirmation. */
-  codeOf(subscriptionId: Hex, hasDelivery: boolean): string | null {
-    const invitation = this.#all.find(({ record }) => record.askedWith === subscriptionId);
-    if (invitation === undefined) return null;
-    const isUnconfirmed = confirmationOf(invitation.record) === 'none' && !hasDelivery;
-    return isUnconfirmed || invitation.record.share.sealed ? invitation.code : null;
+  /** Returns the partner code of the invitation that made a subscription, or null if there is none or the owner has confirmed a partner. */
+  codeOf(subscriptionId: Hex): string | null {
+    return this.#all.find(({ record }) => record.askedWith === subscriptionId && confirmationOf(record) === 'none')?.code ?? null;
+  }
+
+  /** Like {@link codeOf}, for a sealed share. Its code stays after the confirmation, because the true owner may still ask for it. */
+  sealedCodeOf(subscriptionId: Hex): string | null {
+    return this.#all.find(({ record }) => record.askedWith === subscriptionId && record.share.sealed)?.code ?? null;
   }
 
   #listed({ shareId, withoutFleets }: RequestOf<'invitation.list'>): Invitation[] {
