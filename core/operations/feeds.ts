@@ -159,6 +159,8 @@ export const feedView = z.strictObject({
   partnersOnly: z.boolean(),
   /** Whether its shares are sealed. It then takes no price. */
   sealed: z.boolean(),
+  /** Set if a sealed share with these conditions needs `publicConditions`. It says what they show. */
+  needsConsent: localizedText.nullable(),
   /** The name of the template that it was made from. */
   template: line(80).nullable(),
   everyReading: z.boolean(),

@@ -7,7 +7,6 @@ import { intervalText } from '../../dataset/table/intervals.ts';
 import { unitForPeople } from '../../dataset/units/for-people.ts';
 import { type FeedChoice, type FeedPeriodView, type FeedPlanView, type FeedView, readersOfHours } from '../../operations/feeds.ts';
 import { refusalEffect } from '../../operations/listings.ts';
-import { newPublicConditions } from '../../services/member/market/shares/public-conditions.ts';
 import type { Call } from '../../services/member/work/member.ts';
 import { contentOf, type Template, takeOf } from '../../sharing/listings/template.ts';
 import { addressArgument, argumentInvalid, timeArgument, wholeNumber } from '../arguments.ts';
@@ -72,8 +71,8 @@ function leavingLines({ name, columns, cadence, recordWithinSeconds }: Template,
   ];
 }
 
-function sendingLines({ listingId, price, conditions }: FeedView, { home }: HomeOptions): string[] {
-  const consent = price === '0' ? newPublicConditions(conditions) : null;
+function sendingLines({ listingId, price, needsConsent }: FeedView, { home }: HomeOptions): string[] {
+  const consent = price === '0' ? needsConsent : null;
   const flags = `--price ${coins(price)}${consent === null ? '' : ' --public-conditions'}`;
   const share = `share add ${listingId} --with buyer ${flags} --out buyer.vouchsafe-share`;
   return [

@@ -13,6 +13,7 @@ import { periodAt, periodRange } from '../../../../sharing/listings/periods.ts';
 import { licenceOf } from '../../../../sharing/trade/terms-of-use.ts';
 import { viewOfError } from '../../../hosting/link.ts';
 import { rulesAndHours, unknownListing } from '../../market/catalogue/read-listings.ts';
+import { newPublicConditions } from '../../market/shares/public-conditions.ts';
 import type { Timing } from './closed-periods.ts';
 import { meanWarnings } from './column-rules.ts';
 import type { Feed, FeedPorts } from './feed.ts';
@@ -46,6 +47,7 @@ export async function feedView(ports: FeedPorts, feed: Feed): Promise<FeedView> 
     needsApproval: needsApproval(own.listing),
     partnersOnly: own.listing.partnersOnly === true,
     sealed: own.listing.sealedData === true,
+    needsConsent: newPublicConditions(conditions),
     template: template?.name ?? null,
     everyReading,
     description,
