@@ -77,6 +77,16 @@ test('a partner who edits the bounds out of its invitation is offered no earlier
   expect(offers.map(({ words }) => deliveryIn(words)?.from)).toEqual([Date.parse(secondHour)]);
 });
 
+test('the owner still counts an ended partner whose versions the storage nodes have refused', async () => {
+  await plant.run('share', 'end', 'Lab');
+  expect(await plant.share(labShareId)).toMatchObject({ state: 'ending' });
+  showAsNewest(hiddenVersion);
+  const { readers } = await plant.types('share', 'confirm', 'Maker', '--code', makerCode);
+  expect(await plant.share(labShareId)).toMatchObject({ state: 'ended' });
+  expect(readers.text).toContain('other partners');
+});
+
+// This comes after Lab's end. A relabelled delivery would count as an open offer there, until the owner's program runs again.
 test('a delivery that the chain shows under another period does not count for it', async () => {
   const [offer] = await readChain(lab, (tables) => tables.offers({}).items);
   const { offerId, requestId, owner, buyer, datasetId, grantHash, answer, words, dueAt } = offer as IndexedOffer;
@@ -92,15 +102,6 @@ test('a delivery that the chain shows under another period does not count for it
   const { subscriptionId } = await lab.share(labShareId);
   const { error } = await lab.tries('subscription', 'export', subscriptionId, scene.at('export.csv'), '--until', secondHour);
   expect(error).toMatchObject({ code: 'EXPORT_NOT_POSSIBLE', what: expect.stringContaining('has not sealed it') });
-});
-
-test('the owner still counts an ended partner whose versions the storage nodes have refused', async () => {
-  await plant.run('share', 'end', 'Lab');
-  expect(await plant.share(labShareId)).toMatchObject({ state: 'ending' });
-  showAsNewest(hiddenVersion);
-  const { readers } = await plant.types('share', 'confirm', 'Maker', '--code', makerCode);
-  expect(await plant.share(labShareId)).toMatchObject({ state: 'ended' });
-  expect(readers.text).toContain('other partners');
 });
 
 /** Gives the home an unsent change, and the nodes another branch with the last version but one. Each merge of branches takes a number. */
