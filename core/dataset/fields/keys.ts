@@ -107,8 +107,8 @@ const qualityRoles: readonly (readonly [QualityRole, RegExp])[] = [
   ['status', anyOf(`${OF_VALUE}(?:status|stat|sts|health)(?:code|flags?|text|string)? (?:result|return)code`)],
   ['state', anyOf(`${OF_VALUE}state result`)],
   ['code', anyOf('code')],
-  ['valid', anyOf(`(?:is)?${OF_VALUE}(?:valid|validity|g(?:ü|ue)ltig) (?:is)?(?:goodquality|qualitygood|qualityok|sensorok)`)],
-  ['invalid', anyOf(`(?:is)?${OF_VALUE}(?:invalid|stale|uncertain|badquality) (?:sensor|read|comm)(?:error|fault|failure)`)],
+  ['valid', anyOf(`(?:is)?${OF_VALUE}(?:valid|validity|reliable|g(?:ü|ue)ltig) (?:is)?(?:goodquality|qualitygood|qualityok|sensorok)`)],
+  ['invalid', anyOf(`(?:is)?${OF_VALUE}(?:invalid|unreliable|stale|uncertain|badquality) (?:sensor|read|comm)(?:error|fault|failure)`)],
   ['ok', anyOf('(?:is)?(?:ok|good|success|successful|succeeded) s')],
   ['error', anyOf('(?:is|has)?(?:bad|err|errors?|faulty?|failed|fehler)(?:code|flag|message|msg|text)?')],
 ];

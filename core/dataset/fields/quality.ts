@@ -3,25 +3,38 @@
 import { anyOf } from './any-of.ts';
 import { keyOf, type QualityRole } from './keys.ts';
 
-/** Null means that the field is no mark of quality. */
-export type Verdict = 'good' | 'bad' | 'unclear' | null;
+/**
+ * `bad` is a known code for a failed measurement. A `fault`, such as a bare `Bad`, may also be about a machine or a workpiece.
+ * `unclear` is an unknown code. Null means that the field says nothing about the quality of a value.
+ */
+export type Verdict = 'good' | 'bad' | 'fault' | 'unclear' | null;
 
 const GOOD = anyOf(
   '(?:status|quality|opcquality)?good.* ok okay valid success(?:ful)? normal healthy gut g(?:ü|ue)ltig true yes none no(?:error|fault).*',
 );
+/** `Bad part` is no status of OPC. */
+const JUDGED = '(?:parts?|pieces?|products?|batch|lot|shot|weld|cycle|item)$';
 /** These words are about the measurement. Others, such as `error`, may be the state of a machine whose values are right. */
-const UNMEASURED = anyOf(`(?:status|quality|opcquality)?(?:bad|uncertain|stale|invalid|questionable).* not(?:valid|good) ung(?:ü|ue)ltig
+const UNMEASURED =
+  anyOf(`(?:status|quality|opcquality)?(?:(?:uncertain|stale|invalid|questionable).* bad(?!${JUDGED}).+) notvalid ung(?:ü|ue)ltig
   (?:sensor|probe|read|comms?|communication|crc)(?:err|fail|fault|lost|loss|break|timeout).* (?:wire|cable)break timeout timedout
   unsicher iotimeout (?:draht|f(?:ü|ue)hler)bruch sensorfehler no(?:data|value|sensor|response)`);
 export const FAILED = anyOf(`err.* .*error fail.* .*fail(?:ed|ure) fault.* nok notok false no offline disconnected notconnected unavailable
-  unreliable suspect substituted outofservice outofrange (?:over|under)(?:range|flow) schlecht fehler`);
+  (?:status|quality|opcquality)?bad.* notgood unreliable suspect substituted outofservice (?:over|under)(?:range|flow) schlecht fehler`);
+/** A value beside such a word is the reading that raised the alarm. */
+export const ALARM =
+  anyOf(`(?:too|very)?(?:high|low|hi|lo|hh|ll){1,2}(?:alarm|limit|warning)? .*alarm(?:high|low)? warn(?:ing|ung)? alert critical
+  outof(?:range|limits?|spec|tolerance) (?:above|below|over|under)limit (?:limit|threshold)(?:exceeded)? grenzwert.*`);
 export const STATE = anyOf(`on off online connected (?:in)?active idle busy run(?:ning)? start(?:ed|ing)? stop(?:ped|ping)? paused? ready
   standby waiting working done open closed auto(?:matic)? manual heating cooling (?:dis)?charging high low warn(?:ing)? alarm alert critical
   producing production setup maintenance l(?:ä|ae)uft (?:in)?betrieb produktion stillstand steht bereit r(?:ü|ue)sten wartung automatik`);
 export const CODE = /^(?:-?\d{1,10}|0x[\da-f]{1,8})$|(?<=\()0x[\da-f]{1,8}(?=\)$)/i;
 /** An OPC UA status is good only if its top two bits are zero. */
 export const UA_UNCERTAIN = 2 ** 30;
-export const CLASSIC_GOOD = new Set([192, 193, 194, 195, 216]);
+const UA_INFO_TYPE = 0x400;
+const UA_RESERVED = 0x3800;
+/** Ignition adds the codes 200 to 203 to those of OPC Classic. */
+export const CLASSIC_GOOD = new Set([192, 193, 194, 195, 200, 201, 202, 203, 216]);
 export const CLASSIC_BAD = new Set([0, 4, 8, 12, 16, 20, 24, 28, 32, 64, 68, 80, 84, 88]);
 
 export interface QualityField {
@@ -30,15 +43,24 @@ export interface QualityField {
   readonly isBesideValue: boolean;
 }
 
-/** Some programs write the status as a signed number. */
+/** Some programs write the status as a signed number. Ignition's errors then begin at -2^30. */
 export function isUaFailure(code: number): boolean {
-  return code >= UA_UNCERTAIN || code < -UA_UNCERTAIN;
+  return code >= UA_UNCERTAIN || code < -UA_UNCERTAIN / 2;
+}
+
+/** The lower half of an OPC UA status has flags, and may have info bits about limits and history. One bit says if it does. */
+export function isUaGood(code: number): boolean {
+  const hasInfo = (code & UA_INFO_TYPE) !== 0;
+  return code >= 0 && code < UA_UNCERTAIN && (code & UA_RESERVED) === 0 && (hasInfo || code % UA_INFO_TYPE === 0);
 }
 
 export function verdictOfFlag({ role, isBesideValue }: QualityField, flag: boolean): Verdict {
-  if (role === 'invalid' || (role === 'error' && isBesideValue)) return flag ? 'bad' : 'good';
-  if (role === 'quality' || role === 'valid' || (role === 'ok' && isBesideValue)) return flag ? 'good' : 'bad';
-  return role === 'status' && isBesideValue ? (flag ? 'good' : 'unclear') : null;
+  if (role === 'invalid') return flag ? 'bad' : 'good';
+  if (role === 'valid') return flag ? 'good' : 'bad';
+  if (role === 'quality') return flag ? 'good' : isBesideValue ? 'bad' : 'fault';
+  if (!isBesideValue) return null;
+  if (role === 'error' || role === 'ok') return flag === (role === 'ok') ? 'good' : 'fault';
+  return role === 'status' ? (flag ? 'good' : 'unclear') : null;
 }
 
 export function verdictOfText(mark: QualityField, text: string): Verdict {
@@ -46,9 +68,11 @@ export function verdictOfText(mark: QualityField, text: string): Verdict {
   const { word } = keyOf(text.slice(0, 100));
   if (/^(?:true|yes|false|no)$/.test(word)) return verdictOfFlag(mark, word === 'true' || word === 'yes');
   const isQuality = role === 'quality' || role === 'valid';
+  const isAboutValues = isQuality || isBesideValue || role === 'status' || role === 'error';
   if (GOOD.test(word)) return isQuality || isBesideValue ? 'good' : null;
-  if (UNMEASURED.test(word)) return isQuality || isBesideValue || role === 'status' || role === 'error' ? 'bad' : null;
-  if (role === 'state' || role === 'code' || !(isQuality || isBesideValue)) return null;
-  if (role === 'error' || FAILED.test(word)) return 'bad';
+  if (UNMEASURED.test(word)) return isAboutValues ? 'bad' : null;
+  if (word === 'bad') return isAboutValues ? 'fault' : null;
+  if (role === 'state' || role === 'code' || !(isQuality || isBesideValue) || ALARM.test(word)) return null;
+  if (role === 'error' || FAILED.test(word)) return 'fault';
   return role === 'status' && STATE.test(word) ? null : 'unclear';
 }

@@ -1,7 +1,7 @@
 /** A topic identifies a question or a loss in a preset, in any wording. Presets store topics, so never change a kind or its subjects. */
 
 export type Topic = readonly [
-  kind: keyof typeof releasedKeys | 'durations' | 'quality-code' | 'split' | 'overlap' | 'bursts',
+  kind: keyof typeof releasedKeys | 'durations' | 'quality-code' | 'split' | 'overlap' | 'bursts' | 'no-time',
   ...subjects: string[],
 ];
 

@@ -1,0 +1,55 @@
+/** Tells a reading from a number that a program wrote because it had none. Files and messages share these rules. */
+
+import { unitInSi } from '../table/units.ts';
+import { readUnit } from '../units/spelling.ts';
+
+/** Special numbers that many programs write in place of a missing reading. */
+export const SENTINELS: ReadonlySet<number> = new Set([
+  -99, -99.9, -99.99, -200, -999, -999.9, -999.99, -6999, -7999, -9999, -99_999, -999_999, -32_768, 999, 999.9, 6999, 7999, 9999, 9999.9,
+  99_999, 999_999, 32_767, 65_535, -9900, -9999.9, -9999.99, -999.25, -32_767, 999.99, 99_999.9, 99, 99.9, 99.99, -127, -888, -888.8,
+  -888.88, -8888, -7777, -99_999.9, -99_999.99, -9_999_999, 9999.99, 9_999_999, 327.67, -327.68, 3276.7, -3276.8, 6553.5, 2_147_483_647,
+  -2_147_483_648, 4_294_967_295,
+]);
+/** Instruments and NetCDF files use numbers of at least this size to mark overflows and gaps. */
+export const OVERFLOW = 1e30;
+/** Without readings to compare it with, a smaller sentinel may be a reading. */
+const SURE_SENTINEL_MIN = 9000;
+
+const TARGET = /set.?p|soll|target|(?<![a-z])sp(?![a-z])|delta|diff/i;
+const AMBIENT = /temp(?!o)|celsius|humid|feuchte|(?<![a-z])ph(?![a-z])/i;
+const DRIVEN = /rpm|speed|drehzahl|flow|durchfluss|power|leistung|current|strom|torque|freq|rate|count/i;
+/** Speeds, frequencies, flows, power, current, force and torque. */
+const DRIVEN_UNIT = /(?:^|\.)s-1$|^(?:kg\.m2\.s-3|A|kg\.m2?\.s-2)$/;
+
+/** The range of a series' readings that no mark puts in doubt. */
+export interface Level {
+  least: number;
+  greatest: number;
+}
+
+/** Whether a quantity is 0 while its machine stands still, as a speed is and a temperature is not. Null if that is unknown. */
+export function restsAtZero(name: string, unit: string | null): boolean | null {
+  const { si } = unitInSi(readUnit(unit ?? '', name).recorded);
+  if (si === 'K' || (!DRIVEN_UNIT.test(si) && AMBIENT.test(name))) return TARGET.test(name);
+  return DRIVEN_UNIT.test(si) || DRIVEN.test(name) ? true : null;
+}
+
+export function looksLikePlaceholder(value: number): boolean {
+  return value === 0 || value === -1 || SENTINELS.has(value) || Math.abs(value) >= OVERFLOW;
+}
+
+/** Whether a value lies further from the readings than these lie from each other. */
+export function isFarFrom(value: number, { least, greatest }: Level): boolean {
+  return Math.max(least - value, value - greatest) > greatest - least;
+}
+
+/**
+ * Whether a value beside a doubtful mark is a placeholder. Any other value is plausible, however high or low it is.
+ * An unknown code may say that a pump is off, so its zeros count only if the quantity does not rest at 0.
+ */
+export function isPlaceholder(value: number, mark: 'fault' | 'unclear', level: Level | undefined, rests: boolean | null): boolean {
+  if (!looksLikePlaceholder(value)) return false;
+  if (level === undefined) return value === 0 ? mark === 'fault' : Math.abs(value) > SURE_SENTINEL_MIN;
+  if (value === 0 && mark === 'fault') return level.least > 0 || level.greatest < 0;
+  return isFarFrom(value, level) && (rests === false || (value !== 0 && value !== -1));
+}
