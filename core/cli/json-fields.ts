@@ -524,6 +524,8 @@ const declarations = {
   'dataset archive': object({ datasetId, archived: flag }),
   'dataset unarchive': object({ datasetId, archived: flag }),
   'dataset confirm-units': object({ datasetId, confirmed: flag }),
+  'dataset confirm-gaps': object({ datasetId, confirmed: flag }),
+  'dataset save': object({ file, ...original }),
   'dataset list': list(
     {
       datasetId,
@@ -547,7 +549,7 @@ const declarations = {
       ...renamed(datasetView, { recordedInBlock: 'block', misreadUnits: 'warnings' }),
       obstacle: errorView.nullable(),
     },
-    '`offers` is their number. `obstacle` is an error or null.',
+    '`offers` is their number. `warnings` names units that may be wrong, and readings that an earlier import removed. `obstacle` is an error or null.',
   ),
   'dataset history': list(
     { ...timedEvent, ...pick(activityView, 'offerId', 'fields') },

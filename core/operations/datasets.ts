@@ -230,5 +230,15 @@ export const datasetOperations = {
   'dataset.pause': vault.action(datasetRef, datasetView),
   /** Says that the recorded units are right, although the imported file disagrees. */
   'dataset.confirm-units': vault.action(datasetRef, done),
+  /** One sentence for each column with readings that an earlier import removed. The first call may read the whole original file. */
+  'dataset.removedReadings': vault.query(datasetRef, z.array(localizedText)),
+  /** Says that those readings are rightly missing. */
+  'dataset.confirm-gaps': vault.action(datasetRef, done),
+  /** Copies the imported file. `keepsExisting` refuses to replace a file. In the app, `path` is null if the user cancels the dialog. */
+  'dataset.save': vault.task(
+    datasetRef.extend({ path, keepsExisting: z.boolean().exactOptional() }),
+    z.strictObject({ path: path.nullable(), name: z.string().exactOptional(), bytes: z.int().exactOptional(), sha256: id32.exactOptional() }),
+    { saveAs: 'original.csv', windowRequest: (request) => request.omit({ path: true }) },
+  ),
   'dataset.remove': noWindow.action(datasetRef, done),
 } as const;

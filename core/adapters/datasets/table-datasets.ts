@@ -52,7 +52,7 @@ import { inspectTable, readHeader } from '../import/inspect.ts';
 import { sha256OfFile } from '../proving/artifact-store.ts';
 import { renameDurably, writeFileAtomically, writing } from '../system/atomic-file.ts';
 import { encryptToFile } from '../system/encrypted-file.ts';
-import { sha256OfKeyed } from '../system/keyed-file.ts';
+import { sha256OfKeyed, KeyedFile } from '../system/keyed-file.ts';
 import { nodeAead } from '../system/node-aead.ts';
 import { releaseGarbage } from '../system/small-heap.ts';
 import { copyToNewFile, saveOriginal } from './copy-to-new-file.ts';
@@ -74,6 +74,10 @@ import {
 } from './table-folder.ts';
 import { previewOfReceived } from './table-preview.ts';
 import { confirmUnitsIn, misreadUnitsIn } from './unit-check.ts';
+import { z } from 'zod';
+import { type Notation, notationOf, notationShape, requireNotation } from '../import/notation.ts';
+import { confirmGapsIn, type EarlierImport, removedReadingsIn } from './gap-check.ts';
+import type { RemovedReadings } from '../../dataset/table/removed-readings.ts';
 
 /** The two values that the file operations need to know about a dataset: its id and the seed of its commitment. */
 export interface TableFacts {
@@ -87,6 +91,8 @@ interface EncryptedFacts extends TableFacts {
 }
 
 const commitmentName = 'commitment.json';
+const notationName = 'notation.json';
+const notedShape = notationShape.extend({ header: z.array(z.string()) });
 const LARGE_PAYLOAD_BYTES = 10_000_000;
 const proofsFolder = 'readings';
 /** JSON has no bigint, so we store a bigint as a string of digits followed by `n`. */
@@ -108,6 +114,8 @@ export interface ImportChoices {
   readonly answers?: ImportOptions;
   /** If set, the import is refused if the file raises a question or a loss whose topic is not listed (doubts.ts). */
   readonly accepted?: readonly string[];
+  /** If set, the import is refused if it would read dates or numbers in another way without an answer that says so. */
+  readonly like?: Notation;
   /** Whether the dataset keeps the imported file. The default is true. */
   readonly original?: boolean;
 }
@@ -131,6 +139,7 @@ export type TableWorker = Pick<TableDatasets, keyof TableDatasets>;
 export class TableDatasets extends HomeFolders {
   readonly #hash: () => Promise<FieldHash>;
   readonly #committing = createKeyedQueue<Hex>();
+  readonly #checking = createKeyedQueue<Hex>();
 
   constructor(home: string, hash: () => Promise<FieldHash>, keys: FolderKeys) {
     super(home, keys);
@@ -141,7 +150,7 @@ export class TableDatasets extends HomeFolders {
   async importTable(
     source: Inputs,
     datasetId: Hex,
-    { units, fileName, picked, columns: names, answers = {}, accepted, original: keepsFile = true }: ImportChoices,
+    { units, fileName, picked, columns: names, answers = {}, accepted, like, original: keepsFile = true }: ImportChoices,
     { signal, onProgress }: TransferOptions,
   ): Promise<TableDocument & { readonly report: ImportReport }> {
     // We read the files twice: first to detect their format, then to import their cells.
@@ -155,6 +164,7 @@ export class TableDatasets extends HomeFolders {
     );
     isInspected = true;
     if (accepted !== undefined) requireSettled(reading, accepted);
+    if (like !== undefined) await requireNotation(reading, like, answers);
     const found = choosableOf(reading.recipe);
     const chosen = picked ?? indexesOfColumns(reading, names);
     if (chosen?.some((index) => found[index] === undefined)) throw fileChanged();
@@ -170,6 +180,7 @@ export class TableDatasets extends HomeFolders {
     };
     const document = await writeTableFolder(folder, fill, keepsFile ? named : null, signal);
     await confirmUnitsIn(folder);
+    await writeNote(folder, notationName, JSON.stringify({ header: reading.header, ...notationOf(reading.recipe) }));
     const { decisions, questions, losses } = reading;
     const some = found.filter((_, index) => picked?.includes(index) !== false).map(({ id }) => id);
     const report = { decisions, questions, losses, chosen: some.length < found.length ? some : (names ?? null) };
@@ -227,6 +238,35 @@ export class TableDatasets extends HomeFolders {
 
   confirmUnits(datasetId: Hex): Promise<void> {
     return confirmUnitsIn(this.ownFiles(datasetId));
+  }
+
+  /** Returns the readings that an earlier import removed. Concurrent calls wait for each other, so only the first reads the file. */
+  removedReadings(datasetId: Hex, earlier: EarlierImport): Promise<readonly RemovedReadings[]> {
+    return this.#checking(datasetId, () => removedReadingsIn(this.ownFiles(datasetId), earlier));
+  }
+
+  confirmGaps(datasetId: Hex): Promise<void> {
+    return confirmGapsIn(this.ownFiles(datasetId));
+  }
+
+  /** Returns how the import read dates and numbers. The result is empty if that is unknown, or if the file had another header. */
+  async notation(datasetId: Hex, header: readonly string[]): Promise<Notation> {
+    const noted = notedShape.safeParse(tryParseJson(readNote(this.ownFiles(datasetId), notationName))).data;
+    return noted?.header.join('\n') === header.join('\n') ? noted : {};
+  }
+
+  /** Saves the file from which a dataset was imported. @throws AppError `DATASET_WITHOUT_FILE`, `FILE_EXISTS`, `FILE_NOT_WRITABLE` */
+  async saveOwn(datasetId: Hex, path: string, options: TransferOptions): Promise<{ sha256: Hex; bytes: number; name: string }> {
+    const folder = this.ownFiles(datasetId);
+    const original = holdsTable(folder.path) ? (await readTableDocument(folder)).original : null;
+    if (original === null)
+      throw new AppError('DATASET_WITHOUT_FILE', {
+        what: 'This dataset holds no original file that can be saved.',
+        consequence: 'Nothing was saved.',
+        remedy: 'Use the file that you imported.',
+      });
+    const pieces = KeyedFile.pieces(await storedFile(folder, 'original'));
+    return { ...(await copyToNewFile(pieces, path, original.size, options)), name: original.name };
   }
 
   /**

@@ -38,6 +38,8 @@ const documentShape = z.object({
   seed: z.custom<Hex>(isHex).nullable(),
   /** Set if the table was unpacked from a sealed payload. */
   seal: checkedSealSchema.exactOptional(),
+  /** Missing if Vouchsafe 0.3.0 or earlier made the table (gap-check.ts). It stands here because backups leave notes out. */
+  areGapsChecked: z.literal(true).exactOptional(),
 });
 
 /** The description of a stored table. */
@@ -76,7 +78,7 @@ export async function writeTableFolder(
       }
     });
     const kept = original && { name: cutName(original.name), ...(await writeOriginal(folder, original.pieces(), signal)) };
-    const document = { columns: [...columns], rows, original: kept, seed: null };
+    const document = { columns: [...columns], rows, original: kept, seed: null, areGapsChecked: true as const };
     await describeFolder(folder, document);
     return document;
   } catch (error) {

@@ -1,26 +1,32 @@
-/** Implements the commands that act on one dataset: `vouchsafe dataset show|history|publish|pause|copy|confirm-units|remove`. */
+/** Implements the commands that act on one dataset: `vouchsafe dataset show|history|publish|pause|copy|save|confirm-units|confirm-gaps|remove`. */
 
 import type { Hex } from '../../base/bytes.ts';
-import { english } from '../../base/sentence.ts';
+import { english, type LocalizedText } from '../../base/sentence.ts';
 import { unitForPeople } from '../../dataset/units/for-people.ts';
 import type { DatasetView } from '../../operations/datasets.ts';
 import type { Call } from '../../services/member/work/member.ts';
 import type { Progress } from '../../services/member/work/progress.ts';
 import { id32 } from '../arguments.ts';
 import { command } from '../command-hints.ts';
-import { addEntries, addResult, formatMs, formatSeconds, print, printFields, printMessage } from '../output.ts';
+import { addEntries, addResult, formatMs, formatSeconds, print, printFields, printMessage, warn } from '../output.ts';
 import { printProgress } from '../progress.ts';
 import { warnIfStale } from '../stale-index.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
 import { warnOfMisreadUnits } from './misread-units.ts';
 import type { UnsealedOptions } from './unsealed-option.ts';
+import { resolve } from 'node:path';
+import { isAppError } from '../../base/app-error.ts';
 
 /** Shows what a dataset holds, and how far it is published. */
 export async function show(text: string, options: HomeOptions): Promise<void> {
-  const dataset = await withMember(options, (call) => call('dataset.get', { datasetId: id32(text, 'dataset') }));
+  const { dataset, removed } = await withMember(options, async (call) => {
+    const found = await call('dataset.get', { datasetId: id32(text, 'dataset') });
+    return { dataset: found, removed: await removedReadingsOf(call, found) };
+  });
+  const warnings = [...dataset.misreadUnits, ...removed];
   const { datasetId, name, state, publishing, owner, rows, offers, part, hasOriginal, recordedInBlock: block } = dataset;
   const file = { name: dataset.fileName, bytes: dataset.fileBytes, sha256: dataset.fileSha256 };
-  addResult('dataset show', { ...dataset, file, partOf: part?.sourceId });
+  addResult('dataset show', { ...dataset, misreadUnits: warnings, file, partOf: part?.sourceId });
 
   printFields({
     dataset: datasetId,
@@ -35,11 +41,29 @@ export async function show(text: string, options: HomeOptions): Promise<void> {
     offers,
   });
   printColumns(dataset);
-  print(...dataset.misreadUnits.map((warning) => `! ${english(warning)}`));
+  print(...warnings.map((warning) => `! ${english(warning)}`));
+  if (removed.length > 0)
+    print(
+      'Proofs and buyers do not see these readings. An import now keeps them, or asks you.',
+      `Import the file again, and take back any open offers. To get the file, run: ${command(`dataset save ${datasetId} FILE`, options.home)}`,
+      `If the gaps are right, run: ${command(`dataset confirm-gaps ${datasetId}`, options.home)}`,
+    );
   if (dataset.obstacle !== null) print(`! ${english(dataset.obstacle.what)} ${english(dataset.obstacle.remedy)}`);
   if (state === 'ready' || dataset.sealed) return;
   const begin = publishing || state !== 'imported' ? 'Publishing has begun. Continue it with' : 'Publish it with';
   print(`${begin}: ${command(`dataset publish ${datasetId}`, options.home)}`);
+}
+
+/** The dataset is shown even if this check fails. */
+async function removedReadingsOf(call: Call, { datasetId, hasOriginal }: DatasetView): Promise<readonly LocalizedText[]> {
+  if (!hasOriginal) return [];
+  try {
+    return await call('dataset.removedReadings', { datasetId });
+  } catch (error) {
+    if (!isAppError(error)) throw error;
+    warn(`The dataset was not compared with its original file. ${english(error.sentences.what)}`);
+    return [];
+  }
 }
 
 function printColumns({ columns }: DatasetView): void {
@@ -130,6 +154,21 @@ export async function confirm(text: string, options: HomeOptions): Promise<void>
   await withMember(options, (call) => call('dataset.confirm-units', { datasetId: id32(text, 'dataset') }));
   addResult('dataset confirm-units', { datasetId: id32(text, 'dataset'), confirmed: true });
   print('The recorded units count as right. The dataset is unchanged.');
+}
+
+/** Ends the warnings about readings that an earlier import removed. */
+export async function confirmGaps(text: string, options: HomeOptions): Promise<void> {
+  await withMember(options, (call) => call('dataset.confirm-gaps', { datasetId: id32(text, 'dataset') }));
+  addResult('dataset confirm-gaps', { datasetId: id32(text, 'dataset'), confirmed: true });
+  print('The gaps count as right. The dataset is unchanged.');
+}
+
+/** Saves the file from which a dataset was imported. */
+export async function save(text: string, file: string, options: HomeOptions): Promise<void> {
+  const request = { datasetId: id32(text, 'dataset'), path: resolve(file), keepsExisting: true };
+  const { name, bytes, sha256 } = await withMember(options, (call) => call('dataset.save', request));
+  addResult('dataset save', { file, name, bytes, sha256 });
+  print(`Saved ${bytes} bytes to ${file}. The file was imported as "${name}".`);
 }
 
 /** Deletes a dataset. This is possible only if the dataset is not recorded on the chain. */

@@ -109,6 +109,13 @@ export function datasetCommand(): Command {
   homeCommand(dataset, 'confirm-units', 'say that the recorded units of a dataset are right, although its file disagrees')
     .argument('<dataset>', 'id of the dataset')
     .action(async (datasetId, options) => (await datasetActions()).confirm(datasetId, options));
+  homeCommand(dataset, 'confirm-gaps', 'say that the readings which an earlier import removed are rightly missing')
+    .argument('<dataset>', 'id of the dataset')
+    .action(async (datasetId, options) => (await datasetActions()).confirmGaps(datasetId, options));
+  homeCommand(dataset, 'save', 'save the file from which a dataset was imported')
+    .argument('<dataset>', 'id of the dataset')
+    .argument('<file>', 'the new file')
+    .action(async (datasetId, file, options) => (await datasetActions()).save(datasetId, file, options));
   homeCommand(dataset, 'list', 'list your datasets and their states')
     .addOption(new Option('--archived', 'list the archived datasets instead').conflicts('deleted'))
     .option('--deleted', 'list the deleted datasets instead, with what each storage node has confirmed')

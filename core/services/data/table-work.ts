@@ -22,6 +22,8 @@ import { cadenceSchema } from '../../sharing/listings/periods.ts';
 import { sealedForSchema } from '../../sharing/seal/purpose.ts';
 import type { TransferOptions } from '../../sharing/service-ports.ts';
 import { bytes, folderKeys, label } from './work-shapes.ts';
+import { notationShape } from '../../adapters/import/notation.ts';
+import { columnOutliersShape } from '../../dataset/table/outliers.ts';
 
 /** 32 bytes that name no folder to read. */
 const hash = hexOfLength(32);
@@ -50,7 +52,15 @@ const choices = z.object({
   columns: z.array(z.string().max(1000)).max(1024).exactOptional(),
   answers: importOptionsSchema.exactOptional(),
   accepted: z.array(z.string()).exactOptional(),
+  like: notationShape.exactOptional(),
   original: z.boolean().exactOptional(),
+});
+const names = z.array(z.string());
+const earlierImport = z.object({
+  answers: importOptionsSchema,
+  presets: z.array(z.object({ header: names, answers: importOptionsSchema })),
+  outliers: z.array(columnOutliersShape),
+  leftOut: names.nullable(),
 });
 const keyed = z.object({ path, key: id.nullable(), name: z.string().min(1).max(4096) });
 const input = z.union([path, keyed]);
@@ -96,6 +106,10 @@ export const tableWork: { readonly [Name in TableWorkName]: TableWork<GivenTo<Na
   cut: { takes: [id, id, cutChoice, z.boolean()], writes: (_, partId) => partId },
   misreadUnits: { takes: [id] },
   confirmUnits: { takes: [id] },
+  removedReadings: { takes: [id, earlierImport] },
+  confirmGaps: { takes: [id] },
+  notation: { takes: [id, names] },
+  saveOwn: { takes: [id, path] },
   header: { takes: [inputs, importOptionsSchema] },
   document: { takes: [id] },
   received: { takes: [offerIdText] },

@@ -193,7 +193,7 @@ export class CallRouting {
     return response === undefined ? {} : response;
   }
 
-  /** Returns the file name for the save dialog. Received data keeps its original name. */
+  /** Returns the file name for the save dialog. An original file keeps its name. */
   async #suggestionFor(
     name: ChannelName,
     fallback: string,
@@ -204,6 +204,10 @@ export class CallRouting {
     const ending = String(request.format).replace(/-.*/, '');
     if (name === 'requirement.export' || name === 'viewer.export') return `${fallback}.${ending}`;
     if (name === 'ownNetwork.invite') return invitationFileName(String(request.invitee));
+    if (name === 'dataset.save') {
+      const dataset = contract['dataset.get'].response.safeParse(await this.#ports.ask(service, 'dataset.get', { datasetId: request.datasetId }, context));
+      return plainFileName(dataset.data?.fileName ?? '') || fallback;
+    }
     if (!name.startsWith('received.')) return fallback;
     const list = contract['received.list'].response.safeParse(
       await this.#ports.ask(service, 'received.list', { offerId: request.offerId }, context),

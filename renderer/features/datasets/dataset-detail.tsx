@@ -37,6 +37,7 @@ import { DatasetReadings } from './dataset-readings.tsx';
 import { DatasetSharing } from './dataset-sharing.tsx';
 import { DeletionDetail } from './deletions.tsx';
 import { MisreadUnits } from './misread-units.tsx';
+import { RemovedReadings } from './removed-readings.tsx';
 
 export function DatasetDetail({ datasetId }: { readonly datasetId: string }) {
   const t = useTexts('datasets');
@@ -124,6 +125,7 @@ function Dataset({ dataset, onClose }: { readonly dataset: DatasetView; readonly
         <ErrorPanel error={pause.error} />
         {sealed && <Notice>{t('sealed')}</Notice>}
         <MisreadUnits dataset={dataset} />
+        <RemovedReadings dataset={dataset} />
         {tab !== 'terms' && <AskingBuyers buyers={buyers} onShow={() => setTab('terms')} />}
         <Partners of={(share) => share.datasetId === datasetId} />
         <Tabs

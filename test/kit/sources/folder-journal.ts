@@ -13,11 +13,13 @@ import { english, type LocalizedText } from '../../../core/base/sentence.ts';
 import type { Preset } from '../../../core/dataset/import/preset.ts';
 import type { ReadingValue } from '../../../core/dataset/readings/readings.ts';
 import { problemsOf } from '../../../core/services/member/data/sources/questions.ts';
-import { answersTo, withAnswers, withContinuation, withUse } from '../../../core/services/member/data/sources/series-choice.ts';
+import { answersTo, withAnswers, withContinuation, withUse, withReset } from '../../../core/services/member/data/sources/series-choice.ts';
 import { placeOf, type StoredSource, soldOf } from '../../../core/services/member/data/sources/stored-sources.ts';
 import { readingsIn } from './message-journal.ts';
+import { subjectOf } from '../../../core/dataset/import/formats/file-names.ts';
 
-export function folderJournal(presets: readonly Preset[] = []) {
+export function folderJournal(given: readonly Preset[] = []) {
+  let presets = given;
   const home = mkdtempSync(join(tmpdir(), 'vouchsafe-folder-'));
   const address = join(home, 'files');
   mkdirSync(address);
@@ -33,6 +35,10 @@ export function folderJournal(presets: readonly Preset[] = []) {
       seconds += 2;
       utimesSync(join(address, name), seconds, seconds);
     }
+  };
+  const markOf = (name: string, text: string) => {
+    const { size, mtimeMs } = statSync(join(address, name));
+    return { version: `${size} ${mtimeMs}`, length: size, sha256: hash('sha256', text), line: text.split('\n').length - 1 };
   };
   /** Appends to the files, and starts the source again for two looks. An archive needs both. */
   const add = async (files: Parameters<typeof append>[0] = {}) => {
@@ -74,6 +80,29 @@ export function folderJournal(presets: readonly Preset[] = []) {
     async sell(feed: string, series: string) {
       source = withUse(source, await contents(), '0x01', 0, [{ series, title: series, kind: 'number', unit: '' }], feed);
     },
+    savePreset(preset: Preset) {
+      presets = [preset];
+      return add();
+    },
+    async reset(series: string) {
+      source = withReset(source, await contents(), series);
+      return add();
+    },
+    /** Leaves a file and its readings as Vouchsafe 0.3.0 did: series with these claims, and a mark without a notation. */
+    async readEarlier(name: string, text: string, readings: readonly (readonly [series: string, claim: object, ms: number, value: number])[]) {
+      append({ [name]: text });
+      const journal = new JournalWriter(place, retention);
+      const batch = journal.batch();
+      for (const [series, claim, ms, value] of readings) batch.add({ name: series, unit: null, origin: JSON.stringify(claim) }, ms, 0, value);
+      await journal.store(batch);
+      journal.finishSegment();
+      const marks = new Marks(place);
+      const times = readings.map(([, , ms]) => ms);
+      const series = [...new Set(readings.map(([each]) => each))];
+      const stretch = { subject: subjectOf(name), fromMs: Math.min(...times), toMs: Math.max(...times), stepMs: 60_000, series, classic: [] };
+      marks.set(name, { ...markOf(name, text), splits: 0, stretch });
+      await marks.save();
+    },
     async continueFrom(series: string, from: string) {
       source = await withContinuation(source, await contents(), series, from);
     },
@@ -89,10 +118,7 @@ export function folderJournal(presets: readonly Preset[] = []) {
       await journal.store(batch);
       journal.finishSegment();
       const marks = new Marks(place);
-      for (const [name, text] of Object.entries(files)) {
-        const { size, mtimeMs } = statSync(join(address, name));
-        marks.set(name, { version: `${size} ${mtimeMs}`, length: size, sha256: hash('sha256', text), line: text.split('\n').length - 1 });
-      }
+      for (const [name, text] of Object.entries(files)) marks.set(name, markOf(name, text));
       await marks.save();
     },
   };

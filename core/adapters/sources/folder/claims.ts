@@ -61,10 +61,14 @@ export class Claims {
     return claims.some(({ keys }) => keys.includes(label)) && new Set(claims.map(({ labels }) => labels[label])).size > 1;
   }
 
+  /** Returns the label that a series' first row had. */
+  labelOf(series: string, label: string): string | undefined {
+    return this.#byName.get(series)?.labels[label];
+  }
+
   /** Returns the series that lack their machine's name, although the series of other machines have theirs. */
   unnamed(): { readonly series: string; readonly owner: string }[] {
-    const layoutOf = ({ column, labels }: Claim) => [column, ...Object.keys(labels).sort()].join('\n');
-    return [...Map.groupBy(this.#byName.values(), layoutOf).values()].flatMap((claims) => {
+    return [...Map.groupBy(this.#byName.values(), ({ column }) => column).values()].flatMap((claims) => {
       const keys = [...new Set(claims.flatMap((claim) => claim.keys))];
       const telling = keys.filter((key) => claims.some(({ name, labels }) => labels[key] && name.includes(labels[key])));
       return claims.flatMap(({ name, labels }) => {

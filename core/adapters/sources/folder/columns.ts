@@ -9,7 +9,7 @@ import { noColumn } from '../../../dataset/import/refusals.ts';
 import { Gaps } from '../../../dataset/import/rows/gaps.ts';
 import { eachFileRow } from '../../../dataset/import/rows/rows.ts';
 import type { Moment } from '../../../dataset/import/time/times.ts';
-import type { ReadingValue, SeriesName } from '../../../dataset/readings/readings.ts';
+import type { ReadingValue, SeriesName, SeriesKind } from '../../../dataset/readings/readings.ts';
 import { EMPTY } from '../../../dataset/table/table.ts';
 import { readUnit, sureSpelling } from '../../../dataset/units/spelling.ts';
 import { withoutFraction } from '../../../dataset/units/titles.ts';
@@ -17,6 +17,7 @@ import type { SeriesRegister } from '../../journal/series-register.ts';
 
 export interface Column {
   readonly series: SeriesName;
+  readonly kind: SeriesKind;
   /** The sensor whose rows have this column's values. Null if all rows have them. */
   readonly sensor: string | null;
   readonly position: number;
@@ -50,7 +51,7 @@ export function columnsOf({ plan, series, columns }: Recipe, preset: Preset | un
         const row = plan.series?.values === undefined ? whole : ['', whole[position] ?? ''];
         return isText ? cells.text(row) || null : numberOf(cells.integer(row), decimals);
       };
-      return { sensor, position, series: { name, unit, origin: '' }, afterLine: 0, valueIn };
+      return { sensor, position, kind: isText ? 'text' : 'number', series: { name, unit, origin: '' }, afterLine: 0, valueIn };
     });
 }
 

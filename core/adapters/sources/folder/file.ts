@@ -12,7 +12,8 @@ import { partialSuffix } from '../../system/atomic-file.ts';
 import { KeyedFile, randomKey } from '../../system/keyed-file.ts';
 import { copyLines } from './copy.ts';
 import type { FileMark } from './marks.ts';
-import { type Folder, takeTable } from './table.ts';
+import { takeTable } from './table.ts';
+import type { Folder } from './history.ts';
 
 interface FolderFile {
   readonly path: string;
@@ -93,5 +94,5 @@ function notRead(name: string, error: unknown, preset: string | undefined): unkn
       preset !== undefined && error.code === 'DATASET_NO_COLUMN'
         ? say`The preset "${preset}" is for files with other columns. To read this file, add the folder as a new source without that preset.`
         : remedy,
-  });
+  }, { data: error.data });
 }

@@ -12,7 +12,7 @@ import { Claims } from './claims.ts';
 import { type Refusal, refuseFile, takeFile } from './file.ts';
 import { dataFilesIn } from './listing.ts';
 import { Marks } from './marks.ts';
-import type { Folder } from './table.ts';
+import { isHeld, type Folder } from './history.ts';
 
 const RETRY_MS = 600_000;
 /** Of the files that an earlier version has read, this many of the newest are checked for questions. */
@@ -23,7 +23,7 @@ const wholeFormats = /\.(json|xlsx|xlsm|parquet|zip|gz)$/i;
 
 export class FollowedFolder {
   readonly #folder: Folder;
-  /** The files that are not read. They are tried again when they, the presets or the answers change, and after ten minutes. */
+  /** The files that are not read. They are tried again when they, the presets or the answers change, after a reset, and after ten minutes. */
   readonly #refused = new Map<string, { readonly version: string; readonly refusals: readonly Refusal[]; untilMs: number }>();
   #seen = new Map<string, string>();
   #choices = '';
@@ -53,7 +53,9 @@ export class FollowedFolder {
     const { address, presets } = context.settings();
     const { answers } = context.journal.series;
     const choices = JSON.stringify([presets, answers]);
-    if (choices !== this.#choices) for (const refused of this.#refused.values()) refused.untilMs = 0;
+    const isReset = ({ error }: Refusal) =>
+      isAppError(error, 'SOURCE_SERIES_CHANGED') && !isHeld(context.journal.series, String(error.data.series));
+    for (const refused of this.#refused.values()) if (choices !== this.#choices || refused.refusals.some(isReset)) refused.untilMs = 0;
     this.#choices = choices;
     const splitAnswers = answers.filter(({ answer }) => answer === 'split');
     const splits = splitAnswers.length === 0 ? 0 : checksumOf(JSON.stringify(splitAnswers));

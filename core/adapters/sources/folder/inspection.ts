@@ -16,7 +16,7 @@ import type { SeriesRegister } from '../../journal/series-register.ts';
 import type { SourceContext } from '../source-kind.ts';
 import type { Claims } from './claims.ts';
 import { type Column, columnsOf } from './columns.ts';
-import { type FileLabels, labelsIn } from './labels.ts';
+import { type FileLabels, labelsIn, stepsIn } from './labels.ts';
 import type { Marks } from './marks.ts';
 
 /** `series` is the file or column that the owner is asked about. */
@@ -25,7 +25,7 @@ export interface FileQuestion extends About {
 }
 
 export interface Inspection {
-  readonly recipe: Recipe;
+  readonly reading: Reading;
   readonly preset: Preset | undefined;
   readonly columns: readonly Column[];
   /** The names of its series before any split. An answer applies to all files that share one of them. */
@@ -35,6 +35,8 @@ export interface Inspection {
   readonly isInherited: boolean;
   /** Whether the names of such files tell sensors apart. */
   readonly isByFile: boolean;
+  /** Whether the preset says which columns tell machines apart. */
+  readonly isChosen: boolean;
   readonly questions: readonly FileQuestion[];
   readonly settled: readonly FileQuestion[];
 }
@@ -63,20 +65,21 @@ export async function inspect(context: SourceContext, file: InputFile, claims: C
   const splits = register.answers.filter(({ answer, affects }) => answer === 'split' && affects?.some((name) => names.includes(name)));
   if (splits.length === 0 && names.some((name) => claims.isInherited(name)))
     return { ...(await asInherited(found, unsplit, register)), names, preset };
-  const attempt = await withKnownKeys(found, claims, register);
+  const attempt = await withKnownKeys(found, claims, marks, register);
   const { recipe } = attempt.reading;
   const labels = await labelsIn(recipe);
   attempt.requireSettled();
   return {
-    recipe,
+    reading: attempt.reading,
     columns: columnsOf(recipe, preset, register),
     names,
     preset,
     labels,
     isInherited: false,
     isByFile: options.overlap === 'sensors' || splits.some(({ code }) => code === 'same-stretch'),
+    isChosen: found.isChosen,
     questions: found.isChosen ? [] : columnQuestions(attempt.openSubjects('split').flat(), labels, register),
-    settled: attempt.keys.map((series) => ({ code: 'unclear-column', series })),
+    settled: [...attempt.keys, ...labels.cleared].map((series) => ({ code: 'unclear-column', series })),
   };
 }
 
@@ -133,9 +136,9 @@ class Attempt {
   }
 
   /** The source asks about a split itself. A file that so far has only bad values has no numbers. */
-  requireSettled(): void {
+  requireSettled(ignored?: Topic[0]): void {
     const { questions, losses, recipe } = this.reading;
-    const isMoot = (kind: Topic[0]) => kind === 'split' || (kind === 'no-numbers' && recipe.badValues > 0);
+    const isMoot = (kind: Topic[0]) => kind === 'split' || kind === ignored || (kind === 'no-numbers' && recipe.badValues > 0);
     requireSettled({ questions: questions.filter(({ topic }) => !isMoot(topic[0])), losses }, this.#accepted);
   }
 
@@ -156,32 +159,36 @@ async function withKnownCodes(attempt: Attempt, marks: Marks, own: string): Prom
   return attempt.with({ codes: { ...codes, ...attempt.options.codes } });
 }
 
-async function withKnownKeys(attempt: Attempt, claims: Claims, register: SeriesRegister): Promise<Attempt> {
-  const { labels, layout } = attempt.reading.recipe.plan;
+/** A file may show one machine only. The owner's answers and the earlier files then say which columns tell machines apart. */
+async function withKnownKeys(attempt: Attempt, claims: Claims, marks: Marks, register: SeriesRegister): Promise<Attempt> {
+  const { plan } = attempt.reading.recipe;
+  const { labels, faint, layout } = plan;
+  // Vouchsafe 0.3.0 split by the numbers of samples too.
+  const isStep = (name: string) => stepsIn(plan).includes(name) || marks.latest(({ steps }) => steps?.includes(name) ?? false) !== undefined;
   const answerTo = (name: string) => register.answers.find(({ code, series }) => code === 'unclear-column' && series === name)?.answer;
-  const isKnown = (name: string) => answerTo(name) === 'split' || claims.isKey(name, layout.names);
+  const isKnown = (name: string) => answerTo(name) === 'split' || (claims.isKey(name, layout.names) && !isStep(name));
   const open = attempt.openSubjects('split').flat();
   if (attempt.isChosen || open.some((name) => answerTo(name) === undefined && !isKnown(name))) return attempt;
-  const added = labels.map(attempt.nameOf).filter((name) => !attempt.keys.includes(name) && isKnown(name));
+  const possible = [...labels, ...faint.map((column) => ({ column }))].map(attempt.nameOf);
+  const added = possible.filter((name) => !attempt.keys.includes(name) && isKnown(name));
   const kept = attempt.keys.filter((name) => answerTo(name) !== 'keep' || !open.includes(name));
   return added.length + open.length === 0 ? attempt : attempt.with({ split: [...kept, ...added] });
 }
 
 async function asInherited(found: Attempt, unsplit: Attempt, register: SeriesRegister): Promise<Omit<Inspection, 'names' | 'preset'>> {
-  const unknown = unsplit.openSubjects('quality-code').map(([code = '']) => code);
-  let attempt = unsplit;
-  if (unknown.length > 0) attempt = await attempt.with({ codes: Object.fromEntries(unknown.map((code) => [code, 'good' as const])) });
-  if (attempt.openSubjects('quality-code').length > 0) attempt = await attempt.with({ quality: [] });
-  attempt.requireSettled();
-  const { recipe } = attempt.reading;
+  // The assumed answers keep every plausible value.
+  const unknown = [...new Set(unsplit.openSubjects('quality-code').map(([code = '']) => code))];
+  unsplit.requireSettled('quality-code');
+  const { reading } = unsplit;
+  const { recipe } = reading;
   const labels = await labelsIn(recipe);
   const mixed = found.keys.filter((name) => !unsplit.keys.includes(name));
   const questions = found.isChosen && mixed.length === 0 ? [] : columnQuestions(mixed, labels, register);
-  const series = unsplit.reading.recipe.plan.qualities.map(unsplit.nameOf)[0] ?? '';
+  const series = recipe.plan.qualities.map(unsplit.nameOf)[0] ?? '';
   const quality: FileQuestion = { code: 'unclear-quality', series, example: unknown.join(', ') };
   if (unknown.length > 0) questions.push(quality);
   const settled = unknown.length === 0 && found.preset?.answers.codes !== undefined ? [quality] : [];
-  return { recipe, columns: columnsOf(recipe, found.preset, register), labels, isInherited: true, isByFile: false, questions, settled };
+  return { reading, columns: columnsOf(recipe, found.preset, register), labels, isInherited: true, isByFile: false, isChosen: found.isChosen, questions, settled };
 }
 
 /** Asks about the likeliest column only, because splitting by it may explain the others. */

@@ -4,13 +4,18 @@ import { keyOf } from '../../../dataset/fields/keys.ts';
 import { labelIn, SERIES_MAX, sensorFinder } from '../../../dataset/import/columns/series.ts';
 import { optionName } from '../../../dataset/import/decisions.ts';
 import { ownText } from '../../../dataset/import/formats/records.ts';
-import type { LabelColumn } from '../../../dataset/import/plan.ts';
+import type { LabelColumn, Plan } from '../../../dataset/import/plan.ts';
 import type { Recipe } from '../../../dataset/import/recipe.ts';
 import { eachFileRow } from '../../../dataset/import/rows/rows.ts';
 import { shortened } from '../../../dataset/readings/messages/values.ts';
+import { Newcomers } from './newcomers.ts';
+import { Gaps } from '../../../dataset/import/rows/gaps.ts';
+import { choosableOf } from '../../../dataset/import/columns/renaming.ts';
+import { SAMPLE_ROWS } from '../../../dataset/import/layout/layout.ts';
 
 const LABELS_MAX = 8;
 const LABEL_LENGTH_MAX = 200;
+const STEPS_MIN = 3;
 
 export interface FileLabels {
   /** The columns that certainly name a machine or a tag. */
@@ -19,26 +24,36 @@ export interface FileLabels {
   readonly cells: ReadonlyMap<string | null, Readonly<Record<string, string>>>;
   /** The labels that change as if another machine had begun, each with an example. */
   readonly suspects: ReadonlyMap<string, string>;
+  /** The labels that were suspects until further rows came. */
+  readonly cleared: readonly string[];
 }
 
-export async function labelsIn({ source, plan }: Recipe): Promise<FileLabels> {
+export async function labelsIn(recipe: Recipe): Promise<FileLabels> {
+  const { source, plan } = recipe;
   const { series, layout } = plan;
   const keys = series?.keys ?? [];
   const others = plan.labels.filter(({ column }) => !keys.includes(column)).slice(0, LABELS_MAX);
-  const all = [...keys, ...others.map(({ column }) => column)];
+  const faint = plan.faint.filter((column) => !keys.includes(column)).slice(0, LABELS_MAX);
+  const watched = [...others.map(({ column }) => column), ...faint];
+  const all = [...keys, ...watched];
+  const measured = measuredIn(recipe);
+  const newcomers = new Map<string, Newcomers>();
   const nameOf = (column: number) => optionName(layout, column);
   const sensorsIn = series === null ? () => [null] : sensorFinder(series);
   const cells = new Map<string | null, Record<string, string>>();
   const suspects = new Map<string, string>();
   const changing = new Set<number>();
   const lastRows = new Map<string, { readonly row: readonly string[]; readonly seconds: number }>();
-  if (all.length === 0) return { keys: [], cells, suspects };
+  const gaps = new Gaps(plan);
+  if (all.length === 0) return { keys: [], cells, suspects, cleared: [] };
   await eachFileRow(source, { ...plan, qualities: [] }, (row, _line, time) => {
     const key = labelIn(row, { keys });
     const last = lastRows.get(key);
     if (last === undefined && lastRows.size >= SERIES_MAX) return;
     const seconds = time === null ? Number.NaN : time.seconds + time.nanos / 1e9;
     lastRows.set(key, { row, seconds });
+    if (last === undefined) newcomers.set(key, new Newcomers(plan, watched, measured));
+    newcomers.get(key)?.add(gaps.apply(row), seconds === last?.seconds);
     if (last === undefined) {
       const own = Object.fromEntries(all.map((column) => [nameOf(column), shortened(ownText(row[column] ?? '').trim(), LABEL_LENGTH_MAX)]));
       for (const sensor of sensorsIn(row)) cells.set(sensor, own);
@@ -53,12 +68,32 @@ export async function labelsIn({ source, plan }: Recipe): Promise<FileLabels> {
       if (before && now && isSuspect(label, name, seconds === last.seconds)) suspects.set(name, `${before} → ${now}`);
     }
   });
+  const found = [...newcomers.values()].flatMap((each) => each.found);
+  for (const [column, example] of found) if (example !== null && !suspects.has(nameOf(column))) suspects.set(nameOf(column), example);
+  const cleared = found.map(([column]) => nameOf(column)).filter((name) => !suspects.has(name));
   const steady = others.filter(({ column, strength }) => strength === 'sure' && !changing.has(column)).map(({ column }) => column);
-  return { keys: [...keys, ...steady].map(nameOf), cells, suspects };
+  return { keys: [...keys, ...steady].map(nameOf), cells, suspects, cleared };
+}
+
+/** Returns the columns of the file that hold measurements. */
+export function measuredIn(recipe: Recipe): number[] {
+  const { labels, qualities } = recipe.plan;
+  const described = new Set([...labels.filter(({ strength }) => strength !== 'unnamed'), ...qualities].map(({ column }) => column));
+  return [...new Set(choosableOf(recipe).flatMap(({ kind, position }) => (kind === 'number' && !described.has(position) ? position : [])))];
+}
+
+/** Returns the labels such as `ProbeNr` whose values follow each other, and so count samples or phases. */
+export function stepsIn({ labels, layout }: Plan): string[] {
+  const rows = layout.sample.slice(0, SAMPLE_ROWS);
+  const isStep = ({ column, mayCount }: LabelColumn) => {
+    const runs = rows.map((row) => row[column]).filter((cell, place, cells) => place === 0 || cell !== cells[place - 1]);
+    return mayCount && runs.length >= STEPS_MIN && new Set(runs).size === runs.length && rows.length >= 2 * runs.length;
+  };
+  return labels.filter(isStep).map(({ column }) => optionName(layout, column));
 }
 
 /** A `type`, a `phase` or a remark also changes for one machine, and a bare number often counts rows. */
-function isSuspect({ strength, isText }: LabelColumn, name: string, isSameTime: boolean): boolean {
+export function isSuspect({ strength, isText }: LabelColumn, name: string, isSameTime: boolean): boolean {
   const { label } = keyOf(name);
   if (strength === 'sure') return true;
   if (isSameTime) return isText || label !== 'bare-id';

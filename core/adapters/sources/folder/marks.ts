@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import type { JournalPlace } from '../../journal/segment.ts';
 import { writeFileAtomically } from '../../system/atomic-file.ts';
 import { openBytes, sealBytes } from '../../system/keyed-file.ts';
+import type { Notation } from '../../import/notation.ts';
 
 /** New files are still compared with this many files that have left the folder. */
 const GONE_MAX = 1000;
@@ -19,6 +20,11 @@ export interface Stretch {
   readonly series: readonly string[];
   /** The columns with quality codes of OPC Classic. */
   readonly classic: readonly string[];
+  /** Missing if Vouchsafe 0.3.0 or earlier read the file, and so is the number of its `bad` values. */
+  readonly notation?: Notation;
+  readonly bad?: number;
+  /** The labels that have turned out to count samples or phases. */
+  readonly steps?: readonly string[];
 }
 
 /** The rows up to `line` are in the journal. They are part of the file's first `length` bytes, which have this hash. */
@@ -92,6 +98,11 @@ export class Marks {
     const found = [];
     for (const [name, { stretch }] of this.#marks) if (stretch !== undefined && test(stretch)) found.push({ ...stretch, name });
     return found;
+  }
+
+  /** Returns the stretch of the file that came last among those that pass the test. */
+  latest(test: (stretch: Stretch) => boolean): Stretch | undefined {
+    return [...this.#marks.values()].findLast(({ stretch }) => stretch !== undefined && test(stretch))?.stretch;
   }
 
   keepOnly(present: ReadonlyMap<string, unknown>): void {

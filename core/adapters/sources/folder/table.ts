@@ -7,22 +7,18 @@ import type { Moment } from '../../../dataset/import/time/times.ts';
 import type { JournalReader } from '../../../dataset/readings/readings.ts';
 import type { InputFile } from '../../import/input-file.ts';
 import type { JournalWriter } from '../../journal/journal-writer.ts';
-import type { SourceContext } from '../source-kind.ts';
 import { Claims } from './claims.ts';
 import { type Column, eachValue, msOf } from './columns.ts';
 import { type FileQuestion, type Inspection, inspect } from './inspection.ts';
 import type { FileMark, Marks, Stretch } from './marks.ts';
 import { compare, overlaps } from './overlap.ts';
+import { countBad, earlierNotation, fromStart, requireSameKinds, otherMachineIn, type Folder } from './history.ts';
+import { isOtherNotation, notationOf, requireNotation } from '../../import/notation.ts';
+import { stepsIn } from './labels.ts';
 
 const BATCH_BYTES = 1 << 18;
 /** A question remembers this many of a file's series, besides those that are sold. */
 const AFFECTED_MAX = 20;
-
-export interface Folder {
-  readonly context: SourceContext;
-  readonly marks: Marks;
-  readonly reader: JournalReader;
-}
 
 interface Table {
   /** The name of its mark. */
@@ -40,14 +36,17 @@ export async function takeTable(folder: Folder, table: Table): Promise<boolean> 
   const { name, before, after } = table;
   const claims = new Claims(journal.series);
   const inspection = await inspect(context, table.file, claims, marks);
-  const { recipe, isInherited } = inspection;
+  const { reading, isInherited } = inspection;
+  const { recipe } = reading;
   const placeAs = (subject: string) => placed(folder, table, inspection, claims, subject);
   let place = await placeAs(marks.get(name)?.stretch?.subject ?? subjectOf(table.file.name));
   // The owner has called it another sensor, although its name differs only in a date.
   if (place.outcome === 'differs' && journal.series.isSplit(name) && marks.get(name) === undefined)
     place = await placeAs(withoutEnding(table.file.name));
-  const { columns, stretch, outcome, rival } = place;
+  const { columns, stretch, outcome, rival, newlyBad } = place;
   const questions = [...inspection.questions];
+  if (questions.length === 0 && !before?.line && !isInherited && !inspection.isChosen)
+    questions.push(...(await otherMachineIn({ ...inspection, columns }, claims, folder)));
   // Earlier versions left archives alone, so an archive continues nothing.
   const isStored = isInherited && !(outcome === 'differs' && name.includes('/'));
   const answer = answerAbout(journal, name);
@@ -55,6 +54,8 @@ export async function takeTable(folder: Folder, table: Table): Promise<boolean> 
     questions.push({ code: 'same-stretch', series: name, example: rival && `${name} ≠ ${rival}` });
   await ask(journal, table, { ...inspection, columns }, questions, isStored);
   if (questions.length > 0 && !isStored) return false;
+  await requireSameKinds(journal, recipe, columns);
+  if (newlyBad > 0) await warnOfStoredBad(journal, name, newlyBad, affectedBy(journal, { ...inspection, columns }));
   let line = before?.line ?? 0;
   if (outcome !== 'repeats')
     await storeRows(journal, recipe, columns, (reached) => {
@@ -65,16 +66,22 @@ export async function takeTable(folder: Folder, table: Table): Promise<boolean> 
   return true;
 }
 
-/** Names the table's series, and compares them with those of other files. */
+/** Names the table's series, and compares them with those of other files. @throws AppError `IMPORT_NEEDS_OWNER` */
 async function placed({ context, marks, reader }: Folder, table: Table, inspection: Inspection, claims: Claims, subject: string) {
-  const { recipe, labels, isInherited, isByFile } = inspection;
+  const { reading, labels, isInherited, isByFile } = inspection;
+  const { recipe } = reading;
   const { name, before, after } = table;
   const all = isInherited ? claims.inherited(inspection.columns) : claims.named(recipe.plan, inspection.columns, labels, subject, isByFile);
-  const stretch = stretchOf(inspection, all, subject);
+  const hasNewRows = before?.sha256 !== after.sha256;
+  if (hasNewRows) await requireNotation(reading, earlierNotation(marks, before, all), inspection.preset?.answers ?? {}, Boolean(before?.line));
+  const { bad, added } = await countBad(recipe, all, hasNewRows ? before : undefined);
+  const stretch = { ...stretchOf(inspection, all, subject), bad };
+  // The stored rows arrive again if they now have other values, or fewer gaps.
+  const isReadAgain = hasNewRows && (added < 0 || isOtherNotation(recipe, before?.stretch?.notation ?? {}));
   // A series that a split has made gets the earlier rows too. The lines of joined tables are not in the order of the file.
   const read = new Set(before?.stretch?.series ?? (isInherited || after.splits === 0 ? stretch.series : []));
   const line = recipe.source.tables === undefined || before?.version === after.version ? (before?.line ?? 0) : 0;
-  const columns = all.map((column) => ({ ...column, afterLine: read.has(column.series.name) ? line : 0 }));
+  const columns = all.map((column) => ({ ...column, afterLine: read.has(column.series.name) && !isReadAgain ? line : 0 }));
   // A split ends inherited series, which is too much for a shared column such as `status` that nobody sells.
   const matters = (series: string) => !isInherited || inspection.names.includes(series) || context.journal.series.isSold(series);
   const own = new Set(stretch.series.filter(matters));
@@ -93,7 +100,7 @@ async function placed({ context, marks, reader }: Folder, table: Table, inspecti
   };
   const compared = { recipe, columns: isUnchecked(table) ? all : columns, stretch, isStored: isInherited && isUnchecked(table) };
   const outcome = others.length === 0 ? 'fits' : await compare(journal, compared, others);
-  return { columns, stretch, outcome, rival: rivals[0]?.name };
+  return { columns, stretch, outcome, rival: rivals[0]?.name, newlyBad: added };
 }
 
 /** Whether an earlier version has read rows of the table. */
@@ -101,7 +108,8 @@ function isUnchecked({ before }: Table): boolean {
   return before !== undefined && before.splits === undefined;
 }
 
-function stretchOf({ recipe: { times, plan }, preset }: Inspection, columns: readonly Column[], subject: string): Stretch {
+function stretchOf({ reading: { recipe }, preset }: Inspection, columns: readonly Column[], subject: string): Stretch {
+  const { times, plan } = recipe;
   const fromMs = msOf(times.earliest as Moment);
   const toMs = msOf(times.latest as Moment);
   return {
@@ -112,6 +120,8 @@ function stretchOf({ recipe: { times, plan }, preset }: Inspection, columns: rea
     stepMs: (toMs - fromMs) / Math.max(1, times.count - times.repeated - 1),
     series: columns.map(({ series }) => series.name).sort(),
     classic: plan.qualities.filter(({ scheme }) => scheme === 'classic').map(({ column }) => optionName(plan.layout, column)),
+    notation: notationOf(recipe),
+    steps: stepsIn(plan),
   };
 }
 
@@ -123,15 +133,15 @@ function answerAbout(journal: JournalWriter, name: string) {
 }
 
 async function ask(journal: JournalWriter, table: Table, inspection: Inspection, questions: readonly FileQuestion[], isStored: boolean) {
-  const { recipe, columns, names, settled } = inspection;
+  const { reading, columns, settled } = inspection;
+  const { recipe } = reading;
   const batch = journal.batch();
-  const sold = columns.map(({ series }) => journal.series.targetOf(series.name)).filter((name) => journal.series.isSold(name));
-  const affects = [...new Set([...sold, ...names.slice(0, AFFECTED_MAX)])];
+  const affects = affectedBy(journal, inspection);
   for (const { code, series } of settled) batch.resolve(code, series);
   if (!isStored) batch.resolve('same-stretch', table.name);
   if (questions.length > 0) {
     let count = 0;
-    await eachValue(recipe, isUnchecked(table) ? columns.map((each) => ({ ...each, afterLine: 0 })) : columns, { onValue: () => count++ });
+    await eachValue(recipe, isUnchecked(table) ? fromStart(columns) : columns, { onValue: () => count++ });
     for (const { code, ...about } of questions) batch.askAboutFile(code, about, isStored, count, affects);
   }
   if (isStored && isUnchecked(table) && recipe.badValues > 0) {
@@ -139,6 +149,18 @@ async function ask(journal: JournalWriter, table: Table, inspection: Inspection,
     await eachValue(recipe, columns, { onValue: () => undefined, onBad: () => count-- });
     batch.askAboutFile('stored-bad', { series: table.name }, true, count, affects);
   }
+  await journal.store(batch);
+}
+
+function affectedBy({ series: register }: JournalWriter, { columns, names }: Inspection): string[] {
+  const sold = columns.map(({ series }) => register.targetOf(series.name)).filter((name) => register.isSold(name));
+  return [...new Set([...sold, ...names.slice(0, AFFECTED_MAX)])];
+}
+
+/** Later rows may show that a stored value was a placeholder. A journal cannot take it back. */
+async function warnOfStoredBad(journal: JournalWriter, name: string, count: number, affects: string[]): Promise<void> {
+  const batch = journal.batch();
+  batch.askAboutFile('stored-bad', { series: name }, true, count, affects);
   await journal.store(batch);
 }
 

@@ -25,6 +25,7 @@ import { makePart, planPart } from './parts.ts';
 import { tableOfDataset } from './tables.ts';
 import { copyWithUnits } from './unit-copy.ts';
 import { datasetView, describeDatasetById } from './views.ts';
+import { confirmGaps, removedReadings, saveOriginalFile } from './removed-readings.ts';
 
 const jobOf = (datasetId: Hex) => ({ kind: 'dataset', id: datasetId }) as const;
 
@@ -71,6 +72,13 @@ export function datasetHandlers(
       member.changed('datasets');
       return {};
     },
+    'dataset.removedReadings': ({ datasetId }) => removedReadings(participant, datasetId as Hex),
+    'dataset.confirm-gaps': async ({ datasetId }) => {
+      await confirmGaps(participant, datasetId as Hex);
+      member.changed('datasets');
+      return {};
+    },
+    'dataset.save': (request, { signal }) => saveOriginalFile(participant, request, { signal }),
     'dataset.remove': async ({ datasetId }) => {
       await removeDataset(participant, datasetId as Hex, () => member.agenda.remove(jobOf(datasetId as Hex)));
       member.changed('datasets', 'outbox');

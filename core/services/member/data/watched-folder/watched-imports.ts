@@ -1,6 +1,7 @@
 /**
  * Turns the files of a watched folder into datasets. A record is permanent, so a file is recorded only if nothing needs a decision.
- * A file waits for the owner if no preset fits, if the preset leaves a doubt, or if the file repeats rows of an earlier dataset.
+ * A file waits for the owner if no preset fits, or if the preset leaves a doubt.
+ * It also waits if it repeats rows of an earlier dataset, or writes dates or numbers in another way.
  */
 
 import { basename, parse } from 'node:path';
@@ -23,9 +24,13 @@ import { type FileDataset, fileDatasets, saveSharedRows } from '../datasets/shar
 import { importTable } from '../datasets/tables.ts';
 import { inheritTerms } from '../terms-of-use.ts';
 import { requireNoDeletedRows } from './deleted-rows.ts';
+import { firstOf, type Notation } from '../../../../adapters/import/notation.ts';
 
 /** The codes of the errors that make a file wait for the owner. */
 export const waitingCodes: readonly string[] = ['PRESET_MISSING', 'IMPORT_NEEDS_OWNER', 'IMPORT_REPEATS_ROWS', 'IMPORT_WAS_DELETED'];
+
+/** A file's notation is compared with this many of the newest datasets. */
+const COMPARED_MAX = 50;
 
 type Publish = (datasetId: Hex) => Promise<void>;
 
@@ -52,7 +57,8 @@ export async function importWatched(
   if (contained[0] !== undefined) throw repeatedRowsError(contained[0]);
   await requireNoDeletedRows(participant, file, await fileDatasets(participant), signal);
 
-  const preset = presetFor(await importPresets(participant.documents), await (await participant.tables).header(path, {}));
+  const header = await (await participant.tables).header(path, {});
+  const preset = presetFor(await importPresets(participant.documents), header);
   if (preset === undefined)
     throw new AppError('PRESET_MISSING', {
       what: say`There is no preset for the columns of ${basename(path)}.`,
@@ -65,6 +71,7 @@ export async function importWatched(
     pseudonymIndex: 0,
     answers: { ...preset.answers, defaultsToUtc: false },
     accepted: acceptedBy(preset),
+    like: await earlierNotation(participant, header),
     units: new Map(Object.entries(preset.units)),
     ...(preset.columns === null ? {} : { columns: preset.columns }),
   };
@@ -82,6 +89,13 @@ export async function importWatched(
   }
   await checkAndPublish(participant, file, datasetId, publish);
   return datasetId;
+}
+
+/** Returns how the newest files with this header wrote dates and numbers. An import by hand counts too, and so ends a wait. */
+async function earlierNotation(participant: LocalHome, header: readonly string[]): Promise<Notation> {
+  const tables = await participant.tables;
+  const newest = (await fileDatasets(participant)).slice(0, COMPARED_MAX);
+  return firstOf(await Promise.all(newest.map(({ datasetId }) => tables.notation(datasetId, header))));
 }
 
 /** Finishes an import that began at `sinceMs` and was interrupted. Does nothing unless the import produced a dataset. */

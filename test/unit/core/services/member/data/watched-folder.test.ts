@@ -112,6 +112,18 @@ test('imports new files once, and ignores files that existed before the folder w
   expect(published).toEqual(['new']);
 });
 
+test('a file waits if its dates would be read in another order than those of the earlier files', async () => {
+  const watched = await watching();
+  await write('a.csv', '27/02/2026 08:00,1\n28/02/2026 08:00,2\n');
+  await later(watched);
+  await write('b.csv', '04/03/2026 08:00,3\n04/04/2026 08:00,4\n');
+  expect(await later(watched)).toEqual(['b.csv waiting', 'a.csv imported']);
+  expect(reasonOf(watched)).toContain('another order of day and month');
+  await savePreset(documents, { ...preset, answers: { dateOrder: 'day-first' } });
+  await later(watched);
+  expect(published).toEqual(['a', 'b']);
+});
+
 test('imports a new archive, but none that an earlier release has ignored', async () => {
   await writeFile(join(folder, 'old.zip'), zipOf({ 'a.csv': `time,level\n${rows(1)}` }));
   documents.texts.set('watched-folder', JSON.stringify({ version: 1, folder, quietSeconds: 60, known: [], begun: null }));

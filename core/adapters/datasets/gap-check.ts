@@ -1,0 +1,135 @@
+/**
+ * Finds the readings that Vouchsafe 0.3.0 removed because of a mark beside them, and that an import now keeps or asks about.
+ * It imports the original file into a temporary table, and compares the gaps. That happens once; the result is kept in the folder.
+ */
+
+import { rm } from 'node:fs/promises';
+import { z } from 'zod';
+import { isAppError } from '../../base/app-error.ts';
+import { tryParseJson } from '../../base/json.ts';
+import { markIn } from '../../dataset/import/columns/quality.ts';
+import { choosableOf, isAmong } from '../../dataset/import/columns/renaming.ts';
+import { type ImportOptions, withOptions } from '../../dataset/import/options.ts';
+import type { ColumnRecipe, Reading } from '../../dataset/import/recipe.ts';
+import { fillTable, type TableRoom } from '../../dataset/import/rows/filled-table.ts';
+import type { ColumnOutliers } from '../../dataset/table/outliers.ts';
+import { type ColumnPair, type RemovedReadings, removedBetween, removedShape } from '../../dataset/table/removed-readings.ts';
+import { EMPTY, type Table } from '../../dataset/table/table.ts';
+import type { InputFile } from '../import/input-file.ts';
+import { inspectTable, readHeader } from '../import/inspect.ts';
+import { ifWritable } from '../system/atomic-file.ts';
+import { type KeyedFolder, readNote, storedFile, temporaryFolder, writeNote } from './keyed-folder.ts';
+import { readTableDocument, withTable, writeTableFolder } from './table-folder.ts';
+
+const resultName = 'removed-readings.json';
+
+/** What the home knows about the owner's choices in the earlier import. */
+export interface EarlierImport {
+  readonly answers: ImportOptions;
+  /** The presets for files with this header may hold further answers. */
+  readonly presets: readonly { readonly header: readonly string[]; readonly answers: ImportOptions }[];
+  readonly outliers: readonly ColumnOutliers[];
+  /** The columns and sensors that were not imported. Null if that is unknown. */
+  readonly leftOut: readonly string[] | null;
+}
+
+export async function removedReadingsIn(folder: KeyedFolder, earlier: EarlierImport): Promise<readonly RemovedReadings[]> {
+  const kept = z.array(removedShape).safeParse(tryParseJson(readNote(folder, resultName))).data;
+  if (kept !== undefined) return kept;
+  const { original, areGapsChecked } = await readTableDocument(folder);
+  if (original === null || areGapsChecked) return [];
+  const file = { ...(await storedFile(folder, 'original')), name: original.name };
+  let found: readonly RemovedReadings[] = [];
+  try {
+    found = await withTable(folder, (stored) => compareWithFile(stored, file, temporaryFolder(`${folder.path}.gaps`), earlier));
+  } catch (error) {
+    // The file needs options that were not kept, so a later check would fail too.
+    if (!isAppError(error) || !/^(?:DATASET_(?!SOURCE_UNREADABLE)|ARGUMENT_)/.test(error.code)) throw error;
+  }
+  await ifWritable(() => writeNote(folder, resultName, JSON.stringify(found)));
+  return found;
+}
+
+/** Records that the gaps of a dataset are right. */
+export function confirmGapsIn(folder: KeyedFolder): Promise<void> {
+  return writeNote(folder, resultName, '[]');
+}
+
+async function compareWithFile(stored: Table, file: InputFile, scratch: KeyedFolder, earlier: EarlierImport): Promise<RemovedReadings[]> {
+  // A machine whose values were all removed has no column, and leaves no gap if the others share its times.
+  if (!hasMark(await readHeader(file, earlier.answers)) && !(await hasGaps(stored))) return [];
+  const read = (options: ImportOptions) => inspectTable(file, {}, { defaultsToUtc: true, ...options });
+  const first = await read(earlier.answers);
+  const { qualities, layout, series } = first.recipe.plan;
+  if (qualities.length === 0 && !hasMark(layout.names)) return [];
+
+  const answers = answersAboutValues(first, earlier);
+  const options = answers.reduce(withOptions, earlier.answers);
+  const found = await compareWithReading(stored, answers.length === 0 ? first : await read(options), scratch, earlier);
+  if (found !== null || series === null || options.split !== undefined) return found ?? [];
+  // The earlier import may have put several machines into one column.
+  return (await compareWithReading(stored, await read({ ...options, split: [] }), scratch, earlier)) ?? [];
+}
+
+function hasMark(header: readonly string[]): boolean {
+  return header.some((name) => markIn(name) !== null);
+}
+
+async function hasGaps(table: Table): Promise<boolean> {
+  for (const [position, { kind }] of table.columns.entries())
+    if (kind === 'number') for await (const block of table.integers(position)) if (block.includes(EMPTY)) return true;
+  return false;
+}
+
+/** A lineage does not keep these answers. The owner may have called any outlier missing, so none counts. */
+function answersAboutValues({ header, questions }: Reading, { presets }: EarlierImport): ImportOptions[] {
+  const preset = presets.findLast((each) => each.header.join('\n') === header.join('\n'));
+  const { codes = {}, missing = [] } = preset?.answers ?? {};
+  const aboutOutliers = questions.flatMap(({ answers }) => answers.filter(({ outliers = {} }) => Object.values(outliers).includes('missing')));
+  return Object.keys(codes).length + missing.length > 0 ? [{ codes, missing }, ...aboutOutliers] : aboutOutliers;
+}
+
+/** Returns null if the tables have different rows. */
+async function compareWithReading(stored: Table, reading: Reading, scratch: KeyedFolder, earlier: EarlierImport) {
+  let outliers: readonly ColumnOutliers[] = [];
+  const fill = async (room: TableRoom) => {
+    const filled = await fillTable(reading, {}, room);
+    outliers = filled.outliers;
+    return filled;
+  };
+  const cellsAt = (all: readonly ColumnOutliers[], place: number | null) => all.find(({ position }) => position === place)?.cells ?? 0;
+  try {
+    if ((await writeTableFolder(scratch, fill, null, undefined)).rows !== stored.rows) return null;
+    return await withTable(scratch, async (fresh) => {
+      const found: RemovedReadings[] = [];
+      for (const pair of pairsOf(stored, fresh, reading, earlier.leftOut)) {
+        const removed = await removedBetween(stored, fresh, pair);
+        // The owner has named these numbers as missing.
+        const chosen = Math.max(0, cellsAt(earlier.outliers, pair.stored) - cellsAt(outliers, pair.fresh));
+        if (removed !== null && removed.count > chosen)
+          found.push(chosen === 0 ? removed : { ...removed, count: removed.count - chosen, example: null });
+      }
+      return found;
+    });
+  } finally {
+    await rm(scratch.path, { recursive: true, force: true });
+  }
+}
+
+/** The earlier import may have added the name of the file's column to a sensor's name, or have used that name alone. */
+function pairsOf(stored: Table, fresh: Table, { recipe }: Reading, leftOut: readonly string[] | null): ColumnPair[] {
+  const titles = stored.columns.map(({ title }) => title);
+  const recipes = new Map<string, ColumnRecipe>(choosableOf(recipe).map((column) => [column.title ?? column.name, column]));
+  const pairs = fresh.columns.flatMap(({ kind, title }, position): ColumnPair[] => {
+    const column = recipes.get(title);
+    if (kind !== 'number' || column === undefined) return [];
+    const inFile = recipe.plan.layout.names[column.position];
+    const place = [title, `${title} ${inFile}`, inFile].map((each) => titles.indexOf(each ?? '')).find((index) => index >= 0);
+    if (place !== undefined) return stored.columns[place]?.kind === 'number' ? [{ stored: place, fresh: position }] : [];
+    const isLost = recipe.series.size > 0 && leftOut !== null && !isAmong(leftOut, column);
+    return isLost ? [{ stored: null, fresh: position }] : [];
+  });
+  // A missing column proves nothing if the earlier import named its columns in another way.
+  const isKnown = stored.columns.every(({ kind }, place) => kind !== 'number' || pairs.some((pair) => pair.stored === place));
+  return isKnown ? pairs : pairs.filter((pair) => pair.stored !== null);
+}

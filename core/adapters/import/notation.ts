@@ -1,0 +1,108 @@
+/** Compares how a file writes dates and numbers with how the earlier files of its kind wrote them (docs/spec/sources.md). */
+
+import { z } from 'zod';
+import { AppError } from '../../base/app-error.ts';
+import { type Sentence, say } from '../../base/sentence.ts';
+import type { DecimalMark } from '../../dataset/decimal.ts';
+import { parseNumber } from '../../dataset/import/columns/numbers.ts';
+import { choosableOf } from '../../dataset/import/columns/renaming.ts';
+import { optionName } from '../../dataset/import/decisions.ts';
+import { dateOrders, type ImportOptions } from '../../dataset/import/options.ts';
+import type { Plan, TimePlan } from '../../dataset/import/plan.ts';
+import type { Reading, Recipe } from '../../dataset/import/recipe.ts';
+import { eachFileRow, otherOrderOf } from '../../dataset/import/rows/rows.ts';
+import { TimeScanner } from '../../dataset/import/time/times.ts';
+import { markOf } from '../../dataset/import/columns/decimal-marks.ts';
+
+/** A field is missing if no cell of the file depends on it. */
+export const notationShape = z.object({
+  order: z.enum(dateOrders).optional(),
+  decimals: z.object({ mark: z.enum(['.', ',']), exceptIn: z.array(z.string()) }).optional(),
+});
+export type Notation = z.infer<typeof notationShape>;
+
+export function notationOf(recipe: Recipe): Notation {
+  const { mark, openNumber, columnMarks, layout, time } = recipe.plan;
+  const hasDecimals = openNumber !== null || choosableOf(recipe).some(({ numbers }) => numbers.decimals > 0);
+  const exceptIn = [...columnMarks.keys()].map((column) => optionName(layout, column));
+  return { order: orderedDate(recipe.plan) === undefined ? undefined : time?.order, decimals: hasDecimals ? { mark, exceptIn } : undefined };
+}
+
+/** Takes each field from the first notation that has it. */
+export function firstOf(notations: readonly (Notation | undefined)[]): Notation {
+  return { order: notations.find((each) => each?.order)?.order, decimals: notations.find((each) => each?.decimals)?.decimals };
+}
+
+/**
+ * Lets a file pass if it is read like the earlier ones, or if the owner has chosen how to read it.
+ * @throws AppError `IMPORT_NEEDS_OWNER`
+ */
+export async function requireNotation({ recipe, rows }: Reading, earlier: Notation, answers: ImportOptions, isPartlyStored = false) {
+  const { dateOrder, decimalMark } = answers;
+  const chooseOrder = isPartlyStored ? say`If the stored rows of this file have wrong dates, reset its series first. ${byHand}` : byHand;
+  const { plan, times } = recipe;
+  const date = orderedDate(plan);
+  if (date !== undefined && dateOrder === undefined && isOtherOrder(plan, earlier))
+    throw undecided(say`The date "${date}" would be read with another order of day and month than the earlier dates.`, chooseOrder);
+  if (dateOrder !== undefined && times.count < rows && (await needsOtherOrder(recipe)))
+    throw undecided(say`The dates have another order of day and month than the preset says.`, chooseOrder);
+  const cell = decimalMark === undefined ? await doubtfulNumber(recipe, earlier) : undefined;
+  if (cell === undefined) return;
+  throw undecided(
+    say`The number "${cell}" would be read with another decimal mark than the earlier numbers.`,
+    say`Import the file by hand, choose the decimal mark, and keep the settings.`,
+  );
+}
+
+/** Whether the other notation may give some of the file's rows other times or values. */
+export function isOtherNotation(recipe: Recipe, other: Notation): boolean {
+  return isOtherOrder(recipe.plan, other) || columnsWithOtherMark(recipe, other).length > 0;
+}
+
+const byHand = say`Import the file by hand, choose the order of its dates, and keep the settings.`;
+
+function undecided(what: Sentence, remedy: Sentence): AppError {
+  return new AppError('IMPORT_NEEDS_OWNER', { what, consequence: 'The file is not imported yet.', remedy });
+}
+
+/** Returns a date such as `04/03/2026`. A date such as `2026-03-04` has only one order. */
+function orderedDate({ time, layout }: Plan): string | undefined {
+  const column = time?.parts.find(({ part }) => part === 'date')?.column;
+  if (time === null || column === undefined) return undefined;
+  const scanner = new TimeScanner();
+  const date = layout.sample.map((cells) => cells[column] ?? '').find((cell) => scanner.date(cell, time.order));
+  return date !== undefined && scanner.isOrdered ? date.trim() : undefined;
+}
+
+function isOtherOrder(plan: Plan, { order }: Notation): boolean {
+  return order !== undefined && order !== plan.time?.order && orderedDate(plan) !== undefined;
+}
+
+/** Whether some dates exist only in the other order, and none only in the chosen one. */
+async function needsOtherOrder({ source, plan }: Recipe): Promise<boolean> {
+  if (plan.time === null) return false;
+  const redated = async (time: TimePlan) => (await eachFileRow(source, { ...plan, time }, () => undefined)).redated;
+  return (await redated(plan.time)) > 0 && (await redated({ ...plan.time, order: otherOrderOf(plan.time) })) === 0;
+}
+
+const otherMark = (mark: DecimalMark) => (mark === '.' ? ',' : '.');
+
+function columnsWithOtherMark(recipe: Recipe, { decimals }: Notation): number[] {
+  if (decimals === undefined) return [];
+  const { plan } = recipe;
+  const earlier = (column: number) => (decimals.exceptIn.includes(optionName(plan.layout, column)) ? otherMark(decimals.mark) : decimals.mark);
+  const numbers = new Set(choosableOf(recipe).flatMap(({ kind, position }) => (kind === 'number' ? position : [])));
+  return [...numbers].filter((column) => markOf(plan, column) !== earlier(column));
+}
+
+/** Finds a cell such as `3,125` in a column whose mark has changed. A cell such as `3,5` has only one value. */
+async function doubtfulNumber(recipe: Recipe, earlier: Notation): Promise<string | undefined> {
+  const columns = columnsWithOtherMark(recipe, earlier);
+  if (columns.length === 0) return undefined;
+  const hasTwoValues = (cell = '') => /[.,]/.test(cell) && parseNumber(cell, '.') !== null && parseNumber(cell, ',') !== null;
+  let found: string | undefined;
+  await eachFileRow(recipe.source, recipe.plan, (cells) => {
+    found ??= columns.map((column) => cells[column]?.trim()).find(hasTwoValues);
+  });
+  return found;
+}

@@ -1,0 +1,142 @@
+/** Holds a file back if it contradicts what its series have received so far (docs/spec/sources.md, "Files that contradict their series"). */
+
+import { AppError } from '../../../base/app-error.ts';
+import { type Sentence, say } from '../../../base/sentence.ts';
+import type { Recipe } from '../../../dataset/import/recipe.ts';
+import type { SeriesKind, JournalReader, ReadingValue } from '../../../dataset/readings/readings.ts';
+import { firstOf, type Notation } from '../../import/notation.ts';
+import type { JournalWriter } from '../../journal/journal-writer.ts';
+import type { SeriesRegister } from '../../journal/series-register.ts';
+import { type Column, eachValue } from './columns.ts';
+import type { FileMark, Marks } from './marks.ts';
+import { isSuspect, measuredIn } from './labels.ts';
+import { isOtherLevel } from './newcomers.ts';
+import type { Claims } from './claims.ts';
+import type { FileQuestion, Inspection } from './inspection.ts';
+import { optionName } from '../../../dataset/import/decisions.ts';
+import type { SourceContext } from '../source-kind.ts';
+
+/** The level of a series comes from about this many of its latest rows. */
+const LEVEL_ROWS = 1000;
+
+export interface Folder {
+  readonly context: SourceContext;
+  readonly marks: Marks;
+  readonly reader: JournalReader;
+}
+
+/** Returns how the stored rows of the file were read, or else the latest files with one of its series of numbers. */
+export function earlierNotation(marks: Marks, before: FileMark | undefined, columns: readonly Column[]): Notation {
+  const own = new Set(columns.filter(({ kind }) => kind === 'number').map(({ series }) => series.name));
+  const latestWith = (field: keyof Notation) =>
+    marks.latest(({ notation, series }) => notation?.[field] !== undefined && series.some((name) => own.has(name)))?.notation;
+  return firstOf([before?.stretch?.notation, { order: latestWith('order')?.order, decimals: latestWith('decimals')?.decimals }]);
+}
+
+/** Asks if a new file has another label than its series began with, and if the label's name or the values suggest another machine. */
+export async function otherMachineIn(inspection: Inspection, claims: Claims, earlier: Folder): Promise<FileQuestion[]> {
+  const { reading, columns, labels } = inspection;
+  const { plan } = reading.recipe;
+  const measured = measuredIn(reading.recipe);
+  for (const label of plan.labels) {
+    const name = optionName(plan.layout, label.column);
+    if (labels.keys.includes(name) || earlier.context.journal.series.isAccepted('unclear-column', name)) continue;
+    const changeOf = ({ series, sensor }: Column) => [claims.labelOf(series.name, name), labels.cells.get(sensor)?.[name]];
+    const changed = columns.filter((column) => {
+      const [before, now] = changeOf(column);
+      return before && now && before !== now && column.position !== label.column && measured.includes(column.position);
+    });
+    if (changed[0] === undefined) continue;
+    if (isSuspect(label, name, false) || (label.isText && (await beginsAtOtherLevel(reading.recipe, changed, earlier))))
+      return [{ code: 'unclear-column', series: name, example: changeOf(changed[0]).join(' → ') }];
+  }
+  return [];
+}
+
+async function beginsAtOtherLevel(recipe: Recipe, columns: readonly Column[], { marks, reader }: Folder): Promise<boolean> {
+  const names = columns.map(({ series }) => series.name);
+  const last = marks.latest(({ series }) => series.includes(names[0] as string));
+  if (last === undefined) return false;
+  const firstValues = new Map<string, ReadingValue>();
+  await eachValue(recipe, columns, { onValue: ({ name }, _time, value) => firstValues.set(name, firstValues.get(name) ?? value) });
+  const stored = await reader.read(names, Math.floor(Math.max(last.fromMs, last.toMs - LEVEL_ROWS * last.stepMs)), last.toMs + 1);
+  return names.some((name, place) => {
+    const value = firstValues.get(name);
+    const numbers = stored[place]?.values.filter((each) => typeof each === 'number').toSorted((left, right) => left - right) ?? [];
+    const [least] = numbers;
+    return typeof value === 'number' && least !== undefined && isOtherLevel(value, { least, greatest: numbers.at(-1) ?? least });
+  });
+}
+
+/** Counts the bad values of the file, and how many more the stored rows have now than when they were read. */
+export async function countBad(recipe: Recipe, columns: readonly Column[], before: FileMark | undefined) {
+  const own = new Set(columns.map(({ series }) => series.name));
+  const read = new Set(before?.stretch?.series);
+  let bad = 0;
+  let amongStored = 0;
+  let isStored = false;
+  if (recipe.badValues > 0)
+    await eachValue(recipe, fromStart(columns), {
+      onLine: (line) => {
+        isStored = line <= (before?.line ?? 0);
+      },
+      onValue: () => undefined,
+      onBad: (series) => {
+        if (own.has(series)) bad++;
+        if (isStored && read.has(series)) amongStored++;
+      },
+    });
+  // The lines of joined tables are not in the order of the file.
+  const earlier = recipe.source.tables === undefined ? before?.stretch?.bad : undefined;
+  return { bad, added: amongStored - (earlier ?? amongStored) };
+}
+
+export function fromStart(columns: readonly Column[]): Column[] {
+  return columns.map((column) => ({ ...column, afterLine: 0 }));
+}
+
+/**
+ * The journal would set aside the values of another type or unit. A series without a unit takes the first one, with a question.
+ * @throws AppError `SOURCE_SERIES_CHANGED`
+ */
+export async function requireSameKinds(journal: JournalWriter, recipe: Recipe, columns: readonly Column[]): Promise<void> {
+  const register = journal.series;
+  const isRefused = ({ series, kind }: Column) => {
+    const target = register.targetOf(series.name);
+    return isHeld(register, target) && !register.isAccepted('other-kind', target) && register.admit(series, kind) === 'other-kind';
+  };
+  const refused = columns.filter(isRefused);
+  if (refused.length === 0) return;
+  const filled = new Set<string>();
+  await eachValue(recipe, refused, { onValue: ({ name }) => filled.add(name) });
+  for (const { series, kind } of refused.filter((column) => filled.has(column.series.name))) {
+    const target = register.targetOf(series.name);
+    if (register.adapt(target, kind, series.unit) === undefined) throw seriesChanged(register, target, describe(kind, series.unit));
+    const batch = journal.batch();
+    batch.doubt('new-unit', { series: target, example: series.unit ?? undefined });
+    await journal.store(batch);
+  }
+}
+
+/** Whether the journal or a feed still fixes the type and unit of a series. */
+export function isHeld(register: SeriesRegister, series: string): boolean {
+  return register.get(series) !== undefined || register.isSold(series);
+}
+
+function describe(kind: SeriesKind, unit: string | null): Sentence {
+  if (kind === 'text') return say`texts`;
+  return unit === null ? say`numbers without a unit` : say`numbers in ${unit}`;
+}
+
+function seriesChanged(register: SeriesRegister, series: string, inFile: Sentence): AppError {
+  const stored = register.get(series);
+  const what =
+    stored === undefined || (stored.kind === 'number' && stored.unit === null && register.isSold(series))
+      ? say`It has ${inFile} for "${series}", but a feed sells that series with another type or unit.`
+      : say`It has ${inFile} for "${series}", but that series has ${describe(stored.kind, stored.unit)}.`;
+  const restart = register.isSold(series)
+    ? say`If the change is intended, end the feed and reset the series.`
+    : say`If the change is intended, reset the series.`;
+  const remedy = say`${restart} Otherwise import the file by hand, correct or leave out that column, and keep the settings.`;
+  return new AppError('SOURCE_SERIES_CHANGED', { what, consequence: 'Nothing was read.', remedy }, { data: { series } });
+}

@@ -1,0 +1,49 @@
+/** Tells the owner about readings that an earlier import removed, and gives the original file back for a new import. */
+
+import { replacing } from '../../../../adapters/system/atomic-file.ts';
+import type { Hex } from '../../../../base/bytes.ts';
+import { tryParseJson } from '../../../../base/json.ts';
+import type { Sentence } from '../../../../base/sentence.ts';
+import { type ImportOptions, importOptionsSchema } from '../../../../dataset/import/options.ts';
+import { removedWords } from '../../../../dataset/table/removed-readings.ts';
+import type { RequestOf } from '../../../../operations/table.ts';
+import type { Lineage } from '../../../../sharing/lineage.ts';
+import type { TransferOptions } from '../../../../sharing/service-ports.ts';
+import type { LocalHome } from '../../home/ports.ts';
+import { requireDataset } from './datasets.ts';
+import { importPresets } from './import-presets.ts';
+import { lineageOf } from './lineage.ts';
+
+/** Returns one sentence for each column. Only the dataset from which a part was cut is checked. @throws AppError `DATASET_UNKNOWN` */
+export async function removedReadings(participant: LocalHome, datasetId: Hex): Promise<Sentence[]> {
+  if ((await requireDataset(participant, datasetId)).version !== 2) return [];
+  const lineage = await lineageOf(participant, datasetId);
+  if (lineage.part !== null || !lineage.hasOriginal) return [];
+  const found = await (await participant.tables).removedReadings(datasetId, {
+    answers: answersIn(lineage),
+    presets: await importPresets(participant.documents),
+    outliers: lineage.outliers ?? [],
+    leftOut: lineage.beyond?.columns ?? null,
+  });
+  return found.map(removedWords);
+}
+
+/** Reverses `readingKey`. */
+function answersIn({ reading }: Lineage): ImportOptions {
+  const entries = tryParseJson(reading ?? undefined);
+  return (Array.isArray(entries) && importOptionsSchema.safeParse(Object.fromEntries(entries)).data) || {};
+}
+
+/** @throws AppError `DATASET_UNKNOWN` */
+export async function confirmGaps(participant: LocalHome, datasetId: Hex): Promise<void> {
+  if ((await removedReadings(participant, datasetId)).length > 0) await (await participant.tables).confirmGaps(datasetId);
+}
+
+/** @throws AppError `DATASET_UNKNOWN`, `DATASET_WITHOUT_FILE`, `FILE_EXISTS`, `FILE_NOT_WRITABLE` */
+export async function saveOriginalFile(participant: LocalHome, request: RequestOf<'dataset.save'>, options: TransferOptions) {
+  const { path, keepsExisting } = request;
+  const { datasetId } = await requireDataset(participant, request.datasetId as Hex);
+  const tables = await participant.tables;
+  const save = (target: string) => tables.saveOwn(datasetId, target, options);
+  return { path, ...(await (keepsExisting ? save(path) : replacing(path, save))) };
+}

@@ -1,0 +1,38 @@
+/** Warns the owner about readings that an earlier import removed, and offers the original file for a new import. */
+import type { DatasetView } from '../../../core/operations/datasets.ts';
+import { useAction, useCall, useTask } from '../../api/client.ts';
+import { useLocalizedText, useTexts } from '../../app/texts.ts';
+import { Button, ErrorPanel, Notice, Row, Stack, Text, toast } from '../../ui/index.ts';
+
+export function RemovedReadings({ dataset: { datasetId, name, hasOriginal } }: { readonly dataset: DatasetView }) {
+  const t = useTexts('datasets');
+  const inWords = useLocalizedText();
+  const removed = useCall('dataset.removedReadings', { datasetId }, { enabled: hasOriginal });
+  const saving = useTask('dataset.save');
+  const confirm = useAction('dataset.confirm-gaps');
+  const save = () =>
+    saving.run({ datasetId }).then(
+      ({ path }) => path !== null && toast({ text: t('removed.saved', { name: path.split(/[/\\]/).at(-1) }) }),
+      () => undefined, // the panel below shows the error
+    );
+  if (!removed.data?.length) return <ErrorPanel error={removed.error} compact />;
+  return (
+    <Notice kind="warning" title={t('removed.title', { name })}>
+      <Stack gap={2}>
+        {removed.data.map(inWords).map((line) => (
+          <Text key={line}>{line}</Text>
+        ))}
+        <Text>{t('removed.help')}</Text>
+        <Row wrap gap={2}>
+          <Button size="small" busy={saving.running} onPress={() => void save()}>
+            {t('removed.save')}
+          </Button>
+          <Button size="small" busy={confirm.running} onPress={() => confirm.start({ datasetId })}>
+            {t('removed.confirm')}
+          </Button>
+        </Row>
+        <ErrorPanel error={saving.error ?? confirm.error} compact />
+      </Stack>
+    </Notice>
+  );
+}
