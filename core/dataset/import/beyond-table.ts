@@ -74,6 +74,7 @@ const aboutValues = new Set<string>([
   'cellValues',
   'defaultsToUtc',
   'codes',
+  'badUnknowns',
 ]);
 
 /** Returns equal texts for options that give equal titles and times. */

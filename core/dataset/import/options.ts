@@ -79,6 +79,8 @@ export const importOptionsSchema = z.strictObject({
   quality: texts.exactOptional(),
   /** What the codes in those columns mean. */
   codes: z.record(text, z.enum(['good', 'bad'])).exactOptional(),
+  /** These codes count as bad wherever their meaning is in doubt. Vouchsafe 0.3.0 assumed that, and a preset may have accepted it. */
+  badUnknowns: texts.exactOptional(),
   /** What files are that cover the same time. `keep` puts all their rows into the same columns. */
   overlap: z.enum(overlaps).exactOptional(),
   /** The burst to read, counted from 1, if the times of all bursts do not fit one table. */

@@ -5,7 +5,8 @@
 
 import type { LocalizedText, Sentence } from '../../base/sentence.ts';
 import type { DecimalMark } from '../decimal.ts';
-import type { QualityField } from '../fields/quality.ts';
+import type { Level } from '../fields/placeholders.ts';
+import type { QualityField, Verdict } from '../fields/quality.ts';
 import type { RowSink } from './formats/records.ts';
 import type { ImportOptions } from './options.ts';
 import type { DateOrder, Moment } from './time/times.ts';
@@ -124,16 +125,21 @@ export interface LabelColumn {
   readonly column: number;
   readonly strength: 'sure' | 'possible' | 'unnamed';
   readonly isText: boolean;
+  /** Set if the title fits a machine as well as a phase or a sample. */
+  readonly mayCount?: boolean;
 }
 
-/** A column whose title suggests that it marks the values in `targets` as good or bad. */
+/** A column whose title or codes suggest that it marks the values in `targets` as good or bad. */
 export interface QualityColumn extends QualityField {
   readonly column: number;
   readonly targets: readonly number[];
   /** The system of its codes. With `plain`, it is unknown. With `data`, the column has turned out to mark nothing. */
-  readonly scheme: 'classic' | 'ua' | 'wonderware' | 'nem12' | 'plain' | 'data';
+  readonly scheme: 'classic' | 'ua' | 'wonderware' | 'edge' | 'nem12' | 'plain' | 'data';
   /** The owner's answers, by the code in lower case. */
   readonly answers: NonNullable<ImportOptions['codes']>;
+  readonly badUnknowns: readonly string[];
+  /** Set if only these codes say something, because the column is a mark only by its values (flags.ts). */
+  readonly suspects?: readonly string[];
   /** The unknown code that is assumed to be good. */
   readonly usual: string | null;
 }
@@ -142,12 +148,25 @@ export interface QualityColumn extends QualityField {
 export interface CodeTally {
   readonly column: number;
   readonly code: string;
-  readonly isMark: boolean;
-  readonly isUnknown: boolean;
-  readonly isGap: boolean;
+  readonly verdict: Verdict;
   rows: number;
-  /** The number of values with this code. Counted only if it is bad or unknown. */
+  /** The number of rows in which both the code and its first value are 0. */
+  zeros: number;
+  /** The number of values with this code, and of those that count as missing. Counted only if the code is not good. */
   values: number;
+  gaps: number;
+}
+
+/** A value that looks like a placeholder, beside a mark that leaves a doubt. */
+export interface DoubtedValue {
+  /** Its key in the plan's `levels`. */
+  readonly series: string;
+  /** NaN for a text. */
+  readonly value: number;
+  readonly verdict: 'fault' | 'unclear';
+  /** Whether the quantity rests at 0. */
+  readonly rests: boolean | null;
+  readonly isGap: boolean;
 }
 
 /** What the header, the titles or a column say about times that have no zone of their own. */
@@ -229,7 +248,11 @@ export interface Plan {
   readonly rivals: readonly TimePlan[];
   readonly series: SeriesColumns | null;
   readonly labels: readonly LabelColumn[];
+  /** The other columns that could tell machines apart, although their names do not suggest it. */
+  readonly faint: readonly number[];
   readonly qualities: readonly QualityColumn[];
+  /** The level of each series that a mark describes, by its column and label. Set only if a gap depends on it. */
+  readonly levels?: ReadonlyMap<string, Level>;
   readonly isWorkbook: boolean;
   /** The columns that may hold durations, by column index. */
   readonly durations: ReadonlyMap<number, DurationColumn>;
@@ -274,4 +297,5 @@ export interface RowNotes {
   readonly ambiguousZones: ReadonlySet<string>;
   readonly hasSpans: boolean;
   readonly codes: readonly CodeTally[];
+  readonly doubted: ReadonlyMap<string, DoubtedValue>;
 }

@@ -1,5 +1,6 @@
 /** A preset stores an owner's import choices. Later imports reuse these choices for files with the same header. */
 import type { ImportOptions } from './options.ts';
+import { codesAcceptedAsBad } from './topics.ts';
 
 export interface Preset {
   readonly name: string;
@@ -14,6 +15,12 @@ export interface Preset {
   readonly accepted?: readonly string[];
 }
 
+/** Keeps what the owner accepted in Vouchsafe 0.3.0, where the assumed answer about an unknown code was the opposite. */
+export function withAcceptedCodes(preset: Preset): Preset {
+  const badUnknowns = codesAcceptedAsBad(preset.accepted ?? []);
+  return badUnknowns.length === 0 ? preset : { ...preset, answers: { badUnknowns, ...preset.answers } };
+}
+
 /** Returns the newest preset for this header. A file without column names matches no preset. */
 export function presetFor(presets: readonly Preset[], header: readonly string[]): Preset | undefined {
   if (header.every((name) => name === '')) return undefined;
@@ -24,7 +31,7 @@ export function presetFor(presets: readonly Preset[], header: readonly string[])
 
 /** Whether a preset still means the same columns in a header with more of them. One that it names by number must not have moved. */
 export function fitsWider({ header: own, answers, units, columns }: Preset, header: readonly string[]): boolean {
-  const { codes: _codes, missing: _missing, readings: _readings, ...aboutColumns } = answers;
+  const { codes: _codes, badUnknowns: _unknowns, missing: _missing, readings: _readings, ...aboutColumns } = answers;
   const usesNumbers = /"(?:\d+|\(column \d+\))"/.test(JSON.stringify([aboutColumns, units, columns]));
   return own.every((name, place) => (usesNumbers ? header[place] === name : header.includes(name)));
 }

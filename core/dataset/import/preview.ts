@@ -1,12 +1,12 @@
 /** Builds the import preview. It shows the first rows and the rows that have a problem, with the kind of each cell. */
 
 import { isMissingMark } from './columns/cell-class.ts';
+import { markOf } from './columns/decimal-marks.ts';
 import { parserOf } from './columns/durations.ts';
 import { toNumber } from './columns/summary.ts';
 import type { Plan, Row } from './plan.ts';
 import type { ColumnRecipe, Reading } from './recipe.ts';
 import { Gaps } from './rows/gaps.ts';
-import { markOf } from './rows/rows.ts';
 import { TimeReader } from './time/reader.ts';
 
 /** `odd` means an invalid time, or a text in a mostly numeric column. */

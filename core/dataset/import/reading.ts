@@ -4,13 +4,16 @@
  */
 
 import { type LocalizedText, say } from '../../base/sentence.ts';
+import { checkedPlan } from './checked-plan.ts';
+import { markOf } from './columns/decimal-marks.ts';
 import { durationQuestions, parserOf } from './columns/durations.ts';
 import { describeMissing, knownOf, missingIn, oddTexts, settle, settleSeries, withUnitColumns } from './columns/kinds.ts';
-import { constantIds, LaterLabels } from './columns/labels.ts';
+import { LabelSurvey } from './columns/label-survey.ts';
+import { constantIds } from './columns/labels.ts';
 import { type NumberSummary, parseNumber, plainDecimal } from './columns/numbers.ts';
 import { outliersOf } from './columns/outliers.ts';
 import { conversionNotes, lossOf, timeLoss, timeStorage } from './columns/precision.ts';
-import { splitQuestions, withRoles } from './columns/roles.ts';
+import { splitQuestions } from './columns/roles.ts';
 import { SERIES_MAX, sensorFinder } from './columns/series.ts';
 import { ColumnSummary, toNumber } from './columns/summary.ts';
 import { textQuestions } from './columns/text-questions.ts';
@@ -28,15 +31,14 @@ import {
   wordQuestion,
 } from './decisions.ts';
 import { ownText } from './formats/records.ts';
-import { SAMPLE_ROWS } from './layout/layout.ts';
 import { missingInTitles } from './layout/titles.ts';
 import type { ImportOptions } from './options.ts';
 import type { Plan, RowSource, SeriesColumns } from './plan.ts';
 import type { ColumnReading, ColumnRecipe, Pass, Reading, SeriesSummary, Span } from './recipe.ts';
 import { noBurst } from './refusals.ts';
-import { codeQuestions, codesByColumn, gapCount, gapDecisions } from './rows/gaps.ts';
+import { codeQuestions, gapCount, gapDecisions } from './rows/gap-reports.ts';
 import { RowSorter } from './rows/row-sorter.ts';
-import { eachFileRow, markOf, otherOrderOf, planOf, type RowVisitor } from './rows/rows.ts';
+import { eachFileRow, type RowVisitor } from './rows/rows.ts';
 import { memoryScratch, type Scratch, type WithScratch } from './rows/scratch.ts';
 import { burstQuestions, burstsOf } from './time/bursts.ts';
 import { timeQuestions } from './time/candidates.ts';
@@ -57,24 +59,7 @@ export async function readTable(
   withScratch: WithScratch = (work) => work(memoryScratch()),
 ): Promise<Reading> {
   const { repeatedHour } = importOptions;
-  let plan = planOf(source, importOptions);
-  let pass = await readRows(source, plan, importOptions);
-  const better = corrected(
-    plan,
-    pass,
-    importOptions.decimalMark !== undefined || source.decimals !== undefined,
-    importOptions.dateOrder !== undefined,
-  );
-  const again = better === null ? null : await readRows(source, better, importOptions);
-  if (better !== null && again !== null && again.notes.misdated <= pass.notes.misdated) {
-    plan = better;
-    pass = again;
-  }
-  const surveyed = withRoles(source, plan, importOptions, { rows: pass.laterRows, codes: codesByColumn(pass.notes.codes) });
-  if (JSON.stringify([surveyed.series, surveyed.qualities]) !== JSON.stringify([plan.series, plan.qualities])) {
-    plan = surveyed;
-    pass = await readRows(source, plan, importOptions);
-  }
+  let { plan, pass } = await checkedPlan(source, importOptions, (each) => readRows(source, each, importOptions));
   const single = pass.notes.clock?.single ?? new Set();
   if (repeatedHour !== undefined && single.size > 0) {
     plan = { ...plan, singleHours: new Map([...single].map((hour) => [hour, repeatedHour])) };
@@ -107,25 +92,6 @@ export async function readTable(
   return { ...reading, decisions: [...reading.decisions, ...decisions], questions: [...reading.questions, ...questions] };
 }
 
-/**
- * Checks `plan` after the whole file has been read, because `plan` is based only on a sample.
- * Returns a corrected plan if the whole file needs a different date order or decimal mark. Otherwise returns null.
- */
-function corrected(plan: Plan, { notes, columns }: Pass, isMarkKnown: boolean, isOrderKnown: boolean): Plan | null {
-  const isOrderRight = isOrderKnown || notes.redated === 0;
-  const { time, mark } = plan;
-  const hasOtherMark =
-    !isMarkKnown &&
-    columns.some((column) => column.hasOtherMark && column.numbers.count > 0) &&
-    columns.every(({ numbers }) => numbers.decimals === 0);
-  if (isOrderRight && !hasOtherMark) return null;
-  return {
-    ...plan,
-    ...(hasOtherMark ? { mark: mark === '.' ? ',' : '.', openNumber: null } : {}),
-    time: time === null || isOrderRight ? time : { ...time, order: otherOrderOf(time), otherOrder: null },
-  };
-}
-
 /** `limits` has the size above which numbers count as missing, by the position of a column or the key of a sensor. */
 async function readRows(
   source: RowSource,
@@ -153,14 +119,14 @@ async function readRows(
   let lastOffset: number | null | undefined;
   let rows = 0;
   const addSensors = seriesColumns && sensorCollector(seriesColumns, series, summaryOf);
-  const later = new LaterLabels(plan);
-  const { isNeeded } = later;
+  const labels = new LabelSurvey(plan);
   const notes = await eachFileRow(source, plan, (cells, line, time) => {
     rows++;
     for (let column = 0; column < columns.length; column++)
       if (time === null || !timeColumns.has(column)) (columns[column] as ColumnSummary).add(cells[column] ?? '', line);
     if (time !== null) {
       times.add(time.seconds, time.nanos);
+      labels.add(cells, time);
       if (time.offset !== lastOffset) offsets.add(time.offset);
       lastOffset = time.offset;
     } else times.skip();
@@ -169,21 +135,20 @@ async function readRows(
       if (found === 'time') dates.get(position)?.add(reader.seconds, reader.nanos);
       else if (found === 'other') dates.set(position, null);
     }
-    if (isNeeded && rows > SAMPLE_ROWS) later.add(cells);
     addSensors?.(cells, line, time);
   });
-  const constants = constantIds(plan, columns);
+  const constants = new Set(constantIds(plan, columns));
   // A machine need not have every column.
   const unused =
     seriesColumns?.values === undefined
       ? []
-      : [...series].filter(([, sensor]) => sensor.values.missing === sensor.rows || constants.includes(sensor.position));
+      : [...series].filter(([, sensor]) => sensor.values.missing === sensor.rows || constants.has(sensor.position));
   if (unused.length < series.size && series.size < SERIES_MAX) for (const [key] of unused) series.delete(key);
   // Times with different offsets are reported in UTC.
   return {
     rows,
     notes,
-    laterRows: later.rows,
+    labels,
     columns,
     times,
     dates,
@@ -249,7 +214,8 @@ function readingOf(source: RowSource, plan: Plan, pass: Pass, importOptions: Imp
   const { words, readings } = known;
   const { layout } = plan;
   const { settledBy } = pass.notes;
-  const time = plan.time === null || settledBy === null ? plan.time : { ...plan.time, otherOrder: null, example: settledBy };
+  const time =
+    plan.time === null || settledBy === null || pass.notes.redated > 0 ? plan.time : { ...plan.time, otherOrder: null, example: settledBy };
   const { times, offset } = pass;
   const decisions: LocalizedText[] = [
     ...source.decisions,

@@ -1,5 +1,6 @@
 /** The result of reading a file: what it holds, and the recipe with which an import converts its cells. */
 import type { LocalizedText } from '../../base/sentence.ts';
+import type { LabelSurvey } from './columns/label-survey.ts';
 import type { NumberSummary } from './columns/numbers.ts';
 import type { Sketch } from './columns/sketch.ts';
 import type { ColumnSummary, Word } from './columns/summary.ts';
@@ -99,8 +100,7 @@ export interface ColumnRecipe extends Pick<ColumnReading, 'name' | 'unit' | 'kin
 export interface Pass {
   readonly rows: number;
   readonly notes: RowNotes;
-  /** The first rows of the labels that the sample lacks. */
-  readonly laterRows: readonly (readonly string[])[];
+  readonly labels: LabelSurvey;
   readonly columns: readonly ColumnSummary[];
   readonly times: TimeSummary;
   /** The offset of the times, in minutes east of UTC. Null if no time zone is known. */

@@ -16,9 +16,15 @@ export function isAccepted(topic: Topic, accepted: readonly string[]): boolean {
   if (kind === 'durations') return true;
   // The rounding of the times is a loss with its own topic.
   if (kind === 'bursts') return true;
+  // Without placeholders, the same answer keeps every value.
+  if (kind === 'quality-code' && accepted.includes(keyOf([kind, subjects[0] ?? '', 'placeholders']))) return true;
   const writers: Partial<Record<Topic[0], KeyWriter>> = releasedKeys;
   const releasedKey = writers[kind]?.(...subjects);
   return accepted.some((key) => key === keyOf(topic) || key === releasedKey);
+}
+
+export function codesAcceptedAsBad(accepted: readonly string[]): string[] {
+  return accepted.filter((key) => /^\["quality-code","(?:[^"\\]|\\["\\])*","bad"\]$/.test(key)).map((key) => JSON.parse(key)[1]);
 }
 
 type KeyWriter = (...subjects: string[]) => string;

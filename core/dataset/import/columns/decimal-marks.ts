@@ -1,59 +1,139 @@
 /** Detects whether a file uses a decimal point or a decimal comma. Also finds single columns that use the other decimal mark. */
 import type { DecimalMark } from '../../decimal.ts';
-import type { Layout } from '../plan.ts';
-import { parseNumber } from './numbers.ts';
+import { ownText } from '../formats/records.ts';
+import type { Plan, RowSource } from '../plan.ts';
+import { NumberReader, POWERS, parseNumber } from './numbers.ts';
 
-/** Detects the decimal mark. If the mark is ambiguous, the result's `open` field holds an ambiguous cell such as `1,234`. */
-export function decimalMarkOf(
-  sample: readonly (readonly string[])[],
-  delimiter: string,
-): { readonly mark: DecimalMark; readonly open: string | null } {
-  const evidence = { '.': 0, ',': 0 };
-  let open: { readonly cell: string; readonly column: number } | null = null;
-  for (const cells of sample) {
-    for (const [column, cell] of cells.entries()) {
-      const marksInCell = cell.match(/[.,]/g);
-      if (marksInCell === null || !/^[-+(]?[\d.,'’ \u00a0\u202f]+(?:[eE][-+]?\d+)?\D{0,12}$/u.test(cell)) continue;
-      const last = marksInCell.at(-1) as DecimalMark;
-      const other = last === '.' ? ',' : '.';
-      const asDecimal = parseNumber(cell, last) !== null;
-      const asGroups = parseNumber(cell, other) !== null;
-      if (asDecimal && !asGroups) evidence[last]++;
-      else if (asGroups && !asDecimal) evidence[other]++;
-      else if (asDecimal) open ??= { cell, column };
-    }
+const NUMBER_LIKE = /^[-+(]?[\d.,'’ \u00a0\u202f]+(?:[eE][-+]?\d+)?\D{0,12}$/u;
+/** Such a number has two values, because its point or comma may be a decimal mark or a thousands separator. */
+const OPEN = /^[-+(]?([1-9]\d{0,2})[.,]\d{3}(?![\d.,]|[eE][-+]?\d)/;
+const NINE = 0x39;
+const ZERO = 0x30;
+/** So many cells settle the mark of a column, also among many whole numbers. */
+const ENOUGH_CELLS = 10;
+const readers = { '.': new NumberReader('.'), ',': new NumberReader(',') };
+
+type Marks = Pick<Plan, 'mark' | 'columnMarks' | 'openNumber'>;
+
+const otherThan = (mark: DecimalMark): DecimalMark => (mark === '.' ? ',' : '.');
+
+/** What the cells of one column show about its decimal mark. The order of the cells changes only the examples. */
+export class Notation {
+  /** The number of cells that are numbers with some mark. */
+  cells = 0;
+  /** The number of cells whose only readings have `mark` as their decimal mark, and of those that have the other. */
+  own = 0;
+  other = 0;
+  /** The number of cells such as `1,234,567`, which show a mark without having it. */
+  readonly grouped = { '.': 0, ',': 0 };
+  /** The first cell with two values for each sign, the number of all such cells, and their greatest whole part. */
+  readonly open: Partial<Record<DecimalMark, string>> = {};
+  opens = 0;
+  openWhole = 0;
+  /** The greatest of the other values below a thousand. */
+  greatest = 0;
+  readonly mark: DecimalMark;
+
+  constructor(mark: DecimalMark) {
+    this.mark = mark;
   }
-  if (evidence[','] > evidence['.']) return { mark: ',', open: ambiguousCell(sample) };
-  if (evidence['.'] > 0) return { mark: '.', open: null };
-  if (open === null) return { mark: '.', open };
-  const { cell, column } = open;
+
+  /** Adds a cell that `NumberReader` has read with this column's mark. */
+  addPlain(text: string, decimals: number, value: number): void {
+    this.cells++;
+    const size = Math.abs(value);
+    if (decimals === 3 && size >= 1 && size < 1000 && text.charCodeAt(0) !== ZERO) {
+      this.#addOpen(text, this.mark, Math.floor(size));
+      return;
+    }
+    if (decimals > 0) this.own++;
+    if (size > this.greatest && size < 1000) this.greatest = size;
+  }
+
+  /** @param isNumber whether the cell is a number with this column's mark */
+  add(text: string, isNumber: boolean): void {
+    if (text.charCodeAt(0) > NINE || !NUMBER_LIKE.test(text)) return;
+    const mark = isNumber ? this.mark : otherThan(this.mark);
+    if (!isNumber && parseNumber(text, mark) === null) return;
+    this.cells++;
+    const open = OPEN.exec(text);
+    if (open !== null) {
+      this.#addOpen(text, open[0].includes('.') ? '.' : ',', Number(open[1]));
+      return;
+    }
+    if (text.includes(mark)) this[isNumber ? 'own' : 'other']++;
+    else if (text.includes(otherThan(mark))) this.grouped[mark]++;
+    const size = Math.abs(Number.parseInt(text, 10));
+    if (size > this.greatest && size < 1000) this.greatest = size;
+  }
+
+  needs(mark: DecimalMark): number {
+    return mark === this.mark ? this.own : this.other;
+  }
+
+  #addOpen(text: string, sign: DecimalMark, whole: number): void {
+    this.opens++;
+    this.open[sign] ??= ownText(text);
+    if (whole > this.openWhole) this.openWhole = whole;
+  }
+}
+
+export function notationsOf(sample: readonly (readonly string[])[]): Notation[] {
+  const notations: Notation[] = [];
+  for (const cells of sample)
+    for (const [column, cell] of cells.entries()) {
+      notations[column] ??= new Notation('.');
+      if (cell !== '' && NUMBER_LIKE.test(cell)) notations[column].add(cell, parseNumber(cell, '.') !== null);
+    }
+  return notations;
+}
+
+export function markOf({ mark, columnMarks }: Pick<Plan, 'mark' | 'columnMarks'>, column: number): DecimalMark {
+  return columnMarks.get(column) ?? mark;
+}
+
+/** Returns the approximate value of a cell, or NaN if it is no number. */
+export function valueIn(plan: Plan, cells: readonly string[], column: number): number {
+  const cell = cells[column];
+  if (!cell) return Number.NaN;
+  const mark = markOf(plan, column);
+  const reader = readers[mark];
+  if (reader.read(cell)) return reader.digits / (POWERS[reader.decimals] as number);
+  const value = parseNumber(cell.trim(), mark)?.value;
+  return value === undefined ? Number.NaN : Number(`${value.digits}e${value.exponent}`);
+}
+
+export function decimalMarkOf(sample: readonly (readonly string[])[], delimiter: string): NonNullable<RowSource['decimals']> {
+  return fileMarkOf(notationsOf(sample), delimiter);
+}
+
+/** Decides the marks of a file and its columns, from a sample or from all rows. `chosen` is the owner's answer. */
+export function marksOf(columns: readonly Notation[], source: Pick<RowSource, 'delimiter' | 'decimals'>, chosen?: DecimalMark): Marks {
+  const found = source.decimals ?? fileMarkOf(columns, source.delimiter);
+  const mark = chosen ?? found.mark;
+  const other = otherThan(mark);
+  const differs = (column: Notation) => column.needs(mark) === 0 && column.needs(other) > Math.min(column.cells / 2, ENOUGH_CELLS - 1);
+  const columnMarks = new Map(columns.flatMap((column, place) => (differs(column) ? [[place, other] as const] : [])));
+  const odd = columns.map((column, place) => oddThousands(column, columnMarks.get(place) ?? mark)).find((cell) => cell !== undefined);
+  return { mark, columnMarks, openNumber: chosen === undefined ? (found.open ?? odd ?? null) : null };
+}
+
+/** If the mark is ambiguous, `open` holds an ambiguous cell such as `1,234`. */
+function fileMarkOf(columns: readonly Notation[], delimiter: string): NonNullable<RowSource['decimals']> {
+  const evidence = (mark: DecimalMark) => columns.reduce((sum, column) => sum + column.needs(mark) + column.grouped[mark], 0);
+  // In a column with only cells such as `52.121`, the point may be a decimal mark although other columns have commas.
+  if (evidence(',') > evidence('.'))
+    return { mark: ',', open: columns.find(({ opens, cells, open }) => opens === cells && open['.'])?.open['.'] ?? null };
+  const column = columns.find(({ opens }) => opens > 0);
+  const open = column?.open[','] ?? column?.open['.'];
+  if (evidence('.') > 0 || column === undefined || open === undefined) return { mark: '.', open: null };
   // In a comma-separated file, the comma in a quoted `1,234` separates thousands.
-  // In other files, the cell has two possible values, because its point or comma may be a decimal mark or a thousands separator.
-  // Choose the value that is closer to the column's integers.
-  // For example, `1,234` is read as 1234 if the column also has `987`. But `99,123` is read as 99.123 if the column also has `100`.
-  const cells = sample.map((row) => row[column] ?? '');
-  const greatest = (pattern: RegExp) =>
-    cells.reduce((most, each) => (pattern.test(each) ? Math.max(most, Number.parseInt(each, 10)) : most), 0);
-  const isGrouped = delimiter === ',' ? cell.includes(',') : greatest(/^\d{1,3}$/) > 3 * greatest(/^\d+[.,]/);
-  return { mark: cell.includes(',') === isGrouped ? '.' : ',', open: cell };
+  // In other files, `1,234` is read as 1234 if the column also has `987`. But `99,123` is read as 99.123 if the column also has `100`.
+  const isGrouped = delimiter === ',' ? open.includes(',') : column.greatest > 3 * column.openWhole;
+  return { mark: open.includes(',') === isGrouped ? '.' : ',', open };
 }
 
-/** Finds the columns whose decimal mark differs from `mark`, the decimal mark of the file as a whole. */
-export function columnMarksOf({ names, sample }: Layout, mark: DecimalMark): ReadonlyMap<number, DecimalMark> {
-  const other = mark === '.' ? ',' : '.';
-  const needs = (cell: string, one: DecimalMark, not: DecimalMark) =>
-    cell.includes(one) && parseNumber(cell, one) !== null && parseNumber(cell, not) === null;
-  const columns = [...names.keys()].filter((column) => {
-    const cells = sample.map((row) => row[column] ?? '').filter((cell) => cell !== '');
-    return cells.filter((cell) => needs(cell, other, mark)).length * 2 > cells.length && !cells.some((cell) => needs(cell, mark, other));
-  });
-  return new Map(columns.map((column) => [column, other]));
-}
-
-/**
- * Looks for a column in which all cells look like `52.121`. Returns the column's first cell, or null if there is no such column.
- * In such a column, the point may be a decimal mark or a thousands separator, even if other columns use decimal commas.
- */
-function ambiguousCell(sample: readonly (readonly string[])[]): string | null {
-  return sample[0]?.find((_, column) => sample.every((cells) => /^-?[1-9]\d{0,2}\.\d{3}$/.test(cells[column] ?? ''))) ?? null;
+/** Returns a cell such as `3,125` that would count as thousands, although no other value of its column reaches a hundred. */
+function oddThousands({ open, opens, cells, greatest }: Notation, mark: DecimalMark): string | undefined {
+  return opens < cells && greatest < 100 ? open[otherThan(mark)] : undefined;
 }

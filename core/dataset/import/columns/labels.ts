@@ -3,76 +3,128 @@
 import { keyOf } from '../../fields/keys.ts';
 import { STATE } from '../../fields/quality.ts';
 import { isUnit } from '../../units/spelling.ts';
-import { ownText } from '../formats/records.ts';
 import { SAMPLE_ROWS } from '../layout/layout.ts';
 import type { LabelColumn, Layout, Plan } from '../plan.ts';
 import { TimeReader } from '../time/reader.ts';
 import { classOf } from './cell-class.ts';
+import { runsApart, type TimedRow } from './interleaving.ts';
 import { markIn } from './quality.ts';
 import { isValueName } from './series.ts';
 import { type ColumnSummary, isConstant } from './summary.ts';
 
 type Cells = readonly string[];
-interface TimedRow {
-  readonly cells: Cells;
-  readonly time: number;
-}
 
-const ROWS_PER_LABEL = 100;
 /** More labels that hardly recur are the serial numbers of workpieces. */
 const FEW_SERIES = 10;
-const LATER_ROWS_MAX = 2000;
+const FAINT_MAX = 20;
 /** Historians and German exports use these names beside those of messages. */
 const tagName =
   /^(tag|varname|value(id|name)|(messstellen?|messpunkt|datenpunkt|variablen|maschinen|anlagen?|ger(ä|ae)te)(name|nr|nummer|id)?)$/;
 const plantName = /^(linie|presse?|oven|ofen|pumpe?|turbine|motor|tank|robot(er)?|aggregat|bezeichnung|workcent(er|re))$/;
 /** A number under such a name is no measurement. */
 const machineName = /^(mas?chine|device|asset|station|equipment|ger(ä|ae)t)$/;
+/** A German `Probe` is a sample. The numbers of the other things may count steps too. */
+const stepName = { any: /^(probe|phase)/, number: /^(slot|idx|input|instance|module|unit|(data)?point|messpunkt)/ };
+
+/** Whether a column could hold labels at all, whatever its values are. A `state` may be a part of a country. */
+export function mayLabel({ names, units }: Layout, column: number): boolean {
+  const name = names[column] ?? '';
+  return units[column] === null && !isValueName(name) && (markIn(name)?.role ?? 'state') === 'state';
+}
+
+export function isMeasured(cell: string): boolean {
+  return /^-?\d*[.,]\d+( ?[^\d.]+)?$|^-\d/.test(cell) || classOf(cell) === 'time';
+}
+
+export function areStates(values: Cells): boolean {
+  return values.filter((cell) => STATE.test(cell) || /^(true|false|yes|no|ok|error|fault)$/i.test(cell)).length * 2 >= values.length;
+}
+
+/** Returns the different values of a column, or none if they are measurements or states. */
+function labelValues(rows: readonly Cells[], column: number): Cells {
+  const values = new Set<string>();
+  for (const cells of rows) {
+    const cell = cells[column] ?? '';
+    if (!values.has(cell) && isMeasured(cell)) return [];
+    values.add(cell);
+  }
+  const filled = [...values].filter((cell) => classOf(cell) !== 'empty');
+  return areStates(filled) ? [] : filled;
+}
+
+const areWords = (values: Cells) => values.filter((cell) => classOf(cell) === 'text').length * 2 > values.length;
 
 /** Lists the columns that may name a machine or a tag, the likeliest first. */
-export function labelsOf(layout: Layout, columns: readonly number[]): LabelColumn[] {
-  const rows = layout.sample.slice(0, SAMPLE_ROWS);
+export function labelsOf(layout: Layout, columns: readonly number[], later: readonly Cells[] = []): LabelColumn[] {
+  const rows = [...layout.sample.slice(0, SAMPLE_ROWS), ...later];
   const hasValue = layout.names.some(isValueName);
   const labels = columns.flatMap((column): LabelColumn[] => {
     const name = layout.names[column] ?? '';
     const { label, word, isUnit: isUnitName } = keyOf(name);
-    if (label === 'never' || layout.units[column] !== null || isValueName(name) || markIn(name) !== null) return [];
+    if (label === 'never' || !mayLabel(layout, column) || markIn(name) !== null) return [];
     const isNamed = label !== null || isUnitName || tagName.test(word) || plantName.test(word);
     // A number under an unknown name may be a label only in the place where labels usually stand.
-    if (!isNamed && classOf(rows[0]?.[column] ?? '') !== 'text' && (column !== columns[0] || columns.length < 2)) return [];
-    const values = [...new Set(rows.map((cells) => cells[column] ?? ''))].filter((cell) => classOf(cell) !== 'empty');
+    const first = rows.find((cells) => cells[column])?.[column] ?? '';
+    if (!isNamed && classOf(first) !== 'text' && (column !== columns[0] || columns.length < 2)) return [];
+    const values = labelValues(rows, column);
     const isText = values.some((cell) => !/^[-+\d.,]+$/.test(cell) || /\..*\./.test(cell));
-    const isMeasured = (cell: string) => /^-?\d*[.,]\d+( ?[^\d.]+)?$|^-\d/.test(cell) || classOf(cell) === 'time';
-    const isState = (cell: string) => STATE.test(cell) || /^(true|false|yes|no|ok|error|fault)$/i.test(cell);
-    if (values.length === 0 || values.some(isMeasured) || values.filter(isState).length * 2 >= values.length) return [];
-    if (isUnitName && isText && values.some(isUnit)) return [];
-    const isWords = values.filter((cell) => classOf(cell) === 'text').length * 2 > values.length;
+    if (values.length === 0 || (isUnitName && isText && values.some(isUnit))) return [];
+    const isWords = areWords(values);
     const isSure =
       label === 'id' ||
       label === 'name' ||
       (isWords && (label === 'device' || tagName.test(word) || (label === 'quantity' && hasValue && !/type|kind|label/.test(word)))) ||
       (word !== 'tag' && (machineName.test(word) || tagName.test(word)) && !values.includes('0'));
+    if (isSure && (stepName.any.test(word) || (!isWords && stepName.number.test(word))))
+      return [{ column, isText: isWords, strength: 'possible', mayCount: true }];
     return [{ column, isText: isWords, strength: isSure ? 'sure' : isNamed ? 'possible' : 'unnamed' }];
   });
   const rank = ({ strength, isText }: LabelColumn) => 2 * ['sure', 'possible', 'unnamed'].indexOf(strength) + Number(!isText);
   return labels.toSorted((left, right) => rank(left) - rank(right));
 }
 
-/**
- * Returns the labels that tell more series apart than the `known` keys do. The owner is asked about those that are `doubtful`.
- * @param later rows from beyond the sample
- */
-export function keysAmong(plan: Plan, known: readonly number[], later: readonly Cells[]): { keys: number[]; doubtful: number[] } {
+/** Lists the columns besides `labels` whose values could name machines. */
+export function faintOf(layout: Layout, columns: readonly number[], labels: readonly LabelColumn[], later: readonly Cells[]): number[] {
+  const rows = [...layout.sample.slice(0, SAMPLE_ROWS), ...later];
+  const taken = new Set(labels.map(({ column }) => column));
+  const faint: number[] = [];
+  for (const column of columns) {
+    if (faint.length >= FAINT_MAX || taken.has(column) || !mayLabel(layout, column)) continue;
+    const values = labelValues(rows, column);
+    if (values.length > 0 && values.length <= Math.max(1, rows.length / 3)) faint.push(column);
+  }
+  return faint;
+}
+
+interface Keys {
+  readonly keys: readonly number[];
+  /** The keys that the owner is asked about. */
+  readonly doubtful: readonly number[];
+}
+
+/** Returns the labels that tell more series apart than the `known` keys do, in any of these stretches of rows. */
+export function keysAmong(plan: Plan, known: readonly number[], stretches: readonly (readonly Cells[])[]): Keys {
+  let found: Keys = { keys: [], doubtful: [] };
+  for (const stretch of stretches) {
+    const more = keysIn(plan, [...known, ...found.keys], stretch);
+    found = { keys: [...found.keys, ...more.keys], doubtful: [...found.doubtful, ...more.doubtful] };
+  }
+  return found;
+}
+
+function keysIn(plan: Plan, known: readonly number[], stretch: readonly Cells[]): Keys {
   const labels = plan.labels.filter(({ column }) => !known.includes(column));
-  const rows = labels.length === 0 ? [] : timedRows(plan, later);
-  const keys: number[] = [];
-  const sure: number[] = [];
-  const doubtful: number[] = [];
+  const faint = plan.faint.filter((column) => !known.includes(column));
+  const rows = labels.length + faint.length === 0 ? [] : timedRows(plan, stretch);
   const instants = (columns: readonly number[]) => new Set(rows.map((row) => `${row.time} ${keyIn(row, columns)}`)).size;
+  const groupsOf = (keys: readonly number[]) => [...Map.groupBy(rows, (row) => keyIn(row, [...known, ...keys])).values()];
+  let keys: number[] = [];
+  let doubtful: number[] = [];
+  const sure: number[] = [];
   for (const label of labels) {
-    const { column, strength } = label;
+    const { column, strength, mayCount } = label;
     const before = [...known, ...keys];
-    const groups = [...Map.groupBy(rows, (row) => keyIn(row, before)).values()].map((some) => some.map((row) => keyIn(row, [column])));
+    const groups = groupsOf(keys).map((some) => some.map((row) => keyIn(row, [column])));
     const series = sum(groups.map((values) => new Set(values).size));
     if (series === groups.length) continue;
     const minority = sum(groups.map((values) => values.length - mostOf(values)));
@@ -80,33 +132,51 @@ export function keysAmong(plan: Plan, known: readonly number[], later: readonly 
     const recurs = series * (strength === 'unnamed' && !label.isText ? 4 : 2) <= rows.length;
     // A measurement also differs between rows of one time, but not each of its values occurs at nearly every time.
     if (strength === 'unnamed' && !label.isText && series * instants([]) > 1.25 * rows.length) continue;
-    if (strength === 'sure' && (recurs || sharesTimes || series <= FEW_SERIES)) sure.push(column);
+    const changes = changesIn(groups);
+    const isSure = strength === 'sure' || (mayCount && (sharesTimes || (changes > series && changes * 1.5 >= minority)));
+    if (isSure && (recurs || sharesTimes || series <= FEW_SERIES)) sure.push(column);
     else if (!recurs || minority < 2 || !(sharesTimes || takesTurns(label, groups, minority))) continue;
     else if (!sharesTimes || strength === 'unnamed') doubtful.push(column);
     keys.push(column);
   }
   // If times still repeat, they are only coarse, and show nothing about a column.
-  return instants([...known, ...keys]) < 0.9 * rows.length ? { keys: sure, doubtful: [] } : { keys, doubtful };
+  if (instants([...known, ...keys]) < 0.9 * rows.length) {
+    keys = sure;
+    doubtful = [];
+  }
+  // Where names and times leave it open, the values may still show machines.
+  for (const column of [...labels.slice(0, FAINT_MAX).map((label) => label.column), ...faint]) {
+    if (keys.includes(column) || !runsApart(plan, groupsOf(keys), column, areWords(labelValues(stretch, column)))) continue;
+    keys.push(column);
+    doubtful.push(column);
+  }
+  return { keys, doubtful };
 }
 
-function timedRows({ layout, time, mark }: Plan, later: readonly Cells[]): readonly TimedRow[] {
+/** A row that an export repeats counts once. */
+function timedRows({ time, mark }: Plan, stretch: readonly Cells[]): readonly TimedRow[] {
   if (time === null) return [];
   const reader = new TimeReader(time, mark);
-  return [...layout.sample.slice(0, SAMPLE_ROWS), ...later]
+  return [...new Map(stretch.map((cells) => [cells.join('\n'), cells])).values()]
     .flatMap((cells) => (reader.read(cells) === 'time' ? [{ cells, time: reader.seconds + reader.nanos / 1e9 }] : []))
     .toSorted((left, right) => left.time - right.time);
 }
 
+function changesIn(groups: readonly Cells[]): number {
+  return sum(groups.map((values) => values.filter((value, row) => row > 0 && value !== values[row - 1]).length));
+}
+
 /** Machines with staggered times take turns, while a state lasts. Each group has the values of a series in the order of their times. */
 function takesTurns({ isText, strength }: LabelColumn, groups: readonly Cells[], minority: number): boolean {
-  const changes = sum(groups.map((values) => values.filter((value, row) => row > 0 && value !== values[row - 1]).length));
+  const changes = changesIn(groups);
   if (isText && strength === 'possible') return changes >= 3 && changes * 2 >= minority;
   const values = new Set(groups.flat());
   const isNumbered = new Set([...values].map((value) => value.replace(/\d+|(?<=[ _-])[A-Z]$/g, '#'))).size === 1;
   const successions = new Set(
     groups.flatMap((each) => each.slice(1).flatMap((value, row) => (value === each[row] ? [] : `${each[row]} ${value}`))),
   );
-  const isCyclic = successions.size <= 2 * values.size && changes * (values.size - 1) >= 0.8 * minority * values.size;
+  const isCyclic =
+    successions.size <= Math.min(2 * values.size, Math.max(5, changes / 2)) && changes * (values.size - 1) >= 0.8 * minority * values.size;
   return isNumbered && isCyclic && changes >= 5 && !values.has('0') && (isText || strength !== 'unnamed');
 }
 
@@ -127,40 +197,6 @@ export function constantIds({ series, layout }: Plan, columns: readonly ColumnSu
   return (series?.values ?? []).filter((column) => {
     const { numbers, words } = columns[column] as ColumnSummary;
     const isOneValue = numbers.count === 0 ? words.size === 1 : words.size === 0 && isConstant(numbers);
-    return isOneValue && column !== series?.value && /^(id|other-id)$/.test(keyOf(layout.names[column] ?? '').label ?? '');
+    return isOneValue && column !== series?.value && /^(id|other-id|bare-id|quantity)$/.test(keyOf(layout.names[column] ?? '').label ?? '');
   });
-}
-
-/** Collects the first rows of each label that appears after the sample, as in a file that lists one machine after the other. */
-export class LaterLabels {
-  readonly rows: Cells[] = [];
-  readonly #watched: readonly { readonly column: number; readonly seen: Set<string>; last: string }[];
-  #wanted = 0;
-
-  constructor({ labels, layout, series }: Plan) {
-    this.#watched = labels
-      .map(({ column }) => ({
-        column,
-        seen: new Set(layout.sample.slice(0, SAMPLE_ROWS / 2).map((cells) => cells[column] ?? '')),
-        last: '',
-      }))
-      .filter(({ column, seen }) => seen.size === 1 && !series?.keys.includes(column));
-  }
-
-  get isNeeded(): boolean {
-    return this.#watched.length > 0;
-  }
-
-  add(cells: Cells): void {
-    if (this.rows.length >= LATER_ROWS_MAX) return;
-    for (const watched of this.#watched) {
-      const cell = cells[watched.column] ?? '';
-      if (cell === watched.last) continue;
-      watched.last = cell;
-      if (watched.seen.has(cell.trim())) continue;
-      watched.seen.add(ownText(cell.trim()));
-      this.#wanted = ROWS_PER_LABEL;
-    }
-    if (this.#wanted-- > 0) this.rows.push(cells.map(ownText));
-  }
 }

@@ -1,7 +1,18 @@
 /** Finds the columns that mark values as good or bad, and says what their codes mean (docs/spec/import.md, "Quality"). */
 
 import { keyOf, type QualityRole, splitKeyWords } from '../../fields/keys.ts';
-import { CLASSIC_BAD, CLASSIC_GOOD, CODE, isUaFailure, STATE, type Verdict, verdictOfFlag, verdictOfText } from '../../fields/quality.ts';
+import {
+  ALARM,
+  CLASSIC_BAD,
+  CLASSIC_GOOD,
+  CODE,
+  isUaFailure,
+  isUaGood,
+  STATE,
+  type Verdict,
+  verdictOfFlag,
+  verdictOfText,
+} from '../../fields/quality.ts';
 import { titleWithoutUnit } from '../../units/titles.ts';
 import { columnNamed } from '../layout/layout.ts';
 import type { ImportOptions } from '../options.ts';
@@ -27,6 +38,9 @@ const CODE_LENGTH_MAX = 100;
 const WINCC_GOOD = 128;
 /** Wonderware marks the first value of a query with 133. */
 const wonderware: Readonly<Record<number, Verdict>> = { 0: 'good', 1: 'bad', 16: 'bad', 133: 'good' };
+/** Siemens Industrial Edge writes these codes under `qc`. */
+const edge: Readonly<Record<number, Verdict>> = { 0: 'bad', 1: 'bad', 2: 'good', 3: 'good' };
+const FRACTION = /^-?\d*[.,]\d*[1-9]\d*$/;
 /** Historians use these names beside those of messages. */
 const historianRoles: readonly (readonly [QualityRole, RegExp])[] = [
   [
@@ -74,17 +88,39 @@ export function qualitiesOf(
   const { layout, time } = table;
   const chosen = options.quality?.map((name) => columnNamed(layout, name));
   if (time === null && chosen === undefined) return [];
-  const answers = Object.fromEntries(Object.entries(options.codes ?? {}).map(([code, verdict]) => [code.toLowerCase(), verdict]));
+  const answers = answersIn(options);
+  const words = layout.names.map((name) => keyOf(name));
+  const beside = { hasOpc: words.some(({ word }) => isOpc(word)), hasStatistics: words.some(({ isStatistic }) => isStatistic) };
   return marksOf(table, values, chosen).map((mark) => {
     const counts = seen?.get(mark.column) ?? sampleCodes(layout, mark.column);
-    const words = [...counts.keys()].map((code) => keyOf(code).word);
-    const isState = chosen === undefined && mark.role !== 'quality' && words.some((word) => STATE.test(word));
-    const saysGood = mark.role === 'status' && !mark.isVague && words.some((word) => /^(good|gut$)/.test(word));
+    const isState = chosen === undefined && mark.role !== 'quality' && holdsStates(counts);
+    const saysGood = mark.role === 'status' && !mark.isVague && rowsWith(counts, (code) => /^(good|gut$)/.test(keyOf(code).word)) > 0;
     const isBesideValue = !isState && (mark.isBesideValue || saysGood);
-    const scheme = schemeOf(layout, { ...mark, isBesideValue }, counts) ?? (chosen === undefined ? 'data' : 'plain');
-    const quality = { column: mark.column, role: mark.role, targets: mark.targets, isBesideValue, scheme, answers, usual: null };
+    const scheme = schemeOf(layout, beside, { ...mark, isBesideValue }, counts) ?? (chosen === undefined ? 'data' : 'plain');
+    const quality = { column: mark.column, role: mark.role, targets: mark.targets, isBesideValue, scheme, ...answers, usual: null };
     return { ...quality, usual: usualCode(quality, counts) };
   });
+}
+
+export function answersIn({ codes = {}, badUnknowns = [] }: ImportOptions): Pick<QualityColumn, 'answers' | 'badUnknowns'> {
+  return { answers: Object.fromEntries(Object.entries(codes).map(([code, verdict]) => [code.toLowerCase(), verdict])), badUnknowns };
+}
+
+function rowsWith(counts: CodeCounts, test: (code: string) => boolean): number {
+  return [...counts].reduce((sum, [code, rows]) => sum + (test(code) ? rows : 0), 0);
+}
+
+/** Whether such codes are more than a stray row, which must not change what the rest of the column means. */
+function isCommon(counts: CodeCounts, test: (code: string) => boolean): boolean {
+  const rows = rowsWith(counts, test);
+  return rows > 1 || (rows > 0 && rowsWith(counts, () => true) <= 3);
+}
+
+/** Whether the column says more often what a machine does than that a value is good. An alarm says neither. */
+function holdsStates(counts: CodeCounts): boolean {
+  const isState = (code: string) => STATE.test(keyOf(code).word) && !ALARM.test(keyOf(code).word);
+  const isGood = (code: string) => numberIn(code) !== null || verdictOfText({ role: 'quality', isBesideValue: true }, code) === 'good';
+  return isCommon(counts, isState) && rowsWith(counts, isState) > rowsWith(counts, isGood);
 }
 
 function sampleCodes({ sample }: Layout, column: number): CodeCounts {
@@ -107,41 +143,55 @@ function marksOf({ layout, time }: Table, values: readonly number[], chosen: rea
   const { names, sample, units } = layout;
   const titles = new Set(names.map((name) => splitKeyWords(name).join('')));
   const found = names.map((name, column) => markIn(name) ?? (units[column] !== '°F' ? affixIn(name, titles) : null));
+  const times = new Set(time?.parts.map(({ column }) => column));
   const mayMark = (column: number) =>
     found[column] !== null &&
     (units[column] === null || found[column]?.stem !== '') &&
     !(values.length === 1 && values[0] === column) &&
-    !time?.parts.some((part) => part.column === column) &&
-    !sample.some((cells) => /^-?\d*[.,]\d*[1-9]\d*$/.test(cells[column] ?? ''));
-  const columns = chosen ?? [...names.keys()].filter(mayMark);
-  if (columns.length === 0) return [];
+    !times.has(column) &&
+    !isCommon(sampleCodes(layout, column), (code) => FRACTION.test(code));
+  const columns = new Set(chosen?.toSorted((left, right) => left - right) ?? [...names.keys()].filter(mayMark));
+  if (columns.size === 0) return [];
   const isId = (column: number) => values.length > 1 && /^(id|row|record)$/.test(splitKeyWords(names[column] ?? '').at(-1) ?? '');
-  const others = values.filter((column) => !columns.includes(column));
+  const others = values.filter((column) => !columns.has(column));
   const has = (column: number, kind: string) => sample.some((cells) => classOf(cells[column] ?? '') === kind);
   const measured = others
     .filter((column) => !isId(column))
     .filter((column) => others.length === 1 || has(column, 'number') || !(has(column, 'text') || has(column, 'time')));
-  const spellings = names.map(spellingsOf);
+  const spelled = others.flatMap((column) => [...new Set(spellingsOf(names[column] ?? ''))].map((stem) => ({ stem, column })));
+  const byStem = Map.groupBy(spelled, ({ stem }) => stem);
+  const wholeNames = names.map((name) => splitKeyWords(name).join(''));
   const isOneValue = values.length === 1 || measured.some((column) => isValueName(names[column] ?? ''));
-  return columns.flatMap((column) => {
-    const { role = 'quality', word = '', stem = '' } = found[column] ?? {};
-    const named = stem === '' ? [] : others.filter((other) => spellings[other]?.some((each) => each === stem || each === `${stem}s`));
-    const twins = columns.filter((other) => found[other]?.word === word);
-    const step = measured.some((other) => other < (twins[0] ?? column)) ? -1 : 1;
-    const neighbour = step < 0 ? measured.findLast((other) => other < column) : measured.find((other) => other > column);
-    const isBare = /^\d*$/.test(stem);
-    const alternates = twins.length > 1 && twins.every((twin) => !twins.includes(twin + 1) && /^\d*$/.test(found[twin]?.stem ?? ''));
-    const prefixed = measured.filter((other) => spellings[other]?.[0]?.startsWith(stem));
-    const beside = neighbour === undefined ? [] : [neighbour];
-    const targets = [named, alternates ? beside : [], prefixed, twins.length > 1 ? beside : measured].find(({ length }) => length > 0);
-    if (targets === undefined) return [];
-    if (chosen !== undefined) return [{ column, role: role === 'state' ? 'status' : role, targets, isBesideValue: true, isVague: false }];
-    const isBesideValue = named.length > 0 || alternates || (isBare && isOneValue);
-    const isVague = !isBesideValue && (stem !== '' || /^q[cf]?$/.test(word));
-    // Such a column is data, whatever the rest of the file holds.
-    if (!isBesideValue && /^(state|ok|error)$/.test(role)) return [];
-    return [{ column, role, targets, isBesideValue, isVague }];
+  const marks = [...Map.groupBy(columns, (column) => found[column]?.word)].flatMap(([, twins]) => {
+    const isAfter = (measured[0] ?? Number.POSITIVE_INFINITY) < (twins[0] ?? 0);
+    const alternates =
+      twins.length > 1 && twins.every((twin, place) => twins[place + 1] !== twin + 1 && /^\d*$/.test(found[twin]?.stem ?? ''));
+    let next = 0;
+    return twins.flatMap((column): Mark[] => {
+      const { role = 'quality', word = '', stem = '' } = found[column] ?? {};
+      while ((measured[next] ?? column) < column) next++;
+      const neighbour = measured[isAfter ? next - 1 : next];
+      const beside = neighbour === undefined ? [] : [neighbour];
+      const named = stem === '' ? [] : [stem, `${stem}s`].flatMap((each) => byStem.get(each) ?? []).map((each) => each.column);
+      const targets =
+        filled([...new Set(named)]) ??
+        filled(alternates ? beside : []) ??
+        filled(stem === '' ? measured : measured.filter((other) => wholeNames[other]?.startsWith(stem))) ??
+        filled(twins.length > 1 ? beside : measured);
+      if (targets === undefined) return [];
+      if (chosen !== undefined) return [{ column, role: role === 'state' ? 'status' : role, targets, isBesideValue: true, isVague: false }];
+      const isBesideValue = named.length > 0 || alternates || (/^\d*$/.test(stem) && isOneValue);
+      const isVague = !isBesideValue && (stem !== '' || /^q[cf]?$/.test(word));
+      // Such a column is data, whatever the rest of the file holds.
+      if (!isBesideValue && /^(state|ok|error)$/.test(role)) return [];
+      return [{ column, role, targets, isBesideValue, isVague }];
+    });
   });
+  return marks.toSorted((left, right) => left.column - right.column);
+}
+
+function filled(columns: readonly number[]): readonly number[] | undefined {
+  return columns.length > 0 ? columns : undefined;
 }
 
 /** Recognizes `F_Turb` or `Turb_cd` beside a column `Turb`. */
@@ -174,64 +224,80 @@ function numberIn(code: string): number | null {
   return found === null ? null : Number(found[0]);
 }
 
+function isOpc(word: string): boolean {
+  return /(opcquality|qualitydetail)$/.test(word);
+}
+
+/** What the other columns of the table are. */
+interface Beside {
+  readonly hasOpc: boolean;
+  readonly hasStatistics: boolean;
+}
+
 /** Returns null if the codes show that the column is no mark. */
-function schemeOf({ names }: Layout, { column, role, isBesideValue, isVague }: Mark, counts: CodeCounts): QualityColumn['scheme'] | null {
+function schemeOf({ names }: Layout, beside: Beside, mark: Mark, counts: CodeCounts): QualityColumn['scheme'] | null {
+  const { column, role, isBesideValue, isVague } = mark;
   const { word } = keyOf(names[column] ?? '');
   const numbers = [...counts.keys()].flatMap((code) => numberIn(code) ?? []);
-  if (role !== 'quality' && role !== 'status')
-    return isVague || numbers.length > 3 || (role === 'error' && numbers.some((code) => code < 0)) ? null : 'plain';
-  if (names.join() === 'channel,time,value,quality' && [...counts.keys()].every((code) => NEM12_FLAG.test(code))) return 'nem12';
+  const isOften = (test: (code: number) => boolean) =>
+    isCommon(counts, (code) => numberIn(code) !== null && test(numberIn(code) as number));
+  if (isCommon(counts, (code) => FRACTION.test(code))) return null;
+  if (role !== 'quality' && role !== 'status') {
+    // `Position Error` counts steps, in both directions.
+    const isAmount = role === 'error' && (isOften((code) => code < 0) || [1, 2].every((step) => isOften((code) => code === step)));
+    return isVague || numbers.length > 4 || (isAmount && !/(code|flag)$/.test(word)) ? null : 'plain';
+  }
+  const isNem12 = names.length === 4 && names.join() === 'channel,time,value,quality';
+  if (isNem12 && !isCommon(counts, (code) => !NEM12_FLAG.test(code))) return 'nem12';
   const [usual = '', next = ''] = byFrequency(counts);
   const isMostlyGood = numberIn(usual) === 192 && (counts.get(usual) ?? 0) > (counts.get(next) ?? 0);
   const isSure = isBesideValue || isMostlyGood || word.endsWith('statuscode') || (role === 'quality' && !isVague);
-  const fits = (test: (code: number) => boolean) => numbers.filter((code) => !test(code)).length <= (isSure ? PLAIN_CODES_MAX : 0);
-  const isOpc = (name: string) => /(opcquality|qualitydetail)$/.test(keyOf(name).word);
-  const hasGood = numbers.some((code) => CLASSIC_GOOD.has(code) || (code === WINCC_GOOD && role === 'quality' && isSure));
-  if (hasGood && fits((code) => CLASSIC_GOOD.has(code) || CLASSIC_BAD.has(code))) return 'classic';
-  if (numbers.some(isUaFailure) && fits((code) => code % 2 ** 16 === 0) && !isVague) return 'ua';
+  const fits = (test: (code: number) => boolean) =>
+    isSure ? numbers.filter((code) => !test(code)).length <= PLAIN_CODES_MAX : !isOften((code) => !test(code));
+  // A status of 200 or 201 among others is more likely that of a web server or a machine.
+  const isGood = (code: number) => CLASSIC_GOOD.has(code) && (code < 200 || code > 203 || role === 'quality' || isBesideValue);
+  const hasGood = numbers.some((code) => isGood(code) || (code === WINCC_GOOD && role === 'quality' && isSure));
+  if (hasGood && fits((code) => CLASSIC_GOOD.has(code) || CLASSIC_BAD.has(code) || isUaFailure(code))) return 'classic';
+  if (numbers.some(isUaFailure) && fits((code) => isUaFailure(code) || isUaGood(code)) && !isVague) return 'ua';
   if (isOpc(word)) return 'classic';
-  if (word === 'quality' && names.some(isOpc)) return 'wonderware';
+  if (word === 'quality' && beside.hasOpc) return 'wonderware';
+  if (markIn(names[column] ?? '')?.word === 'qc' && usual === '3' && !isOften((code) => edge[code] === undefined)) return 'edge';
   const saysGood = role === 'quality' && !JUDGED.test(word) && [...counts.keys()].some((code) => /^good/i.test(code));
-  if (isVague) return (saysGood || /^q[cf]?$/.test(word)) && numbers.length === 0 ? 'plain' : null;
+  if (isVague) return (saysGood || /^q[cf]?$/.test(word)) && !isOften(() => true) ? 'plain' : null;
   if (numbers.length > PLAIN_CODES_MAX) return null;
   // Where 0 is the usual status of a value, it means that nothing is wrong. A rare 0 may mean the opposite.
-  if (role === 'status' && isBesideValue && numberIn(usual) === 0) return 'ua';
-  const isPercentage = numbers.some((code) => code > 32 && code < 100 && !CLASSIC_BAD.has(code));
-  return !isBesideValue && (isPercentage || names.some((name) => keyOf(name).isStatistic)) ? null : 'plain';
+  if (role === 'status' && isBesideValue && isUaGood(numberIn(usual) ?? -1)) return 'ua';
+  const isPercentage = isOften((code) => code > 32 && code < 100 && !CLASSIC_BAD.has(code));
+  return !isBesideValue && (isPercentage || beside.hasStatistics) ? null : 'plain';
 }
 
 export function verdictOf(quality: QualityColumn, code: string): Verdict {
-  const { scheme, answers, role, isBesideValue } = quality;
-  if (scheme === 'data' || code === '') return null;
+  const { scheme, answers, badUnknowns, suspects, usual, role, isBesideValue } = quality;
+  if (scheme === 'data' || code === '' || suspects?.includes(code) === false) return null;
   const number = numberIn(code);
-  const verdict = number === null ? verdictOfWord(quality, code) : verdictOfNumber(quality, number);
+  const known = number === null ? verdictOfWord(quality, code) : verdictOfNumber(quality, number);
+  const verdict = suspects === undefined ? known : 'unclear';
   // An answer about the code 1 does not concern the state of a machine in another column.
   if (verdict === null && !isBesideValue && role === 'status') return null;
-  return Object.hasOwn(answers, code.toLowerCase()) ? (answers[code.toLowerCase()] ?? null) : verdict;
+  if (Object.hasOwn(answers, code.toLowerCase())) return answers[code.toLowerCase()] ?? null;
+  return (verdict === 'unclear' || verdict === 'fault') && code !== usual && badUnknowns.includes(code) ? 'bad' : verdict;
 }
 
 function verdictOfWord(quality: QualityColumn, code: string): Verdict {
-  if (quality.scheme === 'nem12') return code.startsWith('N') ? 'bad' : 'good';
+  if (quality.scheme === 'nem12') return !NEM12_FLAG.test(code) ? 'unclear' : code.startsWith('N') ? 'bad' : 'good';
   if (isMissingMark(code) && !/^(missing|un)/i.test(code)) return null;
-  // Beside several measurements, this is often the verdict on a workpiece.
-  if (quality.role === 'quality' && !quality.isBesideValue && /^(nok|not.?ok|fail(ed)?)$/i.test(code)) return 'unclear';
-  return verdictOfText(
-    quality,
-    code
-      .replace(/^wahr$/i, 'true')
-      .replace(/^(falsch|nein)$/i, 'false')
-      .replace(/^ja$/i, 'true'),
-  );
+  const word = code.replace(/^(wahr|ja)$/i, 'true').replace(/^(falsch|nein)$/i, 'false');
+  return verdictOfText(quality, word);
 }
 
 function verdictOfNumber(quality: QualityColumn, code: number): Verdict {
   const { scheme, role, isBesideValue } = quality;
   if (role === 'state' || (scheme === 'plain' && role === 'status' && !isBesideValue)) return null;
-  if (role === 'error') return code === 0 ? 'good' : 'unclear';
+  if (role === 'error') return code === 0 ? 'good' : 'fault';
   if (role !== 'quality' && role !== 'status') return code === 0 || code === 1 ? verdictOfFlag(quality, code === 1) : 'unclear';
   if (isUaFailure(code)) return 'bad';
-  if (scheme === 'ua') return code % 2 ** 16 === 0 ? 'good' : 'unclear';
-  if (scheme === 'wonderware') return wonderware[code] ?? 'unclear';
+  if (scheme === 'ua') return isUaGood(code) ? 'good' : 'unclear';
+  if (scheme === 'wonderware' || scheme === 'edge') return (scheme === 'edge' ? edge : wonderware)[code] ?? 'unclear';
   if (scheme === 'plain') return 'unclear';
   if (CLASSIC_GOOD.has(code) || code === WINCC_GOOD) return 'good';
   return CLASSIC_BAD.has(code) ? 'bad' : 'unclear';

@@ -3,12 +3,12 @@
 import { say } from '../../../base/sentence.ts';
 import { STATE } from '../../fields/quality.ts';
 import { nameOf, optionName } from '../decisions.ts';
-import { columnNamed } from '../layout/layout.ts';
+import { columnNamed, SAMPLE_ROWS } from '../layout/layout.ts';
 import type { ImportOptions } from '../options.ts';
 import type { Plan, Question, RowSource, SeriesColumns } from '../plan.ts';
 import { notLong } from '../refusals.ts';
 import { classOf } from './cell-class.ts';
-import { keysAmong, labelsOf } from './labels.ts';
+import { faintOf, keysAmong, labelsOf } from './labels.ts';
 import { type CodeCounts, markIn, qualitiesOf } from './quality.ts';
 import { isValueName, seriesOf, unfoldedSeries, unitName } from './series.ts';
 
@@ -17,29 +17,38 @@ const BOOKKEEPING = /^(ww\w+|vvalue|flags|internal|_numericid|id|substituted|ann
 
 /** What a pass over the whole file adds to the sample. */
 interface Survey {
+  /** Rows with what the sample lacks: a label, or the numbers of a column. */
   readonly rows: readonly (readonly string[])[];
+  /** Stretches of rows in which labels may take turns. */
+  readonly windows: readonly (readonly (readonly string[])[])[];
   readonly codes: ReadonlyMap<number, CodeCounts>;
 }
 
 /** @throws AppError `DATASET_NO_COLUMN`, `DATASET_ANSWER_UNFIT` */
 export function withRoles(
   source: RowSource,
-  base: Omit<Plan, 'series' | 'labels' | 'qualities'>,
+  base: Omit<Plan, 'series' | 'labels' | 'faint' | 'qualities'>,
   options: ImportOptions,
   survey?: Survey,
 ): Plan {
   const { layout, time } = base;
-  if (source.isUnfolded) return { ...base, series: unfoldedSeries(layout, source.keys), labels: [], qualities: [] };
-  const free = [...layout.names.keys()].filter((column) => !time?.parts.some((part) => part.column === column));
-  const plan: Plan = { ...base, series: null, labels: time === null ? [] : labelsOf(layout, free), qualities: [] };
-  const series = seriesIn(source, plan, free, options, survey?.rows ?? []);
-  const isName = (column: number) => plan.labels.some((label) => label.column === column && label.strength === 'sure');
-  const values = series === null ? free.filter((column) => !isName(column)) : (series.values ?? [series.value]);
-  const qualities = qualitiesOf(plan, values, options, survey?.codes);
+  if (source.isUnfolded) return { ...base, series: unfoldedSeries(layout, source.keys), labels: [], faint: [], qualities: [] };
+  const times = new Set(time?.parts.map(({ column }) => column));
+  const free = [...layout.names.keys()].filter((column) => !times.has(column));
+  const later = survey?.rows ?? [];
+  const labels = time === null ? [] : labelsOf(layout, free, later);
+  const faint = time === null ? [] : faintOf(layout, free, labels, later);
+  const plan: Plan = { ...base, series: null, labels, faint, qualities: [] };
+  const surveyed = { ...plan, layout: { ...layout, sample: [...layout.sample, ...later] } };
+  const stretches = [[...layout.sample.slice(0, SAMPLE_ROWS), ...later], ...(survey?.windows ?? [])];
+  const series = seriesIn(source, surveyed, free, options, stretches);
+  const names = new Set(labels.filter(({ strength }) => strength === 'sure').map(({ column }) => column));
+  const values = series === null ? free.filter((column) => !names.has(column)) : (series.values ?? [series.value]);
+  const qualities = qualitiesOf(surveyed, values, options, survey?.codes);
   if (series?.values === undefined) return { ...plan, series, qualities };
   // A status may also hold the state of the machine, so it stays.
-  const marks = qualities.filter(({ role, scheme }) => role === 'quality' && scheme !== 'data').map(({ column }) => column);
-  return { ...plan, series: { ...series, values: series.values.filter((column) => !marks.includes(column)) }, qualities };
+  const marks = new Set(qualities.filter(({ role, scheme }) => role === 'quality' && scheme !== 'data').map(({ column }) => column));
+  return { ...plan, series: { ...series, values: series.values.filter((column) => !marks.has(column)) }, qualities };
 }
 
 function seriesIn(
@@ -47,7 +56,7 @@ function seriesIn(
   plan: Plan,
   free: readonly number[],
   options: ImportOptions,
-  later: Survey['rows'],
+  stretches: Survey['windows'],
 ): SeriesColumns | null {
   const { layout, time } = plan;
   const chosen = options.split?.map((name) => columnNamed(layout, name));
@@ -56,14 +65,14 @@ function seriesIn(
   const long = seriesOf(layout, time, hasValue ? { sensor: options.split ?? [], ...options } : options);
   const isDetected = chosen === undefined && options.sensor === undefined;
   const known = [...(source.keys ?? []), ...(long?.keys ?? [])];
-  const found = isDetected ? keysAmong(plan, known, later) : { keys: chosen ?? [], doubtful: [] };
+  const found = isDetected ? keysAmong(plan, known, stretches) : { keys: chosen ?? [], doubtful: [] };
   const keys = [...new Set([...known, ...found.keys])];
   const unit = free.find((column) => !keys.includes(column) && unitName.test(layout.names[column] ?? '')) ?? -1;
   const others = free.filter((column) => !keys.includes(column) && !unitName.test(layout.names[column] ?? ''));
   const has = (column: number, test: (cell: string) => boolean) => layout.sample.some((cells) => test(cells[column] ?? ''));
   const isNumeric = (column: number) => has(column, (cell) => classOf(cell) === 'number');
-  const isData = (column: number) =>
-    markIn(layout.names[column] ?? '') === null && plan.labels.every((label) => label.column !== column || label.strength === 'unnamed');
+  const named = new Set(plan.labels.filter(({ strength }) => strength !== 'unnamed').map(({ column }) => column));
+  const isData = (column: number) => markIn(layout.names[column] ?? '') === null && !named.has(column);
   const measured = others.filter((column) => isData(column) && isNumeric(column));
   const shared = { keys, unit, ...(found.doubtful.length > 0 && { doubtful: found.doubtful }) };
   if (long !== null) {

@@ -29,6 +29,8 @@ const influxName = /^(|result|table|_start|_stop|_time|_value)$/;
 /** Whether a name says nothing about what is measured. */
 export function isValueName(name: string): boolean {
   const { word, isValue } = keyOf(titleWithoutUnit(name));
+  // `Object Value` stands beside `Object Name`.
+  if (word.endsWith('value') && keyOf(word.slice(0, -'value'.length)).label === 'quantity') return true;
   return (isValue && word !== 'v') || (valueName.test(word) && word !== 'state') || /^((real|iptrend)value|(ist|prozess)wert)$/.test(word);
 }
 

@@ -1,8 +1,10 @@
 /** Collects statistics about the cells of one column. */
 import { compareDecimals, type Decimal, type DecimalMark } from '../../decimal.ts';
+import { OVERFLOW, SENTINELS } from '../../fields/placeholders.ts';
 import { ownText } from '../formats/records.ts';
 import { isMissingMark } from './cell-class.ts';
-import { type MeasuredNumber, NumberReader, NumberSummary, POWERS, parseNumber } from './numbers.ts';
+import { Notation } from './decimal-marks.ts';
+import { type MeasuredNumber, NumberReader, NumberSummary, POWERS, type parseNumber } from './numbers.ts';
 import { Sketch } from './sketch.ts';
 
 /** A non-numeric text, the number of cells that contain the text, and the first line on which the text appears. */
@@ -12,19 +14,11 @@ export interface Word {
   count: number;
 }
 
-/** Sentinels: special numbers that many programs write in place of a missing reading. */
-const sentinels = new Set([
-  -99, -99.9, -99.99, -200, -999, -999.9, -999.99, -6999, -7999, -9999, -99_999, -999_999, -32_768, 999, 999.9, 6999, 7999, 9999, 9999.9,
-  99_999, 999_999, 32_767, 65_535, -9900, -9999.9, -9999.99, -999.25, -32_767, 999.99, 99_999.9, 99, 99.9, 99.99, -127, -888, -888.8,
-  -888.88, -8888, -7777, -99_999.9, -99_999.99, -9_999_999, 9999.99, 9_999_999, 327.67, -327.68, 3276.7, -3276.8, 6553.5, 2_147_483_647,
-  -2_147_483_648, 4_294_967_295,
-]);
 /** Marks the last bits of each sentinel's whole part. This rules out nearly all readings, much quicker than the set does. */
 const SIEVE_MASK = 0xffff;
 const sieve = new Uint8Array(SIEVE_MASK + 1);
-for (const value of sentinels) sieve[value & SIEVE_MASK] = 1;
-/** Instruments and NetCDF files use numbers of at least this size to mark overflows and gaps. */
-const OVERFLOW = 1e30;
+for (const value of SENTINELS) sieve[value & SIEVE_MASK] = 1;
+const MAY_BE_NUMBER = /^[^\p{L}\d]{0,3}\d[\d.,'’\s]*(?:e[-+]?\d+)?(?:\D{0,2}[\p{L}°%].{0,11}|\D{0,2})$/iu;
 const WORDS_MAX = 100;
 const CACHE_MAX = 1000;
 const SPACE = 0x20;
@@ -49,8 +43,7 @@ export class ColumnSummary {
   readonly units = new Set<string>();
   /** The number of cells that have a unit. */
   withUnit = 0;
-  /** Whether some cell would be a number with the other decimal mark, but is not a number with this column's decimal mark. */
-  hasOtherMark = false;
+  readonly notation: Notation;
   #row = -1;
   readonly #mark: DecimalMark;
   readonly #reader: NumberReader;
@@ -66,6 +59,7 @@ export class ColumnSummary {
     this.limit = limit;
     this.#declaredMissing = declaredMissing;
     this.#mark = mark;
+    this.notation = new Notation(mark);
     this.#parse = parse;
     this.#reader = new NumberReader(mark);
   }
@@ -85,6 +79,7 @@ export class ColumnSummary {
     const { digits, decimals } = reader;
     if (decimals === 0 && text.length > 1 && text.charCodeAt(0) === ZERO && digits >= 0) this.code ??= { text, line, count: 1 };
     const value = digits / (POWERS[decimals] as number);
+    this.notation.addPlain(text, decimals, value);
     if (this.#isSentinel(value)) this.#addSentinel(value, { digits: BigInt(digits), exponent: -decimals });
     else if (Math.abs(value) > this.limit) this.missing++;
     else {
@@ -130,7 +125,7 @@ export class ColumnSummary {
   #isSentinel(value: number): boolean {
     if (Math.abs(value) >= OVERFLOW) return this.sentinels.size < WORDS_MAX || this.sentinels.has(value);
     return (
-      (sieve[value & SIEVE_MASK] === 1 && sentinels.has(value)) || (this.#declaredMissing.size > 0 && this.#declaredMissing.has(value))
+      (sieve[value & SIEVE_MASK] === 1 && SENTINELS.has(value)) || (this.#declaredMissing.size > 0 && this.#declaredMissing.has(value))
     );
   }
 
@@ -145,6 +140,7 @@ export class ColumnSummary {
     if (known !== undefined) {
       this.texts++;
       known.count++;
+      this.notation.add(text, false);
       return;
     }
     if (isMissingMark(text)) {
@@ -153,12 +149,13 @@ export class ColumnSummary {
       this.marks.set(count === undefined ? ownText(text) : text, (count ?? 0) + 1);
       return;
     }
-    // Save time: if a column has had many texts and no number so far, stop calling `parseNumber` for its cells.
-    let number = this.texts > CACHE_MAX && this.numbers.count === 0 ? null : this.#cache.get(text);
+    // Save time: in a column with many texts and no number so far, parse only the cells that may be one.
+    let number = this.texts > CACHE_MAX && this.numbers.count === 0 && !MAY_BE_NUMBER.test(text) ? null : this.#cache.get(text);
     if (number === undefined) {
       number = this.#parse(text, this.#mark);
       if (this.#cache.size < CACHE_MAX) this.#cache.set(ownText(text), number);
     }
+    this.notation.add(text, number !== null);
     if (number === null) {
       this.#addWord(text, line);
       return;
@@ -181,7 +178,6 @@ export class ColumnSummary {
     if (this.words.size >= WORDS_MAX) return;
     const word = ownText(text);
     this.words.set(word, { text: word, line, count: 1 });
-    this.hasOtherMark ||= parseNumber(text, this.#mark === '.' ? ',' : '.') !== null;
   }
 }
 

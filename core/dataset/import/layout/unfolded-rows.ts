@@ -8,7 +8,8 @@ import { describeTime, nameOf } from '../decisions.ts';
 import type { RowSink } from '../formats/records.ts';
 import type { ImportOptions } from '../options.ts';
 import type { Plan, Question, Row, RowSource, TimePlan } from '../plan.ts';
-import { codeQuestions, Gaps, gapDecisions } from '../rows/gaps.ts';
+import { codeQuestions, gapDecisions } from '../rows/gap-reports.ts';
+import { Gaps } from '../rows/gaps.ts';
 import { isHeader } from '../rows/rows.ts';
 import { isElapsed } from '../time/columns.ts';
 import { TimeReader } from '../time/reader.ts';
@@ -56,8 +57,9 @@ export function unfoldedRows(source: RowSource, pieces: readonly Piece[], import
   let skipped = 0;
   let gaps: readonly Gaps[] = [];
   const tallies = () => gaps.flatMap((each) => each.tallies);
-  const unfolder = (sink: RowSink): RowSink => {
-    gaps = pieces.map(gapsOf);
+  let levels: Promise<readonly Gaps['levels'][]> | undefined;
+  const unfolder = (sink: RowSink, known: readonly Gaps['levels'][] = []): RowSink => {
+    gaps = pieces.map((piece, place) => gapsOf(piece, known[place]));
     const writers = pieces.map((piece) => writerOf(piece, isAsWritten, sink));
     let next = 0;
     skipped = 0;
@@ -84,14 +86,29 @@ export function unfoldedRows(source: RowSource, pieces: readonly Piece[], import
     header: { names: [...names, 'sensor', 'value', 'unit'], units: [...units, null, null, null], titles: model.plan.layout.titles },
     first,
     last: [],
-    rows: (sink) => source.rows(unfolder(sink)),
+    async rows(sink) {
+      levels ??= levelsOf(source, pieces);
+      return source.rows(unfolder(sink, await levels));
+    },
   };
 }
 
 /** A column of quality describes only the values of its own table. */
-function gapsOf({ plan, names }: Piece): Gaps {
+function gapsOf({ plan, names }: Piece, levels: Gaps['levels'] = new Map()): Gaps {
   const own = plan.qualities.filter(({ column }) => names.has(column));
-  return new Gaps({ ...plan, qualities: own.map((each) => ({ ...each, targets: each.targets.filter((column) => names.has(column)) })) });
+  const qualities = own.map((each) => ({ ...each, targets: each.targets.filter((column) => names.has(column)) }));
+  return new Gaps({ ...plan, qualities, levels });
+}
+
+async function levelsOf(source: RowSource, pieces: readonly Piece[]): Promise<readonly Gaps['levels'][]> {
+  if (pieces.every(({ plan }) => plan.qualities.length === 0)) return [];
+  const surveys = pieces.map((piece) => gapsOf(piece));
+  let next = 0;
+  await source.rows((cells, line) => {
+    while (line > (pieces[next]?.bottom ?? line)) next++;
+    for (let place = next; line >= (pieces[place]?.top ?? line + 1); place++) surveys[place]?.survey(cells);
+  });
+  return surveys.map(({ levels }) => levels);
 }
 
 function timeNames({ plan, time }: Piece): readonly string[] {

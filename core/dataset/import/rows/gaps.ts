@@ -1,42 +1,97 @@
-/** Empties the cells that a column of quality marks as bad, and reports what one pass over the rows has emptied. */
+/** Empties the cells that a column of quality marks as bad, and counts what one pass over the rows has met. */
 
-import { type Sentence, say } from '../../../base/sentence.ts';
-import { titleList } from '../../table/cut-plan.ts';
+import { isPlaceholder, type Level, looksLikePlaceholder, restsAtZero } from '../../fields/placeholders.ts';
 import { isMissingMark } from '../columns/cell-class.ts';
-import { type CodeCounts, codeIn, verdictOf } from '../columns/quality.ts';
-import { nameOf, optionName } from '../decisions.ts';
+import { valueIn } from '../columns/decimal-marks.ts';
+import { codeIn, verdictOf } from '../columns/quality.ts';
+import { labelIn, SERIES_MAX } from '../columns/series.ts';
 import { ownText } from '../formats/records.ts';
-import type { CodeTally, Plan, QualityColumn, Question } from '../plan.ts';
+import type { CodeTally, DoubtedValue, Plan, QualityColumn } from '../plan.ts';
 
 const CODES_MAX = 1000;
-const QUESTIONS_MAX = 12;
+const ZERO = /^\s*0([.,]0*)?\s*$/;
 
 export class Gaps {
   readonly tallies: CodeTally[] = [];
+  /** The values whose fate depends on the level of their series, each once. */
+  readonly doubted = new Map<string, DoubtedValue>();
+  /** The levels of the rows that were passed to {@link survey}. */
+  readonly levels = new Map<string, Level>();
+  readonly #plan: Plan;
   readonly #columns: readonly { readonly quality: QualityColumn; readonly codes: Map<string, CodeTally> }[];
+  readonly #targets: readonly number[];
 
-  constructor({ qualities }: Plan) {
-    this.#columns = qualities.map((quality) => ({ quality, codes: new Map() }));
+  constructor(plan: Plan) {
+    this.#plan = plan;
+    this.#columns = plan.qualities.map((quality) => ({ quality, codes: new Map() }));
+    this.#targets = [...new Set(plan.qualities.flatMap(({ scheme, targets }) => (scheme === 'data' ? [] : targets)))];
   }
 
-  apply(cells: readonly string[]): readonly string[] {
+  /** Returns the row without its bad values. Adds the columns of the values that stay in spite of a doubt to `inDoubt`. */
+  apply(cells: readonly string[], inDoubt?: Set<number>): readonly string[] {
     let changed: string[] | undefined;
     for (const { quality, codes } of this.#columns) {
       const code = codeIn(cells[quality.column]);
       const tally = codes.get(code) ?? this.#begin(quality, codes, code);
+      const first = cells[quality.targets[0] as number];
       // The code beside an empty value does not show what is usual for a reading.
-      if (quality.targets.length > 1 || cells[quality.targets[0] as number]) tally.rows++;
-      if (!tally.isGap && !tally.isUnknown) continue;
+      if (quality.targets.length > 1 || first) tally.rows++;
+      if (code === '0' && first && ZERO.test(first)) tally.zeros++;
+      const { verdict } = tally;
+      if (verdict === null || verdict === 'good') continue;
       for (const target of quality.targets) {
         const cell = (changed ?? cells)[target]?.trim();
         if (!cell || isMissingMark(cell)) continue;
         tally.values++;
-        if (!tally.isGap) continue;
+        if (verdict === 'unclear' && code === quality.usual) continue;
+        if (verdict !== 'bad' && !this.#isPlaceholder(cells, target, verdict)) {
+          inDoubt?.add(target);
+          continue;
+        }
+        tally.gaps++;
         changed ??= [...cells];
         changed[target] = '';
       }
     }
     return changed ?? cells;
+  }
+
+  /** Adds the values that no mark puts in doubt to {@link levels}. So one row with an unknown code changes the fate of no other. */
+  survey(written: readonly string[]): void {
+    const inDoubt = new Set<number>();
+    const cells = this.apply(written, inDoubt);
+    const label = this.#labelIn(cells);
+    for (const target of this.#targets) {
+      const value = inDoubt.has(target) ? Number.NaN : valueIn(this.#plan, cells, target);
+      if (Number.isNaN(value) || (Math.abs(value) > 1 && looksLikePlaceholder(value))) continue;
+      const series = `${target} ${label}`;
+      const level = this.levels.get(series);
+      if (level !== undefined) {
+        level.least = Math.min(level.least, value);
+        level.greatest = Math.max(level.greatest, value);
+      } else if (this.levels.size < SERIES_MAX) this.levels.set(ownText(series), { least: value, greatest: value });
+    }
+  }
+
+  #isPlaceholder(cells: readonly string[], target: number, verdict: DoubtedValue['verdict']): boolean {
+    const { layout, series: columns, levels } = this.#plan;
+    const value = valueIn(this.#plan, cells, target);
+    if (!Number.isNaN(value) && !looksLikePlaceholder(value)) return false;
+    const label = this.#labelIn(cells);
+    const key = `${verdict} ${value} ${target} ${label}`;
+    const known = this.doubted.get(key);
+    if (known !== undefined) return known.isGap;
+    const unit = (columns?.value === target && cells[columns.unit]) || (layout.units[target] ?? null);
+    const rests = restsAtZero(`${columns?.values === undefined ? label : ''} ${layout.names[target]}`, unit);
+    const doubted = { series: ownText(`${target} ${label}`), value, verdict, rests };
+    const isGap = isGapAt(doubted, levels?.get(doubted.series));
+    if (this.doubted.size < 10 * SERIES_MAX) this.doubted.set(ownText(key), { ...doubted, isGap });
+    return isGap;
+  }
+
+  #labelIn(cells: readonly string[]): string {
+    const { series } = this.#plan;
+    return series === null ? '' : labelIn(cells, series);
   }
 
   #begin(quality: QualityColumn, codes: Map<string, CodeTally>, code: string): CodeTally {
@@ -45,62 +100,14 @@ export class Gaps {
     const key = codes.size < CODES_MAX ? ownText(code) : ` ${verdict}`;
     const known = codes.get(key);
     if (known !== undefined) return known;
-    const isUnknown = verdict === 'unclear';
-    const isGap = verdict === 'bad' || (isUnknown && code !== quality.usual);
-    const tally = { column: quality.column, code: ownText(code), isMark: verdict !== null, isUnknown, isGap, rows: 0, values: 0 };
+    const tally = { column: quality.column, code: ownText(code), verdict, rows: 0, zeros: 0, values: 0, gaps: 0 };
     codes.set(key, tally);
     this.tallies.push(tally);
     return tally;
   }
 }
 
-export function codesByColumn(tallies: readonly CodeTally[]): ReadonlyMap<number, CodeCounts> {
-  const groups = Map.groupBy(tallies, ({ column }) => column);
-  return new Map([...groups].map(([column, some]) => [column, new Map(some.map(({ code, rows }) => [code, rows]))]));
-}
-
-export function gapCount(tallies: readonly CodeTally[]): number {
-  return valuesOf(tallies.filter(({ isGap }) => isGap));
-}
-
-function valuesOf(tallies: readonly CodeTally[]): number {
-  return tallies.reduce((sum, { values }) => sum + values, 0);
-}
-
-function columnsOf(tallies: readonly CodeTally[]): readonly number[] {
-  return [...new Set(tallies.map(({ column }) => column))];
-}
-
-function namesOf({ layout }: Plan, tallies: readonly CodeTally[]) {
-  return titleList([...new Set(tallies.map(({ column }) => nameOf(layout, column)))]);
-}
-
-export function gapDecisions(plan: Plan, tallies: readonly CodeTally[]): Sentence[] {
-  const gaps = tallies.filter(({ isGap, values }) => isGap && values > 0);
-  if (gaps.length === 0) return [];
-  const codes = titleList([...new Set(gaps.map(({ code }) => code))]);
-  return [say`Number of values that count as missing because of their quality: ${valuesOf(gaps)} (${namesOf(plan, gaps)}: ${codes}).`];
-}
-
-/** Asks once about each unknown code. Further codes are asked about when the first ones are answered. */
-export function codeQuestions(plan: Plan, tallies: readonly CodeTally[]): Question[] {
-  const unknown = tallies.filter(({ isUnknown, values }) => isUnknown && values > 0);
-  const marks = columnsOf(tallies.filter(({ isMark }) => isMark));
-  const bad = say`bad, so the values count as missing`;
-  const good = say`good, so the values are kept`;
-  return [...Map.groupBy(unknown, ({ code }) => code)].slice(0, QUESTIONS_MAX).map(([code, some]) => {
-    const isGap = some.some((tally) => tally.isGap);
-    const others = marks.filter((column) => !columnsOf(some).includes(column));
-    return {
-      topic: ['quality-code', code, isGap ? 'bad' : 'good'],
-      about: say`What does "${code}" in ${namesOf(plan, some)} say about the quality of a value?`,
-      choices: [bad, good, say`nothing, the column is ordinary data`],
-      suggested: isGap ? bad : good,
-      answers: [
-        { codes: { [code]: 'bad' } },
-        { codes: { [code]: 'good' } },
-        { quality: others.map((column) => optionName(plan.layout, column)) },
-      ],
-    };
-  });
+/** A text in a series of numbers is no reading. */
+export function isGapAt({ value, verdict, rests }: Omit<DoubtedValue, 'isGap'>, level: Level | undefined): boolean {
+  return Number.isNaN(value) ? level !== undefined : isPlaceholder(value, verdict, level, rests);
 }

@@ -1,8 +1,7 @@
 /** Iterates over the data rows of a file. Skips titles, repeated headers, remarks and totals. */
 
-import type { DecimalMark } from '../../decimal.ts';
 import { looksLikeTime } from '../columns/cell-class.ts';
-import { columnMarksOf, decimalMarkOf } from '../columns/decimal-marks.ts';
+import { marksOf, notationsOf } from '../columns/decimal-marks.ts';
 import { durationsOf } from '../columns/durations.ts';
 import { withRoles } from '../columns/roles.ts';
 import { labelIn, sensorFinder } from '../columns/series.ts';
@@ -47,8 +46,9 @@ export function planOf(source: RowSource, given: ImportOptions): Plan {
   const importOptions: ImportOptions = source.isUnfolded ? others : given;
   const layout =
     source.header === undefined ? layoutOf(source, importOptions) : namedLayout(source.header, [...source.first, ...source.last]);
-  const found = source.decimals ?? decimalMarkOf(layout.sample, source.delimiter);
-  const { decimalMark: mark = found.mark, dateOrder } = importOptions;
+  const marks = marksOf(notationsOf(layout.sample), source, importOptions.decimalMark);
+  const { mark } = marks;
+  const { dateOrder } = importOptions;
   const main = timePlanOf(layout, mark, source.delimiter, importOptions);
   const zoneHint = importOptions.zone === undefined && zoneInTitles(layout) !== null ? null : zoneHintOf(layout, main);
   const named = importOptions.zone === undefined ? zoneInTitles(layout) : Zone.named(importOptions.zone);
@@ -61,9 +61,7 @@ export function planOf(source: RowSource, given: ImportOptions): Plan {
   const isWorkbook = source.sheets !== undefined;
   const plan = {
     layout,
-    mark,
-    columnMarks: columnMarksOf(layout, mark),
-    openNumber: importOptions.decimalMark === undefined ? found.open : null,
+    ...marks,
     time,
     dates,
     rivals:
@@ -75,10 +73,6 @@ export function planOf(source: RowSource, given: ImportOptions): Plan {
     singleHours: new Map(),
   };
   return withRoles(source, plan, importOptions);
-}
-
-export function markOf({ mark, columnMarks }: Plan, column: number): DecimalMark {
-  return columnMarks.get(column) ?? mark;
 }
 
 /** Returns the alternative date order. */
@@ -119,6 +113,7 @@ export async function eachFileRow(source: RowSource, plan: Plan, visitor: RowVis
     ...noNotes,
     misdatedLines: [],
     codes: gaps.tallies,
+    doubted: gaps.doubted,
     clock,
     ambiguousZones: reader?.ambiguousZones ?? new Set(),
   };

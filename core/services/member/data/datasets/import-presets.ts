@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { AppError } from '../../../../base/app-error.ts';
 import { say } from '../../../../base/sentence.ts';
 import { importOptionsSchema } from '../../../../dataset/import/options.ts';
-import type { Preset } from '../../../../dataset/import/preset.ts';
+import { type Preset, withAcceptedCodes } from '../../../../dataset/import/preset.ts';
 import { type Documents, singleDocument } from '../../../../sharing/documents.ts';
 
 const presetName = z.string().min(1).max(200);
@@ -25,6 +25,10 @@ export function isPresetName(text: string): boolean {
 
 /** Lists all presets, oldest first. */
 export async function importPresets(documents: Documents): Promise<readonly Preset[]> {
+  return (await storedPresets(documents)).map(withAcceptedCodes);
+}
+
+async function storedPresets(documents: Documents): Promise<readonly Preset[]> {
   return (await documents.load(presetsDocument))?.presets ?? [];
 }
 
@@ -49,6 +53,6 @@ export async function removePreset(documents: Documents, name: string): Promise<
 }
 
 async function replacePreset(documents: Documents, name: string, added: readonly Preset[]): Promise<void> {
-  const others = (await importPresets(documents)).filter((preset) => preset.name !== name);
+  const others = (await storedPresets(documents)).filter((preset) => preset.name !== name);
   await documents.save(presetsDocument, { version: 1, presets: [...others, ...added] as z.infer<typeof presetSchema>[] });
 }

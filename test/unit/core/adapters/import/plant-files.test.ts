@@ -120,7 +120,7 @@ describe('quality', () => {
   test('asks about an unknown code, and each answer settles it', async () => {
     const file = 'time,temp,quality|@0,70,192|@1,71,7';
     const open = await read(file);
-    expect(open).toMatchObject({ asked: ['quality-code 7 bad'], table: { temp: '70 _' } });
+    expect(open).toMatchObject({ asked: ['quality-code 7 good'], table: { temp: '70 71' } });
     const answered = await Promise.all((open.questions[0]?.answers ?? []).map((answer) => read(file, answer)));
     expect(answered.map(({ table, asked }) => [table.temp, ...asked])).toEqual([['70 _'], ['70 71'], ['70 71']]);
     const later = await read(`${file}|@2,72,9`);
@@ -129,12 +129,12 @@ describe('quality', () => {
 
   test('assumes that the usual one of unknown codes is good', async () => {
     const { table, asked } = await read('time,temp,quality|@0,70,3|@1,0,0|@2,72,3');
-    expect([table.temp, ...asked]).toEqual(['70 _ 72', 'quality-code 3 good', 'quality-code 0 bad']);
+    expect([table.temp, ...asked]).toEqual(['70 _ 72', 'quality-code 3 good', 'quality-code 0 placeholders']);
   });
 
   test('asks about the flags of a column with a short prefix', async () => {
     const { table, asked } = await read('time,DO_Pct,F_DO_Pct|@0,3,<0>|@1,900,<-3> [SDO]|@2,4,<0> (CSM)');
-    expect([Object.values(table)[0], ...asked]).toEqual(['3 _ 4', 'quality-code -3 bad']);
+    expect([Object.values(table)[0], ...asked]).toEqual(['3 900 4', 'quality-code -3 good']);
   });
 
   test('leaves out the words and rows with which a historian logs an outage', async () => {

@@ -1,0 +1,98 @@
+/**
+ * Checks a plan against all rows, because it is made from the first ones.
+ * Invariant: every choice holds for the whole file, or becomes a question. So the order of the rows decides nothing in silence.
+ */
+
+import { classOf } from './columns/cell-class.ts';
+import { marksOf, notationsOf } from './columns/decimal-marks.ts';
+import { flagsOf } from './columns/flags.ts';
+import { plainDecimal } from './columns/numbers.ts';
+import { withRoles } from './columns/roles.ts';
+import type { ImportOptions } from './options.ts';
+import type { Plan, RowSource } from './plan.ts';
+import type { Pass } from './recipe.ts';
+import { codesByColumn } from './rows/gap-reports.ts';
+import { Gaps, isGapAt } from './rows/gaps.ts';
+import { eachFileRow, otherOrderOf, planOf } from './rows/rows.ts';
+
+/** A plan, and a pass over all rows that gave the same as a pass with this plan would. */
+interface Checked {
+  readonly plan: Plan;
+  readonly pass: Pass;
+}
+
+interface Job {
+  readonly source: RowSource;
+  readonly options: ImportOptions;
+  read(plan: Plan): Promise<Checked>;
+}
+
+/** Most files are read once. Each check reads the file again only if it changes the plan, or cannot tell from the last pass. */
+export async function checkedPlan(source: RowSource, options: ImportOptions, readRows: (plan: Plan) => Promise<Pass>): Promise<Checked> {
+  const job = { source, options, read: async (plan: Plan) => ({ plan, pass: await readRows(plan) }) };
+  let checked = await job.read(planOf(source, options));
+  for (const check of [withMarks, withDateOrder, withSeries, withFlags, withLevels]) checked = await check(checked, job);
+  return checked;
+}
+
+async function withMarks({ plan, pass }: Checked, { source, options, read }: Job): Promise<Checked> {
+  const notations = pass.columns.map(({ notation }) => notation);
+  // A pass does not look at the cells of a valid time.
+  for (const { column } of plan.time?.parts ?? [])
+    notations.splice(column, 1, ...notationsOf(plan.layout.sample.map((cells) => [cells[column] ?? ''])));
+  const marks = marksOf(notations, source, options.decimalMark);
+  const keyOf = ({ mark, columnMarks }: typeof marks) => JSON.stringify([mark, ...columnMarks]);
+  return keyOf(marks) === keyOf(plan) ? { plan: { ...plan, ...marks }, pass } : read({ ...plan, ...marks });
+}
+
+/** The owner is asked if neither order fits all dates, or if only the order that was not chosen does. */
+async function withDateOrder(checked: Checked, { options, read }: Job): Promise<Checked> {
+  const { plan, pass } = checked;
+  if (plan.time === null || pass.notes.redated === 0) return checked;
+  const other = await read({ ...plan, time: { ...plan.time, order: otherOrderOf(plan.time), otherOrder: null } });
+  if (options.dateOrder !== undefined) return other.pass.notes.redated === 0 ? withOpenOrder(checked) : checked;
+  const better = other.pass.notes.misdated <= pass.notes.misdated ? other : checked;
+  return better.pass.notes.redated === 0 ? better : withOpenOrder(better);
+}
+
+function withOpenOrder({ plan, pass }: Checked): Checked {
+  const example = pass.notes.firstMisdated?.text ?? '';
+  return { plan: { ...plan, time: plan.time && { ...plan.time, otherOrder: otherOrderOf(plan.time), example } }, pass };
+}
+
+async function withSeries({ plan, pass }: Checked, { source, options, read }: Job): Promise<Checked> {
+  const isDetected = !source.isUnfolded && options.split === undefined && options.sensor === undefined;
+  const surveyed = withRoles(source, plan, options, {
+    rows: [...pass.labels.firsts, ...lateNumbers(plan, pass)],
+    windows: isDetected ? await pass.labels.windows((visit) => eachFileRow(source, plan, visit), pass.times) : [],
+    codes: codesByColumn(pass.notes.codes),
+  });
+  const keyOf = ({ series, qualities }: Plan) => JSON.stringify([series, qualities]);
+  return keyOf(surveyed) === keyOf(plan) ? { plan: surveyed, pass } : read(surveyed);
+}
+
+/** Returns a copy of the first row, with a number in each column whose numbers begin after the sample. */
+function lateNumbers({ layout: { sample, names } }: Plan, { columns }: Pass): (readonly string[])[] {
+  const late = columns.map(({ numbers: { greatest } }, column) =>
+    greatest === null || sample.some((cells) => classOf(cells[column] ?? '') === 'number') ? null : plainDecimal(greatest),
+  );
+  return late.every((cell) => cell === null) ? [] : [names.map((_, column) => late[column] ?? sample[0]?.[column] ?? '')];
+}
+
+async function withFlags(checked: Checked, { source, options, read }: Job): Promise<Checked> {
+  const { plan, pass } = checked;
+  const flags = await flagsOf(source, plan, pass, options);
+  return flags.length === 0 ? checked : read({ ...plan, qualities: [...plan.qualities, ...flags] });
+}
+
+/** Whether a 0 beside a fault is a placeholder depends on the other readings of its series. */
+async function withLevels(checked: Checked, { source, read }: Job): Promise<Checked> {
+  const { plan, pass } = checked;
+  const doubted = [...pass.notes.doubted.values()];
+  if (doubted.length === 0) return checked;
+  const gaps = new Gaps(plan);
+  await eachFileRow(source, { ...plan, qualities: [] }, (cells) => gaps.survey(cells));
+  const { levels } = gaps;
+  const isSame = doubted.every((each) => isGapAt(each, levels.get(each.series)) === each.isGap);
+  return isSame ? { plan: { ...plan, levels }, pass } : read({ ...plan, levels });
+}

@@ -1,0 +1,135 @@
+/**
+ * Picks the rows by which the columns that may name machines are judged. The first rows of a file may show only one machine.
+ * So one pass notes when each label occurs, and a second collects rows from the times that several labels share.
+ */
+
+import { ownText } from '../formats/records.ts';
+import { SAMPLE_ROWS } from '../layout/layout.ts';
+import type { Plan } from '../plan.ts';
+import type { TimeSummary } from '../time/summary.ts';
+import type { Moment } from '../time/times.ts';
+import type { TimedRow } from './interleaving.ts';
+import { areStates, isMeasured, mayLabel } from './labels.ts';
+
+type Cells = readonly string[];
+type EachRow = (visit: (cells: Cells, line: number, time: Moment | null) => void) => Promise<unknown>;
+
+interface Span {
+  first: number;
+  last: number;
+  rows: number;
+}
+
+interface Watched {
+  readonly column: number;
+  readonly sampled: ReadonlySet<string>;
+  readonly spans: Map<string, Span>;
+  readonly firsts: Cells[];
+  cell: string | undefined;
+  span: Span;
+  changes: number;
+}
+
+const WATCHED_MAX = 40;
+const LABELS_MAX = 2000;
+/** An unnamed column with more different numbers is a measurement. */
+const NUMBERS_MAX = 12;
+const FIRSTS_MAX = 20;
+const WINDOWS_MAX = 12;
+/** In ordered rows, a label that lasts this many rows on average is no machine. */
+const PHASE_ROWS_MIN = 20;
+
+const secondsOf = ({ seconds, nanos }: Moment) => seconds + nanos / 1e9;
+
+export class LabelSurvey {
+  #watched: readonly Watched[];
+  readonly #plan: Plan;
+
+  constructor(plan: Plan) {
+    const { layout, time, labels } = plan;
+    const times = new Set(time?.parts.map(({ column }) => column));
+    const others = [...layout.names.keys()].filter((column) => !times.has(column) && mayLabel(layout, column));
+    const columns = time === null ? [] : [...new Set([...labels.map(({ column }) => column), ...others])];
+    this.#plan = plan;
+    this.#watched = columns.slice(0, WATCHED_MAX).map((column) => ({
+      column,
+      sampled: new Set(layout.sample.slice(0, SAMPLE_ROWS).map((cells) => cells[column] ?? '')),
+      spans: new Map(),
+      firsts: [],
+      cell: undefined,
+      span: { first: 0, last: 0, rows: 0 },
+      changes: 0,
+    }));
+  }
+
+  add(cells: Cells, time: Moment): void {
+    const seconds = secondsOf(time);
+    for (const watched of this.#watched) {
+      const cell = cells[watched.column] ?? '';
+      if (cell !== watched.cell) this.#change(watched, cell, cells, seconds);
+      const { span } = watched;
+      span.rows++;
+      if (seconds > span.last) span.last = seconds;
+      else if (seconds < span.first) span.first = seconds;
+    }
+  }
+
+  /** The first row of each label that the sample lacks. */
+  get firsts(): Cells[] {
+    return this.#watched.flatMap(({ firsts }) => firsts);
+  }
+
+  /** Returns stretches of rows in the order of their times. Reads the file again only if labels may take turns beyond the sample. */
+  async windows(eachRow: EachRow, times: TimeSummary): Promise<Cells[][]> {
+    const { earliest, latest, count } = times;
+    if (earliest === null || latest === null || count <= Math.min(SAMPLE_ROWS, this.#plan.layout.sample.length)) return [];
+    const open = this.#watched.filter((watched) => this.#isOpen(watched, times));
+    const starts = [...new Set(open.flatMap(({ spans }) => sharedStarts(spans)))].slice(0, WINDOWS_MAX);
+    if (starts.length === 0) return [];
+    const size = Math.max(SAMPLE_ROWS, ...open.map(({ spans }) => 5 * spans.size));
+    const length = (4 * size * (secondsOf(latest) - secondsOf(earliest))) / count;
+    const windows = starts.map((from) => ({ from, to: from + length, rows: [] as TimedRow[] }));
+    const earliestOf = (rows: TimedRow[]) => rows.sort((left, right) => left.time - right.time).slice(0, size);
+    await eachRow((cells, _line, moment) => {
+      const time = moment === null ? Number.NaN : secondsOf(moment);
+      for (const window of windows) {
+        if (!(time >= window.from && time <= window.to)) continue;
+        if (window.rows.push({ cells: cells.map((cell) => ownText(cell.trim())), time }) < 2 * size) continue;
+        window.rows = earliestOf(window.rows);
+        window.to = (window.rows.at(-1) as TimedRow).time;
+      }
+    });
+    return windows.map(({ rows }) => earliestOf(rows).map(({ cells }) => cells));
+  }
+
+  #change(watched: Watched, cell: string, cells: Cells, seconds: number): void {
+    const label = cell.trim();
+    watched.cell = cell;
+    watched.changes++;
+    watched.span = watched.spans.get(label) ?? { first: seconds, last: seconds, rows: 0 };
+    if (watched.span.rows > 0 || label === '') return;
+    watched.spans.set(ownText(label), watched.span);
+    if (!watched.sampled.has(label) && watched.firsts.length < FIRSTS_MAX) watched.firsts.push(cells.map((each) => ownText(each.trim())));
+    if (watched.spans.size > LABELS_MAX || isMeasured(label)) this.#watched = this.#watched.filter((other) => other !== watched);
+  }
+
+  #isOpen({ column, spans, changes }: Watched, { order, repeated, count }: TimeSummary): boolean {
+    const { series, labels } = this.#plan;
+    const isNamed = labels.some((label) => label.column === column && label.strength !== 'unnamed');
+    const isMeasurement = !isNamed && spans.size > NUMBERS_MAX && [...spans.keys()].every((label) => /^\d+$/.test(label));
+    if (series?.keys.includes(column) || isMeasurement || areStates([...spans.keys()])) return false;
+    const lesser = count - Math.max(...[...spans.values()].map(({ rows }) => rows));
+    return order === 'unsorted' || repeated > 0 || changes * PHASE_ROWS_MIN > lesser;
+  }
+}
+
+/** Returns the start and the middle of the first and the last stretch in which a label joins earlier ones. */
+function sharedStarts(spans: ReadonlyMap<string, Span>): number[] {
+  const shared: (readonly [start: number, middle: number])[] = [];
+  let end = Number.NEGATIVE_INFINITY;
+  for (const { first, last } of [...spans.values()].toSorted((left, right) => left.first - right.first)) {
+    if (first < end) shared.push([first, (first + Math.min(last, end)) / 2]);
+    end = Math.max(end, last);
+  }
+  return [...(shared[0] ?? []), ...(shared.at(-1) ?? [])];
+}

@@ -1,0 +1,71 @@
+/** Reports the values that their quality has turned into gaps, and asks about the codes that leave a doubt. */
+
+import { type Sentence, say } from '../../../base/sentence.ts';
+import { restsAtZero } from '../../fields/placeholders.ts';
+import { titleList } from '../../table/cut-plan.ts';
+import type { CodeCounts } from '../columns/quality.ts';
+import { nameOf, optionName } from '../decisions.ts';
+import type { CodeTally, Plan, Question } from '../plan.ts';
+
+const QUESTIONS_MAX = 12;
+
+export function codesByColumn(tallies: readonly CodeTally[]): ReadonlyMap<number, CodeCounts> {
+  const groups = Map.groupBy(tallies, ({ column }) => column);
+  return new Map([...groups].map(([column, some]) => [column, new Map(some.map(({ code, rows }) => [code, rows]))]));
+}
+
+export function gapCount(tallies: readonly CodeTally[]): number {
+  return tallies.reduce((sum, { gaps }) => sum + gaps, 0);
+}
+
+function columnsOf(tallies: readonly CodeTally[]): ReadonlySet<number> {
+  return new Set(tallies.map(({ column }) => column));
+}
+
+function namesOf({ layout }: Plan, tallies: readonly CodeTally[]) {
+  return titleList([...new Set(tallies.map(({ column }) => nameOf(layout, column)))]);
+}
+
+export function gapDecisions(plan: Plan, tallies: readonly CodeTally[]): Sentence[] {
+  const some = tallies.filter(({ gaps }) => gaps > 0);
+  if (some.length === 0) return [];
+  const codes = titleList([...new Set(some.map(({ code }) => code))]);
+  return [say`Number of values that count as missing because of their quality: ${gapCount(some)} (${namesOf(plan, some)}: ${codes}).`];
+}
+
+/** Finds the columns that are 0 while a machine stands still, and 1 while it runs. */
+function switchesIn({ qualities, layout }: Plan, tallies: readonly CodeTally[]): ReadonlySet<number> {
+  const byColumn = Map.groupBy(tallies, ({ column }) => column);
+  const isSwitch = ({ code, rows, zeros }: CodeTally) => code === '1' || code === '' || (code === '0' && zeros === rows);
+  const switches = qualities.filter(({ column, role, targets: [target = 0] }) => {
+    const own = byColumn.get(column) ?? [];
+    return role === 'status' && own.every(isSwitch) && restsAtZero(nameOf(layout, target), layout.units[target] ?? null);
+  });
+  return new Set(switches.map(({ column }) => column));
+}
+
+/** Asks once about each code. Further codes are asked about when the first ones are answered. */
+export function codeQuestions(plan: Plan, tallies: readonly CodeTally[]): Question[] {
+  const switches = switchesIn(plan, tallies);
+  const isOpen = ({ verdict, values, gaps }: CodeTally) => (verdict === 'unclear' && values > 0) || (verdict === 'fault' && values > gaps);
+  const open = tallies.filter((tally) => isOpen(tally) && !switches.has(tally.column));
+  const marks = [...columnsOf(tallies.filter(({ verdict }) => verdict !== null))];
+  const good = say`good, so the values are kept`;
+  const partly = say`bad only beside a placeholder such as 0`;
+  return [...Map.groupBy(open, ({ code }) => code)].slice(0, QUESTIONS_MAX).map(([code, some]) => {
+    const hasGaps = gapCount(some) > 0;
+    const own = columnsOf(some);
+    return {
+      topic: ['quality-code', code, hasGaps ? 'placeholders' : 'good'],
+      about: say`What does "${code}" in ${namesOf(plan, some)} say about the quality of a value?`,
+      choices: [say`bad, so the values count as missing`, good, say`nothing, the column is ordinary data`, ...(hasGaps ? [partly] : [])],
+      suggested: hasGaps ? partly : good,
+      answers: [
+        { codes: { [code]: 'bad' } },
+        { codes: { [code]: 'good' } },
+        { quality: marks.filter((column) => !own.has(column)).map((column) => optionName(plan.layout, column)) },
+        ...(hasGaps ? [{}] : []),
+      ],
+    };
+  });
+}
