@@ -237,7 +237,12 @@ export const datasetOperations = {
   /** Copies the imported file. `keepsExisting` refuses to replace a file. In the app, `path` is null if the user cancels the dialog. */
   'dataset.save': vault.task(
     datasetRef.extend({ path, keepsExisting: z.boolean().exactOptional() }),
-    z.strictObject({ path: path.nullable(), name: z.string().exactOptional(), bytes: z.int().exactOptional(), sha256: id32.exactOptional() }),
+    z.strictObject({
+      path: path.nullable(),
+      name: z.string().exactOptional(),
+      bytes: z.int().exactOptional(),
+      sha256: id32.exactOptional(),
+    }),
     { saveAs: 'original.csv', windowRequest: (request) => request.omit({ path: true }) },
   ),
   'dataset.remove': noWindow.action(datasetRef, done),

@@ -84,9 +84,12 @@ async function hasGaps(table: Table): Promise<boolean> {
 /** A lineage does not keep these answers. The owner may have called any outlier missing, so none counts. */
 function answersAboutValues({ header, questions }: Reading, { presets }: EarlierImport): ImportOptions[] {
   const preset = presets.findLast((each) => each.header.join('\n') === header.join('\n'));
-  const { codes = {}, missing = [] } = preset?.answers ?? {};
-  const aboutOutliers = questions.flatMap(({ answers }) => answers.filter(({ outliers = {} }) => Object.values(outliers).includes('missing')));
-  return Object.keys(codes).length + missing.length > 0 ? [{ codes, missing }, ...aboutOutliers] : aboutOutliers;
+  const { codes = {}, badUnknowns = [], missing = [] } = preset?.answers ?? {};
+  const aboutOutliers = questions.flatMap(({ answers }) =>
+    answers.filter(({ outliers = {} }) => Object.values(outliers).includes('missing')),
+  );
+  const hasAnswers = Object.keys(codes).length + badUnknowns.length + missing.length > 0;
+  return hasAnswers ? [{ codes, badUnknowns, missing }, ...aboutOutliers] : aboutOutliers;
 }
 
 /** Returns null if the tables have different rows. */

@@ -3,6 +3,7 @@
 import { existsSync } from 'node:fs';
 import { mkdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { z } from 'zod';
 import { AppError, isAppError } from '../../base/app-error.ts';
 import { fromHex, type Hex, toHex, utf8 } from '../../base/bytes.ts';
 import { tryParseJson } from '../../base/json.ts';
@@ -30,6 +31,7 @@ import type { ColumnOutliers } from '../../dataset/table/outliers.ts';
 import { manifestHashOf } from '../../dataset/table/payload.ts';
 import { previewOf } from '../../dataset/table/preview.ts';
 import type { PreviewLevel } from '../../dataset/table/preview-shape.ts';
+import type { RemovedReadings } from '../../dataset/table/removed-readings.ts';
 import type { MisreadUnit } from '../../dataset/units/misread.ts';
 import { sampleColumns } from '../../proofs/conditions/sample-trial.ts';
 import { hasTextOfSameNumber } from '../../proofs/conditions/texts.ts';
@@ -49,13 +51,15 @@ import type { CompactChoice, GrowingTarget, Holdings, PaidDelivery, Series, Tabl
 import { hashedFiles } from '../import/file-hashes.ts';
 import { type Inputs, listInputs, originalOf } from '../import/input-file.ts';
 import { inspectTable, readHeader } from '../import/inspect.ts';
+import { type Notation, notationOf, notationShape, requireNotation } from '../import/notation.ts';
 import { sha256OfFile } from '../proving/artifact-store.ts';
 import { renameDurably, writeFileAtomically, writing } from '../system/atomic-file.ts';
 import { encryptToFile } from '../system/encrypted-file.ts';
-import { sha256OfKeyed, KeyedFile } from '../system/keyed-file.ts';
+import { KeyedFile, sha256OfKeyed } from '../system/keyed-file.ts';
 import { nodeAead } from '../system/node-aead.ts';
 import { releaseGarbage } from '../system/small-heap.ts';
 import { copyToNewFile, saveOriginal } from './copy-to-new-file.ts';
+import { confirmGapsIn, type EarlierImport, removedReadingsIn } from './gap-check.ts';
 import { type FolderKeys, finishImport, HomeFolders, removeFiles } from './home-folders.ts';
 import { type KeyedFolder, readNote, storedFile, writeNote } from './keyed-folder.ts';
 import { holdsNotedPayload, notePayload } from './own-check.ts';
@@ -74,10 +78,6 @@ import {
 } from './table-folder.ts';
 import { previewOfReceived } from './table-preview.ts';
 import { confirmUnitsIn, misreadUnitsIn } from './unit-check.ts';
-import { z } from 'zod';
-import { type Notation, notationOf, notationShape, requireNotation } from '../import/notation.ts';
-import { confirmGapsIn, type EarlierImport, removedReadingsIn } from './gap-check.ts';
-import type { RemovedReadings } from '../../dataset/table/removed-readings.ts';
 
 /** The two values that the file operations need to know about a dataset: its id and the seed of its commitment. */
 export interface TableFacts {
@@ -164,7 +164,7 @@ export class TableDatasets extends HomeFolders {
     );
     isInspected = true;
     if (accepted !== undefined) requireSettled(reading, accepted);
-    if (like !== undefined) await requireNotation(reading, like, answers);
+    if (like !== undefined) await requireNotation(reading.recipe, like, answers);
     const found = choosableOf(reading.recipe);
     const chosen = picked ?? indexesOfColumns(reading, names);
     if (chosen?.some((index) => found[index] === undefined)) throw fileChanged();

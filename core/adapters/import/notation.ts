@@ -4,15 +4,15 @@ import { z } from 'zod';
 import { AppError } from '../../base/app-error.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 import type { DecimalMark } from '../../dataset/decimal.ts';
+import { markOf } from '../../dataset/import/columns/decimal-marks.ts';
 import { parseNumber } from '../../dataset/import/columns/numbers.ts';
 import { choosableOf } from '../../dataset/import/columns/renaming.ts';
 import { optionName } from '../../dataset/import/decisions.ts';
 import { dateOrders, type ImportOptions } from '../../dataset/import/options.ts';
-import type { Plan, TimePlan } from '../../dataset/import/plan.ts';
-import type { Reading, Recipe } from '../../dataset/import/recipe.ts';
-import { eachFileRow, otherOrderOf } from '../../dataset/import/rows/rows.ts';
+import type { Plan } from '../../dataset/import/plan.ts';
+import type { Recipe } from '../../dataset/import/recipe.ts';
+import { eachFileRow } from '../../dataset/import/rows/rows.ts';
 import { TimeScanner } from '../../dataset/import/time/times.ts';
-import { markOf } from '../../dataset/import/columns/decimal-marks.ts';
 
 /** A field is missing if no cell of the file depends on it. */
 export const notationShape = z.object({
@@ -25,7 +25,10 @@ export function notationOf(recipe: Recipe): Notation {
   const { mark, openNumber, columnMarks, layout, time } = recipe.plan;
   const hasDecimals = openNumber !== null || choosableOf(recipe).some(({ numbers }) => numbers.decimals > 0);
   const exceptIn = [...columnMarks.keys()].map((column) => optionName(layout, column));
-  return { order: orderedDate(recipe.plan) === undefined ? undefined : time?.order, decimals: hasDecimals ? { mark, exceptIn } : undefined };
+  return {
+    order: orderedDate(recipe.plan) === undefined ? undefined : time?.order,
+    decimals: hasDecimals ? { mark, exceptIn } : undefined,
+  };
 }
 
 /** Takes each field from the first notation that has it. */
@@ -37,15 +40,13 @@ export function firstOf(notations: readonly (Notation | undefined)[]): Notation 
  * Lets a file pass if it is read like the earlier ones, or if the owner has chosen how to read it.
  * @throws AppError `IMPORT_NEEDS_OWNER`
  */
-export async function requireNotation({ recipe, rows }: Reading, earlier: Notation, answers: ImportOptions, isPartlyStored = false) {
+export async function requireNotation(recipe: Recipe, earlier: Notation, answers: ImportOptions, isPartlyStored = false) {
   const { dateOrder, decimalMark } = answers;
   const chooseOrder = isPartlyStored ? say`If the stored rows of this file have wrong dates, reset its series first. ${byHand}` : byHand;
-  const { plan, times } = recipe;
+  const { plan } = recipe;
   const date = orderedDate(plan);
   if (date !== undefined && dateOrder === undefined && isOtherOrder(plan, earlier))
     throw undecided(say`The date "${date}" would be read with another order of day and month than the earlier dates.`, chooseOrder);
-  if (dateOrder !== undefined && times.count < rows && (await needsOtherOrder(recipe)))
-    throw undecided(say`The dates have another order of day and month than the preset says.`, chooseOrder);
   const cell = decimalMark === undefined ? await doubtfulNumber(recipe, earlier) : undefined;
   if (cell === undefined) return;
   throw undecided(
@@ -78,19 +79,13 @@ function isOtherOrder(plan: Plan, { order }: Notation): boolean {
   return order !== undefined && order !== plan.time?.order && orderedDate(plan) !== undefined;
 }
 
-/** Whether some dates exist only in the other order, and none only in the chosen one. */
-async function needsOtherOrder({ source, plan }: Recipe): Promise<boolean> {
-  if (plan.time === null) return false;
-  const redated = async (time: TimePlan) => (await eachFileRow(source, { ...plan, time }, () => undefined)).redated;
-  return (await redated(plan.time)) > 0 && (await redated({ ...plan.time, order: otherOrderOf(plan.time) })) === 0;
-}
-
 const otherMark = (mark: DecimalMark) => (mark === '.' ? ',' : '.');
 
 function columnsWithOtherMark(recipe: Recipe, { decimals }: Notation): number[] {
   if (decimals === undefined) return [];
   const { plan } = recipe;
-  const earlier = (column: number) => (decimals.exceptIn.includes(optionName(plan.layout, column)) ? otherMark(decimals.mark) : decimals.mark);
+  const earlier = (column: number) =>
+    decimals.exceptIn.includes(optionName(plan.layout, column)) ? otherMark(decimals.mark) : decimals.mark;
   const numbers = new Set(choosableOf(recipe).flatMap(({ kind, position }) => (kind === 'number' ? position : [])));
   return [...numbers].filter((column) => markOf(plan, column) !== earlier(column));
 }

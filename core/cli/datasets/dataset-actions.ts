@@ -1,5 +1,7 @@
 /** Implements the commands that act on one dataset: `vouchsafe dataset show|history|publish|pause|copy|save|confirm-units|confirm-gaps|remove`. */
 
+import { resolve } from 'node:path';
+import { isAppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { english, type LocalizedText } from '../../base/sentence.ts';
 import { unitForPeople } from '../../dataset/units/for-people.ts';
@@ -14,8 +16,6 @@ import { warnIfStale } from '../stale-index.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
 import { warnOfMisreadUnits } from './misread-units.ts';
 import type { UnsealedOptions } from './unsealed-option.ts';
-import { resolve } from 'node:path';
-import { isAppError } from '../../base/app-error.ts';
 
 /** Shows what a dataset holds, and how far it is published. */
 export async function show(text: string, options: HomeOptions): Promise<void> {

@@ -7,9 +7,11 @@ import { z } from 'zod';
 import { folderName } from '../../adapters/datasets/home-folders.ts';
 import type { TableDatasets } from '../../adapters/datasets/table-datasets.ts';
 import { compactChoice, growingTarget, paidDeliveries, periodList } from '../../adapters/export/growing/shapes.ts';
+import { notationShape } from '../../adapters/import/notation.ts';
 import { importOptionsSchema } from '../../dataset/import/options.ts';
 import { cutChoice } from '../../dataset/table/cut-choice.ts';
 import { exportFormats } from '../../dataset/table/exported.ts';
+import { columnOutliersShape } from '../../dataset/table/outliers.ts';
 import { columnShape } from '../../dataset/table/payload.ts';
 import { previewLevel } from '../../dataset/table/preview-shape.ts';
 import { offerIdText, path } from '../../operations/shapes.ts';
@@ -22,8 +24,6 @@ import { cadenceSchema } from '../../sharing/listings/periods.ts';
 import { sealedForSchema } from '../../sharing/seal/purpose.ts';
 import type { TransferOptions } from '../../sharing/service-ports.ts';
 import { bytes, folderKeys, label } from './work-shapes.ts';
-import { notationShape } from '../../adapters/import/notation.ts';
-import { columnOutliersShape } from '../../dataset/table/outliers.ts';
 
 /** 32 bytes that name no folder to read. */
 const hash = hexOfLength(32);

@@ -205,7 +205,9 @@ export class CallRouting {
     if (name === 'requirement.export' || name === 'viewer.export') return `${fallback}.${ending}`;
     if (name === 'ownNetwork.invite') return invitationFileName(String(request.invitee));
     if (name === 'dataset.save') {
-      const dataset = contract['dataset.get'].response.safeParse(await this.#ports.ask(service, 'dataset.get', { datasetId: request.datasetId }, context));
+      const dataset = contract['dataset.get'].response.safeParse(
+        await this.#ports.ask(service, 'dataset.get', { datasetId: request.datasetId }, context),
+      );
       return plainFileName(dataset.data?.fileName ?? '') || fallback;
     }
     if (!name.startsWith('received.')) return fallback;

@@ -1,7 +1,7 @@
 /** Tests `dataset import` on the command line. An import needs no running network. */
 
 import { spawn } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
@@ -141,6 +141,16 @@ test('shows a dataset, and pauses it', async () => {
     columns: [{ kind: 'time' }, { kind: 'number', unit: 'm' }],
   });
   expect(await does('dataset', 'pause', datasetId.slice(0, 12))).toContain(`vouchsafe dataset publish ${datasetId}`);
+});
+
+test('saves the original file of a dataset, but replaces no file', async () => {
+  const path = file('silo.csv', 'time,level (m)\n2024-01-01,2\n');
+  const { datasetId } = JSON.parse((await vouchsafe(['dataset', 'import', path, '--json', '--home', home], { passphrase })).output);
+  const copy = join(folder, 'silo-copy.csv');
+  expect(JSON.parse(await does('dataset', 'save', datasetId, copy, '--json'))).toMatchObject({ file: copy, name: 'silo.csv' });
+  expect(readFileSync(copy, 'utf8')).toBe(readFileSync(path, 'utf8'));
+  expect((await vouchsafe(['dataset', 'save', datasetId, copy, '--home', home], { passphrase })).errors).toContain('already exists');
+  expect(JSON.parse(await does('dataset', 'confirm-gaps', datasetId, '--json'))).toMatchObject({ confirmed: true });
 });
 
 test('sets, shows and ends the watched folder', async () => {

@@ -10,13 +10,13 @@ import { FollowedFolder } from '../../../core/adapters/sources/folder/followed-f
 import { Marks } from '../../../core/adapters/sources/folder/marks.ts';
 import { randomKey } from '../../../core/adapters/system/keyed-file.ts';
 import { english, type LocalizedText } from '../../../core/base/sentence.ts';
+import { subjectOf } from '../../../core/dataset/import/formats/file-names.ts';
 import type { Preset } from '../../../core/dataset/import/preset.ts';
 import type { ReadingValue } from '../../../core/dataset/readings/readings.ts';
 import { problemsOf } from '../../../core/services/member/data/sources/questions.ts';
-import { answersTo, withAnswers, withContinuation, withUse, withReset } from '../../../core/services/member/data/sources/series-choice.ts';
+import { answersTo, withAnswers, withContinuation, withReset, withUse } from '../../../core/services/member/data/sources/series-choice.ts';
 import { placeOf, type StoredSource, soldOf } from '../../../core/services/member/data/sources/stored-sources.ts';
 import { readingsIn } from './message-journal.ts';
-import { subjectOf } from '../../../core/dataset/import/formats/file-names.ts';
 
 export function folderJournal(given: readonly Preset[] = []) {
   let presets = given;
@@ -89,17 +89,29 @@ export function folderJournal(given: readonly Preset[] = []) {
       return add();
     },
     /** Leaves a file and its readings as Vouchsafe 0.3.0 did: series with these claims, and a mark without a notation. */
-    async readEarlier(name: string, text: string, readings: readonly (readonly [series: string, claim: object, ms: number, value: number])[]) {
+    async readEarlier(
+      name: string,
+      text: string,
+      readings: readonly (readonly [series: string, claim: object, ms: number, value: number])[],
+    ) {
       append({ [name]: text });
       const journal = new JournalWriter(place, retention);
       const batch = journal.batch();
-      for (const [series, claim, ms, value] of readings) batch.add({ name: series, unit: null, origin: JSON.stringify(claim) }, ms, 0, value);
+      for (const [series, claim, ms, value] of readings)
+        batch.add({ name: series, unit: null, origin: JSON.stringify(claim) }, ms, 0, value);
       await journal.store(batch);
       journal.finishSegment();
       const marks = new Marks(place);
       const times = readings.map(([, , ms]) => ms);
       const series = [...new Set(readings.map(([each]) => each))];
-      const stretch = { subject: subjectOf(name), fromMs: Math.min(...times), toMs: Math.max(...times), stepMs: 60_000, series, classic: [] };
+      const stretch = {
+        subject: subjectOf(name),
+        fromMs: Math.min(...times),
+        toMs: Math.max(...times),
+        stepMs: 60_000,
+        series,
+        classic: [],
+      };
       marks.set(name, { ...markOf(name, text), splits: 0, stretch });
       await marks.save();
     },

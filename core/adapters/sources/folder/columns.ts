@@ -9,7 +9,7 @@ import { noColumn } from '../../../dataset/import/refusals.ts';
 import { Gaps } from '../../../dataset/import/rows/gaps.ts';
 import { eachFileRow } from '../../../dataset/import/rows/rows.ts';
 import type { Moment } from '../../../dataset/import/time/times.ts';
-import type { ReadingValue, SeriesName, SeriesKind } from '../../../dataset/readings/readings.ts';
+import type { ReadingValue, SeriesKind, SeriesName } from '../../../dataset/readings/readings.ts';
 import { EMPTY } from '../../../dataset/table/table.ts';
 import { readUnit, sureSpelling } from '../../../dataset/units/spelling.ts';
 import { withoutFraction } from '../../../dataset/units/titles.ts';

@@ -11,9 +11,9 @@ import { readHeader } from '../../import/inspect.ts';
 import { partialSuffix } from '../../system/atomic-file.ts';
 import { KeyedFile, randomKey } from '../../system/keyed-file.ts';
 import { copyLines } from './copy.ts';
+import type { Folder } from './history.ts';
 import type { FileMark } from './marks.ts';
 import { takeTable } from './table.ts';
-import type { Folder } from './history.ts';
 
 interface FolderFile {
   readonly path: string;
@@ -87,12 +87,16 @@ function refusalOf({ context }: Folder, name: string, error: unknown): Refusal {
 function notRead(name: string, error: unknown, preset: string | undefined): unknown {
   if (!isAppError(error)) return error;
   const { what, remedy } = error.sentences;
-  return new AppError(error.code, {
-    what: say`The file ${name} was not read. ${what}`,
-    consequence: 'Its new readings are not in the journal yet. The other files are still read.',
-    remedy:
-      preset !== undefined && error.code === 'DATASET_NO_COLUMN'
-        ? say`The preset "${preset}" is for files with other columns. To read this file, add the folder as a new source without that preset.`
-        : remedy,
-  }, { data: error.data });
+  return new AppError(
+    error.code,
+    {
+      what: say`The file ${name} was not read. ${what}`,
+      consequence: 'Its new readings are not in the journal yet. The other files are still read.',
+      remedy:
+        preset !== undefined && error.code === 'DATASET_NO_COLUMN'
+          ? say`The preset "${preset}" is for files with other columns. To read this file, add the folder as a new source without that preset.`
+          : remedy,
+    },
+    { data: error.data },
+  );
 }

@@ -10,9 +10,9 @@ import { Journal } from '../../journal/journal-reader.ts';
 import type { SourceContext } from '../source-kind.ts';
 import { Claims } from './claims.ts';
 import { type Refusal, refuseFile, takeFile } from './file.ts';
+import { type Folder, isHeld } from './history.ts';
 import { dataFilesIn } from './listing.ts';
 import { Marks } from './marks.ts';
-import { isHeld, type Folder } from './history.ts';
 
 const RETRY_MS = 600_000;
 /** Of the files that an earlier version has read, this many of the newest are checked for questions. */

@@ -2,19 +2,19 @@
 
 import { AppError } from '../../../base/app-error.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
+import { optionName } from '../../../dataset/import/decisions.ts';
 import type { Recipe } from '../../../dataset/import/recipe.ts';
-import type { SeriesKind, JournalReader, ReadingValue } from '../../../dataset/readings/readings.ts';
+import type { JournalReader, ReadingValue, SeriesKind } from '../../../dataset/readings/readings.ts';
 import { firstOf, type Notation } from '../../import/notation.ts';
 import type { JournalWriter } from '../../journal/journal-writer.ts';
 import type { SeriesRegister } from '../../journal/series-register.ts';
-import { type Column, eachValue } from './columns.ts';
-import type { FileMark, Marks } from './marks.ts';
-import { isSuspect, measuredIn } from './labels.ts';
-import { isOtherLevel } from './newcomers.ts';
-import type { Claims } from './claims.ts';
-import type { FileQuestion, Inspection } from './inspection.ts';
-import { optionName } from '../../../dataset/import/decisions.ts';
 import type { SourceContext } from '../source-kind.ts';
+import type { Claims } from './claims.ts';
+import { type Column, eachValue } from './columns.ts';
+import type { FileQuestion, Inspection } from './inspection.ts';
+import { isSuspect, measuredIn } from './labels.ts';
+import type { FileMark, Marks } from './marks.ts';
+import { isOtherLevel } from './newcomers.ts';
 
 /** The level of a series comes from about this many of its latest rows. */
 const LEVEL_ROWS = 1000;

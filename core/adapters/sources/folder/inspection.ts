@@ -16,7 +16,7 @@ import type { SeriesRegister } from '../../journal/series-register.ts';
 import type { SourceContext } from '../source-kind.ts';
 import type { Claims } from './claims.ts';
 import { type Column, columnsOf } from './columns.ts';
-import { type FileLabels, labelsIn, stepsIn } from './labels.ts';
+import { type FileLabels, labelsIn, stepsIn, faintIn } from './labels.ts';
 import type { Marks } from './marks.ts';
 
 /** `series` is the file or column that the owner is asked about. */
@@ -65,9 +65,10 @@ export async function inspect(context: SourceContext, file: InputFile, claims: C
   const splits = register.answers.filter(({ answer, affects }) => answer === 'split' && affects?.some((name) => names.includes(name)));
   if (splits.length === 0 && names.some((name) => claims.isInherited(name)))
     return { ...(await asInherited(found, unsplit, register)), names, preset };
-  const attempt = await withKnownKeys(found, claims, marks, register);
+  const steps = knownSteps(found, marks);
+  const attempt = await withKnownKeys(found, claims, steps, register);
   const { recipe } = attempt.reading;
-  const labels = await labelsIn(recipe);
+  const labels = await labelsIn(recipe, steps);
   attempt.requireSettled();
   return {
     reading: attempt.reading,
@@ -159,17 +160,22 @@ async function withKnownCodes(attempt: Attempt, marks: Marks, own: string): Prom
   return attempt.with({ codes: { ...codes, ...attempt.options.codes } });
 }
 
+/** Returns the labels that count samples or phases, in this file or an earlier one. Vouchsafe 0.3.0 split by them too. */
+function knownSteps({ reading, nameOf }: Attempt, marks: Marks): string[] {
+  const { plan } = reading.recipe;
+  const wasStep = (name: string) => marks.latest(({ steps = [] }) => steps.includes(name)) !== undefined;
+  return [...stepsIn(plan), ...plan.labels.filter(({ mayCount }) => mayCount).map(nameOf).filter(wasStep)];
+}
+
 /** A file may show one machine only. The owner's answers and the earlier files then say which columns tell machines apart. */
-async function withKnownKeys(attempt: Attempt, claims: Claims, marks: Marks, register: SeriesRegister): Promise<Attempt> {
+async function withKnownKeys(attempt: Attempt, claims: Claims, steps: readonly string[], register: SeriesRegister): Promise<Attempt> {
   const { plan } = attempt.reading.recipe;
-  const { labels, faint, layout } = plan;
-  // Vouchsafe 0.3.0 split by the numbers of samples too.
-  const isStep = (name: string) => stepsIn(plan).includes(name) || marks.latest(({ steps }) => steps?.includes(name) ?? false) !== undefined;
+  const { labels, layout } = plan;
   const answerTo = (name: string) => register.answers.find(({ code, series }) => code === 'unclear-column' && series === name)?.answer;
-  const isKnown = (name: string) => answerTo(name) === 'split' || (claims.isKey(name, layout.names) && !isStep(name));
+  const isKnown = (name: string) => answerTo(name) === 'split' || (claims.isKey(name, layout.names) && !steps.includes(name));
   const open = attempt.openSubjects('split').flat();
   if (attempt.isChosen || open.some((name) => answerTo(name) === undefined && !isKnown(name))) return attempt;
-  const possible = [...labels, ...faint.map((column) => ({ column }))].map(attempt.nameOf);
+  const possible = [...labels, ...faintIn(plan).map((column) => ({ column }))].map(attempt.nameOf);
   const added = possible.filter((name) => !attempt.keys.includes(name) && isKnown(name));
   const kept = attempt.keys.filter((name) => answerTo(name) !== 'keep' || !open.includes(name));
   return added.length + open.length === 0 ? attempt : attempt.with({ split: [...kept, ...added] });
@@ -188,7 +194,16 @@ async function asInherited(found: Attempt, unsplit: Attempt, register: SeriesReg
   const quality: FileQuestion = { code: 'unclear-quality', series, example: unknown.join(', ') };
   if (unknown.length > 0) questions.push(quality);
   const settled = unknown.length === 0 && found.preset?.answers.codes !== undefined ? [quality] : [];
-  return { reading, columns: columnsOf(recipe, found.preset, register), labels, isInherited: true, isByFile: false, isChosen: found.isChosen, questions, settled };
+  return {
+    reading,
+    columns: columnsOf(recipe, found.preset, register),
+    labels,
+    isInherited: true,
+    isByFile: false,
+    isChosen: found.isChosen,
+    questions,
+    settled,
+  };
 }
 
 /** Asks about the likeliest column only, because splitting by it may explain the others. */

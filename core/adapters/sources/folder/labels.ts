@@ -1,21 +1,23 @@
 /** Finds out whose rows a file has so far. An import sees all machines at once, but a growing file shows them one by one. */
 
 import { keyOf } from '../../../dataset/fields/keys.ts';
+import { choosableOf } from '../../../dataset/import/columns/renaming.ts';
 import { labelIn, SERIES_MAX, sensorFinder } from '../../../dataset/import/columns/series.ts';
 import { optionName } from '../../../dataset/import/decisions.ts';
 import { ownText } from '../../../dataset/import/formats/records.ts';
+import { SAMPLE_ROWS } from '../../../dataset/import/layout/layout.ts';
 import type { LabelColumn, Plan } from '../../../dataset/import/plan.ts';
 import type { Recipe } from '../../../dataset/import/recipe.ts';
+import { Gaps } from '../../../dataset/import/rows/gaps.ts';
 import { eachFileRow } from '../../../dataset/import/rows/rows.ts';
 import { shortened } from '../../../dataset/readings/messages/values.ts';
 import { Newcomers } from './newcomers.ts';
-import { Gaps } from '../../../dataset/import/rows/gaps.ts';
-import { choosableOf } from '../../../dataset/import/columns/renaming.ts';
-import { SAMPLE_ROWS } from '../../../dataset/import/layout/layout.ts';
+import { mayLabel } from '../../../dataset/import/columns/labels.ts';
 
 const LABELS_MAX = 8;
 const LABEL_LENGTH_MAX = 200;
 const STEPS_MIN = 3;
+const YOUNG_ROWS = 60;
 
 export interface FileLabels {
   /** The columns that certainly name a machine or a tag. */
@@ -28,17 +30,18 @@ export interface FileLabels {
   readonly cleared: readonly string[];
 }
 
-export async function labelsIn(recipe: Recipe): Promise<FileLabels> {
+/** The labels in `steps` name no machine. */
+export async function labelsIn(recipe: Recipe, steps: readonly string[] = []): Promise<FileLabels> {
   const { source, plan } = recipe;
   const { series, layout } = plan;
   const keys = series?.keys ?? [];
-  const others = plan.labels.filter(({ column }) => !keys.includes(column)).slice(0, LABELS_MAX);
-  const faint = plan.faint.filter((column) => !keys.includes(column)).slice(0, LABELS_MAX);
+  const nameOf = (column: number) => optionName(layout, column);
+  const others = plan.labels.filter(({ column }) => !keys.includes(column) && !steps.includes(nameOf(column))).slice(0, LABELS_MAX);
+  const faint = faintIn(plan).filter((column) => !keys.includes(column)).slice(0, LABELS_MAX);
   const watched = [...others.map(({ column }) => column), ...faint];
   const all = [...keys, ...watched];
   const measured = measuredIn(recipe);
   const newcomers = new Map<string, Newcomers>();
-  const nameOf = (column: number) => optionName(layout, column);
   const sensorsIn = series === null ? () => [null] : sensorFinder(series);
   const cells = new Map<string | null, Record<string, string>>();
   const suspects = new Map<string, string>();
@@ -73,6 +76,14 @@ export async function labelsIn(recipe: Recipe): Promise<FileLabels> {
   const cleared = found.map(([column]) => nameOf(column)).filter((name) => !suspects.has(name));
   const steady = others.filter(({ column, strength }) => strength === 'sure' && !changing.has(column)).map(({ column }) => column);
   return { keys: [...keys, ...steady].map(nameOf), cells, suspects, cleared };
+}
+
+/** The importer lists a column as faint only if its values recur. In the first rows of a file, they cannot. */
+export function faintIn({ faint, labels, layout, time }: Plan): readonly number[] {
+  if (layout.sample.length >= YOUNG_ROWS) return faint;
+  const taken = new Set([...faint, ...[...labels, ...(time?.parts ?? [])].map(({ column }) => column)]);
+  const mayName = (column: number) => mayLabel(layout, column) && layout.sample.every((row) => /^\d+$/.test(row[column]?.trim() ?? ''));
+  return [...faint, ...[...layout.names.keys()].filter((column) => !taken.has(column) && mayName(column))];
 }
 
 /** Returns the columns of the file that hold measurements. */

@@ -2,10 +2,10 @@
 
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import type { Notation } from '../../import/notation.ts';
 import type { JournalPlace } from '../../journal/segment.ts';
 import { writeFileAtomically } from '../../system/atomic-file.ts';
 import { openBytes, sealBytes } from '../../system/keyed-file.ts';
-import type { Notation } from '../../import/notation.ts';
 
 /** New files are still compared with this many files that have left the folder. */
 const GONE_MAX = 1000;

@@ -20,6 +20,12 @@ export function isOtherLevel(value: number, level: Level): boolean {
   return 2 * Math.abs(value - nearest) >= Math.max(Math.abs(value), Math.abs(nearest));
 }
 
+/** A whole number is more likely a measurement, unless it is a single digit or has lasted for some rows. A 0 belongs to a switch. */
+function mayBeNames(first: string, now: string, rows: number): boolean {
+  if (first === '0' || now === '0') return false;
+  return rows >= PHASE_ROWS || [first, now].every((label) => !/^\d{2,}$/.test(label));
+}
+
 interface Change {
   readonly first: string;
   readonly example: string;
@@ -35,6 +41,7 @@ export class Newcomers {
   /** The columns that have had one label so far. */
   readonly #steady: Map<number, string>;
   readonly #changes = new Map<number, Change>();
+  #rows = 0;
 
   constructor(plan: Plan, watched: readonly number[], measured: readonly number[]) {
     this.#plan = plan;
@@ -44,7 +51,10 @@ export class Newcomers {
 
   /** The columns whose first change came with another level. The example is null if later rows have ended the doubt. */
   get found(): [column: number, example: string | null][] {
-    return [...this.#changes].map(([column, { rows, absent, example }]) => [column, rows < JUDGED_ROWS && absent < PHASE_ROWS ? example : null]);
+    return [...this.#changes].map(([column, { rows, absent, example }]) => [
+      column,
+      rows < JUDGED_ROWS && absent < PHASE_ROWS ? example : null,
+    ]);
   }
 
   add(row: readonly string[], isSameTime: boolean): void {
@@ -53,16 +63,19 @@ export class Newcomers {
       if (change.absent < PHASE_ROWS) change.absent = row[column]?.trim() === change.first ? 0 : change.absent + 1;
     }
     if (this.#steady.size === 0) return;
-    const values = this.#measured.map((column) => [column, valueIn(this.#plan, row, column)] as const).filter(([, value]) => !Number.isNaN(value));
+    const values = this.#measured
+      .map((column) => [column, valueIn(this.#plan, row, column)] as const)
+      .filter(([, value]) => !Number.isNaN(value));
     for (const [column, first] of this.#steady) {
       const now = row[column]?.trim() ?? '';
       if (first === '') this.#steady.set(column, now);
       if (first === '' || now === '' || now === first) continue;
       this.#steady.delete(column);
       const hasJumped = values.some(([other, value]) => other !== column && this.#isOtherLevel(other, value));
-      if ((hasJumped || isSameTime) && first !== '0' && now !== '0')
+      if ((hasJumped || isSameTime) && mayBeNames(first, now, this.#rows))
         this.#changes.set(column, { first, example: `${first} → ${now}`, rows: 1, absent: 1 });
     }
+    this.#rows++;
     for (const [column, value] of values) {
       const { least = value, greatest = value } = this.#levels.get(column) ?? {};
       this.#levels.set(column, { least: Math.min(least, value), greatest: Math.max(greatest, value) });

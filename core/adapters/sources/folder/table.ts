@@ -6,15 +6,15 @@ import type { Recipe } from '../../../dataset/import/recipe.ts';
 import type { Moment } from '../../../dataset/import/time/times.ts';
 import type { JournalReader } from '../../../dataset/readings/readings.ts';
 import type { InputFile } from '../../import/input-file.ts';
+import { isOtherNotation, notationOf, requireNotation } from '../../import/notation.ts';
 import type { JournalWriter } from '../../journal/journal-writer.ts';
 import { Claims } from './claims.ts';
 import { type Column, eachValue, msOf } from './columns.ts';
+import { countBad, earlierNotation, type Folder, fromStart, otherMachineIn, requireSameKinds } from './history.ts';
 import { type FileQuestion, type Inspection, inspect } from './inspection.ts';
-import type { FileMark, Marks, Stretch } from './marks.ts';
-import { compare, overlaps } from './overlap.ts';
-import { countBad, earlierNotation, fromStart, requireSameKinds, otherMachineIn, type Folder } from './history.ts';
-import { isOtherNotation, notationOf, requireNotation } from '../../import/notation.ts';
 import { stepsIn } from './labels.ts';
+import type { FileMark, Stretch } from './marks.ts';
+import { compare, overlaps } from './overlap.ts';
 
 const BATCH_BYTES = 1 << 18;
 /** A question remembers this many of a file's series, besides those that are sold. */
@@ -73,7 +73,8 @@ async function placed({ context, marks, reader }: Folder, table: Table, inspecti
   const { name, before, after } = table;
   const all = isInherited ? claims.inherited(inspection.columns) : claims.named(recipe.plan, inspection.columns, labels, subject, isByFile);
   const hasNewRows = before?.sha256 !== after.sha256;
-  if (hasNewRows) await requireNotation(reading, earlierNotation(marks, before, all), inspection.preset?.answers ?? {}, Boolean(before?.line));
+  if (hasNewRows)
+    await requireNotation(recipe, earlierNotation(marks, before, all), inspection.preset?.answers ?? {}, Boolean(before?.line));
   const { bad, added } = await countBad(recipe, all, hasNewRows ? before : undefined);
   const stretch = { ...stretchOf(inspection, all, subject), bad };
   // The stored rows arrive again if they now have other values, or fewer gaps.

@@ -22,10 +22,10 @@ import { importDataset } from './import.ts';
 import { knownParts, lineages } from './lineage.ts';
 import { storedHandlers } from './offline-handlers.ts';
 import { makePart, planPart } from './parts.ts';
+import { confirmGaps, removedReadings, saveOriginalFile } from './removed-readings.ts';
 import { tableOfDataset } from './tables.ts';
 import { copyWithUnits } from './unit-copy.ts';
 import { datasetView, describeDatasetById } from './views.ts';
-import { confirmGaps, removedReadings, saveOriginalFile } from './removed-readings.ts';
 
 const jobOf = (datasetId: Hex) => ({ kind: 'dataset', id: datasetId }) as const;
 

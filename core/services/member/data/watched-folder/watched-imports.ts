@@ -7,6 +7,7 @@
 import { basename, parse } from 'node:path';
 import { withTable } from '../../../../adapters/datasets/table-folder.ts';
 import { hashesOfFile } from '../../../../adapters/import/file-hashes.ts';
+import { firstOf, type Notation } from '../../../../adapters/import/notation.ts';
 import { AppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import { say } from '../../../../base/sentence.ts';
@@ -24,7 +25,6 @@ import { type FileDataset, fileDatasets, saveSharedRows } from '../datasets/shar
 import { importTable } from '../datasets/tables.ts';
 import { inheritTerms } from '../terms-of-use.ts';
 import { requireNoDeletedRows } from './deleted-rows.ts';
-import { firstOf, type Notation } from '../../../../adapters/import/notation.ts';
 
 /** The codes of the errors that make a file wait for the owner. */
 export const waitingCodes: readonly string[] = ['PRESET_MISSING', 'IMPORT_NEEDS_OWNER', 'IMPORT_REPEATS_ROWS', 'IMPORT_WAS_DELETED'];

@@ -62,7 +62,7 @@ test("raises no alarm for the owner's known answers", async () => {
 });
 
 test('raises no alarm for an outlier, also if the lineage is lost', async () => {
-  const text = csv('heat,quality', ...Array.from({ length: 40 }, (_, row) => `${row === 9 ? 7_654_321 : 20 + row / 10},Good`));
+  const text = csv('heat,quality', ...Array.from({ length: 40 }, (_, row) => `${row === 9 ? 765_432_198_765 : 20 + row / 10},Good`));
   const { tables, check } = await imported(text, { outliers: { heat: 'missing' } });
   expect(await tables.emptyCells(id, 1, 0, 40)).toBe(1);
   expect(await check({ outliers: [], leftOut: null })).toEqual([]);

@@ -51,7 +51,10 @@ describe('the order of dates', () => {
   test('a file that suggests the other order waits for the preset', async () => {
     const folder = folderJournal([preset('heat', {})]);
     await folder.add({ 'a.csv': `time;heat\n${days('27/02')}` });
-    expect(await folder.add({ 'b.csv': `time;heat\n${days('04/03', '04/04')}` })).toMatchObject({ count: 1, error: waits('another order') });
+    expect(await folder.add({ 'b.csv': `time;heat\n${days('04/03', '04/04')}` })).toMatchObject({
+      count: 1,
+      error: waits('another order'),
+    });
     const read = await folder.savePreset(preset('heat', { dateOrder: 'day-first' }));
     expect(read).toMatchObject({ ...quiet, times: { heat: [day(2, 27), day(3, 4), day(4, 4)] } });
   });
@@ -67,7 +70,10 @@ describe('the order of dates', () => {
 
   test('a file that contradicts the preset loses no row', async () => {
     const folder = folderJournal([preset('heat', { dateOrder: 'day-first' })]);
-    expect(await folder.add({ 'a.csv': `time;heat\n${days('03/11', '03/12', '03/13')}` })).toMatchObject({ count: 0, error: waits('order') });
+    expect(await folder.add({ 'a.csv': `time;heat\n${days('03/11', '03/12', '03/13')}` })).toMatchObject({
+      count: 0,
+      error: waits('day first or the month first'),
+    });
     expect(await folder.savePreset(preset('heat', { dateOrder: 'month-first' }))).toMatchObject({ ...quiet, count: 3 });
   });
 });
@@ -79,9 +85,9 @@ describe('type and unit', () => {
     ['warm', 'texts', 'warm'],
   ])('%s after °C waits for a reset', async (cell, words, value) => {
     const folder = folderJournal();
-    await folder.add({ 'a.csv': table('heat;kw', 0, '20 °C;1') });
-    expect(await folder.add({ 'b.csv': table('heat;kw', 9, `${cell};2`) })).toMatchObject({ count: 2, error: waits(words) });
-    expect(await folder.reset('heat')).toMatchObject({ ...quiet, values: { heat: [value], kw: [1, 2] } });
+    await folder.add({ 'a.csv': table('heat;kw', 0, '20 °C;10') });
+    expect(await folder.add({ 'b.csv': table('heat;kw', 9, `${cell};11`) })).toMatchObject({ count: 2, error: waits(words) });
+    expect(await folder.reset('heat')).toMatchObject({ ...quiet, values: { heat: [value], kw: [10, 11] } });
   });
 
   test('a preset can give the unit that a file has lost', async () => {
@@ -124,9 +130,9 @@ describe('a second machine under any name', () => {
     expect(asked).toMatchObject({ values: { heat: [180.5, 181.5] }, open: [{ code: 'unclear-column', series: column }] });
     await folder.add({ 'a.csv': rows(3, `180.5;${first}`, `7.5;${second}`, `181.5;${first}`) });
     await folder.answer('split');
-    const read = await folder.add({ 'b.csv': table(`heat;${column}`, 9, `8.5;${second}`) });
+    const read = await folder.add({ 'b.csv': table(`heat;${column}`, 9, `8.5;${second}`, `182.5;${first}`) });
     const other = Object.keys(read.values).find((name) => name.endsWith(`${second} heat`)) ?? '';
-    expect(read).toMatchObject({ ...quiet, values: { heat: [180.5, 181.5, 180.5, 181.5], [other]: [6.5, 7.5, 8.5] } });
+    expect(read).toMatchObject({ ...quiet, values: { heat: [180.5, 181.5, 180.5, 181.5, 182.5], [other]: [6.5, 7.5, 8.5] } });
   });
 
   test('waits if it comes in a file of its own', async () => {
@@ -148,9 +154,9 @@ describe('a second machine under any name', () => {
 describe('a source of Vouchsafe 0.3.0', () => {
   test('keeps a series whose unit is now found, and says so', async () => {
     const folder = folderJournal();
-    await folder.readEarlier('a.csv', table('Ecell/V', 0, 3.5), [['Ecell/V', { column: 'Ecell/V', keys: [], labels: {} }, ms(0), 3.5]]);
+    await folder.readEarlier('a.csv', table('Ecell (V)', 0, 3.5), [['Ecell (V)', { column: 'Ecell (V)', keys: [], labels: {} }, ms(0), 3.5]]);
     const read = await folder.add({ 'a.csv': rows(1, 3.6) });
-    expect(read).toMatchObject({ error: null, values: { 'Ecell/V': [3.5, 3.6] }, units: { 'Ecell/V': 'V' }, open: [{ code: 'new-unit' }] });
+    expect(read).toMatchObject({ error: null, values: { 'Ecell (V)': [3.5, 3.6] }, units: { 'Ecell (V)': 'V' }, open: [{ code: 'new-unit' }] });
   });
 
   test('keeps the name of a series that an import now names by its tag', async () => {
@@ -173,6 +179,9 @@ describe('a source of Vouchsafe 0.3.0', () => {
     ]);
     await folder.add({ 'a.csv': rows(4, '3;995,5', '3;994,5') });
     const read = await folder.add({ 'b.csv': table('ProbeNr;Dichte', 9, '4;993,5') });
-    expect(read).toMatchObject({ ...quiet, values: { 'ProbeNr 1 Dichte': [998.5], Dichte: [998.5, 999.5, 997.5, 996.5, 995.5, 994.5, 993.5] } });
+    expect(read).toMatchObject({
+      ...quiet,
+      values: { 'ProbeNr 1 Dichte': [998.5], Dichte: [998.5, 999.5, 997.5, 996.5, 995.5, 994.5, 993.5] },
+    });
   });
 });
