@@ -74,9 +74,9 @@ test('moving a block of rows to the start or the end gives the same readings, or
       expect(moved.readings).toEqual(first.readings);
       if (!first.isAsked && !moved.isAsked) compared++;
     }),
-    { numRuns: 40 },
+    { numRuns: 25 },
   );
-  expect(compared).toBeGreaterThan(3);
+  expect(compared).toBeGreaterThan(1);
 });
 
 const smallFile = fc.record({

@@ -78,7 +78,7 @@ export async function readTable(
     plan = { ...plan, burst: seconds };
     reading = await described(plan, await readRows(source, plan, importOptions));
   }
-  const { limits, realTimes, decisions, questions } = outliersOf(reading, importOptions);
+  const { limits, realTimes, decisions, questions } = outliersOf(withoutCodes(reading), importOptions);
   if (limits.size > 0 || realTimes !== null) {
     const { series, columns } = reading.recipe;
     const keyed = series.size > 0 ? [...series] : columns.map((column) => [column.position, column] as const);
@@ -90,6 +90,15 @@ export async function readTable(
     decisions.push(say`Only burst ${burst} of ${bursts.length} is read. Import the file again for each other burst.`);
   else if (realTimes === null) questions.push(...burstQuestions(bursts, pass.offset));
   return { ...reading, decisions: [...reading.decisions, ...decisions], questions: [...reading.questions, ...questions] };
+}
+
+/** An error code is far from the good ones, but it is no outlier. */
+function withoutCodes(reading: Reading): Reading {
+  const { recipe } = reading;
+  const marks = new Set(recipe.plan.qualities.filter(({ scheme }) => scheme === 'classic' || scheme === 'ua').map(({ column }) => column));
+  const isMeasured = ({ position }: ColumnRecipe) => !marks.has(position);
+  const series = new Map([...recipe.series].filter(([, column]) => isMeasured(column)));
+  return { ...reading, recipe: { ...recipe, columns: recipe.columns.filter(isMeasured), series } };
 }
 
 /** `limits` has the size above which numbers count as missing, by the position of a column or the key of a sensor. */

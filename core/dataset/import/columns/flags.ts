@@ -1,7 +1,7 @@
-/** Finds marks of quality by their values alone: codes that stand only beside the stray zeros of a series. */
+/** Finds marks of quality by their values alone: rare codes that stand beside the stray zeros of a series. */
 
 import { splitKeyWords } from '../../fields/keys.ts';
-import { restsAtZero } from '../../fields/placeholders.ts';
+import { type Level, restsAtZero } from '../../fields/placeholders.ts';
 import { STATE } from '../../fields/quality.ts';
 import { ownText } from '../formats/records.ts';
 import type { ImportOptions } from '../options.ts';
@@ -17,17 +17,24 @@ const CODES_MAX = 20;
 const FLAGS_MAX = 20;
 const TARGETS_MAX = 100;
 
-/** A series with stray zeros. */
+/** The numbers beside one code. The level is that of those which are not 0. */
+interface Tally extends Level {
+  readonly code: string;
+  zeros: number;
+  others: number;
+}
+
+/** A series whose zeros may be placeholders. */
 interface Target {
   /** Null if the table has no series. */
   readonly sensor: string | null;
   readonly position: number;
   readonly rests: false | null;
-  /** For each possible flag, how many zeros and other numbers each code has beside it. */
-  readonly tallies: readonly Map<string, { zeros: number; others: number }>[];
+  /** The codes of each possible flag. */
+  readonly tallies: readonly Map<string, Tally>[];
 }
 
-/** Reads the file again only if a series has stray zeros, and another column has few codes. */
+/** Reads the file again only if such a series has zeros, and another column has few codes. */
 export async function flagsOf(source: RowSource, plan: Plan, pass: Pass, options: ImportOptions): Promise<QualityColumn[]> {
   const flags = plan.time === null || options.quality !== undefined ? [] : possibleFlags(plan, pass);
   const targets = flags.length === 0 ? [] : targetsOf(plan, pass, flags);
@@ -35,36 +42,50 @@ export async function flagsOf(source: RowSource, plan: Plan, pass: Pass, options
   const sensorsIn = plan.series === null ? () => [null] : sensorFinder(plan.series);
   const bySensor = Map.groupBy(targets, ({ sensor }) => sensor);
   await eachFileRow(source, plan, (cells) => {
-    for (const { position, tallies } of sensorsIn(cells).flatMap((sensor) => bySensor.get(sensor) ?? [])) {
-      const value = valueIn(plan, cells, position);
-      if (Number.isNaN(value)) continue;
-      for (const [place, codes] of tallies.entries()) {
-        const code = codeIn(cells[flags[place] as number]);
-        if (!codes.has(code) && codes.size < 10 * CODES_MAX) codes.set(ownText(code), { zeros: 0, others: 0 });
-        const tally = codes.get(code);
-        if (tally !== undefined) tally[value === 0 ? 'zeros' : 'others']++;
+    for (const sensor of sensorsIn(cells))
+      for (const { position, tallies } of bySensor.get(sensor) ?? []) {
+        const value = valueIn(plan, cells, position);
+        if (!Number.isNaN(value))
+          for (const [place, codes] of tallies.entries()) count(codes, codeIn(cells[flags[place] as number]), value);
       }
-    }
   });
   const judged = new Set(pass.notes.codes.flatMap(({ column, code, verdict }) => (verdict === null ? [] : `${column} ${code}`)));
   return flags.flatMap((column, place): QualityColumn[] => {
-    const found = targets
-      .map((target) => ({ target, codes: suspectsOf(plan, target, column, place).filter((code) => !judged.has(`${column} ${code}`)) }))
-      .filter(({ target, codes }) => codes.length > 0 && target.position !== column);
-    if (found.length === 0) return [];
-    const positions = [...new Set(found.map(({ target }) => target.position))];
+    const found = targets.flatMap(({ position, rests, tallies }) => {
+      const [usual, ...rare] = [...(tallies[place]?.values() ?? [])].toSorted((left, right) => right.others - left.others);
+      // A quantity that nobody knows may well be 0 while its machine is off.
+      const isState = (code: string) => rests === null && [code, ...splitKeyWords(plan.layout.names[column] ?? '')].some(namesState);
+      const codes = usual === undefined ? [] : suspectsOf(usual, rare).filter((code) => !isState(code) && !judged.has(`${column} ${code}`));
+      return codes.length === 0 ? [] : { position, codes, usual: usual?.code ?? null };
+    });
+    if (found[0] === undefined) return [];
+    const mark = { column, role: 'status', isBesideValue: true, scheme: 'plain', usual: found[0].usual, ...answersIn(options) } as const;
     const suspects = [...new Set(found.flatMap(({ codes }) => codes))];
-    return [
-      { column, role: 'status', isBesideValue: true, targets: positions, scheme: 'plain', suspects, usual: null, ...answersIn(options) },
-    ];
+    return [{ ...mark, targets: [...new Set(found.map(({ position }) => position))], suspects }];
   });
+}
+
+const namesState = (word: string) => STATE.test(word);
+
+function count(codes: Map<string, Tally>, code: string, value: number): void {
+  if (!codes.has(code) && codes.size < 10 * CODES_MAX) {
+    const own = ownText(code);
+    codes.set(own, { code: own, zeros: 0, others: 0, least: Number.POSITIVE_INFINITY, greatest: Number.NEGATIVE_INFINITY });
+  }
+  const tally = codes.get(code);
+  if (tally === undefined) return;
+  tally[value === 0 ? 'zeros' : 'others']++;
+  if (value === 0) return;
+  tally.least = Math.min(tally.least, value);
+  tally.greatest = Math.max(tally.greatest, value);
 }
 
 function possibleFlags({ layout, time, series }: Plan, { columns }: Pass): number[] {
   const taken = new Set([...(time?.parts.map(({ column }) => column) ?? []), ...(series?.keys ?? []), series?.unit]);
-  const hasFewCodes = ({ numbers: { least, greatest, decimals }, words }: ColumnSummary, name: string) => {
-    if (least === null || greatest === null) return words.size > 0 && words.size <= CODES_MAX;
-    return decimals === 0 && ((toNumber(least) === 0 && toNumber(greatest) === 1) || markIn(name) !== null);
+  const hasFewCodes = ({ numbers, words, texts }: ColumnSummary, name: string) => {
+    if (texts >= numbers.count) return words.size > 0 && words.size <= CODES_MAX;
+    const isBit = numbers.decimals === 0 && numbers.least?.digits === 0n && numbers.greatest !== null && toNumber(numbers.greatest) === 1;
+    return isBit || markIn(name) !== null;
   };
   return [...columns.keys()]
     .filter((column) => !taken.has(column) && layout.units[column] === null)
@@ -84,7 +105,7 @@ function targetsOf(plan: Plan, { columns, series }: Pass, flags: readonly number
           name: plan.series?.values ? names[each.position] : sensors[place],
         }));
   return all
-    .filter(({ values }) => hasStrayZeros(values))
+    .filter(({ position, values: { zeros, numbers } }) => zeros > 0 && zeros * 2 <= numbers.count && !flags.includes(position))
     .flatMap(({ sensor, position, name = '', units: [unit] }) => {
       const rests = restsAtZero(name, unit ?? units[position] ?? null);
       return rests ? [] : { sensor, position, rests, tallies: flags.map(() => new Map()) };
@@ -92,22 +113,9 @@ function targetsOf(plan: Plan, { columns, series }: Pass, flags: readonly number
     .slice(0, TARGETS_MAX);
 }
 
-/** Whether 0 is the lowest or highest value, and the others vary at some distance from it. */
-function hasStrayZeros({ numbers: { least, greatest, smallest } }: ColumnSummary): boolean {
-  if (least === null || greatest === null || smallest === null || (least.digits !== 0n && greatest.digits !== 0n)) return false;
-  const near = Math.abs(toNumber(smallest));
-  const far = toNumber(greatest) - toNumber(least);
-  return far > near && near * 10 > far;
-}
-
-/** Returns the codes that explain nearly all zeros, and never stand beside another number. */
-function suspectsOf({ layout }: Plan, { tallies, rests }: Target, column: number, place: number): string[] {
-  const all = [...(tallies[place] ?? [])];
-  const sum = (some: typeof all, part: 'zeros' | 'others') => some.reduce((total, [, tally]) => total + tally[part], 0);
-  // A quantity that nobody knows may well be 0 while its machine is off.
-  const isState = (code: string) => rests === null && [code, ...splitKeyWords(layout.names[column] ?? '')].some((word) => STATE.test(word));
-  const suspects = all.filter(([code, { others }]) => code !== '' && others === 0 && !isState(code));
-  const hasUsualCode = all.some(([, { others }]) => others > 2 && others * 2 >= sum(all, 'others'));
-  const isTelling = hasUsualCode && sum(suspects, 'zeros') >= 0.9 * sum(all, 'zeros');
-  return isTelling && sum(suspects, 'zeros') <= sum(all, 'others') ? suspects.map(([code]) => code) : [];
+/** Returns the rare codes that often have a 0, if the values beside the usual code keep their distance from it. */
+function suspectsOf(usual: Tally, rare: readonly Tally[]): string[] {
+  const isUsual = usual.others > 2 && usual.others >= rare.reduce((sum, { others }) => sum + others, 0);
+  const keepsAway = usual.zeros === 0 && Math.max(usual.least, -usual.greatest) * 10 > usual.greatest - usual.least;
+  return isUsual && keepsAway ? rare.filter(({ code, zeros, others }) => code !== '' && zeros * 2 >= others).map(({ code }) => code) : [];
 }

@@ -37,6 +37,7 @@ export class ColumnSummary {
   /** The first {@link WORDS_MAX} distinct texts. */
   readonly words = new Map<string, Word>();
   texts = 0;
+  zeros = 0;
   /** The first integer with a leading zero, such as `007`. */
   code: Word | null = null;
   /** The units that follow numbers in the cells. */
@@ -79,6 +80,7 @@ export class ColumnSummary {
     const { digits, decimals } = reader;
     if (decimals === 0 && text.length > 1 && text.charCodeAt(0) === ZERO && digits >= 0) this.code ??= { text, line, count: 1 };
     const value = digits / (POWERS[decimals] as number);
+    if (digits === 0) this.zeros++;
     this.notation.addPlain(text, decimals, value);
     if (this.#isSentinel(value)) this.#addSentinel(value, { digits: BigInt(digits), exponent: -decimals });
     else if (Math.abs(value) > this.limit) this.missing++;
@@ -165,6 +167,7 @@ export class ColumnSummary {
       this.withUnit++;
     }
     const value = toNumber(number.value);
+    if (value === 0) this.zeros++;
     if (this.#isSentinel(value)) this.#addSentinel(value, number.value);
     else if (Math.abs(value) > this.limit) this.missing++;
     else {

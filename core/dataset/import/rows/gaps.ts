@@ -27,7 +27,7 @@ export class Gaps {
     this.#targets = [...new Set(plan.qualities.flatMap(({ scheme, targets }) => (scheme === 'data' ? [] : targets)))];
   }
 
-  /** Returns the row without its bad values. Adds the columns of the values that stay in spite of a doubt to `inDoubt`. */
+  /** Returns the row without its bad values. Adds the columns of the values that stay without being good to `inDoubt`. */
   apply(cells: readonly string[], inDoubt?: Set<number>): readonly string[] {
     let changed: string[] | undefined;
     for (const { quality, codes } of this.#columns) {
@@ -38,6 +38,9 @@ export class Gaps {
       if (quality.targets.length > 1 || first) tally.rows++;
       if (code === '0' && first && ZERO.test(first)) tally.zeros++;
       const { verdict } = tally;
+      // The value beside an alarm or a state is a reading, but does not show what is usual.
+      if (inDoubt !== undefined && verdict === null && isJudging(quality) && code !== '' && code !== quality.usual)
+        for (const target of quality.targets) inDoubt.add(target);
       if (verdict === null || verdict === 'good') continue;
       for (const target of quality.targets) {
         const cell = (changed ?? cells)[target]?.trim();
@@ -105,6 +108,10 @@ export class Gaps {
     this.tallies.push(tally);
     return tally;
   }
+}
+
+function isJudging({ scheme, role, isBesideValue }: QualityColumn): boolean {
+  return scheme !== 'data' && role !== 'state' && (isBesideValue || role === 'quality');
 }
 
 /** A text in a series of numbers is no reading. */
