@@ -25,7 +25,7 @@ const plants = fc.record({
   codes: fc.constantFrom<(string | number)[]>(
     [192, 24],
     [192, 0],
-    ['Good', 'Bad'],
+    ['Good', 'Stale'],
     ['GOOD', 'Uncertain'],
     ['ok', 'BadCommFailure'],
     ['Good', 'K7'],
@@ -50,7 +50,9 @@ function samplesOf({ machines, tags, fates, codes, staggerMs }: Plant) {
       const fate = minute === 0 ? 2 : fates[9 * minute + sensor];
       const isBad = fate === 1;
       const ms = minuteMs(minute) + each.delayMs;
-      const value = isBad ? 0.25 : 1000 * (sensor + 1) + minute + 0.5;
+      // Beside an unknown code, only a placeholder is no reading.
+      const badValue = codes[1] === 'K7' ? -9999 : 0.25;
+      const value = isBad ? badValue : 1000 * (sensor + 1) + minute + 0.5;
       return fate === 0 ? [] : { ...each, sensor, ms, time: new Date(ms).toISOString(), isBad, value, quality: codes[Number(isBad)] ?? '' };
     }),
   );
