@@ -16,7 +16,7 @@ import type { SeriesRegister } from '../../journal/series-register.ts';
 import type { SourceContext } from '../source-kind.ts';
 import type { Claims } from './claims.ts';
 import { type Column, columnsOf } from './columns.ts';
-import { type FileLabels, labelsIn, stepsIn, faintIn } from './labels.ts';
+import { type FileLabels, faintIn, labelsIn, stepsIn } from './labels.ts';
 import type { Marks } from './marks.ts';
 
 /** `series` is the file or column that the owner is asked about. */
@@ -164,7 +164,13 @@ async function withKnownCodes(attempt: Attempt, marks: Marks, own: string): Prom
 function knownSteps({ reading, nameOf }: Attempt, marks: Marks): string[] {
   const { plan } = reading.recipe;
   const wasStep = (name: string) => marks.latest(({ steps = [] }) => steps.includes(name)) !== undefined;
-  return [...stepsIn(plan), ...plan.labels.filter(({ mayCount }) => mayCount).map(nameOf).filter(wasStep)];
+  return [
+    ...stepsIn(plan),
+    ...plan.labels
+      .filter(({ mayCount }) => mayCount)
+      .map(nameOf)
+      .filter(wasStep),
+  ];
 }
 
 /** A file may show one machine only. The owner's answers and the earlier files then say which columns tell machines apart. */

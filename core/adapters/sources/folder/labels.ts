@@ -1,6 +1,7 @@
 /** Finds out whose rows a file has so far. An import sees all machines at once, but a growing file shows them one by one. */
 
 import { keyOf } from '../../../dataset/fields/keys.ts';
+import { mayLabel } from '../../../dataset/import/columns/labels.ts';
 import { choosableOf } from '../../../dataset/import/columns/renaming.ts';
 import { labelIn, SERIES_MAX, sensorFinder } from '../../../dataset/import/columns/series.ts';
 import { optionName } from '../../../dataset/import/decisions.ts';
@@ -12,7 +13,6 @@ import { Gaps } from '../../../dataset/import/rows/gaps.ts';
 import { eachFileRow } from '../../../dataset/import/rows/rows.ts';
 import { shortened } from '../../../dataset/readings/messages/values.ts';
 import { Newcomers } from './newcomers.ts';
-import { mayLabel } from '../../../dataset/import/columns/labels.ts';
 
 const LABELS_MAX = 8;
 const LABEL_LENGTH_MAX = 200;
@@ -37,7 +37,9 @@ export async function labelsIn(recipe: Recipe, steps: readonly string[] = []): P
   const keys = series?.keys ?? [];
   const nameOf = (column: number) => optionName(layout, column);
   const others = plan.labels.filter(({ column }) => !keys.includes(column) && !steps.includes(nameOf(column))).slice(0, LABELS_MAX);
-  const faint = faintIn(plan).filter((column) => !keys.includes(column)).slice(0, LABELS_MAX);
+  const faint = faintIn(plan)
+    .filter((column) => !keys.includes(column))
+    .slice(0, LABELS_MAX);
   const watched = [...others.map(({ column }) => column), ...faint];
   const all = [...keys, ...watched];
   const measured = measuredIn(recipe);

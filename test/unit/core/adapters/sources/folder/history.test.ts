@@ -154,9 +154,16 @@ describe('a second machine under any name', () => {
 describe('a source of Vouchsafe 0.3.0', () => {
   test('keeps a series whose unit is now found, and says so', async () => {
     const folder = folderJournal();
-    await folder.readEarlier('a.csv', table('Ecell (V)', 0, 3.5), [['Ecell (V)', { column: 'Ecell (V)', keys: [], labels: {} }, ms(0), 3.5]]);
+    await folder.readEarlier('a.csv', table('Ecell (V)', 0, 3.5), [
+      ['Ecell (V)', { column: 'Ecell (V)', keys: [], labels: {} }, ms(0), 3.5],
+    ]);
     const read = await folder.add({ 'a.csv': rows(1, 3.6) });
-    expect(read).toMatchObject({ error: null, values: { 'Ecell (V)': [3.5, 3.6] }, units: { 'Ecell (V)': 'V' }, open: [{ code: 'new-unit' }] });
+    expect(read).toMatchObject({
+      error: null,
+      values: { 'Ecell (V)': [3.5, 3.6] },
+      units: { 'Ecell (V)': 'V' },
+      open: [{ code: 'new-unit' }],
+    });
   });
 
   test('keeps the name of a series that an import now names by its tag', async () => {
