@@ -52,7 +52,7 @@ export function comparableFootprint(footprint: Footprint, linkedFiles: Footprint
 
 /** One file that was read in two ways counts as the same readings. A dataset whose file is unknown matches only its own parts. */
 export function haveSameReadings(left: Footprint, right: Footprint): boolean {
-  const overlap = overlapOf(left, right, () => false);
+  const overlap = overlapOf(left, right, () => []);
   return overlap === 'yes' || (overlap === 'unknown' && left.files.length > 0 && right.files.length > 0);
 }
 

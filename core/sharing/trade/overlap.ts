@@ -25,12 +25,13 @@ export type Footprint = z.infer<typeof footprintShape>;
 
 export type Overlap = 'yes' | 'no' | 'unknown';
 
-/** `areLinked` says whether two different files are known to have rows in common. */
-export function overlapOf(left: Footprint, right: Footprint, areLinked: (one: Hex, other: Hex) => boolean): Overlap {
+/** `linkedTo` lists the other files that are known to have rows in common with a file. */
+export function overlapOf(left: Footprint, right: Footprint, linkedTo: (file: Hex) => readonly Hex[]): Overlap {
   const hasOriginal = left.hasOriginal || right.hasOriginal;
   if (left.root !== right.root) {
     if (left.files.length === 0 || right.files.length === 0) return 'unknown';
-    if (!left.files.some((one) => right.files.some((other) => one === other || areLinked(one, other)))) return 'no';
+    const theirs = new Set(right.files);
+    if (!left.files.some((file) => [file, ...linkedTo(file)].some((each) => theirs.has(each)))) return 'no';
     if (left.reading === null || left.reading !== right.reading) return hasOriginal ? 'yes' : 'unknown';
   }
   const one = left.period;

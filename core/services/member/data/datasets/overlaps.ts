@@ -24,7 +24,7 @@ export async function overlapFinder(participant: LocalHome, among?: Iterable<Hex
     const candidates = footprint.files.length === 0 ? ids : new Set([...related.map(({ datasetId }) => datasetId), ...untraced]);
     const { yes = [], unknown = [] } = Object.groupBy(candidates, (datasetId): Overlap => {
       const other = known.get(datasetId);
-      return other === undefined ? 'unknown' : overlapOf(footprint, other, (one, another) => linkedTo(one).includes(another));
+      return other === undefined ? 'unknown' : overlapOf(footprint, other, linkedTo);
     });
     return { yes, unknown };
   };
