@@ -80,7 +80,14 @@ export async function importFiles(paths: readonly string[], options: ImportComma
   const dataset = await withMember(options, (call) =>
     withFiles(
       paths,
-      async (files, signal) => call('dataset.import', await buildImportRequest(call, files, options), { signal }),
+      async (files, signal, cleanUpOnStop) =>
+        call('dataset.import', await buildImportRequest(call, files, options), {
+          signal,
+          onProgress({ fraction }) {
+            // The first half inspects the files, and the second half writes the dataset.
+            if (fraction !== null && fraction >= 0.5) cleanUpOnStop();
+          },
+        }),
       options.home,
     ),
   );

@@ -2,7 +2,7 @@
 
 import { randomUUID } from 'node:crypto';
 import { createReadStream } from 'node:fs';
-import { mkdtemp, rm, stat } from 'node:fs/promises';
+import { type FileHandle, open, rm, stat } from 'node:fs/promises';
 import { basename, join, resolve } from 'node:path';
 import { PassThrough, type Readable } from 'node:stream';
 import { setTimeout as wait } from 'node:timers/promises';
@@ -22,33 +22,63 @@ const SIGNAL_MS = 1000;
 
 /**
  * Runs `work` on the files in `paths`, where `-` means standard input. `work` reads each file more than once, so piped data is first
- * copied to an encrypted temporary file. Ctrl-C stops the work, removes the temporary files, and exits.
+ * copied to an encrypted temporary file.
  * If `vouchsafe run` serves `home`, the copies go there, because systemd gives that process a temporary folder of its own.
+ *
+ * A signal's handler would have to wait for a long synchronous step. So there is none until something needs cleaning up, and the system
+ * ends the process at once. After `cleanUpOnStop`, a stop signal aborts `work`, removes the copies, and then ends the process.
  */
 export async function withFiles<Result>(
   paths: readonly string[],
-  work: (files: readonly (string | InputFile)[], signal: AbortSignal) => Promise<Result>,
+  work: (files: readonly (string | InputFile)[], signal: AbortSignal, cleanUpOnStop: () => void) => Promise<Result>,
   home?: string,
 ): Promise<Result> {
   const stopped = new AbortController();
   let received: NodeJS.Signals | undefined;
+  let isHandling = false;
   const stop = (signal: NodeJS.Signals): void => {
     received = signal;
     stopped.abort(cancelled());
   };
-  for (const signal of stopSignals) process.once(signal, stop);
+  const cleanUpOnStop = (): void => {
+    if (!isHandling) for (const signal of stopSignals) process.once(signal, stop);
+    isHandling = true;
+  };
+  const stopHandling = (): void => {
+    for (const signal of stopSignals) process.off(signal, stop);
+    isHandling = false;
+  };
 
-  const folder = await mkdtemp(join(largeTemporaryFolder(), 'vouchsafe-'));
-  // A home removes leftover files with such names when it is opened.
-  const copies = paths.map(() => resolve(home !== undefined && hasSocket(home) ? home : folder, `.piped.${randomUUID()}${partialSuffix}`));
+  const isServed = home !== undefined && hasSocket(home);
+  const copies: string[] = [];
+  const handles: FileHandle[] = [];
+  const copied = async (path: string): Promise<InputFile> => {
+    cleanUpOnStop();
+    // A home removes leftover files with such names when it is opened.
+    const name = `.piped.${randomUUID()}${partialSuffix}`;
+    const place = isServed ? resolve(home, name) : join(largeTemporaryFolder(), `vouchsafe-copy${name}`);
+    copies.push(place);
+    const copy = await copyOfPipe(path, place, stopped.signal);
+    if (isServed || process.platform !== 'linux') return copy;
+    // Linux can open a deleted file again by its descriptor, and frees it however the process ends.
+    const handle = await open(place);
+    handles.push(handle);
+    await rm(place);
+    stopped.signal.throwIfAborted();
+    stopHandling();
+    return { ...copy, path: `/proc/self/fd/${handle.fd}` };
+  };
 
   try {
+    // The other process does the long steps, and must learn of the stop.
+    if (isServed) cleanUpOnStop();
     const files: (string | InputFile)[] = [];
-    for (const [place, path] of paths.entries()) files.push(await throughPipe(path, copies[place] as string, stopped.signal));
-    return await work(files, stopped.signal);
+    for (const path of paths) files.push((await isPipe(path)) ? await copied(path) : path);
+    return await work(files, stopped.signal, cleanUpOnStop);
   } finally {
-    for (const path of [...copies, folder]) await rm(path, { recursive: true, force: true });
-    for (const signal of stopSignals) process.off(signal, stop);
+    for (const handle of handles) await handle.close();
+    for (const path of copies) await rm(path, { force: true });
+    stopHandling();
     if (received !== undefined) {
       process.kill(process.pid, received);
       // Wait until the signal terminates this process. That takes a moment, because some libraries catch the signal to run their exit
@@ -58,12 +88,14 @@ export async function withFiles<Result>(
   }
 }
 
-/** If `path` is a pipe, copies its data to an encrypted file at `place` and returns that file. Otherwise returns `path`. */
-async function throughPipe(path: string, place: string, signal: AbortSignal): Promise<string | InputFile> {
-  if (path !== STANDARD_INPUT) {
-    const found = await stat(path).catch(() => null); // a missing file is reported when it is read
-    if (found === null || found.isDirectory() || (found.isFile() && !OWN_DESCRIPTOR.test(path))) return path;
-  }
+async function isPipe(path: string): Promise<boolean> {
+  if (path === STANDARD_INPUT) return true;
+  const found = await stat(path).catch(() => null); // a missing file is reported when it is read
+  return found !== null && !found.isDirectory() && (!found.isFile() || OWN_DESCRIPTOR.test(path));
+}
+
+/** Copies the data of a pipe to an encrypted file at `place`. */
+async function copyOfPipe(path: string, place: string, signal: AbortSignal): Promise<InputFile> {
   const key = randomKey();
   await KeyedFile.write(place, key, async (file) => {
     const source: Readable = path === STANDARD_INPUT ? process.stdin : createReadStream(path);
