@@ -147,13 +147,15 @@ export class TableDatasets extends HomeFolders {
     // We read the files twice: first to detect their format, then to import their cells.
     let isInspected = false;
     const { files } = await listInputs(source);
-    const reportHalf = (done: number, total: number) => onProgress?.(isInspected ? total + done : done, 2 * total);
+    // The progress reaches one half just before the first write. A command handles stop signals from then on.
+    const reportHalf = (done: number, total: number) => onProgress?.(isInspected ? total + done : Math.min(done, total - 1), 2 * total);
     const reading = await inspectTable(
       source,
-      { ...(signal ? { signal } : {}), onProgress: reportHalf },
+      { ...(signal ? { signal } : {}), onProgress: reportHalf, recordsAll: picked === undefined && names === undefined },
       withExpectedUnits({ defaultsToUtc: true, ...answers }, units),
     );
     isInspected = true;
+    reportHalf(0, 1);
     if (accepted !== undefined) requireSettled(reading, accepted);
     const found = choosableOf(reading.recipe);
     const chosen = picked ?? indexesOfColumns(reading, names);

@@ -8,35 +8,34 @@ import { type Entry, getFileNameLowLevel } from 'yauzl';
 import { say } from '../../base/sentence.ts';
 import { endingOf } from '../../dataset/import/formats/file-names.ts';
 import { isNamedAsMeasurement } from '../../dataset/import/formats/unread-formats.ts';
-import { notATable, tooManyFiles, tooMuchPacked } from '../../dataset/import/refusals.ts';
+import { notATable, tooMuchPacked } from '../../dataset/import/refusals.ts';
 import { decodingFailure, wrongChecksum } from './format-refusals.ts';
-import { headOf, openBytes, piecesOf } from './input-bytes.ts';
-import { dataAmong, FILES_MAX, type InputFile, type Listing } from './input-file.ts';
-import { isZipBomb, openZip } from './zip.ts';
+import { headOf, piecesOf, type RandomBytes, reopenedBytes } from './input-bytes.ts';
+import { dataAmong, ENTRIES_MAX, type InputFile, type Listing } from './input-file.ts';
+import { isZipBomb, Zip } from './zip.ts';
 
 const UTF8_NAME = 0x800;
 const UNPACKED_BYTES_MAX = 16 * 2 ** 30;
 /** The parts by which a workbook or another document differs from a plain archive. */
 const DOCUMENT_PART = /^\/?(\[content_types\]\.xml|_rels\/\.rels|xl\/workbook\.\w+|meta-inf\/manifest\.xml|index\/document\.iwa)$/i;
 
-/** Returns the data files in an archive, or the file itself if it is none. @throws AppError `DATASET_*` */
-export async function unpacked(file: InputFile): Promise<Listing> {
+/** Returns the data files in an archive, or the file itself if it is none. Refuses more than `most`. @throws AppError `DATASET_*` */
+export async function unpacked(file: InputFile, most = ENTRIES_MAX): Promise<Listing> {
   const head = await headOf(file);
   const itself = { files: [file], skipped: [] };
   if (head.startsWith('\x1f\x8b')) return { files: [gunzipped(file)], skipped: [] };
   if (!head.startsWith('PK\x03\x04') || isNamedAsMeasurement(file.name)) return itself;
-  const entries = await entriesOf(file).catch((error: unknown) => {
+  const archive = await reopenedBytes(file);
+  const directory = await directoryOf(archive).catch((error: unknown) => {
     // Under another name, the file is more likely a damaged workbook, which its reader reports.
     if (endingOf(file.name) === 'zip') throw decodingFailure(say`ZIP`, error);
     return null;
   });
-  if (entries === null || entries.some(({ name }) => DOCUMENT_PART.test(name))) return itself;
-  const { files, skipped } = dataAmong(file.name, withoutTopFolder(entries));
+  if (directory === null || directory.entries.some(({ name }) => DOCUMENT_PART.test(name))) return itself;
+  const { files, skipped } = dataAmong(file.name, withoutTopFolder(directory.entries), most);
   const bytes = files.reduce((sum, { entry }) => sum + entry.uncompressedSize, 0);
-  const archive = await openBytes(file);
-  await archive.close();
   requireBounded(bytes, archive.size);
-  const members = files.map(({ name, entry }) => ({ ...file, name, unpack: () => entryPieces(file, entry) }));
+  const members = files.map(({ name, entry }) => ({ ...file, name, unpack: () => entryPieces(directory.zip, entry) }));
   return { files: members.map((member) => (endingOf(member.name) === 'gz' ? gunzipped(member, archive.size) : member)), skipped };
 }
 
@@ -49,22 +48,16 @@ interface NamedEntry {
   readonly entry: Entry;
 }
 
-async function entriesOf(file: InputFile): Promise<readonly NamedEntry[]> {
-  const bytes = await openBytes(file);
-  try {
-    const zip = await openZip(bytes);
-    if (zip.entryCount > 10 * FILES_MAX) throw tooManyFiles(FILES_MAX);
-    const entries: NamedEntry[] = [];
-    for await (const entry of zip.eachEntry()) {
-      // macOS writes UTF-8 without saying so.
-      const flags = isUtf8(entry.fileNameRaw) ? UTF8_NAME : entry.generalPurposeBitFlag;
-      const name = getFileNameLowLevel(flags, entry.fileNameRaw, entry.extraFields, false);
-      if (!name.endsWith('/') && !name.startsWith('__MACOSX/')) entries.push({ name: posix.normalize(name), entry });
-    }
-    return entries;
-  } finally {
-    await bytes.close();
+async function directoryOf(bytes: RandomBytes): Promise<{ readonly zip: Zip; readonly entries: readonly NamedEntry[] }> {
+  const zip = await Zip.open(bytes);
+  const entries: NamedEntry[] = [];
+  for await (const entry of zip.entries()) {
+    // macOS writes UTF-8 without saying so.
+    const flags = isUtf8(entry.fileNameRaw) ? UTF8_NAME : entry.generalPurposeBitFlag;
+    const name = getFileNameLowLevel(flags, entry.fileNameRaw, entry.extraFields, false);
+    if (!name.endsWith('/') && !name.startsWith('__MACOSX/')) entries.push({ name: posix.normalize(name), entry });
   }
+  return { zip, entries };
 }
 
 /** The folder around all files would otherwise become part of each sensor's name. One with digits may hold the date. */
@@ -75,21 +68,17 @@ function withoutTopFolder(entries: readonly NamedEntry[]): readonly NamedEntry[]
     : entries;
 }
 
-async function* entryPieces(file: InputFile, entry: Entry): AsyncGenerator<Uint8Array> {
+async function* entryPieces(zip: Zip, entry: Entry): AsyncGenerator<Uint8Array> {
   if (!entry.canDecodeFileData())
     throw notATable('The archive has a password, or a compression that Vouchsafe cannot read.', 'Unpack it and import the table in it.');
-  const bytes = await openBytes(file);
   let checksum = 0;
   try {
-    const zip = await openZip(bytes);
-    for await (const piece of (await zip.openReadStreamPromise(entry)) as AsyncIterable<Buffer>) {
+    for await (const piece of zip.piecesOf(entry)) {
       checksum = crc32(piece, checksum);
       yield piece;
     }
   } catch (error) {
     throw decodingFailure(say`ZIP`, error);
-  } finally {
-    await bytes.close();
   }
   if (checksum !== entry.crc32) throw wrongChecksum(say`The checksum is wrong, so the archive is damaged.`);
 }

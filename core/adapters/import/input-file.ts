@@ -24,6 +24,8 @@ export interface SourceFile extends InputPlace {
 export type Inputs = string | InputFile | readonly (string | InputFile)[];
 
 export const FILES_MAX = 10_000;
+/** The limit for all files in a folder, an archive or a workbook, whether they hold data or not. */
+export const ENTRIES_MAX = 100_000;
 /** Such files describe the data beside them. */
 const DESCRIPTION = /(^|\/)((readme|liesmich|licen[cs]e)[^/]*|datapackage\.json)$|\.about\.txt$/i;
 const HIDDEN = /(^|\/)(\.[^.]|~\$|thumbs\.db$|desktop\.ini$)/i;
@@ -50,7 +52,9 @@ export async function listInputs(inputs: Inputs): Promise<Listing> {
       throw unreadable(file.path, error);
     }
   }
-  return { files: listings.flatMap(({ files }) => files), skipped: listings.flatMap(({ skipped }) => skipped) };
+  const files = listings.flatMap((listing) => listing.files);
+  if (files.length > FILES_MAX) throw tooManyFiles(FILES_MAX);
+  return { files, skipped: listings.flatMap(({ skipped }) => skipped) };
 }
 
 /** The folder tells `press1/log.csv` from `press2/log.csv`. */
@@ -66,16 +70,22 @@ async function filesBelow(folder: string, prefix: string, files: InputFile[] = [
     if (HIDDEN.test(entry.name)) continue;
     if (entry.isDirectory()) await filesBelow(path, `${prefix}${entry.name}/`, files);
     else if (entry.isFile() || entry.isSymbolicLink()) files.push({ path, key: null, name: prefix + entry.name });
-    if (files.length > 10 * FILES_MAX) throw tooManyFiles(FILES_MAX);
+    if (files.length > ENTRIES_MAX) throw tooManyFiles(FILES_MAX);
   }
   return files;
 }
 
-/** Picks the data files of a folder or an archive, in the order of their names. @throws AppError `DATASET_SOURCE_UNREADABLE` */
-export function dataAmong<File extends { readonly name: string }>(container: string, all: readonly File[]): Listing<File> {
+/** Picks the data files of a folder or an archive, in the order of their names. @throws AppError `DATASET_*` */
+export function dataAmong<File extends { readonly name: string }>(
+  container: string,
+  all: readonly File[],
+  most = FILES_MAX,
+): Listing<File> {
   const naturalOrder = new Intl.Collator('en', { numeric: true });
-  const visible = all.filter(({ name }) => !HIDDEN.test(name)).toSorted((left, right) => naturalOrder.compare(left.name, right.name));
   const isData = ({ name }: File) => (isNamedAsData(name) || isNamedAsArchive(name)) && !DESCRIPTION.test(name);
+  const visible = all.filter(({ name }) => !HIDDEN.test(name));
+  if (visible.filter(isData).length > most) throw tooManyFiles(most);
+  visible.sort((left, right) => naturalOrder.compare(left.name, right.name));
   // Without other data, the refusal of a measurement file says how to export it.
   const files = visible.some(isData) ? visible.filter(isData) : visible.filter(({ name }) => isNamedAsMeasurement(name));
   if (files.length === 0) throw noDataFiles(container);
@@ -90,14 +100,17 @@ export function originalOf(files: readonly InputFile[]): { readonly name: string
     name: `${basename(first.name).replace(/\.[^.]+$/, '')} (${files.length} files).zip`,
     pieces: () => {
       const zip = new ZipFile();
+      const output = zip.outputStream as Readable;
+      const taken = new Set<string>();
       for (const [index, file] of files.entries()) {
-        const isTaken = files.findIndex(({ name }) => name === file.name) < index;
-        zip.addReadStreamLazy(isTaken ? `${index + 1}/${file.name}` : file.name, (done) =>
-          done(null, Readable.from(KeyedFile.pieces(file))),
-        );
+        // yazl does not listen for the errors of its inputs.
+        const open = () =>
+          Readable.from(KeyedFile.pieces(file)).on('error', (error) => output.destroy(unreadable(file.path, error) as Error));
+        zip.addReadStreamLazy(taken.has(file.name) ? `${index + 1}/${file.name}` : file.name, (done) => done(null, open()));
+        taken.add(file.name);
       }
       zip.end();
-      return zip.outputStream as unknown as AsyncIterable<Uint8Array>;
+      return output;
     },
   };
 }

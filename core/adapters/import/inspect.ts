@@ -12,20 +12,28 @@ import { readTable } from '../../dataset/import/reading.ts';
 import type { Reading } from '../../dataset/import/recipe.ts';
 import { inFile, noRows, notForFormat, tooManyFiles, unreadable } from '../../dataset/import/refusals.ts';
 import { named } from '../../dataset/import/rows/joined-rows.ts';
+import { requireReadable, requireRecordable, widthOf } from '../../dataset/import/width.ts';
 import { titleList } from '../../dataset/table/cut-plan.ts';
 import type { TransferOptions } from '../../sharing/service-ports.ts';
+import { FilesProgress } from './files-progress.ts';
 import { headOf } from './input-bytes.ts';
 import { FILES_MAX, type InputFile, type Inputs, type Listing, listInputs, type SourceFile } from './input-file.ts';
 import { isJson, jsonRows } from './json-file.ts';
 import { withScratchFile } from './scratch-file.ts';
 import { delimitedRows, openTextFile } from './text-file.ts';
 
+interface InspectOptions extends TransferOptions {
+  /** Set if all columns are to be recorded. A header that cannot fit is then refused before its rows are read. */
+  readonly recordsAll?: boolean;
+}
+
 /**
  * Inspects the input files. If there are several files, their rows are treated as one table.
  * @throws AppError `DATASET_SOURCE_UNREADABLE`, `DATASET_EMPTY`, `DATASET_NOT_TEXT`, `DATASET_CSV_MALFORMED`
  */
-export async function inspectTable(inputs: Inputs, options: TransferOptions = {}, importOptions: ImportOptions = {}): Promise<Reading> {
+export async function inspectTable(inputs: Inputs, options: InspectOptions = {}, importOptions: ImportOptions = {}): Promise<Reading> {
   const found = await withSources(inputs, options, importOptions, async (files, notes, packedBeside) => {
+    if (options.recordsAll) requireRecordable(files[0].source, importOptions);
     const read = await readFiles(files, importOptions, (work) => withScratchFile(work, options.signal));
     return { ...read, packedBeside, decisions: [...notes, ...read.decisions] };
   });
@@ -73,7 +81,7 @@ async function withSources<Result>(
   const isAlone = files.length === 1 && isGiven(files[0] as InputFile, inputs);
   const within: typeof named = isAlone ? (_, run) => run() : named;
   const sources: NamedSource[] = [];
-  const shares = files.map(() => 0);
+  const progress = new FilesProgress(files.length, onProgress);
   let path = '';
   try {
     for (const [index, file] of files.entries()) {
@@ -81,14 +89,7 @@ async function withSources<Result>(
       signal?.throwIfAborted();
       const onRead = (done: number, total: number): void => {
         signal?.throwIfAborted();
-        const share = total === 0 ? 1 : Math.min(1, done / total);
-        // We read the files more than once. When a new pass begins, reset the progress of all files.
-        if (share < (shares[index] as number)) shares.fill(0);
-        shares[index] = share;
-        onProgress?.(
-          shares.reduce((sum, each) => sum + each, 0),
-          shares.length,
-        );
+        progress.report(index, done, total);
       };
       const source = await within(file.name, () => sourceOf({ ...file, onRead }, importOptions, isAlone));
       if (source !== null) sources.push({ name: file.name, source });
@@ -117,7 +118,7 @@ function isGiven({ path, unpack }: InputFile, inputs: Inputs): boolean {
 async function filesOf(inputs: Inputs): Promise<Listing & { readonly packedBeside: readonly string[] }> {
   const listed = await listInputs(inputs);
   const files: InputFile[] = [];
-  let packedBeside: readonly string[] = [];
+  const packedBeside: (readonly string[])[] = [];
   for (const file of listed.files) {
     const inner = await named(file.name, () => membersOf(file)).catch((error: unknown) => {
       throw unreadable(file.path, error);
@@ -126,15 +127,16 @@ async function filesOf(inputs: Inputs): Promise<Listing & { readonly packedBesid
     // Among several archives, only the archive's name may tell the day or the machine.
     const prefix = listed.files.length > 1 ? `${file.name.replace(/\.zip$/i, '')}/` : '';
     files.push(...inner.files.map((member) => (member.name === file.name ? member : { ...member, name: prefix + member.name })));
-    packedBeside = packedBeside.concat(inner.skipped);
+    packedBeside.push(inner.skipped);
   }
-  return { files, skipped: [...listed.skipped, ...packedBeside], packedBeside };
+  return { files, skipped: [...listed.skipped, ...packedBeside.flat()], packedBeside: packedBeside.flat() };
 }
 
 async function membersOf(file: InputFile): Promise<Listing> {
-  const head = file.unpack === undefined ? await headOf(file) : '';
+  if (file.unpack !== undefined) return { files: [file], skipped: [] };
+  const head = await headOf(file);
   const isPacked = head.startsWith('PK') || head.startsWith('\x1f\x8b');
-  return isPacked ? (await import('./archives.ts')).unpacked(file) : { files: [file], skipped: [] };
+  return isPacked ? (await import('./archives.ts')).unpacked(file, FILES_MAX) : { files: [{ ...file, head }], skipped: [] };
 }
 
 /** Returns null for an empty file, unless it `isAlone`. */
@@ -142,7 +144,9 @@ async function sourceOf(file: SourceFile & InputFile, importOptions: ImportOptio
   try {
     const whole = await openRows(file, importOptions);
     requireFit(whole, importOptions);
-    return await inRange(whole, importOptions);
+    const source = await inRange(whole, importOptions);
+    requireReadable(widthOf(source));
+    return source;
   } catch (error) {
     if (!isAlone && isAppError(error, 'DATASET_EMPTY')) return null;
     throw error;

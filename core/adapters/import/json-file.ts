@@ -4,6 +4,7 @@ import { columnLists, type Json, LongNumber, placeOf, RecordReader, rowsOfRecord
 import type { ImportOptions } from '../../dataset/import/options.ts';
 import type { RowSource } from '../../dataset/import/plan.ts';
 import { brokenJson, noRecords, noRows, rowTooLong } from '../../dataset/import/refusals.ts';
+import { requireFilled } from '../../dataset/import/width.ts';
 import { encodingDecisions, type TextFile, textOf } from './text-file.ts';
 import { type NumberMark, programDecimals, withMark } from './typed-numbers.ts';
 
@@ -37,13 +38,27 @@ export async function jsonRows(file: TextFile, importOptions: ImportOptions): Pr
   // A first pass collects the column names, because different records may have different keys.
   const names = new Set<string>();
   const sample: { readonly cells: ReadonlyMap<string, Json>; readonly line: number }[] = [];
+  let records = 0;
+  let values = 0;
   await eachRecord((cells, line) => {
     for (const name of cells.keys()) names.add(name);
+    records++;
+    values += cells.size;
+    requireFilled(records, names.size, values);
     if (sample.length < SAMPLE_ROWS) sample.push({ cells, line });
   });
   if (sample.length === 0) throw noRows();
   const columns = [...names];
-  const textsOf = (cells: ReadonlyMap<string, Json>, mark: NumberMark) => columns.map((name) => cellText(cells.get(name) ?? null, mark));
+  const places = new Map(columns.map((name, place) => [name, place]));
+  const textsOf = (cells: ReadonlyMap<string, Json>, mark: NumberMark) => {
+    const texts = new Array<string>(columns.length).fill('');
+    for (const [name, value] of cells) {
+      // A file that grows may have got another key since the first pass.
+      const place = places.get(name);
+      if (place !== undefined) texts[place] = cellText(value, mark);
+    }
+    return texts;
+  };
   const decimals = programDecimals(
     sample.map(({ cells }) => textsOf(cells, null)),
     importOptions,

@@ -1,6 +1,7 @@
 /** Detects the encoding of a text file and streams its text or rows. */
 
 import { isAscii, isUtf8 } from 'node:buffer';
+import { setImmediate } from 'node:timers/promises';
 import { TextDecoder } from 'node:util';
 import { type LocalizedText, type Sentence, say } from '../../base/sentence.ts';
 import { intervalRows, isIntervalFile } from '../../dataset/import/formats/interval-file.ts';
@@ -42,7 +43,9 @@ export interface TextFile {
   readonly questions: readonly Question[];
   readonly size: number;
   readonly beginning: string;
-  /** The last lines of the file. Empty if `beginning` holds the whole file. */
+  /** Whether `beginning` holds the whole file. */
+  readonly isWhole: boolean;
+  /** The last lines of the file. Empty if it `isWhole`. */
   readonly end: string;
 }
 
@@ -67,12 +70,30 @@ export async function openTextFile(file: SourceFile, chosen?: Encoding): Promise
     questions,
     size,
     beginning: isWhole ? `${text}\n` : text,
+    isWhole,
     end: last,
   };
 }
 
 /** Yields the whole decoded text in chunks. */
-export async function* textOf({ file, size, encoding, isGuessed }: TextFile): AsyncGenerator<string> {
+export function textOf(text: TextFile): AsyncGenerator<string> {
+  // An invalid character may be an error, which only the strict decoder reports.
+  return text.isWhole && !text.beginning.includes('\ufffd') ? keptText(text) : streamedText(text);
+}
+
+/** The sample of a small file is its whole text and a line break, so no pass opens the file again. */
+async function* keptText({ file, beginning }: TextFile): AsyncGenerator<string> {
+  const length = beginning.length - 1;
+  for (let at = 0; at < length; at += CHUNK_BYTES) {
+    // A cancellation arrives only through the event loop.
+    await setImmediate();
+    const end = Math.min(length, at + CHUNK_BYTES);
+    file.onRead(end, length);
+    yield beginning.slice(at, end);
+  }
+}
+
+async function* streamedText({ file, size, encoding, isGuessed }: TextFile): AsyncGenerator<string> {
   const decoder = new TextDecoder(encoding, { fatal: isGuessed });
   const decode = (chunk?: Uint8Array): string => {
     try {
@@ -175,9 +196,10 @@ async function readEnds(place: SourceFile): Promise<Ends> {
   const file = await KeyedFile.open(place);
   try {
     const { size } = file;
+    const beginning = await file.read(0, BEGINNING_BYTES);
     // Read the end of the file from an even offset, to keep the two bytes of each UTF-16 character together.
     const last = Math.max(0, size - END_BYTES);
-    return { size, beginning: await file.read(0, BEGINNING_BYTES), end: await file.read(last - (last % 2), END_BYTES + 1) };
+    return { size, beginning, end: last === 0 ? beginning : await file.read(last - (last % 2), END_BYTES + 1) };
   } finally {
     await file.close();
   }

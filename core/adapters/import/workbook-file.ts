@@ -69,7 +69,8 @@ function hasNoResult({ hasFormula, value }: Cell): boolean {
 /** Returns the sheet with the given name or number. Hidden sheets have no number. The default is the largest visible sheet. */
 function sheetOf(archive: Archive, sheets: readonly Sheet[], chosen: string | undefined): Sheet {
   const visible = sheets.filter(({ isHidden }) => !isHidden);
-  const [largest] = visible.toSorted((left, right) => archive.sizeOf(right.part) - archive.sizeOf(left.part));
+  const sizes = visible.map(({ part }) => archive.sizeOf(part));
+  const largest = visible[sizes.indexOf(sizes.reduce((most, size) => Math.max(most, size), 0))];
   const sheet = chosen === undefined ? largest : (sheets.find(({ name }) => name === chosen) ?? visible[Number(chosen) - 1]);
   if (sheet !== undefined) return sheet;
   throw chosen === undefined ? noRows() : noSheet(chosen, namesOf(sheets));
@@ -84,7 +85,7 @@ function describeSheets(
 ): readonly string[] {
   const { name } = read;
   const hidden = all.filter((sheet) => sheet.isHidden && sheet !== read);
-  const choices = namesOf(all.filter((sheet) => !hidden.includes(sheet)));
+  const choices = namesOf(all.filter((sheet) => !sheet.isHidden || sheet === read));
   if (choices.length > 1) decisions.push(say`Only the sheet "${name}" is read. Number of other sheets: ${choices.length - 1}.`);
   if (hidden.length > 0)
     decisions.push(say`These hidden sheets are not read, but buyers get them with the original file: ${namesOf(hidden).join(', ')}.`);

@@ -6,10 +6,10 @@ import { sideBySideRows, sidesOf, timesDiffer } from './layout/side-by-side.ts';
 import { type FoundTable, TableFinder } from './layout/table-finder.ts';
 import { chosenTables, tablesIn } from './layout/tables.ts';
 import type { ImportOptions } from './options.ts';
-import type { NamedSource, RowSource } from './plan.ts';
+import type { NamedSource, Plan, RowSource } from './plan.ts';
 import { readTable } from './reading.ts';
 import type { Reading } from './recipe.ts';
-import { joinedNames, joinedRows, named } from './rows/joined-rows.ts';
+import { joinedNames, joinedRows, named, ownPlan } from './rows/joined-rows.ts';
 import { withOverlaps } from './rows/overlaps.ts';
 import { planOf } from './rows/rows.ts';
 import type { WithScratch } from './rows/scratch.ts';
@@ -26,11 +26,17 @@ export async function readFiles(
   const files = withNameDates(given, importOptions) as typeof given;
   if (files.length === 1) return withSides(await readFile(files[0].source, importOptions, withScratch), importOptions, withScratch);
   const parts: NamedSource[] = [];
-  for (const { name, source } of files)
-    parts.push({ name, source: await named(name, async () => chosenTables(source, await tablesIn(source), importOptions)) });
+  // Each plan is made between two reads, where the work can be cancelled.
+  const plans: Plan[] = [];
+  for (const { name, source } of files) {
+    const part = { name, source: await named(name, async () => chosenTables(source, await tablesIn(source), importOptions)) };
+    parts.push(part);
+    plans.push(ownPlan(part, importOptions));
+  }
   // Drop the start time, because joined rows already have absolute times.
   const { start: _, ...others } = importOptions;
-  const joined = joinedRows(await eachWithSides(parts, importOptions), importOptions);
+  const arranged = await eachWithSides(parts, importOptions);
+  const joined = joinedRows(arranged, importOptions, arranged === parts ? plans : undefined);
   // These options may name sensors that exist only after the files are told apart.
   const { kinds, units, ...general } = others;
   const reading = await readTable(joined, general, withScratch);

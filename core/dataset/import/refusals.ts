@@ -197,6 +197,22 @@ export function tooManyColumns(columns: number, most: number): AppError {
   });
 }
 
+export function tooWide(most: number): AppError {
+  return new AppError('DATASET_TOO_LARGE', {
+    what: say`The table has more than ${most} columns.`,
+    consequence: nothing,
+    remedy: 'Export fewer columns, or export one row for each sensor and time.',
+  });
+}
+
+export function tooManyKeys(keys: number): AppError {
+  return new AppError('DATASET_TOO_LARGE', {
+    what: say`The records have at least ${keys} different keys, and the table would be too large and mostly empty.`,
+    consequence: nothing,
+    remedy: 'Export fewer columns, or export one row for each sensor and time.',
+  });
+}
+
 export function tooManyRows(rows: number, most: number): AppError {
   return new AppError('DATASET_TOO_LARGE', {
     what: say`The file has ${rows} rows, more than ${most}.`,
@@ -333,6 +349,22 @@ export function noDataFiles(container: string): AppError {
 export function tooManyFiles(most: number): AppError {
   return new AppError('DATASET_TOO_LARGE', {
     what: say`There are more than ${most} files.`,
+    consequence: nothing,
+    remedy: 'Import fewer files at a time.',
+  });
+}
+
+export function tooManyEntries(most: number): AppError {
+  return new AppError('DATASET_TOO_LARGE', {
+    what: say`The archive or workbook holds more than ${most} files.`,
+    consequence: nothing,
+    remedy: 'Unpack an archive, and import fewer files at a time. Save a workbook as CSV.',
+  });
+}
+
+export function tooManyGaps(files: number, columns: number): AppError {
+  return new AppError('DATASET_TOO_LARGE', {
+    what: say`The ${files} files have ${columns} different columns. That is too many for one table.`,
     consequence: nothing,
     remedy: 'Import fewer files at a time.',
   });

@@ -3,12 +3,12 @@ import { posix } from 'node:path';
 import { unescape as unescapeUrl } from 'node:querystring';
 import { crc32 } from 'node:zlib';
 import { SAXParser } from 'sax';
-import type { Entry, ZipFile } from 'yauzl';
+import type { Entry } from 'yauzl';
 import { say } from '../../../base/sentence.ts';
 import { notATable } from '../../../dataset/import/refusals.ts';
 import { decodingFailure, unsupported, wrongChecksum } from '../format-refusals.ts';
 import { type InputPlace, openBytes } from '../input-bytes.ts';
-import { isZipBomb, openZip } from '../zip.ts';
+import { isZipBomb, Zip } from '../zip.ts';
 
 /** This size limit applies to each part that is kept in memory. */
 const PART_BYTES_MAX = 200_000_000;
@@ -32,7 +32,7 @@ export interface Relationship {
 export async function withArchive<Result>(place: InputPlace, work: (archive: Archive) => Promise<Result>): Promise<Result> {
   const file = await openBytes(place);
   try {
-    const zip = await openZip(file).catch(damaged);
+    const zip = await Zip.open(file).catch(damaged);
     return await work(new Archive(zip, await entriesOf(zip).catch(damaged)));
   } finally {
     await file.close();
@@ -43,9 +43,9 @@ export function damaged(error: unknown): never {
   throw decodingFailure(say`Excel`, error);
 }
 
-async function entriesOf(zip: ZipFile): Promise<ReadonlyMap<string, Entry>> {
+async function entriesOf(zip: Zip): Promise<ReadonlyMap<string, Entry>> {
   const entries = new Map<string, Entry>();
-  for await (const entry of zip.eachEntry()) entries.set(keyOf(String(entry.fileName)), entry);
+  for await (const entry of zip.entries()) entries.set(keyOf(String(entry.fileName)), entry);
   return entries;
 }
 
@@ -55,10 +55,10 @@ function keyOf(part: string): string {
 }
 
 export class Archive {
-  readonly #zip: ZipFile;
+  readonly #zip: Zip;
   readonly #entries: ReadonlyMap<string, Entry>;
 
-  constructor(zip: ZipFile, entries: ReadonlyMap<string, Entry>) {
+  constructor(zip: Zip, entries: ReadonlyMap<string, Entry>) {
     this.#zip = zip;
     this.#entries = entries;
   }
@@ -118,7 +118,7 @@ export class Archive {
     let bytesRead = 0;
     let checksum = 0;
     try {
-      for await (const chunk of (await this.#zip.openReadStreamPromise(entry)) as AsyncIterable<Buffer>) {
+      for await (const chunk of this.#zip.piecesOf(entry)) {
         decoder ??= new TextDecoder(encodingOf(chunk));
         bytesRead += chunk.length;
         checksum = crc32(chunk, checksum);

@@ -29,6 +29,8 @@ export async function readWorkbook(archive: Archive): Promise<Workbook> {
   const related = await archive.relationshipsOf(book);
   const partFor = (name: string) =>
     related.find(({ type }) => type === name.toLowerCase())?.part ?? posix.join(posix.dirname(book), `${name}.xml`);
+  // Of several relationships with one id, the first counts.
+  const parts = new Map(related.toReversed().map(({ id, part }) => [id, part]));
   const found = { sheets: [] as Sheet[], countsFrom1904: false, wantsCalculation: false };
   await archive.readWhole(book, {
     open(tag, { name = '', id, state = '', date1904, fullCalcOnLoad }, parents) {
@@ -38,7 +40,7 @@ export async function readWorkbook(archive: Archive): Promise<Workbook> {
       if (tag === 'calcPr') found.wantsCalculation = isTrue(fullCalcOnLoad);
       if (tag !== 'sheet') return;
       // A sheet of old macros has no part.
-      const part = related.find((each) => each.id === id)?.part;
+      const part = id === undefined ? undefined : parts.get(id);
       if (part !== undefined) found.sheets.push({ name: unescaped(name), part, isHidden: /hidden/i.test(state) });
       else if (id) damaged(`the sheet "${name}" has no part`);
     },

@@ -19,11 +19,16 @@ const durationName =
 const clockName =
   /^(time|zeit|from|to|von|bis)$|uhr|clock|stamp|time of|sunrise|sunset|(?<![a-z])(start|beginn?|ende?|at|utc|local)(time|zeit)?(?![a-z])/i;
 
+/** The names of each header, by their lower case. Each column of a wide table is looked up. */
+const spellingsIn = new WeakMap<readonly string[], ReadonlyMap<string, readonly string[]>>();
+
 /** Beside a column `Run date`, the column `Run time` holds the time of day. */
 export function isDurationName(name: string, names: readonly string[]): boolean {
   if (!durationName.test(name) || clockName.test(name)) return false;
   const dateName = name.toLowerCase().replace('time', 'date');
-  return !names.some((other) => other !== name && other.toLowerCase() === dateName);
+  const spellings = spellingsIn.get(names) ?? Map.groupBy(new Set(names), (other) => other.toLowerCase());
+  spellingsIn.set(names, spellings);
+  return (spellings.get(dateName) ?? []).every((other) => other === name);
 }
 
 /** Returns the function that parses the numbers of a column. */

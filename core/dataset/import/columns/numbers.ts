@@ -58,12 +58,15 @@ const grouped = {
   '.': /^(\(?[-+]?)([1-9]\d{0,2}(?:([,'’ ])\d{3})(?:\3\d{3})*|\d*)(\.\d*)?([eE][-+]?\d{1,3})?([-)]?)( ?)(\D.{0,11})?$/u,
   ',': /^(\(?[-+]?)([1-9]\d{0,2}(?:([.'’ ])\d{3})(?:\3\d{3})*|\d*)(,\d*)?([eE][-+]?\d{1,3})?([-)]?)( ?)(\D.{0,11})?$/u,
 } as const;
+/** The most frequent cells that are no numbers. Ruling them out first saves most of the time of detecting a layout. */
+const wordOrTime = /^(?:[ -/:-~]*$|\d+(?:-\d+-|:)\d)/;
 const currency = /^([$€£¥]) ?(.*)$/u;
 
 /** Parses `1,234.5`, `1.2e-3`, `(12)`, `12-`, `21.5 °C` and `85%`. Returns null if the text is not a number. */
 export function parseNumber(text: string, mark: DecimalMark): MeasuredNumber | null {
   const direct = parseDecimal(text, mark);
   if (direct !== null) return { value: direct, unit: '' };
+  if (wordOrTime.test(text)) return null;
   // Normalizing would turn `10²` into `102`.
   if (/\d[⁰¹²³⁴-⁹⁻₀-₉]/u.test(text)) return null;
   const plain = text

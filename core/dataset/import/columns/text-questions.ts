@@ -19,7 +19,7 @@ export function textQuestions(
 ): Question[] {
   const summaries = [...columns, ...[...series.values()].map(({ values }) => values)];
   // Numbers with different units cannot form one column of numbers.
-  const hasUnits = (recipe: ColumnRecipe) => summaries.some(({ numbers, units }) => numbers === recipe.numbers && units.size > 1);
+  const withUnits = new Set(summaries.filter(({ units }) => units.size > 1).map(({ numbers }) => numbers));
   const idOf = ({ name, position }: ColumnRecipe) => (plan.series === null ? columnId(position) : name);
   const isChosen = (recipe: ColumnRecipe) =>
     [idOf(recipe), recipe.name, String(recipe.position + 1)].some((id) => importOptions.kinds?.[id]);
@@ -30,7 +30,7 @@ export function textQuestions(
   const mixed = texts.filter(
     (recipe) =>
       !isAsked(recipe) &&
-      !hasUnits(recipe) &&
+      !withUnits.has(recipe.numbers) &&
       (hasNumbers ? recipe.odd.some(({ text }) => !recipe.words.has(text)) : recipe.numbers.count > 0),
   );
   const choices = [say`as text`, say`as numbers, and every other cell counts as missing`];

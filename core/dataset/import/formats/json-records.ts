@@ -3,6 +3,8 @@
  * The records are the elements of the longest list, or the lines of a JSON Lines file.
  */
 
+import { requireFilled, requireReadable } from '../width.ts';
+
 interface List {
   /** The offset of the first element. */
   readonly start: number;
@@ -162,6 +164,7 @@ export function columnLists(
   if (found === null) return null;
   const { lists, units } = found;
   const names = Object.keys(lists);
+  requireReadable(names.length);
   const rows = (Object.values(lists)[0] as readonly Json[]).map((_, row) => names.map((name) => lists[name]?.[row] ?? null));
   return { names, units: names.map((name) => (typeof units?.[name] === 'string' ? units[name] : null)), rows };
 }
@@ -190,8 +193,8 @@ function longestLists(value: Json, units: Lists['units']): Lists | null {
   if (lists.length > 1 && length > 0 && lists.every(([, list]) => list.length === length))
     return { lists: Object.fromEntries(lists), units };
   const inner = parts.map(([name, part]) => longestLists(part, (value[`${name}_units`] as Lists['units']) ?? null));
-  const lengthOf = (found: Lists | null) => (found === null ? 0 : (Object.values(found.lists)[0]?.length ?? 0));
-  return inner.toSorted((left, right) => lengthOf(right) - lengthOf(left))[0] ?? null;
+  const lengths = inner.map((found) => (found === null ? 0 : (Object.values(found.lists)[0]?.length ?? 0)));
+  return inner[lengths.indexOf(lengths.reduce((most, each) => Math.max(most, each), 0))] ?? null;
 }
 
 /**
@@ -203,12 +206,14 @@ function indexedLists(value: Json): Lists | null {
   const parts = Object.entries(value).filter((part): part is [string, JsonObject] => isObject(part[1]));
   const isNumbered = (keys: readonly string[]) => keys.length > 0 && keys.every((key, place) => key === String(place));
   const areTimes = (all: readonly string[]) => all.length > 0 && all.every((key) => /^\d{10,19}$|^\d{4}-\d\d-\d\d/.test(key));
+  const values = parts.reduce((sum, [, cells]) => sum + Object.keys(cells).length, 0);
   const firstKeys = Object.keys(parts[0]?.[1] ?? {});
   const isTimed = areTimes(firstKeys);
   if (isNumbered(firstKeys) || isTimed) {
     // A later column may have rows that the first column lacks.
     const isRow = (key: string) => (isTimed ? areTimes([key]) : /^\d+$/.test(key));
     const keys = [...new Set(parts.flatMap(([, cells]) => Object.keys(cells)))].filter(isRow);
+    requireFilled(keys.length, parts.length, values);
     return {
       lists: {
         ...(isTimed ? { time: keys } : {}),
@@ -220,6 +225,7 @@ function indexedLists(value: Json): Lists | null {
   const index = parts.map(([name]) => name);
   if (!isNumbered(index) && !areTimes(index)) return null;
   const names = new Set(parts.flatMap(([, cells]) => Object.keys(cells)));
+  requireFilled(parts.length, names.size, values);
   const lists = Object.fromEntries([...names].map((name) => [name, parts.map(([, cells]) => cells[name] ?? null)]));
   return { lists: areTimes(index) ? { time: index, ...lists } : lists, units: null };
 }

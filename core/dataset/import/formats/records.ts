@@ -26,7 +26,7 @@ export function ownText(cell: string): string {
 export class RecordSplitter {
   readonly #delimiter: string;
   readonly #sink: RowSink;
-  readonly #bytes = new Uint8Array(PLAIN_LENGTH_MAX);
+  #bytes = new Uint8Array();
   #rest = '';
   #line = 1;
   #width = 0;
@@ -59,8 +59,9 @@ export class RecordSplitter {
 
   /** Works like `#split`, but a third quicker. Returns null unless the text is ASCII without quotes. */
   #splitPlain(text: string): number | null {
+    if (this.#delimiter.length !== 1 || text.length > PLAIN_LENGTH_MAX || text.includes('"')) return null;
+    if (this.#bytes.length < text.length) this.#bytes = new Uint8Array(2 * text.length);
     const bytes = this.#bytes;
-    if (this.#delimiter.length !== 1 || text.includes('"')) return null;
     const { read, written } = encoder.encodeInto(text, bytes);
     if (read !== text.length || written !== read) return null;
     const delimiter = this.#delimiter.charCodeAt(0);

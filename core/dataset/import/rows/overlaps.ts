@@ -38,17 +38,18 @@ export async function withOverlaps(
 ): Promise<RowSource | null> {
   if (times.stepsBack === 0 && (series.size > 0 || times.repeated === 0) && options.overlap === undefined) return null;
   const survey = { source, plan, spans: await spansOf(source, plan) };
-  const isMeasured = (column: number) =>
-    plan.qualities.every((each) => each.column !== column || each.role !== 'quality' || each.scheme === 'data');
+  const qualities = new Set(plan.qualities.filter((each) => each.role === 'quality' && each.scheme !== 'data').map(({ column }) => column));
+  const isMeasured = (column: number) => !qualities.has(column);
   // `Value (bar)` and `Value (kW)` do not name their sensors.
   const quantityOf = (column: number) => (isValueName(plan.layout.names[column] ?? '') ? 'value' : column);
   const values = new Map(source.files.map((file) => [file, new Set(valuesOf(plan, file).filter(isMeasured).map(quantityOf))]));
   const shares = (left: JoinedFile, right: JoinedFile) => [...(values.get(left) ?? [])].some((column) => values.get(right)?.has(column));
-  const pair = overlapIn(survey, shares);
+  const pair = overlapIn(survey.spans.values(), shares);
   // A preset for one file per sensor also holds for sensors that happen to have no time in common.
   const areSensors = options.overlap === 'sensors' && new Set(source.files.map(({ name }) => subjectOf(name))).size > 1;
   if (areSensors) return changed(source, asSensors(survey, shares), () => [asSensorsDecision]);
-  if (pair === undefined) return overlapIn(survey, () => true) === undefined ? null : changed(source, { keys: [] }, () => []);
+  if (pair === undefined)
+    return overlapIn(survey.spans.values(), () => true) === undefined ? null : changed(source, { keys: [] }, () => []);
   const suggested = suggestionFor(survey, pair, shares);
   const questions = options.overlap === undefined ? [questionOf(pair, suggested)] : [];
   const choice = options.overlap ?? suggested;
@@ -76,8 +77,10 @@ function changed(
 }
 
 /** The plan of all files settles the order of day and month, which one file may leave open. */
-function eachRowOf(source: RowSource, plan: Plan, { rows }: JoinedFile, visit: RowVisitor) {
-  return eachFileRow({ delimiter: source.delimiter, decisions: [], first: [], last: [], rows }, { ...plan, qualities: [] }, visit);
+function eachRowOf(source: RowSource, plan: Plan, { rows, sample }: JoinedFile, visit: RowVisitor) {
+  // Each pass looks through its sample first, and the sample of all files grows with their number.
+  const own = { ...plan, layout: { ...plan.layout, sample }, qualities: [] };
+  return eachFileRow({ delimiter: source.delimiter, decisions: [], first: [], last: [], rows }, own, visit);
 }
 
 function labelOf({ series }: Plan, cells: readonly string[]): string {
@@ -112,9 +115,9 @@ async function spansOf(source: JoinedSource, plan: Plan): Promise<Survey['spans'
 
 type FileTest = (left: JoinedFile, right: JoinedFile) => boolean;
 
-/** Finds two spans that overlap. Two days that only share the row at midnight do not. */
-function overlapIn({ spans }: Survey, counts: FileTest, share = 0): Pair | undefined {
-  for (const own of spans.values())
+/** Finds two spans of one group that overlap. Two days that only share the row at midnight do not. */
+function overlapIn(groups: Iterable<readonly Span[]>, counts: FileTest, share = 0): Pair | undefined {
+  for (const own of groups)
     for (const [place, left] of own.entries())
       for (let next = place + 1; next < own.length && (own[next] as Span).first <= left.last; next++) {
         const right = own[next] as Span;
@@ -127,7 +130,9 @@ function overlapIn({ spans }: Survey, counts: FileTest, share = 0): Pair | undef
 
 /** Only a name such as `corrected` is reason enough to leave values out. */
 function suggestionFor(survey: Survey, pair: Pair, shares: FileTest): (typeof overlaps)[number] {
-  if (overlapIn(survey, (left, right) => shares(left, right) && subjectOf(left.name) !== subjectOf(right.name), 0.5)) return 'sensors';
+  const subjects = new Map(survey.source.files.map((file) => [file, subjectOf(file.name)]));
+  const differs: FileTest = (left, right) => subjects.get(left) !== subjects.get(right) && shares(left, right);
+  if (new Set(subjects.values()).size > 1 && overlapIn(survey.spans.values(), differs, 0.5)) return 'sensors';
   const revision = pair.find(({ file }) => isNamedAsRevision(file.name));
   if (revision === undefined) return 'keep';
   // A browser numbers every download of the same name, whatever it holds.
@@ -158,10 +163,11 @@ function questionOf(pair: Pair, suggested: (typeof overlaps)[number]): Question 
 function asSensors(survey: Survey, shares: FileTest): Partial<RowSource> {
   const { files, header } = survey.source;
   const namings: readonly ((file: JoinedFile) => string)[] = [({ name }) => subjectOf(name), ({ name }) => withoutEnding(name)];
+  const namesakes = (name: (file: JoinedFile) => string) =>
+    [...survey.spans.values()].flatMap((own) => [...Map.groupBy(own, ({ file }) => name(file)).values()]);
   const nameOf =
-    namings.find(
-      (name) => files.every(name) && !overlapIn(survey, (left, right) => shares(left, right) && name(left) === name(right), 0.5),
-    ) ?? (({ name, place }: JoinedFile) => `${withoutEnding(name)} (${place + 1})`);
+    namings.find((name) => files.every(name) && !overlapIn(namesakes(name), shares, 0.5)) ??
+    (({ name, place }: JoinedFile) => `${withoutEnding(name)} (${place + 1})`);
   const extenderOf = (file: JoinedFile) => {
     const name = nameOf(file);
     return (cells: readonly string[]) => [...header.names.map((_, column) => cells[column] ?? ''), name];
@@ -179,11 +185,34 @@ function asSensors(survey: Survey, shares: FileTest): Partial<RowSource> {
   };
 }
 
+/** Returns a test for whether several of the spans cover a time. */
+function sharedTimeTest(spans: readonly Span[]): (at: number) => boolean {
+  const shared: { readonly first: number; last: number }[] = [];
+  let reached = Number.NEGATIVE_INFINITY;
+  for (const { first, last } of spans) {
+    const before = shared.at(-1);
+    if (before !== undefined && first <= before.last) before.last = Math.max(before.last, Math.min(last, reached));
+    else if (first <= reached) shared.push({ first, last: Math.min(last, reached) });
+    reached = Math.max(reached, last);
+  }
+  return (at) => {
+    let low = 0;
+    for (let high = shared.length; low < high; ) {
+      const middle = (low + high) >>> 1;
+      if ((shared[middle]?.last as number) < at) low = middle + 1;
+      else high = middle;
+    }
+    return at >= (shared[low]?.first ?? Number.POSITIVE_INFINITY);
+  };
+}
+
 /** Where several files have a row for one time, each column keeps the cell of the last file that has this column. */
 function corrected({ source, plan, spans }: Survey, questions: readonly Question[]): RowSource {
   let replaced = 0;
+  const isShared = new Map([...spans].map(([label, own]) => [label, sharedTimeTest(own)]));
+  const columnsOf = new Map(source.files.map((file) => [file, new Set(file.columns)]));
   const rows: RowSource['rows'] = async (sink) => {
-    // For each row that another file may have too, the files that have given it so far.
+    // For each row that another file may have too, the files that have given it a value so far.
     const given = new Map<string, readonly JoinedFile[]>();
     replaced = 0;
     for (const file of source.files.toSorted(byPrecedence).toReversed()) {
@@ -192,18 +221,18 @@ function corrected({ source, plan, spans }: Survey, questions: readonly Question
       await eachRowOf(source, plan, file, (cells, line, time) => {
         const label = labelOf(plan, cells);
         const at = time === null ? Number.NaN : secondsOf(time);
-        if (!spans.get(label)?.some((span) => span.file !== file && span.first <= at && at <= span.last)) return sink(cells, line);
+        if (!isShared.get(label)?.(at)) return sink(cells, line);
         const key = ownText(`${time?.seconds} ${time?.nanos} ${label}`);
         const later = given.get(key)?.filter((other) => other !== file) ?? [];
-        given.set(key, later.length === 0 ? alone : [...later, file]);
+        const lost = new Set(values.filter((column) => later.some((other) => columnsOf.get(other)?.has(column))));
+        if (later.length === 0) given.set(key, alone);
+        else if (lost.size < values.length) given.set(key, [...later, file]);
         if (given.size > CORRECTED_ROWS_MAX) throw tooManyCorrections(CORRECTED_ROWS_MAX);
-        const lost = values.filter((column) => later.some(({ columns }) => columns.includes(column)));
-        if (lost.length > 0) replaced++;
-        const isGone =
-          plan.series !== null && plan.series.values === undefined ? lost.includes(plan.series.value) : lost.length === values.length;
+        if (lost.size > 0) replaced++;
+        const isGone = plan.series !== null && plan.series.values === undefined ? lost.has(plan.series.value) : lost.size === values.length;
         if (!isGone)
           sink(
-            cells.map((cell, column) => (lost.includes(column) ? '' : cell)),
+            cells.map((cell, column) => (lost.has(column) ? '' : cell)),
             line,
           );
       });

@@ -1,0 +1,29 @@
+/** Adds up the progress of reading several files. */
+
+/** The steps of one file. Whole numbers keep the running sum exact. */
+const STEPS = 1000;
+
+export class FilesProgress {
+  readonly #files: number;
+  readonly #onProgress: ((done: number, total: number) => void) | undefined;
+  readonly #steps = new Map<number, number>();
+  #sum = 0;
+
+  constructor(files: number, onProgress: ((done: number, total: number) => void) | undefined) {
+    this.#files = files;
+    this.#onProgress = onProgress;
+  }
+
+  /** The files are read more than once. When one of them begins again, the progress of all begins again. */
+  report(file: number, done: number, total: number): void {
+    const steps = done >= total ? STEPS : Math.floor((STEPS * done) / total);
+    const before = this.#steps.get(file) ?? 0;
+    if (steps < before || before === STEPS) {
+      this.#steps.clear();
+      this.#sum = 0;
+    }
+    this.#sum += steps - (this.#steps.get(file) ?? 0);
+    this.#steps.set(file, steps);
+    this.#onProgress?.(this.#sum, this.#files * STEPS);
+  }
+}

@@ -1,0 +1,13 @@
+/** Finds columns by their name. A search of the header for each column would take minutes in a very wide table. */
+
+const indexes = new WeakMap<readonly string[], ReadonlyMap<string, readonly number[]>>();
+
+/** Returns the columns that have this name, from left to right. `names` must not change afterwards. */
+export function columnsNamed(names: readonly string[], name: string): readonly number[] {
+  let index = indexes.get(names);
+  if (index === undefined) {
+    index = Map.groupBy(names.keys(), (column) => names[column] as string);
+    indexes.set(names, index);
+  }
+  return index.get(name) ?? [];
+}

@@ -1,0 +1,48 @@
+/** Refuses a table that is too wide, before its rows are read (docs/spec/import.md, "Limits"). */
+
+import { COLUMNS_MAX } from '../table/constants.ts';
+import { sidesOf } from './layout/side-by-side.ts';
+import type { ImportOptions } from './options.ts';
+import type { RowSource } from './plan.ts';
+import { tooManyColumns, tooManyKeys, tooWide } from './refusals.ts';
+import { planOf } from './rows/rows.ts';
+
+/** The limit for a file, of which a dataset records at most `COLUMNS_MAX`. */
+const FILE_COLUMNS_MAX = 100_000;
+/** An absent cell takes no room in a JSON file, but as much time as any other. */
+const ABSENT_CELLS_MAX = 200_000_000;
+
+export function widthOf({ header, first }: RowSource): number {
+  return first.reduce((most, { cells }) => Math.max(most, cells.length), header?.names.length ?? 0);
+}
+
+/** @throws AppError `DATASET_TOO_LARGE` */
+export function requireReadable(columns: number): void {
+  if (columns > FILE_COLUMNS_MAX) throw tooWide(FILE_COLUMNS_MAX);
+}
+
+/** Refuses JSON in which very many records have keys of their own. `cells` counts the given values. @throws AppError `DATASET_TOO_LARGE` */
+export function requireFilled(rows: number, columns: number, cells: number): void {
+  requireReadable(columns);
+  if (columns > COLUMNS_MAX && rows * columns - cells > ABSENT_CELLS_MAX) throw tooManyKeys(columns);
+}
+
+/**
+ * Refuses a table whose first rows show that one dataset cannot hold all its columns.
+ * It counts only the columns that no later row can remove. `fillTable` has the exact number.
+ * @throws AppError `DATASET_TOO_LARGE`
+ */
+export function requireRecordable(source: RowSource, importOptions: ImportOptions): void {
+  if (widthOf(source) <= COLUMNS_MAX || importOptions.table !== undefined) return;
+  const plan = planOf(source, importOptions);
+  const { layout, time, series, labels, qualities } = plan;
+  if ((series !== null && series.values === undefined) || sidesOf(plan) !== null) return;
+  // A split by machines drops these columns, and the empty ones.
+  const describing = labels.length === 0 && series === null ? [] : [...labels, ...qualities];
+  const dropped = new Set([...(time?.parts ?? []), ...describing].map(({ column }) => column));
+  const isKept = (name: string, column: number) =>
+    !dropped.has(column) && (layout.sample.some((cells) => cells[column]) || (name !== '' && describing.length === 0));
+  // One unnamed column may hold row numbers.
+  const kept = layout.names.filter(isKept).length + Number(time !== null) - Number(layout.names.includes(''));
+  if (kept > COLUMNS_MAX) throw tooManyColumns(layout.width, COLUMNS_MAX);
+}
