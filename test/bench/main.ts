@@ -39,6 +39,7 @@ const benches: Readonly<Record<string, Bench>> = {
   'silent-company': { title: 'Commands while the founder is silent', arguments: [] },
   'chain-token': { title: 'A read of the chain, with and without a token', arguments: [] },
   trade: { title: 'Trades at the size of a plant, compared with DuckDB', arguments: [] },
+  'wide-import': { title: 'Imports of very many files and columns', arguments: [] },
   sealing: { title: 'Sealed shares, compared with unsealed ones', arguments: [] },
   feeds: { title: 'Sources, feeds and subscriptions, compared with InfluxDB', arguments: [] },
   sources: { title: 'MQTT and OPC UA sources, compared with mosquitto_sub', arguments: [] },

@@ -47,7 +47,7 @@ import { misfitColumn } from '../export/growing/columns.ts';
 import { addDeliveries, checkTable, chooseTable, deliveriesHeld, deliveryFiles, maintainTable } from '../export/growing/growing-table.ts';
 import type { CompactChoice, GrowingTarget, Holdings, PaidDelivery, Series, TableStatus } from '../export/growing/shapes.ts';
 import { hashedFiles } from '../import/file-hashes.ts';
-import { type Inputs, listInputs, originalOf } from '../import/input-file.ts';
+import { type Inputs, loadInputs, originalOf } from '../import/input-file.ts';
 import { inspectTable, readHeader } from '../import/inspect.ts';
 import { sha256OfFile } from '../proving/artifact-store.ts';
 import { renameDurably, writeFileAtomically, writing } from '../system/atomic-file.ts';
@@ -146,12 +146,13 @@ export class TableDatasets extends HomeFolders {
   ): Promise<TableDocument & { readonly report: ImportReport }> {
     // We read the files twice: first to detect their format, then to import their cells.
     let isInspected = false;
-    const { files } = await listInputs(source);
+    const listed = await loadInputs(source, signal);
+    const { files } = listed;
     // The progress reaches one half just before the first write. A command handles stop signals from then on.
     const reportHalf = (done: number, total: number) => onProgress?.(isInspected ? total + done : Math.min(done, total - 1), 2 * total);
     const reading = await inspectTable(
       source,
-      { ...(signal ? { signal } : {}), onProgress: reportHalf, recordsAll: picked === undefined && names === undefined },
+      { ...(signal ? { signal } : {}), onProgress: reportHalf, listed, recordsAll: picked === undefined && names === undefined },
       withExpectedUnits({ defaultsToUtc: true, ...answers }, units),
     );
     isInspected = true;

@@ -6,24 +6,40 @@ import { KeyedFile, type KeyedPath } from '../system/keyed-file.ts';
 export interface InputPlace extends KeyedPath {
   /** Set for a file in an archive. Each call streams it from its start. */
   readonly unpack?: () => AsyncIterable<Uint8Array>;
-  /** The result of {@link headOf}, if it is known. */
-  readonly head?: string;
+  /** The bytes of a small file at `path`, if they were read already. */
+  readonly content?: Uint8Array;
 }
 
 export type RandomBytes = Pick<KeyedFile, 'size' | 'read'>;
 export type InputBytes = RandomBytes & Pick<KeyedFile, 'close'>;
 
 const HEAD_BYTES = 512;
+const CONTENT_BYTES_MAX = 16 * 1024;
 /** Workbooks and Parquet files cannot be read as a stream, so one in an archive is unpacked into memory. */
 const IN_MEMORY_BYTES_MAX = 100_000_000;
 
 export function piecesOf(place: InputPlace, size?: number): AsyncIterable<Uint8Array> {
-  return place.unpack?.() ?? KeyedFile.pieces(place, size);
+  return place.unpack?.() ?? storedPieces(place, size);
+}
+
+/** Yields the bytes at `path`, without unpacking them. */
+export async function* storedPieces(place: InputPlace, size?: number): AsyncGenerator<Uint8Array> {
+  if (place.content === undefined) yield* KeyedFile.pieces(place, size);
+  else if (place.content.length > 0) yield place.content;
+}
+
+/** Adds the `content` of a small file. Opening such a file costs more than all other work on it. */
+export async function withContent<Place extends InputPlace>(place: Place): Promise<Place> {
+  const file = await KeyedFile.open(place);
+  try {
+    return file.size > CONTENT_BYTES_MAX ? place : { ...place, content: await file.read(0, file.size) };
+  } finally {
+    await file.close();
+  }
 }
 
 /** Returns the first bytes as Latin-1. */
 export async function headOf(place: InputPlace): Promise<string> {
-  if (place.head !== undefined) return place.head;
   for await (const piece of piecesOf(place, HEAD_BYTES)) return Buffer.from(piece.subarray(0, HEAD_BYTES)).toString('latin1');
   return '';
 }

@@ -8,7 +8,7 @@ import { isNamedAsArchive, isNamedAsData } from '../../dataset/import/formats/fi
 import { isNamedAsMeasurement } from '../../dataset/import/formats/unread-formats.ts';
 import { noDataFiles, noFile, tooManyFiles, unreadable } from '../../dataset/import/refusals.ts';
 import { KeyedFile } from '../system/keyed-file.ts';
-import type { InputPlace } from './input-bytes.ts';
+import { type InputPlace, storedPieces, withContent } from './input-bytes.ts';
 
 export interface InputFile extends InputPlace {
   readonly name: string;
@@ -57,6 +57,22 @@ export async function listInputs(inputs: Inputs): Promise<Listing> {
   return { files, skipped: listings.flatMap(({ skipped }) => skipped) };
 }
 
+/** Works like {@link listInputs}, and reads the small files among several into memory. */
+export async function loadInputs(inputs: Inputs, signal: AbortSignal | undefined): Promise<Listing> {
+  const listed = await listInputs(inputs);
+  if (listed.files.length === 1) return listed;
+  const files: InputFile[] = [];
+  for (const file of listed.files) {
+    signal?.throwIfAborted();
+    try {
+      files.push(await withContent(file));
+    } catch (error) {
+      throw unreadable(file.path, error);
+    }
+  }
+  return { ...listed, files };
+}
+
 /** The folder tells `press1/log.csv` from `press2/log.csv`. */
 function nameOf(path: string, withFolder: boolean): string {
   const full = resolve(path);
@@ -95,7 +111,8 @@ export function dataAmong<File extends { readonly name: string }>(
 /** Returns the original to store with the dataset. With one input file, this is that file. With several, it is a ZIP archive of them. */
 export function originalOf(files: readonly InputFile[]): { readonly name: string; pieces(): AsyncIterable<Uint8Array> } {
   const [first] = files as [InputFile];
-  if (files.length === 1) return { name: basename(first.name), pieces: () => KeyedFile.transientPieces(first) };
+  if (files.length === 1)
+    return { name: basename(first.name), pieces: () => (first.content ? storedPieces(first) : KeyedFile.transientPieces(first)) };
   return {
     name: `${basename(first.name).replace(/\.[^.]+$/, '')} (${files.length} files).zip`,
     pieces: () => {
@@ -104,8 +121,7 @@ export function originalOf(files: readonly InputFile[]): { readonly name: string
       const taken = new Set<string>();
       for (const [index, file] of files.entries()) {
         // yazl does not listen for the errors of its inputs.
-        const open = () =>
-          Readable.from(KeyedFile.pieces(file)).on('error', (error) => output.destroy(unreadable(file.path, error) as Error));
+        const open = () => Readable.from(storedPieces(file)).on('error', (error) => output.destroy(unreadable(file.path, error) as Error));
         zip.addReadStreamLazy(taken.has(file.name) ? `${index + 1}/${file.name}` : file.name, (done) => done(null, open()));
         taken.add(file.name);
       }

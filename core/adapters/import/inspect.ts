@@ -17,7 +17,7 @@ import { titleList } from '../../dataset/table/cut-plan.ts';
 import type { TransferOptions } from '../../sharing/service-ports.ts';
 import { FilesProgress } from './files-progress.ts';
 import { headOf } from './input-bytes.ts';
-import { FILES_MAX, type InputFile, type Inputs, type Listing, listInputs, type SourceFile } from './input-file.ts';
+import { FILES_MAX, type InputFile, type Inputs, type Listing, loadInputs, type SourceFile } from './input-file.ts';
 import { isJson, jsonRows } from './json-file.ts';
 import { withScratchFile } from './scratch-file.ts';
 import { delimitedRows, openTextFile } from './text-file.ts';
@@ -25,6 +25,8 @@ import { delimitedRows, openTextFile } from './text-file.ts';
 interface InspectOptions extends TransferOptions {
   /** Set if all columns are to be recorded. A header that cannot fit is then refused before its rows are read. */
   readonly recordsAll?: boolean;
+  /** The result of `loadInputs` for the inputs, if the caller has it already. */
+  readonly listed?: Listing;
 }
 
 /**
@@ -72,11 +74,11 @@ export async function statedUnits(inputs: Inputs): Promise<ReadonlyMap<string, r
 
 async function withSources<Result>(
   inputs: Inputs,
-  { signal, onProgress }: TransferOptions,
+  { signal, onProgress, listed }: InspectOptions,
   importOptions: ImportOptions,
   work: (files: readonly [NamedSource, ...NamedSource[]], notes: readonly Sentence[], packedBeside: readonly string[]) => Promise<Result>,
 ): Promise<Result> {
-  const { files, skipped, packedBeside } = await filesOf(inputs);
+  const { files, skipped, packedBeside } = await filesOf(listed ?? (await loadInputs(inputs, signal)));
   // The owner knows the name of a single file that was given directly.
   const isAlone = files.length === 1 && isGiven(files[0] as InputFile, inputs);
   const within: typeof named = isAlone ? (_, run) => run() : named;
@@ -114,9 +116,8 @@ function isGiven({ path, unpack }: InputFile, inputs: Inputs): boolean {
   return [inputs].flat().some((input) => (typeof input === 'string' ? input === path && !unpack : input.unpack === unpack));
 }
 
-/** Replaces folders and archives with the files in them. */
-async function filesOf(inputs: Inputs): Promise<Listing & { readonly packedBeside: readonly string[] }> {
-  const listed = await listInputs(inputs);
+/** Replaces archives with the files in them. */
+async function filesOf(listed: Listing): Promise<Listing & { readonly packedBeside: readonly string[] }> {
   const files: InputFile[] = [];
   const packedBeside: (readonly string[])[] = [];
   for (const file of listed.files) {
@@ -133,10 +134,9 @@ async function filesOf(inputs: Inputs): Promise<Listing & { readonly packedBesid
 }
 
 async function membersOf(file: InputFile): Promise<Listing> {
-  if (file.unpack !== undefined) return { files: [file], skipped: [] };
-  const head = await headOf(file);
+  const head = file.unpack === undefined ? await headOf(file) : '';
   const isPacked = head.startsWith('PK') || head.startsWith('\x1f\x8b');
-  return isPacked ? (await import('./archives.ts')).unpacked(file, FILES_MAX) : { files: [{ ...file, head }], skipped: [] };
+  return isPacked ? (await import('./archives.ts')).unpacked(file, FILES_MAX) : { files: [file], skipped: [] };
 }
 
 /** Returns null for an empty file, unless it `isAlone`. */

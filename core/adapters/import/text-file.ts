@@ -15,6 +15,7 @@ import type { Question, RowSource } from '../../dataset/import/plan.ts';
 import { noRows, notATable, otherEncoding, rowTooLong } from '../../dataset/import/refusals.ts';
 import { KeyedFile } from '../system/keyed-file.ts';
 import { codePageOf, type Encoding, encodingName } from './code-pages.ts';
+import { piecesOf } from './input-bytes.ts';
 import type { SourceFile } from './input-file.ts';
 
 /** The number of bytes that we read from the start of the file as a sample. We detect the table's format from this sample. */
@@ -192,14 +193,13 @@ async function streamEnds(pieces: AsyncIterable<Uint8Array>, { onRead }: SourceF
 }
 
 async function readEnds(place: SourceFile): Promise<Ends> {
-  if (place.unpack !== undefined) return streamEnds(place.unpack(), place);
+  if ((place.unpack ?? place.content) !== undefined) return streamEnds(piecesOf(place), place);
   const file = await KeyedFile.open(place);
   try {
     const { size } = file;
-    const beginning = await file.read(0, BEGINNING_BYTES);
     // Read the end of the file from an even offset, to keep the two bytes of each UTF-16 character together.
     const last = Math.max(0, size - END_BYTES);
-    return { size, beginning, end: last === 0 ? beginning : await file.read(last - (last % 2), END_BYTES + 1) };
+    return { size, beginning: await file.read(0, BEGINNING_BYTES), end: await file.read(last - (last % 2), END_BYTES + 1) };
   } finally {
     await file.close();
   }

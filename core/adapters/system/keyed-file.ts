@@ -185,8 +185,7 @@ export class KeyedFile {
   /** Like {@link KeyedFile.pieces}, but each piece overwrites the one before. For a large file, this saves much of the kernel's work. */
   static async *transientPieces(place: KeyedPath): AsyncGenerator<Uint8Array> {
     const file = await KeyedFile.open(place);
-    const roomBytes = Math.min(PIECE_BYTES, file.size);
-    const rooms = [new Uint8Array(roomBytes), new Uint8Array(roomBytes)];
+    const rooms = [new Uint8Array(PIECE_BYTES), new Uint8Array(PIECE_BYTES)];
     // The next piece is read while the caller works. Its failure counts only when the caller asks for it.
     const readAhead = (index: number) => Promise.allSettled([file.read(index * PIECE_BYTES, PIECE_BYTES, rooms[index % 2])]);
     let next = readAhead(0);

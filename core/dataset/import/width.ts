@@ -11,6 +11,10 @@ import { planOf } from './rows/rows.ts';
 const FILE_COLUMNS_MAX = 100_000;
 /** An absent cell takes no room in a JSON file, but as much time as any other. */
 const ABSENT_CELLS_MAX = 200_000_000;
+/** This part of a table is quick to plan, and has too many values even if each has a quality beside it. */
+const CORNER = { rows: 20, columns: 2.5 * COLUMNS_MAX };
+/** These options may name a line or a column outside the corner. */
+const layoutOptions = ['headerLine', 'unitsLine', 'dataLine', 'time', 'start', 'sensor', 'value', 'split', 'quality'] as const;
 
 export function widthOf({ header, first }: RowSource): number {
   return first.reduce((most, { cells }) => Math.max(most, cells.length), header?.names.length ?? 0);
@@ -33,16 +37,30 @@ export function requireFilled(rows: number, columns: number, cells: number): voi
  * @throws AppError `DATASET_TOO_LARGE`
  */
 export function requireRecordable(source: RowSource, importOptions: ImportOptions): void {
-  if (widthOf(source) <= COLUMNS_MAX || importOptions.table !== undefined) return;
-  const plan = planOf(source, importOptions);
-  const { layout, time, series, labels, qualities } = plan;
+  const width = widthOf(source);
+  if (width <= COLUMNS_MAX || importOptions.table !== undefined) return;
+  const isDetected = layoutOptions.every((name) => importOptions[name] === undefined);
+  const plan = isDetected ? planOf(cornerOf(source), {}) : planOf(source, importOptions);
+  const { layout, time, series, labels, faint, qualities } = plan;
   if ((series !== null && series.values === undefined) || sidesOf(plan) !== null) return;
-  // A split by machines drops these columns, and the empty ones.
-  const describing = labels.length === 0 && series === null ? [] : [...labels, ...qualities];
-  const dropped = new Set([...(time?.parts ?? []), ...describing].map(({ column }) => column));
+  // A split by machines drops their names, the qualities and the empty columns.
+  const maySplit = series !== null || labels.length + faint.length > 0 || width > CORNER.columns;
+  const dropped = new Set([...(time?.parts ?? []), ...(maySplit ? [...labels, ...qualities] : [])].map(({ column }) => column));
   const isKept = (name: string, column: number) =>
-    !dropped.has(column) && (layout.sample.some((cells) => cells[column]) || (name !== '' && describing.length === 0));
+    !dropped.has(column) && (layout.sample.some((cells) => cells[column]) || (name !== '' && !maySplit));
   // One unnamed column may hold row numbers.
   const kept = layout.names.filter(isKept).length + Number(time !== null) - Number(layout.names.includes(''));
-  if (kept > COLUMNS_MAX) throw tooManyColumns(layout.width, COLUMNS_MAX);
+  if (kept > COLUMNS_MAX) throw tooManyColumns(width, COLUMNS_MAX);
+}
+
+/** Returns the top left of a table, with its titles. */
+function cornerOf(source: RowSource): RowSource {
+  const { header, first } = source;
+  const top = first.findIndex(({ cells }) => cells.length > COLUMNS_MAX);
+  return {
+    ...source,
+    ...(header && { header: { ...header, names: header.names.slice(0, CORNER.columns) } }),
+    first: first.slice(0, top + CORNER.rows).map(({ cells, line }) => ({ cells: cells.slice(0, CORNER.columns), line })),
+    last: [],
+  };
 }

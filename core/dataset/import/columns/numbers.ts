@@ -183,7 +183,10 @@ export class NumberSummary {
 
   /** Lists the ranges of sizes that have no value and span a ratio of at least 2^bits, from small sizes to large ones. */
   gaps(bits: number): readonly SizeGap[] {
-    const used = [...this.#sizes.entries()].filter(([, count]) => count > 0);
+    const used: (readonly [exponent: number, count: number])[] = [];
+    this.#sizes.forEach((count, exponent) => {
+      if (count > 0) used.push([exponent, count]);
+    });
     const total = (part: typeof used) => part.reduce((sum, [, count]) => sum + count, 0);
     return used.flatMap(([exponent], place) => {
       const [last = exponent] = used[place - 1] ?? [];

@@ -10,7 +10,6 @@ import { listInputs, originalOf } from '../../../../../core/adapters/import/inpu
 import { inspectTable } from '../../../../../core/adapters/import/inspect.ts';
 import { loadPoseidon } from '../../../../../core/adapters/proving/poseidon.ts';
 import { KeyedFile } from '../../../../../core/adapters/system/keyed-file.ts';
-import { tableOf } from '../../../../../core/dataset/import/rows/filled-table.ts';
 import { testKeys } from '../../../../kit/crypto/folder-keys.ts';
 import { zipOf } from '../../../../kit/tables/zip.ts';
 
@@ -47,11 +46,11 @@ describe('many files', () => {
     expect(open.mock.calls.length).toBeLessThan(10);
   });
 
-  test('opens each small file of a folder twice, however many passes there are', async () => {
+  test('an import opens each small file of a folder once, however many passes there are', async () => {
     const folder = folderOf(logs(50));
     const open = vi.spyOn(KeyedFile, 'open');
-    expect((await tableOf(await inspectTable(folder, {}, { overlap: 'keep' }))).rows).toBe(50);
-    expect(open).toHaveBeenCalledTimes(100);
+    expect((await imported(folder, { answers: { overlap: 'keep' } })).rows).toBe(50);
+    expect(open.mock.calls.filter(([{ path }]) => path.startsWith(folder))).toHaveLength(50);
   });
 
   test('can be cancelled between files that are in memory', async () => {
@@ -129,6 +128,13 @@ describe('many columns', () => {
     const path = fileOf('wide.csv', `${wide(1024)}"`);
     await expect(imported(path)).rejects.toThrow('The file has 1025 columns, more than 1024');
     await expect(imported(path, { columns: ['T1'] })).rejects.toMatchObject({ code: 'DATASET_CSV_MALFORMED' });
+  });
+
+  test('refuses far too many values with their qualities by the header', async () => {
+    const row = (cells: (tag: number) => string) => range(3000).map(cells);
+    const rows = range(3).map((at) => `${minute(at)},${row((tag) => `${tag + at},Good`)}\n`);
+    const path = fileOf('wide.csv', `time,${row((tag) => `T${tag},T${tag}.Quality`)}\n${rows.join('')}"`);
+    await expect(imported(path)).rejects.toThrow('The file has 6001 columns');
   });
 
   test('imports a choice of the columns of such a file', async () => {
