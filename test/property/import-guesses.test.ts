@@ -12,7 +12,11 @@ const START = Date.UTC(2026, 2, 12, 20) / 1000;
 async function read(header: string, lines: readonly string[]) {
   const reading = await readTable(textSource(`${header}\n${lines.join('\n')}\n`), { defaultsToUtc: true });
   const table = await tableOf(reading);
-  const integersOf = async (position: number) => (await Array.fromAsync(table.integers(position))).flatMap((block) => [...block]);
+  const integersOf = async (position: number) => {
+    const integers: bigint[] = [];
+    for await (const block of table.integers(position)) integers.push(...block);
+    return integers;
+  };
   const times = await integersOf(0);
   const readings: string[] = [];
   for (const [position, { kind, title, decimals }] of table.columns.entries()) {

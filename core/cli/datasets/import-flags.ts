@@ -34,7 +34,7 @@ export type ImportFlags = Readonly<
   >
 >;
 
-const takes: Readonly<Record<Exclude<keyof ImportOptions, 'defaultsToUtc'>, string>> = {
+const takes: Readonly<Record<Exclude<keyof ImportOptions, 'defaultsToUtc' | 'badUnknowns'>, string>> = {
   encoding: `--encoding takes ${encodings.join(', ')}`,
   delimiter: '--delimiter takes one character, tab or space',
   sheet: '--sheet takes the name or number of a sheet',

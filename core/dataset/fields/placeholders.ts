@@ -14,9 +14,11 @@ export const SENTINELS: ReadonlySet<number> = new Set([
 export const OVERFLOW = 1e30;
 /** Without readings to compare it with, a smaller sentinel may be a reading. */
 const SURE_SENTINEL_MIN = 9000;
+/** A cold room or a freezer may really reach 0 °C. */
+const WARM_MIN = 10;
 
 const TARGET = /set.?p|soll|target|(?<![a-z])sp(?![a-z])|delta|diff/i;
-const AMBIENT = /temp(?!o)|celsius|humid|feuchte|(?<![a-z])ph(?![a-z])/i;
+const AMBIENT = /temp(?!o)|celsius|humid|feuchte|(?<![a-z])[pr]h(?![a-z])/i;
 const DRIVEN = /rpm|speed|drehzahl|flow|durchfluss|power|leistung|current|strom|torque|freq|rate|count/i;
 /** Speeds, frequencies, flows, power, current, force and torque. */
 const DRIVEN_UNIT = /(?:^|\.)s-1$|^(?:kg\.m2\.s-3|A|kg\.m2?\.s-2)$/;
@@ -51,5 +53,5 @@ export function isPlaceholder(value: number, mark: 'fault' | 'unclear', level: L
   if (!looksLikePlaceholder(value)) return false;
   if (level === undefined) return value === 0 ? mark === 'fault' : Math.abs(value) > SURE_SENTINEL_MIN;
   if (value === 0 && mark === 'fault') return level.least > 0 || level.greatest < 0;
-  return isFarFrom(value, level) && (rests === false || (value !== 0 && value !== -1));
+  return isFarFrom(value, level) && ((rests === false && level.least >= WARM_MIN) || (value !== 0 && value !== -1));
 }

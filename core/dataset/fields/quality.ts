@@ -12,15 +12,17 @@ export type Verdict = 'good' | 'bad' | 'fault' | 'unclear' | null;
 const GOOD = anyOf(
   '(?:status|quality|opcquality)?good.* ok okay valid success(?:ful)? normal healthy gut g(?:ü|ue)ltig true yes none no(?:error|fault).*',
 );
-/** `Bad part` is no status of OPC. */
-const JUDGED = '(?:parts?|pieces?|products?|batch|lot|shot|weld|cycle|item)$';
+/** OPC spells a status as one name, such as `BadNodeIdUnknown`. A remark such as `Bad seam` is about a workpiece. */
+const OPC_NAME = /^(?:Bad|Uncertain)_?(?!Part|Piece|Product|Batch|Lot|Shot|Weld|Cycle|Item)[A-Z][a-z]\w+$/;
+const OPC_REASON =
+  '(?:comm|sensor|device|config|notconn|no(?:comm|data|nspecific)|outofserv|waiting|last|sub|eu|input|value|data|quality|stale).*';
 /** These words are about the measurement. Others, such as `error`, may be the state of a machine whose values are right. */
-const UNMEASURED =
-  anyOf(`(?:status|quality|opcquality)?(?:(?:uncertain|stale|invalid|questionable).* bad(?!${JUDGED}).+) notvalid ung(?:ü|ue)ltig
-  (?:sensor|probe|read|comms?|communication|crc)(?:err|fail|fault|lost|loss|break|timeout).* (?:wire|cable)break timeout timedout
+const UNMEASURED = anyOf(`(?:status|quality|opcquality)?(?:(?:uncertain|stale|invalid|questionable)(?:${OPC_REASON})? bad${OPC_REASON})
+  notvalid ung(?:ü|ue)ltig
+  (?:sensor|probe|read|comms?|communication|crc)(?:err|fail|fault|lost|loss|break|timeout).* (?:wire|cable)break
   unsicher iotimeout (?:draht|f(?:ü|ue)hler)bruch sensorfehler no(?:data|value|sensor|response)`);
 export const FAILED = anyOf(`err.* .*error fail.* .*fail(?:ed|ure) fault.* nok notok false no offline disconnected notconnected unavailable
-  (?:status|quality|opcquality)?bad.* notgood unreliable suspect substituted outofservice (?:over|under)(?:range|flow) schlecht fehler`);
+  (?:status|quality|opcquality)?(?:bad|uncertain|invalid).* notgood unreliable suspect substituted outofservice (?:over|under)(?:range|flow) schlecht fehler`);
 /** A value beside such a word is the reading that raised the alarm. */
 export const ALARM =
   anyOf(`(?:too|very)?(?:high|low|hi|lo|hh|ll){1,2}(?:alarm|limit|warning)? .*alarm(?:high|low)? warn(?:ing|ung)? alert critical
@@ -70,8 +72,8 @@ export function verdictOfText(mark: QualityField, text: string): Verdict {
   const isQuality = role === 'quality' || role === 'valid';
   const isAboutValues = isQuality || isBesideValue || role === 'status' || role === 'error';
   if (GOOD.test(word)) return isQuality || isBesideValue ? 'good' : null;
-  if (UNMEASURED.test(word)) return isAboutValues ? 'bad' : null;
-  if (word === 'bad') return isAboutValues ? 'fault' : null;
+  if (UNMEASURED.test(word) || OPC_NAME.test(text.slice(0, 100))) return isAboutValues ? 'bad' : null;
+  if (/^(?:bad|timeout|timedout)$/.test(word)) return isAboutValues ? 'fault' : null;
   if (role === 'state' || role === 'code' || !(isQuality || isBesideValue) || ALARM.test(word)) return null;
   if (role === 'error' || FAILED.test(word)) return 'fault';
   return role === 'status' && STATE.test(word) ? null : 'unclear';

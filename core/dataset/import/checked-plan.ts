@@ -93,6 +93,6 @@ async function withLevels(checked: Checked, { source, read }: Job): Promise<Chec
   const gaps = new Gaps(plan);
   await eachFileRow(source, { ...plan, qualities: [] }, (cells) => gaps.survey(cells));
   const { levels } = gaps;
-  const isSame = doubted.every((each) => isGapAt(each, levels.get(each.series)) === each.isGap);
+  const isSame = doubted.every((each) => isGapAt(each, levels) === each.isGap);
   return isSame ? { plan: { ...plan, levels }, pass } : read({ ...plan, levels });
 }

@@ -159,8 +159,9 @@ export interface CodeTally {
 
 /** A value that looks like a placeholder, beside a mark that leaves a doubt. */
 export interface DoubtedValue {
-  /** Its key in the plan's `levels`. */
+  /** The key of its series in the plan's `levels`. With the code, it gives the level of the values beside that code. */
   readonly series: string;
+  readonly code: string;
   /** NaN for a text. */
   readonly value: number;
   readonly verdict: 'fault' | 'unclear';

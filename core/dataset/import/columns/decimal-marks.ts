@@ -26,10 +26,13 @@ export class Notation {
   other = 0;
   /** The number of cells such as `1,234,567`, which show a mark without having it. */
   readonly grouped = { '.': 0, ',': 0 };
-  /** The first cell with two values for each sign, the number of all such cells, and their greatest whole part. */
+  /** The first cell with two values for each sign, the number of all such cells, and the range of their whole parts. */
   readonly open: Partial<Record<DecimalMark, string>> = {};
   opens = 0;
-  openWhole = 0;
+  openLeast = Number.POSITIVE_INFINITY;
+  openGreatest = 0;
+  /** Whether a cell such as `1,234.5` shows that the column separates thousands. */
+  hasGroups = false;
   /** The greatest of the other values below a thousand. */
   greatest = 0;
   readonly mark: DecimalMark;
@@ -61,6 +64,7 @@ export class Notation {
       this.#addOpen(text, open[0].includes('.') ? '.' : ',', Number(open[1]));
       return;
     }
+    this.hasGroups ||= text.includes(otherThan(mark));
     if (text.includes(mark)) this[isNumber ? 'own' : 'other']++;
     else if (text.includes(otherThan(mark))) this.grouped[mark]++;
     const size = Math.abs(Number.parseInt(text, 10));
@@ -74,7 +78,8 @@ export class Notation {
   #addOpen(text: string, sign: DecimalMark, whole: number): void {
     this.opens++;
     this.open[sign] ??= ownText(text);
-    if (whole > this.openWhole) this.openWhole = whole;
+    if (whole < this.openLeast) this.openLeast = whole;
+    if (whole > this.openGreatest) this.openGreatest = whole;
   }
 }
 
@@ -129,11 +134,17 @@ function fileMarkOf(columns: readonly Notation[], delimiter: string): NonNullabl
   if (evidence('.') > 0 || column === undefined || open === undefined) return { mark: '.', open: null };
   // In a comma-separated file, the comma in a quoted `1,234` separates thousands.
   // In other files, `1,234` is read as 1234 if the column also has `987`. But `99,123` is read as 99.123 if the column also has `100`.
-  const isGrouped = delimiter === ',' ? open.includes(',') : column.greatest > 3 * column.openWhole;
+  const isGrouped =
+    delimiter === ',' ? open.includes(',') : column.greatest > 3 * column.openGreatest && (delimiter !== ';' || nearsThousands(column));
   return { mark: open.includes(',') === isGrouped ? '.' : ',', open };
 }
 
-/** Returns a cell such as `3,125` that would count as thousands, although no other value of its column reaches a hundred. */
-function oddThousands({ open, opens, cells, greatest }: Notation, mark: DecimalMark): string | undefined {
-  return opens < cells && greatest < 100 ? open[otherThan(mark)] : undefined;
+/** Whether the column's other values come near those of its open cells, if these count as thousands. */
+function nearsThousands({ greatest, openLeast, hasGroups }: Notation): boolean {
+  return hasGroups || greatest * 5 >= openLeast * 1000;
+}
+
+/** Returns a cell such as `3,125` that would count as thousands, far above the other values of its column. */
+function oddThousands(column: Notation, mark: DecimalMark): string | undefined {
+  return column.opens < column.cells && !nearsThousands(column) ? column.open[otherThan(mark)] : undefined;
 }

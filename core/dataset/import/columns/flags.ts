@@ -113,9 +113,9 @@ function targetsOf(plan: Plan, { columns, series }: Pass, flags: readonly number
     .slice(0, TARGETS_MAX);
 }
 
-/** Returns the rare codes that often have a 0, if the values beside the usual code keep their distance from it. */
+/** Returns the rare codes that mostly have a 0, if the values beside the usual code keep their distance from it. */
 function suspectsOf(usual: Tally, rare: readonly Tally[]): string[] {
   const isUsual = usual.others > 2 && usual.others >= rare.reduce((sum, { others }) => sum + others, 0);
   const keepsAway = usual.zeros === 0 && Math.max(usual.least, -usual.greatest) * 10 > usual.greatest - usual.least;
-  return isUsual && keepsAway ? rare.filter(({ code, zeros, others }) => code !== '' && zeros * 2 >= others).map(({ code }) => code) : [];
+  return isUsual && keepsAway ? rare.filter(({ code, zeros, others }) => code !== '' && zeros >= others).map(({ code }) => code) : [];
 }

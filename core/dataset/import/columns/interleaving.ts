@@ -16,26 +16,39 @@ interface Turn extends TimedRow {
 
 const TURNS_MIN = 3;
 /** The mean number of rows in one turn. Machines that send at random times reach 2, and a phase lasts longer. */
-const TURN_ROWS_MAX = { text: 2.2, number: 1.25 };
+const TURN_ROWS_MAX = { number: 1.25, text: 2.2, thing: 20 };
 /** How much further the series lie from each other than each moves from row to row. */
 const LEVEL_RATIO = 4;
 const MEASURED_MAX = 30;
 
+/** The columns that may name series together. Their labels are numbers or texts, or they name things such as rooms. */
+export interface Candidate {
+  readonly columns: readonly number[];
+  readonly kind: keyof typeof TURN_ROWS_MAX;
+}
+
 /** @param groups the rows of each series that is known so far, in the order of their times */
-export function runsApart(plan: Plan, groups: readonly (readonly TimedRow[])[], column: number, isText: boolean): boolean {
-  const times = new Set(plan.time?.parts.map((part) => part.column));
-  const [{ cells: first } = { cells: [] }] = groups[0] ?? [];
-  const measured = [...first.keys()].filter((other) => other !== column && !times.has(other)).slice(0, MEASURED_MAX);
+export function runsApart(plan: Plan, groups: readonly (readonly TimedRow[])[], { columns, kind }: Candidate): boolean {
+  const taken = new Set([...columns, ...(plan.time?.parts.map((part) => part.column) ?? [])]);
+  const measured = [...plan.layout.names.slice(0, MEASURED_MAX).keys()].filter((other) => !taken.has(other));
   const apart = groups.filter((rows) => {
-    const turns = turnsOf(rows, column);
-    return takesTurns(turns, isText) && measured.some((other) => hasLevels(turns, other, plan, isText));
+    const turns = turnsOf(rows, columns);
+    return takesTurns(turns, kind) && measured.some((other) => hasLevels(turns, other, plan, kind !== 'number'));
   });
   return apart.length > 0 && apart.length * 4 >= groups.length;
 }
 
 /** Keeps one row for each label and time, in the stretch in which at least two labels have begun and not ended. */
-function turnsOf(rows: readonly TimedRow[], column: number): readonly Turn[] {
-  const labelled = rows.map((row) => ({ ...row, label: row.cells[column]?.trim() ?? '' })).filter(({ label }) => label !== '');
+function turnsOf(rows: readonly TimedRow[], columns: readonly number[]): readonly Turn[] {
+  const labelled = rows
+    .map((row) => ({
+      ...row,
+      label: columns
+        .map((column) => row.cells[column])
+        .join(' ')
+        .trim(),
+    }))
+    .filter(({ label }) => label !== '');
   const turns = [...new Map(labelled.map((turn) => [`${turn.time} ${turn.label}`, turn])).values()];
   const second = turns.findIndex(({ label }) => label !== turns[0]?.label);
   const end = turns.findLastIndex(({ label }) => label !== turns.at(-1)?.label);
@@ -43,7 +56,8 @@ function turnsOf(rows: readonly TimedRow[], column: number): readonly Turn[] {
 }
 
 /** A state lasts, and an event is rare and irregular. A slow machine beside a quick one is rare too, but keeps its pace. */
-function takesTurns(turns: readonly Turn[], isText: boolean): boolean {
+function takesTurns(turns: readonly Turn[], kind: Candidate['kind']): boolean {
+  const isText = kind !== 'number';
   const [, ...others] = [...Map.groupBy(turns, ({ label }) => label).values()].toSorted((left, right) => right.length - left.length);
   const [runnerUp = []] = others;
   const rows = others.flat().length;
@@ -52,7 +66,7 @@ function takesTurns(turns: readonly Turn[], isText: boolean): boolean {
   const sharesTimes = (turns.length - new Set(turns.map(({ time }) => time)).size) * 2 >= rows;
   // A number that alternates between 0 and 1 is a switch.
   if (!isText && !sharesTimes && turns.every(({ label }) => label === '0' || label === '1')) return false;
-  const isBrief = rows <= starts * TURN_ROWS_MAX[isText ? 'text' : 'number'];
+  const isBrief = starts >= TURNS_MIN && rows <= starts * TURN_ROWS_MAX[kind];
   return runnerUp.length >= TURNS_MIN && isBrief && (keepsPace(runnerUp) || (isText && rows * 4 >= turns.length));
 }
 

@@ -7,7 +7,7 @@ import { SAMPLE_ROWS } from '../layout/layout.ts';
 import type { LabelColumn, Layout, Plan } from '../plan.ts';
 import { TimeReader } from '../time/reader.ts';
 import { classOf } from './cell-class.ts';
-import { runsApart, type TimedRow } from './interleaving.ts';
+import { type Candidate, runsApart, type TimedRow } from './interleaving.ts';
 import { markIn } from './quality.ts';
 import { isValueName } from './series.ts';
 import { type ColumnSummary, isConstant } from './summary.ts';
@@ -17,6 +17,7 @@ type Cells = readonly string[];
 /** More labels that hardly recur are the serial numbers of workpieces. */
 const FEW_SERIES = 10;
 const FAINT_MAX = 20;
+const PAIRED_MAX = 4;
 /** Historians and German exports use these names beside those of messages. */
 const tagName =
   /^(tag|varname|value(id|name)|(messstellen?|messpunkt|datenpunkt|variablen|maschinen|anlagen?|ger(ä|ae)te)(name|nr|nummer|id)?)$/;
@@ -40,7 +41,7 @@ export function areStates(values: Cells): boolean {
   return values.filter((cell) => STATE.test(cell) || /^(true|false|yes|no|ok|error|fault)$/i.test(cell)).length * 2 >= values.length;
 }
 
-/** Returns the different values of a column, or none if they are measurements or states. */
+/** Returns the different values of a column, or none if they are measurements, states or rare remarks. */
 function labelValues(rows: readonly Cells[], column: number): Cells {
   const values = new Set<string>();
   for (const cells of rows) {
@@ -49,7 +50,8 @@ function labelValues(rows: readonly Cells[], column: number): Cells {
     values.add(cell);
   }
   const filled = [...values].filter((cell) => classOf(cell) !== 'empty');
-  return areStates(filled) ? [] : filled;
+  const isRemark = values.has('') && rows.filter((cells) => cells[column]).length * 4 < rows.length;
+  return isRemark || areStates(filled) ? [] : filled;
 }
 
 const areWords = (values: Cells) => values.filter((cell) => classOf(cell) === 'text').length * 2 > values.length;
@@ -145,12 +147,25 @@ function keysIn(plan: Plan, known: readonly number[], stretch: readonly Cells[])
     doubtful = [];
   }
   // Where names and times leave it open, the values may still show machines.
-  for (const column of [...labels.slice(0, FAINT_MAX).map((label) => label.column), ...faint]) {
-    if (keys.includes(column) || !runsApart(plan, groupsOf(keys), column, areWords(labelValues(stretch, column)))) continue;
-    keys.push(column);
-    doubtful.push(column);
+  for (const candidate of candidatesOf(plan, [...labels.slice(0, FAINT_MAX).map(({ column }) => column), ...faint], stretch)) {
+    if (candidate.columns.some((column) => keys.includes(column)) || !runsApart(plan, groupsOf(keys), candidate)) continue;
+    keys.push(...candidate.columns);
+    doubtful.push(...candidate.columns);
   }
   return { keys, doubtful };
+}
+
+/** Lists each column that varies, and then pairs of texts, such as a machine and a quantity. */
+function candidatesOf({ layout }: Plan, columns: readonly number[], rows: readonly Cells[]): Candidate[] {
+  const singles = columns.flatMap((column): Candidate[] => {
+    const values = labelValues(rows, column);
+    const { label, word } = keyOf(layout.names[column] ?? '');
+    const isThing = (/^(device|part|place)$/.test(label ?? '') || plantName.test(word)) && !stepName.any.test(word);
+    return values.length < 2 ? [] : [{ columns: [column], kind: !areWords(values) ? 'number' : isThing ? 'thing' : 'text' }];
+  });
+  const texts = singles.filter(({ kind }) => kind !== 'number').slice(0, PAIRED_MAX);
+  const pairs = texts.flatMap((first, place) => texts.slice(place + 1).map((second) => [...first.columns, ...second.columns]));
+  return [...singles, ...pairs.map((pair) => ({ columns: pair, kind: 'text' as const }))];
 }
 
 /** A row that an export repeats counts once. */

@@ -276,7 +276,7 @@ export function verdictOf(quality: QualityColumn, code: string): Verdict {
   if (scheme === 'data' || code === '' || suspects?.includes(code) === false) return null;
   const number = numberIn(code);
   const known = number === null ? verdictOfWord(quality, code) : verdictOfNumber(quality, number);
-  const verdict = suspects === undefined ? known : 'unclear';
+  const verdict = suspects === undefined || known === 'fault' || known === 'bad' ? known : 'unclear';
   // An answer about the code 1 does not concern the state of a machine in another column.
   if (verdict === null && !isBesideValue && role === 'status') return null;
   if (Object.hasOwn(answers, code.toLowerCase())) return answers[code.toLowerCase()] ?? null;

@@ -27,8 +27,8 @@ export class Gaps {
     this.#targets = [...new Set(plan.qualities.flatMap(({ scheme, targets }) => (scheme === 'data' ? [] : targets)))];
   }
 
-  /** Returns the row without its bad values. Adds the columns of the values that stay without being good to `inDoubt`. */
-  apply(cells: readonly string[], inDoubt?: Set<number>): readonly string[] {
+  /** Returns the row without its bad values. Notes the code of each value that stays without being good in `inDoubt`. */
+  apply(cells: readonly string[], inDoubt?: Map<number, string>): readonly string[] {
     let changed: string[] | undefined;
     for (const { quality, codes } of this.#columns) {
       const code = codeIn(cells[quality.column]);
@@ -40,15 +40,15 @@ export class Gaps {
       const { verdict } = tally;
       // The value beside an alarm or a state is a reading, but does not show what is usual.
       if (inDoubt !== undefined && verdict === null && isJudging(quality) && code !== '' && code !== quality.usual)
-        for (const target of quality.targets) inDoubt.add(target);
+        for (const target of quality.targets) inDoubt.set(target, code);
       if (verdict === null || verdict === 'good') continue;
       for (const target of quality.targets) {
         const cell = (changed ?? cells)[target]?.trim();
         if (!cell || isMissingMark(cell)) continue;
         tally.values++;
         if (verdict === 'unclear' && code === quality.usual) continue;
-        if (verdict !== 'bad' && !this.#isPlaceholder(cells, target, verdict)) {
-          inDoubt?.add(target);
+        if (verdict !== 'bad' && !this.#isPlaceholder(cells, target, tally.code, verdict)) {
+          inDoubt?.set(target, code);
           continue;
         }
         tally.gaps++;
@@ -59,35 +59,36 @@ export class Gaps {
     return changed ?? cells;
   }
 
-  /** Adds the values that no mark puts in doubt to {@link levels}. So one row with an unknown code changes the fate of no other. */
+  /** Adds a row to {@link levels}. Each code that is not good has its own level, so one row with an unknown code changes the fate of no other. */
   survey(written: readonly string[]): void {
-    const inDoubt = new Set<number>();
+    const inDoubt = new Map<number, string>();
     const cells = this.apply(written, inDoubt);
     const label = this.#labelIn(cells);
     for (const target of this.#targets) {
-      const value = inDoubt.has(target) ? Number.NaN : valueIn(this.#plan, cells, target);
-      if (Number.isNaN(value) || (Math.abs(value) > 1 && looksLikePlaceholder(value))) continue;
-      const series = `${target} ${label}`;
+      const value = valueIn(this.#plan, cells, target);
+      const code = inDoubt.get(target);
+      if (Number.isNaN(value) || (looksLikePlaceholder(value) && (code !== undefined || Math.abs(value) > 1))) continue;
+      const series = `${target} ${label}\n${code ?? ''}`;
       const level = this.levels.get(series);
       if (level !== undefined) {
         level.least = Math.min(level.least, value);
         level.greatest = Math.max(level.greatest, value);
-      } else if (this.levels.size < SERIES_MAX) this.levels.set(ownText(series), { least: value, greatest: value });
+      } else if (this.levels.size < 10 * SERIES_MAX) this.levels.set(ownText(series), { least: value, greatest: value });
     }
   }
 
-  #isPlaceholder(cells: readonly string[], target: number, verdict: DoubtedValue['verdict']): boolean {
+  #isPlaceholder(cells: readonly string[], target: number, code: string, verdict: DoubtedValue['verdict']): boolean {
     const { layout, series: columns, levels } = this.#plan;
     const value = valueIn(this.#plan, cells, target);
     if (!Number.isNaN(value) && !looksLikePlaceholder(value)) return false;
     const label = this.#labelIn(cells);
-    const key = `${verdict} ${value} ${target} ${label}`;
+    const key = `${value} ${target} ${label}\n${code}`;
     const known = this.doubted.get(key);
     if (known !== undefined) return known.isGap;
     const unit = (columns?.value === target && cells[columns.unit]) || (layout.units[target] ?? null);
     const rests = restsAtZero(`${columns?.values === undefined ? label : ''} ${layout.names[target]}`, unit);
-    const doubted = { series: ownText(`${target} ${label}`), value, verdict, rests };
-    const isGap = isGapAt(doubted, levels?.get(doubted.series));
+    const doubted = { series: ownText(`${target} ${label}\n`), code, value, verdict, rests };
+    const isGap = isGapAt(doubted, levels);
     if (this.doubted.size < 10 * SERIES_MAX) this.doubted.set(ownText(key), { ...doubted, isGap });
     return isGap;
   }
@@ -114,7 +115,13 @@ function isJudging({ scheme, role, isBesideValue }: QualityColumn): boolean {
   return scheme !== 'data' && role !== 'state' && (isBesideValue || role === 'quality');
 }
 
-/** A text in a series of numbers is no reading. */
-export function isGapAt({ value, verdict, rests }: Omit<DoubtedValue, 'isGap'>, level: Level | undefined): boolean {
-  return Number.isNaN(value) ? level !== undefined : isPlaceholder(value, verdict, level, rests);
+/** A text in a series of numbers is no reading. A 0 is one if the other values beside its code lead up to it, as in an excursion. */
+export function isGapAt({ series, code, value, verdict, rests }: Omit<DoubtedValue, 'isGap'>, levels: Plan['levels']): boolean {
+  const good = levels?.get(series);
+  const own = levels?.get(series + code);
+  if (Number.isNaN(value)) return good !== undefined;
+  if (own === undefined) return isPlaceholder(value, verdict, good, rests);
+  const all = { least: Math.min(own.least, good?.least ?? own.least), greatest: Math.max(own.greatest, good?.greatest ?? own.greatest) };
+  const comesNear = Math.min(Math.abs(own.least - value), Math.abs(own.greatest - value)) * 2 < Math.abs((good?.least ?? value) - value);
+  return !comesNear && isPlaceholder(value, verdict, all, rests);
 }

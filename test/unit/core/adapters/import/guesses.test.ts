@@ -65,11 +65,14 @@ describe('a mark', () => {
     expect(await marked(`Value,${name}`, good, { 5: `75,${bad}` })).toMatchObject({ asked: [], columns: [{}, { missing: 1 }, {}] });
   });
 
-  test.each(['Bad', 'fault', 'NOK', 'Error', 'Bad part', 'xyz', '7'])('%s keeps a plausible value, and is a question', async (code) => {
-    const reading = await marked('Value,Quality', 'Good', { 5: `262,${code}` });
-    expect([reading.ranges[0], ...reading.asked]).toEqual(['70..262', `quality-code ${code} good`]);
-    expect((await marked('Value,Quality', 'Good', { 5: `262,${code}` }, reading.questions[0]?.answers[0])).ranges[0]).toBe('70..81 -1');
-  });
+  test.each(['Bad', 'fault', 'NOK', 'Error', 'Bad part', 'Bad - porosity', 'Timeout', 'xyz', '7'])(
+    '%s keeps a plausible value, and is a question',
+    async (code) => {
+      const reading = await marked('Value,Quality', 'Good', { 5: `262,${code}` });
+      expect([reading.ranges[0], ...reading.asked]).toEqual(['70..262', `quality-code ${code} good`]);
+      expect((await marked('Value,Quality', 'Good', { 5: `262,${code}` }, reading.questions[0]?.answers[0])).ranges[0]).toBe('70..81 -1');
+    },
+  );
 
   test.each(['Out of range', 'High Alarm', 'HH', 'too low', 'Warning', 'Idle'])('%s is data, and leaves the guard on', async (word) => {
     expect(await marked('Temp (°C),Temp Status', 'OK', { 2: '0,Fault', 5: `95,${word}` })).toMatchObject({
@@ -87,6 +90,24 @@ describe('a mark', () => {
     expect(answered).toEqual(['70', '0', '0', '70']);
   });
 
+  test.each(['Zu kalt', 'Fail'])('%s keeps the 0 of an excursion', async (code) => {
+    const odd = { 4: `30,${code}`, 5: `0,${code}`, 6: `12,${code}` };
+    expect(await marked('Temp (°C),Temp Status', 'OK', odd)).toMatchObject({ ranges: ['0..81'], asked: [`quality-code ${code} good`] });
+  });
+
+  test('keeps the 0 °C of a freezer beside an unknown word', async () => {
+    const { ranges } = await read('time,Temp (°C),Temp Status', 12, (row) => `${at(row)},${row === 5 ? '0,Defrost' : `-18.${row},OK`}`);
+    expect(ranges).toEqual(['-18.9..0']);
+  });
+
+  test('of a whole row makes gaps of the zeros beside a fault', async () => {
+    const line = (row: number) => `${at(row)},${row === 5 ? '0,0,0,Fault' : `2${row % 3},101${row % 3},${row},Running`}`;
+    expect(await read('time,temp,pressure,speed,Status', 12, line)).toMatchObject({
+      ranges: ['20..22 -1', '1010..1012 -1', '0..11'],
+      asked: [],
+    });
+  });
+
   test('keeps a zero if good rows have zeros too, for each tag alone', async () => {
     const line = (row: number) => `${at(row >> 1)},${row % 2 ? 'flow' : 'temp'},${row < 2 ? '0,Bad' : `${row % 2 ? row - 3 : 70},Good`}`;
     expect(await read('time,tag,value,quality', 12, line)).toMatchObject({
@@ -97,7 +118,7 @@ describe('a mark', () => {
 
   test.each([
     ['Temp (°C),trusted', 'true', 'false', '70..81 -1', ['quality-code false placeholders']],
-    ['Temp (°C),Temp Status', 'Online', 'Offline', '70..81 -1', ['quality-code Offline placeholders']],
+    ['Temp (°C),Temp Status', 'Online', 'Offline', '70..81 -1', []],
     ['Temp (°C),Temp Status', 'OK', 'défaut', '70..81 -1', ['quality-code défaut placeholders']],
     ['Value,trusted', 'true', 'false', '0..81', ['quality-code false good']],
     ['Value,mode', 'running', 'stopped', '0..81', []],
@@ -128,6 +149,8 @@ describe('a choice from the first rows', () => {
     ['1,125', '2,5', ['1.125..2.5'], []],
     ['2.5;0', '2.5;3,25', ['2.5..2.5', '0..3.25'], []],
     ['2.5;0', '2.5;3,125', ['2.5..2.5', '0..3125'], ['decimal-mark 3,125']],
+    ['120', '3,125', ['3.125..120'], ['decimal-mark 3,125']],
+    ['2.5;120', '2.5;3,125', ['2.5..2.5', '120..3125'], ['decimal-mark 3,125']],
     ['987.5', '1,234', ['987.5..1234'], []],
   ])('about the decimal mark holds for %s and a later %s', async (early, later, ranges, asked) => {
     expect(await read(early.includes(';') ? 'time;a;b' : 'time;a', 1300, late(early, later))).toMatchObject({ ranges, asked });
@@ -173,6 +196,14 @@ describe('series with their own levels', () => {
     expect((await read('time,what,temp', 100, paced)).ranges.toSorted()).toEqual(both.toSorted());
     const coarse = (row: number) => `${at(60 * Math.floor(row / 12))},${row % 2 ? 'freezer' : 'oven'},${level(row % 2, row) + row / 1e3}`;
     expect((await read('time,what,temp', 120, coarse)).series).toHaveLength(2);
+  });
+
+  test('are found under two columns together, and in blocks under the name of a thing', async () => {
+    const paired = (row: number) =>
+      `${at(row)},${row % 4 < 2 ? 'north' : 'south'},${row % 2 ? 'a' : 'b'},${[1, 200, 210, 9][row % 4]}.${row % 3}`;
+    expect(await read('time,where,what,x', 48, paired)).toMatchObject({ series: { length: 4 }, asked: ['split where what'] });
+    const blocks = (row: number) => `${at(row)},n${Math.floor(row / 5) % 2},${level(Math.floor(row / 5) % 2, row)}`;
+    expect(await read('time,node,temp', 60, blocks)).toMatchObject({ ranges: both, asked: ['split node'] });
   });
 
   test('are found if one joins after the first rows', async () => {
