@@ -1,5 +1,6 @@
 /** Answers the viewer's questions about the readings of one subject (docs/spec/viewer.md). */
 import { AppError } from '../../base/app-error.ts';
+import { withNearestNames } from '../../base/nearest-names.ts';
 import { say } from '../../base/sentence.ts';
 import { COLUMNS_MAX } from '../../dataset/table/constants.ts';
 import type { RequestOf, ResponseOf } from '../../operations/table.ts';
@@ -110,13 +111,13 @@ export class Viewer {
         remedy: 'Choose fewer series.',
       });
     const byId = new Map(series.map((one) => [one.id, one]));
-    return ids === undefined ? series : [...new Set(ids)].map((id) => byId.get(id) ?? unknownSeries(id));
+    return ids === undefined ? series : [...new Set(ids)].map((id) => byId.get(id) ?? unknownSeries(id, [...byId.keys()]));
   }
 }
 
-function unknownSeries(id: string): never {
+function unknownSeries(id: string, ids: readonly string[]): never {
   throw new AppError('SERIES_UNKNOWN', {
-    what: say`This data has no series "${id}".`,
+    what: withNearestNames(say`This data has no series "${id}".`, id, ids),
     consequence: 'Nothing was read.',
     remedy: 'Choose another series.',
   });

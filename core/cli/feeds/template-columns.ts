@@ -1,5 +1,6 @@
 /** Matches a source's series to the columns of a template. It asks the user for each match and unit that the options do not give. */
 import { AppError } from '../../base/app-error.ts';
+import { nearestNames } from '../../base/nearest-names.ts';
 import { english } from '../../base/sentence.ts';
 import { sureSpelling } from '../../dataset/units/spelling.ts';
 import type { FeedChoice } from '../../operations/feeds.ts';
@@ -52,12 +53,14 @@ export async function templateColumns(call: Call, template: Template, options: A
 }
 
 function givenSeries(template: Template, given: FeedChoice['columns'], all: readonly SourceSeriesView[]): Map<TemplateColumn, string> {
+  const names = all.map(({ name }) => name);
   const chosen = new Map<TemplateColumn, string>();
   for (const { series, title = series } of given) {
     const column = template.columns.find((each) => each.title === title.normalize('NFC'));
     if (column === undefined) throw argumentInvalid(`the template has no column "${title}"; --columns takes SERIES=TITLE`);
     if (chosen.has(column)) throw argumentInvalid(`--columns names the column "${title}" twice`);
-    if (all.length > 0 && !all.some(({ name }) => name === series)) throw argumentInvalid(`the source has no series "${series}"`);
+    if (names.length > 0 && !names.includes(series))
+      throw argumentInvalid(`the source has no series "${series}". Nearest names: ${nearestNames(series, names)}`);
     chosen.set(column, series);
   }
   return chosen;

@@ -1,5 +1,6 @@
 /** Implements `vouchsafe view`. */
 import { resolve } from 'node:path';
+import { nearestNames } from '../../base/nearest-names.ts';
 import { english } from '../../base/sentence.ts';
 import { mapConcurrently } from '../../base/task-queue.ts';
 import { nameForPeople } from '../../dataset/table/exported.ts';
@@ -25,7 +26,6 @@ interface ViewOptions extends HomeOptions {
 
 type View = RequestOf<'viewer.periods'>;
 
-const TITLES_NAMED = 20;
 const MEAN_DIGITS = 10;
 /** With fewer steps, the first view of a short time would summarise much of the data around it. */
 const BUCKETS = 1024;
@@ -122,8 +122,8 @@ async function parseOutputFile(out: string, decimalComma: boolean) {
 function findSeries({ series }: ViewerOutline, title: string): ViewerSeries[] {
   const found = series.filter((each) => each.title === title || nameForPeople(each) === title);
   if (found.length > 0) return found;
-  const titles = series.slice(0, TITLES_NAMED).map((each) => `"${each.title}"`);
-  throw argumentInvalid(`there is no series "${title}". The first titles are: ${titles.join(', ') || 'none'}`);
+  const titles = [...new Set(series.map((each) => each.title))];
+  throw argumentInvalid(`there is no series "${title}". Nearest names: ${nearestNames(title, titles) || 'none'}`);
 }
 
 function parseRange({ axis }: ViewerOutline, options: ViewOptions): Omit<View, 'subject'> {

@@ -7,6 +7,7 @@ import { type Answer, NUMBERS_EPOCH, type SoldSeries } from '../../../../adapter
 import { loadKind } from '../../../../adapters/sources/kinds.ts';
 import { choiceInvalid } from '../../../../adapters/sources/source-kind.ts';
 import { AppError } from '../../../../base/app-error.ts';
+import { withNearestNames } from '../../../../base/nearest-names.ts';
 import { say } from '../../../../base/sentence.ts';
 import type { Cursor } from '../../../../dataset/readings/readings.ts';
 import { isOneUnit } from '../../../../dataset/readings/series-units.ts';
@@ -72,7 +73,7 @@ export function withAnswers(source: StoredSource, answers: readonly Answer[], co
 /** Starts a series again, so it can get another type or unit. @throws AppError `SERIES_IN_USE`, `SOURCE_CHOICE_INVALID` */
 export function withReset(source: StoredSource, contents: JournalContents, series: string): StoredSource {
   requireUnsold(source, series);
-  if (!contents.series.some(({ name }) => name === series)) throw unknownSeries(series);
+  if (!contents.series.some(({ name }) => name === series)) throw unknownSeries(series, contents);
   const epoch = (source.resets?.find((reset) => reset.series === series)?.epoch ?? NUMBERS_EPOCH) + 1;
   return { ...source, resets: [...without(source.resets, series), { series, epoch }], answers: without(source.answers, series) };
 }
@@ -87,7 +88,7 @@ export async function withContinuation(
   const others = without(source.continued, series);
   const [target, sender] = [series, from].map((wanted) => contents.series.find(({ name }) => name === wanted));
   if (target === undefined && ![...soldOf(source), ...(source.continued ?? [])].some((each) => each.series === series))
-    throw unknownSeries(series);
+    throw unknownSeries(series, contents);
   if (from === null) return { ...source, continued: others };
 
   requireUnsold(source, from);
@@ -104,7 +105,7 @@ export async function withContinuation(
   // A broker's picks are names of series. The journal cannot know one that is not picked yet.
   if (machine !== undefined && machine.picks.length > 0 && (await loadKind(source.kind)).discoversByListening)
     return { ...changed, machine: { ...machine, picks: [...new Set([...machine.picks, from])] } };
-  if (sender === undefined) throw unknownSeries(from);
+  if (sender === undefined) throw unknownSeries(from, contents);
   return changed;
 }
 
@@ -127,7 +128,8 @@ function requireUnsold(source: StoredSource, series: string): void {
     });
 }
 
-function unknownSeries(series: string): AppError {
+function unknownSeries(series: string, contents: JournalContents): AppError {
   const remedy = say`Check the name in the source's list of series. A new value appears there with its first reading.`;
-  return choiceInvalid(say`The source has no series "${series}".`, remedy);
+  const names = contents.series.map(({ name }) => name);
+  return choiceInvalid(withNearestNames(say`The source has no series "${series}".`, series, names), remedy);
 }

@@ -1,6 +1,7 @@
 /** Checks what an owner chooses for a feed, and turns it into columns and a cadence. */
 import { AppError } from '../../../../base/app-error.ts';
 import { utf8 } from '../../../../base/bytes.ts';
+import { withNearestNames } from '../../../../base/nearest-names.ts';
 import { type LocalizedText, say } from '../../../../base/sentence.ts';
 import { visibleLine } from '../../../../base/visible-text.ts';
 import type { SeriesSummary } from '../../../../dataset/readings/readings.ts';
@@ -48,7 +49,7 @@ export function columnsOf(
     const found = byName.get(series);
     if (found === undefined && known.length > 0 && given.unit === undefined)
       throw invalidChoice(
-        say`The source has no series "${series}".`,
+        withNearestNames(say`The source has no series "${series}".`, series, [...byName.keys()]),
         say`Look up the name in the source's list of series. To add a series that has no readings yet, give its unit.`,
       );
 

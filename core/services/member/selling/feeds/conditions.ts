@@ -1,4 +1,6 @@
 /** Turns what an owner promises into conditions (docs/spec/feeds.md). They use only facts that the circuits prove. */
+
+import { withNearestNames } from '../../../../base/nearest-names.ts';
 import { type LocalizedText, say } from '../../../../base/sentence.ts';
 import { compareDecimals, parseDecimal } from '../../../../dataset/decimal.ts';
 import { TIME_TITLE } from '../../../../dataset/readings/table-of-readings.ts';
@@ -96,10 +98,13 @@ function gapClaims(seconds: number, layout: Layout): Claim[] {
 
 function rangesOf(between: FeedPromise['between'], columns: readonly FeedColumn[]): Map<FeedColumn, Claim[]> {
   if (between.length > SERIES_MAX) throw invalidChoice(say`A feed can promise a range for at most ${SERIES_MAX} columns.`);
+  const numbers = columns.filter(({ kind }) => kind === 'number');
+  const titles = numbers.map(({ title }) => title);
   const ranges = new Map<FeedColumn, Claim[]>();
   for (const { title, low, high } of between) {
-    const column = columns.find((each) => each.kind === 'number' && plain(each.title) === plain(title));
-    if (column === undefined) throw invalidChoice(say`The feed has no column of numbers with the title "${title}".`);
+    const column = numbers.find((each) => plain(each.title) === plain(title));
+    if (column === undefined)
+      throw invalidChoice(withNearestNames(say`The feed has no column of numbers with the title "${title}".`, title, titles));
     if (ranges.has(column)) throw invalidChoice(say`The column "${title}" has two ranges.`);
 
     const claims = [

@@ -30,7 +30,7 @@ test('a series is reset only while no feed sells it, and can be continued from a
 
   const continueFrom = (from: string) => scene.call('source.continueSeries', { name, series, from });
   await expect(continueFrom('tank.state')).rejects.toThrow('another type');
-  await expect(continueFrom('tank.hight')).rejects.toThrow('no series');
+  await expect(continueFrom('tank.hight')).rejects.toThrow('no series "tank.hight". Nearest names: "tank.height"');
   await expect(continueFrom(series)).rejects.toThrow('itself');
   await continueFrom('tank.height');
   // A refused change leaves the listener running.
