@@ -122,6 +122,11 @@ const previewedMessage = z.strictObject({
   text: line(2000),
   readings: z.array(z.strictObject({ series: line(300), value: line(300), unit: line(100).nullable(), atMs: z.int() })).max(100),
   setAside: z.array(z.strictObject({ series: line(300).nullable(), why: localizedText })).max(100),
+  /** The readings that would be stored with a warning. */
+  inDoubt: z
+    .array(z.strictObject({ series: line(300), why: localizedText }))
+    .max(100)
+    .optional(),
 });
 
 export const previewView = z.strictObject({

@@ -225,9 +225,10 @@ test('a question leads to a rule, and the series goes on at another broker and t
   await snap('keep');
   await hands.agree('Cancel');
   await hands.press('Name the fields');
-  await see(/^Set aside: /);
+  await see(/^Stored in doubt: /);
   await select('Quality', 'The field “quality”');
   await hands.type({ Topic: 'yard/+', 'Good codes': '<b>K7</b>' });
+  await expect.poll(() => window.getByText(/^Stored in doubt: /).count(), { timeout: 60_000 }).toBe(0);
   await see(/^41\.5\s*$/);
   await check('rule');
   await hands.agree('Save the rule');
@@ -316,15 +317,20 @@ test('files for the same time, long lists and unknown codes get their answers', 
 
   const port = await freePort();
   const listener = await ask(window, 'source.add', { name: 'Tanks', url: `influx://127.0.0.1:${port}` });
-  const write = () => fetch(`http://127.0.0.1:${port}/write?p=${listener?.token}`, { method: 'POST', body: 'tank value=4,quality="K7"' });
-  expect((await write()).status).toBe(400);
+  const write = (code: string) =>
+    fetch(`http://127.0.0.1:${port}/write?p=${listener?.token}`, { method: 'POST', body: `tank value=4,quality="${code}"` });
+  expect((await write('K7')).status).toBe(204);
   await hands.press('Close details');
   await hands.choose(/Tanks/, 'Sources');
   await hands.press('Name the good codes');
   await hands.type({ 'Good codes': 'K7' });
   await snap('codes');
   await hands.agree('Save the rule');
-  await expect.poll(async () => (await write()).status, { timeout: 60_000 }).toBe(204);
+  const problemsAfterWrite = async () => {
+    await write('K8');
+    return (await ask(window, 'source.get', { name: 'Tanks' })).problems.map(({ code }) => code);
+  };
+  await expect.poll(problemsAfterWrite, { timeout: 60_000 }).toContain('bad-quality');
 });
 
 test('a user logs in with a certificate', async () => {

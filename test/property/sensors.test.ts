@@ -43,7 +43,7 @@ const shapes = fc.record({
   time: fc.constantFrom('time stamp', 'ts', 'source timestamp', 'measured at', 'acquisition time'),
   value: fc.constantFrom('value', 'val', 'measurement value'),
   quality: fc.constantFrom<[string, unknown, unknown]>(
-    ['quality', 'Good', 'Bad'],
+    ['quality', 'Good', 'Stale'],
     ['status code', { Code: 0 }, { Code: 0x808c0000 }],
     ['is valid', true, false],
     ['quality code', 192, 24],

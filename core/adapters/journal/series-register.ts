@@ -104,11 +104,6 @@ export class SeriesRegister {
     return !this.isSplit(name);
   }
 
-  /** Whether an older source has this series already. Its readings are then stored in spite of a question. */
-  isEstablished(name: string): boolean {
-    return this.isOlder && (this.#known.has(name) || this.isSold(name));
-  }
-
   /** Returns the origin of each series that is stored or sold. */
   origins(): Map<string, string> {
     const origins = new Map<string, string>();

@@ -111,9 +111,14 @@ export const reasons: Readonly<Record<SetAside, Reason>> = {
     step: say`Name the field that tells the sensors apart.`,
     action: 'rule',
   },
+  interleaved: {
+    why: say`The values alternate between separate levels, in step with another field. They may belong to several sensors.`,
+    step: say`If they do, name the field that tells them apart. The mixed series then ends, so continue a sold one from the right sensor.`,
+    action: 'rule',
+  },
   'unclear-quality': {
-    why: say`The value has a quality code whose meaning is unknown.`,
-    step: say`Name the quality field and its good codes.`,
+    why: say`The value has a quality code that may or may not mean a failed measurement.`,
+    step: say`Name the quality field and its good codes. All other codes then leave gaps.`,
     action: 'rule',
   },
   'unclear-number': { why: say`The value may be decimal or hexadecimal.`, step: say`Let the machine send the value as a number.` },

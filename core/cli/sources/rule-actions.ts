@@ -113,11 +113,12 @@ async function firstMessages(call: Call, request: RequestOf<'source.preview'>, s
 }
 
 function printPreview({ fields, messages }: PreviewView): void {
-  for (const { text, readings, setAside } of messages) {
+  for (const { text, readings, setAside, inDoubt = [] } of messages) {
     print(`Message: ${text}`);
     for (const { series, value, unit, atMs } of readings)
       print(`  ${shellWord(series)}  ${value}${unit === null ? '' : ` ${unit}`}  at ${iso(atMs)}`);
     for (const { series, why } of setAside) print(`  ${series === null ? '' : `${shellWord(series)}  `}set aside: ${english(why)}`);
+    for (const { series, why } of inDoubt) print(`  ${shellWord(series)}  stored in doubt: ${english(why)}`);
   }
   if (fields.length > 0) print('', `Fields: ${fields.map(shellWord).join(' ')}`);
 }

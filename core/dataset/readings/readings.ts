@@ -113,6 +113,7 @@ export type SetAside =
   | 'large-message'
   | 'unclear-time'
   | 'unclear-sensor'
+  | 'interleaved'
   | 'unclear-quality'
   | 'unclear-number'
   | 'same-time'

@@ -77,7 +77,7 @@ export function ListenerRuleDialog({ source: { name, kind, rules, problems }, id
   );
 }
 
-function Message({ text, readings, setAside }: PreviewView['messages'][number]) {
+function Message({ text, readings, setAside, inDoubt = [] }: PreviewView['messages'][number]) {
   const t = useTexts('repairs');
   const inWords = useLocalizedText();
   return (
@@ -91,12 +91,12 @@ function Message({ text, readings, setAside }: PreviewView['messages'][number]) 
             <Time ms={atMs} />
           </li>
         ))}
-        {[...setAside.entries()].map(([place, { series, why }]) => (
+        {[...[...setAside, ...inDoubt].entries()].map(([place, { series, why }]) => (
           <li key={place}>
             <div>
               {series}
               <Text size="small" tone="warning">
-                {t('preview.setAside', { why: inWords(why) })}
+                {t(place < setAside.length ? 'preview.setAside' : 'preview.inDoubt', { why: inWords(why) })}
               </Text>
             </div>
           </li>

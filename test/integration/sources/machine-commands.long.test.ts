@@ -133,14 +133,14 @@ test('a question names the command that mends it, and the series goes on under a
   const tank = () => json(['show', 'yard', 'tank.value']);
   const eventually = () => expect.poll(tank, { timeout: 90_000, interval: 1000 });
   await json(['add', 'yard', `${broker.url}/-yard/#`]);
-  await eventually().toMatchObject({ problems: Array(4).fill({ isOpen: true }) });
+  await eventually().toMatchObject({ problems: Array(2).fill({ isOpen: true, isStored: true }) });
   const suggested = async (word: string, label: string) =>
     new RegExp(`${label}: vouchsafe source (.*) --home`).exec((await source(['show', 'yard', word])).output)?.[1]?.split(' ') ?? [];
-  for (const series of ['well.value', 'well.quality']) await json(await suggested(series, 'Keep it as it is'));
+  await json(await suggested('well.value', 'Keep it as it is'));
   const rule = await suggested('tank', 'See the messages and choose');
-  expect((await source(rule)).output).toMatch(/set aside.*Fields: .*quality/s);
+  expect((await source(rule)).output).toMatch(/stored in doubt.*Fields: .*quality/s);
   const tried = await json([...rule, '--good', 'K7', '--dry-run']);
-  expect([tried.saved, tried.messages[0].readings[0]]).toMatchObject([false, { value: '41.5' }]);
+  expect([tried.saved, tried.messages[0].readings[0], tried.messages[0].inDoubt]).toMatchObject([false, { value: '41.5' }, []]);
   expect(await json(['rule', 'yard', '--for', 'typo', '--good', '1', '--wait', '1'])).toMatchObject({ error: { code: 'NO_MESSAGE_YET' } });
   await source([...rule, '--good', 'K7']);
   await eventually().toMatchObject({ obstacle: null, series: [{ last: '41.5' }], machine: { rules: [{ match: '-yard/tank' }] } });

@@ -5,12 +5,12 @@ import type { PointReader } from '../../../dataset/import/formats/points.ts';
 import type { Rule } from '../../../dataset/readings/machine-readings.ts';
 import { Fields } from '../../../dataset/readings/messages/fields.ts';
 import { contextOf } from '../../../dataset/readings/messages/found.ts';
-import { detailsIn, readQuality } from '../../../dataset/readings/messages/marks.ts';
+import type { Levels } from '../../../dataset/readings/messages/levels.ts';
+import { detailsIn, isAboveDoubt, readQuality } from '../../../dataset/readings/messages/marks.ts';
 import type { Qualities } from '../../../dataset/readings/messages/quality.ts';
 import type { Json } from '../../../dataset/readings/messages/values.ts';
 import { type ReadingSink, type ReadingValue, textOfReading } from '../../../dataset/readings/readings.ts';
 import type { Batch } from '../../journal/batch.ts';
-import type { SeriesRegister } from '../../journal/series-register.ts';
 
 type Key = NonNullable<PointReader['key']>;
 
@@ -23,14 +23,19 @@ interface Sender {
 /** Serves one write. */
 export class PointQuality {
   readonly #batch: Batch;
-  readonly #register: SeriesRegister;
+  readonly #levels: Levels;
   readonly #qualities: Qualities;
   readonly #rules: readonly Rule[];
   readonly #senders = new WeakMap<Key, Sender>();
+  readonly #trusting: Pick<ReadingSink, 'add'> = {
+    add: (series, ms, ns, value) => {
+      if (this.#batch.add(series, ms, ns, value)) this.#levels.trust(series, value);
+    },
+  };
 
-  constructor(batch: Batch, register: SeriesRegister, qualities: Qualities, rules: readonly Rule[] = []) {
+  constructor(batch: Batch, levels: Levels, qualities: Qualities, rules: readonly Rule[] = []) {
     this.#batch = batch;
-    this.#register = register;
+    this.#levels = levels;
     this.#qualities = qualities;
     this.#rules = rules;
   }
@@ -39,7 +44,7 @@ export class PointQuality {
     if (point.key === null || count === 0) return this.#batch;
     const sender = this.#senders.get(point.key) ?? this.#senderOf(point.key);
     const hasMark = sender.tags.length > 0 || point.fields.some(({ field }, at) => at < count && mayMark(field, sender.rule));
-    return hasMark ? this.#judged(point, count, sender) : this.#batch;
+    return hasMark ? this.#judged(point, count, sender) : this.#trusting;
   };
 
   /** A rule may name a measurement by one of its series. A number in a tag such as `status` says what is counted, as with HTTP. */
@@ -62,18 +67,13 @@ export class PointQuality {
     readQuality(judge, fields, '', shared);
     const details = detailsIn(judge, fields, shared);
     // A mark is right also while it says that the values beside it are not.
-    const measured = own.filter(
-      ({ field }) => !shared.badMark?.startsWith(`${field}: `) && !shared.doubts[0]?.example.startsWith(`${field}: `),
-    );
-    const contexts = new Map(measured.map(({ name, field }) => [name, details.get(field) ?? shared]));
+    const measured = own.filter(({ field }) => !shared.badMark?.startsWith(`${field}: `));
+    const contexts = new Map(measured.map(({ name, field }) => [name, { key: keyOf(field), context: details.get(field) ?? shared }]));
     const add: ReadingSink['add'] = (series, ms, ns, value) => {
-      const context = contexts.get(series.name);
+      const { key, context } = contexts.get(series.name) ?? {};
       if (context?.badMark) return this.#batch.setAside('bad-quality', { series: series.name, example: context.badMark });
-      for (const { reason, example } of context?.doubts ?? []) {
-        if (!this.#register.isEstablished(series.name)) return this.#batch.setAside(reason, { series: series.name, example });
-        this.#batch.doubt(reason, { series: series.name, example });
-      }
-      this.#batch.add(series, ms, ns, value);
+      if (!key || !context?.flag || isAboveDoubt(key, fields, '', context)) this.#trusting.add(series, ms, ns, value);
+      else if (this.#levels.admits(series, value, context.flag, this.#batch)) this.#batch.add(series, ms, ns, value);
     };
     return { add };
   }

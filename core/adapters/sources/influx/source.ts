@@ -12,6 +12,7 @@ import { isAppError } from '../../../base/app-error.ts';
 import { bareHost } from '../../../base/hosts.ts';
 import { english, say } from '../../../base/sentence.ts';
 import { isPrecision, readPoints } from '../../../dataset/import/formats/points.ts';
+import { Levels } from '../../../dataset/readings/messages/levels.ts';
 import { Qualities } from '../../../dataset/readings/messages/quality.ts';
 import { setAsideList } from '../../journal/set-aside.ts';
 import { canonicalAddress, hostToBind } from '../../system/ip-addresses.ts';
@@ -135,6 +136,7 @@ class Writes {
   readonly #context: SourceContext;
   readonly #refused: RefusedWrites;
   readonly #qualities = new Qualities();
+  readonly #levels = new Levels();
   #arrivingBytes = 0;
   #lastStampMs = 0;
 
@@ -176,7 +178,7 @@ class Writes {
     const batch = this.#context.journal.batch();
     this.#refused.accepted(sender, batch);
     const text = body.toString().replace(/^\ufeff/, '');
-    const { sinkFor } = new PointQuality(batch, this.#context.journal.series, this.#qualities, this.#context.settings().rules);
+    const { sinkFor } = new PointQuality(batch, this.#levels, this.#qualities, this.#context.settings().rules);
     const badLine = readPoints(text, { precision, nowMs: this.#stamp(), isLossy: !isUtf8(body), sinkFor }, batch);
     await this.#context.journal.store(batch);
     // The sender has marked these values itself, so they are no fault of its write.

@@ -42,6 +42,7 @@ export async function explore(target: MachineTarget): Promise<Explorer> {
       const views = messages.map((message) => ({
         ...message,
         setAside: message.setAside.map(({ series, reason }) => ({ series, why: reasonText(reason) })),
+        inDoubt: message.inDoubt.map(({ series, reason }) => ({ series, why: reasonText(reason) })),
       }));
       return { match, fields, messages: views };
     },

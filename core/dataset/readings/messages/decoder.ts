@@ -5,8 +5,10 @@ import { keyOf } from '../../fields/keys.ts';
 import type { ChangeSink, Message, Rule } from '../machine-readings.ts';
 import type { SeriesName } from '../readings.ts';
 import { bodyOf, isNoise } from './devices.ts';
-import { contextOf, Found } from './found.ts';
+import { contextOf, Found, type Memory } from './found.ts';
+import { Interleaving } from './interleaving.ts';
 import { type Job, JsonValues } from './json.ts';
+import { Levels } from './levels.ts';
 import { listsAbove } from './lists.ts';
 import { Names } from './names.ts';
 import { Qualities } from './quality.ts';
@@ -42,10 +44,9 @@ interface Topic extends Pick<Job, 'rule' | 'isByArrival'> {
 export class MessageDecoder {
   readonly #rules: readonly Rule[];
   readonly #topics = new BoundedMap<Topic>(8);
-  readonly #sensors: Sensors;
+  readonly #memory: Memory;
   readonly #qualities = new Qualities();
   readonly #names = new Names();
-  readonly #texts = new Texts();
   /** The lists with a picked position, and all beginnings of the picks. */
   readonly #pickedLists: ReadonlySet<string>;
   readonly #pickedStarts: ReadonlySet<string>;
@@ -60,7 +61,7 @@ export class MessageDecoder {
     this.#timeField = options.timeField ?? undefined;
     this.#rules = options.rules ?? [];
     this.#sparkplug = options.sparkplug ?? new SparkplugNodes();
-    this.#sensors = new Sensors(options);
+    this.#memory = { sensors: new Sensors(options), texts: new Texts(), levels: new Levels(), interleaving: new Interleaving() };
     this.#pickedLists = new Set(options.picks?.flatMap(listsAbove));
     this.#pickedStarts = new Set(options.picks?.flatMap((pick) => startsOf(pick, /[. ]|$/g)));
     this.#isBrowsing = options.isBrowsing ?? false;
@@ -71,7 +72,7 @@ export class MessageDecoder {
     try {
       if (isSparkplug(message.topic)) this.#sparkplug.decode(message, this.#arrivalOf(message), sink);
       // An empty message only deletes a retained one.
-      else if (message.payload.length > 0) this.#read(message, sink)?.giveTo(sink, this.#sensors, this.#texts);
+      else if (message.payload.length > 0) this.#read(message, sink)?.giveTo(sink, this.#memory);
     } catch (error) {
       if (!(error instanceof Refusal)) throw error;
       sink.setAside(error.reason, { series: message.topic, example: utf8.decode(message.payload.subarray(0, EXAMPLE_LENGTH_MAX)) });
@@ -124,7 +125,7 @@ export class MessageDecoder {
       rule,
       isByArrival,
       names: this.#names,
-      sensors: this.#sensors,
+      sensors: this.#memory.sensors,
       qualities: this.#qualities,
       needOf,
     };

@@ -2,6 +2,8 @@
 
 import type { Verdict } from '../../fields/quality.ts';
 import { type About, isSameValue, type ReadingSink, type ReadingValue, type SeriesName, type SetAside } from '../readings.ts';
+import type { Interleaving } from './interleaving.ts';
+import type { Flag, Levels } from './levels.ts';
 import { type Identity, identityOf, moved, type Sensors, type Slot } from './sensors.ts';
 import type { TextKind, Texts } from './texts.ts';
 import type { Time, When } from './times.ts';
@@ -13,7 +15,7 @@ const SAMPLES_MAX = 200_000;
 const DAMAGE = '\ufffd';
 
 interface Doubt {
-  readonly reason: 'unclear-time' | 'unclear-quality' | 'unclear-sensor';
+  readonly reason: 'unclear-time' | 'unclear-sensor';
   readonly example: string;
 }
 
@@ -29,6 +31,15 @@ export interface Context {
   doubts: readonly Doubt[];
   /** The field that marks the value as bad. */
   badMark: string | null;
+  flag: Flag | null;
+}
+
+/** What the decoder has learnt from earlier messages. */
+export interface Memory {
+  readonly sensors: Sensors;
+  readonly texts: Texts;
+  readonly levels: Levels;
+  readonly interleaving: Interleaving;
 }
 
 interface Reading {
@@ -40,7 +51,7 @@ interface Reading {
 }
 
 export function contextOf(when: When): Context {
-  return { when, isTimed: false, identity: NOBODY, slot: null, row: null, doubts: NO_DOUBTS, badMark: null };
+  return { when, isTimed: false, identity: NOBODY, slot: null, row: null, doubts: NO_DOUBTS, badMark: null, flag: null };
 }
 
 export function setTime(context: Context, when: When): void {
@@ -55,7 +66,8 @@ export function addDoubt(context: Context, reason: Doubt['reason'], example: str
 
 export function applyVerdict(context: Context, verdict: Verdict, field: string, value: Json | undefined): void {
   if (verdict === 'bad') context.badMark = exampleOf(field, value);
-  else if (verdict === 'unclear') addDoubt(context, 'unclear-quality', exampleOf(field, value));
+  else if (verdict === 'fault' || (verdict === 'unclear' && context.flag?.verdict !== 'fault'))
+    context.flag = { verdict, field, example: exampleOf(field, value) };
 }
 
 export class Found {
@@ -117,17 +129,25 @@ export class Found {
     this.#mayContradict = true;
   }
 
-  giveTo(sink: ReadingSink, sensors: Sensors, texts: Texts): void {
+  giveTo(sink: ReadingSink, { sensors, texts, levels, interleaving }: Memory): void {
     const waiting: Reading[] = [];
+    const trusted: Reading[] = [];
+    let hasJump = false;
     for (const reading of this.#readings) {
       if (!this.#attribute(reading, sink, sensors) || !this.#convert(reading, sink, texts)) continue;
+      const { flag, identity } = reading.context;
+      if (flag === null) {
+        if (levels.trust(reading.series, reading.value)) hasJump = true;
+        if (!identity.isChosen) trusted.push(reading);
+      } else if (!levels.admits(reading.series, reading.value, flag, sink)) continue;
       if (this.#mayContradict) waiting.push(reading);
       else sink.add(reading.series, reading.time.ms, reading.time.ns, reading.value);
     }
     if (this.#mayContradict)
       for (const { series, time, value } of this.#withoutContradictions(waiting)) sink.add(series, time.ms, time.ns, value);
+    interleaving.check(trusted, hasJump, sink);
     for (const { reason, series, context } of this.#untimed)
-      this.#note(reason, sensors.attribute(series, context.slot, context.identity, sink).series);
+      this.#note(reason, sensors.attribute(series, context.slot, context.identity, context.when, sink).series);
     for (const [reason, about] of this.#reasons) sink.setAside(reason, about);
     if (this.#lists === null) return;
     const { reason, example, isStored } = this.#lists;
@@ -140,7 +160,7 @@ export class Found {
     const { slot, row, identity, doubts } = reading.context;
     const positional = row === null ? null : moved(reading.series, row.list, row.entry);
     const plain = positional !== null && sink.keeps?.(positional.name) ? positional : reading.series;
-    const { series, question } = sensors.attribute(plain, slot, identity, sink);
+    const { series, question } = sensors.attribute(plain, slot, identity, reading.time, sink);
     reading.series = series;
     if (question !== null && !this.#isKept('unclear-sensor', series, question, sink)) return false;
     for (const { reason, example } of doubts) if (!this.#isKept(reason, series, example, sink)) return false;

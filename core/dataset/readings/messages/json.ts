@@ -7,7 +7,7 @@ import { Fields } from './fields.ts';
 import { addDoubt, type Context, contextOf, type Found, setTime } from './found.ts';
 import { hasReadingId, hasTaggedValues, isLabelValue, type Label, labelOf, labelsIn, namesOwner, type Placement } from './labels.ts';
 import { type Around, entriesOf, isLong, rateOf, timeOfSample } from './lists.ts';
-import { detailsIn, type Judge, readQuality } from './marks.ts';
+import { detailsIn, isAboveDoubt, type Judge, readQuality } from './marks.ts';
 import type { Names } from './names.ts';
 import { valueAt } from './rules.ts';
 import { identityOf, type Sensors } from './sensors.ts';
@@ -215,6 +215,7 @@ export class JsonValues {
       if (unit === undefined) continue;
       const value = object[text];
       let context = details?.get(text) ?? shared;
+      if (isAboveDoubt(key, fields, scope.path, context)) context = { ...context, flag: null };
       if (isInstant(key) && this.#job.rule.time === undefined)
         context = { ...context, doubts: [{ reason: 'unclear-time', example: text }] };
       // A label is right also while it puts the values beside it in question.

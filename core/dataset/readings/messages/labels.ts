@@ -14,6 +14,8 @@ export interface Label {
   readonly path: string;
   readonly value: string;
   readonly strength: Strength;
+  /** Set for a sure label whose values may also follow each other, as samples and phases do. */
+  readonly maySucceed?: true;
 }
 
 /** An object is alone, an entry of a list with its own time, or an entry that only its position would name. */
@@ -28,6 +30,9 @@ const UUID = /^[\da-f]{8}-[\da-f]{4}-/i;
 const TYPE_OF_MESSAGE =
   anyOf(`u?int(?:eger)?\\d* float\\d* double number real long bool(?:ean)? string periodic cyclic changed? event update
   report telemetry heartbeat data`);
+/** A German *Probe* is a sample. */
+const SAMPLE_OR_PHASE = anyOf('probe(?:nr|no|num|number|nummer) phase(?:id|nr|no|num|number|nummer|name)?');
+const ELECTRICAL_PHASE = /^(?:L[123]|[ABC])$/i;
 const LABEL_LENGTH_MAX = 80;
 /** A greater number under `sensor` or `meter` is taken for the measurement. */
 const DEVICE_NUMBER_MAX = 16;
@@ -77,7 +82,11 @@ export function labelsIn(fields: Fields, path: string, placement: Placement, use
     const value = fields.object[key.text];
     if ((key.label === null && !key.isUnit && typeof value !== 'string') || !isLabelValue(value) || used.includes(key.text)) continue;
     const strength = strengthOf(key, fields, isPoint, placement);
-    if (strength !== null) labels.push(labelOf(path + key.text, value, strength));
+    if (strength === null) continue;
+    const label = labelOf(path + key.text, value, strength);
+    const maySucceed =
+      strength === 'sure' && placement !== 'entry' && SAMPLE_OR_PHASE.test(key.word) && !ELECTRICAL_PHASE.test(label.value);
+    labels.push(maySucceed ? { ...label, maySucceed } : label);
   }
   return labels;
 }
@@ -159,7 +168,7 @@ function hasIdFor(name: Key, { keys, headers }: Fields): boolean {
 
 /** Among several values, `input` is a signal, and `phase` an angle or a step of the process. */
 function isSwitchOrStep({ word }: Key, value: Json | undefined): boolean {
-  return word === 'input' || word === 'pin' || (word === 'phase' && !/^(?:L[123]|[ABC])$/i.test(String(value)));
+  return word === 'input' || word === 'pin' || (word === 'phase' && !ELECTRICAL_PHASE.test(String(value)));
 }
 
 function isRemark(key: Key, text: string): boolean {

@@ -1,6 +1,6 @@
 /** Applies an object's marks of quality to its values (docs/spec/messages.md). */
 
-import { keyOf } from '../../fields/keys.ts';
+import { type Key, keyOf } from '../../fields/keys.ts';
 import type { Rule } from '../machine-readings.ts';
 import { Fields } from './fields.ts';
 import { applyVerdict, type Context, setTime } from './found.ts';
@@ -58,6 +58,15 @@ export function detailsIn(job: Judge, fields: Fields, shared: Context): Map<stri
       applyVerdict(context, qualities.verdictOf(topic, fields, key, key.suffix, true, rule), key.text, value);
   }
   return details;
+}
+
+/** Whether the field is the doubtful mark, or only describes the value beside it. Such a field is right in any case. */
+export function isAboveDoubt(key: Key, fields: Fields, path: string, { flag }: Context): boolean {
+  if (flag === null) return false;
+  if (flag.field === path + key.text) return true;
+  const value = fields.object[key.text];
+  if (!fields.hasValue || key.isValue || typeof value === 'object') return false;
+  return typeof value === 'string' || key.label !== null || key.time !== null || key.quality !== null;
 }
 
 /** In `{"temp": {"value": 1, "q": 0}}`, the field `temp.q` says nothing about the other values of the message. */

@@ -18,6 +18,7 @@ interface MessagePreview {
   readonly text: string;
   readonly readings: { series: string; value: string; unit: string | null; atMs: number }[];
   readonly setAside: { series: string | null; reason: SetAside }[];
+  readonly inDoubt: { series: string; reason: SetAside }[];
 }
 
 const lineOf = (text: string, length = LINE_LENGTH_MAX) => visibleLine(text.slice(0, length));
@@ -30,10 +31,13 @@ export function previewOf(messages: readonly Message[], options: DecoderOptions)
   const values = new Map<string, ReadingValue>();
   const previews = recent.map((message) => {
     const text = lineOf(new TextDecoder().decode(message.payload.subarray(0, TEXT_LENGTH_MAX)), TEXT_LENGTH_MAX);
-    const preview: MessagePreview = { arrivalMs: Math.floor(message.arrivalMs), text, readings: [], setAside: [] };
+    const preview: MessagePreview = { arrivalMs: Math.floor(message.arrivalMs), text, readings: [], setAside: [], inDoubt: [] };
     const counts = new Map<string, number>();
     const setAside: ChangeSink['setAside'] = (reason, about) => {
       if (preview.setAside.length < ROWS_MAX) preview.setAside.push({ series: about === undefined ? null : lineOf(about.series), reason });
+    };
+    const doubt: ChangeSink['doubt'] = (reason, { series }) => {
+      if (preview.inDoubt.length < ROWS_MAX) preview.inDoubt.push({ series: lineOf(series), reason });
     };
     const add: ChangeSink['add'] = (series, ms, ns, value) => {
       const instant = `${ms} ${ns} ${series.name}`;
@@ -47,7 +51,7 @@ export function previewOf(messages: readonly Message[], options: DecoderOptions)
       if (preview.readings.length < ROWS_MAX && count < ROWS_OF_SERIES_MAX)
         preview.readings.push({ series: lineOf(series.name), value: lineOf(textOfReading(value)), unit, atMs: ms });
     };
-    const sink: ChangeSink = { add, change: add, lose: () => undefined, setAside, known: (name) => known.get(name) };
+    const sink: ChangeSink = { add, change: add, lose: () => undefined, setAside, doubt, known: (name) => known.get(name) };
     decoder.decode({ ...message, isRetained: false, isLate: false }, sink);
     return preview;
   });

@@ -4,12 +4,15 @@ import { anyOf } from '../../fields/any-of.ts';
 import { BoundedMap } from '../../fields/bounded-map.ts';
 import { type Key, keyOf, type QualityRole } from '../../fields/keys.ts';
 import {
+  ALARM,
   CLASSIC_BAD,
   CLASSIC_GOOD,
   CODE,
   FAILED,
   isUaFailure,
+  isUaGood,
   type QualityField,
+  STATE,
   UA_UNCERTAIN,
   type Verdict,
   verdictOfFlag,
@@ -21,32 +24,51 @@ import { isObject, type Json } from './values.ts';
 
 const CODE_KEY = anyOf('code symbol name text value id');
 const TEXT_LENGTH_MAX = 300;
+/** The bad codes of OPC Classic end here. Its uncertain codes look like percentages. */
+const CLASSIC_BAD_MAX = 32;
+/** Codes up to this one may be grades on a maker's own scale. */
+const GRADE_MAX = 10;
+const CLASSIC_WEIGHT_MAX = 20;
 
 interface Mark extends QualityField {
   readonly topic: string;
   readonly word: string;
   readonly fields: Fields;
+  /** Whether the owner has listed the good codes. */
+  readonly hasGoodCodes: boolean;
+}
+
+/** What the codes of a topic's field have shown. No single unknown code may change how later ones are read. */
+interface History {
+  /** The code 0 is good for some makers and bad for others. After a good code such as 192, it is bad. */
+  hasGoodCode: boolean;
+  hasGoodZero: boolean;
+  percentages: number;
+  /** Above 0 while a lone `q` mostly holds 192. */
+  classicWeight: number;
 }
 
 export class Qualities {
-  /** The code 0 is good for some makers and bad for others. The other codes of a topic's field show which. */
-  readonly #zeros = new BoundedMap<Verdict>(4);
+  readonly #histories = new BoundedMap<History>(4);
 
   verdictOf(topic: string, fields: Fields, key: Key, role: QualityRole, isBesideValue: boolean, rule: Rule): Verdict {
     const value = fields.object[key.text];
     const word = key.quality === null ? key.word.slice(key.stem.length) : key.word;
-    const verdict = this.#judge({ topic, word, role, isBesideValue, fields }, value, 0);
-    if (rule.good === undefined || verdict === null) return verdict;
-    const isChosen = rule.quality === undefined ? role === 'quality' || role === 'status' : rule.quality.split('.').includes(key.text);
-    return isChosen || verdict === 'unclear' ? listedIn(rule.good, value) : verdict;
+    const verdict = this.#judge({ topic, word, role, isBesideValue, fields, hasGoodCodes: rule.good !== undefined }, value, 0);
+    if (verdict === null) return null;
+    const isNamed = rule.quality?.split('.').includes(key.text);
+    if (rule.good === undefined) return isNamed && verdict === 'fault' ? 'bad' : verdict;
+    const isChosen = isNamed ?? (role === 'quality' || role === 'status');
+    return isChosen || verdict === 'unclear' || verdict === 'fault' ? listedIn(rule.good, value) : verdict;
   }
 
-  /** Judges the field that the owner has named. */
+  /** Judges the field that the owner has named. A fault in it is about the measurement. */
   chosenVerdictOf(topic: string, fields: Fields, value: Json, { quality = '', good }: Rule): Verdict {
     if (good !== undefined) return listedIn(good, value);
     const key = keyOf(quality.slice(quality.lastIndexOf('.') + 1));
     const role = key.quality === 'code' ? 'status' : (key.quality ?? 'quality');
-    return this.#judge({ topic, word: key.word, role, isBesideValue: true, fields }, value, 0) ?? 'unclear';
+    const verdict = this.#judge({ topic, word: key.word, role, isBesideValue: true, fields, hasGoodCodes: false }, value, 0);
+    return verdict === 'fault' ? 'bad' : (verdict ?? 'unclear');
   }
 
   #judge(mark: Mark, value: Json | undefined, depth: number): Verdict {
@@ -64,21 +86,22 @@ export class Qualities {
 
   #judgeParts(mark: Mark, parts: object, depth: number): Verdict {
     const { role, isBesideValue } = mark;
-    if (role !== 'quality' && role !== 'status') return role === 'error' && isBesideValue && Object.keys(parts).length > 0 ? 'bad' : null;
+    if (role !== 'quality' && role !== 'status') return role === 'error' && isBesideValue && Object.keys(parts).length > 0 ? 'fault' : null;
     const verdicts = new Set<Verdict>();
     for (const [text, part] of Object.entries(parts)) {
       const key = keyOf(text);
       const isCode = CODE_KEY.test(key.word);
       if (isCode || key.quality !== null) {
         const verdict = this.#judge(isCode ? mark : { ...mark, role: key.quality ?? role }, part, depth);
-        verdicts.add(verdict === 'bad' && !isCode && !isBesideValue && role === 'status' ? null : verdict);
+        verdicts.add((verdict === 'bad' || verdict === 'fault') && !isCode && !isBesideValue && role === 'status' ? null : verdict);
       } else if (typeof part === 'string' || Array.isArray(parts)) {
         // A list or a map of marks does not say for sure which value is meant.
         const verdict = this.#judge(mark, part, depth);
-        if (verdict === 'bad' || (verdict === 'unclear' && Array.isArray(parts))) return 'unclear';
-      } else if (part === true && isBesideValue && FAILED.test(key.word)) return 'bad';
+        if (verdict === 'bad' || verdict === 'fault') verdicts.add('fault');
+        else if (verdict === 'unclear' && Array.isArray(parts)) verdicts.add('unclear');
+      } else if (part === true && isBesideValue && FAILED.test(key.word)) verdicts.add('fault');
     }
-    return (['bad', 'good', 'unclear'] as const).find((verdict) => verdicts.has(verdict)) ?? null;
+    return (['bad', 'fault', 'good', 'unclear'] as const).find((verdict) => verdicts.has(verdict)) ?? null;
   }
 
   #judgeCode(mark: Mark, code: number): Verdict {
@@ -92,42 +115,64 @@ export class Qualities {
     if (!isBesideValue && (word === 'status' || fields.hasStatistics || (word === 'qc' && fields.find('qb')))) return null;
     if (isUaFailure(code)) return 'bad';
     if (role === 'status' && !isBesideValue) return null;
-    return this.#judgeSmallCode(mark, code);
+    return code !== 0 && isUaGood(code) ? 'good' : this.#judgeSmallCode(mark, code);
   }
 
-  /** Among several values, `q` is a reactive power or a flow, unless it has only ever held codes of OPC Classic. */
-  #judgeLoneQ({ topic }: Mark, code: number): Verdict {
-    const zero = this.#zeros.get(topic);
-    if (zero === null) return null;
-    if (CLASSIC_BAD.has(code)) return zero ?? null;
-    this.#zeros.set(topic, code === 192 ? 'unclear' : null);
-    return null;
+  /** Among several values, `q` is a reactive power or a flow, unless it mostly holds codes of OPC Classic. */
+  #judgeLoneQ(mark: Mark, code: number): Verdict {
+    const history = this.#historyOf(mark);
+    const weight = history.classicWeight;
+    if (CLASSIC_BAD.has(code)) return weight > 0 ? 'fault' : null;
+    const isGood = CLASSIC_GOOD.has(code);
+    const step = code === 192 ? 2 : isGood && weight > 0 ? 0 : -1;
+    history.classicWeight = Math.max(-CLASSIC_WEIGHT_MAX, Math.min(weight + step, CLASSIC_WEIGHT_MAX));
+    if (isGood || weight <= 0) return null;
+    return isUaFailure(code) ? 'bad' : 'unclear';
   }
 
-  #judgeSmallCode({ topic, role, word, isBesideValue, fields }: Mark, code: number): Verdict {
+  #judgeSmallCode(mark: Mark, code: number): Verdict {
+    const { role, word, isBesideValue, fields } = mark;
+    const history = this.#historyOf(mark);
+    const { hasGoodCode, hasGoodZero, percentages } = history;
+    if (CLASSIC_GOOD.has(code) || (word === 'qc' && (code === 2 || code === 3))) {
+      history.hasGoodCode = true;
+      // The first such code shows that earlier ones may have been misread.
+      return !hasGoodCode && (hasGoodZero || percentages > 0) ? 'unclear' : 'good';
+    }
+    if (code === 0 && role === 'status' && (hasGoodZero || !hasGoodCode)) {
+      history.hasGoodZero = true;
+      return hasGoodCode ? 'fault' : 'good';
+    }
+    if (word === 'qc' && (code === 0 || code === 1) && (hasGoodCode || fields.find('val'))) return 'bad';
+    if (hasGoodCode) return CLASSIC_BAD.has(code) || (code >= 400 && code < 600) ? 'bad' : 'unclear';
+    if (role === 'status') return 'unclear';
+    if (!isBesideValue && word === 'quality' && code >= 0 && code <= 100) {
+      const isPercentage = code > CLASSIC_BAD_MAX && code !== 64;
+      if (isPercentage) history.percentages++;
+      if (isPercentage || percentages > 1) return null;
+    }
+    if (!isBesideValue && word === 'quality' && fields.keys.length === 1) return null;
+    if (code === 0 || code > CLASSIC_BAD_MAX || !CLASSIC_BAD.has(code)) return 'unclear';
+    return isBesideValue && code > GRADE_MAX ? 'bad' : 'fault';
+  }
+
+  #historyOf({ topic, word }: Mark): History {
     const id = `${topic}\n${word}`;
-    const zero = this.#zeros.get(id);
-    if (CLASSIC_GOOD.has(code) || (role === 'status' && code === 200) || (word === 'qc' && (code === 2 || code === 3))) {
-      if (zero !== 'bad') this.#zeros.set(id, 'bad');
-      return 'good';
-    }
-    if (word === 'qc' && (code === 0 || code === 1) && (zero === 'bad' || fields.find('val'))) return 'bad';
-    if (zero === 'bad' && (CLASSIC_BAD.has(code) || (code >= 400 && code < 600))) return 'bad';
-    if (role === 'status') {
-      const verdict = zero ?? this.#zeros.set(id, code === 0 ? 'good' : 'unclear');
-      return code === 0 ? verdict : 'unclear';
-    }
-    if (isBesideValue || word !== 'quality') return 'unclear';
-    // A field that has once looked like a percentage stays a measurement.
-    if (zero === undefined && code > 32 && code <= 100 && code !== 64) return this.#zeros.set(id, null);
-    return zero === null || fields.keys.length === 1 ? null : 'unclear';
+    return this.#histories.get(id) ?? this.#histories.set(id, { hasGoodCode: false, hasGoodZero: false, percentages: 0, classicWeight: 0 });
   }
 }
 
 function verdictOfWord(mark: Mark, text: string): Verdict {
   const { isBesideValue, fields } = mark;
-  const verdict = verdictOfText(mark, text);
+  const verdict = verdictOfText(mark, text) ?? (mark.hasGoodCodes && isAlarmCode(mark, text) ? 'unclear' : null);
   return verdict === 'unclear' && !isBesideValue && (fields.hasStatistics || fields.keys.length === 1) ? null : verdict;
+}
+
+/** A limit alarm is data, but a list of good codes decides about it too. */
+function isAlarmCode({ role, isBesideValue }: Mark, text: string): boolean {
+  const { word } = keyOf(text.slice(0, 100));
+  if (!ALARM.test(word) || role === 'state' || role === 'code') return false;
+  return role === 'quality' || role === 'valid' || (isBesideValue && !(role === 'status' && STATE.test(word)));
 }
 
 function listedIn(good: readonly string[], value: Json | undefined): Verdict {

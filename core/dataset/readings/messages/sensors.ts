@@ -6,6 +6,8 @@
 import { BoundedMap } from '../../fields/bounded-map.ts';
 import type { ReadingSink, SeriesName } from '../readings.ts';
 import type { Label } from './labels.ts';
+import { Succession } from './succession.ts';
+import type { When } from './times.ts';
 import { NAME_LENGTH_MAX, seriesBelow, shortened } from './values.ts';
 
 /** No stored name has a tab. In an origin, one comes before the labels, and another before the mark of a series of codes. */
@@ -24,14 +26,17 @@ export interface Identity {
   /** The paths of the labels that are not sure, and the identity without them. */
   readonly possible: ReadonlySet<string> | null;
   readonly certain: Identity | null;
+  /** The label that may number samples or phases. */
+  readonly serial: Label | undefined;
 }
 
 export function identityOf(labels: readonly Label[], isChosen: boolean): Identity {
   let key = isChosen ? SEPARATOR : '';
   for (const { path, value } of labels) key += `${path}\n${value}\n`;
-  if (labels.every(isSure)) return { labels, key, isChosen, possible: null, certain: null };
+  const serial = labels.find(({ maySucceed }) => maySucceed);
+  if (labels.every(isSure)) return { labels, key, isChosen, possible: null, certain: null, serial };
   const possible = new Set(labels.filter((label) => !isSure(label)).map(({ path }) => path));
-  return { labels, key, isChosen, possible, certain: identityOf(labels.filter(isSure), isChosen) };
+  return { labels, key, isChosen, possible, certain: identityOf(labels.filter(isSure), isChosen), serial };
 }
 
 /** The list entry that a value lies in, if its position is part of the plain name. */
@@ -61,6 +66,7 @@ interface Claim {
 interface Ids {
   /** The checksum of the first message with each id. Null once the ids have turned out to count. */
   seen: Map<string, number> | null;
+  latest: string;
   isNoCounter: boolean;
 }
 
@@ -71,6 +77,7 @@ export class Sensors {
   readonly #settled = new BoundedMap<Map<string, Attribution>>(16);
   readonly #identities = new BoundedMap<Identity>(4);
   readonly #ids = new BoundedMap<Ids>(16);
+  readonly #successions = new BoundedMap<Succession>(4);
 
   constructor({ picks, isBrowsing = false }: SensorOptions) {
     this.#picks = new Set(picks);
@@ -91,19 +98,21 @@ export class Sensors {
   /** An id that counts messages neither jumps nor returns with other content. If one does, several sensors may take turns. */
   takesTurns(place: string, { path, value }: Label, checksum: () => number): boolean {
     const key = `${place}\n${path}`;
-    const ids = this.#ids.get(key) ?? this.#ids.set(key, { seen: new Map(), isNoCounter: false });
+    const ids = this.#ids.get(key) ?? this.#ids.set(key, { seen: new Map(), latest: value, isNoCounter: false });
     if (ids.seen === null) return false;
     const earlier = ids.seen.get(value);
     if (earlier === undefined) {
       ids.isNoCounter ||= ids.seen.size === 1 && isJump(Number(ids.seen.keys().next().value), Number(value));
       ids.seen.set(value, checksum());
       this.#ids.grow(50 + value.length);
-    } else ids.isNoCounter ||= earlier !== checksum();
+    } else ids.isNoCounter ||= value !== ids.latest && earlier !== checksum();
+    ids.latest = value;
     if (ids.seen.size > IDS_MAX) ids.seen = null;
     return ids.isNoCounter && ids.seen !== null && ids.seen.size > 1;
   }
 
-  attribute(plain: SeriesName, slot: Slot | null, identity: Identity, sink: ReadingSink): Attribution {
+  attribute(plain: SeriesName, slot: Slot | null, given: Identity, when: When, sink: ReadingSink): Attribution {
+    const identity = given.serial === undefined ? given : this.#withoutSuccession(plain, given, given.serial, when, sink);
     const settled = this.#settled.get(identity.key) ?? this.#settled.set(identity.key, new Map());
     const earlier = settled.get(plain.origin);
     if (earlier?.series.unit === plain.unit) return earlier;
@@ -113,6 +122,24 @@ export class Sensors {
       this.#settled.grow(200 + 2 * plain.origin.length);
     }
     return attribution;
+  }
+
+  /** A sample or phase that follows another counts as the first one, and so continues its series. */
+  #withoutSuccession(plain: SeriesName, identity: Identity, serial: Label, when: When, sink: ReadingSink): Identity {
+    const { labels, isChosen } = identity;
+    const others = labels.filter((label) => label !== serial && isSure(label));
+    const key = `${plain.origin}\n${identityOf(others, false).key}`;
+    const succession = this.#successions.get(key) ?? this.#successions.set(key, new Succession());
+    if (succession.namesSensors || sink.isSplit?.(plain.name)) return identity;
+    const first = this.#claimOn(plain, sink)?.labels.find(({ path }) => path === serial.path) ?? serial;
+    const own = labelled(plain, null, labels.filter(isSure));
+    const hasOwnSeries = first.value !== serial.value && this.#claimOn(own, sink) !== undefined;
+    if (hasOwnSeries || this.#picks.has(own.name)) succession.namesSensors = true;
+    else succession.note(serial.value, when);
+    const asFirst = labels.map((label) => (label === serial ? { ...serial, value: first.value } : label));
+    if (!succession.namesSensors) return identityOf(asFirst, isChosen);
+    if (succession.isMixed) sink.doubt?.('unclear-sensor', { series: plain.name, example: `${serial.path}: ${serial.value}` });
+    return identity;
   }
 
   #decide(plain: SeriesName, slot: Slot | null, { labels, isChosen }: Identity, sink: ReadingSink): Attribution {

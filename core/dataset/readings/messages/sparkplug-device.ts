@@ -2,6 +2,7 @@
 
 import type { ChangeSink } from '../machine-readings.ts';
 import type { SeriesName, SetAside } from '../readings.ts';
+import type { Levels } from './levels.ts';
 import { isSingleValue, type Metric, ownTypeOf, TEMPLATE, valueOfMetric } from './sparkplug-payload.ts';
 import type { When } from './times.ts';
 import { seriesBelow } from './values.ts';
@@ -26,6 +27,7 @@ export interface Delivery {
   /** Whether the message is known to belong to the device's birth. Only then do aliases count. */
   readonly isOfBirth: boolean;
   readonly holds: boolean;
+  readonly levels: Levels;
   readonly sink: ChangeSink;
 }
 
@@ -98,7 +100,8 @@ export class Device {
     } else if (metric.members !== undefined) {
       const inner = { ...delivery, sentMs: metric.ms ?? delivery.sentMs };
       const marks = { ...(metric.isHistorical && { isHistorical: true }), ...(metric.isBad && { isBad: true }) };
-      for (const member of metric.members) this.take({ ...member, ...marks }, inner, `${definition.name}/`);
+      const flagged = metric.flag && { flag: metric.flag };
+      for (const member of metric.members) this.take({ ...flagged, ...member, ...marks }, inner, `${definition.name}/`);
     } else if (definition.series !== null) {
       this.#give(metric, definition, this.#seriesOf(metric, definition, definition.series, sink), delivery);
     } else if (definition.type === TEMPLATE && (metric.isNull || metric.isBad)) {
@@ -139,7 +142,7 @@ export class Device {
     return series;
   }
 
-  #give(metric: Metric, definition: Definition, series: SeriesName, { sentMs, arrival, holds, sink }: Delivery): void {
+  #give(metric: Metric, definition: Definition, series: SeriesName, { sentMs, arrival, holds, levels, sink }: Delivery): void {
     const ms = metric.ms ?? (metric.isHistorical ? undefined : sentMs);
     const when = ms !== undefined ? { ms, ns: 0 } : metric.isHistorical ? 'no-time' : arrival;
     const value =
@@ -149,7 +152,14 @@ export class Device {
       if (when === 'retained') return;
       const reason = metric.isBad ? 'bad-quality' : typeof when === 'string' ? when : 'no-value';
       sink.setAside(reason, { series: series.name, example: exampleOf(metric) });
-    } else if (holds && !metric.isHistorical && this.#byName.get(definition.name) === definition) {
+      return;
+    }
+    if (metric.flag === undefined) levels.trust(series, value);
+    else if (!levels.admits(series, value, metric.flag, sink)) {
+      if (!metric.isHistorical && this.#held.delete(series)) sink.lose(series, ms);
+      return;
+    }
+    if (holds && !metric.isHistorical && this.#byName.get(definition.name) === definition) {
       this.#held.add(series);
       sink.change(series, when.ms, when.ns, value);
     } else sink.add(series, when.ms, when.ns, value);

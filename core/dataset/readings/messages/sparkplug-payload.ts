@@ -1,9 +1,11 @@
 /** Reads the protobuf of a Sparkplug B message, and gives a metric's value the meaning of its declared type. */
 
 import { BinaryReader, BinaryWriter } from '@bufbuild/protobuf/wire';
+import { CLASSIC_BAD, CLASSIC_GOOD, isUaFailure, isUaGood, type Verdict, verdictOfFlag, verdictOfText } from '../../fields/quality.ts';
 import { shortestFloat32 } from '../float32.ts';
 import type { ReadingValue } from '../readings.ts';
-import { DEPTH_MAX, exactValue, Refusal } from './values.ts';
+import type { Flag } from './levels.ts';
+import { DEPTH_MAX, exactValue, exampleOf, Refusal } from './values.ts';
 
 /** A value as it was sent. Only the declared type says whether an integer has a sign. */
 type Sent =
@@ -20,6 +22,7 @@ export interface Metric {
   isHistorical?: boolean;
   isNull?: boolean;
   isBad?: boolean;
+  flag?: Flag;
   unit?: string;
   sent?: Sent;
   /** The members of a template's instance. A template's definition has none here. */
@@ -57,7 +60,7 @@ const UUID = 15;
 export const TEMPLATE = 19;
 /** The widths of the types 1 to 8: Int8 to Int64, then UInt8 to UInt64. */
 const WIDTHS = [8, 16, 32, 64, 8, 16, 32, 64];
-const GOOD_QUALITY = 192n;
+const QUALITY = { role: 'quality', isBesideValue: true } as const;
 const YEAR_10000_MS = 253_402_300_800_000n;
 
 /** @throws Refusal */
@@ -171,7 +174,20 @@ function readProperties(bytes: Uint8Array, metric: Metric): void {
   if (keys.length !== values.length) throw new Refusal('bad-message');
   const [unit, quality] = ['engunit', 'quality'].map((key) => readProperty(values[keys.indexOf(key)]));
   if (unit?.field === 'text') metric.unit = unit.value.trim();
-  if (quality !== undefined) metric.isBad = quality.value !== GOOD_QUALITY && String(quality.value).toLowerCase() !== 'good';
+  if (quality === undefined) return;
+  const verdict = verdictOfQuality(quality);
+  metric.isBad = verdict === 'bad';
+  if (verdict === 'fault' || verdict === 'unclear')
+    metric.flag = { verdict, field: 'Quality', example: exampleOf('Quality', quality.value) };
+}
+
+/** Sparkplug defines 0 as bad, 192 as good and 500 as stale. Ignition adds its own codes, whose short forms from 256 to 1023 are not good. */
+function verdictOfQuality({ value }: Sent): Verdict {
+  if (typeof value === 'boolean') return verdictOfFlag(QUALITY, value);
+  const code = value === '' ? Number.NaN : Number(value);
+  if (Number.isNaN(code)) return verdictOfText(QUALITY, String(value));
+  if (CLASSIC_BAD.has(code) || isUaFailure(code) || (code >= 256 && code < 1024)) return 'bad';
+  return CLASSIC_GOOD.has(code) || isUaGood(code) ? 'good' : 'unclear';
 }
 
 function readProperty(bytes: Uint8Array | undefined): Sent | undefined {

@@ -5,6 +5,7 @@
  */
 
 import type { ChangeSink, Message } from '../machine-readings.ts';
+import { Levels } from './levels.ts';
 import { type Delivery, Device, NAME_LENGTH_MAX } from './sparkplug-device.ts';
 import { type Inflate, type Payload, readPayload } from './sparkplug-payload.ts';
 import { isBefore, type NodeMessage, Sequence, type Step } from './sparkplug-sequence.ts';
@@ -40,6 +41,7 @@ export function isSparkplug(topic: string): boolean {
 
 export class SparkplugNodes {
   readonly #inflate: Inflate | undefined;
+  readonly #levels = new Levels();
   readonly #nodes = new Map<string, Node>();
   /** The nodes whose sequences keep messages, with the size of these. */
   readonly #waiting = new Map<Node, number>();
@@ -152,12 +154,12 @@ export class SparkplugNodes {
     if (needsBirth && this.#unborn.size < NODES_MAX) this.#unborn.add(name);
     if (isOlder) this.#overtaken.add(device);
     else if (device.isCurrent && this.#overtaken.delete(device)) this.#resolve(name, sink);
-    give(node, device, message, { isOfBirth: device.isCurrent && !isOlder, holds: node.devices.has(''), sink });
+    this.#give(node, device, message, { isOfBirth: device.isCurrent && !isOlder, holds: node.devices.has(''), sink });
   }
 
   #takeBirth(node: Node, message: NodeMessage, sink: ChangeSink): void {
     const device = this.#admit(node, message, sink);
-    give(node, device, message, { isOfBirth: true, holds: node.devices.has(''), sink });
+    this.#give(node, device, message, { isOfBirth: true, holds: node.devices.has(''), sink });
   }
 
   /** Retained births arrive in any order, and beside the live ones. Their times show which of them count. */
@@ -174,7 +176,7 @@ export class SparkplugNodes {
     }
     this.#remove(node, deviceId, sink, node.heardMs);
     const device = this.#admit(node, message, sink);
-    if (givesValues && isNew) give(node, device, message, { isOfBirth: true, holds: false, sink });
+    if (givesValues && isNew) this.#give(node, device, message, { isOfBirth: true, holds: false, sink });
   }
 
   #takeNodeDeath(node: Node, { payload, arrivalMs }: NodeMessage, sink: ChangeSink): void {
@@ -222,6 +224,12 @@ export class SparkplugNodes {
     this.#remembered -= device.size;
     node.devices.delete(deviceId);
   }
+
+  #give(node: Node, device: Device, { payload, arrival }: NodeMessage, how: Pick<Delivery, 'isOfBirth' | 'holds' | 'sink'>): void {
+    const { isOfBirth, holds, sink } = how;
+    const delivery = { isOfBirth, holds, sink, levels: this.#levels, sentMs: payload.ms, arrival, heardMs: node.heardMs };
+    for (const metric of payload.metrics) device.take(metric, delivery);
+  }
 }
 
 function nameOf(nodeId: string, deviceId: string): string {
@@ -230,11 +238,6 @@ function nameOf(nodeId: string, deviceId: string): string {
 
 function newDevice(name: string): Device {
   return new Device({ name, unit: null, origin: SPARKPLUG_PREFIX + name });
-}
-
-function give(node: Node, device: Device, { payload, arrival }: NodeMessage, how: Pick<Delivery, 'isOfBirth' | 'holds' | 'sink'>): void {
-  const delivery = { isOfBirth: how.isOfBirth, holds: how.holds, sink: how.sink, sentMs: payload.ms, arrival, heardMs: node.heardMs };
-  for (const metric of payload.metrics) device.take(metric, delivery);
 }
 
 /** After a missed message, any value may have changed, and any alias may have a new meaning. */

@@ -39,7 +39,7 @@ export function problemsOf(source: StoredSource, contents: JournalContents, nowM
       const isOpen = isQuestion(problem, contents) && !isOver && !isAnswered(source, problem);
 
       const isSold = (problem.affects ?? [name]).some((each) => sold.has(each));
-      const { step, action } = remedyFor(source, problem, isSold);
+      const { step, action } = remedyFor(source, problem, isSold, contents.origins.get(name));
       const feeds = affectedFeeds(source, problem);
       if (!isOpen || feeds.length === 0) return { ...shown, why, isOpen, feeds, step, action };
       const named = feeds.slice(0, FEEDS_NAMED).join(', ') + (feeds.length > FEEDS_NAMED ? ', …' : '');
@@ -71,7 +71,7 @@ function isAnswered({ answers = [], repairs = [] }: StoredSource, { code, series
 
 type Remedy = Pick<ProblemView, 'step' | 'action'>;
 
-function remedyFor({ kind, address, machine }: StoredSource, { code, isStored }: Problem, isSold: boolean): Remedy {
+function remedyFor({ kind, address, machine }: StoredSource, { code, isStored }: Problem, isSold: boolean, origin = ''): Remedy {
   const { step, isQuiet, action = null } = reasons[code];
   if (isStored && code === 'unclear-sensor') {
     const split = isSold
@@ -85,6 +85,11 @@ function remedyFor({ kind, address, machine }: StoredSource, { code, isStored }:
 
   if (code === 'unclear-quality' && kind === 'folder')
     return { step: say`Import one of the files by hand, say which codes are good, and save a preset.`, action: null };
+  if (code === 'unclear-quality' && machine !== undefined && origin.startsWith('spBv1.0/'))
+    return {
+      step: say`Ask the plant's administrator what the code means. If the readings are right, keep the series as it is.`,
+      action: null,
+    };
   if (action === 'reset' && isSold) {
     const check = isStored
       ? say`Keep the series if its feed has the right unit. Otherwise end the feed.`

@@ -126,6 +126,68 @@ describe('sensors', () => {
     expect((await stored(...[1, 2, 1].map((id) => ({ id, power: id })))).questions).toEqual([]);
   });
 
+  const turns = (key: string, labels: readonly unknown[], length = 12) =>
+    Array.from({ length }, (_, at) => {
+      const turn = at % labels.length;
+      return { ts: S(0) + at, [key]: labels[turn], heat: (labels[turn] === labels[0] ? 180 : 6) + at / 100, fan: 1.5 };
+    });
+
+  test.each([
+    ['kessel', ['Ofen', 'Kühler']],
+    ['k', [3, 7]],
+    ['program', ['a', 'b', 'a', 'c']],
+    ['who', ['a', 'a', 'a', 'b']],
+  ])('warns of levels that alternate with %s, and stores them', async (key, labels) => {
+    const problems = [{ code: 'interleaved', series: 'm.heat', example: expect.stringContaining(`${key}: `), isStored: true }];
+    for (const messages of [turns(key, labels), [turns(key, labels)]])
+      expect(await stored(...messages)).toMatchObject({ values: { 'm.heat': { length: 12 } }, problems });
+  });
+
+  test('notices a second level that comes late, and follows the rule', async () => {
+    const journal = messageJournal({ timeField: 'arrival' });
+    await journal.send('m', ...turns('who', ['a'], 100), ...turns('who', ['a', 'b']));
+    expect((await journal.read()).questions).toEqual(['interleaved']);
+    const { problems } = await journal.read();
+    journal.restart({ timeField: 'arrival', rules: [{ match: 'm', sensor: ['who'] }] });
+    await journal.send('m', ...turns('who', ['a', 'b']));
+    expect(await journal.read()).toMatchObject({ values: { 'm.heat a': { length: 6 }, 'm.heat b': { length: 6 } }, problems });
+  });
+
+  test.each([
+    ['pump', ['running', 'idle']],
+    ['relay', [1, 0]],
+    ['stage', ['heat', 'heat', 'heat', 'cool', 'cool', 'cool']],
+  ])('takes the levels of %s for one sensor', async (key, labels) => {
+    expect((await stored(...turns(key, labels, 24))).problems).toEqual([]);
+  });
+
+  test.each([
+    ['probeNr', [1, 2, 3, 4, 5, 6, 7, 8]],
+    ['probenNr', [1, 1, 2, 2, 3, 3, 4, 4]],
+    ['phaseId', [1, 1, 2, 2, 1, 1, 2, 2]],
+  ])('a %s that follows another is no new sensor, also after a restart', async (key, numbers) => {
+    const messages = numbers.map((number, at) => ({ ts: S(at), [key]: number, density: 998.5 + at }));
+    const journal = messageJournal();
+    await journal.send('m', ...messages.slice(0, 3));
+    journal.restart();
+    await journal.send('m', ...messages.slice(3));
+    expect(await journal.read()).toMatchObject({ values: { 'm.density': { length: 8 } }, problems: [] });
+  });
+
+  test('phases with one time are sensors, and keep their series after a restart', async () => {
+    const phase = (phaseId: number, at: number) => ({ ts: S(at), phaseId, volts: 230 + phaseId });
+    const journal = messageJournal();
+    await journal.send('m', phase(1, 0), phase(2, 0));
+    journal.restart();
+    await journal.send('m', phase(2, 1), phase(1, 2));
+    expect(await journal.read()).toMatchObject({ values: { 'm.volts': [231, 231], 'm.volts 2': [232, 232] }, problems: [] });
+  });
+
+  test('probes that take turns are split, with a warning about the first round', async () => {
+    const result = await stored(...[1, 2, 1, 2].map((probeNr, at) => ({ ts: S(at), probeNr, heat: probeNr + 0.5 })));
+    expect(result).toMatchObject({ values: { 'm.heat': [1.5, 2.5, 1.5], 'm.heat 2': [2.5] }, questions: ['unclear-sensor'] });
+  });
+
   test('a series of an earlier version goes on with a warning until it is split', async () => {
     const series = 'm.fields.power';
     const journal = messageJournal({ sold: [{ series, title: 'power', kind: 'number', unit: '', statedUnit: null, isLegacy: true }] });
@@ -175,7 +237,7 @@ describe('quality', () => {
 
   test('a mark for one field costs only that field', () => {
     expect(decoding().send('m', { temp: 0, tempValid: false, power: 2 })).toEqual(['m.tempValid = 0', 'm.power = 2', 'aside bad-quality']);
-    expect(decoding().send('m', { ai1: 9, ai_st1: 7, ai2: 2 })).toEqual(['m.ai_st1 = 7', 'm.ai2 = 2', 'aside unclear-quality']);
+    expect(decoding().send('m', { ai1: -9999, ai_st1: 7, ai2: 2 })).toEqual(['aside bad-quality', 'm.ai_st1 = 7', 'm.ai2 = 2']);
   });
 
   test.each([{ v: 230, p: 5, q: 0 }, { oee: 0, quality: 0 }, { quality: 97 }, { status: 3 }, { status: 'error' }, { air_quality: 'bad' }])(
@@ -191,7 +253,61 @@ describe('quality', () => {
     await journal.send('m', { value: 2, quality: 7 }, { value: 3, quality: 192 });
     journal.restart({ rules: [{ match: 'm', quality: 'none' }] });
     await journal.send('m', { value: 4, quality: 'bad' });
-    expect((await journal.read()).values['m.value']).toEqual([2, 4]);
+    expect((await journal.read()).values['m.value']).toEqual([1, 2, 4]);
+  });
+
+  test.each(['Bad', 'fault', 'K7', 7])('beside %j, stores a plausible value with a warning, but no placeholder', async (quality) => {
+    const marked = (value: unknown) => ({ seq: 1, value, unit: '°C', quality });
+    const good = [4, 4.5].map((value) => ({ ...marked(value), quality: undefined }));
+    expect(await stored(...good, marked(0), marked(-999), marked('n/a'))).toMatchObject({ values: { 'm.value': [4, 4.5] }, questions: [] });
+    expect(await stored(...good, marked(11))).toMatchObject({
+      values: { 'm.value': [4, 4.5, 11] },
+      problems: [{ code: 'unclear-quality', series: 'm.value', isStored: true }],
+    });
+  });
+
+  test.each(['Stale', 'BadSensorFailure', 0x808c0000, -1073741056, -2147483136])('%j leaves a gap beside any value', async (quality) => {
+    expect(await stored({ value: 4 }, { value: 4.1, quality })).toMatchObject({ values: { 'm.value': [4] }, questions: [] });
+  });
+
+  test.each([
+    ['quality', 'Out of range'],
+    ['status', 'off'],
+    ['quality', 201],
+    ['statusCode', 0x500],
+    ['statusCode', 0x300000],
+  ])('%s %j is no doubt', async (key, code) => {
+    expect(await stored({ value: 4 }, { value: 0, [key]: code })).toMatchObject({ values: { 'm.value': [4, 0] }, problems: [] });
+  });
+
+  test('judges a zero by the recent readings, and after a restart by its mark', async () => {
+    const journal = messageJournal();
+    const zero = { value: 0, status: 'error' };
+    await journal.send('m', { value: 0 }, { value: 5 }, zero, ...Array(200).fill({ value: 5 }), zero);
+    journal.restart();
+    await journal.send('m', zero, { value: 0, status: 'K7' });
+    expect((await journal.read()).values['m.value']).toEqual([0, 5, 0, ...Array(200).fill(5), 0]);
+  });
+
+  test('warns if a later code contradicts the first ones', async () => {
+    const statuses = [0, 192, 0].map((status, at) => ({ value: 5 + at, status }));
+    expect(await stored(...statuses)).toMatchObject({ values: { 'm.value': [5, 6, 7] }, questions: ['unclear-quality'] });
+    const qualities = [84, 192, 84].map((quality, at) => ({ heat: 5 + at, quality }));
+    expect(await stored(...qualities)).toMatchObject({ values: { 'm.heat': [5, 6] }, questions: ['unclear-quality'] });
+  });
+
+  test.each([
+    [{ good: ['OK'] }, [1]],
+    [{ quality: 'quality' }, [1, 3]],
+  ])('the rule %j decides about faults and alarms', async (rule, values) => {
+    const journal = messageJournal({ rules: [{ match: 'm', ...rule }] });
+    await journal.send('m', ...['OK', 'Bad', 'Alarm'].map((quality, at) => ({ value: at + 1, quality })));
+    expect((await journal.read()).values['m.value']).toEqual(values);
+  });
+
+  test('stores a doubtful record of SenML, and the preview shows the doubt', () => {
+    const [message] = previewOf([messageOf('m', [{ n: 'heat', v: 11, quality: 'Bad' }])], {}).messages;
+    expect(message).toMatchObject({ readings: [{ value: '11' }], inDoubt: [{ series: 'm.heat', reason: 'unclear-quality' }] });
   });
 });
 

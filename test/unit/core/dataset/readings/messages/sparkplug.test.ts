@@ -78,6 +78,13 @@ test('ends a value that is null, bad or of another type', () => {
   expect(born().say('NDATA', 1, [{ alias: 2, int: 0, ...quality(192) }])).toEqual(['g/n.count := 0']);
 });
 
+test("knows Ignition's codes, and stores a plausible value beside an unknown one", () => {
+  const say = (int: number, code: number) => born().say('NDATA', 1, [{ alias: 2, int, ...quality(code) }]);
+  for (const code of [200, 203, 7]) expect(say(6, code)).toEqual(['g/n.count := 6']);
+  for (const code of [0, 0xc0000300, 0x80000200]) expect(say(6, code)).toEqual(['lost g/n.count', 'aside bad-quality']);
+  expect(say(32_767, 7)).toEqual(['aside bad-quality', 'lost g/n.count']);
+});
+
 test('stores a historical value without holding it, and only with its own time', () => {
   const old = { alias: 2, int: 1, isHistorical: true };
   expect(born().say('NDATA', 1, [{ ...old, timestamp: NOW - 900 }, old])).toEqual(['g/n.count = 1 @-900', 'aside no-time']);

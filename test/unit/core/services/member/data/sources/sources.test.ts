@@ -83,12 +83,15 @@ test("stores a machine's state, asks about an unknown quality, and follows the o
   expect((await press.write(`saw rpm=0,status="error" ${S}\nhttp,code=404 value=5 ${S}`)).status).toBe(204);
   expect([await scene.read('press', 'saw.rpm'), await scene.read('press', 'http.value 404')].flat()).toHaveLength(2);
   const write = () => press.write(`tank value=41,quality="K7" ${S}\ntank value=0,quality="K8" ${S + 1}`);
-  expect((await write()).status).toBe(400);
+  expect([(await write()).status, (await scene.read('press', 'tank.value')).length]).toEqual([204, 2]);
   const { problems } = await scene.call('source.get', { name: 'press' });
-  expect(problems.filter(({ code }) => code === 'unclear-quality')).toMatchObject([{ series: 'tank.value', isOpen: true, action: 'rule' }]);
+  expect(problems.filter(({ code }) => code === 'unclear-quality')).toMatchObject([
+    { series: 'tank.value', isOpen: true, isStored: true, action: 'rule' },
+  ]);
   await expect(scene.call('source.change', { name: 'press', rules: [{ match: '#', time: 't' }] })).rejects.toThrow('only the quality');
   await scene.call('source.change', { name: 'press', rules: [{ match: 'tank.value', good: ['K7'] }] });
-  expect([(await write()).status, await scene.read('press', 'tank.value')]).toEqual([204, [[S * 1000, '41']]]);
+  await press.write(`tank value=42,quality="K7" ${S + 2}\ntank value=43,quality="K8" ${S + 3}`);
+  expect((await scene.read('press', 'tank.value')).slice(2)).toEqual([[(S + 2) * 1000, '42']]);
 }, 60_000);
 
 test('an older source stores an unknown quality in doubt, and names the feed', async () => {
@@ -101,7 +104,9 @@ test('an older source stores an unknown quality in doubt, and names the feed', a
   expect((await press.write(`well value=2,quality="K9" ${S + 1}`)).status).toBe(204);
   expect(await scene.read('press', 'well.value')).toHaveLength(2);
   const { problems } = await scene.call('source.get', { name: 'press' });
-  expect(problems.filter(({ isStored }) => isStored)).toMatchObject([{ code: 'unclear-quality', isOpen: true, feeds: ['Well'] }]);
+  expect(problems.filter(({ series }) => series === 'well.value')).toMatchObject([
+    { code: 'unclear-quality', isOpen: true, isStored: true, feeds: ['Well'] },
+  ]);
 });
 
 test('takes 10,000 of 100,000 series, and goes on with those it knows', async () => {
