@@ -1,4 +1,5 @@
 /** Finds units in the titles of columns, in rows of units and in legends. */
+import { splitAtSlash } from './quantities.ts';
 import { isUnit, readUnit, sureSpelling } from './spelling.ts';
 
 /** These texts mean "no unit". Campbell loggers write `TS` for the timestamp and `RN` for the record number. */
@@ -45,7 +46,7 @@ interface Found {
   readonly rest: string;
 }
 
-/** Finds the unit in a name such as `Energy (Wh)`, `Flow [m³/h]`, `Temp, °F (LGR S/N: 1)` or `power_kw`. */
+/** Finds the unit in a name such as `Energy (Wh)`, `Flow [m³/h]`, `Temp, °F (LGR S/N: 1)`, `P/kW` or `power_kw`. */
 export function unitInName(name: string): string | null {
   const found = find(name);
   // With its factor, the unit is unknown and therefore not converted.
@@ -82,7 +83,7 @@ function find(name: string): Found | null {
     const match = pattern.exec(name);
     if (match !== null && measured.test(name.slice(0, match.index))) return cut(match, unit);
   }
-  return null;
+  return splitAtSlash(name);
 }
 
 /** @param before the text of the previous pair of brackets in the name */

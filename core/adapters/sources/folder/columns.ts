@@ -20,6 +20,7 @@ export interface Column {
   /** The sensor whose rows have this column's values. Null if all rows have them. */
   readonly sensor: string | null;
   readonly position: number;
+  readonly isUnitInferred: boolean;
   /** The lines up to this one are in the journal. */
   readonly afterLine: number;
   readonly valueIn: (cells: readonly string[]) => ReadingValue | null;
@@ -45,13 +46,19 @@ export function columnsOf({ plan, series, columns }: Recipe, preset: Preset | un
       // The column's own unit depends on the size of its values, which changes as the file grows.
       const code = !isText && recipe.unit ? readUnit(withoutFraction(recipe.unit).unit, recipe.name).recorded : '';
       const unit = code === '' ? null : sureSpelling(code, title);
-      const { position } = recipe;
+      const { position, isUnitInferred = false } = recipe;
       const valueIn = (whole: readonly string[]) => {
         const row = plan.series?.values === undefined ? whole : ['', whole[position] ?? ''];
         return isText ? cells.text(row) || null : numberOf(cells.integer(row), decimals);
       };
-      return { sensor, position, series: { name, unit, origin: '' }, afterLine: 0, valueIn };
+      return { sensor, position, isUnitInferred, series: { name, unit, origin: '' }, afterLine: 0, valueIn };
     });
+}
+
+/** A series that was begun without a unit that its files only imply goes on without it. Its readings would otherwise be set aside. */
+export function continuing(column: Column, register: SeriesRegister): Column {
+  const isBare = column.isUnitInferred && register.get(register.targetOf(column.series.name))?.unit === null;
+  return isBare ? { ...column, series: { ...column.series, unit: null } } : column;
 }
 
 /** A double holds every decimal of up to 15 digits. */

@@ -9,7 +9,7 @@ import type { InputFile } from '../../import/input-file.ts';
 import type { JournalWriter } from '../../journal/journal-writer.ts';
 import type { SourceContext } from '../source-kind.ts';
 import { Claims } from './claims.ts';
-import { type Column, eachValue, msOf } from './columns.ts';
+import { type Column, continuing, eachValue, msOf } from './columns.ts';
 import { type FileQuestion, type Inspection, inspect } from './inspection.ts';
 import type { FileMark, Marks, Stretch } from './marks.ts';
 import { compare, overlaps } from './overlap.ts';
@@ -69,7 +69,10 @@ export async function takeTable(folder: Folder, table: Table): Promise<boolean> 
 async function placed({ context, marks, reader }: Folder, table: Table, inspection: Inspection, claims: Claims, subject: string) {
   const { recipe, labels, isInherited, isByFile } = inspection;
   const { name, before, after } = table;
-  const all = isInherited ? claims.inherited(inspection.columns) : claims.named(recipe.plan, inspection.columns, labels, subject, isByFile);
+  const named = isInherited
+    ? claims.inherited(inspection.columns)
+    : claims.named(recipe.plan, inspection.columns, labels, subject, isByFile);
+  const all = named.map((column) => continuing(column, context.journal.series));
   const stretch = stretchOf(inspection, all, subject);
   // A series that a split has made gets the earlier rows too. The lines of joined tables are not in the order of the file.
   const read = new Set(before?.stretch?.series ?? (isInherited || after.splits === 0 ? stretch.series : []));

@@ -4,7 +4,7 @@ import { type LocalizedText, say } from '../../../base/sentence.ts';
 import type { Decimal } from '../../decimal.ts';
 import { anyOf } from '../../fields/any-of.ts';
 import { keyOf } from '../../fields/keys.ts';
-import { isUnit } from '../../units/spelling.ts';
+import { splitAtSlash } from '../../units/quantities.ts';
 import { unitInLegend, unitInName } from '../../units/titles.ts';
 import { markQuestion, nameOf, sentinelQuestion, wordQuestion } from '../decisions.ts';
 import { columnNamed, legendOf } from '../layout/layout.ts';
@@ -16,7 +16,6 @@ import { sensorNames, unitName } from './series.ts';
 import { type ColumnSummary, isConstant, toNumber } from './summary.ts';
 
 const ODD_TEXTS_MAX = 3;
-const UNITS_SHOWN = 4;
 const serialName = /serial.?(n|#|$)|seriennummer|^s\/n$|^ean.?(code.*)?$|^imei$/i;
 const identifierName = /(?:^|[^a-z])(?:id|uid|no|nr|num|number|nummer|key|code|hash|iccid|imsi)(?:$|[^a-z])|[a-z]I[dD]$/i;
 /** These marks of a missing number are also ordinary words. */
@@ -187,7 +186,9 @@ export function settleSeries(plan: Plan, { series }: Pass, columns: readonly Col
     const own = [...units, ...values.units];
     const stated = withRival(own.length > 0 ? own : column.stated, name);
     const settled = settleNumbers(name, values, stated[0] ?? null, known, known.kinds.get(name) ?? known.kinds.get(position), decisions);
-    return { key, sensor, recipe: { ...settled, ...shared, id: name, name, position, unit: null, stated } };
+    const isFromOddColumn = units.size > 0 && !unitName.test(plan.layout.names[plan.series?.unit ?? -1] ?? '') && !plan.series?.isUnfolded;
+    const isUnitInferred = own.length > 0 ? isFromOddColumn : column.isUnitInferred === true;
+    return { key, sensor, recipe: { ...settled, ...shared, id: name, name, position, unit: null, stated, isUnitInferred } };
   });
 }
 
@@ -219,7 +220,7 @@ export function settle(
   // The file's own columns are then not part of the dataset, so do not report decisions about them.
   const settled = settleNumbers(name, column, unit, known, chosenKind, plan.series === null ? decisions : []);
   if (isDuration && settled.kind === 'number') decisions.push(say`The durations in the column "${name}" are read in seconds.`);
-  return { ...base, ...settled, unit: null, stated };
+  return { ...base, ...settled, unit: null, stated, isUnitInferred: splitAtSlash(name) !== null };
 }
 
 function explainText(
@@ -232,25 +233,4 @@ function explainText(
   if (reason !== null) decisions.push(say`The column "${name}" is text because of line ${reason.line}: "${reason.text}".`);
   else if (units.size > 1)
     decisions.push(say`The column "${name}" is text because its numbers have different units: ${[...units].join(', ')}.`);
-}
-
-/**
- * Handles columns with a name such as "Unit", whose cells give the unit of a nearby numeric column.
- * These cells count among the statements about that column's unit.
- */
-export function withUnitColumns(columns: readonly ColumnRecipe[], summaries: readonly ColumnSummary[]): readonly ColumnRecipe[] {
-  const changed = [...columns];
-  for (const { name, kind, position } of columns) {
-    const words = summaries[position]?.words;
-    if (kind === 'number' || words === undefined || words.size === 0 || !unitName.test(name.trim())) continue;
-    const isNext = /^(value|wert)$/i.test(changed[position + 1]?.name ?? '') && changed[position - 1]?.name !== changed[position + 1]?.name;
-    const measured = changed.findLastIndex((column) => column.position < position + (isNext ? 2 : 0) && column.kind === 'number');
-    const column = changed[measured];
-    const units = [...words.keys()];
-    // A column with a unit of its own gets another only from a neighbour that really lists units.
-    const isNeighbour = column !== undefined && Math.abs(column.position - position) === 1 && units.every(isUnit);
-    if (column !== undefined && (isNeighbour || (column.stated.length === 0 && units.length === 1)))
-      changed[measured] = { ...column, stated: [...column.stated, ...units.slice(0, UNITS_SHOWN)] };
-  }
-  return changed;
 }

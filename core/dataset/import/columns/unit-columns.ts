@@ -1,0 +1,74 @@
+/** Finds the columns whose cells give the unit of another column. */
+import { fitsQuantity, mayBeLabel } from '../../units/quantities.ts';
+import { isUnit } from '../../units/spelling.ts';
+import type { Layout, SeriesColumns } from '../plan.ts';
+import type { ColumnRecipe } from '../recipe.ts';
+import { classOf } from './cell-class.ts';
+import { isValueName, unitName } from './series.ts';
+import type { ColumnSummary } from './summary.ts';
+
+const UNITS_SHOWN = 4;
+const unitWord = /unit|uom|einheit|unidad|(?<![a-z])eg?u(?![a-z])/i;
+
+/** Whether the distinct cells of the column `name` are the units of the column `measured`. */
+function areUnits(name: string, cells: readonly string[], measured: string): boolean {
+  if (cells.length === 0 || !cells.every(isUnit)) return false;
+  const isSure = (unit: string) => !mayBeLabel(unit) || fitsQuantity(measured, unit) || (isValueName(measured) && /^[VWK]$/.test(unit));
+  return unitWord.test(name) || cells.some(isSure);
+}
+
+/** Gives a table with one value in each row its column of units, if that column has an unusual name. */
+export function withSeriesUnits({ names, sample }: Layout, series: SeriesColumns | null): SeriesColumns | null {
+  if (series === null || series.unit >= 0) return series;
+  const unit = names.findIndex((name, column) => {
+    if (series.keys.includes(column) || column === series.value) return false;
+    const cells = [...new Set(sample.map((row) => row[column] ?? ''))].filter((cell) => classOf(cell) !== 'empty');
+    return areUnits(name, cells, names[series.value] ?? '');
+  });
+  return { ...series, unit };
+}
+
+/** The cells of a column of units count among the statements about the unit of a number column. */
+export function withUnitColumns(columns: readonly ColumnRecipe[], summaries: readonly ColumnSummary[]): readonly ColumnRecipe[] {
+  const changed = [...columns];
+  const describedBy = describerOf(columns);
+  let lastNumber = -1;
+  for (const { name, kind, position } of columns) {
+    if (kind === 'number') lastNumber = position;
+    const units = kind === 'number' ? [] : [...(summaries[position]?.words.keys() ?? [])];
+    if (units.length === 0) continue;
+    if (unitName.test(name.trim())) {
+      const next = columns[position + 1];
+      const isNext = next?.kind === 'number' && /^(value|wert)$/i.test(next.name) && columns[position - 1]?.name !== next.name;
+      const column = changed[isNext ? position + 1 : lastNumber];
+      // A column with a unit of its own gets another only from a neighbour that really lists units.
+      const isNeighbour = column !== undefined && Math.abs(column.position - position) === 1 && units.every(isUnit);
+      if (column !== undefined && (isNeighbour || (column.stated.length === 0 && units.length === 1)))
+        changed[column.position] = { ...column, stated: [...column.stated, ...units.slice(0, UNITS_SHOWN)] };
+      continue;
+    }
+    const column = units.every(isUnit) ? changed[describedBy(position)] : undefined;
+    if (column?.stated.length === 0 && summaries[position]?.numbers.count === 0 && areUnits(name, units, column.name))
+      changed[column.position] = { ...column, stated: units.slice(0, UNITS_SHOWN), isUnitInferred: true };
+  }
+  return changed;
+}
+
+/** Returns a function that gives the number column to which a column of units belongs, or -1 if that is not clear. */
+function describerOf(columns: readonly ColumnRecipe[]): (position: number) => number {
+  const numbers = columns.filter(({ kind }) => kind === 'number');
+  const byName = new Map(numbers.map(({ name, position }) => [name.toLowerCase(), position]));
+  const values = numbers.length === 1 ? numbers : numbers.filter(({ name }) => isValueName(name));
+  const isNumber = (position: number) => columns[position]?.kind === 'number';
+  // In `unit, value, unit, value`, each unit stands before its value.
+  const before = columns[(numbers[0]?.position ?? 0) - 1];
+  const side = before !== undefined && before.kind !== 'time' && isNumber(columns.length - 1) ? 1 : -1;
+  return (position) => {
+    const words = (columns[position]?.name ?? '').replace(/(?<=[a-z])(?=[A-Z])/g, ' ').toLowerCase();
+    const stem = /^(.+)[ _.-][^ _.-]+$/.exec(words)?.[1] ?? '';
+    const named = byName.get(stem) ?? byName.get(stem.replaceAll(' ', '')) ?? byName.get(`${stem}.value`);
+    if (named !== undefined) return named;
+    if (values.length === 1) return values[0]?.position ?? -1;
+    return isNumber(position + side) && !isNumber(position + 2 * side) ? position + side : -1;
+  };
+}

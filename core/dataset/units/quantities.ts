@@ -1,0 +1,60 @@
+/** Tells a unit from a letter or a divisor that is spelled like one, by the name of what is measured. */
+import { unitInSi } from '../table/units.ts';
+import { isUnit, readUnit } from './spelling.ts';
+
+/** Matches a symbol with its subscript, such as `I`, `U1`, `Ecell` or `P_out`, or one of the words. */
+function quantity(symbols: string, words: string): (name: string) => boolean {
+  const subscript = '[ _]\\w+|[\\dA-Z]{1,3}|[a-z]|rms|[ad]c|bat+|cell|[wc]e|in|out|load|m(?:ax|in)|avg|eff|tot|amb|set|oc|sc';
+  const symbol = new RegExp(`^[<|Δd]?[${symbols}](?:${subscript})?[>|]?$`);
+  const word = new RegExp(words, 'i');
+  return (name) => symbol.test(name) || word.test(name);
+}
+
+/** For a unit of each kind, the names that it fits. */
+const quantities = new Map(
+  Object.entries({
+    V: quantity('UVE', 'volt|spann|potential|tension'),
+    A: quantity('Ii', 'curr|strom|courant'),
+    W: quantity('P', 'power|leistung|puissance'),
+    J: quantity('EWQ', 'energ|work|arbeit|heat'),
+    N: quantity('F', 'force|kraft|load|thrust'),
+    K: quantity('Tϑθ', 'temp|dew.?p|taupunkt'),
+    s: quantity('tτ', 'time|zeit|temps|dur|dauer|period'),
+    m: quantity('xyzshdlL', 'length|dist|depth|height|level|position|displac|width|thick|rain|weg|länge|höhe|tiefe'),
+    m2: quantity('A', 'area|fläche'),
+    m3: quantity('V', 'vol(?!t)'),
+    kg: quantity('mM', 'mass|weigh|gewicht'),
+    Hz: quantity('fn', 'freq|speed|drehzahl'),
+    'm/s': quantity('vuwc', 'speed|veloc|geschw'),
+    'm/s2': quantity('a', 'acc|beschl'),
+  }).map(([unit, fits]) => [unitInSi(unit).si, fits]),
+);
+/** Counts, prices and rates are given per unit of these kinds: `Parts/min`, `Cost/kWh`. */
+const divisors = new Set(['s', 'm', 'm2', 'm3', 'kg', 'J', 'mol'].map((unit) => unitInSi(unit).si));
+
+function kindsOf(unit: string, name: string): readonly string[] {
+  return readUnit(unit, name).meanings.map((code) => unitInSi(code).si);
+}
+
+/** Whether a name says that it measures what the unit measures. */
+export function fitsQuantity(name: string, unit: string): boolean {
+  return kindsOf(unit, name).some((kind) => quantities.get(kind)?.(name));
+}
+
+/** Whether a text is just as often a phase, a grade, a state, an interval or a currency. */
+export function mayBeLabel(unit: string): boolean {
+  return /^([A-Z]{1,2}|EUR|USD|GBP|CHF|[€$£])$/.test(unit) || kindsOf(unit, '').includes('s');
+}
+
+/** Splits `P/kW` or `flow/m3/h`. Returns null for `I/O`, `Pump/A`, `Parts/min` and `mg/L`. */
+export function splitAtSlash(name: string): { readonly rest: string; readonly unit: string } | null {
+  const [, rest = '', unit = ''] = /^([^/]*[^/\s]) ?\/ ?(\S{1,12})$/u.exec(name) ?? [];
+  // `T/C` is a thermocouple.
+  if (!isUnit(unit) || name === 'T/C') return null;
+  const isPrice = /cost|price|tarif|preis|kosten|yield|ertrag|\bper\b/i.test(rest);
+  const lastWord = rest.split(/[ _]/).at(-1) ?? '';
+  const isRatio = isUnit(lastWord);
+  if (isPrice || (isRatio && lastWord.length > 1)) return null;
+  const isDoubtful = isRatio || mayBeLabel(unit) || kindsOf(unit, rest).some((kind) => divisors.has(kind));
+  return !isDoubtful || fitsQuantity(rest, unit) ? { rest, unit } : null;
+}
