@@ -6,6 +6,7 @@ import { type CellClass, classOf, timeName } from '../columns/cell-class.ts';
 import { ALIGNED } from '../formats/records.ts';
 import type { Row } from '../plan.ts';
 import { namesLabel, propertyLabel, unitsLabel } from './property-rows.ts';
+import { recorderHeader } from './recorder-header.ts';
 
 const HEADER_ROWS_MAX = 10;
 
@@ -14,6 +15,8 @@ interface Header {
   readonly units: Row | null;
   /** A row above the column names. Each title in this row applies to a group of columns, and may contain a unit. */
   readonly groups: Row | null;
+  /** The names, if they come from several rows. */
+  readonly cells?: readonly string[];
 }
 
 /** Chooses the row with the column names. The main criterion is the number of distinct texts in a row. Rows of units are excluded. */
@@ -114,6 +117,8 @@ export function headerOf(above: readonly Row[], classes: readonly CellClass[], u
     );
   };
   const chosen = userChoice === undefined ? namesRow(candidates.filter(isNear), classes) : userChoice;
+  const ofRecorder = userChoice === undefined ? recorderHeader(above, classes, chosen) : null;
+  if (ofRecorder !== null) return { ...ofRecorder, groups: null };
   if (chosen === null) return { names: null, units: null, groups: null };
   const unitRows = candidates.filter((row) => row !== chosen && row.line > chosen.line - 2 && isUnitRow(row, classes));
   const units = unitRows.find(({ cells }) => unitsLabel.test(cells[0] ?? '')) ?? unitRows[0] ?? null;
@@ -160,12 +165,12 @@ export function unitOf({ units, groups }: Header, name: string, column: number):
 
 /** Returns the column names from the header. The name at index i belongs to data column i. */
 export function namesOf(
-  { names: row, units }: Header,
+  { names: row, units, cells }: Header,
   above: readonly Row[],
   classes: readonly CellClass[],
   delimiter: string,
 ): readonly string[] {
-  if (row === null) return [];
+  if (row === null || cells !== undefined) return cells ?? [];
   const upper = above.find(
     (other) => other.line === row.line - 1 && other !== units && other.cells.filter((cell) => cell !== '').length > 1,
   );

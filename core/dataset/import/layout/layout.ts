@@ -1,7 +1,7 @@
 /** Detects the delimiter, titles, header and units of a table from the first and last rows of a file. */
 
 import { unitInName } from '../../units/titles.ts';
-import { type CellClass, classOf, looksLikeTime } from '../columns/cell-class.ts';
+import { type CellClass, classOf, looksLikeTime, timeName } from '../columns/cell-class.ts';
 import { ALIGNED, RecordSplitter } from '../formats/records.ts';
 import type { ImportOptions } from '../options.ts';
 import type { Layout, Row, RowSource } from '../plan.ts';
@@ -75,7 +75,8 @@ function regularity(all: readonly Row[]): number {
   if ((regular[0]?.cells.length ?? 0) < 2) return 0;
   const filled = bodyOf(regular)
     .slice(-50)
-    .flatMap((row) => row.cells.map(classOf))
+    // In `08:00:00 250,5`, a space may stand before a number with a decimal comma.
+    .flatMap((row) => row.cells.map((cell) => (/:\d\d \d+$/.test(cell) && !/\p{L}/u.test(cell) ? 'text' : classOf(cell))))
     .filter((kind) => kind !== 'empty');
   const typed = filled.filter((kind) => kind !== 'text').length / Math.max(1, filled.length);
   return (regular.length / rows.length) * (0.2 + typed);
@@ -237,11 +238,22 @@ function dataStart(rows: readonly Row[], classes: readonly CellClass[], header: 
   const usual = data.map(filled).toSorted((left, right) => left - right)[Math.floor(data.length / 2)] ?? 0;
   let start = rows.indexOf(data.find((row) => filled(row) * 2 >= usual) as Row);
   if (start < 0) return 0;
+  const time = classes.indexOf('time');
+  // Numbers above the name of the time column describe the channels, as in `,,Channel,1,2`.
+  const next = rows.findIndex(({ cells }, place) => place >= start && Boolean(cells[time]));
+  const timed = rows.findIndex((row, place) => place >= next && classOf(row.cells[time] ?? '') === 'time');
+  if (!isHeaderKnown && next > start && timed > next && timeName.test(rows[timed - 1]?.cells[time] ?? '')) start = timed;
   if (start === 0 && !isHeaderKnown && areYears(rows[0] as Row, classes) && rows[1] !== undefined && !areYears(rows[1], classes)) return 1;
   // The rows just above `start` may be data too, with a remark in place of a number. Move the start up to include them.
   const isMisdated = ({ cells }: Row) => cells.length === classes.length && looksLikeTime(cells[classes.indexOf('time')] ?? '');
   const isData = (row: Row) => mayBeData(row) && (comparison(row, classes).same > 0 || isMisdated(row));
-  while (start > 0 && isData(rows[start - 1] as Row)) start--;
+  // Until its clock is set, a logger repeats one word in place of the time. The labels of properties do not repeat.
+  const isUnset = (place: number) => {
+    const { cells } = rows[place] as Row;
+    const repeats = [place - 1, place + 1].some((other) => Boolean(cells[time]) && rows[other]?.cells[time] === cells[time]);
+    return repeats && cells.length === classes.length && agrees({ line: 0, cells: cells.with(time, '') }, classes);
+  };
+  while (start > 0 && (isData(rows[start - 1] as Row) || isUnset(start - 1))) start--;
   const end = afterProperties(rows, start, classes);
   // A single such row at the top may be a header of numbers, which is a question.
   return end === 1 && !header ? start : end;
@@ -257,7 +269,10 @@ export function isTotal(cells: readonly string[]): boolean {
 
 /** Removes totals, remarks and repeated headers from the sample. */
 function withoutOthers(rows: readonly Row[], classes: readonly CellClass[]): readonly Row[] {
-  const data = rows.filter((row) => agrees(row, classes) && !isTotal(row.cells));
+  // A column may begin with zeros in place of its times.
+  const isTimedLater = (row: Row) =>
+    !classes.includes('time') && comparison(row, classes).same > 0 && row.cells.some((cell) => classOf(cell) === 'time');
+  const data = rows.filter((row) => (agrees(row, classes) || isTimedLater(row)) && !isTotal(row.cells));
   return data.length > 0 ? data : rows;
 }
 

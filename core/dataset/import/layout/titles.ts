@@ -9,6 +9,12 @@ type Titled = Pick<Layout, 'titles'>;
 /** The name of a column or of a title line that gives the time zone. */
 export const zoneName = /^(tz|tz_cd|utc.?offset|time.?zone|zeitzone)$/i;
 const startName = /start|begin|trigger/i;
+/** In running text, only a whole word counts. */
+const startWord =
+  /(?<!\p{L})(?:start(?:ed|ing|time|zeit)?|beg[aiu]n|\p{L}*beginn|anfang|d[ée]but|in[ií][cz]io|t0)(?!\p{L})|[開开]始|시작/iu;
+const otherEvent = /(?<!\p{L})(?:end|ende|ended|fin|stop|stopped|finish|finished)(?!\p{L})|export|print|sav|modif|calib|kalib/iu;
+const MOMENT_WORDS_MAX = 7;
+const LINE_WORDS_MAX = 30;
 const FILE_TIME_1970 = 116_444_736_000_000_000n;
 
 /** The start of a measurement, in local time. */
@@ -22,23 +28,60 @@ interface Start extends Moment {
 /** Finds title lines of the form `name: value`. Returns the value of each line whose name matches `label`. */
 function entries({ titles }: Titled, label: RegExp): readonly string[] {
   return titles.flatMap(({ cells }) => {
-    const [, name = '', value = ''] = /^[#\s_]{0,9}(\p{L}[\p{L} _/]{0,40})[:=\t]+(.*)$/u.exec(cells.join('\t')) ?? [];
+    const [, name = '', value = ''] = /^[^\p{L}\d]{0,9}(\p{L}[\p{L} _/]{0,40})[:=\t]+(.*)$/u.exec(cells.join('\t')) ?? [];
     return label.test(name.trim()) ? [value.replaceAll('\t', ' ').trim()] : [];
   });
 }
 
+/** Finds the first date with a time of day in each title line, and the words before it. */
+function momentsIn({ titles }: Titled): readonly { readonly label: string; readonly text: string }[] {
+  const scanner = new TimeScanner();
+  const isMoment = (text: string) => (scanner.date(text, 'day-first') || scanner.date(text, 'month-first')) && scanner.hasClock;
+  return titles.flatMap(({ cells }) => {
+    const line = cells.join(' ');
+    if (!/\d:\d\d/.test(line)) return [];
+    const words = line.split(/\s+|(?<=[\p{L})\]][:=])(?=\d)|(?<==)/u, LINE_WORDS_MAX).filter((word) => word !== '');
+    for (let first = 0; first < words.length; first++)
+      for (let end = Math.min(words.length, first + MOMENT_WORDS_MAX); end > first; end--) {
+        // A recorder gives the fraction in a cell of its own: `08:00:00`, `0.250`.
+        const text = words
+          .slice(first, end)
+          .join(' ')
+          .replace(/(?<=:\d\d:\d\d) 0(?=\.\d+$)|[.,;)\]]$/, '');
+        if (isMoment(text)) return [{ label: words.slice(0, first).join(' '), text }];
+      }
+    return [];
+  });
+}
+
+/** Returns the earliest time in the titles that is not said to be another event. It counts only if the owner chooses the time column. */
+export function likelyStartOf(layout: Titled, { dateOrder }: ImportOptions, isEuropean: boolean): Start | null {
+  const starts = momentsIn(layout).flatMap(({ label, text }) =>
+    otherEvent.test(label) ? [] : (startIn([text], dateOrder, isEuropean) ?? []),
+  );
+  return starts.toSorted((left, right) => left.seconds - right.seconds)[0] ?? null;
+}
+
 /** Returns the start time of the measurement, or null if unknown. If the user entered a start, it overrides the title lines. */
 export function startOf(layout: Titled, { start, dateOrder }: ImportOptions, isEuropean: boolean): Start | null {
+  if (start !== undefined) return startIn([start], dateOrder, isEuropean, false);
   const named = entries(layout, startName);
   const plain = [/^(date|datum|date.?time)$/i, /^(time|zeit|uhrzeit)$/i].map((label) => entries(layout, label)[0] ?? '');
   // TwinCAT gives the start as a Windows file time, which counts steps of 100 ns in UTC.
-  const fileTime = start === undefined ? /^1[23]\d{16}\b/.exec(named[0] ?? '')?.[0] : undefined;
+  const fileTime = /^1[23]\d{16}\b/.exec(named[0] ?? '')?.[0];
   if (fileTime !== undefined) {
     const steps = BigInt(fileTime) - FILE_TIME_1970;
     return { seconds: Number(steps / 10_000_000n), nanos: Number(steps % 10_000_000n) * 100, offset: 0, ambiguity: null };
   }
+  const labelled = startIn([...named, named.join(' '), `${plain[0]} ${named[0]}`, plain.join(' ')], dateOrder, isEuropean);
+  if (labelled !== null) return labelled;
+  const worded = momentsIn(layout).flatMap(({ label, text }) => (startWord.test(label) && !otherEvent.test(label) ? text : []));
+  return startIn(worded, dateOrder, isEuropean);
+}
+
+function startIn(texts: readonly string[], dateOrder: ImportOptions['dateOrder'], isEuropean: boolean, needsClock = true): Start | null {
   const scanner = new TimeScanner();
-  for (const text of start === undefined ? [...named, named.join(' '), `${plain[0]} ${named[0]}`, plain.join(' ')] : [start]) {
+  for (const text of texts) {
     const example = text.trim();
     const hasPoints = /^\d+\./.test(example);
     const likely = dateOrder ?? (isEuropean || hasPoints ? 'day-first' : 'month-first');
@@ -46,7 +89,7 @@ export function startOf(layout: Titled, { start, dateOrder }: ImportOptions, isE
     const { days, clock, nanos, hasClock } = scanner;
     // `zoneHintOf` handles an abbreviation that has several meanings.
     const offset = scanner.ambiguousZone === null ? scanner.offset : null;
-    if (order === undefined || (!hasClock && start === undefined)) continue;
+    if (order === undefined || (!hasClock && needsClock)) continue;
     const otherOrder = order === 'day-first' ? 'month-first' : 'day-first';
     const isAmbiguous = !hasPoints && scanner.date(example, otherOrder) && scanner.days !== days;
     return {

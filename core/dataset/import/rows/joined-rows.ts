@@ -15,8 +15,8 @@ import type { NamedSource, Plan, RowSource } from '../plan.ts';
 import { inFile, otherColumn, otherUnit, otherZone } from '../refusals.ts';
 import { isElapsed } from '../time/columns.ts';
 import { TimeReader } from '../time/reader.ts';
-import { isoTime } from '../time/times.ts';
 import { eachRow, planOf } from './rows.ts';
+import { sharedTimeName, timeWriterOf } from './shared-time.ts';
 
 /** One of the files, with its cells in the columns of all files. */
 export interface JoinedFile extends Pick<RowSource, 'rows'> {
@@ -33,6 +33,8 @@ export interface JoinedSource extends RowSource {
   readonly files: readonly JoinedFile[];
   /** Set if a file has other units, or shares only its times. It then belongs to them only if it covers the same time. */
   readonly mismatch: AppError | null;
+  /** Whether the files' time columns have become one, under one name. */
+  readonly sharesTime: boolean;
 }
 
 const SAMPLE_ROWS_MIN = 100;
@@ -53,10 +55,12 @@ interface Part extends NamedSource {
  */
 export function joinedRows(files: readonly NamedSource[], importOptions: ImportOptions): JoinedSource {
   const plans = files.map((file) => ownPlan(file, importOptions));
-  const { parts, names, units, unitError } = partsOf(files, plans);
+  const timeName = sharedTimeName(plans, importOptions);
+  const sharesTime = timeName !== null;
+  const { parts, names, units, unitError } = partsOf(files, plans, timeName);
   const [model] = parts as [Part, ...Part[]];
   const { layout } = model.plan;
-  for (const part of parts) requireAlike(part, model);
+  for (const part of parts) requireAlike(part, model, sharesTime);
   const zoneOf = ({ plan }: Part) => zoneInTitles(plan.layout)?.name ?? plan.zoneHint?.text;
   const zoned = parts.filter((part) => zoneOf(part) !== undefined);
   const stranger = zoned.find((part) => zoneOf(part) !== zoneOf(zoned[0] as Part));
@@ -65,6 +69,7 @@ export function joinedRows(files: readonly NamedSource[], importOptions: ImportO
   const ordered = parts.map((part) => ({ part, begin: beginOf(part) })).toSorted((left, right) => left.begin - right.begin);
   const decisions = [
     say`The ${files.length} files are combined in the order of their times.`,
+    ...(sharesTime ? [say`The time columns of the files have different names. They are joined as "${timeName}".`] : []),
     ...lackingDecisions(parts, names),
     // Files without a header need no report here. Later, `readTable` reports the missing header once for all files.
     ...(layout.hasNames ? layoutDecisions(layout) : []),
@@ -73,7 +78,7 @@ export function joinedRows(files: readonly NamedSource[], importOptions: ImportO
   const leftOut = new Map<Part, readonly Sentence[]>();
   const joined = ordered.map(({ part }, index): JoinedFile => {
     const { name, source, plan, places } = part;
-    const arrange = withMark(part, mark, arrangerOf(part));
+    const arrange = withMark(part, mark, arrangerOf(part, sharesTime));
     const rows: RowSource['rows'] = async (sink) => {
       const notes = await named(name, () => eachRow(source, plan, (cells, line) => sink(arrange(cells), line)));
       const skipped = rowDecisions({ ...notes, shortRows: 0, firstMisdated: null, hasSpans: false });
@@ -109,6 +114,7 @@ export function joinedRows(files: readonly NamedSource[], importOptions: ImportO
     },
     files: joined,
     mismatch: unitError ?? mismatchOf(parts, names),
+    sharesTime,
   };
 }
 
@@ -141,10 +147,14 @@ export function joinedNames([first = [], ...others]: readonly (readonly string[]
 }
 
 /** Only a name such as `Value` may have different units. It then gives one column for each. */
-function partsOf(files: readonly NamedSource[], plans: readonly Plan[]) {
+function partsOf(files: readonly NamedSource[], plans: readonly Plan[], timeName: string | null) {
+  const partIn = ({ time }: Plan, column: number) =>
+    timeName === null ? -1 : (time?.parts.findIndex((part) => part.column === column) ?? -1);
   const described = files.map((file, place) => {
     const plan = plans[place] as Plan;
-    const units = plan.layout.units.map((unit, column) => unit ?? unitInLegend(legendOf(plan.layout, column) ?? ''));
+    const units = plan.layout.units.map((unit, column) =>
+      partIn(plan, column) >= 0 ? null : (unit ?? unitInLegend(legendOf(plan.layout, column) ?? '')),
+    );
     return { ...file, plan, units };
   });
   const columns = described.flatMap(({ name, plan, units }) =>
@@ -159,9 +169,12 @@ function partsOf(files: readonly NamedSource[], plans: readonly Plan[]) {
     errors.set(first.title, error);
   }
   const headers = described.map(({ plan, units }) =>
-    plan.layout.names.map((title, column) => (errors.has(title) && units[column] ? `${title} (${units[column]})` : title)),
+    plan.layout.names.map((title, column) => {
+      if (partIn(plan, column) >= 0) return partIn(plan, column) === 0 ? timeName : null;
+      return errors.has(title) && units[column] ? `${title} (${units[column]})` : title;
+    }),
   );
-  const names = joinedNames(headers);
+  const names = joinedNames(headers.map((header) => header.filter((title) => title !== null)));
   const parts = described.map((part, place): Part => {
     const header = headers[place] ?? [];
     return { ...part, places: names.map((title, column) => (header[column] === title ? column : header.indexOf(title))) };
@@ -170,8 +183,8 @@ function partsOf(files: readonly NamedSource[], plans: readonly Plan[]) {
   return { parts, names, units, unitError: errors.values().next().value };
 }
 
-/** Files may differ only in columns that have a name of their own and are no part of the time. Without times, they may not differ. */
-function requireAlike(part: Part, model: Part): void {
+/** Files may differ only in a shared time, and in other columns that have a name of their own. Without times, they may not differ. */
+function requireAlike(part: Part, model: Part, sharesTime: boolean): void {
   if (part.plan.layout.names.join('\n') === model.plan.layout.names.join('\n')) return;
   for (const [one, other] of [
     [model, part],
@@ -179,6 +192,7 @@ function requireAlike(part: Part, model: Part): void {
   ] as const) {
     const { layout, time } = one.plan;
     const lacking = layout.names.findIndex((name, column) => {
+      if (sharesTime && time?.parts.some((each) => each.column === column)) return false;
       if (name === '' || layout.names.indexOf(name) < column) return layout.sample.some((cells) => cells[column]);
       return (time === null || time.parts.some((each) => each.column === column)) && !other.plan.layout.names.includes(name);
     });
@@ -188,7 +202,7 @@ function requireAlike(part: Part, model: Part): void {
 
 function mismatchOf(parts: readonly Part[], names: readonly string[]): AppError | null {
   const [model] = parts as [Part];
-  const values = [...names.keys()].filter((column) => !model.plan.time?.parts.some((part) => part.column === column));
+  const values = [...names.keys()].filter((column) => !model.plan.time?.parts.some((part) => part.column === model.places[column]));
   const seen = new Set<number>();
   for (const { name, places } of parts) {
     const own = values.filter((column) => places[column] !== -1);
@@ -236,13 +250,10 @@ function isCounted({ time }: Plan): boolean {
  * Returns a function that puts a row's cells into the column order of all files.
  * The returned function also converts elapsed times to absolute times, because each file has its own start time.
  */
-function arrangerOf({ places, plan }: Part): Arranger {
+function arrangerOf({ places, plan }: Part, sharesTime: boolean): Arranger {
   const isOrdered = places.every((place, column) => place === column);
-  if (plan.time === null || !isCounted(plan)) return isOrdered ? (cells) => cells : (cells) => places.map((place) => cells[place] ?? '');
-  const reader = new TimeReader(plan.time, plan.mark);
-  const column = plan.time.parts[0]?.column;
-  return (cells) => {
-    const time = reader.read(cells) === 'time' ? isoTime(reader, reader.offset) : '';
-    return places.map((place) => (place === column ? time : (cells[place] ?? '')));
-  };
+  if (!sharesTime && !isCounted(plan)) return isOrdered ? (cells) => cells : (cells) => places.map((place) => cells[place] ?? '');
+  const timeOf = timeWriterOf(plan);
+  const column = plan.time?.parts[0]?.column;
+  return (cells) => places.map((place) => (place === column ? timeOf(cells) : (cells[place] ?? '')));
 }

@@ -5,12 +5,13 @@ import { isMissingMark, timeName } from '../columns/cell-class.ts';
 import { isDurationName } from '../columns/durations.ts';
 import { parseNumber } from '../columns/numbers.ts';
 import { columnNamed, legendOf } from '../layout/layout.ts';
-import { startOf, zoneName } from '../layout/titles.ts';
+import { likelyStartOf, startOf, zoneName } from '../layout/titles.ts';
 import type { ImportOptions } from '../options.ts';
 import type { Layout, TimePart, TimePlan } from '../plan.ts';
 import { noTimes, nothingCounts } from '../refusals.ts';
 import { asideRank, likeliestTime } from './candidates.ts';
 import { orderOf } from './date-order.ts';
+import { isFractionOf } from './fractions.ts';
 import { countIn, secondsIn } from './reader.ts';
 import { tightSpan } from './spellings.ts';
 import { daysSince1970, type Moment, offsetInText, TimeScanner } from './times.ts';
@@ -34,7 +35,8 @@ const durationName = /(?<![a-z])(run|up|operating).?time|elapsed|(lauf|betriebs)
  * The formats are .NET ticks, Windows file times, LabVIEW, and Unix time in s, ms, us and ns.
  */
 const epochs = [[1, 7], [1601, 7], [1904, 0], ...[0, 3, 6, 9].map((decimals) => [1970, decimals] as const)] as const;
-const elapsedName = /^(elapsed|rel(ative)?\b|(run.?)?time|zeit|t ?[[(]|sec(ond)?s\b|x_value)/i;
+/** A header may begin with the sign of a comment, as in `~Time[s]`. */
+const elapsedName = /^[^\p{L}\d]{0,3}(elapsed|rel(ative)?\b|(run.?)?time|zeit|t ?[[(/]|sec(ond)?s\b|x_value)/iu;
 /**
  * Lists of standard names for time columns. The user may choose time columns that have unusual names.
  * `chosenPlan` then retries the detection once for each list, as if the chosen columns had the names in the list.
@@ -131,9 +133,18 @@ export function timePlanOf(layout: Layout, mark: DecimalMark, delimiter: string,
   return plan;
 }
 
+/** Returns whether a cell is a date, a time of day, or a number as large as a Unix time. */
+export function mayBeTime(cell: string): boolean {
+  if (scanner.date(cell, 'day-first') || scanner.date(cell, 'month-first')) return true;
+  return Number(cell) >= 6e8 || (!/^\d+\.\d+$/.test(cell) && scanner.time(cell));
+}
+
 function foundPlan(layout: Layout, mark: DecimalMark, delimiter: string, importOptions: ImportOptions): TimePlan | null {
   const cells = filledCells(layout);
-  const start = startOf(layout, importOptions, mark === ',' || delimiter === ';');
+  const isEuropean = mark === ',' || delimiter === ';';
+  const start =
+    startOf(layout, importOptions, isEuropean) ??
+    (importOptions.time === undefined ? null : likelyStartOf(layout, importOptions, isEuropean));
   const find: Finder = (named, columns) => {
     const isChosen = importOptions.start !== undefined || importOptions.time !== undefined;
     let aside: PartialPlan | null = null;
@@ -155,7 +166,7 @@ function foundPlan(layout: Layout, mark: DecimalMark, delimiter: string, importO
     )
     .find((found) => found !== null);
   return {
-    ...orderOf(plan.parts, cells, mark === ',' || delimiter === ';'),
+    ...orderOf(plan.parts, cells, isEuropean),
     ...(plan.start === start ? start.ambiguity : null),
     ...plan,
     hasTightSpans: hasTightSpans(cells[plan.parts[0]?.column ?? 0] ?? []),
@@ -175,15 +186,19 @@ type Columns = readonly (readonly string[])[];
 type Parts = readonly (readonly [number, TimePart])[];
 type Finder = (layout: Layout, cells: Columns) => PartialPlan | null;
 
-/** Builds the plan for the time columns that the user chose. Tries the column names in the file first, then {@link usualNames}. */
+/**
+ * Builds the plan for the time columns that the user chose. Tries the column names in the file first, then {@link usualNames}.
+ * A chosen column may have many cells that are no times.
+ */
 function chosenPlan(layout: Layout, cells: Columns, chosenNames: readonly string[], find: Finder): PartialPlan {
   const chosen = chosenNames.map((name) => columnNamed(layout, name));
   const only = cells.map((column, position) => (chosen.includes(position) ? column : []));
   const renamed = usualNames.map((usual) => layout.names.map((_, position) => usual.split(' ')[chosen.indexOf(position)] ?? ''));
-  for (const names of [layout.names, ...renamed]) {
-    const plan = find({ ...layout, names, hasNames: true }, only);
-    if (plan?.parts.length === chosen.length) return plan;
-  }
+  for (const columns of [only, only.map((column) => column.filter(mayBeTime))])
+    for (const names of [layout.names, ...renamed]) {
+      const plan = find({ ...layout, names, hasNames: true }, columns);
+      if (plan?.parts.length === chosen.length) return plan;
+    }
   throw noTimes(chosen.map((column) => layout.names[column] || String(column + 1)));
 }
 
@@ -228,7 +243,7 @@ function clockParts({ names, hasNames }: Layout, cells: Columns, date: number): 
   const hour = find((column, name) => isPart(column, name, 'hour'));
   if (hour !== undefined) return following({ names, hasNames }, cells, hour, ['hour', 'minute', 'second']);
   const long = find(
-    (column, name) => /^(time|hhmmss|zeit)$/i.test(name) && mostly(column, (cell) => /^[0-2]?\d[0-5]\d[0-5]\d$/.test(cell)),
+    (column, name) => /^(time|hhmmss|zeit)$/i.test(name) && mostly(column, (cell) => /^[0-2]?\d([-_ ]?)[0-5]\d\1[0-5]\d$/.test(cell)),
   );
   if (long !== undefined) return [[long, 'hour, minute and second']];
   const packed = find(
@@ -256,7 +271,7 @@ function following(
   return parts.slice(0, end < 0 ? parts.length : end).map((part, step) => [first + step, part]);
 }
 
-/** Looks for AM/PM, milliseconds or a zone in the column that follows the last time column. */
+/** Looks for AM/PM, parts of a second or a zone in the column that follows the last time column. */
 function additions({ names }: Layout, cells: Columns, last: number): Parts {
   const column = cells[last + 1] ?? [];
   const name = names[last + 1] ?? '';
@@ -268,6 +283,8 @@ function additions({ names }: Layout, cells: Columns, last: number): Parts {
   const times = cells[last] ?? [];
   if (isMillisecond && (mostly(times, (cell) => scanner.time(cell)) || new Set(times).size * 2 <= times.length))
     return [[last + 1, 'millisecond']];
+  if (isFractionOf(times, column, name, 1)) return [[last + 1, 'second']];
+  if (isFractionOf(times, column, name, 1000)) return [[last + 1, 'millisecond']];
   const isZone = zoneName.test(name) && mostly(column, (cell) => scanner.time(`0:00:00 ${cell}`) && scanner.offset !== null);
   return isZone ? [[last + 1, 'zone']] : [];
 }
@@ -400,15 +417,29 @@ function counted(layout: Layout, cells: Columns): PartialPlan | null {
   return null;
 }
 
+/** Whether numbers begin near zero and rise, as those of `Test time (s)` do. Those of `Cycle time (s)` do not. */
+function countsUp(cells: readonly string[], mark: DecimalMark): boolean {
+  const values = cells.map((cell) => Number(cell.replace(mark, '.')));
+  const [first = 0, second = 0] = values;
+  return (
+    values.length > 2 &&
+    first * 2 <= second &&
+    values.every((value, row) => row === 0 || value >= (values[row - 1] as number)) &&
+    new Set(values).size * 2 > values.length
+  );
+}
+
 /**
  * Finds a column of elapsed time. If the column has no unit, it is read as seconds in two cases:
  * - The column's name implies seconds.
  * - The user chose the time column or entered a start time.
  */
 function sinceStart({ names, units }: Layout, cells: Columns, mark: DecimalMark, start: Moment, isChosen: boolean): PartialPlan | null {
-  for (const [position, name] of names.entries()) {
-    if (!elapsedName.test(name) || (position > 1 && !isChosen)) continue;
-    if (/^(elapsed|rel|run)/i.test(name) && mostly(cells[position] ?? [], (cell) => secondsIn(cell, mark) !== ''))
+  const isFirst = (position: number) => Number(position <= 1 && elapsedName.test(names[position] ?? ''));
+  for (const [position, name] of [...names.entries()].toSorted(([left], [right]) => isFirst(right) - isFirst(left))) {
+    const isUsual = elapsedName.test(name) && (position <= 1 || isChosen);
+    if (!isUsual && !(timeName.test(name) && countIn(units[position] ?? '') && countsUp(cells[position] ?? [], mark))) continue;
+    if (/^\W*(elapsed|rel|run)/i.test(name) && mostly(cells[position] ?? [], (cell) => secondsIn(cell, mark) !== ''))
       return planOf([[position, 'seconds since the start']], { start });
     const unit =
       units[position] ?? /[(_/ ](s|sec|ms|us|min|h)\)?$/.exec(name)?.[1] ?? (isChosen || /^(x_value|sec)/i.test(name) ? 's' : '');

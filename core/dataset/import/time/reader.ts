@@ -125,7 +125,7 @@ export class TimeReader {
       this.offset = scan.time(`0:00:00 ${cell}`) ? this.#scannedOffset() : null;
       return this.offset !== null;
     }
-    return this.#addWhole(Number(cell), part);
+    return this.#addWhole(Number(part === 'hour, minute and second' ? cell.replaceAll(/(?<=\d)[-_ ]/g, '') : cell), part);
   }
 
   #scannedOffset(): number | null {

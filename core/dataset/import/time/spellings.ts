@@ -1,5 +1,16 @@
 /** Rewrites rare time formats into a format that `TimeScanner` can parse. This runs only after the first attempt to parse has failed. */
 
+/** Any sign may separate the parts of a date whose year has four digits: `30 01 2024`, `2024_01_30`, `30\01\2024`. */
+const oddDate = /^(?=(?:19|20)\d\d\D|\d\d?\D+\d\d?\D+(?:19|20)\d\d(?!\d))(\d{1,4})([^\p{L}\d]{1,3})(\d\d?)\2(\d{1,4})(?!\d)/u;
+/** `30012024`. With the year first, its month would be 19 or 20. */
+const packedDate = /^([0-3]\d)([0-3]\d)((?:19|20)\d\d)(?=$|[ _T]\d)/;
+/** `08:00:00;250`, `08:00:00 250ms`, `08:00:00 (250)`. Fewer than three digits could be hundredths, frames or unpadded milliseconds. */
+const oddFraction = /(?<=\d:\d\d:\d\d)(?:[;:'_ ]| ?\()(\d{3})(?:[ .:]?(\d{3}))?(\d{3})?(?: ?ms)?\)?(?=$| ?[A-Z+-])/;
+/** `08:00:00.250.125` has milliseconds and microseconds. */
+const groupedFraction = /(?<=\d:\d\d:\d\d[.,]\d{3})[.,'](?=\d{3}$)/;
+/** `08h00m00s` */
+const letteredClock = /(?<!\d)(\d\d?) ?h ?(\d\d) ?m(?:in)?(?: ?(\d\d(?:[.,]\d+)?) ?s)?$/;
+
 const rewrites: readonly (readonly [RegExp, string])[] = [
   // Removes brackets as in `[2024-01-30 08:00]`, a spreadsheet's leading apostrophe, or the `DT#` prefix of industrial controllers.
   [/^\[(.*)\]$|^(?:'|L?DTL?#)(.*)$/, '$1$2'],
@@ -14,8 +25,12 @@ const rewrites: readonly (readonly [RegExp, string])[] = [
   [/^(\d{1,4})\. ?(\d\d?)\. ?(\d{1,4})\.(?= |$)/, '$1.$2.$3'],
   // `January 30th 2024 at 8:00`, `Jan 30, 2024 @ 08:00`
   [/(?<=\d)(?:st|nd|rd|th)\b| (?:at|um|@)(?= )/g, ''],
-  // `2024:01:30 08:00`, `2024 01 30 08:00`
-  [/^(\d{4})([:_ ])(\d\d)\2(\d\d)(?=[ _]\d\d[-:_])/, '$1-$3-$4'],
+  [oddDate, '$1-$3-$4'],
+  // `30/01 2024`, `30/1-2024`
+  [/^(\d\d?)\/(\d\d?)[- ]((?:19|20)\d\d)(?!\d)/, '$1-$2-$3'],
+  [packedDate, '$1-$2-$3'],
+  // A year of two digits needs a time of day beside it: `30 01 24 08:00`, `240130 08:00`.
+  [/^(\d\d)([ _\\]?)(\d\d)\2(\d\d)(?=[ _T]\d\d?:\d\d)/, '$1-$3-$4'],
   // `2024-01-30_08-00-00`
   [/(?<=.{8})[-_ T](\d\d)([-_])(\d\d)\2(\d\d)$/, ' $1:$3:$4'],
   // `20240130_080000.123`
@@ -40,7 +55,19 @@ export function respelled(text: string): string {
   if (milliseconds !== undefined) return new Date(Number(milliseconds)).toISOString();
   // The normal form has ordinary digits and signs in place of full-width ones.
   const plain = text.normalize('NFKC').replace(eraYear, (_, era: string, year: string) => String((eras[era] ?? 0) + (Number(year) || 1)));
-  return rewrites.reduce((result, [pattern, replacement]) => result.replace(pattern, replacement), plain);
+  return respelledClock(rewrites.reduce((result, [pattern, replacement]) => result.replace(pattern, replacement), plain));
+}
+
+export function respelledClock(text: string): string {
+  return text
+    .replace(oddFraction, '.$1$2$3')
+    .replace(groupedFraction, '')
+    .replace(letteredClock, (_, hour: string, minute: string, second = '00') => `${hour}:${minute}:${second}`);
+}
+
+/** Whether a short text is worth respelling. Most are numbers, and a table has very many of those. */
+export function isOddDate(text: string): boolean {
+  return text.length >= 8 && (oddDate.test(text) || packedDate.test(text) || text.includes('/'));
 }
 
 /** Matches the sign or word between the two ends of a span. A hyphen or slash without spaces counts only after a time of day. */

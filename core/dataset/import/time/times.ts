@@ -1,5 +1,5 @@
 /** Parses and formats times. Common formats are parsed without regular expressions, because a large file has millions of times. */
-import { respelled, spanStart } from './spellings.ts';
+import { isOddDate, respelled, respelledClock, spanStart } from './spellings.ts';
 import { zoneMeanings } from './zone-abbreviations.ts';
 
 /** The order of day, month and year in a date. The parser ignores this order if the date starts with a four-digit year. */
@@ -27,6 +27,7 @@ const Z = 0x5a;
 
 /** The `.m` of `a.m.`, but not the first letter of a zone such as `MST`. */
 const restOfHalf = /^[.\s]*m(?![a-z])/i;
+const startsAsClock = /^\d\d?(?::| ?h)/;
 
 const monthNames = [
   'jan january januar janvier janv ene enero gen gennaio januari',
@@ -86,7 +87,8 @@ export class TimeScanner {
   /** Reads a date with an optional time of day. For an interval such as `01.02.2024 00:00 - 01.02.2024 01:00`, reads the start. */
   date(text: string, order: DateOrder): boolean {
     if (this.#date(text, order)) return true;
-    if (text.length < (text.charCodeAt(text.length - 1) > 0xff ? 7 : 11) || text.length >= 100) return false;
+    const isShort = text.length < (text.charCodeAt(text.length - 1) > 0xff ? 7 : 11);
+    if (isShort ? !isOddDate(text) : text.length >= 100) return false;
     const read = (part: string) => this.#date(part, order) || this.#date(respelled(part), order);
     return this.#span(text, read) || this.#date(respelled(text), order);
   }
@@ -109,7 +111,7 @@ export class TimeScanner {
   time(cell: string): boolean {
     // `08:00-08:15` could also be a time with an offset. But programs that write an offset also write the seconds.
     if (cell.length > 8 && !(cell.charCodeAt(5) === COLON && this.#time(cell)) && this.#span(cell, (part) => this.#time(part))) return true;
-    return this.#time(cell);
+    return this.#time(cell) || (cell.length < 50 && startsAsClock.test(cell) && this.#time(respelledClock(cell)));
   }
 
   #time(text: string): boolean {
@@ -354,6 +356,8 @@ export function daysSince1970(year: number, month: number, day: number): number 
 export function readOffset(text: string): number | null {
   const [, sign, hours, minutes = '0'] = /^([+-])(\d{1,2})(?::?(\d\d))?$/.exec(text.trim()) ?? [];
   const offset = (sign === '-' ? -1 : 1) * (Number(hours) * 60 + Number(minutes));
+  // In `08:00:00-250`, the three digits are milliseconds.
+  if (/^-\d{3}$/.test(text) && Number(minutes) % 15 !== 0) return null;
   return Number(minutes) < 60 && offset >= -12 * 60 && offset <= 14 * 60 ? offset : null;
 }
 

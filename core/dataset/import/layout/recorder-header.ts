@@ -1,0 +1,65 @@
+/**
+ * Reads the header of a recorder. Its last row names the time columns, and the rows above it describe the channels.
+ * Each of those rows has a label, such as `Tag` or `Unit`, above one of the time columns.
+ */
+import { isUnit } from '../../units/spelling.ts';
+import { unitInCell } from '../../units/titles.ts';
+import { type CellClass, classOf, timeName } from '../columns/cell-class.ts';
+import type { Row } from '../plan.ts';
+import { namesLabel, propertyLabel, unitsLabel } from './property-rows.ts';
+
+interface RecorderHeader {
+  readonly names: Row;
+  readonly units: Row | null;
+  /** The names of the time columns, followed by those of the channels. */
+  readonly cells: readonly string[];
+}
+
+/**
+ * Returns null for other headers, and if `found` already names all columns properly. Presets and series depend on such names.
+ * @param found the row that looks most like names
+ */
+export function recorderHeader(above: readonly Row[], classes: readonly CellClass[], found: Row | null): RecorderHeader | null {
+  const foot = above.at(-1);
+  if (foot === undefined || !timeName.test(foot.cells[0] ?? '') || foot.cells.some((cell) => classOf(cell) === 'time')) return null;
+  const stub = stubOf(above, foot, classes);
+  const channels = classes.length - stub;
+  const filled = (cells: readonly string[]) => cells.filter((cell) => cell !== '');
+  const ofChannels = ({ cells }: Row) => filled(cells.slice(stub));
+  const labelOf = ({ cells }: Row) => filled(cells.slice(0, stub)).join(' ');
+  const isUnits = (row: Row) =>
+    unitsLabel.test(labelOf(row)) || ofChannels(row).filter((cell) => isUnit(unitInCell(cell) ?? '')).length * 2 > ofChannels(row).length;
+  const describes = (row: Row) =>
+    Math.abs(row.cells.length - classes.length) < 2 &&
+    filled(row.cells.slice(0, stub)).length <= 1 &&
+    row.cells.every((cell) => classOf(cell) !== 'time');
+  if (channels < 1 || (!isUnits(foot) && ofChannels(foot).length > 0 && new Set(ofChannels(foot)).size === ofChannels(foot).length))
+    return null;
+  const block = above.slice(above.slice(0, -1).findLastIndex((row) => !describes(row)) + 1, -1).filter((row) => labelOf(row) !== '');
+  const worded = block.filter(
+    (row) => !isUnits(row) && !propertyLabel.test(labelOf(row)) && ofChannels(row).some((cell) => classOf(cell) === 'text'),
+  );
+  const isChannelRow = found !== null && worded.includes(found);
+  if (isChannelRow && classes.slice(0, stub).every((kind) => kind === 'time')) return null;
+  if (found === foot && ofChannels(foot).length > 0) return null;
+  const distinct = (row: Row) => new Set(ofChannels(row)).size;
+  const isTags = (row: Row) => namesLabel.test(labelOf(row)) && !/^(channels?|kanal)\W*$/i.test(labelOf(row));
+  const fullest = worded.toSorted((left, right) => distinct(right) - distinct(left) || right.line - left.line)[0];
+  const names = isChannelRow ? found : (worded.findLast(isTags) ?? fullest);
+  if (names === undefined) return null;
+  return {
+    names,
+    units: [...block, foot].find(isUnits) ?? null,
+    // A channel without a tag keeps its number.
+    cells: classes.map((_, column) => (column < stub ? foot.cells[column] : names.cells[column] || fullest?.cells[column]) ?? ''),
+  };
+}
+
+/** Returns the number of columns before the first channel. */
+function stubOf(above: readonly Row[], foot: Row, classes: readonly CellClass[]): number {
+  const named = foot.cells.findLastIndex((cell) => cell !== '') + 1;
+  if (named < classes.length) return named;
+  const times = classes.findIndex((kind) => kind !== 'time');
+  const isLabel = (cell = '') => unitsLabel.test(cell) || namesLabel.test(cell);
+  return times + Number(times < 1 || above.slice(0, -1).some(({ cells }) => isLabel(cells[times])));
+}

@@ -1,0 +1,167 @@
+/** Finds times that the first rows do not show, and asks about columns that look like times but do not give the rows theirs. */
+import { isAppError } from '../../../base/app-error.ts';
+import { type LocalizedText, say } from '../../../base/sentence.ts';
+import { classOf, timeName } from '../columns/cell-class.ts';
+import { isDurationName } from '../columns/durations.ts';
+import { nameOf, optionName } from '../decisions.ts';
+import { ownText } from '../formats/records.ts';
+import { SAMPLE_ROWS } from '../layout/layout.ts';
+import { asWritten, type ImportOptions } from '../options.ts';
+import type { Layout, Plan, Question, Row, RowSource, TimePlan } from '../plan.ts';
+import { planOf } from '../rows/rows.ts';
+import { asideRank } from './candidates.ts';
+import { isElapsed, mayBeTime, timePlanOf } from './columns.ts';
+import { TimeReader } from './reader.ts';
+import { isoTime } from './times.ts';
+
+/** Each suspect costs a detection over all columns, or a test in every row. */
+const SUSPECTS_MAX = 5;
+/** A time of day, or three numbers of which the first or the last is a year. */
+const timeShape =
+  /(?<![\d:])[0-2]?\d:[0-5]\d(?![\da-f]|(?::\w\w){4})|^(?:19|20|00)\d\d\D{1,3}\d\d?\D{1,3}\d\d?(?!\d)|^\d\d?\D{1,3}(?:\d\d?|\p{L}{3,9})\D{1,3}(?:19|20)\d\d(?!\d)/u;
+const clockName = /^(time|zeit|uhrzeit|tijd|ora|hora|heure|time.?of.?day)$/i;
+
+/**
+ * Like `planOf`. If the sample shows no time, or no time of day, the rows that have one later in the file join the sample.
+ * @throws AppError of `planOf`
+ */
+export async function planWithLaterTimes(source: RowSource, importOptions: ImportOptions): Promise<Plan> {
+  const { time: chosen, sensor: _, value: __, ...others } = importOptions;
+  if (chosen?.length === 0 || source.isUnfolded || importOptions.start !== undefined) return planOf(source, importOptions);
+  const needsTime =
+    chosen !== undefined || importOptions.sensor?.length || importOptions.value !== undefined || importOptions.split?.length;
+  const found = planOf(source, needsTime ? { ...others, ...asWritten } : importOptions);
+  const later = await laterRows(source, found);
+  return later.length > 0 || needsTime ? planOf({ ...source, last: [...source.last, ...later] }, importOptions) : found;
+}
+
+async function laterRows(source: RowSource, plan: Plan): Promise<readonly Row[]> {
+  const { layout, time } = plan;
+  if (time !== null && !lacksClock(plan, time)) return [];
+  const isOpen = (column: number) => {
+    const cells = cellsOf(layout, column);
+    const isPlaced = time === null || time.parts.some((part) => Math.abs(part.column - column) === 1);
+    if (!isNamed(layout, column) && !(isPlaced && (cells.length === 0 || column === 0))) return false;
+    // A logger writes one placeholder until its clock is set.
+    return !cells.some(mayBeTime) && new Set(cells.filter((cell) => classOf(cell) === 'number')).size < 2;
+  };
+  const columns = likeliestFirst(layout, freeColumns(plan).filter(isOpen));
+  const rows: Row[] = [];
+  if (columns.length === 0) return rows;
+  let all = 0;
+  let timed = 0;
+  await source.rows((cells, line) => {
+    if (line < layout.dataLine) return;
+    all++;
+    if (columns.some((column) => mayBeTime(cells[column]?.trim() ?? '')) && timed++ < SAMPLE_ROWS)
+      rows.push({ line, cells: cells.map((cell) => ownText(cell.trim())) });
+  });
+  // Times in a few rows describe events, unless the name says otherwise.
+  const isExpected = columns.some((column) => (time === null ? timeName : clockName).test(layout.names[column] ?? ''));
+  return isExpected || timed * (time === null ? 10 : 2) >= all ? rows : [];
+}
+
+/** The assumed answer leaves the column as data, so it loses no value. */
+export function missedTimeQuestions(plan: Plan, { delimiter }: RowSource, importOptions: ImportOptions): Question[] {
+  const { layout, time, mark } = plan;
+  if (importOptions.time !== undefined || (time !== null && !lacksClock(plan, time))) return [];
+  const optionFor = (columns: readonly number[]) => ({ time: columns.map((column) => optionName(layout, column)) });
+  const own = time?.parts.map(({ column }) => column) ?? [];
+  const planWith = (column: number): TimePlan | null => {
+    try {
+      return timePlanOf(layout, mark, delimiter, { ...importOptions, ...optionFor([...own, column]) });
+    } catch (error) {
+      if (isAppError(error) && error.code === 'DATASET_ANSWER_UNFIT') return null;
+      throw error;
+    }
+  };
+  const without = time === null ? say`no, the rows have no time` : say`no, use only the date`;
+  const asked = (column: number, about: LocalizedText, columns = [...own, column]): Question => ({
+    topic: ['no-time', nameOf(layout, column)],
+    about,
+    choices: [without, say`yes`],
+    suggested: without,
+    // The app applies an assumed answer, and a preset would then keep later files from getting their times.
+    answers: [{}, optionFor(columns)],
+  });
+  const suspects = likeliestFirst(
+    layout,
+    freeColumns(plan).filter((column) => looksLikeTimes(plan, column)),
+  );
+  for (const column of suspects) {
+    if (planWith(column) === null) continue;
+    const name = nameOf(layout, column);
+    const about = say`Only some cells of "${name}" are times. Does this column give the time of a row? Rows without a valid time are kept.`;
+    // A date may have its time of day beside it.
+    const hasClock = time === null && suspects.includes(column + 1) && cellsOf(layout, column + 1).some((cell) => /^\d\d?:/.test(cell));
+    return [asked(column, about, hasClock ? [column, column + 1] : undefined)];
+  }
+  const [unread] = suspects;
+  if (unread !== undefined) {
+    const name = nameOf(layout, unread);
+    const example = cellsOf(layout, unread).find((cell) => /\d/.test(cell)) ?? '';
+    const choice = time === null ? say`import the rows without times` : say`put every row at midnight`;
+    const about =
+      time === null
+        ? say`"${example}" in the column "${name}" cannot be read as a date and time. To get times, export them like 2026-01-30 08:00:00. How should the file be read?`
+        : say`"${example}" in the column "${name}" cannot be read as a time of day. To get it, export it like 08:00:00. How should the file be read?`;
+    const others = time === null ? [] : [say`import the rows without times`];
+    const topic = time === null ? (['no-time', name, 'timeless'] as const) : (['no-time', name] as const);
+    return [
+      { topic, about, choices: [choice, ...others], suggested: choice, answers: [optionFor(own), ...others.map(() => ({ time: [] }))] },
+    ];
+  }
+  if (time !== null || layout.titles.length === 0) return [];
+  for (const column of likeliestFirst(
+    layout,
+    freeColumns(plan).filter((each) => each <= 1 && isNamed(layout, each)),
+  )) {
+    const counted = planWith(column);
+    if (counted === null || !isElapsed(counted)) continue;
+    const start = isoTime(counted.start, null);
+    const name = nameOf(layout, column);
+    const about = say`The lines above the table name the time ${start}. Does "${name}" count from then?`;
+    return [{ ...asked(column, about), topic: ['no-time', name, 'timeless'] }];
+  }
+  return [];
+}
+
+/** Whether every row of the sample is at midnight, and no column was read as its time of day. */
+function lacksClock({ layout, mark }: Plan, time: TimePlan): boolean {
+  if (!time.parts.every(({ part }) => ['date', 'year', 'month', 'day', 'day of the year', 'days since 1900'].includes(part))) return false;
+  const reader = new TimeReader(time, mark);
+  return layout.sample.every((cells) => reader.read(cells) !== 'time' || (reader.seconds + (reader.offset ?? 0) * 60) % 86_400 === 0);
+}
+
+function looksLikeTimes({ layout, time, dates, durations }: Plan, column: number): boolean {
+  const name = layout.names[column] ?? '';
+  const cells = cellsOf(layout, column);
+  const named = isNamed(layout, column);
+  const shaped = cells.filter((cell) => (cell.length < 50 && timeShape.test(cell)) || (named && mayBeTime(cell))).length;
+  if ((shaped === 0 && !clockName.test(name)) || asideRank(name) > 2) return false;
+  if (durations.get(column)?.isInSeconds || isDurationName(name, layout.names)) return false;
+  if (time === null) return named ? shaped > 0 : shaped * 2 > cells.length || (column === 0 && shaped > 2);
+  if (dates.some(({ parts }) => parts[0]?.column === column)) return false;
+  // In a table with one row for each day, other columns hold times of events.
+  const days = new Set(layout.sample.map((row) => time.parts.map((part) => row[part.column]).join())).size;
+  const repeats = days < layout.sample.length;
+  const isBeside = time.parts.some((part) => Math.abs(part.column - column) === 1);
+  if (clockName.test(name)) return shaped > 0 || (repeats && new Set(cells).size > 1 && cells.some((cell) => /\d/.test(cell)));
+  return (isBeside || (named && repeats)) && shaped * 2 > cells.length && !/sun|sonnen/i.test(name);
+}
+
+function isNamed({ names }: Layout, column: number): boolean {
+  return timeName.test(names[column] ?? '') || /^\W*t ?[[(/]/i.test(names[column] ?? '');
+}
+
+function freeColumns({ layout, time }: Plan): number[] {
+  return [...layout.names.keys()].filter((column) => !time?.parts.some((part) => part.column === column));
+}
+
+function likeliestFirst(layout: Layout, columns: readonly number[]): number[] {
+  return columns.toSorted((left, right) => Number(isNamed(layout, right)) - Number(isNamed(layout, left))).slice(0, SUSPECTS_MAX);
+}
+
+function cellsOf({ sample }: Layout, column: number): string[] {
+  return sample.map((cells) => cells[column] ?? '').filter((cell) => cell !== '');
+}
