@@ -1,0 +1,121 @@
+/** Finds marks of quality by their values alone: rare codes that stand beside the stray zeros of a series. */
+
+import { splitKeyWords } from '../../fields/keys.ts';
+import { type Level, restsAtZero } from '../../fields/placeholders.ts';
+import { STATE } from '../../fields/quality.ts';
+import { ownText } from '../formats/records.ts';
+import type { ImportOptions } from '../options.ts';
+import type { Plan, QualityColumn, RowSource } from '../plan.ts';
+import type { Pass } from '../recipe.ts';
+import { eachFileRow } from '../rows/rows.ts';
+import { valueIn } from './decimal-marks.ts';
+import { answersIn, codeIn, markIn } from './quality.ts';
+import { sensorFinder, sensorNames } from './series.ts';
+import { type ColumnSummary, toNumber } from './summary.ts';
+
+const CODES_MAX = 20;
+const FLAGS_MAX = 20;
+const TARGETS_MAX = 100;
+
+/** The numbers beside one code. The level is that of those which are not 0. */
+interface Tally extends Level {
+  readonly code: string;
+  zeros: number;
+  others: number;
+}
+
+/** A series whose zeros may be placeholders. */
+interface Target {
+  /** Null if the table has no series. */
+  readonly sensor: string | null;
+  readonly position: number;
+  readonly rests: false | null;
+  /** The codes of each possible flag. */
+  readonly tallies: readonly Map<string, Tally>[];
+}
+
+/** Reads the file again only if such a series has zeros, and another column has few codes. */
+export async function flagsOf(source: RowSource, plan: Plan, pass: Pass, options: ImportOptions): Promise<QualityColumn[]> {
+  const flags = plan.time === null || options.quality !== undefined ? [] : possibleFlags(plan, pass);
+  const targets = flags.length === 0 ? [] : targetsOf(plan, pass, flags);
+  if (targets.length === 0) return [];
+  const sensorsIn = plan.series === null ? () => [null] : sensorFinder(plan.series);
+  const bySensor = Map.groupBy(targets, ({ sensor }) => sensor);
+  await eachFileRow(source, plan, (cells) => {
+    for (const sensor of sensorsIn(cells))
+      for (const { position, tallies } of bySensor.get(sensor) ?? []) {
+        const value = valueIn(plan, cells, position);
+        if (!Number.isNaN(value))
+          for (const [place, codes] of tallies.entries()) count(codes, codeIn(cells[flags[place] as number]), value);
+      }
+  });
+  const judged = new Set(pass.notes.codes.flatMap(({ column, code, verdict }) => (verdict === null ? [] : `${column} ${code}`)));
+  return flags.flatMap((column, place): QualityColumn[] => {
+    const found = targets.flatMap(({ position, rests, tallies }) => {
+      const [usual, ...rare] = [...(tallies[place]?.values() ?? [])].toSorted((left, right) => right.others - left.others);
+      // A quantity that nobody knows may well be 0 while its machine is off.
+      const isState = (code: string) => rests === null && [code, ...splitKeyWords(plan.layout.names[column] ?? '')].some(namesState);
+      const codes = usual === undefined ? [] : suspectsOf(usual, rare).filter((code) => !isState(code) && !judged.has(`${column} ${code}`));
+      return codes.length === 0 ? [] : { position, codes, usual: usual?.code ?? null };
+    });
+    if (found[0] === undefined) return [];
+    const mark = { column, role: 'status', isBesideValue: true, scheme: 'plain', usual: found[0].usual, ...answersIn(options) } as const;
+    const suspects = [...new Set(found.flatMap(({ codes }) => codes))];
+    return [{ ...mark, targets: [...new Set(found.map(({ position }) => position))], suspects }];
+  });
+}
+
+const namesState = (word: string) => STATE.test(word);
+
+function count(codes: Map<string, Tally>, code: string, value: number): void {
+  if (!codes.has(code) && codes.size < 10 * CODES_MAX) {
+    const own = ownText(code);
+    codes.set(own, { code: own, zeros: 0, others: 0, least: Number.POSITIVE_INFINITY, greatest: Number.NEGATIVE_INFINITY });
+  }
+  const tally = codes.get(code);
+  if (tally === undefined) return;
+  tally[value === 0 ? 'zeros' : 'others']++;
+  if (value === 0) return;
+  tally.least = Math.min(tally.least, value);
+  tally.greatest = Math.max(tally.greatest, value);
+}
+
+function possibleFlags({ layout, time, series }: Plan, { columns }: Pass): number[] {
+  const taken = new Set([...(time?.parts.map(({ column }) => column) ?? []), ...(series?.keys ?? []), series?.unit]);
+  const hasFewCodes = ({ numbers, words, texts }: ColumnSummary, name: string) => {
+    if (texts >= numbers.count) return words.size > 0 && words.size <= CODES_MAX;
+    const isBit = numbers.decimals === 0 && numbers.least?.digits === 0n && numbers.greatest !== null && toNumber(numbers.greatest) === 1;
+    return isBit || markIn(name) !== null;
+  };
+  return [...columns.keys()]
+    .filter((column) => !taken.has(column) && layout.units[column] === null)
+    .filter((column) => hasFewCodes(columns[column] as ColumnSummary, layout.names[column] ?? ''))
+    .slice(0, FLAGS_MAX);
+}
+
+function targetsOf(plan: Plan, { columns, series }: Pass, flags: readonly number[]): Target[] {
+  const { names, units } = plan.layout;
+  const sensors = sensorNames(plan, [...series.keys()]);
+  const all =
+    plan.series === null
+      ? columns.map((values, position) => ({ sensor: null, values, position, units: values.units, name: names[position] }))
+      : [...series].map(([sensor, each], place) => ({
+          ...each,
+          sensor,
+          name: plan.series?.values ? names[each.position] : sensors[place],
+        }));
+  return all
+    .filter(({ position, values: { zeros, numbers } }) => zeros > 0 && zeros * 2 <= numbers.count && !flags.includes(position))
+    .flatMap(({ sensor, position, name = '', units: [unit] }) => {
+      const rests = restsAtZero(name, unit ?? units[position] ?? null);
+      return rests ? [] : { sensor, position, rests, tallies: flags.map(() => new Map()) };
+    })
+    .slice(0, TARGETS_MAX);
+}
+
+/** Returns the rare codes that often have a 0, if the values beside the usual code keep their distance from it. */
+function suspectsOf(usual: Tally, rare: readonly Tally[]): string[] {
+  const isUsual = usual.others > 2 && usual.others >= rare.reduce((sum, { others }) => sum + others, 0);
+  const keepsAway = usual.zeros === 0 && Math.max(usual.least, -usual.greatest) * 10 > usual.greatest - usual.least;
+  return isUsual && keepsAway ? rare.filter(({ code, zeros, others }) => code !== '' && zeros * 2 >= others).map(({ code }) => code) : [];
+}
