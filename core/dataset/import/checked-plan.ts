@@ -13,7 +13,8 @@ import type { Plan, RowSource } from './plan.ts';
 import type { Pass } from './recipe.ts';
 import { codesByColumn } from './rows/gap-reports.ts';
 import { Gaps, isGapAt } from './rows/gaps.ts';
-import { eachFileRow, otherOrderOf, planOf } from './rows/rows.ts';
+import { eachFileRow, otherOrderOf } from './rows/rows.ts';
+import { planWithLaterTimes } from './time/missed-times.ts';
 
 /** A plan, and a pass over all rows that gave the same as a pass with this plan would. */
 interface Checked {
@@ -30,7 +31,7 @@ interface Job {
 /** Most files are read once. Each check reads the file again only if it changes the plan, or cannot tell from the last pass. */
 export async function checkedPlan(source: RowSource, options: ImportOptions, readRows: (plan: Plan) => Promise<Pass>): Promise<Checked> {
   const job = { source, options, read: async (plan: Plan) => ({ plan, pass: await readRows(plan) }) };
-  let checked = await job.read(planOf(source, options));
+  let checked = await job.read(await planWithLaterTimes(source, options));
   for (const check of [withMarks, withDateOrder, withSeries, withFlags, withLevels]) checked = await check(checked, job);
   return checked;
 }

@@ -36,8 +36,8 @@ export async function readFiles(
   const reading = await readTable(joined, general, withScratch);
   const merged = await withOverlaps(joined, reading.recipe, importOptions);
   if (merged === null && joined.mismatch !== null) throw joined.mismatch;
-  if (merged === null && kinds === undefined && units === undefined) return reading;
-  const header = joined.mismatch === null ? reading.header : headerOf(given, importOptions);
+  const header = joined.mismatch === null && !joined.sharesTime ? reading.header : headerOf(given, importOptions);
+  if (merged === null && kinds === undefined && units === undefined) return { ...reading, header };
   return { ...(await readTable(merged ?? joined, others, withScratch)), header };
 }
 

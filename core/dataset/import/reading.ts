@@ -7,7 +7,7 @@ import { type LocalizedText, say } from '../../base/sentence.ts';
 import { checkedPlan } from './checked-plan.ts';
 import { markOf } from './columns/decimal-marks.ts';
 import { durationQuestions, parserOf } from './columns/durations.ts';
-import { describeMissing, knownOf, missingIn, oddTexts, settle, settleSeries, withUnitColumns } from './columns/kinds.ts';
+import { describeMissing, knownOf, missingIn, oddTexts, settle, settleSeries } from './columns/kinds.ts';
 import { LabelSurvey } from './columns/label-survey.ts';
 import { constantIds } from './columns/labels.ts';
 import { type NumberSummary, parseNumber, plainDecimal } from './columns/numbers.ts';
@@ -17,6 +17,7 @@ import { splitQuestions } from './columns/roles.ts';
 import { SERIES_MAX, sensorFinder } from './columns/series.ts';
 import { ColumnSummary, toNumber } from './columns/summary.ts';
 import { textQuestions } from './columns/text-questions.ts';
+import { withUnitColumns } from './columns/unit-columns.ts';
 import { settleUnits } from './columns/units.ts';
 import {
   columnDecisions,
@@ -42,6 +43,7 @@ import { eachFileRow, type RowVisitor } from './rows/rows.ts';
 import { memoryScratch, type Scratch, type WithScratch } from './rows/scratch.ts';
 import { burstQuestions, burstsOf } from './time/bursts.ts';
 import { timeQuestions } from './time/candidates.ts';
+import { missedTimeQuestions } from './time/missed-times.ts';
 import { TimeReader } from './time/reader.ts';
 import { TimeSummary } from './time/summary.ts';
 import { isoOffset, isoTime } from './time/times.ts';
@@ -263,7 +265,7 @@ function readingOf(source: RowSource, plan: Plan, pass: Pass, importOptions: Imp
   for (const word of oddTexts(recorded)) if (!words.has(word) && !readings.has(word)) questions.push(wordQuestion(word, false));
   if (plan.openNumber !== null) questions.push(numberQuestion(plan.openNumber, plan.mark));
   questions.push(...textQuestions(plan, recorded, importOptions, pass), ...timeQuestions(plan, importOptions));
-  questions.push(...durationQuestions(plan, recorded, importOptions));
+  questions.push(...durationQuestions(plan, recorded, importOptions), ...missedTimeQuestions(plan, source, importOptions));
   const hasTime = time !== null && times.count > 0;
   if (hasTime) describeTime(plan, time, offset, decisions, questions);
   else decisions.push(say`No column holds the times of the rows.`);

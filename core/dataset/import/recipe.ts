@@ -79,6 +79,8 @@ export interface ColumnRecipe extends Pick<ColumnReading, 'name' | 'unit' | 'kin
   readonly position: number;
   /** The spellings of the column's unit in the header, in the cells and in a column of units. */
   readonly stated: readonly string[];
+  /** Set if the unit stands after a slash in the name, or in a column with an unusual name. */
+  readonly isUnitInferred?: boolean;
   readonly numbers: NumberSummary;
   /** Set only for time columns. */
   readonly times: TimeSummary | null;

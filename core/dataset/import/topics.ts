@@ -18,6 +18,8 @@ export function isAccepted(topic: Topic, accepted: readonly string[]): boolean {
   if (kind === 'bursts') return true;
   // Without placeholders, the same answer keeps every value.
   if (kind === 'quality-code' && accepted.includes(keyOf([kind, subjects[0] ?? '', 'placeholders']))) return true;
+  // No row of such a file has a date, so its preset is one for tables without times.
+  if (kind === 'no-time' && subjects[1] === 'timeless') return true;
   const writers: Partial<Record<Topic[0], KeyWriter>> = releasedKeys;
   const releasedKey = writers[kind]?.(...subjects);
   return accepted.some((key) => key === keyOf(topic) || key === releasedKey);

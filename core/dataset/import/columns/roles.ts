@@ -11,6 +11,7 @@ import { classOf } from './cell-class.ts';
 import { faintOf, keysAmong, labelsOf } from './labels.ts';
 import { type CodeCounts, markIn, qualitiesOf } from './quality.ts';
 import { isValueName, seriesOf, unfoldedSeries, unitName } from './series.ts';
+import { withSeriesUnits } from './unit-columns.ts';
 
 /** Historians export these numbers beside the value. */
 const BOOKKEEPING = /^(ww\w+|vvalue|flags|internal|_numericid|id|substituted|annotated|time_ms)$/i;
@@ -45,7 +46,7 @@ export function withRoles(
   const names = new Set(labels.filter(({ strength }) => strength === 'sure').map(({ column }) => column));
   const values = series === null ? free.filter((column) => !names.has(column)) : (series.values ?? [series.value]);
   const qualities = qualitiesOf(surveyed, values, options, survey?.codes);
-  if (series?.values === undefined) return { ...plan, series, qualities };
+  if (series?.values === undefined) return { ...plan, series: withSeriesUnits(layout, series), qualities };
   // A status may also hold the state of the machine, so it stays.
   const marks = new Set(qualities.filter(({ role, scheme }) => role === 'quality' && scheme !== 'data').map(({ column }) => column));
   return { ...plan, series: { ...series, values: series.values.filter((column) => !marks.has(column)) }, qualities };

@@ -237,7 +237,8 @@ function isClock(cells: readonly string[], name: string): boolean {
 /** Finds the columns with the time of day. `date` is the index of the last column that holds a part of the date. */
 function clockParts({ names, hasNames }: Layout, cells: Columns, date: number): Parts {
   const find = (test: (column: readonly string[], name: string) => boolean, among = [date + 1, ...cells.keys()]) =>
-    among.find((position) => test(cells[position] ?? [], names[position] ?? ''));
+    // A date such as `04.08.21` looks like a time of day too.
+    among.find((position) => position !== date && test(cells[position] ?? [], names[position] ?? ''));
   const clock = find((column, name) => isClock(column, name) && (!isDurationName(name, names) || ordersRows(column, cells[date] ?? [])));
   if (clock !== undefined) return [[clock, 'clock']];
   const hour = find((column, name) => isPart(column, name, 'hour'));

@@ -177,6 +177,11 @@ describe('a choice from the first rows', () => {
   });
 });
 
+test('a date with points is not its own time of day', async () => {
+  const { time, asked } = await read('Date,Time,a', 4, (row) => `14.08.21,11:0${row}:00 odp.,1`);
+  expect([time?.first, ...asked]).toEqual(['2021-08-14T00:00:00Z', 'no-time Time']);
+});
+
 describe('series with their own levels', () => {
   const level = (machine: number, row: number) => (machine === 0 ? 180 : -20) + (row % 3) / 2;
   const both = ['180..181', '-20..-19'];
