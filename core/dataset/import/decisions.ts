@@ -2,6 +2,7 @@
 
 import { type LocalizedText, type Sentence, say } from '../../base/sentence.ts';
 import { classOf, looksLikeTime } from './columns/cell-class.ts';
+import { columnsNamed } from './columns/header-index.ts';
 import type { Layout, Plan, Question, RowNotes, TimePlan } from './plan.ts';
 import { zoneQuestions } from './time/doubtful-zone.ts';
 import { type DateOrder, isoTime } from './time/times.ts';
@@ -28,7 +29,7 @@ export function columnId(column: number): string {
 /** Identifies a column in an answer. A name still fits after the columns were reordered. */
 export function optionName({ names }: Layout, column: number): string {
   const name = names[column];
-  return name && names.indexOf(name) === names.lastIndexOf(name) ? name : columnId(column);
+  return name && columnsNamed(names, name).length === 1 ? name : columnId(column);
 }
 
 export function wordQuestion(word: string, isMissing: boolean): Question {

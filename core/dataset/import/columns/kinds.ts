@@ -11,6 +11,7 @@ import { columnNamed, legendOf } from '../layout/layout.ts';
 import type { ImportOptions } from '../options.ts';
 import type { Plan, Question } from '../plan.ts';
 import type { ColumnRecipe, Pass } from '../recipe.ts';
+import { columnsNamed } from './header-index.ts';
 import { exact, needsRounding } from './precision.ts';
 import { sensorNames, unitName } from './series.ts';
 import { type ColumnSummary, isConstant, toNumber } from './summary.ts';
@@ -205,7 +206,7 @@ export function settle(
   const name = nameOf(layout, position);
   const part = time?.parts.find((candidate) => candidate.column === position)?.part;
   const dates = pass.dates.get(position) ?? null;
-  const id = layout.names.filter((other) => other === name).length === 1 ? name : `(column ${position + 1})`;
+  const id = columnsNamed(layout.names, name).length === 1 ? name : `(column ${position + 1})`;
   const base = { ...asFound(column), id, name, position, stated: [] };
   if (part !== undefined)
     return { ...base, unit: part === 'seconds since the start' ? (layout.units[position] ?? 's') : null, kind: 'time', times: pass.times };

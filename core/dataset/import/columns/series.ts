@@ -9,6 +9,7 @@ import type { ImportOptions } from '../options.ts';
 import type { Layout, Plan, SeriesColumns, TimePlan } from '../plan.ts';
 import { notLong } from '../refusals.ts';
 import { classOf } from './cell-class.ts';
+import { columnsNamed } from './header-index.ts';
 
 export const SERIES_MAX = 10_000;
 const WIDTH_MAX = 12;
@@ -131,6 +132,6 @@ export function sensorNames({ series, layout }: Plan, sensors: readonly string[]
 /** Returns a name such as `press1 power` or `line 2 power`. It does not depend on the other machines in the file. */
 function splitName(layout: Layout, { keys }: SeriesColumns, column: number, labels: readonly string[]): string {
   const parts = labels.map((label, place) => (/^\d+$/.test(label) ? `${nameOf(layout, keys[place] as number)} ${label}` : label));
-  const isRepeated = layout.names[column] !== '' && layout.names.indexOf(layout.names[column] ?? '') < column;
+  const isRepeated = layout.names[column] !== '' && columnsNamed(layout.names, layout.names[column] ?? '')[0] !== column;
   return [...parts, nameOf(layout, column), isRepeated ? columnId(column) : ''].filter((part) => part !== '').join(' ');
 }

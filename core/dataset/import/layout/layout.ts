@@ -15,6 +15,8 @@ export const SAMPLE_ROWS = 1000;
 /** A sample is split in pieces of this many characters, until it has given enough rows. */
 const PIECE_LENGTH = 1 << 16;
 const PROPERTIES_MAX = 20;
+/** The score of a regular table of texts. Numbers and times add up to 1. */
+const UNTYPED_SCORE = 0.2;
 
 /** Returns the index of a column, given its name or number. @throws AppError `DATASET_NO_COLUMN` */
 export function columnNamed({ names }: Layout, name: string): number {
@@ -51,7 +53,7 @@ export function delimiterOf(text: string): string {
     [',', 0.98],
     [ALIGNED, 0.7],
   ] as const) {
-    if (!text.includes(delimiter)) continue;
+    if (!text.includes(delimiter) || best.score >= weight * (UNTYPED_SCORE + 1)) continue;
     const rows = rowsOf(text, delimiter).filter((row) => row.cells.some((cell) => cell !== ''));
     const score = delimiter === ALIGNED && isOneColumn(rows) ? 0 : weight * regularity(rows);
     if (score > best.score) best = { delimiter, score };
@@ -79,7 +81,7 @@ function regularity(all: readonly Row[]): number {
     .flatMap((row) => row.cells.map((cell) => (/:\d\d \d+$/.test(cell) && !/\p{L}/u.test(cell) ? 'text' : classOf(cell))))
     .filter((kind) => kind !== 'empty');
   const typed = filled.filter((kind) => kind !== 'text').length / Math.max(1, filled.length);
-  return (regular.length / rows.length) * (0.2 + typed);
+  return (regular.length / rows.length) * (UNTYPED_SCORE + typed);
 }
 
 /**

@@ -1,5 +1,6 @@
 /** Builds the column names from a header of several rows, such as `Temp,Temp` above `min,max`. */
 import { classOf } from '../columns/cell-class.ts';
+import { columnsNamed } from '../columns/header-index.ts';
 import type { Row } from '../plan.ts';
 
 export interface StackedNames {
@@ -13,7 +14,7 @@ export interface StackedNames {
 /** If at least half of the names repeat, adds the words of the rows below and above, as far as these tell the columns apart. */
 export function stackedNames(own: readonly string[], headerLine: number, others: readonly Row[]): StackedNames {
   const named = own.filter((name) => name !== '');
-  const repeated = named.filter((name) => named.indexOf(name) !== named.lastIndexOf(name));
+  const repeated = named.filter((name) => columnsNamed(own, name).length > 1);
   if (repeated.length === 0 || repeated.length * 2 < named.length) return { names: own, rows: [], flags: new Set() };
   const isWords = ({ cells }: Row) => cells.length * 2 > own.length && cells.every((cell) => classOf(cell) !== 'time');
   const below = others.filter((row) => row.line > headerLine && isWords(row));
@@ -23,11 +24,10 @@ export function stackedNames(own: readonly string[], headerLine: number, others:
   for (const row of [...below, ...above]) {
     const isAbove = row.line < headerLine;
     // A title above the names is merged over the columns to its right.
-    const words = own.map(
-      (_, column) => (isAbove ? row.cells.slice(0, column + 1).findLast((cell) => cell !== '') : row.cells[column]) ?? '',
-    );
+    const words: string[] = [];
+    for (const column of own.keys()) words.push(row.cells[column] || (isAbove ? (words.at(-1) ?? '') : ''));
     const longer = names.map((name, column) => {
-      const isClear = name !== '' && own.indexOf(own[column] as string) === own.lastIndexOf(own[column] as string);
+      const isClear = name !== '' && columnsNamed(own, own[column] as string).length === 1;
       return isClear || (isAbove && name === '') ? name : (isAbove ? `${words[column]} ${name}` : `${name} ${words[column]}`).trim();
     });
     if (new Set(longer).size <= new Set(names).size) continue;
@@ -35,6 +35,7 @@ export function stackedNames(own: readonly string[], headerLine: number, others:
     rows.push(row);
   }
   const isPlain = (column: number) => rows.every(({ line, cells }) => line < headerLine || !cells[column]);
-  const flags = [...own.keys()].filter((column) => !isPlain(column) && own.some((name, other) => name === own[column] && isPlain(other)));
+  const plain = new Set(own.filter((_, column) => isPlain(column)));
+  const flags = [...own.keys()].filter((column) => !isPlain(column) && plain.has(own[column] as string));
   return { names, rows, flags: new Set(flags) };
 }

@@ -5,6 +5,7 @@ import { english, type Sentence, say } from '../../../base/sentence.ts';
 import type { DecimalMark } from '../../decimal.ts';
 import { titleList } from '../../table/cut-plan.ts';
 import { unitInLegend } from '../../units/titles.ts';
+import { columnsNamed } from '../columns/header-index.ts';
 import { parseNumber } from '../columns/numbers.ts';
 import { isValueName } from '../columns/series.ts';
 import { layoutDecisions, layoutQuestions, nameOf, rowDecisions } from '../decisions.ts';
@@ -12,7 +13,7 @@ import { legendOf } from '../layout/layout.ts';
 import { zoneInTitles } from '../layout/titles.ts';
 import { asWritten, type ImportOptions } from '../options.ts';
 import type { NamedSource, Plan, RowSource } from '../plan.ts';
-import { inFile, otherColumn, otherUnit, otherZone } from '../refusals.ts';
+import { inFile, otherColumn, otherUnit, otherZone, tooManyGaps } from '../refusals.ts';
 import { isElapsed } from '../time/columns.ts';
 import { TimeReader } from '../time/reader.ts';
 import { eachRow, planOf } from './rows.ts';
@@ -37,6 +38,8 @@ export interface JoinedSource extends RowSource {
   readonly sharesTime: boolean;
 }
 
+/** Each row gets a cell for every column that its file lacks, so such files cost their number times the number of all columns. */
+const LACKING_MAX = 5_000_000;
 const SAMPLE_ROWS_MIN = 100;
 const SAMPLE_ROWS_MAX = 50_000;
 
@@ -53,8 +56,11 @@ interface Part extends NamedSource {
  * Concatenates the files in time order. If reading a file fails, the error message starts with the name of that file.
  * @throws AppError `DATASET_COLUMNS_DIFFER`
  */
-export function joinedRows(files: readonly NamedSource[], importOptions: ImportOptions): JoinedSource {
-  const plans = files.map((file) => ownPlan(file, importOptions));
+export function joinedRows(
+  files: readonly NamedSource[],
+  importOptions: ImportOptions,
+  plans: readonly Plan[] = files.map((file) => ownPlan(file, importOptions)),
+): JoinedSource {
   const timeName = sharedTimeName(plans, importOptions);
   const sharesTime = timeName !== null;
   const { parts, names, units, unitError } = partsOf(files, plans, timeName);
@@ -66,7 +72,7 @@ export function joinedRows(files: readonly NamedSource[], importOptions: ImportO
   const stranger = zoned.find((part) => zoneOf(part) !== zoneOf(zoned[0] as Part));
   if (stranger !== undefined && importOptions.zone === undefined) throw otherZone(stranger.name, (zoned[0] as Part).name);
   const mark = parts.map(sureMarkOf).find((each) => each !== null) ?? '.';
-  const ordered = parts.map((part) => ({ part, begin: beginOf(part) })).toSorted((left, right) => left.begin - right.begin);
+  const ordered = parts.map((part, place) => ({ part, place, begin: beginOf(part) })).toSorted((left, right) => left.begin - right.begin);
   const decisions = [
     say`The ${files.length} files are combined in the order of their times.`,
     ...(sharesTime ? [say`The time columns of the files have different names. They are joined as "${timeName}".`] : []),
@@ -76,7 +82,7 @@ export function joinedRows(files: readonly NamedSource[], importOptions: ImportO
   ];
   /** The reports on each file's skipped rows. A file's entry is added after the file has been read. */
   const leftOut = new Map<Part, readonly Sentence[]>();
-  const joined = ordered.map(({ part }, index): JoinedFile => {
+  const joined = ordered.map(({ part, place }, index): JoinedFile => {
     const { name, source, plan, places } = part;
     const arrange = withMark(part, mark, arrangerOf(part, sharesTime));
     const rows: RowSource['rows'] = async (sink) => {
@@ -90,7 +96,7 @@ export function joinedRows(files: readonly NamedSource[], importOptions: ImportO
     const columns = [...places.keys()].filter((column) => places[column] !== -1);
     return {
       name,
-      place: parts.indexOf(part),
+      place,
       columns,
       sample: (index === 0 ? plan.layout.sample : thinned(plan.layout.sample, files.length)).map(arrange),
       rows,
@@ -132,7 +138,7 @@ export async function named<Result>(name: string, work: () => Promise<Result>): 
 }
 
 /** Sensors and quality are found in the joined rows, because one file may lack their columns. */
-function ownPlan({ name, source }: NamedSource, { kinds: _, ...importOptions }: ImportOptions): Plan {
+export function ownPlan({ name, source }: NamedSource, { kinds: _, ...importOptions }: ImportOptions): Plan {
   try {
     return { ...planOf(source, { ...importOptions, ...asWritten }), zone: null };
   } catch (error) {
@@ -158,7 +164,12 @@ function partsOf(files: readonly NamedSource[], plans: readonly Plan[], timeName
     return { ...file, plan, units };
   });
   const columns = described.flatMap(({ name, plan, units }) =>
-    plan.layout.names.map((title, column, all) => ({ name, title, unit: units[column], id: all.indexOf(title) < column ? column : title })),
+    plan.layout.names.map((title, column, all) => ({
+      name,
+      title,
+      unit: units[column],
+      id: columnsNamed(all, title)[0] === column ? title : column,
+    })),
   );
   const errors = new Map<string, AppError>();
   for (const [first, ...others] of Map.groupBy(columns, ({ id }) => id).values()) {
@@ -175,9 +186,10 @@ function partsOf(files: readonly NamedSource[], plans: readonly Plan[], timeName
     }),
   );
   const names = joinedNames(headers.map((header) => header.filter((title) => title !== null)));
+  if (headers.reduce((sum, { length }) => sum + names.length - length, 0) > LACKING_MAX) throw tooManyGaps(files.length, names.length);
   const parts = described.map((part, place): Part => {
     const header = headers[place] ?? [];
-    return { ...part, places: names.map((title, column) => (header[column] === title ? column : header.indexOf(title))) };
+    return { ...part, places: names.map((title, column) => (header[column] === title ? column : (columnsNamed(header, title)[0] ?? -1))) };
   });
   const units = names.map((_, column) => parts.map((part) => part.units[part.places[column] as number]).find(Boolean) ?? null);
   return { parts, names, units, unitError: errors.values().next().value };
@@ -193,8 +205,9 @@ function requireAlike(part: Part, model: Part, sharesTime: boolean): void {
     const { layout, time } = one.plan;
     const lacking = layout.names.findIndex((name, column) => {
       if (sharesTime && time?.parts.some((each) => each.column === column)) return false;
-      if (name === '' || layout.names.indexOf(name) < column) return layout.sample.some((cells) => cells[column]);
-      return (time === null || time.parts.some((each) => each.column === column)) && !other.plan.layout.names.includes(name);
+      if (name === '' || columnsNamed(layout.names, name)[0] !== column) return layout.sample.some((cells) => cells[column]);
+      const isNeeded = time === null || time.parts.some((each) => each.column === column);
+      return isNeeded && columnsNamed(other.plan.layout.names, name).length === 0;
     });
     if (lacking >= 0) throw otherColumn(other.name, nameOf(layout, lacking), one.name);
   }
@@ -252,8 +265,13 @@ function isCounted({ time }: Plan): boolean {
  */
 function arrangerOf({ places, plan }: Part, sharesTime: boolean): Arranger {
   const isOrdered = places.every((place, column) => place === column);
-  if (!sharesTime && !isCounted(plan)) return isOrdered ? (cells) => cells : (cells) => places.map((place) => cells[place] ?? '');
+  if (!sharesTime && !isCounted(plan)) return isOrdered ? (cells) => cells : (cells) => places.map((place) => cellAt(cells, place));
   const timeOf = timeWriterOf(plan);
   const column = plan.time?.parts[0]?.column;
-  return (cells) => places.map((place) => (place === column ? timeOf(cells) : (cells[place] ?? '')));
+  return (cells) => places.map((place) => (place === column ? timeOf(cells) : cellAt(cells, place)));
+}
+
+/** Reading an array at -1 is many times slower than this test. */
+function cellAt(cells: readonly string[], place: number): string {
+  return place < 0 ? '' : (cells[place] ?? '');
 }
