@@ -49,7 +49,7 @@ import { misfitColumn } from '../export/growing/columns.ts';
 import { addDeliveries, checkTable, chooseTable, deliveriesHeld, deliveryFiles, maintainTable } from '../export/growing/growing-table.ts';
 import type { CompactChoice, GrowingTarget, Holdings, PaidDelivery, Series, TableStatus } from '../export/growing/shapes.ts';
 import { hashedFiles } from '../import/file-hashes.ts';
-import { type Inputs, listInputs, originalOf } from '../import/input-file.ts';
+import { type Inputs, loadInputs, originalOf } from '../import/input-file.ts';
 import { inspectTable, readHeader } from '../import/inspect.ts';
 import { type Notation, notationOf, notationShape, requireNotation } from '../import/notation.ts';
 import { sha256OfFile } from '../proving/artifact-store.ts';
@@ -155,14 +155,17 @@ export class TableDatasets extends HomeFolders {
   ): Promise<TableDocument & { readonly report: ImportReport }> {
     // We read the files twice: first to detect their format, then to import their cells.
     let isInspected = false;
-    const { files } = await listInputs(source);
-    const reportHalf = (done: number, total: number) => onProgress?.(isInspected ? total + done : done, 2 * total);
+    const listed = await loadInputs(source, signal);
+    const { files } = listed;
+    // The progress reaches one half just before the first write. A command handles stop signals from then on.
+    const reportHalf = (done: number, total: number) => onProgress?.(isInspected ? total + done : Math.min(done, total - 1), 2 * total);
     const reading = await inspectTable(
       source,
-      { ...(signal ? { signal } : {}), onProgress: reportHalf },
+      { ...(signal ? { signal } : {}), onProgress: reportHalf, listed, recordsAll: picked === undefined && names === undefined },
       withExpectedUnits({ defaultsToUtc: true, ...answers }, units),
     );
     isInspected = true;
+    reportHalf(0, 1);
     if (accepted !== undefined) requireSettled(reading, accepted);
     if (like !== undefined) await requireNotation(reading.recipe, like, answers);
     const found = choosableOf(reading.recipe);

@@ -8,7 +8,7 @@ import { isNamedAsArchive, isNamedAsData } from '../../dataset/import/formats/fi
 import { isNamedAsMeasurement } from '../../dataset/import/formats/unread-formats.ts';
 import { noDataFiles, noFile, tooManyFiles, unreadable } from '../../dataset/import/refusals.ts';
 import { KeyedFile } from '../system/keyed-file.ts';
-import type { InputPlace } from './input-bytes.ts';
+import { type InputPlace, storedPieces, withContent } from './input-bytes.ts';
 
 export interface InputFile extends InputPlace {
   readonly name: string;
@@ -24,6 +24,8 @@ export interface SourceFile extends InputPlace {
 export type Inputs = string | InputFile | readonly (string | InputFile)[];
 
 export const FILES_MAX = 10_000;
+/** The limit for all files in a folder, an archive or a workbook, whether they hold data or not. */
+export const ENTRIES_MAX = 100_000;
 /** Such files describe the data beside them. */
 const DESCRIPTION = /(^|\/)((readme|liesmich|licen[cs]e)[^/]*|datapackage\.json)$|\.about\.txt$/i;
 const HIDDEN = /(^|\/)(\.[^.]|~\$|thumbs\.db$|desktop\.ini$)/i;
@@ -50,7 +52,25 @@ export async function listInputs(inputs: Inputs): Promise<Listing> {
       throw unreadable(file.path, error);
     }
   }
-  return { files: listings.flatMap(({ files }) => files), skipped: listings.flatMap(({ skipped }) => skipped) };
+  const files = listings.flatMap((listing) => listing.files);
+  if (files.length > FILES_MAX) throw tooManyFiles(FILES_MAX);
+  return { files, skipped: listings.flatMap(({ skipped }) => skipped) };
+}
+
+/** Works like {@link listInputs}, and reads the small files among several into memory. */
+export async function loadInputs(inputs: Inputs, signal: AbortSignal | undefined): Promise<Listing> {
+  const listed = await listInputs(inputs);
+  if (listed.files.length === 1) return listed;
+  const files: InputFile[] = [];
+  for (const file of listed.files) {
+    signal?.throwIfAborted();
+    try {
+      files.push(await withContent(file));
+    } catch (error) {
+      throw unreadable(file.path, error);
+    }
+  }
+  return { ...listed, files };
 }
 
 /** The folder tells `press1/log.csv` from `press2/log.csv`. */
@@ -66,16 +86,22 @@ async function filesBelow(folder: string, prefix: string, files: InputFile[] = [
     if (HIDDEN.test(entry.name)) continue;
     if (entry.isDirectory()) await filesBelow(path, `${prefix}${entry.name}/`, files);
     else if (entry.isFile() || entry.isSymbolicLink()) files.push({ path, key: null, name: prefix + entry.name });
-    if (files.length > 10 * FILES_MAX) throw tooManyFiles(FILES_MAX);
+    if (files.length > ENTRIES_MAX) throw tooManyFiles(FILES_MAX);
   }
   return files;
 }
 
-/** Picks the data files of a folder or an archive, in the order of their names. @throws AppError `DATASET_SOURCE_UNREADABLE` */
-export function dataAmong<File extends { readonly name: string }>(container: string, all: readonly File[]): Listing<File> {
+/** Picks the data files of a folder or an archive, in the order of their names. @throws AppError `DATASET_*` */
+export function dataAmong<File extends { readonly name: string }>(
+  container: string,
+  all: readonly File[],
+  most = FILES_MAX,
+): Listing<File> {
   const naturalOrder = new Intl.Collator('en', { numeric: true });
-  const visible = all.filter(({ name }) => !HIDDEN.test(name)).toSorted((left, right) => naturalOrder.compare(left.name, right.name));
   const isData = ({ name }: File) => (isNamedAsData(name) || isNamedAsArchive(name)) && !DESCRIPTION.test(name);
+  const visible = all.filter(({ name }) => !HIDDEN.test(name));
+  if (visible.filter(isData).length > most) throw tooManyFiles(most);
+  visible.sort((left, right) => naturalOrder.compare(left.name, right.name));
   // Without other data, the refusal of a measurement file says how to export it.
   const files = visible.some(isData) ? visible.filter(isData) : visible.filter(({ name }) => isNamedAsMeasurement(name));
   if (files.length === 0) throw noDataFiles(container);
@@ -85,19 +111,22 @@ export function dataAmong<File extends { readonly name: string }>(container: str
 /** Returns the original to store with the dataset. With one input file, this is that file. With several, it is a ZIP archive of them. */
 export function originalOf(files: readonly InputFile[]): { readonly name: string; pieces(): AsyncIterable<Uint8Array> } {
   const [first] = files as [InputFile];
-  if (files.length === 1) return { name: basename(first.name), pieces: () => KeyedFile.transientPieces(first) };
+  if (files.length === 1)
+    return { name: basename(first.name), pieces: () => (first.content ? storedPieces(first) : KeyedFile.transientPieces(first)) };
   return {
     name: `${basename(first.name).replace(/\.[^.]+$/, '')} (${files.length} files).zip`,
     pieces: () => {
       const zip = new ZipFile();
+      const output = zip.outputStream as Readable;
+      const taken = new Set<string>();
       for (const [index, file] of files.entries()) {
-        const isTaken = files.findIndex(({ name }) => name === file.name) < index;
-        zip.addReadStreamLazy(isTaken ? `${index + 1}/${file.name}` : file.name, (done) =>
-          done(null, Readable.from(KeyedFile.pieces(file))),
-        );
+        // yazl does not listen for the errors of its inputs.
+        const open = () => Readable.from(storedPieces(file)).on('error', (error) => output.destroy(unreadable(file.path, error) as Error));
+        zip.addReadStreamLazy(taken.has(file.name) ? `${index + 1}/${file.name}` : file.name, (done) => done(null, open()));
+        taken.add(file.name);
       }
       zip.end();
-      return zip.outputStream as unknown as AsyncIterable<Uint8Array>;
+      return output;
     },
   };
 }

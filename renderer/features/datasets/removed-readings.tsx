@@ -4,6 +4,8 @@ import { useAction, useCall, useTask } from '../../api/client.ts';
 import { useLocalizedText, useTexts } from '../../app/texts.ts';
 import { Button, ErrorPanel, Notice, Row, Stack, Text, toast } from '../../ui/index.ts';
 
+const COLUMNS_SHOWN = 5;
+
 export function RemovedReadings({ dataset: { datasetId, name, hasOriginal } }: { readonly dataset: DatasetView }) {
   const t = useTexts('datasets');
   const inWords = useLocalizedText();
@@ -19,9 +21,13 @@ export function RemovedReadings({ dataset: { datasetId, name, hasOriginal } }: {
   return (
     <Notice kind="warning" title={t('removed.title', { name })}>
       <Stack gap={2}>
-        {removed.data.map(inWords).map((line) => (
-          <Text key={line}>{line}</Text>
-        ))}
+        {removed.data
+          .slice(0, COLUMNS_SHOWN)
+          .map(inWords)
+          .map((line) => (
+            <Text key={line}>{line}</Text>
+          ))}
+        {removed.data.length > COLUMNS_SHOWN && <Text>{t('removed.more', { columns: removed.data.length - COLUMNS_SHOWN })}</Text>}
         <Text>{t('removed.help')}</Text>
         <Row wrap gap={2}>
           <Button size="small" busy={saving.running} onPress={() => void save()}>

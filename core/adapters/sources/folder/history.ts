@@ -6,7 +6,6 @@ import { optionName } from '../../../dataset/import/decisions.ts';
 import type { Recipe } from '../../../dataset/import/recipe.ts';
 import type { JournalReader, ReadingValue, SeriesKind } from '../../../dataset/readings/readings.ts';
 import { firstOf, type Notation } from '../../import/notation.ts';
-import type { JournalWriter } from '../../journal/journal-writer.ts';
 import type { SeriesRegister } from '../../journal/series-register.ts';
 import type { SourceContext } from '../source-kind.ts';
 import type { Claims } from './claims.ts';
@@ -95,12 +94,8 @@ export function fromStart(columns: readonly Column[]): Column[] {
   return columns.map((column) => ({ ...column, afterLine: 0 }));
 }
 
-/**
- * The journal would set aside the values of another type or unit. A series without a unit takes the first one, with a question.
- * @throws AppError `SOURCE_SERIES_CHANGED`
- */
-export async function requireSameKinds(journal: JournalWriter, recipe: Recipe, columns: readonly Column[]): Promise<void> {
-  const register = journal.series;
+/** The journal would set aside the values of another type or unit. @throws AppError `SOURCE_SERIES_CHANGED` */
+export async function requireSameKinds(register: SeriesRegister, recipe: Recipe, columns: readonly Column[]): Promise<void> {
   const isRefused = ({ series, kind }: Column) => {
     const target = register.targetOf(series.name);
     return isHeld(register, target) && !register.isAccepted('other-kind', target) && register.admit(series, kind) === 'other-kind';
@@ -109,13 +104,9 @@ export async function requireSameKinds(journal: JournalWriter, recipe: Recipe, c
   if (refused.length === 0) return;
   const filled = new Set<string>();
   await eachValue(recipe, refused, { onValue: ({ name }) => filled.add(name) });
-  for (const { series, kind } of refused.filter((column) => filled.has(column.series.name))) {
-    const target = register.targetOf(series.name);
-    if (register.adapt(target, kind, series.unit) === undefined) throw seriesChanged(register, target, describe(kind, series.unit));
-    const batch = journal.batch();
-    batch.doubt('new-unit', { series: target, example: series.unit ?? undefined });
-    await journal.store(batch);
-  }
+  const changed = refused.find(({ series }) => filled.has(series.name));
+  if (changed !== undefined)
+    throw seriesChanged(register, register.targetOf(changed.series.name), describe(changed.kind, changed.series.unit));
 }
 
 /** Whether the journal or a feed still fixes the type and unit of a series. */
@@ -131,7 +122,7 @@ function describe(kind: SeriesKind, unit: string | null): Sentence {
 function seriesChanged(register: SeriesRegister, series: string, inFile: Sentence): AppError {
   const stored = register.get(series);
   const what =
-    stored === undefined || (stored.kind === 'number' && stored.unit === null && register.isSold(series))
+    stored === undefined
       ? say`It has ${inFile} for "${series}", but a feed sells that series with another type or unit.`
       : say`It has ${inFile} for "${series}", but that series has ${describe(stored.kind, stored.unit)}.`;
   const restart = register.isSold(series)

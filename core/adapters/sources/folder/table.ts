@@ -9,7 +9,7 @@ import type { InputFile } from '../../import/input-file.ts';
 import { isOtherNotation, notationOf, requireNotation } from '../../import/notation.ts';
 import type { JournalWriter } from '../../journal/journal-writer.ts';
 import { Claims } from './claims.ts';
-import { type Column, eachValue, msOf } from './columns.ts';
+import { type Column, continuing, eachValue, msOf } from './columns.ts';
 import { countBad, earlierNotation, type Folder, fromStart, otherMachineIn, requireSameKinds } from './history.ts';
 import { type FileQuestion, type Inspection, inspect } from './inspection.ts';
 import { stepsIn } from './labels.ts';
@@ -54,7 +54,7 @@ export async function takeTable(folder: Folder, table: Table): Promise<boolean> 
     questions.push({ code: 'same-stretch', series: name, example: rival && `${name} ≠ ${rival}` });
   await ask(journal, table, { ...inspection, columns }, questions, isStored);
   if (questions.length > 0 && !isStored) return false;
-  await requireSameKinds(journal, recipe, columns);
+  await requireSameKinds(journal.series, recipe, columns);
   if (newlyBad > 0) await warnOfStoredBad(journal, name, newlyBad, affectedBy(journal, { ...inspection, columns }));
   let line = before?.line ?? 0;
   if (outcome !== 'repeats')
@@ -71,7 +71,10 @@ async function placed({ context, marks, reader }: Folder, table: Table, inspecti
   const { reading, labels, isInherited, isByFile } = inspection;
   const { recipe } = reading;
   const { name, before, after } = table;
-  const all = isInherited ? claims.inherited(inspection.columns) : claims.named(recipe.plan, inspection.columns, labels, subject, isByFile);
+  const named = isInherited
+    ? claims.inherited(inspection.columns)
+    : claims.named(recipe.plan, inspection.columns, labels, subject, isByFile);
+  const all = named.map((column) => continuing(column, context.journal.series));
   const hasNewRows = before?.sha256 !== after.sha256;
   if (hasNewRows)
     await requireNotation(recipe, earlierNotation(marks, before, all), inspection.preset?.answers ?? {}, Boolean(before?.line));
