@@ -138,7 +138,7 @@ export const reasons: Readonly<Record<SetAside, Reason>> = {
     action: 'answer',
   },
   'stored-bad': {
-    why: say`An earlier version stored values that the file marks as bad. Further bad values leave gaps.`,
+    why: say`The source has stored values that the file marks as bad. Further bad values leave gaps.`,
     step: say`Tell the buyers of these periods. For a history without such values, import the files.`,
   },
   'long-list': {
