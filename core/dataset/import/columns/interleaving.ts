@@ -91,5 +91,7 @@ function hasLevels(turns: readonly Turn[], column: number, plan: Plan, isText: b
     before = label;
   }
   const mean = (steps: readonly number[]) => steps.reduce((sum, step) => sum + step, 0) / steps.length;
-  return across.length >= TURNS_MIN && (isText || mean(within) > 0) && mean(across) > LEVEL_RATIO * mean(within);
+  // One outlier makes two large steps, and shows no level.
+  const usual = across.toSorted((left, right) => left - right).slice(0, -2);
+  return across.length >= TURNS_MIN && (isText || mean(within) > 0) && mean(usual) > LEVEL_RATIO * mean(within);
 }

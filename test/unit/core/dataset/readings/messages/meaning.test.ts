@@ -258,11 +258,22 @@ describe('quality', () => {
 
   test.each(['Bad', 'fault', 'K7', 7])('beside %j, stores a plausible value with a warning, but no placeholder', async (quality) => {
     const marked = (value: unknown) => ({ seq: 1, value, unit: '°C', quality });
-    const good = [4, 4.5].map((value) => ({ ...marked(value), quality: undefined }));
-    expect(await stored(...good, marked(0), marked(-999), marked('n/a'))).toMatchObject({ values: { 'm.value': [4, 4.5] }, questions: [] });
+    const good = [24, 24.5].map((value) => ({ ...marked(value), quality: undefined }));
+    expect(await stored(...good, marked(0), marked(-999), marked('n/a'))).toMatchObject({
+      values: { 'm.value': [24, 24.5] },
+      questions: [],
+    });
     expect(await stored(...good, marked(11))).toMatchObject({
-      values: { 'm.value': [4, 4.5, 11] },
+      values: { 'm.value': [24, 24.5, 11] },
       problems: [{ code: 'unclear-quality', series: 'm.value', isStored: true }],
+    });
+  });
+
+  test('keeps the 0 °C of a cold room beside an unknown code', async () => {
+    const cold = [4, 4.5].map((value) => ({ value, unit: '°C' }));
+    expect(await stored(...cold, { value: 0, unit: '°C', quality: 'K7' })).toMatchObject({
+      values: { 'm.value': [4, 4.5, 0] },
+      questions: ['unclear-quality'],
     });
   });
 
