@@ -82,8 +82,9 @@ function count(codes: Map<string, Tally>, code: string, value: number): void {
 
 function possibleFlags({ layout, time, series }: Plan, { columns }: Pass): number[] {
   const taken = new Set([...(time?.parts.map(({ column }) => column) ?? []), ...(series?.keys ?? []), series?.unit]);
-  const hasFewCodes = ({ numbers, words, texts }: ColumnSummary, name: string) => {
-    if (texts >= numbers.count) return words.size > 0 && words.size <= CODES_MAX;
+  const hasFewCodes = ({ numbers, words, texts, missing }: ColumnSummary, name: string) => {
+    const isConstant = words.size === 1 && missing + numbers.count === 0;
+    if (texts >= numbers.count) return words.size > 0 && words.size <= CODES_MAX && !isConstant;
     const isBit = numbers.decimals === 0 && numbers.least?.digits === 0n && numbers.greatest !== null && toNumber(numbers.greatest) === 1;
     return isBit || markIn(name) !== null;
   };
