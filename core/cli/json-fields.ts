@@ -547,9 +547,10 @@ const declarations = {
       columns: list(column),
       partOf: datasetId.optional(),
       ...renamed(datasetView, { recordedInBlock: 'block', misreadUnits: 'warnings' }),
+      removedReadings: messages,
       obstacle: errorView.nullable(),
     },
-    '`offers` is their number. `warnings` names units that may be wrong, and readings that an earlier import removed. `obstacle` is an error or null.',
+    '`offers` is their number. `removedReadings` names readings that an earlier import removed. `obstacle` is an error or null.',
   ),
   'dataset history': list(
     { ...timedEvent, ...pick(activityView, 'offerId', 'fields') },

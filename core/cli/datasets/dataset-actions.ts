@@ -23,10 +23,9 @@ export async function show(text: string, options: HomeOptions): Promise<void> {
     const found = await call('dataset.get', { datasetId: id32(text, 'dataset') });
     return { dataset: found, removed: await removedReadingsOf(call, found) };
   });
-  const warnings = [...dataset.misreadUnits, ...removed];
   const { datasetId, name, state, publishing, owner, rows, offers, part, hasOriginal, recordedInBlock: block } = dataset;
   const file = { name: dataset.fileName, bytes: dataset.fileBytes, sha256: dataset.fileSha256 };
-  addResult('dataset show', { ...dataset, misreadUnits: warnings, file, partOf: part?.sourceId });
+  addResult('dataset show', { ...dataset, removedReadings: removed, file, partOf: part?.sourceId });
 
   printFields({
     dataset: datasetId,
@@ -41,7 +40,7 @@ export async function show(text: string, options: HomeOptions): Promise<void> {
     offers,
   });
   printColumns(dataset);
-  print(...warnings.map((warning) => `! ${english(warning)}`));
+  print(...[...dataset.misreadUnits, ...removed].map((warning) => `! ${english(warning)}`));
   if (removed.length > 0)
     print(
       'Proofs and buyers do not see these readings. An import now keeps them, or asks you.',

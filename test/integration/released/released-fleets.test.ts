@@ -56,6 +56,12 @@ afterAll(() => homes.end());
 
 test('the commands show what they showed', () => homes.expectSameResults(homes.contents.commands));
 
+test('a dataset names the readings that its import removed', async () => {
+  const datasetId = '0x00772b19459fb35dc7489068a282839a77adfbb4bb7b2d1456ffb4db273a8787';
+  const { removedReadings } = await homes.json('plant', 'dataset', 'show', datasetId);
+  expect(removedReadings).toEqual([expect.stringContaining('removed because of a status: 9. One of them is 31.5.')]);
+});
+
 test("the backups restore the shares, the fleet and the buyer's archive", async () => {
   const [plant = '', maker = ''] = await Promise.all(['plant', 'maker'].map(homes.restore));
   const shares: { with: string; state: string }[] = await homes.json(plant, 'share', 'list');
