@@ -4,6 +4,7 @@ import type { PseudonymKeys } from '../../crypto/key-derivation.ts';
 import type { IdentityKey } from '../../crypto/scheme-algebra.ts';
 import type { NameEntry } from '../confirmed-name.ts';
 import type { ListingPage, SignedListing } from '../listings/listing.ts';
+import type { Letter, MailboxAddress, MailboxState } from '../mailboxes/letter.ts';
 import type { NamePage } from '../name-pages.ts';
 import type { SignedFragment } from '../proxy-messages.ts';
 import type { PkgPort, ProxyPort } from '../service-ports.ts';
@@ -34,7 +35,7 @@ export interface TradePkg extends PkgPort {
   datasetKey(keys: PseudonymKeys, identity: string, offerId: bigint): Promise<IdentityKey>;
 }
 
-/** A proxy's routes for the catalogue, terms of use and confirmed names. The caller checks signatures and hashes. */
+/** A proxy's routes for the catalogue, terms of use, confirmed names and mailboxes. The caller checks signatures and hashes. */
 export interface CatalogueProxy {
   putEntry(entry: Entry): Promise<void>;
   cataloguePage(from: Hex): Promise<CataloguePage>;
@@ -50,4 +51,9 @@ export interface CatalogueProxy {
   putName(entry: NameEntry): Promise<void>;
   /** A proxy that keeps no names has an empty page. */
   namePage(from: Hex, signal?: AbortSignal): Promise<NamePage>;
+  /** This method and the next two throw `NOT_FOUND` if the proxy keeps no mailboxes. */
+  putLetter(letter: Letter): Promise<void>;
+  letters(address: MailboxAddress, proof: Hex): Promise<Letter[]>;
+  /** Lists the mailboxes that the caller has opened. */
+  mailboxStates(): Promise<MailboxState[]>;
 }

@@ -16,6 +16,8 @@ import {
   inventoryPageSchema,
 } from '../../../sharing/copies.ts';
 import type { ListingPage, SignedListing } from '../../../sharing/listings/listing.ts';
+import type { Letter, MailboxAddress, MailboxState } from '../../../sharing/mailboxes/letter.ts';
+import { MAILBOX_JSON_BYTES_MAX } from '../../../sharing/mailboxes/limits.ts';
 import { type NamePage, namePageSchema } from '../../../sharing/name-pages.ts';
 import {
   type DeletionReceipt,
@@ -69,8 +71,9 @@ interface FileRequest {
   readonly onProgress?: (bytesDone: number, bytesTotal: number) => void;
 }
 
-/** Few commands read listings, and their format would slow the start of all. */
+/** Few commands read listings or mailboxes, and their formats would slow the start of all. */
 const listingFormat = () => import('../../../sharing/listings/listing.ts');
+const letterFormat = () => import('../../../sharing/mailboxes/letter.ts');
 
 /** A released proxy lacks the routes of listings, limits, copies and names. */
 function nullIfAbsent(error: unknown): null {
@@ -383,6 +386,32 @@ export class ProxyClient {
   async namePage(from: Hex, signal?: AbortSignal): Promise<NamePage> {
     const request = { method: 'GET', path: `/v2/names/${from}`, signer: this.#signer(), signal };
     return (await this.#connection.requestJson(request, namePageSchema).catch(nullIfAbsent)) ?? { version: 2, entries: [], next: null };
+  }
+
+  async putLetter(letter: Letter): Promise<void> {
+    const value = { version: tradeMessagesVersion, letter };
+    await this.#connection.sendJson({ method: 'PUT', path: '/v2/letters', value, signer: this.#signer() });
+  }
+
+  letters({ opener, writeKey }: MailboxAddress, proof: Hex): Promise<Letter[]> {
+    return this.#lettersAt(`/v2/mailboxes/${opener}/${writeKey}/${proof}`);
+  }
+
+  /** The signer must be a proxy of the newest market. */
+  mailboxCopy(mailboxId: Hex, signal?: AbortSignal): Promise<Letter[]> {
+    return this.#lettersAt(`/v2/mailbox-copies/${mailboxId}`, signal);
+  }
+
+  async #lettersAt(path: string, signal?: AbortSignal): Promise<Letter[]> {
+    const { lettersSchema } = await letterFormat();
+    const request = { method: 'GET', path, signer: this.#signer(), responseBytesMax: MAILBOX_JSON_BYTES_MAX, signal };
+    return (await this.#connection.requestJson(request, lettersSchema)).letters;
+  }
+
+  async mailboxStates(): Promise<MailboxState[]> {
+    const { mailboxStatesSchema } = await letterFormat();
+    const request = { method: 'GET', path: '/v2/mailbox-states', signer: this.#signer() };
+    return (await this.#connection.requestJson(request, mailboxStatesSchema)).mailboxes;
   }
 
   async putTerms(text: string): Promise<void> {

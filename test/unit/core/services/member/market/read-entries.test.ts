@@ -119,6 +119,9 @@ describe('a reader of the catalogue', () => {
     listingPreview: async () => new Uint8Array(),
     putName: async () => undefined,
     namePage: async () => ({ version: 2, entries: [], next: null }),
+    putLetter: async () => undefined,
+    letters: async () => [],
+    mailboxStates: async () => [],
   });
 
   test('gets every page', async () => {

@@ -1,0 +1,183 @@
+/**
+ * Sends and reads the letters of a mailbox at the storage nodes (docs/spec/mailboxes.md). It stores nothing in the home.
+ * Nodes can withhold letters, and so show an older one. A caller must therefore remember the newest serial of each author.
+ */
+import { AppError, isAppError } from '../../../base/app-error.ts';
+import { assert } from '../../../base/assert.ts';
+import { type Hex, toHex } from '../../../base/bytes.ts';
+import { say, sentenceOf } from '../../../base/sentence.ts';
+import {
+  addressOf,
+  isLetterOf,
+  type Letter,
+  type Mailbox,
+  type MailboxRules,
+  mailboxIdOf,
+  readingProof,
+  signLetter,
+  signOpening,
+} from '../../../sharing/mailboxes/letter.ts';
+import { GUEST_BOX_BYTES_MAX, OPENER_BOX_BYTES_MAX } from '../../../sharing/mailboxes/limits.ts';
+import { newestLetters, requireAdmitted, rulesIn, stateOf } from '../../../sharing/mailboxes/slots.ts';
+import { failureToReport } from '../../../sharing/service-ports.ts';
+import type { CatalogueProxy } from '../../../sharing/trade/ports.ts';
+import type { TradingHome } from '../home/ports.ts';
+import { type CatalogueSources, catalogueSources, sendToProxies } from '../home/storage-nodes.ts';
+import { cachingVerifier, readFromQuorum } from './catalogue/read-entries.ts';
+
+export interface MailboxContents {
+  /** The newest letter of the opener and of each admitted guest. Empty if no node has the mailbox. */
+  readonly letters: readonly Letter[];
+  /** Pass it to {@link changedMailboxes}. */
+  readonly state: Hex;
+  /** Whether enough nodes have the reader's own newest letter. If not, send it again. */
+  readonly isStored: boolean;
+}
+
+export interface SendOptions {
+  /** Only for the opener. Without it, the rules at the nodes stay. */
+  readonly rules?: MailboxRules | undefined;
+  /** The `opening` of any earlier letter of the mailbox. With it, a guest can write while the nodes lack the mailbox. */
+  readonly opening?: Hex | undefined;
+  /** The serial of the author's last letter, which the nodes may have lost. */
+  readonly sentSerial?: number | undefined;
+}
+
+export function mailboxId(opener: Hex, secret: Hex): Hex {
+  return mailboxIdOf(addressOf({ opener, secret }));
+}
+
+/**
+ * Reads and verifies a mailbox. An own letter below `sentSerial` does not count as stored, because a restored node has such a one.
+ * @throws AppError `MAILBOX_UNREACHABLE`, `STORAGE_NODES_TOO_FEW`
+ */
+export async function readLetters(
+  participant: TradingHome,
+  pseudonymIndex: number,
+  mailbox: Mailbox,
+  sentSerial = 0,
+): Promise<MailboxContents> {
+  const sources = catalogueSources(participant, pseudonymIndex);
+  const reader = participant.keysOf(pseudonymIndex).account.address;
+  const address = addressOf(mailbox);
+  const proof = readingProof(reader, sources.place, mailbox);
+  const isValid = cachingVerifier((letter: Letter) => isLetterOf(mailboxIdOf(address), letter, sources.place), new Set());
+  const copies = await fromNodes(sources, async (node) => (await node.letters(address, proof)).filter(isValid));
+  const letters = newestLetters(copies.flat());
+  const own = letters.find(({ author, serial }) => author === reader && serial >= sentSerial);
+  const holdsOwn = copies.map((copy) => copy.some(({ signature }) => signature === own?.signature));
+  return { letters, state: stateOf(letters), isStored: isConfirmed(sources, holdsOwn) };
+}
+
+/**
+ * Replaces the pseudonym's letter, and returns it. The opener's first letter opens the mailbox. The call is safe to repeat.
+ * @throws AppError `MAILBOX_CLOSED`, `MAILBOX_NOT_ADMITTED`, `MAILBOX_UNKNOWN`, `MAILBOX_LETTER_TOO_LARGE`, and those of {@link readLetters}
+ */
+export async function sendLetter(
+  participant: TradingHome,
+  pseudonymIndex: number,
+  mailbox: Mailbox,
+  box: Uint8Array,
+  options: SendOptions = {},
+): Promise<Letter> {
+  const sources = catalogueSources(participant, pseudonymIndex);
+  const { account } = participant.keysOf(pseudonymIndex);
+  const isOpener = account.address === mailbox.opener;
+  assert(isOpener || options.rules === undefined, 'only the opener may set the rules of a mailbox');
+  requireSize(box, isOpener ? OPENER_BOX_BYTES_MAX : GUEST_BOX_BYTES_MAX);
+
+  const { letters } = await readLetters(participant, pseudonymIndex, mailbox);
+  const opening = isOpener ? signOpening(account, sources.place, mailbox.secret) : (letters[0]?.opening ?? options.opening);
+  if (opening === undefined) throw unknownMailbox();
+  const storedSerial = letters.find(({ author }) => author === account.address)?.serial ?? 0;
+  // If both the home and the nodes have forgotten a serial that a reader has seen, only the clock is above it.
+  const serial = Math.max(Math.floor(participant.clock.nowMs()), storedSerial + 1, (options.sentSerial ?? 0) + 1);
+  const rules = isOpener ? (options.rules ?? rulesIn(letters)) : null;
+  const letter = signLetter(account, sources.place, mailbox, { opening, serial, rules, box: toHex(box) });
+  requireAdmitted(letters, letter);
+
+  const failure = await sendToProxies(sources, (node) => node.putLetter(letter));
+  if (failure !== undefined) throw notSentError(failure);
+  return letter;
+}
+
+/**
+ * Returns the ids of the pseudonym's own mailboxes that need a reading, with one request to each node.
+ * `known` maps each id to the `state` of its last reading, or to null. A mailbox that the nodes have lost counts as changed.
+ * @throws the errors of {@link readLetters}
+ */
+export async function changedMailboxes(
+  participant: TradingHome,
+  pseudonymIndex: number,
+  known: ReadonlyMap<Hex, Hex | null>,
+): Promise<Hex[]> {
+  const sources = catalogueSources(participant, pseudonymIndex);
+  const lists = await fromNodes(sources, (node) => node.mailboxStates());
+  const statesAtNodes = lists.map((list) => new Map(list.map(({ id, state }) => [id, state])));
+  const empty = stateOf([]);
+  return [...known.keys()].filter((id) => {
+    const agreements = statesAtNodes.map((states) => (states.get(id) ?? empty) === known.get(id));
+    return !isConfirmed(sources, agreements);
+  });
+}
+
+/** Fewer than t nodes lie. They can therefore neither confirm alone, nor cause needless work while t others agree. */
+function isConfirmed({ quorum }: CatalogueSources, agreements: readonly boolean[]): boolean {
+  const threshold = (quorum + 1) / 2;
+  const differing = agreements.filter((agrees) => !agrees).length;
+  return differing === 0 || (differing < threshold && agreements.length - differing >= threshold);
+}
+
+/** Returns the answer of each node. Retired nodes are left out, because no author writes to them. */
+async function fromNodes<Item>(sources: CatalogueSources, ask: (node: CatalogueProxy) => Promise<Item[]>): Promise<Item[][]> {
+  const failures: AppError[] = [];
+  const askNoting = (node: CatalogueProxy) =>
+    ask(node).catch((error: unknown) => {
+      if (isAppError(error)) failures.push(error);
+      throw error;
+    });
+  try {
+    return [...(await readFromQuorum({ ...sources, retired: [] }, askNoting)).values()];
+  } catch (error) {
+    const failure = failureToReport(failures);
+    if (failure === undefined || !isAppError(error, 'CATALOGUE_UNREACHABLE')) throw error;
+    throw failure.code === 'NOT_FOUND' ? oldNodesError() : unreachableError(failure);
+  }
+}
+
+function requireSize(box: Uint8Array, bytesMax: number): void {
+  if (box.length <= bytesMax) return;
+  throw new AppError('MAILBOX_LETTER_TOO_LARGE', {
+    what: say`The message for this invitation has ${box.length} bytes, but storage nodes accept at most ${bytesMax}.`,
+    consequence: 'The change was not passed on.',
+    remedy: 'Use a further invitation for some of the machines.',
+  });
+}
+
+function unknownMailbox(): AppError {
+  return new AppError('MAILBOX_UNKNOWN', {
+    what: 'The storage nodes do not know this invitation.',
+    consequence: 'The change was not passed on.',
+    remedy: 'Ask its sender to start Vouchsafe, and try again. If the problem persists, ask for a new invitation.',
+  });
+}
+
+function oldNodesError(): AppError {
+  return new AppError('STORAGE_NODES_TOO_FEW', {
+    what: 'The storage nodes need an update before they can carry invitations to a fleet.',
+    consequence: 'Your data is unchanged.',
+    remedy: 'Ask the operator of the network to update the storage nodes.',
+  });
+}
+
+function unreachableError(cause: AppError): AppError {
+  const what = say`Too few storage nodes answered about the invitation. ${sentenceOf(cause.sentences.what)}`;
+  return new AppError('MAILBOX_UNREACHABLE', { what, consequence: 'Your data is unchanged.', remedy: cause.sentences.remedy }, { cause });
+}
+
+function notSentError(cause: AppError): AppError {
+  if (cause.code === 'NOT_FOUND') return oldNodesError();
+  const what = say`Too few storage nodes accepted the change. ${sentenceOf(cause.sentences.what)}`;
+  const consequence = say`The other side may not see the change. The step is safe to repeat.`;
+  return new AppError('STORAGE_NODES_TOO_FEW', { what, consequence, remedy: cause.sentences.remedy }, { cause });
+}

@@ -1,0 +1,158 @@
+/**
+ * The signed letters of a mailbox, and their HTTP bodies (docs/spec/mailboxes.md).
+ * Invariant: a letter is checked without the chain and without other letters, so it can arrive first and through anybody.
+ */
+
+import { hmac } from '@noble/hashes/hmac.js';
+import { sha256 } from '@noble/hashes/sha2.js';
+import { SigningKey } from 'ethers/crypto';
+import { TypedDataEncoder } from 'ethers/hash';
+import { z } from 'zod';
+import { fromHex, type Hex, toHex, utf8 } from '../../base/bytes.ts';
+import { Encoder } from '../../base/codec.ts';
+import type { ChainAccount } from '../../crypto/key-derivation.ts';
+import { type RequestKey, requestKeyFrom, signWithRequestKey, verifyRequestSignature } from '../../crypto/request-key.ts';
+import { firstRecords } from '../chain.ts';
+import { contractDomain, hexOfLength, hexUpTo } from '../enrolment.ts';
+import type { CataloguePlace } from '../trade/catalogue.ts';
+import { isDigestSignedBy } from '../trade/messages.ts';
+import { GUEST_BOX_BYTES_MAX, MAILBOXES_MAX, NAMED_MAX, OPENER_BOX_BYTES_MAX, UNNAMED_MAX } from './limits.ts';
+
+/** What the opener and its guests know of a mailbox. Storage nodes never see `secret`. */
+export interface Mailbox {
+  readonly opener: Hex;
+  /** 32 random bytes. */
+  readonly secret: Hex;
+}
+
+/** What storage nodes know of a mailbox. */
+export interface MailboxAddress {
+  readonly opener: Hex;
+  readonly writeKey: Hex;
+}
+
+const rulesSchema = z.strictObject({
+  /** Who may write besides the opener: all who have the secret, only the named guests, or nobody ever again. */
+  access: z.enum(['open', 'named', 'closed']),
+  /** The guests whose room no other guest can take. */
+  named: z.array(hexOfLength(20)).max(NAMED_MAX),
+});
+export type MailboxRules = z.infer<typeof rulesSchema>;
+
+export const mailboxAddressSchema = z.object({ opener: hexOfLength(20), writeKey: hexOfLength(32) });
+
+export const letterSchema = z
+  .strictObject({
+    ...mailboxAddressSchema.shape,
+    /** The opener's consent that the mailbox counts against its quota. */
+    opening: hexOfLength(65),
+    author: hexOfLength(20),
+    serial: z.int().min(1),
+    /** Only the opener's letter has rules. */
+    rules: rulesSchema.nullable(),
+    box: hexUpTo(GUEST_BOX_BYTES_MAX),
+    signature: hexOfLength(65),
+    keySignature: hexOfLength(64),
+  })
+  .refine(({ opener, author, rules }) => (rules !== null) === (author === opener), 'only the letter of the opener has rules')
+  .refine((letter) => letter.rules === null || boxBytes(letter) <= OPENER_BOX_BYTES_MAX, 'the letter of the opener is too large');
+export type Letter = z.infer<typeof letterSchema>;
+
+/** The body of `PUT /v2/letters`. */
+export const letterMessageSchema = z.object({ version: z.literal(2), letter: letterSchema });
+/** The response to `GET /v2/mailboxes/:opener/:writeKey/:proof` and `GET /v2/mailbox-copies/:id`. */
+export const lettersSchema = z.object({ version: z.literal(2), letters: z.array(letterSchema).max(1 + NAMED_MAX + UNNAMED_MAX) });
+/** The response to `GET /v2/mailbox-states`. */
+export const mailboxStatesSchema = z.object({
+  version: z.literal(2),
+  mailboxes: z.array(z.object({ id: hexOfLength(32), state: hexOfLength(16) })).max(MAILBOXES_MAX),
+});
+export type MailboxState = z.infer<typeof mailboxStatesSchema>['mailboxes'][number];
+
+export function boxBytes({ box }: { readonly box: Hex }): number {
+  return (box.length - 2) / 2;
+}
+
+function writeKeyOf(secret: Hex): RequestKey {
+  return requestKeyFrom(hmac(sha256, fromHex(secret), utf8('vouchsafe:mailbox:1:write-key')));
+}
+
+export function addressOf({ opener, secret }: Mailbox): MailboxAddress {
+  return { opener, writeKey: toHex(writeKeyOf(secret).publicKey) };
+}
+
+export function mailboxIdOf({ opener, writeKey }: MailboxAddress): Hex {
+  return toHex(sha256(new Encoder().text('vouchsafe:mailbox:1').bytes(fromHex(opener)).bytes(fromHex(writeKey)).finish()));
+}
+
+/** The opener is `account`. The result is the same each time. */
+export function signOpening(account: ChainAccount, place: CataloguePlace, secret: Hex): Hex {
+  return sign(account, openingDigest(place, addressOf({ opener: account.address, secret })));
+}
+
+export function signLetter(
+  account: ChainAccount,
+  place: CataloguePlace,
+  mailbox: Mailbox,
+  content: Pick<Letter, 'opening' | 'serial' | 'rules' | 'box'>,
+): Letter {
+  const unsigned = { ...addressOf(mailbox), author: account.address, ...content };
+  const digest = letterDigest(place, unsigned);
+  const keySignature = toHex(signWithRequestKey(writeKeyOf(mailbox.secret), fromHex(digest)));
+  return { ...unsigned, signature: sign(account, digest), keySignature };
+}
+
+/** Whether the letter belongs to the mailbox `id` of this network, and its author knew the secret. */
+export function isLetterOf(id: Hex, letter: Letter, place: CataloguePlace): boolean {
+  if (mailboxIdOf(letter) !== id) return false;
+  const digest = letterDigest(place, letter);
+  return (
+    verifyRequestSignature(fromHex(letter.writeKey), fromHex(digest), fromHex(letter.keySignature)) &&
+    isDigestSignedBy(letter.author, letter.signature, digest) &&
+    isDigestSignedBy(letter.opener, letter.opening, openingDigest(place, letter))
+  );
+}
+
+/** Shows that `reader` knows the secret. The proof is useless to any other pseudonym. */
+export function readingProof(reader: Hex, place: CataloguePlace, mailbox: Mailbox): Hex {
+  return toHex(signWithRequestKey(writeKeyOf(mailbox.secret), fromHex(readingDigest(place, addressOf(mailbox), reader))));
+}
+
+export function isReadingProof(proof: Hex, reader: Hex, place: CataloguePlace, address: MailboxAddress): boolean {
+  return verifyRequestSignature(fromHex(address.writeKey), fromHex(readingDigest(place, address, reader)), fromHex(proof));
+}
+
+const idField = { name: 'mailboxId', type: 'bytes32' };
+const openingTypes = { MailboxOpening: [idField] };
+const readingTypes = { MailboxReading: [idField, { name: 'reader', type: 'address' }] };
+const letterTypes = {
+  Letter: [
+    idField,
+    { name: 'author', type: 'address' },
+    { name: 'serial', type: 'uint64' },
+    { name: 'access', type: 'string' },
+    { name: 'named', type: 'address[]' },
+    { name: 'boxHash', type: 'bytes32' },
+  ],
+};
+
+const domainOf = (place: CataloguePlace) => contractDomain(place.chainId, firstRecords(place), '2');
+
+function openingDigest(place: CataloguePlace, address: MailboxAddress): string {
+  return TypedDataEncoder.hash(domainOf(place), openingTypes, { mailboxId: mailboxIdOf(address) });
+}
+
+function readingDigest(place: CataloguePlace, address: MailboxAddress, reader: Hex): string {
+  return TypedDataEncoder.hash(domainOf(place), readingTypes, { mailboxId: mailboxIdOf(address), reader });
+}
+
+function letterDigest(place: CataloguePlace, letter: Omit<Letter, 'signature' | 'keySignature'>): string {
+  const { author, serial, rules, box } = letter;
+  const { access, named } = rules ?? { access: '', named: [] };
+  const boxHash = sha256(fromHex(box));
+  return TypedDataEncoder.hash(domainOf(place), letterTypes, { mailboxId: mailboxIdOf(letter), author, serial, access, named, boxHash });
+}
+
+function sign({ privateKey }: ChainAccount, digest: string): Hex {
+  return new SigningKey(toHex(privateKey)).sign(digest).serialized as Hex;
+}
