@@ -12,7 +12,7 @@ const itemSchema = z.object({
   /** A node skips the kinds that it does not know. */
   kind: z.string().max(20),
   id: hexOfLength(32),
-  /** The version of a listing, the serial of a catalogue entry, a checksum of a name's signatures, and otherwise 0. */
+  /** The version of a listing, the serial of a catalogue entry, a checksum of a name's or mailbox's signatures, and otherwise 0. */
   revision: count,
   /** The owner's signature on a deletion. */
   mark: hexOfLength(64).nullable(),

@@ -21,8 +21,8 @@ export interface Peer {
 export interface CopyKind {
   /** Asks no peer. An item is `settled` if the proxy has it or must not have it, and `early` until it can be checked. */
   need(item: InventoryItem): Promise<'settled' | 'early' | 'missing'>;
-  /** Fetches, checks and stores a missing item. It is `absent` if the peer does not have it. */
-  copy(item: InventoryItem, peer: Peer): Promise<'settled' | 'absent' | 'invalid'>;
+  /** Fetches, checks and stores a missing item. It is `absent` if the peer does not have it, and `outdated` if it has moved on. */
+  copy(item: InventoryItem, peer: Peer): Promise<'settled' | 'absent' | 'outdated' | 'invalid'>;
 }
 
 interface CopierOptions {
@@ -132,6 +132,7 @@ export class Copier {
     const outcome = await this.#copy(item, peer);
     const isOnlyAway = outcome === 'away' && !peer.isRetired;
     if (outcome === 'settled') queue.settle(item);
+    else if (outcome === 'outdated') queue.remove(item);
     else if (outcome === 'invalid' || (item.attempts >= ATTEMPTS_MAX && !isOnlyAway)) queue.setAside(item);
     else queue.postpone(item, outcome === 'away');
     return outcome;

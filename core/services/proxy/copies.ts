@@ -17,6 +17,7 @@ import { Copier, type Peer } from './copier.ts';
 import { CopyQueue } from './copy-queue.ts';
 import { DatasetCopies, type DatasetCopyOptions } from './dataset-copies.ts';
 import { checkNextFiles, type FileCheckOptions } from './file-checks.ts';
+import { type MailboxStore, mailboxCopies } from './mailboxes.ts';
 import { nameCopies } from './names.ts';
 import type { SaleMarket } from './sales.ts';
 import type { ProxyKeys } from './state.ts';
@@ -29,6 +30,7 @@ export interface Copying {
 type CopiesOptions = Copying &
   DatasetCopyOptions &
   CatalogueCopyOptions &
+  MailboxStore &
   FileCheckOptions &
   SaleMarket & { readonly keys: ProxyKeys; readonly artifactsFolder: string | undefined; readonly scheduler: ServiceScheduler };
 
@@ -62,6 +64,7 @@ export class ProxyCopies {
       ['listing', listingCopies(options, signal)],
       ['preview', previewCopies(options, signal)],
       ['name', nameCopies(options, signal)],
+      ['mailbox', mailboxCopies(options, signal)],
     ]);
     this.#queue = new CopyQueue(options.database, options.clock, [...kinds.keys()]);
     this.#copier = new Copier({ kinds, queue: this.#queue, index: options.index, log: options.log, signal });

@@ -133,9 +133,14 @@ export class CopyQueue {
   }
 
   /** Stops asking one peer for the item, until {@link retryFailed}. A repair begins again in the next round. */
-  setAside({ row, kind }: QueuedItem): void {
-    if (kind === 'repair') this.#database.prepare('DELETE FROM copy_queue WHERE rowid = ?').run(row);
-    else this.#database.prepare('UPDATE copy_queue SET missing = 0, due_ms = ? WHERE rowid = ?').run(NEVER_MS, row);
+  setAside(item: QueuedItem): void {
+    if (item.kind === 'repair') this.remove(item);
+    else this.#database.prepare('UPDATE copy_queue SET missing = 0, due_ms = ? WHERE rowid = ?').run(NEVER_MS, item.row);
+  }
+
+  /** Removes the item for one peer. The others that list it are still asked. */
+  remove({ row }: QueuedItem): void {
+    this.#database.prepare('DELETE FROM copy_queue WHERE rowid = ?').run(row);
   }
 
   /** Removes the item for all peers. */

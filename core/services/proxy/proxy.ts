@@ -35,6 +35,7 @@ import type { RecordAddresses } from '../../sharing/chain.ts';
 import { type ChainReader, entityRoles } from '../../sharing/chain-reader.ts';
 import type { CopyStatus } from '../../sharing/copies.ts';
 import type { Documents } from '../../sharing/documents.ts';
+import { MAILBOXES_MAX } from '../../sharing/mailboxes/limits.ts';
 import { type ProxyInfo, proxyMessagesVersion, uploadChunkBytesMax } from '../../sharing/proxy-messages.ts';
 import { ENTRIES_MAX } from '../../sharing/trade/catalogue.ts';
 import { type NodeLimits, tradeMessagesVersion } from '../../sharing/trade/messages.ts';
@@ -54,6 +55,7 @@ import { type GrantStorage, ProxyGrants } from './grants.ts';
 import { ProxyHeaders } from './headers.ts';
 import { addInventoryRoute, inventoryRunSchema, inventorySchema } from './inventory.ts';
 import { addListingRoutes, listingRoom, listingTables } from './listings.ts';
+import { addMailboxRoutes, type MailboxLimits, mailboxTables } from './mailboxes.ts';
 import { addNameRoutes, nameTables } from './names.ts';
 import { peerAuthentication } from './peer-authentication.ts';
 import { type PreviewLimits, previewSchema } from './previews.ts';
@@ -66,7 +68,7 @@ import { bucketOf, openBlobs } from './storage.ts';
 import { ProxyUploads, type UploadLimits, type UploadStorage } from './uploads.ts';
 import { StorageUsage, type UsageLimits, usageSchema } from './usage.ts';
 
-interface ProxyLimits extends UploadLimits, UsageLimits, CatalogueLimits, PreviewLimits {
+interface ProxyLimits extends UploadLimits, UsageLimits, CatalogueLimits, PreviewLimits, MailboxLimits {
   readonly signerRate: RateLimit;
   /**
    * Limits the rate at which each signer may send grants and ask for fragments. Each such request blocks the event loop for about 40 ms.
@@ -86,6 +88,10 @@ const defaultProxyLimits: ProxyLimits = {
   totalEntriesMax: ENTRIES_MAX,
   ownerPreviewBytesMax: 64 * 2 ** 20,
   totalPreviewBytesMax: 2 * 2 ** 30,
+  openerMailboxesMax: MAILBOXES_MAX,
+  totalMailboxesMax: 20 * MAILBOXES_MAX,
+  openerLetterBytesMax: 128 * 2 ** 20,
+  totalLetterBytesMax: 20 * 128 * 2 ** 20,
   signerRate: { burst: 200, perSecond: 50 },
   heavyRate: { burst: 50, perSecond: 2 },
 };
@@ -163,6 +169,9 @@ const statuses = {
   PROXY_TERMS_UNKNOWN: 404,
   PROXY_LISTING_UNKNOWN: 404,
   PROXY_PREVIEW_UNKNOWN: 404,
+  PROXY_MAILBOX_REFUSED: 403,
+  MAILBOX_NOT_ADMITTED: 403,
+  MAILBOX_CLOSED: 410,
   REQUEST_RANGE_REFUSED: 416,
 };
 
@@ -188,6 +197,7 @@ export async function startProxy(config: ProxyConfig): Promise<RunningService & 
     `${inventorySchema}; ${copyQueueSchema}; ${damagedFileSchema}; ${fileCheckSchema}`,
     nameTables,
     `${inventoryRunSchema}; ${copyCursorSchema}; ${usageSchema}`,
+    mailboxTables,
   ]);
   const scheduler = new ServiceScheduler(config.log, config.world);
   try {
@@ -352,6 +362,8 @@ async function addProxy(
   grants.addRoutes(app);
   addCatalogueRoutes(app, { ...common, chain, network, authenticateParty });
   addListingRoutes(app, { ...common, network, authenticateParty });
+  const authenticateAuthor = authenticated({ roles: 0, expiredAllowed: true, bodyFollows: true });
+  addMailboxRoutes(app, { ...common, chain, network, authenticateAuthor, authenticateParty, authenticatePeer });
   if (config.copying !== undefined) {
     const authenticateMember = authenticated({ roles: 0, expiredAllowed: true });
     const readers = peerAuthentication(authentication, config.copying, authenticateMember);

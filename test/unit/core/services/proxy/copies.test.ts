@@ -368,7 +368,7 @@ test('counts the files of a database in format 8', async () => {
   const before = await usage();
   await first.stop();
   for (const name of ['file_added', 'file_removed', 'header_added', 'header_removed']) alter(first, `DROP TRIGGER ${name}`);
-  for (const name of ['owner_usage', 'total_usage', 'copy_cursor', 'inventory_run']) alter(first, `DROP TABLE ${name}`);
+  for (const name of ['owner_usage', 'total_usage', 'copy_cursor', 'inventory_run', 'mailbox']) alter(first, `DROP TABLE ${name}`);
   alter(first, 'DROP VIEW charge; PRAGMA user_version = 8');
   await first.restart();
   expect(await usage()).toEqual(before);

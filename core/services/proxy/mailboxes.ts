@@ -1,0 +1,226 @@
+/** Stores, serves and copies mailboxes at a proxy (docs/spec/mailboxes.md). The proxy never sees a secret, and cannot open a box. */
+import type { DatabaseSync } from 'node:sqlite';
+import { isDeepStrictEqual } from 'node:util';
+import type { FastifyInstance, FastifyRequest } from 'fastify';
+import { inTransaction } from '../../adapters/home/service-database.ts';
+import { bodyBytes, readJsonBody } from '../../adapters/http/server/http-service.ts';
+import { AppError } from '../../base/app-error.ts';
+import { type Hex, isHex } from '../../base/bytes.ts';
+import { tryParseJson } from '../../base/json.ts';
+import type { Clock } from '../../base/ports.ts';
+import { type Sentence, say } from '../../base/sentence.ts';
+import type { ChainEntity, ChainReader } from '../../sharing/chain-reader.ts';
+import {
+  isLetterOf,
+  isReadingProof,
+  type Letter,
+  letterMessageSchema,
+  lettersSchema,
+  mailboxAddressSchema,
+  mailboxIdOf,
+} from '../../sharing/mailboxes/letter.ts';
+import { GUEST_BOX_BYTES_MAX, LETTER_OVERHEAD_BYTES, MAILBOXES_MAX } from '../../sharing/mailboxes/limits.ts';
+import { guestBytes, isNewer, requireAdmitted, stateOf, withLetter } from '../../sharing/mailboxes/slots.ts';
+import type { CataloguePlace } from '../../sharing/trade/catalogue.ts';
+import { requireSignedBody } from '../hosting/request-authentication.ts';
+import type { CopyKind } from './copier.ts';
+
+/**
+ * Added in version 10 of the proxy's database. `closed_serial` is the serial of the closing letter, if there is one.
+ * The index answers all questions about quotas and states without reading a letter.
+ */
+export const mailboxTables = `
+CREATE TABLE mailbox (
+  id TEXT PRIMARY KEY,
+  opener TEXT NOT NULL,
+  closed_serial INTEGER,
+  guest_bytes INTEGER NOT NULL,
+  state TEXT NOT NULL,
+  revision INTEGER NOT NULL,
+  letters TEXT NOT NULL
+) STRICT;
+CREATE INDEX mailbox_of_opener ON mailbox (opener, closed_serial, id, guest_bytes, state);
+CREATE TRIGGER list_mailbox AFTER INSERT ON mailbox BEGIN
+  DELETE FROM inventory WHERE kind = 'mailbox' AND id = new.id;
+  INSERT INTO inventory VALUES (NULL, 'mailbox', new.id, new.revision);
+END;
+CREATE TRIGGER unlist_mailbox AFTER DELETE ON mailbox BEGIN
+  DELETE FROM inventory WHERE kind = 'mailbox' AND id = old.id;
+END`;
+
+/** The bytes are those of guests. The number of mailboxes bounds the openers' own letters. */
+export interface MailboxLimits {
+  readonly openerMailboxesMax: number;
+  readonly totalMailboxesMax: number;
+  readonly openerLetterBytesMax: number;
+  readonly totalLetterBytesMax: number;
+}
+
+export interface MailboxStore {
+  readonly database: DatabaseSync;
+  readonly chain: ChainReader;
+  readonly network: CataloguePlace;
+  readonly limits: MailboxLimits;
+}
+
+interface MailboxOptions extends MailboxStore {
+  readonly clock: Clock;
+  /** Runs before the body is read. */
+  readonly authenticateAuthor: (request: FastifyRequest) => Promise<ChainEntity>;
+  readonly authenticateParty: (request: FastifyRequest) => Promise<ChainEntity>;
+  readonly authenticatePeer: (request: FastifyRequest) => Promise<unknown>;
+}
+
+export function addMailboxRoutes(app: FastifyInstance, options: MailboxOptions): void {
+  const { database, network, authenticateAuthor, authenticateParty, authenticatePeer } = options;
+  const signers = new WeakMap<FastifyRequest['raw'], ChainEntity>();
+  const onRequest = async (request: FastifyRequest) => {
+    signers.set(request.raw, await authenticateAuthor(request));
+  };
+  app.put('/v2/letters', { bodyLimit: 2 * (GUEST_BOX_BYTES_MAX + LETTER_OVERHEAD_BYTES), onRequest }, async (request, reply) => {
+    requireSignedBody(request);
+    const { letter } = readJsonBody(bodyBytes(request), letterMessageSchema);
+    const id = mailboxIdOf(letter);
+    if (signers.get(request.raw)?.pseudonym !== letter.author || !isLetterOf(id, letter, network)) throw notProved();
+    if (storedRevision(database, id) === undefined) await requireLiveOpener(options, letter.opener);
+    acceptLetter(options, id, letter);
+    return reply.code(204).send();
+  });
+  app.get<{ Params: { proof: string } }>('/v2/mailboxes/:opener/:writeKey/:proof', async (request) => {
+    const { pseudonym } = await authenticateParty(request);
+    const address = mailboxAddressSchema.safeParse(request.params).data;
+    const { proof } = request.params;
+    if (address === undefined || !isHex(proof) || !isReadingProof(proof, pseudonym, network, address)) throw notProved();
+    return { version: 2, letters: storedLetters(database, mailboxIdOf(address)) };
+  });
+  app.get('/v2/mailbox-states', async (request) => {
+    const { pseudonym } = await authenticateParty(request);
+    return {
+      version: 2,
+      mailboxes: database.prepare('SELECT id, state FROM mailbox WHERE opener = ? LIMIT ?').all(pseudonym, MAILBOXES_MAX),
+    };
+  });
+  app.get<{ Params: { id: string } }>('/v2/mailbox-copies/:id', async (request) => {
+    await authenticatePeer(request);
+    return { version: 2, letters: storedLetters(database, request.params.id) };
+  });
+}
+
+export function mailboxCopies(store: MailboxStore, signal: AbortSignal): CopyKind {
+  const { database, chain, network } = store;
+  return {
+    need: async ({ id, revision }) => (storedRevision(database, id) === revision ? 'settled' : 'missing'),
+    async copy({ id, revision }, { client }) {
+      const letters = await client.mailboxCopy(id, signal);
+      if (!letters.every((letter) => isLetterOf(id, letter, network))) return 'invalid';
+      const [first] = letters;
+      if (first === undefined) return 'outdated';
+      // This proxy may not have seen the opener's enrolment yet.
+      if ((await chain.entity(first.opener)) === null) return 'absent';
+      // The opener's rules come first, because they make room for its guests.
+      const arriving = letters.toSorted((left, right) => Number(left.rules === null) - Number(right.rules === null));
+      save(store, id, first.opener, arriving.reduce(withLetter, intactLetters(store, id, arriving)));
+      return revisionOf(letters) === revision ? 'settled' : 'outdated';
+    },
+  };
+}
+
+function revisionOf(letters: readonly Letter[]): number {
+  return Number(stateOf(letters).slice(0, 2 + 12));
+}
+
+function storedRevision(database: DatabaseSync, id: Hex): number | undefined {
+  return database.prepare('SELECT revision FROM mailbox WHERE id = ?').get(id)?.revision as number | undefined;
+}
+
+/** A row that cannot be parsed counts as empty, so the next letter or copy replaces it. */
+function storedLetters(database: DatabaseSync, id: string): Letter[] {
+  const text = database.prepare('SELECT letters FROM mailbox WHERE id = ?').get(id)?.letters as string | undefined;
+  return lettersSchema.shape.letters.safeParse(tryParseJson(text ?? '[]')).data ?? [];
+}
+
+/** Returns the stored letters. One that would keep an arriving letter out is verified again, because the disk may have damaged it. */
+function intactLetters({ database, network }: MailboxStore, id: Hex, arriving: readonly Letter[]): readonly Letter[] {
+  return storedLetters(database, id).filter((held) => {
+    const rival = arriving.find(({ author }) => author === held.author);
+    return rival === undefined || isNewer(rival, held) || isDeepStrictEqual(rival, held) || isLetterOf(id, held, network);
+  });
+}
+
+function acceptLetter(store: MailboxStore, id: Hex, letter: Letter): void {
+  const held = intactLetters(store, id, [letter]);
+  requireAdmitted(held, letter);
+  if (held.some((other) => other.author === letter.author && isNewer(other, letter))) throw outdated();
+  const letters = withLetter(held, letter);
+  if (!letters.some(({ signature }) => signature === letter.signature))
+    throw noRoom(say`This invitation has no room for more messages.`, say`Ask its sender for a new invitation.`);
+  save(store, id, letter.opener, letters);
+}
+
+function save(store: MailboxStore, id: Hex, opener: Hex, letters: readonly Letter[]): void {
+  const { database } = store;
+  const text = JSON.stringify(letters);
+  const before = database.prepare('SELECT guest_bytes, letters = ? AS is_same FROM mailbox WHERE id = ?').get(text, id);
+  if (before?.is_same) return;
+  const closedSerial = letters.find(({ rules }) => rules?.access === 'closed')?.serial ?? null;
+  const bytes = guestBytes(letters);
+  inTransaction(database, () => {
+    database
+      .prepare('INSERT OR REPLACE INTO mailbox VALUES (?, ?, ?, ?, ?, ?, ?)')
+      .run(id, opener, closedSerial, bytes, stateOf(letters), revisionOf(letters), text);
+    if (before === undefined) makeRoomForMailbox(store, opener);
+    if (bytes > Number(before?.guest_bytes ?? 0)) requireRoomForBytes(store, opener);
+  });
+}
+
+/** The new mailbox is already counted. If it is one too many, the opener's oldest closed one goes, which may be the new one itself. */
+function makeRoomForMailbox({ database, limits }: MailboxStore, opener: Hex): void {
+  const counts = database.prepare('SELECT COUNT(*) AS total, TOTAL(opener = ?) AS own FROM mailbox').get(opener);
+  if (Number(counts?.own) <= limits.openerMailboxesMax && Number(counts?.total) <= limits.totalMailboxesMax) return;
+  const oldest = 'SELECT id FROM mailbox WHERE opener = ? AND closed_serial IS NOT NULL ORDER BY closed_serial, id LIMIT 1';
+  if (database.prepare(`DELETE FROM mailbox WHERE id = (${oldest})`).run(opener).changes > 0) return;
+  throw noRoom(
+    say`There is no room for more invitations from this sender.`,
+    say`The sender can withdraw unused invitations. Otherwise tell the operator of the network.`,
+  );
+}
+
+function requireRoomForBytes({ database, limits }: MailboxStore, opener: Hex): void {
+  const bytes = database.prepare('SELECT TOTAL(guest_bytes) AS total, TOTAL(guest_bytes * (opener = ?)) AS own FROM mailbox').get(opener);
+  if (Number(bytes?.own) <= limits.openerLetterBytesMax && Number(bytes?.total) <= limits.totalLetterBytesMax) return;
+  throw noRoom(
+    say`There is no room for more messages to the sender of this invitation.`,
+    say`The sender can withdraw unused invitations. Otherwise tell the operator of the network.`,
+  );
+}
+
+/** Otherwise a member could invent openers, and fill the node with their quotas. */
+async function requireLiveOpener({ chain, clock }: MailboxOptions, opener: Hex): Promise<void> {
+  const entity = await chain.entity(opener);
+  if (entity !== null && !entity.revoked && entity.expiry >= Math.floor(clock.nowMs() / 1000)) return;
+  throw new AppError('PROXY_MAILBOX_REFUSED', {
+    what: 'The sender of this invitation is not enrolled, or its enrolment has ended.',
+    consequence: 'Nothing was changed.',
+    remedy: 'The sender must enrol its pseudonym again, or send a new invitation.',
+  });
+}
+
+function notProved(): AppError {
+  return new AppError('PROXY_MAILBOX_REFUSED', {
+    what: 'The request lacks a valid signature for this invitation.',
+    consequence: 'Nothing was changed.',
+    remedy: 'Ask its sender for a new invitation.',
+  });
+}
+
+function outdated(): AppError {
+  return new AppError('PROXY_ENTRY_OUTDATED', {
+    what: 'This pseudonym has already sent a newer message for this invitation.',
+    consequence: 'Nothing was changed.',
+    remedy: 'Try again.',
+  });
+}
+
+function noRoom(what: Sentence, remedy: Sentence): AppError {
+  return new AppError('PROXY_QUOTA_EXCEEDED', { what, consequence: 'Nothing was changed.', remedy });
+}
