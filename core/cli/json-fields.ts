@@ -30,7 +30,7 @@ import { checksView, leftOutReasons, receivedView } from '../operations/purchase
 import { reconciliationView, unpaidView } from '../operations/reconciliation.ts';
 import { matchView, requirementView, termsView } from '../operations/requests.ts';
 import { errorView, localizedText, seconds, wei } from '../operations/shapes.ts';
-import { invitationView, shareView } from '../operations/shares.ts';
+import { invitationView, shareView, sharePlanView } from '../operations/shares.ts';
 import { problemView, sourceSeriesView, sourceView } from '../operations/sources.ts';
 import { owedWei, settledMonthView, statementOperations } from '../operations/statements.ts';
 import { deliveryView, foundSubscriptionView, subscriptionView } from '../operations/subscriptions.ts';
@@ -41,6 +41,7 @@ import { auditorSchema, chainReadersSchema } from '../sharing/auditors.ts';
 import { planProgressSchema } from '../sharing/nodes/plan-progress.ts';
 import type { PlannedField } from './json-conversion.ts';
 import { derive, field, flat, omit, optional, pick, renamed } from './json-schema.ts';
+import { customerView, supplyView, matchedColumn } from '../operations/invited-fleets.ts';
 
 /** A note is Markdown for docs/commands.md, which also lists the values of each enum. */
 const object = <Fields extends z.ZodRawShape>(fields: Fields, note = '') => z.strictObject(fields).describe(note);
@@ -763,6 +764,29 @@ const declarations = {
   'fleet export': exportedPeriods,
   'fleet remove': fleetView,
   'fleet dissolve': object({ removed: flag }),
+  'fleet invite': object(
+    { code: text, invitations: list({ ...customerView.shape, path: named('file', file.nullable()), isNew: flag }) },
+    '`file` is null for a customer whose invitation is withdrawn.',
+  ),
+  'fleet customers': list(customerView.shape),
+  'fleet withdraw': customerView,
+  'fleet readmit': customerView,
+  'fleet supply': object(
+    {
+      ...pick(supplyView, 'fleet', 'maker', 'from', 'invitee', 'template', 'terms'),
+      ...optional(omit(supplyView, 'fleet', 'maker', 'from', 'invitee', 'template', 'terms')),
+      ...optional({ home: text, phrase: textOrNull, applicationId: text }),
+      plan: object({ ...pick(sharePlanView, 'fromMs', 'readers', 'becomesPublic', 'warnings'), columns: z.array(matchedColumn) }).optional(),
+      file: file.optional(),
+    },
+    '`phrase` comes with a new home, `plan` with `--dry-run`, and `file` with `--delegate`. A dry run without a home has no `state`.',
+  ),
+  'fleet supplied list': list(supplyView.shape),
+  'fleet supplied pause': supplyView,
+  'fleet supplied resume': supplyView,
+  'fleet supplied end': supplyView,
+  'fleet supplied answer': supplyView,
+  'fleet supplied confirm': supplyView,
 
   'share add': object(
     { ...optional(savedShare), ...sharedData, columns: texts, becomesPublic: messages, needsConsent: localizedText.nullable() },

@@ -61,9 +61,10 @@ export const aboutView = z.strictObject({
     'feed',
     'subscription',
     'share',
+    'fleet',
   ]),
   /**
-   * The item's id, or the name of a source or feed. For received data, this is the offer's id.
+   * The item's id, or the name of a source, feed or fleet. For received data, this is the offer's id.
    * For an application, a proposal or a network, it is the network's id.
    */
   id: line(80),

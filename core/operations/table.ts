@@ -30,6 +30,7 @@ import { statementOperations } from './statements.ts';
 import { subscriptionOperations } from './subscriptions.ts';
 import { version1Operations } from './version-1.ts';
 import { viewerOperations } from './viewer.ts';
+import { customerOperations, supplyOperations } from './invited-fleets.ts';
 
 export const operations = {
   ...datasetOperations,
@@ -46,6 +47,8 @@ export const operations = {
   ...feedOperations,
   ...subscriptionOperations,
   ...fleetOperations,
+  ...customerOperations,
+  ...supplyOperations,
   ...shareOperations,
   ...invitationOperations,
   ...delegateOperations,

@@ -146,6 +146,8 @@ export const memberKinds = {
   'listed-preview-': { belongsTo: 'listing-', whenDeleted: 'kept', afterPhrase: 'lost', afterNetwork: 'kept' },
   /** The shares, feeds and uploads of the profile's other home, to warn of readings that are both sealed and unsealed. */
   'other-home-outlets': { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'kept' },
+  /** An accepted invitation to a fleet: its file, its machines, and the maker's newest letter. */
+  'supply-': { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'kept' },
   /** The limit for the deposits of automatic offers. */
   'deposit-limit': { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'kept' },
   /** A feed's source, columns and settings. */
@@ -182,6 +184,8 @@ export const memberKinds = {
   'subscription-': { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'stepped-back' },
   /** A fleet's template, table and machines. */
   'fleet-': { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'kept' },
+  /** A customer's invitation to a fleet: its key, who has bound it, and its machines. Inviting again finds a first invitation. */
+  'customer-': { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'kept' },
   /** An accepted invitation to a share. */
   'invitation-': { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'kept' },
 

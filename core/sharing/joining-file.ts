@@ -1,10 +1,11 @@
-/** The files with which a newcomer can join: a network file, an invitation to the network, and the invitation to a share. */
+/** The files with which a newcomer can join: a network file, and the invitations to the network, to a share and to a fleet. */
 import { z } from 'zod';
 import { AppError } from '../base/app-error.ts';
 import { tryParseJson } from '../base/json.ts';
 import { plainFileName } from '../base/visible-text.ts';
 import { admissionSchema, type InvitationExtras, invitationExtrasSchema } from './admission.ts';
 import { INVITATION_LENGTH_MAX, type InvitedShare, invitationIn } from './listings/invitation.ts';
+import { type FleetInvitation, fleetInvitationIn } from './fleets/invitation.ts';
 
 export const NETWORK_INVITATION_EXTENSION = 'vouchsafe-invitation';
 const NETWORK_INVITATION_FORMAT = 'vouchsafe-invitation-1';
@@ -21,6 +22,7 @@ type NetworkInvitation = Omit<z.infer<typeof networkInvitationSchema>, 'format'>
 export type JoiningFile = InvitationExtras & { readonly network: string } & (
     | { readonly kind: 'network' | 'invitation' }
     | { readonly kind: 'share'; readonly share: InvitedShare }
+    | ({ readonly kind: 'fleet' } & FleetInvitation)
   );
 
 /** With four bytes for each character, the name and that of its partial file still fit into 255 bytes. */
@@ -37,8 +39,8 @@ export function networkInvitationText({ invitee, from, admission, network }: Net
 }
 
 /**
- * Tells the three files apart by their content. Any other text counts as a network file, whose reader then refuses it.
- * @throws AppError `INVITATION_UNREADABLE`
+ * Tells the four files apart by their content. Any other text counts as a network file, whose reader then refuses it.
+ * @throws AppError `INVITATION_UNREADABLE`, `INVITATION_FALSE`
  */
 export function readJoiningFile(text: string): JoiningFile {
   // The pattern also recognises an invitation that was cut off.
@@ -48,6 +50,8 @@ export function readJoiningFile(text: string): JoiningFile {
     const { format: _, ...content } = toShare;
     return { kind: 'share', ...content };
   }
+  const toFleet = fleetInvitationIn(text);
+  if (toFleet !== null) return { kind: 'fleet', ...toFleet };
   const toNetwork = text.length > INVITATION_LENGTH_MAX ? undefined : networkInvitationSchema.safeParse(tryParseJson(text.trim())).data;
   if (toNetwork !== undefined) {
     const { format: _, ...content } = toNetwork;

@@ -39,6 +39,8 @@ export function routeOf({ kind, id, side }: AboutView): string {
       return side === 'owner' ? `/feeds/listing/${id}` : listingRoute(id);
     case 'share':
       return shareRoute(id, side);
+    case 'fleet':
+      return side === 'owner' ? '/shares' : fleetRoute(id);
     case 'source':
       return sourceRoute(id);
     case 'feed':

@@ -25,6 +25,7 @@ import { type Ask, askingOthers } from '../partial-results.ts';
 import { namesOfRoles, roleArgument, roleLabel, rolesText } from '../role-names.ts';
 import { type HomeOptions, newLockOf, secretFrom, withDocuments, withMember } from '../unlock.ts';
 import { testBeforeJoining } from './connection-test.ts';
+import { makerCode } from '../../sharing/fleets/invitation.ts';
 
 interface ApplicantOptions {
   readonly name: string;
@@ -86,7 +87,10 @@ export async function join(options: JoinOptions, { forShare = false } = {}): Pro
 }
 
 /** No error shows the file's code, because the user must get it in another way than the file. */
-function requireComparedCode({ kind, network: text }: JoiningFile, typed: string | undefined): void {
+function requireComparedCode(file: JoiningFile, typed: string | undefined): void {
+  const { kind, network: text } = file;
+  // The maker has signed the network file, so its code covers the network.
+  if (file.kind === 'fleet' && isSameCode(typed ?? '', makerCode(file.fleet.maker))) return;
   if (kind === 'network' && typed === undefined) return;
   const { network, signer } = readNetworkFile(text);
   if (typed === undefined)

@@ -97,10 +97,7 @@ async function joinNetwork(file: string, { network, invitee, admission }: Invita
 
 async function handOver(call: Call, asked: RequestOf<'invitation.accept'>, options: AcceptOptions): Promise<void> {
   const path = await invitationPath(options.out);
-  const delegate = (await call('delegate.list', {})).find(
-    ({ name, number, state }) => state === 'working' && (name === options.delegate || String(number) === options.delegate),
-  );
-  if (delegate === undefined) throw argumentInvalid(`you have no working delegate "${options.delegate}"; see: vouchsafe delegate list`);
+  const delegate = await workingDelegate(call, options.delegate);
   const { shareId, code } = await call('invitation.accept', { ...asked, viaDelegate: true });
   const { invitation } = await call('invitation.handOver', { shareId, delegate: delegate.address });
   await writeFileAtomically(path, utf8(invitation));
@@ -108,6 +105,15 @@ async function handOver(call: Call, asked: RequestOf<'invitation.accept'>, optio
   if (code === null) await call('invitation.remove', { shareId });
   addResult('share accept', { shareId, file: path });
   print(`In the home of the delegate "${delegate.name}", run: vouchsafe share accept ${shellWord(path)}`);
+}
+
+/** Finds a delegate by its name or number. */
+export async function workingDelegate(call: Call, typed: string | undefined) {
+  const delegate = (await call('delegate.list', {})).find(
+    ({ name, number, state }) => state === 'working' && (name === typed || String(number) === typed),
+  );
+  if (delegate === undefined) throw argumentInvalid(`you have no working delegate "${typed}"; see: vouchsafe delegate list`);
+  return delegate;
 }
 
 export async function leave(typed: string, options: HomeOptions): Promise<void> {

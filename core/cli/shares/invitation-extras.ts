@@ -52,7 +52,7 @@ async function readAdmission(path: string): Promise<InvitationExtras> {
 }
 
 /** Returns the passphrase of the node's folder. One person often runs the node and the home, so the home's passphrase is tried first. */
-async function networkLock(options: ExtrasOptions, networkHome: string) {
+export async function networkLock(options: ExtrasOptions, networkHome: string) {
   const { networkPassphraseFd: fd, networkPassphraseFile: file } = options;
   const read = async () => ({
     passphrase: await readPassphrase(secretFrom(fd, '--network-passphrase-fd', "The node's passphrase: ", file)),

@@ -56,6 +56,12 @@ export function invitationIn(text: string): Invitation | null {
 export function readInvitation(text: string): Invitation {
   const invitation = invitationIn(text);
   if (invitation !== null) return invitation;
+  if (/"format"\s*:\s*"vouchsafe-invitation-2"/.test(text))
+    throw new AppError('INVITATION_UNREADABLE', {
+      what: 'This file asks for the data of your machines, and holds no share.',
+      consequence: 'Nothing was changed.',
+      remedy: 'Supply the fleet with it. On the command line, use fleet supply.',
+    });
   if (/"format"\s*:\s*"vouchsafe-invitation-/.test(text))
     throw new AppError('INVITATION_UNREADABLE', {
       what: 'This file invites you to a network, and holds no share.',

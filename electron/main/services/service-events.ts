@@ -90,7 +90,7 @@ function storeRoles(installation: Installation, profile: string, value: unknown)
 }
 
 /** The window can open only these items of a delegate. Its datasets and offers are not among those of the profile. */
-const aboutDelegate = z.looseObject({ about: aboutView.extend({ kind: z.enum(['source', 'feed', 'subscription', 'share']) }) });
+const aboutDelegate = z.looseObject({ about: aboutView.extend({ kind: z.enum(['source', 'feed', 'subscription', 'share', 'fleet']) }) });
 /** In a notice, the delegate names the profile's dataset instead of its copy. */
 const aboutSale = z.looseObject({ about: aboutView.extend({ kind: z.enum(['dataset', 'share']) }) });
 const delegateTopics: Topic[] = ['sources', 'feeds', 'subscriptions', 'health', 'listings', 'shares', 'datasets'];

@@ -51,6 +51,14 @@ export function openRouter(member: Member, watched: () => Promise<WatchedFiles>,
     const { openInvitations } = await import('../buying/invitations/invitations.ts');
     return openInvitations(member, { orders: await orders(), subscriptions: await subscriptions() });
   });
+  const customers = feature(async () => {
+    const { openCustomers } = await import('../buying/customers/customers.ts');
+    return openCustomers({ member, subscriptions: await subscriptions(), invitations: await invitations(), fleets: await fleets() });
+  });
+  const supplies = feature(async () => {
+    const { openSupplies } = await import('../selling/supplies/supplies.ts');
+    return openSupplies({ member, sources: await sources(), feeds: await feeds(), selling: await listings(), shares: await shares() });
+  });
   const delegates = feature(async () => (await import('../membership/delegates/delegates.ts')).openDelegates(member));
   const ownNames = feature(async () => (await import('../membership/names/own-names.ts')).openNaming(member));
   const viewer = feature(async () => (await import('../data/viewer/handlers.ts')).openViewer(member, { sources, feeds, subscriptions }));
@@ -105,6 +113,8 @@ export function openRouter(member: Member, watched: () => Promise<WatchedFiles>,
       ...route(['order.'], orders),
       ...route(['subscription.'], subscriptions),
       ...route(['fleet.'], fleets),
+      ...route(['customer.'], customers),
+      ...route(['supply.'], supplies),
       ...route(['invitation.'], invitations),
       ...route(['offer.', 'requirement.offers', 'market.stated'], trades, [...offering, ...previews]),
       ...route(['activity.', 'outbox.'], activity),

@@ -1,7 +1,7 @@
 /** Maintains a membership without the user: enrols the member after the approval, and renews the pseudonyms. */
 
 import { aborted } from 'node:util';
-import { type AppError, isAppError } from '../../../../base/app-error.ts';
+import { AppError, isAppError } from '../../../../base/app-error.ts';
 import { listed, type Sentence, say } from '../../../../base/sentence.ts';
 import { type OperationName, operations } from '../../../../operations/table.ts';
 import { SLOW_RETRY_MS } from '../../../scheduler/retry-policy.ts';
@@ -76,6 +76,20 @@ function notifyProblem({ participant: { membership, clock }, host, changed }: Me
 /** Enrols the first pseudonyms of an approved member. Returns false if the member already has pseudonyms. */
 export function enrolFirst({ participant, changed }: Member): Promise<boolean> {
   return participant.membership.enrolFirst().finally(() => changed('identity', 'people'));
+}
+
+/** For a command that holds an invitation. Returns false while the application is pending. */
+export async function enrolIfApproved(member: Member): Promise<boolean> {
+  const { state } = await member.participant.membership.application();
+  if (state === 'pending') return false;
+  if (state !== 'approved')
+    throw new AppError('INVITATION_NEEDS_MEMBERSHIP', {
+      what: 'The network has refused or revoked your membership.',
+      consequence: 'The invitation is stored, but no data arrives.',
+      remedy: 'Ask the operator of the network for the reason.',
+    });
+  await enrolFirst(member);
+  return true;
 }
 
 /** Returns a task's step that sends a saved application, and polls its status until the member has pseudonyms. */

@@ -18,14 +18,6 @@ import type { OwnShare } from './own-share.ts';
 /** The file to write, and what it carries beside the share. */
 export type InvitationFile = InvitationExtras & { readonly path: string };
 
-export function requireAdmissionFits({ network }: LocalHome, { admission }: InvitationExtras): void {
-  if (admission === undefined || panelOf(network, null).members.some(({ account }) => account === admission.authority)) return;
-  throw shareError(
-    'ADMISSION_OTHER_NETWORK',
-    say`The admission comes from no company of the network "${network.name}".`,
-    say`Ask an operator of that network for an invitation.`,
-  );
-}
 
 export async function writeInvitation(participant: LocalHome, { stored, share }: OwnShare, { path, ...extras }: InvitationFile) {
   const { listing, owner, secret } = knownListing(participant, stored);

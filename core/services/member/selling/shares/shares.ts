@@ -23,16 +23,24 @@ import { identifyPartner } from './confirm-partner.ts';
 import { planDatasetShare } from './dataset-share.ts';
 import { withExposure } from './exposure.ts';
 import { planFeedShare } from './feed-share.ts';
-import { type InvitationFile, requireAdmissionFits, writeInvitation } from './invitation-file.ts';
+import { type InvitationFile, writeInvitation } from './invitation-file.ts';
 import type { OwnShare, SharePlan } from './own-share.ts';
 import { shareView } from './views.ts';
+import { requireAdmissionFits } from '../../market/shares/invitation-checks.ts';
+import type { Hex } from '../../../../base/bytes.ts';
+import type { Caller } from '../../work/progress.ts';
 
 interface LazyFeatures {
   feeds(): Promise<OpenFeeds>;
   sources(): Promise<Sources>;
 }
 
-export function openShares(member: Member, selling: Selling, features: LazyFeatures): Feature<'share.'> {
+export interface Shares extends Feature<'share.'> {
+  /** Makes a share for a partner whose code the user has compared already. It writes no invitation. */
+  addConfirmed(choice: ShareChoice, name: string, partner: Hex, caller: Caller): Promise<{ listingId: Hex; shareId: Hex }>;
+}
+
+export function openShares(member: Member, selling: Selling, features: LazyFeatures): Shares {
   const { participant } = member;
   // Recording a large dataset must not hold up a confirmation or an end.
   const adding = createQueue();
@@ -60,36 +68,50 @@ export function openShares(member: Member, selling: Selling, features: LazyFeatu
     return { ...(await writeInvitation(participant, own, file)), ...(await currentView(own.share.shareId)) };
   };
 
+  const add = async (choice: ShareChoice, name: string, caller: Caller) => {
+    await renewFirst(member, caller.signal);
+    const shareId = await adding(async () => (await plan(choice)).add(name, caller));
+    member.changed('shares');
+    return shareId;
+  };
+
+  const storePartner = async ({ stored, share }: OwnShare, partner: Hex, isVouched = false) => {
+    const { listingId } = newestListing(stored);
+    if (share.confirmed !== null && share.confirmed.partner !== partner)
+      throw shareError('SHARE_CONFIRMED', say`This share has another partner already.`, say`End the share, and share the data again.`);
+    const epoch = await ensureEpoch(participant);
+    await storeShare(participant, listingId, { ...share, confirmed: { partner, epoch, ...(isVouched && { isVouched }) } });
+    member.changed('feeds');
+    await selling.announcePartners(listingId);
+  };
+
   const confirm = async (request: RequestOf<'share.confirm'>) => {
     // A home from a backup learns here that the share has ended since.
-    const { listingId } = await currentListing(
+    await currentListing(
       participant,
       newestListing((await requireShare(participant, request.shareId)).stored).listingId,
     );
     const own = await requireActiveShare(participant, request.shareId);
     const { shareId, confirmed } = own.share;
     const partner = await participant.index.reading(async () => identifyPartner(participant, own, await selling.readBook(), request));
-    if (confirmed !== null && confirmed.partner !== partner)
-      throw shareError('SHARE_CONFIRMED', say`This share has another partner already.`, say`End the share, and share the data again.`);
     // A code settles who the partner is. A name only does if the authorities are honest.
     const hasCode = Boolean(request.code) || (confirmed !== null && !confirmed.isVouched);
-    const isVouched = newestListing(own.stored).sealedData && !hasCode;
-    const epoch = await ensureEpoch(participant);
-    await storeShare(participant, listingId, { ...own.share, confirmed: { partner, epoch, ...(isVouched && { isVouched }) } });
-    member.changed('feeds');
-    await selling.announcePartners(listingId);
+    await storePartner(own, partner, newestListing(own.stored).sealedData && !hasCode);
     return currentView(shareId);
   };
 
   return {
+    async addConfirmed(choice, name, partner, caller) {
+      const shareId = await add(choice, name, caller);
+      const own = await requireActiveShare(participant, shareId);
+      await confirming(() => storePartner(own, partner));
+      return { listingId: newestListing(own.stored).listingId, shareId };
+    },
     handlers: {
       'share.plan': async (choice) => (await plan(choice)).view,
       'share.add': async (request, caller) => {
         requireAdmissionFits(participant, request);
-        await renewFirst(member, caller.signal);
-        const shareId = await adding(async () => (await plan(request)).add(request.with, caller));
-        member.changed('shares');
-        return save(shareId, request);
+        return save(await add(request, request.with, caller), request);
       },
       'share.save': async (request) => {
         requireAdmissionFits(participant, request);

@@ -1,0 +1,69 @@
+/** Implements `vouchsafe fleet customers|withdraw|readmit`. */
+import { english } from '../../base/sentence.ts';
+import { type CustomerMachineView, type CustomerView, customerName } from '../../operations/invited-fleets.ts';
+import { argumentInvalid } from '../arguments.ts';
+import { command, shellWord } from '../command-hints.ts';
+import { nameArgument } from '../feeds/feed-options.ts';
+import { addEntries, addResult, print, setExitCode, warn } from '../output.ts';
+import type { ExtrasOptions } from '../shares/invitation-extras.ts';
+import { type HomeOptions, withMember } from '../unlock.ts';
+import { withNodeAdmissions } from './node-admissions.ts';
+
+export async function list(typed: string, options: HomeOptions): Promise<void> {
+  const name = nameArgument(typed);
+  const views = await withMember(options, (call) => call('customer.refresh', { name }));
+  addEntries('fleet customers', views);
+  for (const view of views) printCustomer(name, view, options);
+  const [first] = views;
+  if (first === undefined) print(`No customer yet: ${command(`fleet invite ${shellWord(name)} CUSTOMER --out FOLDER`, options.home)}`);
+  else print('', `The code for all customers: ${first.code}`);
+  const obstacles = new Set(views.flatMap(({ obstacle }) => (obstacle ? `${english(obstacle.what)} ${english(obstacle.remedy)}` : [])));
+  warn(...obstacles);
+  if (obstacles.size > 0) setExitCode(1);
+}
+
+export async function withdraw(typed: string, customer: string, options: ExtrasOptions): Promise<void> {
+  const name = nameArgument(typed);
+  const view = await withMember(options, (call) => call('customer.withdraw', { name, customer: customerArgument(customer) }));
+  addResult('fleet withdraw', view);
+  printCustomer(name, view, options);
+  print('The file is void, and no machine of this customer delivers. The rows stay in the table.');
+  await withNodeAdmissions(options, async (node) => {
+    if (node !== null) await node.withdrawIfOpen(view.admissionId);
+    else if (view.admissionId !== null && view.bound === null)
+      warn(`The file may still admit a newcomer to the network. Repeat this with --network-home, or withdraw ${view.admissionId} there.`);
+  });
+}
+
+export async function readmit(typed: string, machine: string, options: HomeOptions): Promise<void> {
+  const slash = machine.lastIndexOf('/');
+  if (slash < 0) throw argumentInvalid('name the machine as CUSTOMER/MACHINE');
+  const name = nameArgument(typed);
+  const request = { name, customer: customerArgument(machine.slice(0, slash)), machine: nameArgument(machine.slice(slash + 1)) };
+  const view = await withMember(options, (call) => call('customer.readmit', request));
+  addResult('fleet readmit', view);
+  printCustomer(name, view, options);
+}
+
+function customerArgument(text: string): string {
+  const name = customerName.safeParse(text).data;
+  if (name === undefined) throw argumentInvalid(`"${text}" is not the name of a customer`);
+  return name;
+}
+
+function printCustomer(fleet: string, { customer, state, machines, machinesMax, secondUses }: CustomerView, { home }: HomeOptions): void {
+  print(`${customer}  ${state}  limit of machines: ${machinesMax}`, ...machines.map(machineLine));
+  if (secondUses.length === 0 || state === 'withdrawn') return;
+  const again = command(`fleet invite ${shellWord(fleet)} ${shellWord(customer)} --again --out FOLDER`, home);
+  print(`  SECOND USE by ${secondUses.join(', ')}. It joins nothing.`);
+  print(`  Call the customer. If its program does not show the state "bound", issue the file again: ${again}`);
+}
+
+function machineLine({ machine, state, refusal, declined, unanswered }: CustomerMachineView): string {
+  const notes = [
+    ...(refusal === null ? [] : [english(refusal)]),
+    ...(declined.length > 0 ? [`without: ${declined.join(', ')}`] : []),
+    ...(unanswered.length > 0 ? [`not answered yet: ${unanswered.join(', ')}`] : []),
+  ];
+  return ['', machine, state, ...notes].join('  ');
+}

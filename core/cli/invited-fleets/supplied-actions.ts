@@ -1,0 +1,80 @@
+/** Implements `vouchsafe fleet supplied ...`. */
+import type { SupplyView } from '../../operations/invited-fleets.ts';
+import { nameKey } from '../../sharing/fleets/invitation.ts';
+import { argumentInvalid } from '../arguments.ts';
+import { command } from '../command-hints.ts';
+import { nameArgument } from '../feeds/feed-options.ts';
+import { addEntries, addResult, print, printMessage } from '../output.ts';
+import { confirms } from '../questions.ts';
+import { type HomeOptions, withMember } from '../unlock.ts';
+import { flagsFor, leavingLines, type MatchFlags, matchMachine, requireAgreement } from './machine-columns.ts';
+import { findSupply } from './supply-action.ts';
+import { printSupply } from './supply-output.ts';
+
+type MachineOptions = HomeOptions & { readonly all?: boolean };
+
+export async function list(options: HomeOptions): Promise<void> {
+  const views = await withMember(options, (call) => call('supply.refresh', {}));
+  addEntries('fleet supplied list', views);
+  if (views.length === 0) print(`You supply no fleet. With a maker's invitation, run: ${command('fleet supply FILE', options.home)}`);
+  for (const view of views) printSupply(view, options.home);
+}
+
+function parseMachines(fleet: string, names: readonly string[], { all = false }: MachineOptions) {
+  if (all === names.length > 0) throw argumentInvalid('give either the names of machines, or --all');
+  return { supply: nameArgument(fleet), machines: all ? undefined : names.map((name) => nameArgument(name)) };
+}
+
+function report(view: SupplyView, { home }: HomeOptions): void {
+  addResult('fleet supplied end', view);
+  printSupply(view, home);
+}
+
+export async function pause(fleet: string, names: readonly string[], options: MachineOptions): Promise<void> {
+  const chosen = parseMachines(fleet, names, options);
+  report(await withMember(options, (call) => call('supply.pause', chosen)), options);
+}
+
+export async function resume(fleet: string, names: readonly string[], options: MachineOptions & { withPaused?: boolean }): Promise<void> {
+  const chosen = parseMachines(fleet, names, options);
+  const withPaused = options.withPaused ?? (await confirms('Should the hours of the pause leave too? Press Enter for no.'));
+  report(await withMember(options, (call) => call('supply.resume', { ...chosen, withPaused })), options);
+  print(withPaused ? 'The hours of the pause leave too.' : 'The hours of the pause never leave, including the current one.');
+}
+
+export async function end(fleet: string, names: readonly string[], options: MachineOptions): Promise<void> {
+  const chosen = parseMachines(fleet, names, options);
+  report(await withMember(options, (call) => call('supply.end', chosen)), options);
+}
+
+export async function confirm(fleet: string, options: HomeOptions): Promise<void> {
+  report(await withMember(options, (call) => call('supply.confirm', { supply: nameArgument(fleet) })), options);
+}
+
+export function answer(fleet: string, names: readonly string[], options: HomeOptions & MatchFlags): Promise<void> {
+  return withMember(options, async (call) => {
+    let view = await findSupply(call, fleet);
+    const { supplyId: supply, template, machines } = view;
+    const chosen = names.length === 0 ? machines.filter(({ unanswered }) => unanswered.length > 0) : names.map((name) => machineIn(view, name));
+    if (chosen.length === 0) printMessage('No column waits for an answer.');
+    for (const [place, { name: machine, source, columns: present, unanswered }] of chosen.entries()) {
+      // A decision against a column holds for all these machines.
+      const flags = { ...flagsFor(place, options), without: options.without?.filter((title) => unanswered.includes(title)) ?? [] };
+      const isNamed = (title: string) => options.columns?.some((text) => text === title || text.endsWith(`=${title}`));
+      const isOpen = (title: string) => unanswered.includes(title) || (isNamed(title) && present.some((each) => each.title === title));
+      const open = template.columns.filter(({ title }) => isOpen(title));
+      if (open.length === 0) continue;
+      const columns = await matchMachine(call, open, { supply, machine, source }, flags);
+      if (columns.some(({ series }) => series !== null))
+        await requireAgreement(leavingLines(template, machine, columns), `Send this of ${machine} from now on?`, options);
+      view = await call('supply.answer', { supply, machine, columns });
+    }
+    report(view, options);
+  });
+}
+
+function machineIn({ machines, fleet }: SupplyView, typed: string) {
+  const found = machines.find(({ name }) => nameKey(name) === nameKey(typed));
+  if (found === undefined) throw argumentInvalid(`you supply no machine "${typed}" to the fleet "${fleet}"`);
+  return found;
+}

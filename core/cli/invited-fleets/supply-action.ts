@@ -1,0 +1,179 @@
+/** Implements `vouchsafe fleet supply`. It compares the code, joins the network if needed, and adds the machines. */
+import { existsSync, statSync } from 'node:fs';
+import { HomeStore } from '../../adapters/home/home-store.ts';
+import { writeFileAtomically } from '../../adapters/system/atomic-file.ts';
+import { textFile } from '../../adapters/system/text-file.ts';
+import { AppError } from '../../base/app-error.ts';
+import { utf8 } from '../../base/bytes.ts';
+import { english, verbatim } from '../../base/sentence.ts';
+import { type SupplyView, supplyProblems } from '../../operations/invited-fleets.ts';
+import type { SharePlanView } from '../../operations/shares.ts';
+import type { Call } from '../../services/member/work/member.ts';
+import { nameKey, readFleetInvitation, requireMakerCode } from '../../sharing/fleets/invitation.ts';
+import { NETWORK_INVITATION_EXTENSION } from '../../sharing/joining-file.ts';
+import { argumentInvalid, timeArgument } from '../arguments.ts';
+import { command, shellWord } from '../command-hints.ts';
+import { nameArgument } from '../feeds/feed-options.ts';
+import { answerNeeded } from '../feeds/template-columns.ts';
+import { join } from '../member/person-actions.ts';
+import { addResult, formatMs, print, printMessage, setExitCode } from '../output.ts';
+import { ask, canAsk, confirms } from '../questions.ts';
+import { limitLines } from '../shares/share-output.ts';
+import { type HomeOptions, withMember } from '../unlock.ts';
+import { flagsFor, leavingLines, type MatchFlags, matchMachine, requireAgreement } from './machine-columns.ts';
+import { invitationLines, printSupply, termsLines } from './supply-output.ts';
+import { invitationPath } from '../shares/share-actions.ts';
+import { workingDelegate } from '../shares/invitation-actions.ts';
+
+type TextOption = 'code' | 'source' | 'from' | 'name' | 'delegate' | 'out';
+
+interface SupplyOptions extends HomeOptions, MatchFlags, Partial<Record<TextOption, string>> {
+  readonly machine?: string[];
+  readonly past?: boolean;
+  readonly dryRun?: boolean;
+  readonly contact: string;
+}
+
+export async function supply(typed: string, given: SupplyOptions): Promise<void> {
+  if ((given.delegate === undefined) !== (given.out === undefined)) throw argumentInvalid('--delegate and --out go together');
+  if (given.machine !== undefined && given.source === undefined) throw argumentInvalid('--machine needs --source');
+  if (given.dryRun && (given.machine?.length ?? 0) > 1) throw argumentInvalid('--dry-run takes one machine');
+  const fromMs = given.from === undefined ? undefined : Math.max(0, timeArgument(given.from, '--from', 'start').atMs);
+  const isFile = typed.endsWith(`.${NETWORK_INVITATION_EXTENSION}`) || (existsSync(typed) && !statSync(typed).isDirectory());
+  const invitation = isFile ? await textFile(typed, verbatim('the invitation')) : undefined;
+  const options = { ...given };
+
+  if (invitation !== undefined && !(await HomeStore.exists(options.home))) {
+    const { from = null, invitee = null, template, fleet, admission } = readFleetInvitation(invitation);
+    const lines = invitationLines({ ...fleet, from, invitee, template });
+    if (options.dryRun) {
+      if (options.code !== undefined) requireMakerCode(fleet.maker, options.code);
+      addResult('fleet supply', { fleet: template.name, maker: fleet.maker, from, invitee, template, terms: fleet.terms });
+      return print(...lines, `There is no home in ${options.home}. Without --dry-run, this command makes one, and joins the maker's network.`);
+    }
+    printMessage(...lines);
+    const code = options.code ?? (await askForCode());
+    requireMakerCode(fleet.maker, code);
+    // An admission grants both roles. Without one, the operator is asked only for the role that the fleet needs.
+    await join({ ...options, network: typed, networkCode: code, roles: admission ? ['owner', 'buyer'] : ['owner'] }, { forShare: true });
+    Object.assign(options, { code });
+  }
+
+  await withMember(options, async (call) => {
+    let view = invitation === undefined ? await findSupply(call, typed) : await accept(call, invitation, options);
+    addResult('fleet supply', view);
+    if (options.delegate !== undefined) return handOver(call, view, options);
+    const problem = options.dryRun ? undefined : supplyProblems[view.state];
+    if (problem === undefined && options.source !== undefined && view.obstacle === null)
+      view = await addMachines(call, view, { ...options, source: nameArgument(options.source), fromMs, invitation });
+    if (options.dryRun) return;
+    printSupply(view, options.home);
+    if (problem !== undefined && (view.state !== 'joining' || options.source !== undefined)) setExitCode(1);
+    if (view.state !== 'taken' && view.state !== 'withdrawn') print(...nextSteps(view, options));
+  });
+}
+
+async function askForCode(): Promise<string | undefined> {
+  return (await ask('Call the sender at a number that you know. Which code does it tell you?')) || undefined;
+}
+
+/** Reads the maker's letter first, because it may have a new column. */
+export async function findSupply(call: Call, typed: string): Promise<SupplyView> {
+  const [view] = await call('supply.refresh', { supply: nameArgument(typed) });
+  return view as SupplyView;
+}
+
+async function accept(call: Call, invitation: string, options: SupplyOptions): Promise<SupplyView> {
+  const { needsCode, ...seen } = await call('supply.inspect', { invitation, code: options.code });
+  if (options.dryRun) {
+    print(...invitationLines(seen));
+    return seen;
+  }
+  const mustAsk = needsCode && options.code === undefined;
+  if (mustAsk) printMessage(...invitationLines(seen));
+  const code = mustAsk ? await askForCode() : options.code;
+  const { fleet, admission } = readFleetInvitation(invitation);
+  if (needsCode) requireMakerCode(fleet.maker, code);
+  const view = await call('supply.accept', { invitation, code, viaDelegate: options.delegate !== undefined });
+  if (view.state !== 'joining' || admission === undefined || (await call('identity.application', {})).admissionProblem) return view;
+  await call('identity.addAdmission', { admission });
+  return findSupply(call, view.supplyId);
+}
+
+async function handOver(call: Call, { supplyId }: SupplyView, options: SupplyOptions): Promise<void> {
+  const path = await invitationPath(options.out);
+  const delegate = await workingDelegate(call, options.delegate);
+  const { invitation } = await call('supply.handOver', { supply: supplyId, delegate: delegate.address });
+  await writeFileAtomically(path, utf8(invitation));
+  addResult('fleet supply', { file: path });
+  print(`In the home of the delegate "${delegate.name}", run: vouchsafe fleet supply ${shellWord(path)} --source SOURCE`);
+}
+
+type Adding = SupplyOptions & { readonly source: string; readonly fromMs: number | undefined; readonly invitation: string | undefined };
+
+async function addMachines(call: Call, accepted: SupplyView, options: Adding): Promise<SupplyView> {
+  const { source, dryRun, yes } = options;
+  let view = accepted;
+  await requireReadings(call, view, options);
+  const names = options.machine ?? (yes ? [] : await askForMachines());
+  if (names.length === 0) throw answerNeeded('No machine is named.', 'Add --machine with your name for each machine.');
+  const asksPast = canAsk() && !yes && !dryRun && options.fromMs === undefined && !options.past;
+  const sendsPast = options.past || (asksPast && (await confirms('Should the past hours in the source leave too? Press Enter for no.')));
+  const fromMs = sendsPast ? 0 : options.fromMs;
+  const named = { supply: view.supplyId, source };
+  const unaccepted = dryRun ? { invitation: options.invitation } : {};
+
+  for (const [place, machine] of names.map((name) => nameArgument(name)).entries()) {
+    const flags = flagsFor(place, options);
+    const isSupplied = view.machines.some(({ name, state }) => nameKey(name) === nameKey(machine) && state !== 'ended');
+    if (isSupplied && flags.columns === undefined) {
+      printMessage(`You supply the machine ${machine} already.`);
+      continue;
+    }
+    const columns = await matchMachine(call, view.template.columns, { ...named, ...unaccepted, machine }, flags);
+    const choice = { ...named, machine, columns, fromMs };
+    const plan = await call('supply.plan', { ...choice, ...unaccepted });
+    if (isSupplied) continue;
+    const lines = [...leavingLines(view.template, machine, columns), ...planLines(plan), ...(place === 0 ? commonLines(view, plan) : [])];
+    if (dryRun) {
+      print(...lines);
+      addResult('fleet supply', { plan: { ...plan, columns } });
+      break;
+    }
+    await requireAgreement(lines, `Supply ${machine}?`, options);
+    view = await call('supply.add', choice);
+    addResult('fleet supply', view);
+  }
+  return view;
+}
+
+/** A new home has no source yet. */
+async function requireReadings(call: Call, view: SupplyView, { source, home, dryRun }: Adding): Promise<void> {
+  if ((await call('source.list', {})).some(({ name }) => name === source)) return;
+  throw new AppError('SOURCE_UNKNOWN', {
+    what: `There is no source "${source}" in this home.`,
+    consequence: dryRun ? 'Nothing was changed.' : `The invitation to "${view.fleet}" is accepted, but no machine is added.`,
+    remedy: `Add the source with ${command(`source add ${shellWord(source)} ADDRESS`, home)}, and start vouchsafe run. When its first readings have arrived, repeat this command.`,
+  });
+}
+
+async function askForMachines(): Promise<string[]> {
+  const answer = await ask('Which machines do you supply? Type your names for them, with commas between them. The maker sees these names.');
+  return (answer ?? '').split(',').flatMap((name) => name.trim() || []);
+}
+
+function planLines({ fromMs, warnings }: SharePlanView): string[] {
+  return [...(fromMs === null ? [] : [`No reading before ${formatMs(fromMs)} leaves.`]), ...warnings.map((warning) => english(warning))];
+}
+
+/** What holds for every machine. */
+function commonLines({ terms }: SupplyView, plan: SharePlanView): string[] {
+  const becomesPublic = plan.becomesPublic.map((sentence) => `  ${english(sentence)}`);
+  return [english(plan.readers.text), ...termsLines(terms), 'What becomes public:', ...becomesPublic, ...limitLines(plan)];
+}
+
+function nextSteps({ supplyId, machines }: SupplyView, { home }: HomeOptions): string[] {
+  const adding = command(`fleet supply ${supplyId} --source SOURCE --machine NAME`, home);
+  if (machines.length > 0) return [`The machines deliver while this runs: ${command('run', home)}`, `Add a further one with: ${adding}`];
+  return [`Connect your machines with ${command('source add SOURCE ADDRESS', home)}, and start: ${command('run', home)}`, `Then add them with: ${adding}`];
+}

@@ -1,0 +1,207 @@
+/** The operations of an invited fleet: a maker's on its customers, and a customer's on what it supplies (docs/spec/invited-fleets.md). */
+import { z } from 'zod';
+import { invitationExtrasSchema, statedName } from '../sharing/admission.ts';
+import { CUSTOMER_MACHINES_MAX, CUSTOMER_NAME_MAX } from '../sharing/fleets/limits.ts';
+import { INVITATION_LENGTH_MAX } from '../sharing/listings/invitation.ts';
+import { templateSchema } from '../sharing/listings/template.ts';
+import { delegate, noWindow, vault } from './operation.ts';
+import { address, errorView, id32, line, localizedText, path, shortName } from './shapes.ts';
+import { shareDeliveryView, sharePlanView } from './shares.ts';
+import { type Sentence, say } from '../base/sentence.ts';
+
+export const customerName = statedName.max(CUSTOMER_NAME_MAX);
+const fleetRef = z.strictObject({ name: shortName });
+const customerRef = fleetRef.extend({ customer: customerName });
+const titles = z.array(line(300));
+
+export const customerMachineView = z.strictObject({
+  /** The customer's name for it. */
+  name: line(80),
+  /** Its name in the fleet. */
+  machine: line(80),
+  /** `joining`: the maker's program has not decided yet. `removed`: by the maker. */
+  state: z.enum(['joining', 'running', 'paused', 'ended', 'refused', 'removed']),
+  refusal: localizedText.nullable(),
+  /** The template's columns that the customer does not supply, and those on which it has not decided. */
+  declined: titles,
+  unanswered: titles,
+});
+export type CustomerMachineView = z.infer<typeof customerMachineView>;
+
+export const customerView = z.strictObject({
+  customer: line(80),
+  invitationId: line(18),
+  /** `invited`: nobody has used the file. `contested`: several pseudonyms have used it, and none is bound. */
+  state: z.enum(['invited', 'bound', 'contested', 'withdrawn']),
+  /** The maker tells it by phone. It is the same for all customers. */
+  code: line(40),
+  invitedAtMs: z.int(),
+  machinesMax: z.int(),
+  terms: id32.nullable(),
+  /** The admission in the newest file. */
+  admissionId: line(18).nullable(),
+  bound: address.nullable(),
+  secondUses: z.array(address),
+  machines: z.array(customerMachineView),
+  obstacle: errorView.nullable(),
+});
+export type CustomerView = z.infer<typeof customerView>;
+
+export const customerOperations = {
+  /**
+   * Opens a customer's invitation, or finds it. Repeating it changes only the limit. `terms` is the text of the terms of use.
+   * `again` withdraws the present invitation, and opens another.
+   */
+  'customer.invite': delegate.action(
+    customerRef.extend({
+      machinesMax: z.int().min(1).max(CUSTOMER_MACHINES_MAX).optional(),
+      terms: z.string().optional(),
+      again: z.boolean().optional(),
+    }),
+    customerView,
+  ),
+  /** Writes the invitation. The home keeps only the id of the admission. A window gives only `from`. */
+  'customer.save': delegate.action(
+    customerRef.extend({ path, ...invitationExtrasSchema.omit({ invitee: true }).shape }),
+    customerView.extend({ path }),
+    {
+      saveAs: 'invitation.vouchsafe-invitation',
+      windowRequest: (request) => request.omit({ path: true, admission: true }),
+      windowResponse: (response) => response.nullable(),
+    },
+  ),
+  /** By name. It asks no storage node. */
+  'customer.list': delegate.query(fleetRef, z.array(customerView)),
+  /** Reads the mailboxes, and adds the new machines, as the background work does. */
+  'customer.refresh': delegate.action(fleetRef, z.array(customerView)),
+  /** Ends the invitation and all its machines. Their rows stay. */
+  'customer.withdraw': delegate.action(customerRef, customerView),
+  /** Lets a removed machine join again. `machine` is the customer's name for it. */
+  'customer.readmit': delegate.action(customerRef.extend({ machine: shortName }), customerView),
+} as const;
+
+/** A column of the template, and its series. A null series declines an optional column. A `unit` is that of the series. */
+export const matchedColumn = z.strictObject({
+  title: z.string().max(300),
+  series: z.string().max(300).nullable(),
+  unit: z.string().max(100).optional(),
+  /** Whether a converted temperature is a difference. */
+  isDifference: z.boolean().optional(),
+});
+export type MatchedColumn = z.infer<typeof matchedColumn>;
+
+export const suppliedMachineView = z.strictObject({
+  name: line(80),
+  /** The name of its feed, and the id of that feed's listing. */
+  feed: line(120),
+  listingId: id32,
+  source: line(80),
+  /** `restored`: nothing leaves until `supply.confirm`. */
+  state: z.enum(['running', 'paused', 'ended', 'restored']),
+  /** Whether the maker has added it to the fleet. */
+  hasJoined: z.boolean(),
+  refusal: localizedText.nullable(),
+  columns: z.array(matchedColumn.pick({ title: true, series: true })),
+  /** The new columns, which wait for `supply.answer`. */
+  unanswered: titles,
+  delivered: z.int(),
+  delivery: shareDeliveryView.nullable(),
+});
+export type SuppliedMachineView = z.infer<typeof suppliedMachineView>;
+
+export const supplyView = z.strictObject({
+  supplyId: line(18),
+  /** The name of the maker's template. */
+  fleet: line(80),
+  maker: address,
+  /** The names in the file, which the maker has signed. */
+  from: line(200).nullable(),
+  invitee: line(200).nullable(),
+  /**
+   * `joining`: the membership is not ready. `needs-role`: it lacks the owner's role. `delegated`: see `supply.handOver`.
+   * `waiting`: the maker has not answered. `taken`: another pseudonym has used the file too.
+   */
+  state: z.enum(['joining', 'needs-role', 'delegated', 'waiting', 'bound', 'taken', 'withdrawn']),
+  /** Whether somebody else has tried the file after it was bound to this customer. */
+  hasSecondUse: z.boolean(),
+  template: templateSchema,
+  /** The text of the terms of use. */
+  terms: z.string().nullable(),
+  machinesMax: z.int(),
+  machines: z.array(suppliedMachineView),
+  obstacle: errorView.nullable(),
+});
+export type SupplyView = z.infer<typeof supplyView>;
+
+export const takenRemedy = say`Somebody else has used it too, so your machines do not join. Call the maker, who can issue the file again.`;
+export const secondUseNote = say`Somebody else has tried your invitation, and has joined nothing. If that was your own gateway, sign the file for it.`;
+
+/** Why a home in one of these states can add no machine. */
+export const supplyProblems: Readonly<Partial<Record<SupplyView['state'], { readonly what: Sentence; readonly remedy: Sentence }>>> = {
+  joining: { what: say`Your membership is not approved yet.`, remedy: say`The invitation is stored. Add the machines after the approval.` },
+  'needs-role': { what: say`Your membership lacks the owner's role.`, remedy: say`Add that role, and then add the machines.` },
+  delegated: { what: say`Your delegates supply this fleet.`, remedy: say`Add the machines in the home of a delegate.` },
+  taken: { what: say`This invitation was used twice.`, remedy: takenRemedy },
+  withdrawn: { what: say`This invitation was withdrawn.`, remedy: say`To supply the fleet again, ask the maker for a new file.` },
+};
+
+/** A command may give the beginning of the id, or the fleet's name. */
+const supplyRef = z.strictObject({ supply: z.string().min(1).max(80) });
+const machineRef = supplyRef.extend({ machine: shortName });
+/** The default is all machines that have not ended. */
+const machinesRef = supplyRef.extend({ machines: z.array(shortName).optional() });
+const machineChoice = machineRef.extend({
+  source: shortName,
+  /** Each column of the template, in any order. */
+  columns: z.array(matchedColumn),
+  /** No reading before this time leaves. The default is now, and 0 means all past hours. */
+  fromMs: z.int().min(0).optional(),
+});
+export type MachineChoice = z.infer<typeof machineChoice>;
+
+/** `invitation` is the text of the file. `code` is needed unless the home knows this maker, or the file has its member's mandate. */
+const acceptance = z.strictObject({ invitation: z.string().max(INVITATION_LENGTH_MAX), code: z.string().max(100).optional() });
+
+/** A profile of the app has two homes, and a window says which one it means. The program ignores this field. */
+const home = z.strictObject({ inDelegate: z.boolean().optional() });
+
+export const supplyOperations = {
+  /** Checks the file, and the code if one is given. It stores and sends nothing. */
+  'supply.inspect': noWindow.query(acceptance, supplyView.extend({ needsCode: z.boolean() })),
+  /**
+   * Stores an invitation, also before the membership is approved, and binds it as soon as possible. Repeating it is harmless.
+   * With `viaDelegate`, this home writes no letter, and waits for `supply.handOver`.
+   */
+  'supply.accept': noWindow.action(acceptance.extend({ viaDelegate: z.boolean().optional() }), supplyView),
+  /** Signs for one of the member's delegates. Returns the request for that delegate's `supply.accept`. */
+  'supply.handOver': noWindow.action(supplyRef.extend({ delegate: address }), acceptance),
+  /** Newest first. It asks no storage node. */
+  'supply.list': vault.query(home, z.array(supplyView), {
+    inDelegate: (request) => request.inDelegate === true,
+    withoutDelegate: 'empty',
+  }),
+  /** Reads the mailbox of one invitation or of all, and sends what has changed, as the background work does. */
+  'supply.refresh': delegate.action(supplyRef.partial(), z.array(supplyView)),
+  /**
+   * Suggests series. An `earlier` one follows the customer's own choice for another machine.
+   * One by `name` follows from the maker's title, so the customer must look at it. Without a suggestion, a column is left out.
+   */
+  'supply.suggest': delegate.query(
+    machineChoice.omit({ columns: true, fromMs: true }).extend({ invitation: acceptance.shape.invitation.optional() }),
+    z.array(matchedColumn.extend({ origin: z.enum(['earlier', 'name']) })),
+    { windowRequest: (request) => request.omit({ invitation: true }) },
+  ),
+  /** Tells what a machine would share, and changes nothing. With `invitation`, the file need not be accepted. */
+  'supply.plan': delegate.query(machineChoice.extend({ invitation: acceptance.shape.invitation.optional() }), sharePlanView, {
+    windowRequest: (request) => request.omit({ invitation: true }),
+  }),
+  /** Makes the machine's feed and share, confirms the maker, and tells it. Repeating it is harmless. */
+  'supply.add': delegate.action(machineChoice, supplyView),
+  'supply.pause': delegate.action(machinesRef, supplyView),
+  'supply.resume': delegate.action(machinesRef.extend({ withPaused: z.boolean() }), supplyView),
+  'supply.end': delegate.action(machinesRef, supplyView),
+  /** Decides on a machine's next new columns, or gives a declined one its series. */
+  'supply.answer': delegate.action(machineRef.extend({ columns: z.array(matchedColumn).min(1) }), supplyView),
+  /** After a restore from a backup: all machines deliver to the same maker again. */
+  'supply.confirm': delegate.action(supplyRef, supplyView),
+} as const;

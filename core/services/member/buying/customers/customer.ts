@@ -1,0 +1,263 @@
+/**
+ * Runs one invitation to a fleet: reads its mailbox, adds the bound customer's machines, and writes the maker's letter.
+ * Invariant: a change is stored before the letter tells of it, and each step is safe to repeat.
+ */
+import { isDeepStrictEqual } from 'node:util';
+import { isAppError } from '../../../../base/app-error.ts';
+import { fromHex, type Hex } from '../../../../base/bytes.ts';
+import { createQueue } from '../../../../base/task-queue.ts';
+import { say } from '../../../../base/sentence.ts';
+import type { ErrorView } from '../../../../operations/shapes.ts';
+import { customerOf, type InvitationKey, invitationIdOf, nameKey } from '../../../../sharing/fleets/invitation.ts';
+import { type MakerLetter, openCustomerLetter, openMakerLetter, sealMakerLetter } from '../../../../sharing/fleets/letters.ts';
+import { DECISIONS_MAX, type RefusalCause } from '../../../../sharing/fleets/limits.ts';
+import { bind, placeRefusal } from '../../../../sharing/fleets/rules.ts';
+import type { Letter, MailboxRules } from '../../../../sharing/mailboxes/letter.ts';
+import { NAMED_MAX } from '../../../../sharing/mailboxes/limits.ts';
+import { type CallContext, viewOfError } from '../../../hosting/link.ts';
+import { digestOf, FLEET_PSEUDONYM, mailboxOf, refusalTexts } from '../../market/fleet-letters.ts';
+import { mailboxId, readLetters, sendLetter } from '../../market/mailboxes.ts';
+import { invitationRecords } from '../../market/shares/accepted-invitations.ts';
+import { isOver } from '../invitations/invitation.ts';
+import type { FleetRecord } from '../subscriptions/fleet-records.ts';
+import { type CustomerContext, joinMachine, machineNameOf, type Offered, offeredMachines } from './joining.ts';
+import { type CustomerRecord, customerDocument, type StoredPlace } from './record.ts';
+
+/** A refused listing is read again after this time, because its owner may have mended it. */
+const RETRY_REFUSED_MS = 10 * 60_000;
+const listingCauses: readonly RefusalCause[] = ['not-free', 'not-sealed', 'other-terms', 'misfit', 'unusable'];
+
+export class Customer {
+  record: CustomerRecord;
+  /** Why the last step failed. */
+  obstacle: ErrorView | null = null;
+  readonly invitation: InvitationKey;
+  readonly invitationId: Hex;
+  readonly mailboxId: Hex;
+  readonly mutex = createQueue();
+  readonly #context: CustomerContext;
+  #retriedAtMs = 0;
+
+  constructor(context: CustomerContext, record: CustomerRecord) {
+    this.#context = context;
+    this.record = record;
+    this.invitation = { key: record.key, maker: this.#account.address };
+    this.invitationId = invitationIdOf(this.invitation);
+    this.mailboxId = mailboxId(this.invitation.maker, record.key);
+  }
+
+  /** Undefined while the fleet is dissolved. */
+  get fleet(): FleetRecord | undefined {
+    return this.#context.subscriptions.fleets.all.find(({ tableId }) => tableId === this.record.tableId);
+  }
+
+  get isWithdrawn(): boolean {
+    return this.record.withdrawnAtMs !== null;
+  }
+
+  /** The caller must hold the mutex. */
+  async save(change: Partial<CustomerRecord>): Promise<void> {
+    const record = { ...this.record, ...change };
+    if (isDeepStrictEqual(record, this.record)) return;
+    await this.#context.member.participant.documents.save(customerDocument(this.invitationId), record);
+    this.record = record;
+    this.#context.member.changed('subscriptions');
+  }
+
+  placeOf(name: string): StoredPlace | undefined {
+    return this.record.places.find((place) => nameKey(place.name) === nameKey(name));
+  }
+
+  /** Whether this very feed is in the fleet. A fleet that was dissolved and created again lacks it. */
+  hasJoined({ name, share }: Offered): boolean {
+    const place = this.placeOf(name);
+    const isInFleet = this.#context.subscriptions.fleets.destinationOf(share.listingId) !== undefined;
+    return place?.state === 'joined' && place.listings.at(-1) === share.listingId && isInFleet;
+  }
+
+  /** The caller must hold the mutex. */
+  savePlace(place: StoredPlace): Promise<void> {
+    return this.save({ places: [...this.record.places.filter(({ name }) => nameKey(name) !== nameKey(place.name)), place] });
+  }
+
+  /** Takes all steps that are due, and keeps an error for the view. The caller must hold the mutex. */
+  async step(mustRead: boolean, caller: CallContext): Promise<void> {
+    const before = this.obstacle?.code;
+    try {
+      await this.#advance(mustRead, caller);
+      this.obstacle = null;
+    } catch (error) {
+      if (isAppError(error)) this.obstacle = viewOfError(error);
+      throw error;
+    } finally {
+      if (this.obstacle?.code !== before) this.#context.member.changed('subscriptions');
+    }
+  }
+
+  /** Leaving a share removes its invitation, also through `fleet.remove`. The caller must hold the mutex. */
+  async noteRemovals(): Promise<void> {
+    if (!this.record.places.some(({ state }) => state === 'joined')) return;
+    const accepted = new Set((await invitationRecords(this.#context.member.participant)).map(({ share }) => share.listingId));
+    for (const place of this.record.places)
+      if (place.state === 'joined' && !accepted.has(place.listings.at(-1) as Hex)) await this.savePlace({ ...place, state: 'removed' });
+  }
+
+  get #account() {
+    return this.#context.member.participant.keysOf(FLEET_PSEUDONYM).account;
+  }
+
+  async #advance(mustRead: boolean, caller: CallContext): Promise<void> {
+    const { fleet } = this;
+    if (fleet === undefined) return;
+    await this.noteRemovals();
+    // A withdrawal takes effect here even if no storage node answers.
+    if (this.isWithdrawn) for (const place of this.record.places) await this.#free(place, caller);
+    const hasStrangers = mustRead && (await this.#read(fleet, caller));
+    try {
+      if (!this.isWithdrawn) await this.#admit(mustRead, caller);
+    } finally {
+      await this.#write(fleet, hasStrangers);
+    }
+  }
+
+  /** Returns whether the mailbox holds letters of others than the customer. */
+  async #read(fleet: FleetRecord, caller: CallContext): Promise<boolean> {
+    const { participant } = this.#context.member;
+    const { sent } = this.record;
+    const { letters, state, isStored } = await readLetters(participant, FLEET_PSEUDONYM, mailboxOf(this.invitation), sent?.serial);
+    const own = letters.find(({ author }) => author === this.invitation.maker);
+    const isOwnNewer = own !== undefined && own.serial > (sent?.serial ?? 0);
+    if (isOwnNewer) await this.#adoptOwn(own);
+    const guests = letters.filter((letter) => letter !== own);
+    if (!this.isWithdrawn) await this.#takeLetters(fleet, guests, caller);
+    // An empty digest makes the program send its letter again.
+    const isCurrent = isStored && !isOwnNewer;
+    await this.save({ mailboxState: state, sent: isCurrent ? sent : { serial: Math.max(sent?.serial ?? 0, own?.serial ?? 0), digest: '' } });
+    return guests.some(({ author }) => !this.record.letters.some((letter) => letter.author === author));
+  }
+
+  /** A restored home learns from its own later letter whom it has bound, and whether it has withdrawn the invitation. */
+  async #adoptOwn({ box }: Letter): Promise<void> {
+    const letter = await openMakerLetter(this.invitation, fromHex(box));
+    if (letter === null) return;
+    if (this.record.bound === null) await this.save({ bound: letter.bound, secondUses: letter.secondUses });
+    if (letter.isWithdrawn && !this.isWithdrawn) await this.save({ withdrawnAtMs: this.#context.member.participant.clock.nowMs() });
+  }
+
+  async #takeLetters(fleet: FleetRecord, guests: readonly Letter[], caller: CallContext): Promise<void> {
+    const { invitations, member } = this.#context;
+    const before = this.record;
+    const stored = new Map(before.letters.map((letter) => [letter.author, letter]));
+    const fresh = [];
+    for (const { author, serial, box } of guests) {
+      if (serial <= (stored.get(author)?.serial ?? 0)) continue;
+      const letter = await openCustomerLetter(this.#account, before.key, author, fromHex(box));
+      if (letter === null && stored.has(author)) continue;
+      fresh.push({ author, serial, machines: letter?.machines ?? [], writesFor: customerOf(this.invitation, author, letter?.mandate) });
+    }
+    const binding = bind(before, fresh.map(({ writesFor }) => writesFor));
+    for (const { writesFor, ...letter } of fresh)
+      if (writesFor === binding.bound && (stored.has(letter.author) || stored.size < NAMED_MAX)) stored.set(letter.author, letter);
+    await this.save({ ...binding, letters: [...stored.values()] });
+
+    if (binding.secondUses.length > before.secondUses.length)
+      member.host.notify('notice', {
+        about: this.#about(fleet),
+        title: say`The invitation of ${before.name} was used twice`,
+        body: say`The second use joins nothing. Call the customer. If its program shows no joined machines, issue the file again.`,
+      });
+    // The signed listing decides about an end, and the share's invitation announces it. The letter only makes it look at once.
+    for (const { name, share } of offeredMachines(before).filter(({ state }) => state !== 'ended'))
+      if (this.placeOf(name)?.shareId === share.shareId && !this.#isOffered(share.listingId))
+        await invitations.handlers['invitation.list']({ shareId: share.shareId }, { ...caller, isCommand: true });
+  }
+
+  #isOffered(listingId: Hex | undefined): boolean {
+    return offeredMachines(this.record).some(({ state, share }) => state !== 'ended' && share.listingId === listingId);
+  }
+
+  async #admit(hasRead: boolean, caller: CallContext): Promise<void> {
+    const { participant, host } = this.#context.member;
+    const nowMs = participant.clock.nowMs();
+    const retries = hasRead || Math.abs(nowMs - this.#retriedAtMs) >= RETRY_REFUSED_MS;
+    if (retries) this.#retriedAtMs = nowMs;
+    const refusals: CustomerRecord['refusals'] = {};
+    for (const offered of offeredMachines(this.record)) {
+      const { fleet } = this;
+      if (fleet === undefined || offered.state === 'ended' || this.hasJoined(offered)) continue;
+      caller.signal.throwIfAborted();
+      const earlier = this.record.refusals[offered.share.shareId];
+      const waits = earlier !== undefined && listingCauses.includes(earlier) && !retries;
+      const cause = waits ? earlier : await this.#join(fleet, offered, caller);
+      if (cause !== null) refusals[offered.share.shareId] = cause;
+      if (cause === 'removed' || cause === earlier) continue;
+      const machine = machineNameOf(this.record.name, offered.name);
+      host.notify('notice', {
+        about: this.#about(fleet),
+        title: cause === null ? say`The machine ${machine} has joined "${fleet.name}"` : say`The machine ${machine} cannot join "${fleet.name}"`,
+        body: cause === null ? say`Its periods go into the fleet's table.` : refusalTexts[cause],
+      });
+    }
+    await this.save({ refusals });
+  }
+
+  async #join(fleet: FleetRecord, offered: Offered, caller: CallContext): Promise<RefusalCause | null> {
+    const { listingId, shareId } = offered.share;
+    const place = this.placeOf(offered.name);
+    const isHeld = place !== undefined && (await this.#isHeld(place, caller));
+    const places = this.record.places.map((each) => ({ ...each, isRemoved: each.state === 'removed', isHeld: isHeld && each === place }));
+    const makeRoom = async () => {
+      if (place !== undefined && place.listings.at(-1) !== listingId) await this.#free(place, caller);
+    };
+    const refusal =
+      placeRefusal(offered, places, this.record.machinesMax) ??
+      (await joinMachine(this.#context, { fleet, customer: this.record, offered, makeRoom }, caller));
+    if (refusal !== null) return refusal;
+    const listings = [...new Set([...(place?.listings ?? []), listingId])];
+    await this.savePlace({ name: place?.name ?? offered.name, listings, shareId, state: 'joined' });
+    return null;
+  }
+
+  /** A gateway that was revoked never ends its machines, so the state of the share counts too. */
+  async #isHeld({ state, listings, shareId }: StoredPlace, caller: CallContext): Promise<boolean> {
+    if (state !== 'joined' || !this.#isOffered(listings.at(-1))) return false;
+    const [view] = await this.#context.invitations.handlers['invitation.list']({ shareId }, { ...caller, isCommand: false });
+    return view !== undefined && !isOver(view);
+  }
+
+  /** Stores the state first, so that the missing invitation does not look like the maker's removal. */
+  async #free(place: StoredPlace, caller: CallContext): Promise<void> {
+    if (place.state === 'joined') await this.savePlace({ ...place, state: 'free' });
+    await this.#context.invitations.leave(place.listings.at(-1) as Hex, caller);
+  }
+
+  async #write(fleet: FleetRecord, hasStrangers: boolean): Promise<void> {
+    const { participant } = this.#context.member;
+    const letter = this.#letter(fleet);
+    const named = this.record.letters.map(({ author }) => author);
+    const digest = digestOf({ letter, named });
+    if (digest === this.record.sent?.digest && !hasStrangers) return;
+    const box = await sealMakerLetter(participant.random, this.invitation, letter);
+    const send = (access: MailboxRules['access'], sentSerial: number | undefined) =>
+      sendLetter(participant, FLEET_PSEUDONYM, mailboxOf(this.invitation), box, { rules: { access, named }, sentSerial });
+    let serial = this.record.sent?.serial;
+    // This removes the letters of second uses, which could otherwise take the room of the customer's next gateway.
+    if (hasStrangers && !this.isWithdrawn) ({ serial } = await send('named', serial));
+    ({ serial } = await send(this.isWithdrawn ? 'closed' : 'open', serial));
+    await this.save({ sent: { serial, digest } });
+  }
+
+  #letter({ template }: FleetRecord): MakerLetter {
+    const { bound, secondUses, machinesMax, refusals } = this.record;
+    const decisions = offeredMachines(this.record).flatMap((offered) => {
+      const { shareId } = offered.share;
+      const refusal = this.hasJoined(offered) ? null : refusals[shareId];
+      return refusal === undefined || offered.state === 'ended' || this.isWithdrawn ? [] : { shareId, refusal };
+    });
+    return { version: 1, bound, secondUses, isWithdrawn: this.isWithdrawn, template, machinesMax, decisions: decisions.slice(0, DECISIONS_MAX) };
+  }
+
+  #about({ name }: FleetRecord) {
+    return { kind: 'fleet', id: name, side: 'consumer' } as const;
+  }
+}

@@ -1,0 +1,222 @@
+/** Handles a maker's operations on the customers of its fleets, and reads their mailboxes (docs/spec/invited-fleets.md). */
+import { writeFileAtomically, writing } from '../../../../adapters/system/atomic-file.ts';
+import { isAppError } from '../../../../base/app-error.ts';
+import { toHex, utf8 } from '../../../../base/bytes.ts';
+import { createQueue } from '../../../../base/task-queue.ts';
+import { say } from '../../../../base/sentence.ts';
+import type { RequestOf } from '../../../../operations/table.ts';
+import { admissionIdOf, admissionKeyOf } from '../../../../sharing/admission-proof.ts';
+import { firstKeyOf, fleetInvitationText, nameKey, signInvitation } from '../../../../sharing/fleets/invitation.ts';
+import { CUSTOMER_MACHINES_DEFAULT } from '../../../../sharing/fleets/limits.ts';
+import { type CallContext, viewOfError } from '../../../hosting/link.ts';
+import type { Task } from '../../../scheduler/task.ts';
+import { saveTerms, termsText } from '../../data/terms-of-use.ts';
+import { networkTextOf } from '../../home/person-home.ts';
+import { FLEET_PSEUDONYM, hasRole } from '../../market/fleet-letters.ts';
+import { changedMailboxes } from '../../market/mailboxes.ts';
+import { shareError } from '../../market/shares/lookup.ts';
+import type { Feature } from '../../work/feature.ts';
+import type { Handlers } from '../../work/member.ts';
+import { requireFleet } from '../fleets/machines.ts';
+import { Customer } from './customer.ts';
+import type { CustomerContext } from './joining.ts';
+import { type CustomerRecord, customerDocument } from './record.ts';
+import { describeCustomer } from './views.ts';
+import { entityRoles } from '../../../../sharing/chain-reader.ts';
+import { requireOutsideTables } from '../subscriptions/export-deliveries.ts';
+import { requireAdmissionFits } from '../../market/shares/invitation-checks.ts';
+
+const POLL_MS = 20_000;
+/** A withdrawal is refilled for this long. The storage nodes may then drop the mailbox. */
+const WITHDRAWAL_KEPT_MS = 90 * 86_400_000;
+
+export async function openCustomers(context: CustomerContext): Promise<Customers> {
+  return new Customers(context, await context.member.participant.records(customerDocument));
+}
+
+export class Customers implements Feature<'customer.'> {
+  readonly #context: CustomerContext;
+  readonly #all: Customer[];
+  readonly #task: Task;
+  readonly #inviting = createQueue();
+
+  constructor(context: CustomerContext, records: readonly CustomerRecord[]) {
+    this.#context = context;
+    this.#all = records.map((record) => new Customer(context, record));
+    this.#task = context.member.scheduler.add({
+      name: 'customers',
+      run: async (signal) => {
+        await this.#round(this.#all, { signal, onProgress: () => undefined });
+        return this.#all.length === 0 ? null : POLL_MS;
+      },
+      // One customer's error must not slow down the others.
+      retryMs: () => POLL_MS,
+    });
+  }
+
+  readonly handlers: Handlers<'customer.'> = {
+    'customer.invite': async (request, caller) => describeCustomer(await this.#inviting(() => this.#invite(request, caller))),
+    'customer.save': async (request) => {
+      const customer = this.#require(request);
+      await customer.mutex(() => this.#writeFile(customer, request));
+      return { ...describeCustomer(customer), path: request.path };
+    },
+    'customer.list': ({ name }) => this.#current(name).map(describeCustomer),
+    'customer.refresh': async ({ name }, caller) => {
+      await this.#round(this.#ofFleet(name), caller).catch((error: unknown) => {
+        // The views show it.
+        if (!isAppError(error) || caller.signal.aborted) throw error;
+      });
+      return this.#current(name).map(describeCustomer);
+    },
+    'customer.withdraw': async (request, caller) => {
+      const customer = this.#require(request);
+      await this.#withdraw(customer, caller);
+      return describeCustomer(customer);
+    },
+    'customer.readmit': async (request, caller) => {
+      const customer = this.#require(request);
+      await customer.mutex(async () => {
+        await customer.noteRemovals();
+        const place = customer.placeOf(request.machine);
+        if (place === undefined) throw shareError('MACHINE_UNKNOWN', say`The customer has no machine "${request.machine}".`);
+        if (place.state === 'removed') await customer.savePlace({ ...place, state: 'free' });
+        await customer.step(true, caller);
+      });
+      return describeCustomer(customer);
+    },
+  };
+
+  begin(): void {
+    this.#task.start();
+  }
+
+  /** Steps through all customers, and then throws the first error. */
+  async #round(customers: readonly Customer[], caller: CallContext): Promise<void> {
+    const { participant } = this.#context.member;
+    const oldestMs = participant.clock.nowMs() - WITHDRAWAL_KEPT_MS;
+    const live = customers.filter(({ fleet, record }) => fleet !== undefined && (record.withdrawnAtMs ?? Infinity) > oldestMs);
+    if (live.length === 0) return;
+    const known = new Map(live.map(({ mailboxId, record }) => [mailboxId, record.mailboxState]));
+    const changed = new Set(
+      await changedMailboxes(participant, FLEET_PSEUDONYM, known).catch((error: unknown) => {
+        for (const customer of live) customer.obstacle = viewOfError(error);
+        throw error;
+      }),
+    );
+    const errors: unknown[] = [];
+    for (const customer of live) {
+      caller.signal.throwIfAborted();
+      await customer.mutex(() => customer.step(changed.has(customer.mailboxId), caller)).catch((error: unknown) => errors.push(error));
+    }
+    if (errors.length > 0) throw errors[0];
+  }
+
+  #ofFleet(name: string): Customer[] {
+    const { tableId } = requireFleet(this.#context.subscriptions, name);
+    return this.#all.filter(({ record }) => record.tableId === tableId);
+  }
+
+  /** Returns each customer's newest invitation, by name. */
+  #current(name: string): Customer[] {
+    const oldestFirst = this.#ofFleet(name).sort((left, right) => left.record.number - right.record.number);
+    const newest = new Map(oldestFirst.map((customer) => [nameKey(customer.record.name), customer]));
+    return [...newest.values()].sort((left, right) => left.record.name.localeCompare(right.record.name));
+  }
+
+  #find({ name, customer }: RequestOf<'customer.withdraw'>): Customer | undefined {
+    return this.#current(name).find(({ record }) => nameKey(record.name) === nameKey(customer));
+  }
+
+  #require(request: RequestOf<'customer.withdraw'>): Customer {
+    const found = this.#find(request);
+    if (found !== undefined) return found;
+    throw shareError('CUSTOMER_UNKNOWN', say`The fleet "${request.name}" has no customer "${request.customer}".`);
+  }
+
+  async #invite(request: RequestOf<'customer.invite'>, caller: CallContext): Promise<Customer> {
+    const { participant } = this.#context.member;
+    const known = this.#find(request);
+    if (participant.pseudonyms.length === 0 || !(await hasRole(participant, entityRoles.consumer)))
+      throw shareError('CUSTOMER_INVALID', say`Only an enrolled buyer can invite customers.`, say`Finish joining, or add the buyer's role.`);
+    const terms = request.terms === undefined ? (known?.record.terms ?? null) : await saveTerms(participant, request.terms);
+    const machinesMax = request.machinesMax ?? known?.record.machinesMax ?? CUSTOMER_MACHINES_DEFAULT;
+    if (known !== undefined && !request.again) {
+      if (terms !== known.record.terms && !known.isWithdrawn)
+        throw shareError(
+          'CUSTOMER_INVALID',
+          say`The invitation of ${known.record.name} has other terms of use.`,
+          say`Keep those terms, or issue the file again. Its machines must then be supplied again.`,
+        );
+      await known.mutex(async () => {
+        await known.save({ machinesMax });
+        await known.step(true, caller);
+      });
+      return known;
+    }
+    if (known !== undefined) await this.#withdraw(known, caller);
+    if (this.#ofFleet(request.name).length === 0) await this.#context.fleets.addCheckColumnsIfNew(request.name);
+    const customer = await this.#create(request, { terms, machinesMax }, known?.record);
+    this.#task.wake(POLL_MS);
+    await customer.mutex(() => customer.step(true, caller));
+    return customer;
+  }
+
+  async #create(
+    request: RequestOf<'customer.invite'>,
+    settings: Pick<CustomerRecord, 'terms' | 'machinesMax'>,
+    earlier: CustomerRecord | undefined,
+  ): Promise<Customer> {
+    const { participant } = this.#context.member;
+    const { tableId } = requireFleet(this.#context.subscriptions, request.name);
+    const name = earlier?.name ?? request.customer;
+    // A later key is random. A restored home could otherwise issue a stolen key again.
+    const key = earlier ? toHex(participant.random.bytes(32)) : firstKeyOf(participant.keysOf(FLEET_PSEUDONYM).account, tableId, name);
+    const record: CustomerRecord = {
+      version: 1,
+      tableId,
+      name,
+      number: (earlier?.number ?? 0) + 1,
+      key,
+      invitedAtMs: participant.clock.nowMs(),
+      withdrawnAtMs: null,
+      ...settings,
+      admissionId: null,
+      bound: null,
+      secondUses: [],
+      letters: [],
+      places: earlier?.places ?? [],
+      refusals: {},
+      mailboxState: null,
+      sent: null,
+    };
+    const customer = new Customer(this.#context, record);
+    await participant.membership.noteSeals();
+    await participant.documents.save(customerDocument(customer.invitationId), record);
+    this.#all.push(customer);
+    return customer;
+  }
+
+  #withdraw(customer: Customer, caller: CallContext): Promise<void> {
+    return customer.mutex(async () => {
+      if (!customer.isWithdrawn) await customer.save({ withdrawnAtMs: this.#context.member.participant.clock.nowMs() });
+      await customer.step(false, caller);
+    });
+  }
+
+  async #writeFile(customer: Customer, { name, path, from, admission }: RequestOf<'customer.save'>): Promise<void> {
+    const { member, subscriptions } = this.#context;
+    const { participant } = member;
+    const { key, machinesMax, name: invitee } = customer.record;
+    if (customer.isWithdrawn)
+      throw shareError('INVITATION_WITHDRAWN', say`The invitation of ${invitee} was withdrawn.`, say`Issue the file again.`);
+    requireAdmissionFits(participant, { admission });
+    requireOutsideTables(subscriptions.tables(), path);
+    const terms = customer.record.terms && (await termsText(participant, customer.record.terms));
+    const offer = { key, template: requireFleet(subscriptions, name).template, terms, machinesMax };
+    const rest = { invitee, from, admission, network: await networkTextOf(participant) };
+    const text = fleetInvitationText(signInvitation(participant.keysOf(FLEET_PSEUDONYM).account, offer, rest));
+    if (admission !== undefined) await customer.save({ admissionId: admissionIdOf(admissionKeyOf(admission)) });
+    await writing(path, () => writeFileAtomically(path, utf8(text)));
+  }
+}

@@ -1,0 +1,67 @@
+/** Describes a maker's customer and its machines. */
+import type { CustomerMachineView, CustomerView } from '../../../../operations/invited-fleets.ts';
+import { makerCode, nameKey } from '../../../../sharing/fleets/invitation.ts';
+import { refusalTexts } from '../../market/fleet-letters.ts';
+import type { Customer } from './customer.ts';
+import { machineNameOf, type Offered, offeredMachines } from './joining.ts';
+
+export function describeCustomer(customer: Customer): CustomerView {
+  const { record, invitation, invitationId, obstacle } = customer;
+  const { name, invitedAtMs, machinesMax, terms, admissionId, bound, secondUses } = record;
+  const offered = offeredMachines(record);
+  // The machines of an earlier invitation, or those that a restored customer has lost.
+  const others = record.places.filter((place) => !offered.some((machine) => nameKey(machine.name) === nameKey(place.name)));
+  const machines: CustomerMachineView[] = [
+    ...offered.map((machine) => describeMachine(customer, machine)),
+    ...others.map((place) => ({
+      name: place.name,
+      machine: machineNameOf(name, place.name),
+      state: place.state === 'removed' ? ('removed' as const) : ('ended' as const),
+      refusal: null,
+      declined: [],
+      unanswered: [],
+    })),
+  ];
+  return {
+    customer: name,
+    invitationId,
+    state: stateOf(customer),
+    code: makerCode(invitation.maker),
+    invitedAtMs,
+    machinesMax,
+    terms,
+    admissionId,
+    bound,
+    secondUses,
+    machines,
+    obstacle,
+  };
+}
+
+function stateOf({ isWithdrawn, record }: Customer): CustomerView['state'] {
+  if (isWithdrawn) return 'withdrawn';
+  if (record.bound !== null) return 'bound';
+  return record.secondUses.length > 0 ? 'contested' : 'invited';
+}
+
+function describeMachine(customer: Customer, offered: Offered): CustomerMachineView {
+  const { name, answered, declined, share } = offered;
+  const titles = customer.fleet?.template.columns.map(({ title }) => title) ?? [];
+  const cause = customer.record.refusals[share.shareId];
+  const place = customer.placeOf(name);
+  const stateOfMachine = (): CustomerMachineView['state'] => {
+    if (place?.state === 'removed') return 'removed';
+    if (customer.isWithdrawn || offered.state === 'ended') return 'ended';
+    if (customer.hasJoined(offered)) return offered.state;
+    return cause === undefined ? 'joining' : 'refused';
+  };
+  const state = stateOfMachine();
+  return {
+    name,
+    machine: machineNameOf(customer.record.name, place?.name ?? name),
+    state,
+    refusal: state === 'refused' && cause !== undefined ? refusalTexts[cause] : null,
+    declined: titles.filter((_, position) => declined.includes(position)),
+    unanswered: state === 'ended' ? [] : titles.slice(answered),
+  };
+}

@@ -1,0 +1,27 @@
+/** Checks that an invitation, and its admission, belong to the home's network. */
+import { say } from '../../../../base/sentence.ts';
+import type { InvitationExtras } from '../../../../sharing/admission.ts';
+import { panelOf } from '../../../../sharing/authorities/panel.ts';
+import type { LocalHome } from '../../home/ports.ts';
+import { shareError } from './lookup.ts';
+import { readNetworkFile } from '../../../../sharing/network-file.ts';
+
+export function requireAdmissionFits({ network }: LocalHome, { admission }: InvitationExtras): void {
+  if (admission === undefined || panelOf(network, null).members.some(({ account }) => account === admission.authority)) return;
+  throw shareError(
+    'ADMISSION_OTHER_NETWORK',
+    say`The admission comes from no company of the network "${network.name}".`,
+    say`Ask an operator of that network for an invitation.`,
+  );
+}
+
+/** `text` is the network file in an invitation. */
+export function requireSameNetwork({ network: own }: LocalHome, text: string): void {
+  const { network } = readNetworkFile(text);
+  if (network.chain.chainId === own.chain.chainId && network.contracts.entityRegistry === own.contracts.entityRegistry) return;
+  throw shareError(
+    'INVITATION_OTHER_NETWORK',
+    say`This invitation is for another network, "${network.name}".`,
+    say`Accept it with a new home or profile, which then joins that network.`,
+  );
+}

@@ -1,0 +1,124 @@
+/** Plans and adds a customer's machine, and its later columns. Each machine is one sealed feed without conditions, with one share. */
+import { type Sentence, say, verbatim } from '../../../../base/sentence.ts';
+import type { MachineChoice, MatchedColumn } from '../../../../operations/invited-fleets.ts';
+import type { ShareChoice, SharePlanView } from '../../../../operations/shares.ts';
+import type { RequestOf } from '../../../../operations/table.ts';
+import { nameKey } from '../../../../sharing/fleets/invitation.ts';
+import { isMachineName } from '../../../../sharing/fleets/letters.ts';
+import { CUSTOMER_MACHINES_MAX, MACHINE_NAME_MAX } from '../../../../sharing/fleets/limits.ts';
+import type { MatchedMachine } from '../../../../sharing/fleets/matching.ts';
+import { termsHash } from '../../../../sharing/trade/terms-of-use.ts';
+import type { CallContext } from '../../../hosting/link.ts';
+import { saveTerms } from '../../data/terms-of-use.ts';
+import { shareError } from '../../market/shares/lookup.ts';
+import { sealedReaders } from '../../market/shares/readers.ts';
+import { choiceOfColumn } from '../feeds/template-plan.ts';
+import { seenWithInvitation } from '../shares/own-share.ts';
+import { type SuppliedMachine, supplyDocument, matchingOf } from './record.ts';
+import type { Supply, SupplyContext } from './supply.ts';
+
+const invalid = (what: Sentence, remedy?: Sentence) => shareError('SUPPLY_INVALID', what, remedy);
+
+function findMachine({ record }: Supply, name: string): SuppliedMachine | undefined {
+  return record.machines.find((machine) => nameKey(machine.name) === nameKey(name));
+}
+
+export function requireMachine(supply: Supply, name: string): SuppliedMachine {
+  const found = findMachine(supply, name);
+  if (found === undefined) throw shareError('MACHINE_UNKNOWN', say`You supply no machine "${name}" to the fleet "${supply.template.name}".`);
+  return found;
+}
+
+
+export async function planMachine(context: SupplyContext, supply: Supply, request: MachineChoice, caller: CallContext): Promise<SharePlanView> {
+  const plan = await context.shares.handlers['share.plan'](await shareChoiceOf(context, supply, request), caller);
+  // This share's own invitation never becomes a file.
+  const becomesPublic = plan.becomesPublic.filter((sentence) => sentence !== seenWithInvitation);
+  return { ...plan, becomesPublic, readers: sealedReaders('two', 'owner', verbatim(supply.makerName)) };
+}
+
+/** The machine is stored last. Until then, the maker lacks the share's secrets, so nothing leaves. */
+export async function addMachine(context: SupplyContext, supply: Supply, request: MachineChoice, caller: CallContext): Promise<void> {
+  const choice = await shareChoiceOf(context, supply, request);
+  const known = findMachine(supply, request.machine);
+  if (known !== undefined && (await supply.stateOfMachine(known)) !== 'ended') return;
+  const { maker, terms } = supply.file.fleet;
+  await saveTerms(context.member.participant, terms);
+  const made = await context.shares.addConfirmed(choice, supply.makerName, maker, caller);
+  await supply.save({ machines: [...supply.record.machines.filter((other) => other !== known), { name: request.machine, ...made }] });
+}
+
+async function shareChoiceOf(context: SupplyContext, supply: Supply, request: MachineChoice): Promise<ShareChoice> {
+  const { template, file } = supply;
+  const { machine: name, source, fromMs = context.member.participant.clock.nowMs() } = request;
+  if (!isMachineName(name)) throw invalid(say`A machine's name has at most ${MACHINE_NAME_MAX} visible characters, and no slash.`);
+  const series = template.columns.map(({ title }) => requireMatch(request.columns, title));
+  if (request.columns.length > series.length) throw invalid(say`A machine can supply only the columns of the template, each once.`);
+
+  const known = findMachine(supply, name);
+  const isRunning = known !== undefined && (await supply.stateOfMachine(known)) !== 'ended';
+  if (isRunning) requireSameMatching(matchingOf(context.feeds, known), source, series);
+  if (known === undefined) await requireRoom(supply);
+  return {
+    source,
+    series,
+    template,
+    unpromised: true,
+    feedName: isRunning ? context.feeds.find(known.listingId)[1].stored.name : await feedNameOf(context, supply, name),
+    fromMs: fromMs === 0 ? undefined : fromMs,
+    terms: file.fleet.terms === null ? undefined : termsHash(file.fleet.terms),
+  };
+}
+
+function requireMatch(columns: readonly MatchedColumn[], title: string): MatchedColumn {
+  const found = columns.find((column) => column.title === title);
+  if (found === undefined) throw invalid(say`No series is chosen for the column "${title}".`);
+  return found;
+}
+
+function requireSameMatching(present: MatchedMachine, source: string, chosen: readonly MatchedColumn[]): void {
+  if (present.source === source && chosen.every(({ series }, place) => series === (present.columns[place]?.series ?? null))) return;
+  throw shareError(
+    'MACHINE_EXISTS',
+    say`You supply the machine "${present.name}" already, with other series.`,
+    say`Choose another name. To change its series, end the machine, and supply it again.`,
+  );
+}
+
+/** The maker decides. This only spares the customer a feed that cannot join. */
+async function requireRoom(supply: Supply): Promise<void> {
+  const { machines, letter } = supply.record;
+  const states = await Promise.all(machines.map((machine) => supply.stateOfMachine(machine)));
+  if (machines.length >= CUSTOMER_MACHINES_MAX)
+    throw invalid(say`An invitation can name at most ${CUSTOMER_MACHINES_MAX} machines.`, say`Use the name of an ended machine.`);
+  if (states.filter((state) => state !== 'ended').length >= letter.machinesMax)
+    throw invalid(say`The invitation's limit of machines is ${letter.machinesMax}.`, say`Ask the maker to raise it.`);
+}
+
+/** The name is the same after a crash, so a repetition finds the feed. It never names the feed of another invitation. */
+async function feedNameOf({ member, feeds }: SupplyContext, { template, supplyId }: Supply, machine: string): Promise<string> {
+  const name = `${machine} (${template.name.slice(0, 40).toWellFormed().trim()})`;
+  const holder = feeds.running().find((feed) => feed.name === name);
+  const supplied = (await member.participant.records(supplyDocument)).flatMap(({ machines }) => machines);
+  return supplied.some(({ listingId }) => listingId === holder?.listingId) ? `${name} ${supplyId.slice(2, 10)}` : name;
+}
+
+/** The feed learns the template only up to the last answered column, so later columns stay open. Safe to repeat. */
+export async function answerColumns(context: SupplyContext, supply: Supply, request: RequestOf<'supply.answer'>, caller: CallContext) {
+  const machine = requireMachine(supply, request.machine);
+  const present = matchingOf(context.feeds, machine).columns;
+  const { columns } = supply.template;
+  const places = request.columns.map(({ title, series }) => {
+    const place = columns.findIndex((column) => column.title === title);
+    if (place < 0) throw invalid(say`The template has no column "${title}".`);
+    if ((present[place]?.series ?? series) !== series)
+      throw invalid(say`The column "${title}" has a series already.`, say`To change it, end the machine, and supply it again.`);
+    return place;
+  });
+  const answered = columns.slice(0, Math.max(present.length, ...places.map((place) => place + 1)));
+  for (const { title } of answered.slice(present.length)) requireMatch(request.columns, title);
+  const addColumns = request.columns.filter(({ series }, at) => series !== null && !present[places[at] as number]?.series);
+  if (addColumns.length === 0 && answered.length === present.length) return;
+  const template = { ...supply.template, columns: answered };
+  await context.feeds.handlers['feed.change']({ name: machine.listingId, template, addColumns }, caller);
+}

@@ -1,0 +1,226 @@
+/** Handles a customer's operations on the fleets that it supplies (docs/spec/invited-fleets.md). */
+import { isAppError } from '../../../../base/app-error.ts';
+import type { Hex } from '../../../../base/bytes.ts';
+import { say } from '../../../../base/sentence.ts';
+import { createQueue, mapConcurrently } from '../../../../base/task-queue.ts';
+import type { RequestOf } from '../../../../operations/table.ts';
+import { fleetInvitationText, nameKey, readFleetInvitation, requireMakerCode, signFleetMandate } from '../../../../sharing/fleets/invitation.ts';
+import { suggestMatching } from '../../../../sharing/fleets/matching.ts';
+import type { CallContext } from '../../../hosting/link.ts';
+import type { Task } from '../../../scheduler/task.ts';
+import { FLEET_PSEUDONYM } from '../../market/fleet-letters.ts';
+import { shareError } from '../../market/shares/lookup.ts';
+import { delegatesIn, predecessorsIn } from '../../membership/delegates/records.ts';
+import type { Feature } from '../../work/feature.ts';
+import type { Handlers } from '../../work/member.ts';
+import { addMachine, answerColumns, planMachine, requireMachine } from './machines.ts';
+import { type SuppliedMachine, type SupplyRecord, supplyDocument, matchingOf } from './record.ts';
+import { Supply, type SupplyContext } from './supply.ts';
+import { describeSupply } from './views.ts';
+import { supplyProblems } from '../../../../operations/invited-fleets.ts';
+import { isShutOut } from '../../../../sharing/fleets/rules.ts';
+import { assert } from '../../../../base/assert.ts';
+import { requireSameNetwork } from '../../market/shares/invitation-checks.ts';
+
+export async function openSupplies(context: SupplyContext): Promise<Supplies> {
+  return new Supplies(context, await context.member.participant.records(supplyDocument));
+}
+
+export class Supplies implements Feature<'supply.'> {
+  readonly #context: SupplyContext;
+  /** Newest first. */
+  readonly #all: Supply[] = [];
+  readonly #accepting = createQueue();
+  #hasBegun = false;
+
+  constructor(context: SupplyContext, records: readonly SupplyRecord[]) {
+    this.#context = context;
+    for (const record of records.toSorted((left, right) => left.acceptedAtMs - right.acceptedAtMs)) this.#keep(new Supply(context, record));
+  }
+
+  readonly handlers: Handlers<'supply.'> = {
+    'supply.inspect': async ({ invitation, code }) => {
+      const { supply, isTrusted } = await this.#read(invitation);
+      if (code !== undefined) requireMakerCode(supply.file.fleet.maker, code);
+      return { ...(await describeSupply(this.#context, this.#stored(supply) ?? supply)), needsCode: !isTrusted };
+    },
+    'supply.accept': async (request, caller) => this.#advance(await this.#accepting(() => this.#store(request)), caller),
+    'supply.handOver': ({ supply, delegate }) => this.#handOver(this.#require(supply), delegate as Hex),
+    'supply.list': () => mapConcurrently(this.#all, 1, (supply) => describeSupply(this.#context, supply)),
+    'supply.refresh': ({ supply: typed }, caller) =>
+ mapConcurrently(typed === undefined ? this.#all : [this.#require(typed)], 1, (supply) => this.#advance(supply, caller)),
+    'supply.suggest': async (request) => {
+      const supply = await this.#named(request);
+      const { machine: name, source } = request;
+      const { sources } = this.#context;
+      const earlier = this.#all
+        .filter(({ file, template }) => file.fleet.maker === supply.file.fleet.maker && template.name === supply.template.name)
+        .flatMap(({ record }) => record.machines.toReversed())
+        .map((machine) => matchingOf(this.#context.feeds, machine));
+      return suggestMatching(supply.template.columns, await (await sources.journalOf(source)).series(), { name, source }, earlier);
+    },
+    'supply.plan': async (request, caller) => planMachine(this.#context, await this.#named(request), request, caller),
+    'supply.add': (request, caller) => this.#extend(request, caller, (supply) => addMachine(this.#context, supply, request, caller)),
+    'supply.answer': (request, caller) => this.#extend(request, caller, (supply) => answerColumns(this.#context, supply, request, caller)),
+    'supply.confirm': (request, caller) =>
+      this.#extend(request, caller, async (supply) => {
+        for (const { name, state } of (await describeSupply(this.#context, supply)).machines)
+          if (state === 'restored') await this.#confirmAgain(requireMachine(supply, name), caller);
+      }),
+    'supply.pause': (request, caller) =>
+      this.#steer(request, caller, ({ listingId }) => this.#context.feeds.handlers['feed.pause']({ name: listingId }, caller)),
+    'supply.resume': (request, caller) =>
+      this.#steer(request, caller, ({ listingId }) =>
+        this.#context.feeds.handlers['feed.resume']({ name: listingId, skipsPaused: !request.withPaused }, caller),
+      ),
+    'supply.end': (request, caller) => this.#steer(request, caller, (machine, supply) => supply.end(machine, caller)),
+  };
+
+  begin(): void {
+    this.#hasBegun = true;
+    for (const supply of this.#all) taskOf(supply).start();
+  }
+
+  #keep(supply: Supply): void {
+    supply.task = this.#context.member.scheduler.add({
+      name: `supply ${supply.supplyId}`,
+      run: (signal) => supply.round({ signal, onProgress: () => undefined }),
+      topics: ['shares'],
+    });
+    this.#all.unshift(supply);
+    if (this.#hasBegun) supply.task.resume();
+  }
+
+  #stored({ supplyId }: Supply): Supply | undefined {
+    return this.#all.find((each) => each.supplyId === supplyId);
+  }
+
+  /** An invitation that goes on comes before those that cannot. */
+  #require(typed: string): Supply {
+    const matching = this.#all.filter(
+      ({ supplyId, template }) => nameKey(template.name) === nameKey(typed) || (typed.length > 2 && supplyId.startsWith(typed.toLowerCase())),
+    );
+    const live = matching.filter(({ record, customer }) => !record.letter.isWithdrawn && !isShutOut(record.letter, customer));
+    const [found, other] = live.length > 0 ? live : matching.slice(0, 1);
+    if (found !== undefined && other === undefined) return found;
+    const what = found === undefined ? say`You supply no such fleet.` : say`Several fleets have this name, or ids that begin like this.`;
+    throw shareError('SUPPLY_UNKNOWN', what, say`Look up the id in the list, and try again.`);
+  }
+
+  async #named({ supply, invitation }: { readonly supply: string; readonly invitation?: string | undefined }): Promise<Supply> {
+    if (invitation === undefined) return this.#require(supply);
+    const read = (await this.#read(invitation)).supply;
+    return this.#stored(read) ?? read;
+  }
+
+  /** Checks a file against this home. `isTrusted` says that it needs no code. */
+  async #read(text: string): Promise<{ readonly supply: Supply; readonly isTrusted: boolean }> {
+    const { participant } = this.#context.member;
+    const { template, ...file } = readFleetInvitation(text);
+    const { maker, machinesMax } = file.fleet;
+    requireSameNetwork(participant, file.network);
+    if (participant.pseudonyms.some(({ address }) => address === maker))
+      throw shareError('INVITATION_OWN', say`This is your own invitation.`, say`Send the file to your customer.`);
+    const supply = new Supply(this.#context, {
+      version: 1,
+      invitation: fleetInvitationText({ ...file, admission: undefined }),
+      acceptedAtMs: participant.clock.nowMs(),
+      viaDelegate: false,
+      letter: { version: 1, bound: null, secondUses: [], isWithdrawn: false, template, machinesMax, decisions: [] },
+      serial: 0,
+      opening: null,
+      sent: null,
+      machines: [],
+    });
+    if (file.mandate !== undefined) await this.#requireOwnMandate(supply, file.mandate.delegate);
+    return { supply, isTrusted: file.mandate !== undefined || this.#all.some((known) => known.file.fleet.maker === maker) };
+  }
+
+  /** The mandate stands in for the code, so only one from the pseudonym that funds this delegate counts. */
+  async #requireOwnMandate({ customer }: Supply, delegate: Hex): Promise<void> {
+    const { participant } = this.#context.member;
+    if (participant.delegate === undefined || delegate !== participant.keysOf(FLEET_PSEUDONYM).account.address)
+      throw shareError(
+        'INVITATION_OF_DELEGATE',
+        say`This invitation is signed for the delegate ${delegate}.`,
+        say`Accept it in the home of that delegate.`,
+      );
+    const [funder = participant.delegate.payout] = await predecessorsIn(participant.documents);
+    if (customer !== funder)
+      throw shareError('INVITATION_FALSE', say`Your member has not signed this invitation.`, say`Sign it for this delegate again.`);
+  }
+
+  async #store({ invitation, code, viaDelegate = false }: RequestOf<'supply.accept'>): Promise<Supply> {
+    const { participant, changed } = this.#context.member;
+    const { supply, isTrusted } = await this.#read(invitation);
+    if (!isTrusted || code !== undefined) requireMakerCode(supply.file.fleet.maker, code);
+    const known = this.#stored(supply);
+    if (known !== undefined) {
+      if (!viaDelegate) await taskOf(known).mutex(() => known.save({ viaDelegate }));
+      return known;
+    }
+    supply.record = { ...supply.record, viaDelegate };
+    await participant.membership.noteSeals();
+    await participant.documents.save(supplyDocument(supply.supplyId), supply.record);
+    this.#keep(supply);
+    changed('shares');
+    return supply;
+  }
+
+  /** The pseudonym that funds the delegate signs, because the delegate knows no other. */
+  async #handOver({ file }: Supply, delegate: Hex) {
+    const { participant } = this.#context.member;
+    const record = (await delegatesIn(participant.documents)).find(({ address, state }) => address === delegate && state === 'working');
+    if (record === undefined) throw shareError('SHARE_INVALID', say`You have no working delegate with the address ${delegate}.`);
+    // With two signers, the customer's own gateways would be a second use.
+    if (record.pseudonymIndex !== FLEET_PSEUDONYM)
+      throw shareError('SUPPLY_INVALID', say`Only a delegate of your first pseudonym can supply a fleet.`, say`Create such a delegate.`);
+    const signature = signFleetMandate(participant.keysOf(FLEET_PSEUDONYM).account, file.fleet, delegate);
+    return { invitation: fleetInvitationText({ ...file, mandate: { delegate, signature } }) };
+  }
+
+  /** Runs a round now. The change is stored and will be retried, so the view shows an error. */
+  async #advance(supply: Supply, caller: CallContext) {
+    await taskOf(supply)
+      .runNow(() => supply.round(caller))
+      .catch((error: unknown) => {
+        if (!isAppError(error) || caller.signal.aborted) throw error;
+      });
+    return describeSupply(this.#context, supply);
+  }
+
+  /** Runs a step after which more leaves. It reads the maker's letter first, so that nothing starts after a withdrawal. */
+  async #extend(request: RequestOf<'supply.confirm'>, caller: CallContext, work: (supply: Supply) => Promise<void>) {
+    const supply = this.#require(request.supply);
+    await taskOf(supply).runNow(() => supply.round(caller));
+    await taskOf(supply).mutex(async () => {
+      const problem = supplyProblems[await supply.state()];
+      if (problem !== undefined) throw shareError('SUPPLY_NOT_READY', problem.what, problem.remedy);
+      await work(supply);
+    });
+    return this.#advance(supply, caller);
+  }
+
+  async #steer(request: RequestOf<'supply.end'>, caller: CallContext, work: (machine: SuppliedMachine, supply: Supply) => unknown) {
+    const supply = this.#require(request.supply);
+    await taskOf(supply).mutex(async () => {
+      const chosen = request.machines?.map((name) => requireMachine(supply, name)) ?? supply.record.machines;
+      for (const machine of chosen) if ((await supply.stateOfMachine(machine)) !== 'ended') await work(machine, supply);
+    });
+    return this.#advance(supply, caller);
+  }
+
+  async #confirmAgain({ shareId }: SuppliedMachine, caller: CallContext): Promise<void> {
+    try {
+      await this.#context.shares.handlers['share.confirm']({ shareId, again: true }, caller);
+    } catch (error) {
+      // The storage nodes have shown that this machine was ended after the backup.
+      if (!isAppError(error, 'SHARE_ENDED')) throw error;
+    }
+  }
+}
+
+function taskOf({ task }: Supply): Task {
+  assert(task !== null, 'a stored invitation has a task');
+  return task;
+}

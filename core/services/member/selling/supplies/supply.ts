@@ -1,0 +1,207 @@
+/**
+ * Runs one accepted invitation to a fleet: reads the maker's letter, and writes the customer's.
+ * Invariant: a letter of the maker can end shares, but never makes anything leave.
+ */
+import { isDeepStrictEqual } from 'node:util';
+import { fromHex, type Hex } from '../../../../base/bytes.ts';
+import { type Sentence, say } from '../../../../base/sentence.ts';
+import { type SupplyView, secondUseNote, takenRemedy } from '../../../../operations/invited-fleets.ts';
+import { customerOf, invitationIdOf, readFleetInvitation } from '../../../../sharing/fleets/invitation.ts';
+import { type CustomerLetter, type MakerLetter, type OfferedMachine, openMakerLetter, sealCustomerLetter } from '../../../../sharing/fleets/letters.ts';
+import { adoptLetter, isShutOut } from '../../../../sharing/fleets/rules.ts';
+import { SECOND_USES_MAX } from '../../../../sharing/fleets/limits.ts';
+import { hasShareEnded } from '../../../../sharing/listings/share-rules.ts';
+import type { Letter } from '../../../../sharing/mailboxes/letter.ts';
+import type { CallContext } from '../../../hosting/link.ts';
+import type { Task } from '../../../scheduler/task.ts';
+import type { Sources } from '../../data/sources/sources.ts';
+import { newestListing } from '../../home/listing-records.ts';
+import { digestOf, FLEET_PSEUDONYM, hasRole, mailboxOf, refusalTexts } from '../../market/fleet-letters.ts';
+import { readLetters, sendLetter } from '../../market/mailboxes.ts';
+import { enrolIfApproved } from '../../membership/identity/renewal.ts';
+import type { Member } from '../../work/member.ts';
+import type { OpenFeeds } from '../feeds/feeds.ts';
+import type { Selling } from '../listings/listings.ts';
+import { knownListing, requireListing } from '../listings/own-listings.ts';
+import { keyOfShare, sharesOf } from '../listings/partners.ts';
+import type { Shares } from '../shares/shares.ts';
+import { type SuppliedMachine, type SupplyRecord, supplyDocument, matchingOf } from './record.ts';
+import { entityRoles } from '../../../../sharing/chain-reader.ts';
+import { claimedName } from '../../../../base/names.ts';
+import { assert } from '../../../../base/assert.ts';
+
+export interface SupplyContext {
+  readonly member: Member;
+  readonly sources: Sources;
+  readonly feeds: OpenFeeds;
+  readonly selling: Selling;
+  readonly shares: Shares;
+}
+
+const PAUSE_MS = { joining: 3000, undecided: 15_000, running: 60_000 };
+
+export class Supply {
+  record: SupplyRecord;
+  file: ReturnType<typeof readFleetInvitation>;
+  readonly supplyId: Hex;
+  /** Null until the invitation is stored. */
+  task: Task | null = null;
+  readonly #context: SupplyContext;
+
+  constructor(context: SupplyContext, record: SupplyRecord) {
+    this.#context = context;
+    this.record = record;
+    this.file = readFleetInvitation(record.invitation);
+    this.supplyId = invitationIdOf(this.file.fleet);
+  }
+
+  get template() {
+    return this.record.letter.template;
+  }
+
+  /** The maker's name for sentences and for the list of shares. */
+  get makerName(): string {
+    return this.file.from === undefined ? this.template.name : claimedName(this.file.from) || this.template.name;
+  }
+
+  /** The pseudonym that binds the invitation: this home's, or that of a delegate's member. */
+  get customer(): Hex {
+    return customerOf(this.file.fleet, this.#author, this.file.mandate?.signature);
+  }
+
+  async state(): Promise<SupplyView['state']> {
+    const { participant } = this.#context.member;
+    const { letter, viaDelegate } = this.record;
+    if (letter.isWithdrawn) return 'withdrawn';
+    if (isShutOut(letter, this.customer)) return 'taken';
+    if (participant.pseudonyms.length === 0) return 'joining';
+    if (!(await hasRole(participant, entityRoles.owner))) return 'needs-role';
+    if (viaDelegate) return 'delegated';
+    return letter.bound === null ? 'waiting' : 'bound';
+  }
+
+  async save(change: Partial<SupplyRecord>): Promise<void> {
+    const record = { ...this.record, ...change };
+    if (isDeepStrictEqual(record, this.record)) return;
+    await this.#context.member.participant.documents.save(supplyDocument(this.supplyId), record);
+    if (record.invitation !== this.record.invitation) this.file = readFleetInvitation(record.invitation);
+    this.record = record;
+    this.#context.member.changed('shares');
+  }
+
+  async stateOfMachine({ listingId, shareId }: SuppliedMachine): Promise<OfferedMachine['state']> {
+    const { member, feeds } = this.#context;
+    if (hasShareEnded(newestListing(await requireListing(member.participant, listingId)), shareId)) return 'ended';
+    return feeds.find(listingId)[1].stored.state;
+  }
+
+  /** Ends the share, and the feed too unless the customer has given it to a further partner. */
+  async end({ listingId, shareId }: SuppliedMachine, caller: CallContext): Promise<void> {
+    const { member, feeds, selling } = this.#context;
+    await selling.endShare(listingId, shareId);
+    const stored = await requireListing(member.participant, listingId);
+    if (sharesOf(stored).every((share) => hasShareEnded(newestListing(stored), share.shareId)))
+      await feeds.handlers['feed.end']({ name: listingId }, caller);
+  }
+
+  /** Takes the next steps, and returns the pause before the next round. The caller must hold the task's mutex. */
+  async round(caller: CallContext): Promise<number | null> {
+    const { member } = this.#context;
+    // A running program has a task for the first enrolment.
+    const isMember = member.participant.pseudonyms.length > 0 || (!this.task?.isActive && (await enrolIfApproved(member)));
+    if (!isMember) return PAUSE_MS.joining;
+    const isStored = this.record.letter.isWithdrawn || (await this.#read());
+    const { letter, machines, viaDelegate } = this.record;
+    if (letter.isWithdrawn) {
+      for (const machine of machines) if ((await this.stateOfMachine(machine)) !== 'ended') await this.end(machine, caller);
+      return null;
+    }
+    // A second use is written until the maker has seen it.
+    const isSeen = letter.secondUses.includes(this.customer) || letter.secondUses.length === SECOND_USES_MAX;
+    if (viaDelegate || (isShutOut(letter, this.customer) && isSeen)) return PAUSE_MS.running;
+    const offered = await this.#write(isStored);
+    const isDecided = ({ state, share }: OfferedMachine) => state === 'ended' || letter.decisions.some(({ shareId }) => shareId === share.shareId);
+    return offered.every(isDecided) ? PAUSE_MS.running : PAUSE_MS.undecided;
+  }
+
+  get #author(): Hex {
+    return this.#context.member.participant.keysOf(FLEET_PSEUDONYM).account.address;
+  }
+
+  /** Returns whether the nodes have this home's last letter. */
+  async #read(): Promise<boolean> {
+    const { sent } = this.record;
+    const { fleet } = this.file;
+    const { letters, isStored } = await readLetters(this.#context.member.participant, FLEET_PSEUDONYM, mailboxOf(fleet), sent?.serial);
+    const makers = letters.find(({ author }) => author === fleet.maker);
+    if (makers !== undefined) await this.#take(makers);
+    // A restored home finds a later letter of its own, with machines that it has lost.
+    return isStored && letters.some(({ author, serial }) => author === this.#author && serial === sent?.serial);
+  }
+
+  async #take({ serial, box, opening, rules }: Letter): Promise<void> {
+    // A closing letter counts also if the maker's restored home has given it a lower serial.
+    const isClosed = rules?.access === 'closed';
+    if (serial <= this.record.serial && !isClosed) return;
+    const before = this.record.letter;
+    const opened = await openMakerLetter(this.file.fleet, fromHex(box));
+    const letter = adoptLetter(before, { ...(opened ?? before), isWithdrawn: isClosed });
+    await this.save({ letter, serial, opening });
+    await this.#announce(before, letter);
+  }
+
+  async #announce(before: MakerLetter, letter: MakerLetter): Promise<void> {
+    const fleet = this.template.name;
+    const notify = (title: Sentence, body: Sentence) =>
+      this.#context.member.host.notify('notice', { about: { kind: 'fleet', id: fleet, side: 'owner' }, title, body });
+    if (letter.isWithdrawn) {
+      const body = say`Your machines send nothing more. The maker keeps what has arrived.`;
+      return notify(say`The invitation to the fleet "${fleet}" was withdrawn`, body);
+    }
+    const isNewlyShutOut = isShutOut(letter, this.customer) && !isShutOut(before, this.customer);
+    if (isNewlyShutOut || (letter.bound === this.customer && letter.secondUses.length > before.secondUses.length))
+      notify(say`The invitation to the fleet "${fleet}" was used twice`, isNewlyShutOut ? takenRemedy : secondUseNote);
+    const running = [];
+    for (const machine of this.record.machines) if ((await this.stateOfMachine(machine)) !== 'ended') running.push(machine);
+    if (running.length > 0)
+      for (const { title } of letter.template.columns.slice(before.template.columns.length))
+        notify(say`The fleet "${fleet}" asks for the column "${title}"`, say`Nothing new leaves until you choose a series for it.`);
+    for (const { name, shareId } of running) {
+      const [earlier, cause] = [before, letter].map(({ decisions }) => decisions.find((each) => each.shareId === shareId)?.refusal);
+      if (cause && cause !== earlier) notify(say`The machine ${name} cannot join "${fleet}"`, refusalTexts[cause]);
+    }
+  }
+
+  /** Returns the machines of the letter. */
+  async #write(isStored: boolean): Promise<OfferedMachine[]> {
+    const { participant } = this.#context.member;
+    const { fleet, mandate } = this.file;
+    const { sent, opening } = this.record;
+    const machines = await Promise.all(this.record.machines.map((machine) => this.#offer(machine)));
+    const letter: CustomerLetter = { version: 1, mandate: mandate?.signature, machines };
+    const digest = digestOf(letter);
+    if (isStored && digest === sent?.digest) return machines;
+    const box = await sealCustomerLetter(participant.random, fleet, this.#author, letter);
+    const options = { opening: opening ?? undefined, sentSerial: sent?.serial };
+    const { serial } = await sendLetter(participant, FLEET_PSEUDONYM, mailboxOf(fleet), box, options);
+    await this.save({ sent: { serial, digest } });
+    return machines;
+  }
+
+  async #offer(machine: SuppliedMachine): Promise<OfferedMachine> {
+    const { participant } = this.#context.member;
+    const { name, listingId, shareId } = machine;
+    const { columns } = matchingOf(this.#context.feeds, machine);
+    const stored = await requireListing(participant, listingId);
+    const { secret } = knownListing(participant, stored);
+    assert(secret !== null, 'the listing of a share is unlisted');
+    const fromMs = sharesOf(stored).find((share) => share.shareId === shareId)?.fromMs ?? null;
+    return {
+      name,
+      state: await this.stateOfMachine(machine),
+      share: { shareId, key: keyOfShare(participant, stored, shareId), listingId, secret, fromMs },
+      answered: columns.length,
+      declined: columns.flatMap(({ series }, position) => (series === null ? position : [])),
+    };
+  }
+}

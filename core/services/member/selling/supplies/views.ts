@@ -1,0 +1,55 @@
+/** Describes what a customer supplies to a fleet. */
+import type { SuppliedMachineView, SupplyView } from '../../../../operations/invited-fleets.ts';
+import { refusalTexts } from '../../market/fleet-letters.ts';
+import { requireListing } from '../listings/own-listings.ts';
+import { sharesOf } from '../listings/partners.ts';
+import { shareView } from '../shares/views.ts';
+import { type SuppliedMachine, matchingOf } from './record.ts';
+import type { Supply, SupplyContext } from './supply.ts';
+import { assert } from '../../../../base/assert.ts';
+import { mapConcurrently } from '../../../../base/task-queue.ts';
+
+export async function describeSupply(context: SupplyContext, supply: Supply): Promise<SupplyView> {
+  const { supplyId, file, record, template } = supply;
+  const { bound, secondUses, machinesMax } = record.letter;
+  return {
+    supplyId,
+    fleet: template.name,
+    maker: file.fleet.maker,
+    from: file.from ?? null,
+    invitee: file.invitee ?? null,
+    state: await supply.state(),
+    hasSecondUse: bound === supply.customer && secondUses.length > 0,
+    template,
+    terms: file.fleet.terms,
+    machinesMax,
+    machines: await mapConcurrently(record.machines, 1, (machine) => describeMachine(context, supply, machine)),
+    obstacle: supply.task?.blockingError ?? null,
+  };
+}
+
+async function describeMachine({ member, feeds, selling }: SupplyContext, supply: Supply, machine: SuppliedMachine) {
+  const { name, listingId, shareId } = machine;
+  const { columns } = matchingOf(feeds, machine);
+  const stored = await requireListing(member.participant, listingId);
+  const share = sharesOf(stored).find((each) => each.shareId === shareId);
+  assert(share !== undefined, 'a machine is stored after its share');
+  const view = await shareView(member, selling, { stored, share });
+  const feed = feeds.find(listingId)[1].stored;
+  const state = await supply.stateOfMachine(machine);
+  const isLive = state !== 'ended';
+  const refusal = isLive ? supply.record.letter.decisions.find((each) => each.shareId === shareId)?.refusal : undefined;
+  return {
+    name,
+    feed: feed.name,
+    listingId,
+    source: feed.source,
+    state: view.state === 'restored' ? 'restored' : state,
+    hasJoined: refusal === null,
+    refusal: refusal ? refusalTexts[refusal] : null,
+    columns: columns.map(({ title, series }) => ({ title, series })),
+    unanswered: isLive ? supply.template.columns.slice(columns.length).map(({ title }) => title) : [],
+    delivered: view.delivered,
+    delivery: refusal === null && state === 'running' ? view.delivery : null,
+  } satisfies SuppliedMachineView;
+}

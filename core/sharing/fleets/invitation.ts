@@ -1,0 +1,165 @@
+/**
+ * The file with which a maker invites a customer to supply a fleet (docs/spec/invited-fleets.md). Its key must not reach a log.
+ * Invariant: the code names the maker, and the maker's signature covers all but the admission and the mandate.
+ */
+import canonicalize from 'canonicalize';
+import { SigningKey } from 'ethers/crypto';
+import { hashMessage } from 'ethers/hash';
+import { computeAddress } from 'ethers/transaction';
+import { z } from 'zod';
+import { AppError } from '../../base/app-error.ts';
+import { fromHex, type Hex, toHex, utf8 } from '../../base/bytes.ts';
+import { tryParseJson } from '../../base/json.ts';
+import type { ChainAccount } from '../../crypto/key-derivation.ts';
+import { type MessageKey, messageKeyFrom } from '../../crypto/message-box.ts';
+import { invitationExtrasSchema } from '../admission.ts';
+import { hexOfLength } from '../enrolment.ts';
+import { INVITATION_LENGTH_MAX } from '../listings/invitation.ts';
+import { derived } from '../listings/listing.ts';
+import { readTemplate, type Template, templateText } from '../listings/template.ts';
+import { inGroups, isSameCode } from '../signer-code.ts';
+import { isDigestSignedBy } from '../trade/messages.ts';
+import { termsSchema } from '../trade/terms-of-use.ts';
+import { CUSTOMER_MACHINES_MAX } from './limits.ts';
+
+const FORMAT = 'vouchsafe-invitation-2';
+
+export const mandateSchema = z.strictObject({ delegate: hexOfLength(20), signature: hexOfLength(65) });
+
+/** It has no field for a source, a series, a path, a price or a time, so it cannot choose what leaves. */
+const fleetSchema = z.object({
+  /** Opens the mailbox. */
+  key: hexOfLength(32),
+  /** The account of the home that holds the fleet. */
+  maker: hexOfLength(20),
+  /** The maker's public key for its customers' letters. */
+  boxKey: hexOfLength(32),
+  /** The content of a template's file. */
+  template: z.record(z.string(), z.unknown()),
+  terms: termsSchema.shape.text.nullable(),
+  machinesMax: z.int().min(1).max(CUSTOMER_MACHINES_MAX),
+});
+
+/** `network` is the text of the network file. */
+const fileSchema = invitationExtrasSchema.extend({
+  format: z.literal(FORMAT),
+  fleet: fleetSchema,
+  signature: hexOfLength(65),
+  /** Added by the customer, whose pseudonym signs for its delegate. */
+  mandate: mandateSchema.optional(),
+  network: z.string(),
+});
+export type FleetInvitation = Omit<z.infer<typeof fileSchema>, 'format'>;
+
+/** What names one invitation. */
+export type InvitationKey = Pick<FleetInvitation['fleet'], 'key' | 'maker'>;
+
+export function invitationIdOf({ key, maker }: InvitationKey): Hex {
+  return toHex(derived(fromHex(key), 'fleet-id', maker).subarray(0, 8));
+}
+
+/**
+ * Returns 96 bits of a hash of the maker's address. The maker's signature extends the code to the network.
+ * An operator chooses the network's signer, so a hash of both would let it find two files with one code in 2^48 tries.
+ */
+export function makerCode(maker: Hex): string {
+  return inGroups(toHex(derived(fromHex(maker), 'maker-code')).slice(2, 26));
+}
+
+export function boxKeyOf({ privateKey }: ChainAccount, key: Hex): MessageKey {
+  return messageKeyFrom(derived(privateKey, 'fleet-box', key));
+}
+
+/** The key of a customer's first invitation. A maker who has lost its documents gets the same mailbox again. */
+export function firstKeyOf({ privateKey }: ChainAccount, tableId: Hex, customer: string): Hex {
+  return toHex(derived(privateKey, 'fleet-key', tableId, toHex(utf8(nameKey(customer)))));
+}
+
+/** Names that differ only in case are one name. */
+export const nameKey = (name: string): string => name.normalize().toLowerCase();
+
+function signedDigest({ invitee, from, fleet, network }: Omit<FleetInvitation, 'signature'>): string {
+  const content = utf8(canonicalize({ invitee, from, fleet, network }) ?? '');
+  return hashMessage(derived(fromHex(fleet.key), 'fleet-invitation', toHex(content)));
+}
+
+const sign = ({ privateKey }: ChainAccount, digest: string) => new SigningKey(toHex(privateKey)).sign(digest).serialized as Hex;
+
+interface Offer extends Pick<FleetInvitation['fleet'], 'key' | 'terms' | 'machinesMax'> {
+  readonly template: Template;
+}
+
+export function signInvitation(
+  maker: ChainAccount,
+  { key, template, terms, machinesMax }: Offer,
+  rest: Pick<FleetInvitation, 'invitee' | 'from' | 'admission' | 'network'>,
+): FleetInvitation {
+  const boxKey = toHex(boxKeyOf(maker, key).publicKey);
+  const fleet = { key, maker: maker.address, boxKey, template: JSON.parse(templateText(template)), terms, machinesMax };
+  return { ...rest, fleet, signature: sign(maker, signedDigest({ ...rest, fleet })) };
+}
+
+export function fleetInvitationText({ invitee, from, admission, fleet, signature, mandate, network }: FleetInvitation): string {
+  return `${JSON.stringify({ format: FORMAT, invitee, from, admission, fleet, signature, mandate, network }, null, 2)}\n`;
+}
+
+/** Returns null if the text is no invitation to a fleet. Does not check the network file. @throws AppError `INVITATION_FALSE` */
+export function fleetInvitationIn(text: string): FleetInvitation | null {
+  const file = text.length > INVITATION_LENGTH_MAX ? undefined : fileSchema.safeParse(tryParseJson(text.trim(), finite)).data;
+  if (file === undefined) return null;
+  const { format: _, ...invitation } = file;
+  if (isDigestSignedBy(invitation.fleet.maker, invitation.signature, signedDigest(invitation))) return invitation;
+  throw new AppError('INVITATION_FALSE', {
+    what: 'This invitation was changed after its sender signed it.',
+    consequence: 'Nothing was changed.',
+    remedy: 'Ask the sender to send the invitation again.',
+  });
+}
+
+/** A number such as 1e999 has no canonical form. */
+const finite = (_: string, value: unknown) => (typeof value === 'number' && !Number.isFinite(value) ? null : value);
+
+/** @throws AppError `INVITATION_UNREADABLE`, `INVITATION_FALSE`, `TEMPLATE_INVALID` */
+export function readFleetInvitation(text: string): FleetInvitation & { readonly template: Template } {
+  const invitation = fleetInvitationIn(text);
+  if (invitation !== null) return { ...invitation, template: readTemplate(JSON.stringify(invitation.fleet.template)) };
+  throw new AppError('INVITATION_UNREADABLE', {
+    what: 'This file is no invitation to a fleet, is damaged, or needs a newer Vouchsafe.',
+    consequence: 'Nothing was changed.',
+    remedy: 'Update Vouchsafe, or ask the sender to send the invitation again.',
+  });
+}
+
+/** It names the maker, so a delegate that gets the mandate needs no code. */
+const mandateDigest = ({ key, maker }: InvitationKey, delegate: Hex) => hashMessage(derived(fromHex(key), 'fleet-mandate', maker, delegate));
+
+/** Lets one delegate supply machines under one invitation, in the customer's place. */
+export function signFleetMandate(customer: ChainAccount, invitation: InvitationKey, delegate: Hex): Hex {
+  return sign(customer, mandateDigest(invitation, delegate));
+}
+
+/** Returns the pseudonym for which an author writes. With a malformed mandate, it writes for itself. */
+export function customerOf(invitation: InvitationKey, author: Hex, mandate: Hex | undefined): Hex {
+  if (mandate === undefined) return author;
+  try {
+    return computeAddress(SigningKey.recoverPublicKey(mandateDigest(invitation, author), mandate)).toLowerCase() as Hex;
+  } catch {
+    return author;
+  }
+}
+
+/** No error shows the right code, because the user must get it in another way than the file. */
+export function requireMakerCode(maker: Hex, typed: string | undefined): void {
+  if (typed === undefined)
+    throw new AppError('INVITATION_CODE_NEEDED', {
+      what: 'Anybody could have written this invitation, so you must compare its code.',
+      consequence: 'Nothing was sent.',
+      remedy: 'Ask the sender for the code by phone. On the command line, add --code CODE.',
+    });
+  if (!isSameCode(typed, makerCode(maker)))
+    throw new AppError('INVITATION_CODE_DIFFERS', {
+      what: 'This invitation has another code.',
+      consequence: 'Nothing was sent.',
+      remedy: 'Check the code with the sender. If it is right, the file is not the one that was sent.',
+    });
+}
