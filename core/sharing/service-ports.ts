@@ -25,6 +25,7 @@ export const transientErrors: readonly string[] = [
   'CHAIN_UNREACHABLE',
   'CHAIN_LIMIT_REACHED',
   'NAMES_UNREACHABLE',
+  'MAILBOX_UNREACHABLE',
 ];
 
 /**

@@ -121,7 +121,7 @@ export async function changedMailboxes(
   });
 }
 
-/** Fewer than t nodes lie. They can therefore neither confirm alone, nor cause needless work while t others agree. */
+/** Fewer than t nodes lie. While t others answer, they can neither hide a change nor cause needless work. */
 function isConfirmed({ quorum }: CatalogueSources, agreements: readonly boolean[]): boolean {
   const threshold = (quorum + 1) / 2;
   const differing = agreements.filter((agrees) => !agrees).length;
