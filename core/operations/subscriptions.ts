@@ -20,6 +20,18 @@ const subscriptionRef = z.strictObject({ subscriptionId: z.string().max(66) });
 const destination = { path: path.optional(), ...destinationFields };
 const listingRef = acceptedListing.pick({ listing: true });
 
+/**
+ * What a fleet's buyer should know of a period. An invited machine's period is `outside` a range of the template, or `incomplete`.
+ * Another machine's period is `skipped` if it lies within the working hours, and only later periods have arrived.
+ */
+export const periodFinding = z.strictObject({
+  startMs: z.int(),
+  endMs: z.int(),
+  kind: z.enum(['outside', 'incomplete', 'skipped']),
+  why: localizedText,
+});
+export type PeriodFinding = z.infer<typeof periodFinding>;
+
 export const deliveryView = z.strictObject({
   startMs: z.int(),
   endMs: z.int(),
@@ -30,6 +42,8 @@ export const deliveryView = z.strictObject({
   state: z.enum(['paid', 'waiting', 'missing', 'refused', 'off-hours']),
   offerId: offerIdText.nullable(),
   reason: localizedText.nullable(),
+  /** Only for a machine of a fleet. */
+  finding: periodFinding.pick({ kind: true, why: true }).nullable(),
   /** Null unless the period is paid, belongs in the subscription's table, and has been compared with it. */
   inTable: z.boolean().nullable(),
   rows: z.int().nullable(),

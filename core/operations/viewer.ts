@@ -9,12 +9,13 @@ import { feedPeriodView } from './feeds.ts';
 import { operationsIn } from './operation.ts';
 import { id32, line, localizedText, offerIdText, path, secondsMax, shortName } from './shapes.ts';
 import { seriesName } from './sources.ts';
-import { deliveryView } from './subscriptions.ts';
+import { deliveryView, periodFinding } from './subscriptions.ts';
 
 export const SERIES_READ_MAX = 16;
 export const BUCKETS_MAX = 2000;
 export const ROWS_READ_MAX = 1000;
 export const CELL_LENGTH_MAX = 1024;
+export const FINDINGS_MAX = 1000;
 
 export const viewerSubject = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('dataset'), id: id32 }),
@@ -119,8 +120,14 @@ export const viewerOperations = {
     tableRef.extend({ offset: z.int().min(0), count: z.int().min(1).max(ROWS_READ_MAX) }),
     z.strictObject({ totalRows: z.int(), rows: z.array(z.array(line(CELL_LENGTH_MAX))), warnings }),
   ),
-  /** Oldest first. Many periods are joined. `isComplete` is false while a feed checks old periods against new conditions. */
-  'viewer.periods': holder.query(rangeRef, z.strictObject({ items: z.array(viewerPeriods), isComplete: z.boolean() })),
+  /**
+   * Oldest first. Many periods are joined. `isComplete` is false while a feed checks old periods against new conditions.
+   * A machine of a fleet and its subscriptions also have `findings`: the latest {@link FINDINGS_MAX} of the range, oldest first.
+   */
+  'viewer.periods': holder.query(
+    rangeRef,
+    z.strictObject({ items: z.array(viewerPeriods), isComplete: z.boolean(), findings: z.array(periodFinding).optional() }),
+  ),
   'viewer.period': holder.query(subjectRef.extend({ atMs: place }), viewerPeriod.nullable()),
   /** Writes all rows of the range. It replaces an existing file unless `replaces` is false. */
   'viewer.export': holder.task(

@@ -47,7 +47,7 @@ import { exportDeliveries, type FeedStretch } from '../export/deliveries.ts';
 import { type Exported, type ExportFile, type ExportTarget, exportJoined, exportTable, type JoinedOffer } from '../export/export-table.ts';
 import { misfitColumn } from '../export/growing/columns.ts';
 import { addDeliveries, checkTable, chooseTable, deliveriesHeld, deliveryFiles, maintainTable } from '../export/growing/growing-table.ts';
-import type { CompactChoice, GrowingTarget, Holdings, PaidDelivery, Series, TableStatus } from '../export/growing/shapes.ts';
+import type { CompactChoice, GrowingTarget, Holdings, ListedSeries, PaidDelivery, TableStatus } from '../export/growing/shapes.ts';
 import { hashedFiles } from '../import/file-hashes.ts';
 import { type Inputs, loadInputs, originalOf } from '../import/input-file.ts';
 import { inspectTable, readHeader } from '../import/inspect.ts';
@@ -78,6 +78,8 @@ import {
 } from './table-folder.ts';
 import { previewOfReceived } from './table-preview.ts';
 import { confirmUnitsIn, misreadUnitsIn } from './unit-check.ts';
+import { checkTemplate, type Miss } from '../../sharing/listings/template-check.ts';
+import type { Template } from '../../sharing/listings/template.ts';
 
 /** The two values that the file operations need to know about a dataset: its id and the seed of its commitment. */
 export interface TableFacts {
@@ -333,6 +335,10 @@ export class TableDatasets extends HomeFolders {
     return withTable(this.receivedFiles(offerId), (table) => coverageOfPeriod(table, promised, period));
   }
 
+  checkTemplate(offerId: string, template: Template, period: number, absent: readonly string[]): Promise<Miss | null> {
+    return withTable(this.receivedFiles(offerId), (table) => checkTemplate(table, template, period, absent));
+  }
+
   matchesDelivery(offerId: string, delivery: Delivery): Promise<boolean> {
     return withTable(this.receivedFiles(offerId), (table) => matchesDelivery(table, delivery));
   }
@@ -346,7 +352,7 @@ export class TableDatasets extends HomeFolders {
     return deliveryFiles(target, period, signal);
   }
 
-  misfitColumn(offerId: string, columns: readonly Series[]): Promise<string | null> {
+  misfitColumn(offerId: string, columns: readonly ListedSeries[]): Promise<string | null> {
     return withTable(this.receivedFiles(offerId), (table) => misfitColumn(columns, table));
   }
 

@@ -4,19 +4,21 @@ import type { Cells } from '../../dataset/table/exported.ts';
 import type { Table } from '../../dataset/table/table.ts';
 import type { TransferOptions } from '../../sharing/service-ports.ts';
 import type { ExportFile } from './export-table.ts';
-import { fitted, fleetColumns, type HeldColumn, widened } from './growing/columns.ts';
-import type { Series } from './growing/shapes.ts';
+import { fitted, fleetColumns, type HeldColumn, widened, assertFits } from './growing/columns.ts';
+import type { ListedSeries, WrittenCheck } from './growing/shapes.ts';
 import { exportPieces } from './pieces.ts';
 
 /** The stretch holds `fromMs`, but not `untilMs`. `columns` are those of the subscribed version. */
 export interface FeedStretch {
-  readonly columns: readonly Series[];
+  readonly columns: readonly ListedSeries[];
   readonly fromMs: number;
   readonly untilMs: number;
   /** For the description beside the file. */
   readonly source: string;
   /** For a fleet: the machine of each offer. */
   readonly machines?: readonly string[] | undefined;
+  /** For a fleet whose table has the columns for them: the check of each offer. */
+  readonly checks?: readonly WrittenCheck[] | undefined;
 }
 
 /** `offerIds` must not be empty. @throws AppError `FILE_EXISTS`, `FILE_NOT_WRITABLE`, `EXPORT_NOT_POSSIBLE` */
@@ -27,15 +29,17 @@ export async function exportDeliveries(
   open: (offerId: string) => Promise<Table & { close(): Promise<void> }>,
   options: TransferOptions,
 ): Promise<{ rows: number; notes: readonly Sentence[] }> {
-  let held: HeldColumn[] = [];
+  const checkColumns = stretch.checks !== undefined;
+  let held: HeldColumn[] = stretch.machines === undefined ? [] : fleetColumns([], { columns: stretch.columns, checkColumns });
   async function* pieces() {
     for (const [place, offerId] of offerIds.entries()) {
       options.signal?.throwIfAborted();
       const table = await open(offerId);
       try {
         const machine = stretch.machines?.[place];
-        held = await (machine === undefined ? widened(held, stretch.columns, table) : fleetColumns(stretch.columns, machine, table));
-        const { columns, blocks } = fitted(table, held, machine);
+        if (machine === undefined) held = await widened(held, stretch.columns, table);
+        else await assertFits(stretch, machine, table);
+        const { columns, blocks } = fitted(table, held, { machine, check: stretch.checks?.[place] });
         for await (const block of blocks()) yield { columns, block: within(block, stretch) };
       } finally {
         await table.close();

@@ -10,7 +10,7 @@ import { linkOf } from '../../sharing/listings/link.ts';
 import { argumentInvalid } from '../arguments.ts';
 import { command } from '../command-hints.ts';
 import { nameArgument } from '../feeds/feed-options.ts';
-import { addResult, printMessage, setExitCode, warn, warnIgnored } from '../output.ts';
+import { addResult, formatMs, printMessage, setExitCode, warn, warnIgnored } from '../output.ts';
 import { limitLines, printInvitation } from '../shares/share-output.ts';
 import { type AcceptingOptions, acceptListing } from '../subscriptions/listing-consent.ts';
 import { parseLimits, subscribe } from '../subscriptions/subscription-actions.ts';
@@ -39,8 +39,10 @@ export async function add(name: string, feed: string, options: AddOptions): Prom
   const choice = { name: nameArgument(name), machine: nameArgument(options.as), listing, ownerName, replaces: options.replace };
 
   await withMember(options, async (call) => {
-    const { subscriptionId, version, warnings } = await call('fleet.check', choice);
+    const { subscriptionId, version, fromMs, warnings } = await call('fleet.check', choice);
     warn(...warnings.map(english));
+    if (fromMs !== null) printMessage(`The table has this machine until ${formatMs(fromMs)}. You do not pay for earlier periods again.`);
+    const start = fromMs === null ? {} : { fromMs: Math.max(fromMs, limits.fromMs ?? Date.now()) };
     if (subscriptionId !== null)
       for (const flag of ['budget', 'from', 'until', 'price', 'terms'] as const)
         warnIgnored(`--${flag}`, options[flag], `you buy this feed already; see: vouchsafe subscription show ${subscriptionId}`);
@@ -49,7 +51,7 @@ export async function add(name: string, feed: string, options: AddOptions): Prom
     else if (subscriptionId === null)
       await subscribe(
         call,
-        { ...(await acceptListing(call, listing, options)), version, untilMs: OPEN_END_MS, ...limits, payAgain },
+        { ...(await acceptListing(call, listing, options)), version, untilMs: OPEN_END_MS, ...limits, ...start, payAgain },
         options.home,
       );
 

@@ -6,9 +6,9 @@ import { textFile } from '../../adapters/system/text-file.ts';
 import { tryParseJson } from '../../base/json.ts';
 import { english, verbatim } from '../../base/sentence.ts';
 import { requireLocalPath } from '../../operations/destination.ts';
-import { fleetOnChain } from '../../operations/fleets.ts';
+import { type AddedColumn, fleetOnChain } from '../../operations/fleets.ts';
 import type { Call } from '../../services/member/work/member.ts';
-import { readTemplate, TEMPLATE_FORMAT, templateText } from '../../sharing/listings/template.ts';
+import { isTemplateFormat, readTemplate, templateText } from '../../sharing/listings/template.ts';
 import { argumentInvalid } from '../arguments.ts';
 import { command, shellWord } from '../command-hints.ts';
 import { nameArgument } from '../feeds/feed-options.ts';
@@ -21,14 +21,16 @@ import { type HomeOptions, withMember } from '../unlock.ts';
 import { feedArgument } from './adding.ts';
 import { describeMachineCount, reportFleet } from './fleet-output.ts';
 
-type CreateOptions = HomeOptions & DestinationOptions & { into: string; like?: string; template?: string; out?: string };
+type TableOptions = HomeOptions & DestinationOptions & { checkColumns?: true };
+type ChangeOptions = TableOptions & { addColumn?: string; unit?: string; text?: true; take?: AddedColumn['take'] };
+type CreateOptions = TableOptions & { into: string; like?: string; template?: string; out?: string };
 
 export async function create(typed: string, options: CreateOptions): Promise<void> {
   const name = nameArgument(typed);
   const shape = await readFleetShape(options);
   const out = options.out === undefined ? undefined : await templatePath(options.out, name);
   await withMember(options, async (call) => {
-    reportFleet(await call('fleet.create', { name, ...shape, path: options.into, ...(await parseDestination(options)) }));
+    reportFleet(await call('fleet.create', { name, ...shape, checkColumns: options.checkColumns, path: options.into, ...(await parseDestination(options)) }));
     printMessage('', english(fleetOnChain), '');
     if (out !== undefined) await writeTemplate(call, name, out);
     print(`Add each machine with: ${command(`fleet add ${shellWord(name)} LINK --as MACHINE --budget COINS`, options.home)}`);
@@ -46,7 +48,7 @@ async function templatePath(out: string, name: string): Promise<string> {
   requireLocalPath(out);
   if (!existsSync(out)) return resolve(out);
   const found = Object(tryParseJson(await textFile(out, verbatim('the file for --out'))));
-  if (found.format === TEMPLATE_FORMAT && found.name === name) return resolve(out);
+  if (isTemplateFormat(found.format) && found.name === name) return resolve(out);
   throw argumentInvalid(`the file ${out} exists, and is no template of this fleet; choose another name for --out`);
 }
 
@@ -76,12 +78,26 @@ export function show(name: string, options: HomeOptions): Promise<void> {
   return withMember(options, async (call) => reportFleet(await call('fleet.get', { name: nameArgument(name) })));
 }
 
-export function change(name: string, options: HomeOptions & DestinationOptions): Promise<void> {
+export function change(typed: string, options: ChangeOptions): Promise<void> {
+  const name = nameArgument(typed);
+  const addColumn = parseColumn(options);
+  const { checkColumns } = options;
   return withMember(options, async (call) => {
     const destination = await parseDestination(options);
-    if (Object.keys(destination).length === 0) throw argumentInvalid('give --into, --compact or --keep-days');
-    reportFleet(await call('fleet.into', { name: nameArgument(name), ...destination }));
+    if (Object.keys(destination).length === 0 && (addColumn ?? checkColumns) === undefined)
+      throw argumentInvalid('give --into, --compact, --keep-days, --add-column or --check-columns');
+    const fleet = await call('fleet.into', { name, ...destination, addColumn, checkColumns });
+    reportFleet(fleet);
+    if (addColumn === undefined || fleet.machines.every(({ customer }) => customer !== null)) return;
+    const saving = command(`fleet template ${shellWord(name)} --out FILE`, options.home);
+    print('', `Send the new template to the owners whom you have not invited: ${saving}`);
   });
+}
+
+function parseColumn({ addColumn: title, unit, text, take }: ChangeOptions): AddedColumn | undefined {
+  if (title !== undefined) return { title, unit: unit ?? '', kind: text ? 'text' : 'number', take };
+  if ((unit ?? text ?? take) !== undefined) throw argumentInvalid('--unit, --text and --take need --add-column');
+  return undefined;
 }
 
 export async function exportMachines(name: string, file: string, options: ExportOptions & { machines?: string[] }): Promise<void> {

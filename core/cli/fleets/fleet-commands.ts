@@ -4,10 +4,15 @@ import { Command, Option } from 'commander';
 import { homeCommand } from '../home-command.ts';
 import { destinationOptions } from '../subscriptions/destination-options.ts';
 import { acceptingOptions, exportOptions } from '../subscriptions/subscription-commands.ts';
+import { takes } from '../../dataset/table/cut-choice.ts';
 
 const actions = () => import('./fleet-actions.ts');
 const into = ['--into <folder>', 'the Delta table for all machines, also at s3://bucket/path'] as const;
 const out = ['--out <file>', 'write the template, from which each owner makes its feed'] as const;
+const checkColumns = [
+  '--check-columns',
+  'add the columns template_check and template_reason, which say whether a period has met the template; they stay for good',
+] as const;
 
 export function fleetCommand(): Command {
   const fleet = new Command('fleet').description('collect the feeds of many machines in one table');
@@ -17,6 +22,7 @@ export function fleetCommand(): Command {
     .option('--template <file>', 'a template that you have saved or written')
     .requiredOption(...into)
     .option(...out)
+    .option(...checkColumns)
     .action(async (name, options) => (await actions()).create(name, options));
   const add = about('add', "subscribe to a machine's feed, or take over your subscription; `vouchsafe run` then fills the table")
     .argument('<listing>', 'id or link of the feed, or the file of an invitation')
@@ -28,14 +34,19 @@ export function fleetCommand(): Command {
     .option('--replace', 'this is the new feed of a machine that you have removed');
   acceptingOptions(add).action(async (name, feed, options) => (await import('./adding.ts')).add(name, feed, options));
   homeCommand(fleet, 'list', 'list your fleets').action(async (options) => (await actions()).list(options));
-  about('show', 'list the machines with health, last delivery, coverage and cost, worst first').action(async (name, options) =>
+  about('show', 'list the machines with health, last arrival, delivered periods and cost, worst first').action(async (name, options) =>
     (await actions()).show(name, options),
   );
   about('template', 'write the template again')
     .requiredOption(...out)
     .action(async (name, options) => (await actions()).saveTemplate(name, options));
-  const change = about('change', 'change the table of a fleet, or its settings')
+  const change = about('change', 'change the table of a fleet, its settings or its columns')
     .option(...into)
+    .option('--add-column <title>', 'append an optional column to the template and the table; old rows have no value in it')
+    .option('--unit <unit>', 'unit of the added column, such as °C')
+    .option('--text', 'the added column holds texts instead of numbers')
+    .addOption(new Option('--take <rule>', "the added column's value for each interval (default: that of the fleet)").choices(takes))
+    .option(...checkColumns)
     .action(async (name, options) => (await actions()).change(name, options));
   for (const command of [create, change]) destinationOptions(command);
   exportOptions(about('export', 'write paid deliveries to one file, with a column for the machine'))

@@ -9,9 +9,11 @@ import { describeCompleteness, describeDeadline, describeRows } from '../listing
 import { addResult, alignedRows, formatMs, print, printFields, warn } from '../output.ts';
 import { describeSum } from '../price-text.ts';
 import { keepDaysWarning } from '../subscriptions/destination.ts';
+import type { TemplateColumn } from '../../sharing/listings/template.ts';
 
 const NAMES_SHOWN = 5;
 const ID_LENGTH_SHOWN = 12;
+const FINDING_WORDS = { outside: 'out of range', incomplete: 'with missing readings', skipped: 'skipped' };
 
 export function describeMachineCount({ machineCount, working, needAttention }: FleetSummaryView): string {
   return `${machineCount} (working: ${working}, needing attention: ${needAttention})`;
@@ -28,9 +30,11 @@ export function reportFleet(fleet: FleetView): void {
     ...(fleet.bucket?.awsProfile !== undefined && { 'AWS profile': fleet.bucket.awsProfile }),
     compact: fleet.compact ? 'yes' : 'no',
     ...(fleet.keepDays !== null && { 'days kept in the home': fleet.keepDays }),
+    ...(fleet.checkColumns && { 'check columns': 'template_check, template_reason' }),
     machines: describeMachineCount(fleet),
     'paid periods': fleet.paid,
     spent: describeSum(fleet.spent),
+    ...(fleet.budget !== '0' && { budgets: `${describeSum(fleet.budget)} (left: ${describeSum(fleet.budgetLeft)})` }),
   });
   if (machines.length > 0) printMachines(machines);
   if (fleet.keepDays !== null) warn(keepDaysWarning);
@@ -40,7 +44,7 @@ function templateFields(template: FleetView['template']) {
   const { columns, cadence, promise } = template;
   const takes = columns.flatMap(({ title, take }) => (take === undefined || take === cadence.every?.take ? [] : { title, take }));
   return {
-    columns: columns.map(({ title, unit }) => (unit === '' ? title : `${title} (${unitForPeople(unit)})`)).join(', '),
+    columns: columns.map(describeColumn).join(', '),
     period: intervalText(1000 * cadence.periodSeconds),
     rows: describeRows({ every: cadence.every, takes }),
     ranges: promise.between.map(({ title, low, high }) => `${title}=${low}..${high}`).join(', ') || 'none',
@@ -50,9 +54,14 @@ function templateFields(template: FleetView['template']) {
   };
 }
 
+function describeColumn({ title, unit, optional }: TemplateColumn): string {
+  const notes = [...(unit === '' ? [] : [unitForPeople(unit)]), ...(optional ? ['optional'] : [])];
+  return notes.length === 0 ? title : `${title} (${notes.join(', ')})`;
+}
+
 /** A message that several machines share is printed once. */
 export function printMachines(machines: readonly FleetMachineView[]): void {
-  const header = ['machine', 'health', 'last delivery', 'coverage', 'spent', 'budget left', 'subscription'];
+  const header = ['machine', 'health', 'last arrival', 'delivered', 'spent', 'budget left', 'subscription'];
   const hasShares = machines.some(({ readers }) => readers !== null);
   const rows = machines.map((machine) => [
     ...machineRow(machine),
@@ -66,24 +75,51 @@ export function printMachines(machines: readonly FleetMachineView[]): void {
   }
 }
 
-function machineRow({ name, health, lastDeliveryMs, coverage, spent, budgetLeft, subscriptionId }: FleetMachineView): string[] {
+/** A machine whose data flows can still need attention. It must not show as merely working. */
+function describeState({ health, findings }: FleetMachineView): string {
+  const state = ['waiting', 'ended'].includes(health.cause) ? health.cause : health.state;
+  const urgent = findings.find(({ needsAttention }) => needsAttention);
+  return urgent === undefined ? state : `${state}, period ${FINDING_WORDS[urgent.kind]}`;
+}
+
+function machineRow(machine: FleetMachineView): string[] {
+  const { name, lastArrivalMs, deliveredPercent, spent, budgetLeft, subscriptionId } = machine;
   return [
     name,
-    ['waiting', 'ended'].includes(health.cause) ? health.cause : health.state,
-    lastDeliveryMs === null ? 'none' : formatMs(lastDeliveryMs),
-    coverage === null ? '-' : `${coverage} %`,
+    describeState(machine),
+    lastArrivalMs === null ? 'none' : formatMs(lastArrivalMs),
+    deliveredPercent === null ? '-' : `${deliveredPercent} %`,
     roundedCoins(spent),
     budgetLeft === null ? '-' : roundedCoins(budgetLeft),
     subscriptionId?.slice(0, ID_LENGTH_SHOWN) ?? '-',
   ];
 }
 
-function machineMessages({ health, warnings, readers, ...machine }: FleetMachineView): string[] {
+function periodMessages({ findings, metTemplate }: FleetMachineView): string[] {
+  if (findings.length === 0) return metTemplate ? ['Each delivery of the last 30 days has met the template.'] : [];
+  return findings.map(
+    ({ kind, count, startMs, why }) =>
+      `Periods ${FINDING_WORDS[kind]} in the last 30 days: ${count}. The latest began at ${formatMs(startMs)}. ${english(why)}`,
+  );
+}
+
+function columnMessages({ absentColumns, conversions }: FleetMachineView): string[] {
+  const converted = conversions.map(({ title, from }) => `${title} from ${unitForPeople(from)}`);
+  return [
+    ...(absentColumns.length === 0 ? [] : [`Absent columns: ${absentColumns.join(', ')}.`]),
+    ...(converted.length === 0 ? [] : [`Converted: ${converted.join(', ')}.`]),
+  ];
+}
+
+function machineMessages(machine: FleetMachineView): string[] {
+  const { health, warnings, readers, heldUpBy } = machine;
   const { needsAttention, cause, why, remedy } = health;
   const code = machine.code ?? machine.sealedCode;
   const trouble = needsAttention || cause === 'waiting' ? [`${english(why)}${remedy === null ? '' : ` ${english(remedy)}`}`] : [];
   const vouched = readers?.level === 'vouched' ? [english(readers.text)] : [];
   const isConfirmed = readers?.level === 'partners';
   const confirmation = code === null || isConfirmed ? [] : [`Tell the owner this code by phone, unless you have done so: ${code}`];
-  return [...vouched, ...confirmation, ...trouble, ...warnings.map(english).filter((warning) => !warning.startsWith(english(why)))];
+  const heldUp = heldUpBy === null ? [] : [`The owner offers nothing until you buy the open offer of ${heldUpBy}, or remove that machine.`];
+  const others = warnings.map(english).filter((warning) => !warning.startsWith(english(why)));
+  return [...vouched, ...confirmation, ...heldUp, ...trouble, ...periodMessages(machine), ...others, ...columnMessages(machine)];
 }

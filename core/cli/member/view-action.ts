@@ -27,6 +27,7 @@ interface ViewOptions extends HomeOptions {
 type View = RequestOf<'viewer.periods'>;
 
 const MEAN_DIGITS = 10;
+const FINDINGS_SHOWN = 5;
 /** With fewer steps, the first view of a short time would summarise much of the data around it. */
 const BUCKETS = 1024;
 
@@ -50,6 +51,7 @@ export async function view(kind: string, id: string, options: ViewOptions): Prom
 
     showRange(outline, shown);
     await showPeriods(call, shown);
+    await showFindings(call, subjects, range);
     const warnings = await showStatistics(call, subjects, range, chosen);
 
     if (count !== null) {
@@ -164,6 +166,20 @@ async function showPeriods(call: Call, shown: View): Promise<void> {
   const byState = [...Map.groupBy(items, ({ state }) => state)];
   const counts = byState.map(([state, runs]) => `${runs.reduce((sum, { count }) => sum + count, 0)} ${state}`);
   if (counts.length > 0) print(`Periods: ${counts.join(', ')}`);
+}
+
+/** Prints the latest periods of each machine that have missed the template, or were skipped. */
+async function showFindings(call: Call, subjects: readonly View['subject'][], range: Omit<View, 'subject'>): Promise<void> {
+  const all = [];
+  for (const subject of subjects.filter(({ kind }) => kind === 'fleet' || kind === 'subscription')) {
+    const machine = subject.kind === 'fleet' ? subject.machine : undefined;
+    const { findings = [] } = await call('viewer.periods', { subject, ...range });
+    all.push(...findings.map((finding) => ({ ...finding, ...(machine && { machine }) })));
+    const latest = findings.slice(-FINDINGS_SHOWN).map(({ startMs, kind, why }) => `${iso(startMs)}  ${kind}  ${english(why)}`);
+    const earlier = findings.length > FINDINGS_SHOWN ? [`--json lists ${findings.length - FINDINGS_SHOWN} earlier such periods.`] : [];
+    for (const line of [...earlier, ...latest]) print(ofMachine(machine, line));
+  }
+  addResult('view', { findings: all });
 }
 
 async function readStatistics(call: Call, shown: View, chosen: readonly ViewerSeries[]) {

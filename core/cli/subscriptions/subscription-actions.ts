@@ -139,13 +139,14 @@ export function act(step: 'resume' | 'stop', subscriptionId: string, options: Ho
   });
 }
 
-function periodLine({ startMs, state, inTable, rows, coverage, longestGapMs, rounding, reason }: DeliveryView): string {
+function periodLine({ startMs, state, inTable, rows, coverage, longestGapMs, rounding, reason, finding }: DeliveryView): string {
   const words = [iso(startMs), inTable === false ? 'paid, not in the table' : state];
   if (rows !== null) words.push(`${rows} rows`);
   if (coverage !== null) words.push(`${coverage} % coverage`);
   if (longestGapMs !== null) words.push(`longest gap ${longestGapMs / 1000} s`);
   if (rounding.length > 0) words.push('rounded');
   if (reason !== null) words.push(english(reason));
+  if (finding !== null) words.push(`${finding.kind}: ${english(finding.why)}`);
   return words.join('  ');
 }
 

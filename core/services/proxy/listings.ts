@@ -17,6 +17,7 @@ import type { CataloguePlace } from '../../sharing/trade/catalogue.ts';
 import { newPreviewSchema, PREVIEW_BOX_BYTES_MAX } from '../../sharing/trade/preview-claim.ts';
 import type { Authenticators, CatalogueLimits } from './catalogue.ts';
 import { deletePreviews, type PreviewLimits, storePreview } from './previews.ts';
+import { versionsRequestSchema } from '../../sharing/listings/version-numbers.ts';
 
 /** The tables added in version 6 of the proxy's database. `shown` is 1 if any version of the listing was public. */
 export const listingTables = `
@@ -57,6 +58,12 @@ export function addListingRoutes(app: FastifyInstance, options: ListingStore & A
     await authenticateReader(request);
     const { id, version } = request.params;
     return { version: 2, listing: storedListing(database, id, version === 'newest' ? undefined : Number(version) || 0) ?? unknown() };
+  });
+  app.post('/v2/listing-versions', async (request) => {
+    await authenticateReader(request);
+    const { listingIds } = readJsonBody(bodyBytes(request), versionsRequestSchema);
+    const statement = database.prepare('SELECT newest FROM listing WHERE listing_id = ?');
+    return { version: 2, newest: listingIds.map((listingId) => statement.get(listingId)?.newest ?? 0) };
   });
   app.get<{ Params: { whose: string; from: string } }>('/v2/listing-pages/:whose/:from', async (request): Promise<ListingPage> => {
     const { pseudonym } = await authenticateParty(request);

@@ -3,8 +3,8 @@ import { useState } from 'react';
 import type { ClaimedSeal, RequestOf, ResponseOf } from '../../../electron/ipc-contract.ts';
 import type { FileView } from '../../../electron/views.ts';
 import { call } from '../../api/client.ts';
-import { useTexts } from '../../app/texts.ts';
-import { Dialog, FileChoice, Notice, Stack, Text, TextField } from '../../ui/index.ts';
+import { useLanguage, useTexts } from '../../app/texts.ts';
+import { Dialog, FileChoice, formatTime, Notice, Stack, Text, TextField } from '../../ui/index.ts';
 import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
 import type { PricedEntry } from '../listings/accepted.ts';
 import { useKeepRunningChoice } from '../listings/keep-running.tsx';
@@ -12,8 +12,10 @@ import { LocalizedLines } from '../my-requests/offer-notes.tsx';
 import { InvitationFacts, InvitationStep } from '../shares/invitation-detail.tsx';
 import { InvitedSeal } from '../shares/readers.tsx';
 import { useInvitation } from '../shares/use-shares.ts';
+import { JoinedFleet } from '../subscriptions/fleet-budget.tsx';
 import { SubscribeDialog } from '../subscriptions/subscribe-dialog.tsx';
 import { useFeedChoice } from './feed-choice.tsx';
+import type { FleetView } from '../../../core/operations/fleets.ts';
 
 interface Checked extends ResponseOf<'fleet.check'> {
   readonly choice: RequestOf<'fleet.add' | 'link.addMachine'>;
@@ -25,7 +27,7 @@ interface Checked extends ResponseOf<'fleet.check'> {
 
 export type MachineDialogs = ReturnType<typeof useMachineDialogs>;
 
-export function useMachineDialogs(fleet: string) {
+export function useMachineDialogs(fleet: FleetView) {
   const [form, setForm] = useState<{ readonly replaced: string | null } | null>(null);
   const [checked, setChecked] = useState<Checked | null>(null);
   const [shareId, setShareId] = useState<string | null>(null);
@@ -34,11 +36,11 @@ export function useMachineDialogs(fleet: string) {
     replace: (replaced: string) => setForm({ replaced }),
     showInvitation: setShareId,
     element: (
-      <>
-        {form !== null && <ChooseDialog fleet={fleet} {...form} onChecked={setChecked} onClose={() => setForm(null)} />}
+      <JoinedFleet value={fleet}>
+        {form !== null && <ChooseDialog fleet={fleet.name} {...form} onChecked={setChecked} onClose={() => setForm(null)} />}
         {checked !== null && <AddDialog checked={checked} onInvited={setShareId} onClose={() => setChecked(null)} />}
         {shareId !== null && <InvitedDialog shareId={shareId} onClose={() => setShareId(null)} />}
-      </>
+      </JoinedFleet>
     ),
   };
 }
@@ -88,8 +90,9 @@ interface AddProps {
   readonly onClose: () => void;
 }
 
-function AddDialog({ checked: { choice, entry, subscriptionId, warnings, share }, onInvited, onClose }: AddProps) {
+function AddDialog({ checked: { choice, entry, subscriptionId, fromMs, warnings, share }, onInvited, onClose }: AddProps) {
   const t = useTexts('fleets');
+  const language = useLanguage();
   const keep = useKeepRunningChoice();
   const isInvited = 'file' in choice && subscriptionId === null;
   const add = async () => {
@@ -97,13 +100,18 @@ function AddDialog({ checked: { choice, entry, subscriptionId, warnings, share }
     else await call('fleet.add', choice);
     if (isInvited) keep.save();
   };
-  const notice = warnings.length > 0 && (
-    <Notice kind="warning">
-      <LocalizedLines lines={warnings} />
-    </Notice>
+  const notice = (
+    <>
+      {fromMs !== null && <Notice>{t('replace.from', { time: formatTime(fromMs, language) })}</Notice>}
+      {warnings.length > 0 && (
+        <Notice kind="warning">
+          <LocalizedLines lines={warnings} />
+        </Notice>
+      )}
+    </>
   );
   if (entry?.priced.feed)
-    return <SubscribeDialog entry={entry} cadence={entry.priced.feed} notice={notice} onSubscribed={add} onClose={onClose} />;
+    return <SubscribeDialog entry={entry} cadence={entry.priced.feed} earliestMs={fromMs} notice={notice} onSubscribed={add} onClose={onClose} />;
   return (
     <DecisionDialog title={t('add.title', { machine: choice.machine })} confirmLabel={t('add.confirm')} onConfirm={add} onClose={onClose}>
       <Text>{t(isInvited ? 'add.invited' : 'add.subscribed')}</Text>

@@ -2,7 +2,6 @@
 import { Plus } from 'lucide-react';
 import { useState } from 'react';
 import { type FleetView, fleetOnChain } from '../../../core/operations/fleets.ts';
-import type { Template } from '../../../core/sharing/listings/template.ts';
 import { call } from '../../api/client.ts';
 import { useLanguage, useLocalizedText, useTexts, useUsesCoins } from '../../app/texts.ts';
 import { columnName } from '../../model/column-name.ts';
@@ -15,6 +14,7 @@ import {
   ErrorPanel,
   KeyValueList,
   Menu,
+  Row,
   Section,
   Stack,
   Tabs,
@@ -29,6 +29,7 @@ import { Destination, DestinationDialog, SavingStatus, ShowFolder } from '../sub
 import { ExportDialog, ExportStatus } from '../subscriptions/export-dialog.tsx';
 import { type Exporting, useExporting, useSaving } from '../subscriptions/table-holder.ts';
 import { FleetViewer } from '../viewer/fleet-viewer.tsx';
+import { AddColumnDialog, CheckColumnsDialog } from './add-column.tsx';
 import { useMachineDialogs } from './add-machine.tsx';
 import { FleetBadge } from './fleet-badge.tsx';
 import { MachineList } from './machine-list.tsx';
@@ -44,11 +45,12 @@ export function FleetDetail({ fleet, error, onClose }: FleetProps & { readonly e
   const ofSubscriptions = useTexts('subscriptions');
   const [tab, setTab] = useState('machines');
   const exporting = useExporting(fleet);
-  const dialogs = useMachineDialogs(fleet.name);
+  const dialogs = useMachineDialogs(fleet);
   const deliveries = ofSubscriptions('deliveries.count', { count: fleet.paid });
   const withCost = (
     <>
       {deliveries} · <Amount wei={fleet.spent} />
+      {fleet.budget !== '0' && ` · ${t('budgets', { sum: fleet.budget, left: fleet.budgetLeft })}`}
     </>
   );
   const lead = useUsesCoins() ? withCost : deliveries;
@@ -126,7 +128,7 @@ function Details({ fleet }: { readonly fleet: FleetView }) {
       <SavingStatus saving={saving} />
       <Destination holder={fleet} saving={saving} />
       <KeepRunning />
-      <TemplateSection template={fleet.template} />
+      <TemplateSection fleet={fleet} />
       <Section title={t('onChain')}>
         <Text>{inWords(fleetOnChain)}</Text>
       </Section>
@@ -134,22 +136,46 @@ function Details({ fleet }: { readonly fleet: FleetView }) {
   );
 }
 
-function TemplateSection({ template }: { readonly template: Template }) {
+function TemplateSection({ fleet }: { readonly fleet: FleetView }) {
+  const { template, checkColumns } = fleet;
+  const [open, setOpen] = useState<'column' | 'checks' | null>(null);
+  const close = () => setOpen(null);
   const t = useTexts('fleets');
   const language = useLanguage();
   const factsOf = useTemplateFacts();
   const lines = template.columns.map((column) => {
     const range = template.promise.between.find(({ title }) => title === column.title);
-    if (range === undefined) return columnName(column);
+    const name = column.optional ? t('template.optional', { column: columnName(column) }) : columnName(column);
+    if (range === undefined) return name;
     return t('template.range', {
-      column: columnName(column),
+      column: name,
       low: localDecimal(range.low, language),
       high: localDecimal(range.high, language),
     });
   });
   return (
     <Section title={t('template')}>
-      <KeyValueList items={[{ label: t('template.columns'), value: <Lines lines={lines} /> }, ...factsOf(template)]} />
+      <Stack gap={3}>
+        <KeyValueList
+          items={[
+            { label: t('template.columns'), value: <Lines lines={lines} /> },
+            ...factsOf(template),
+            ...(checkColumns ? [{ label: t('checks'), value: 'template_check, template_reason' }] : []),
+          ]}
+        />
+        <Row wrap>
+          <Button size="small" onPress={() => setOpen('column')}>
+            {t('column.add')}
+          </Button>
+          {!checkColumns && (
+            <Button size="small" onPress={() => setOpen('checks')}>
+              {t('checks.add')}
+            </Button>
+          )}
+        </Row>
+      </Stack>
+      {open === 'column' && <AddColumnDialog fleet={fleet} onClose={close} />}
+      {open === 'checks' && <CheckColumnsDialog fleet={fleet} onClose={close} />}
     </Section>
   );
 }

@@ -13,6 +13,7 @@ import {
   type DataColumn,
   DataTable,
   EmptyState,
+  formatTime,
   Menu,
   matches,
   PersonName,
@@ -29,6 +30,7 @@ import { Readers } from '../shares/readers.tsx';
 import { useInvitations } from '../shares/use-shares.ts';
 import type { MachineDialogs } from './add-machine.tsx';
 import styles from './machine-list.module.css';
+import { unitForPeople } from '../../../core/dataset/units/for-people.ts';
 
 interface MachineRow extends FleetMachineView {
   /** Set until the invitation has become a subscription. */
@@ -134,13 +136,13 @@ function useColumns(
       id: 'last',
       header: t('last'),
       width: '7rem',
-      cell: ({ lastDeliveryMs }) => (lastDeliveryMs === null ? '–' : <Time ms={lastDeliveryMs} relative />),
+      cell: ({ lastArrivalMs }) => (lastArrivalMs === null ? '–' : <Time ms={lastArrivalMs} relative />),
     },
     {
       ...figure,
-      id: 'coverage',
-      header: t('coverage'),
-      cell: ({ coverage }) => (coverage === null ? '–' : percentText(coverage, language)),
+      id: 'delivered',
+      header: t('delivered'),
+      cell: ({ deliveredPercent }) => (deliveredPercent === null ? '–' : percentText(deliveredPercent, language)),
     },
     ...(usesCoins ? [cost] : []),
     { id: 'more', header: t('more.column'), width: '2.25rem', align: 'end', cell: menu },
@@ -153,25 +155,45 @@ function MachineReaders({ machine }: { readonly machine: MachineRow }) {
   return readers === null ? '–' : <Readers level={readers.level} />;
 }
 
+/** A machine whose data flows can still need attention. It must not show as merely working. */
+function MachineBadge({ machine: { health, needsAttention, findings, notInTable } }: { readonly machine: MachineRow }) {
+  const t = useTexts('fleets');
+  if (!needsAttention || health.needsAttention) return <HealthBadge health={health} />;
+  const urgent = findings.find((finding) => finding.needsAttention);
+  return <Badge tone="warning">{urgent === undefined ? t('notInTable', { count: notInTable }) : t(`badge.${urgent.kind}`)}</Badge>;
+}
+
+/** Returns the lines below a machine's badge. */
+function useNotes({ health, warnings, heldUpBy, findings, metTemplate, absentColumns, conversions }: MachineRow): string[] {
+  const t = useTexts('fleets');
+  const language = useLanguage();
+  const inWords = useLocalizedText();
+  const [reason] = health.needsAttention ? [health.why] : warnings;
+  const converted = conversions.map(({ title, from }) => t('converted', { title, unit: unitForPeople(from) }));
+  return [
+    ...(heldUpBy === null ? [] : [t('heldUp', { machine: heldUpBy })]),
+    ...(reason === undefined ? [] : [inWords(reason)]),
+    ...findings.map(({ kind, count, startMs, why }) => t(`found.${kind}`, { count, time: formatTime(startMs, language), why: inWords(why) })),
+    ...(findings.length === 0 && metTemplate ? [t('met')] : []),
+    ...(absentColumns.length === 0 ? [] : [t('absent', { columns: absentColumns.join(', ') })]),
+    ...(converted.length === 0 ? [] : [t('conversions', { columns: converted.join(', ') })]),
+  ];
+}
+
 function MachineState({ machine }: { readonly machine: MachineRow }) {
   const t = useTexts('fleets');
-  const inWords = useLocalizedText();
-  const { invitation, health, needsAttention, notInTable, warnings, readers } = machine;
+  const notes = useNotes(machine);
+  const { invitation, readers } = machine;
   const code = machine.code ?? machine.sealedCode;
   if (invitation !== undefined) return <ShareBadge share={invitation} />;
-  const [reason] = health.needsAttention ? [health.why] : warnings;
   return (
     <>
-      {needsAttention && !health.needsAttention ? (
-        <Badge tone="warning">{t('notInTable', { count: notInTable })}</Badge>
-      ) : (
-        <HealthBadge health={health} />
-      )}
-      {reason !== undefined && (
-        <Text size="small" tone="quiet">
-          {inWords(reason)}
+      <MachineBadge machine={machine} />
+      {notes.map((note) => (
+        <Text key={note} size="small" tone="quiet">
+          {note}
         </Text>
-      )}
+      ))}
       {code !== null && (
         <>
           <Text size="small" tone="quiet">

@@ -19,6 +19,9 @@ export const appearances = {
   overdue: 'failed',
   refused: 'failed',
   'not-in-table': 'failed',
+  'out-of-range': 'failed',
+  incomplete: 'failed',
+  skipped: 'failed',
   'no-data': 'absent',
   missing: 'absent',
   'off-hours': 'off',
@@ -33,6 +36,9 @@ const tones: Record<(typeof appearances)[State], Tone> = {
   off: 'neutral',
   open: 'neutral',
 };
+
+/** The state in which a period with a finding is shown. */
+export const findingStates = { outside: 'out-of-range', incomplete: 'incomplete', skipped: 'skipped' } as const;
 
 export interface ShownPeriod {
   readonly startMs: number;

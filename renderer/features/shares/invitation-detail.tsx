@@ -25,10 +25,11 @@ import { TermsName } from '../catalogue/terms-of-use.tsx';
 import { Agreement } from '../listings/agreement.tsx';
 import { CoinsField } from '../listings/fields.tsx';
 import { KeepRunning } from '../listings/keep-running.tsx';
-import { weiOf } from '../listings/typed.ts';
+import { weiOf, typedCoins } from '../listings/typed.ts';
 import { Party } from '../names/party.tsx';
 import { Naming } from '../people/naming.tsx';
 import { MissingRole } from '../roles/add-role.tsx';
+import { BudgetSum, useUsualBudget } from '../subscriptions/fleet-budget.tsx';
 import { Viewer } from '../viewer/viewer.tsx';
 import { DeliveryNotice, refOf, ShareBadge, useShareWords } from './facts.tsx';
 import { useSealFacts } from './readers.tsx';
@@ -190,8 +191,9 @@ function Consent({ invitation }: Shown) {
   const consenting = useTask('invitation.consent');
   const { kind, price, terms } = invitation;
   const [isAgreed, setAgreed] = useState(terms === null);
-  const [typed, setTyped] = useState('');
   const needsBudget = kind === 'feed' && price !== '0';
+  const usual = useUsualBudget(BigInt(price));
+  const [typed, setTyped] = useState(needsBudget && usual !== null ? typedCoins(usual, language) : '');
   const budget = weiOf(typed, language);
   const isCovered = !needsBudget || BigInt(budget ?? 0) >= BigInt(price);
   const consent = { ...refOf(invitation), price, ...(terms !== null && { terms: terms.hash }), ...(budget !== null && { budget }) };
@@ -200,6 +202,7 @@ function Consent({ invitation }: Shown) {
       <Stack gap={3}>
         {terms !== null && <Agreement terms={terms} isAgreed={isAgreed} onChange={setAgreed} />}
         {needsBudget && <CoinsField label={t('budget')} value={typed} onChange={setTyped} help={t('budget.help')} autoFocus />}
+        {needsBudget && <BudgetSum budget={budget} />}
         <TaskProgress task={consenting} />
         <Row>
           <Button kind="primary" busy={consenting.running} isDisabled={!isAgreed || !isCovered} onPress={() => consenting.start(consent)}>

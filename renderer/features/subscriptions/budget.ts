@@ -13,3 +13,11 @@ export function suggestedBudget(price: bigint, periods: number, balance: bigint 
   const affordable = balance === null ? periods : Number(balance / 2n / price);
   return price * BigInt(Math.max(1, Math.min(periods, affordable)));
 }
+
+/** Returns the budget that most of a fleet's paying machines have, or null without any. Of equally common ones, the highest counts. */
+export function usualBudget(machines: readonly { readonly budget: string | null }[]): bigint | null {
+  const budgets = machines.flatMap(({ budget }) => (budget === null ? [] : BigInt(budget)));
+  const groups = [...Map.groupBy(budgets, (budget) => budget)];
+  const [usual] = groups.sort(([left, withLeft], [right, withRight]) => withRight.length - withLeft.length || Number(right - left));
+  return usual?.[0] ?? null;
+}

@@ -31,6 +31,7 @@ import { useKeepRunningChoice } from '../listings/keep-running.tsx';
 import { endOf, readEnd, typedCoins, typedDay, weiOf } from '../listings/typed.ts';
 import { useShownOwner } from '../names/party.tsx';
 import { periodsBetween, suggestedBudget } from './budget.ts';
+import { BudgetSum, useUsualBudget } from './fleet-budget.tsx';
 
 const DAY_MS = 86_400_000;
 /** How far each choice of a start reaches back. */
@@ -42,6 +43,8 @@ interface SubscribeProps {
   readonly cadence: CadenceView;
   /** The subscription that the new one continues. */
   readonly earlier?: FoundSubscriptionView;
+  /** No period before this time is bought, whichever start is chosen. */
+  readonly earliestMs?: number | null;
   readonly notice?: ReactNode;
   /** The default opens the new subscription. */
   readonly onSubscribed?: () => Promise<void>;
@@ -49,7 +52,7 @@ interface SubscribeProps {
 }
 
 /** Holds the start, the end and the budget, and works out how many periods they cover. */
-function useLimits({ entry, cadence, earlier }: SubscribeProps) {
+function useLimits({ entry, cadence, earlier, earliestMs }: SubscribeProps) {
   const language = useLanguage();
   const balance = useCall('identity.get', {}).data?.pseudonyms[0]?.balance ?? null;
   // A newcomer should not wait for the current period to end.
@@ -61,10 +64,12 @@ function useLimits({ entry, cadence, earlier }: SubscribeProps) {
   const [start, setStart] = useState<Start>(nextMs === null ? usual.start : 'next');
   const [until, setUntil] = useState(typedDay(endMs === null ? nowMs + usual.days * DAY_MS : endMs - 1));
   const [typedBudget, setBudget] = useState(budgetLeft === '0' ? undefined : typedCoins(budgetLeft, language));
-  const fromMs = Math.max(cadence.firstMs, start === 'next' ? (nextMs ?? nowMs) : nowMs - starts[start]);
+  const fromMs = Math.max(cadence.firstMs, earliestMs ?? 0, start === 'next' ? (nextMs ?? nowMs) : nowMs - starts[start]);
   const untilMs = endOf(until);
   const periods = untilMs === null ? 0 : periodsBetween(cadence, fromMs, untilMs);
-  const shownBudget = typedBudget ?? typedCoins(suggestedBudget(price, periods, balance === null ? null : BigInt(balance)), language);
+  const ofFleet = useUsualBudget(price);
+  const suggested = ofFleet ?? suggestedBudget(price, periods, balance === null ? null : BigInt(balance));
+  const shownBudget = typedBudget ?? typedCoins(suggested, language);
   const budget = weiOf(shownBudget, language);
   return {
     fromMs,
@@ -72,7 +77,7 @@ function useLimits({ entry, cadence, earlier }: SubscribeProps) {
     budget,
     periods,
     covered: price === 0n ? periods : Math.min(periods, Number(BigInt(budget ?? 0) / price)),
-    isSuggested: typedBudget === undefined,
+    isSuggested: typedBudget === undefined && ofFleet === null,
     startIds: [...(nextMs === null ? [] : ['next']), ...Object.keys(starts)],
     startField: { value: start, onChange: (id: string) => setStart(id as Start) },
     untilField: { value: until, onChange: setUntil },
@@ -143,6 +148,7 @@ export function SubscribeDialog(props: SubscribeProps) {
       <div>
         <Text strong>{t(isFree ? 'subscribe.free' : 'subscribe.pay', paying)}</Text>
         {limits.isSuggested && covered > 1 && covered < periods && <Text>{t('budget.half')}</Text>}
+        {!isFree && <BudgetSum budget={budget} />}
         {!isFree && <Text>{t('subscribe.consequence')}</Text>}
       </div>
       {admits === 'approved' && <Notice>{ofListings('needsApproval')}</Notice>}

@@ -36,7 +36,7 @@ import { CoverageTable } from '../listings/coverage.tsx';
 import { useFacts, usePriceText } from '../listings/facts.tsx';
 import { HealthBadge, HealthNotice } from '../listings/health.tsx';
 import { KeepRunning } from '../listings/keep-running.tsx';
-import { PeriodList, type ShownPeriod } from '../listings/period-strip.tsx';
+import { findingStates, PeriodList, type ShownPeriod } from '../listings/period-strip.tsx';
 import { LocalizedLines } from '../my-requests/offer-notes.tsx';
 import { Party } from '../names/party.tsx';
 import { useSealFacts } from '../shares/readers.tsx';
@@ -59,7 +59,9 @@ const isOver = ({ state }: SubscriptionView) => state === 'stopped' || state ===
 
 /** A paid period without a reason is about to be written, so it gets no warning. */
 function shownPeriod(period: DeliveryView): Omit<DeliveryView, 'state'> & ShownPeriod {
-  return period.inTable === false && period.reason !== null ? { ...period, state: 'not-in-table' } : period;
+  const { inTable, reason, finding } = period;
+  if (inTable === false && reason !== null) return { ...period, state: 'not-in-table' };
+  return finding === null ? period : { ...period, state: findingStates[finding.kind], reason: finding.why };
 }
 
 export function SubscriptionDetail({ subscription, onClose }: Shown & { readonly onClose: () => void }) {

@@ -6,21 +6,27 @@ import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
 import { Button, classNames, formatCount, IconButton, Notice, Row, Stack, Text } from '../../ui/index.ts';
 import { reveal } from '../catalogue/decision-dialog.tsx';
 import looks from '../listings/period-strip.module.css';
-import { appearances, useRangeText } from '../listings/period-strip.tsx';
+import { appearances, findingStates, useRangeText } from '../listings/period-strip.tsx';
 import { zoneName } from '../parts/part-draft.ts';
+import { keyOf } from './lines.ts';
 import { between, clamp, fractionOf, overlaps, type Range } from './ranges.ts';
 import type { View } from './use-view.ts';
 import { useWords } from './use-words.ts';
 import styles from './viewer.module.css';
+import type { PeriodFinding } from '../../../core/operations/subscriptions.ts';
 
 type Period = Omit<ViewerPeriods, 'count'>;
+
+const FINDINGS_SHOWN = 3;
 
 export const isFailed = ({ state }: Period) => appearances[state] === 'failed';
 export const hasProblem = (period: Period) => isFailed(period) || appearances[period.state] === 'absent';
 export const periodAt = ({ periods }: View, atMs: number) => periods.find(({ startMs, endMs }) => startMs <= atMs && atMs < endMs);
 
-function stateOf({ own, notInTable }: View, { state, startMs, endMs }: Period) {
+function stateOf({ own, notInTable, findings }: View, { state, startMs, endMs }: Period) {
   if (notInTable.some((period) => period.startMs === startMs && period.endMs === endMs)) return 'not-in-table';
+  const finding = findings[keyOf(own.subject)]?.find((each) => each.startMs === startMs && each.endMs === endMs);
+  if (finding !== undefined) return findingStates[finding.kind];
   return own.subject.kind === 'feed' && state === 'waiting' ? 'unsold' : state;
 }
 
@@ -98,6 +104,32 @@ export function PeriodLane({ view }: { readonly view: View }) {
   );
 }
 
+/** Lists the latest periods in the view that have missed a fleet's template, or were skipped. */
+export function Findings({ view }: { readonly view: View }) {
+  const t = useTexts('viewer');
+  const inWords = useLocalizedText();
+  const words = useWords(view);
+  const all = view.selections.flatMap(({ subject, name }) => (view.findings[keyOf(subject)] ?? []).map((finding) => ({ ...finding, name })));
+  if (all.length === 0) return null;
+  const rankOf = ({ kind }: PeriodFinding) => Number(kind === 'incomplete');
+  const shown = all.sort((left, right) => rankOf(left) - rankOf(right) || right.startMs - left.startMs).slice(0, FINDINGS_SHOWN);
+  return (
+    <Notice kind={shown[0]?.kind === 'incomplete' ? 'info' : 'warning'} title={t('findings', { count: all.length })}>
+      <Stack gap={2}>
+        {shown.map(({ name, startMs: from, endMs: to, why }) => (
+          <Row key={`${name} ${from}`} wrap>
+            <p>{`${view.isFleet ? `${name}, ` : ''}${words.range({ from, to })}: ${inWords(why)}`}</p>
+            <Button size="small" onPress={() => view.change({ choice: { from, to } })}>
+              {t('period.zoom')}
+            </Button>
+          </Row>
+        ))}
+        {all.length > shown.length && <p>{t('findings.more')}</p>}
+      </Stack>
+    </Notice>
+  );
+}
+
 export function PeriodNotice({ view, period }: { readonly view: View; readonly period: ViewerPeriod }) {
   const t = useTexts('viewer');
   const ofListings = useTexts('listings');
@@ -121,7 +153,7 @@ export function PeriodNotice({ view, period }: { readonly view: View; readonly p
   return (
     <div ref={reveal}>
       <Notice
-        kind={isFailed(period) ? 'warning' : 'info'}
+        kind={appearances[state] === 'failed' ? 'warning' : 'info'}
         title={`${words.range({ from: startMs, to: endMs })}: ${ofListings(`period.${state}`)}`}
         action={<IconButton size="small" label={t('period.close')} icon={<X />} onPress={() => view.change({ periodAtMs: null })} />}
       >

@@ -50,9 +50,16 @@ export function useReadings(requests: readonly RequestOf<'viewer.read'>[], polls
   });
 }
 
-export function usePeriods(subject: ViewerSubject, range: Range) {
-  const hasPeriods = subject.kind === 'feed' || subject.kind === 'subscription';
-  return useLatest('periods', hasPeriods && { subject, ...range }, hasPeriods, async (sent) =>
-    sent ? call('viewer.periods', sent) : { items: [], isComplete: true },
-  );
+/** `machines` are those that a fleet's viewer shows. They have only findings. */
+export function usePeriods(subject: ViewerSubject, machines: readonly ViewerSubject[], range: Range) {
+  const subjects = subject.kind === 'feed' || subject.kind === 'subscription' ? [subject] : machines;
+  const requests = subjects.map((each) => ({ subject: each, ...range }));
+  return useLatest('periods', requests, requests.length > 0, async (sent) => {
+    const all = await Promise.all(sent.map(async (request) => ({ key: keyOf(request.subject), ...(await call('viewer.periods', request)) })));
+    return {
+      items: all.flatMap(({ items }) => items),
+      findings: Object.fromEntries(all.map(({ key, findings = [] }) => [key, findings])),
+      isComplete: all.every(({ isComplete }) => isComplete),
+    };
+  });
 }

@@ -100,7 +100,8 @@ export function useView({ subject, name, recent = [], bandOf, firstCompared = []
     requests,
     drawn.some((each) => isLive(each.subject)),
   );
-  const periods = usePeriods(subject, range);
+  const machines = isFleet ? compared.map((machine) => machine.subject) : [];
+  const periods = usePeriods(subject, machines, range);
 
   const shown = drawn.flatMap((selection) => selection.shown.map((series) => ({ selection, series })));
   const labels = useDistinctNames()(
@@ -150,6 +151,8 @@ export function useView({ subject, name, recent = [], bandOf, firstCompared = []
     lines,
     readings: readings.result.data,
     periods: periods.result.data?.items ?? [],
+    /** By the key of each subject. */
+    findings: periods.result.data?.findings ?? {},
     notInTable: recent.filter(({ state }) => state === 'not-in-table'),
     period: period.data ?? null,
     failed: [reading, periods.result, period, ...others].find(({ error }) => error),

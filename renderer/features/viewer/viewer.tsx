@@ -11,7 +11,7 @@ import { LocalizedLines } from '../my-requests/offer-notes.tsx';
 import { Cursor } from './cursor.tsx';
 import { keyOf, panelOf } from './lines.ts';
 import { Panel, SharedAxis } from './panel.tsx';
-import { PeriodLane, PeriodNotice } from './periods.tsx';
+import { Findings, PeriodLane, PeriodNotice } from './periods.tsx';
 import { MARGIN } from './plot.ts';
 import { RangePicker } from './range-picker.tsx';
 import type { Range } from './ranges.ts';
@@ -124,6 +124,7 @@ function OpenViewer({
       {readings?.isComplete === false && <ProgressBar label={t('preparing')} value={readings.progress} />}
       <Warnings view={view} />
       <Charts view={view} heading={heading} />
+      <Findings view={view} />
       <div aria-live="polite" className={styles.explanation}>
         {period && <PeriodNotice key={period.startMs} view={view} period={period} />}
       </div>

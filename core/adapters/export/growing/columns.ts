@@ -7,9 +7,9 @@ import { floorDivide, powerOfTen } from '../../../dataset/table/integers.ts';
 import { type Column, EMPTY, type Table } from '../../../dataset/table/table.ts';
 import { isSilent } from '../../../sharing/listings/delivery.ts';
 import { tooManyColumns } from './refusals.ts';
-import { type Series, seriesShape } from './shapes.ts';
+import { type Series, seriesShape, type GrowingTarget, type ListedSeries, requiredColumns, type WrittenCheck } from './shapes.ts';
 
-/** A column after the time. `position` is its place in a delivery, or 0 for the machine. */
+/** A column after the time. `position` is its place in a delivery, or 0 for a label that the buyer's program adds. */
 export const heldColumn = seriesShape.extend({ position: z.int().min(0) });
 export type HeldColumn = z.infer<typeof heldColumn>;
 
@@ -17,6 +17,18 @@ export const TIME_NAME = 'time';
 const MICROSECONDS = 6;
 export const TIME_COLUMN: Column = { kind: 'time', title: TIME_NAME, unit: 's', decimals: MICROSECONDS, rounded: false };
 export const MACHINE_COLUMN: HeldColumn = { title: 'machine', unit: '', kind: 'text', position: 0 };
+const RESULT_COLUMN: HeldColumn = { ...MACHINE_COLUMN, title: 'template check' };
+const REASON_COLUMN: HeldColumn = { ...MACHINE_COLUMN, title: 'template reason' };
+
+/** What a fleet's table says about all rows of a delivery. */
+export interface Labels {
+  readonly machine?: string | undefined;
+  readonly check?: WrittenCheck | undefined;
+}
+
+interface Listed {
+  readonly columns: readonly ListedSeries[];
+}
 
 const keyOf = ({ position, title, unit, kind }: HeldColumn) => JSON.stringify([position, title, unit, kind]);
 const placed = (series: readonly Series[]) =>
@@ -32,23 +44,32 @@ export async function widened(held: readonly HeldColumn[], listed: readonly Seri
 }
 
 /** Returns the title of the first listed column whose values would be lost, or null. The check of a delivery does not cover kinds. */
-export async function misfitColumn(listed: readonly Series[], table: Table): Promise<string | null> {
+export async function misfitColumn(listed: readonly ListedSeries[], table: Table): Promise<string | null> {
+  const required = placed(requiredColumns(listed)).length;
   for (const column of placed(listed)) {
     const { position, title } = column;
     const found = table.columns[position];
+    if (found === undefined && position > required) break;
     if (found?.title !== title || (keyOf({ ...found, position }) !== keyOf(column) && !(await isSilent(table, position)))) return title;
   }
   return null;
 }
 
-/** No delivery changes the columns of a fleet. */
-export async function fleetColumns(columns: readonly Series[], machine: string | null, table: Table): Promise<HeldColumn[]> {
-  assert(machine !== null && (await misfitColumn(columns, table)) === null, 'a delivery must have a machine, and fit its template');
-  return [MACHINE_COLUMN, ...placed(columns)];
+/** Adds the columns of a fleet that the table lacks. No delivery changes them. */
+export function fleetColumns(held: readonly HeldColumn[], fleet: Pick<GrowingTarget, 'checkColumns'> & Listed): HeldColumn[] {
+  const wanted = [MACHINE_COLUMN, ...placed(fleet.columns), ...(fleet.checkColumns ? [RESULT_COLUMN, REASON_COLUMN] : [])];
+  return [...new Map([...held, ...wanted].map((column) => [keyOf(column), column])).values()];
+}
+
+/** The caller must have kept out every delivery that does not fit. A feed can have its own column in the place of an optional one. */
+export async function assertFits({ columns }: Listed, machine: string | undefined, table: Table): Promise<void> {
+  const misfit = await misfitColumn(requiredColumns(columns), table);
+  assert(machine !== undefined && misfit === null, 'a delivery must have a machine, and fit its template');
 }
 
 /** Returns a delivery with its time in microseconds of UTC, followed by `columns`. A column that the delivery lacks is empty. */
-export function fitted(table: Table, columns: readonly HeldColumn[], machine = ''): BlockTable {
+export function fitted(table: Table, columns: readonly HeldColumn[], { machine, check }: Labels = {}): BlockTable {
+  const labels = { [MACHINE_COLUMN.title]: machine, [RESULT_COLUMN.title]: check?.result, [REASON_COLUMN.title]: check?.reason };
   const delivered = new Set(placed(table.columns).map(keyOf));
   const sources = columns.map((column) => (delivered.has(keyOf(column)) ? column.position : -1));
   const second = powerOfTen(table.columns[0]?.decimals ?? 0);
@@ -62,8 +83,8 @@ export function fitted(table: Table, columns: readonly HeldColumn[], machine = '
     async *blocks() {
       for await (const block of blocksOf(table)) {
         const times = (block[0] as BigInt64Array).map((cell) => floorDivide(cell * micros, second));
-        const filler = ({ kind, position }: HeldColumn) =>
-          position === MACHINE_COLUMN.position ? new Array<string>(times.length).fill(machine) : emptyCells(kind, times.length);
+        const filler = ({ kind, position, title }: HeldColumn) =>
+          position === MACHINE_COLUMN.position ? new Array<string>(times.length).fill(labels[title] ?? '') : emptyCells(kind, times.length);
         yield [times, ...columns.map((column, index) => block[sources[index] ?? -1] ?? filler(column))];
       }
     },

@@ -48,8 +48,10 @@ export async function openCsvFile(target: GrowingTarget): Promise<GrowingTable> 
     periods,
     damaged: found === null ? [basename(path)] : [],
     compact: false,
+    isNew: periods.size === 0,
     otherName: () => null,
     isFromOtherListing: () => false,
+    lastOfOtherFeeds: () => -1,
     // Opening has checked the whole file.
     verify: async () => undefined,
     filesOf: async () => [basename(path)],

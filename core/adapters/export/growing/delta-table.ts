@@ -7,7 +7,7 @@ import type { Table } from '../../../dataset/table/table.ts';
 import type { PeriodSet } from '../../../sharing/listings/period-set.ts';
 import { systemClock } from '../../system/system-clock.ts';
 import { valuesOf } from '../parquet.ts';
-import { fitted, fleetColumns, type HeldColumn, widened } from './columns.ts';
+import { fitted, fleetColumns, type HeldColumn, widened, assertFits } from './columns.ts';
 import { filesToMerge } from './compaction.ts';
 import { type Block, DamagedFile, type DataFile, hasWholePeriods, mergedFileName, rowsOf, writeDataFile } from './data-files.ts';
 import type { Action } from './delta-actions.ts';
@@ -75,6 +75,11 @@ export class DeltaTable implements GrowingTable {
     return [...this.#state.inventory.damaged, ...this.#state.log.damaged];
   }
 
+  get isNew(): boolean {
+    const { log, inventory } = this.#state;
+    return log.version < 0 && inventory.files.size === 0;
+  }
+
   otherName(): string | null {
     return otherNameOf(Object.values(this.#state.note?.machines ?? {}), this.#access.target);
   }
@@ -82,6 +87,12 @@ export class DeltaTable implements GrowingTable {
   isFromOtherListing(period: number): boolean {
     const listings = this.#state.note?.machines?.[this.#machine];
     return listings !== undefined && listingOf(listings, period) !== this.#access.target.listingId;
+  }
+
+  lastOfOtherFeeds(): number {
+    const listings = this.#state.note?.machines?.[this.#machine];
+    const all = listings === undefined ? [] : [listings.current, ...Object.keys(listings.earlier)];
+    return all.some((listingId) => listingId !== this.#access.target.listingId) ? this.periods.last : -1;
   }
 
   verify(periods: readonly number[]): Promise<void> {
@@ -99,14 +110,26 @@ export class DeltaTable implements GrowingTable {
   }
 
   async choose(compact: CompactChoice): Promise<void> {
-    const { log, inventory, note } = this.#state;
-    const isNew = log.version < 0 && inventory.files.size === 0;
+    const { isNew } = this;
     if (typeof compact === 'boolean') this.compact = compact;
     else if (compact === 'if-new' && isNew) this.compact = true;
-    if (!isNew || note !== undefined) {
+    if (!isNew || this.#state.note !== undefined) {
       await this.#repair();
       await this.#saveNote();
     }
+    if (!isNew && this.#access.target.fleet !== undefined) await this.#addFleetColumns();
+  }
+
+  /** Readers see a fleet's new columns at once. The files stay as they are, so their rows are null there. */
+  async #addFleetColumns(): Promise<void> {
+    const { store, target } = this.#access;
+    const { log } = this.#state;
+    const columns = fleetColumns(this.#state.columns, target);
+    if (!acceptsFiles(log, columns)) throw changedByOthers(store.location);
+    if (log.metaData === undefined || withColumns(log.metaData, columns) === log.metaData) return;
+    this.#state.columns = columns;
+    await this.#saveNote();
+    await this.#commit({ operation: 'ADD COLUMNS' }, [], []);
   }
 
   async add(deliveries: readonly PaidDelivery[], withReceived: WithReceived): Promise<void> {
@@ -139,19 +162,18 @@ export class DeltaTable implements GrowingTable {
     return FilePeriods.of(periods.map((period) => [this.#machine, period]));
   }
 
-  async #append({ offerId: offer, period, root, terms, ownerName }: PaidDelivery, table: Table): Promise<void> {
+  async #append({ offerId: offer, period, root, terms, ownerName, check }: PaidDelivery, table: Table): Promise<void> {
     const { store, target } = this.#access;
     const { log } = this.#state;
     const machine = target.fleet?.machine ?? undefined;
-    const columns = await (target.fleet
-      ? fleetColumns(target.columns, target.fleet.machine, table)
-      : widened(this.#state.columns, target.columns, table));
+    if (target.fleet) await assertFits(target, machine, table);
+    const columns = target.fleet ? fleetColumns(this.#state.columns, target) : await widened(this.#state.columns, target.columns, table);
     if (!acceptsFiles(log, columns)) throw changedByOthers(store.location);
     this.#state.columns = columns;
     if (machine !== undefined) await this.#noteListing(machine, period);
     // The note must describe every file, in case the log is lost.
     if (this.#isNoteOutdated()) await this.#saveNote();
-    const blocks = valuesOf({ ...fitted(table, columns, machine), long: [] }, { doubles: true });
+    const blocks = valuesOf({ ...fitted(table, columns, { machine, check }), long: [] }, { doubles: true });
     const file = await this.#write(periodFileName(period, this.#machine), this.#own([period]), blocks);
     const info = {
       operation: 'WRITE',

@@ -32,7 +32,8 @@ export function deliveriesHeld(target: GrowingTarget, periods: readonly number[]
     await table.verify(periods.filter(isHeld));
     const missing = periods.filter((period) => !isHeld(period));
     const taken = missing.filter((period) => table.periods.has(period));
-    return { ...statusOf(table), held: table.periods.size, missing, taken, otherName: table.otherName() };
+    const ofMachine = { otherName: table.otherName(), lastOfOtherFeeds: table.lastOfOtherFeeds() };
+    return { ...statusOf(table), ...ofMachine, held: table.periods.size, missing, taken, isNew: table.isNew };
   });
 }
 

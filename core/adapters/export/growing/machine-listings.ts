@@ -15,8 +15,9 @@ export function listingOf({ current, earlier }: MachineListings, period: number)
 /** Returns the name of another machine that has the target's listing, or the same name in another case. */
 export function otherNameOf(machines: readonly MachineListings[], { fleet, listingId }: GrowingTarget): string | null {
   const own = fleet?.machine ?? '';
+  const foldedOwn = folded(own);
   const isSame = ({ name, current, earlier }: MachineListings) =>
-    current === listingId || listingId in earlier || folded(name) === folded(own);
+    current === listingId || listingId in earlier || folded(name) === foldedOwn;
   return machines.find((machine) => machine.name !== own && isSame(machine))?.name ?? null;
 }
 

@@ -8,9 +8,23 @@ import { bucketAccess, destinationFields } from '../../../operations/destination
 import { offerIdText, path } from '../../../operations/shapes.ts';
 import { hexOfLength } from '../../../sharing/enrolment.ts';
 import { cadenceSchema } from '../../../sharing/listings/periods.ts';
+import { checkResults } from '../../../sharing/listings/template-check.ts';
 
 export const seriesShape = z.object({ title: z.string().max(300), unit: z.string().max(100), kind: z.enum(KINDS) });
 export type Series = z.infer<typeof seriesShape>;
+
+/** A delivery can lack an optional column of a fleet's template. */
+const listedSeries = seriesShape.extend({ optional: z.literal(true).optional() });
+export type ListedSeries = z.infer<typeof listedSeries>;
+
+/** Leaves out the optional columns at the end, which a fleet may have added at any time. */
+export function requiredColumns<Column extends Pick<ListedSeries, 'optional'>>(columns: readonly Column[]): Column[] {
+  return columns.slice(0, columns.findLastIndex(({ optional }) => !optional) + 1);
+}
+
+/** Whether a period has met its fleet's template, and in English why not. */
+export const writtenCheck = z.object({ result: z.enum(checkResults), reason: z.string().max(1000) });
+export type WrittenCheck = z.infer<typeof writtenCheck>;
 
 /** A folder, CSV file or bucket, and the feed whose deliveries it holds. */
 export const growingTarget = z.object({
@@ -20,7 +34,9 @@ export const growingTarget = z.object({
   /** Set for a fleet's table, which belongs to `tableId` instead of one listing. Choosing or maintaining it needs no machine. */
   fleet: z.object({ tableId: hexOfLength(32), machine: z.string().min(1).max(80).nullable() }).optional(),
   /** Those of the subscribed version, or of the fleet's template. */
-  columns: z.array(seriesShape).max(COLUMNS_MAX),
+  columns: z.array(listedSeries).max(COLUMNS_MAX),
+  /** Gives a fleet's table the columns for {@link WrittenCheck}. A table that has them fills them anyway. */
+  checkColumns: z.boolean().optional(),
   cadence: cadenceSchema,
   /** Applies unless the table has a setting of its own. */
   compact: z.boolean(),
@@ -54,6 +70,7 @@ export const paidDeliveries = z.array(
     root: hexOfLength(32),
     terms: hexOfLength(32).nullable(),
     ownerName: z.string().max(NAME_LENGTH_MAX).optional(),
+    check: writtenCheck.optional(),
   }),
 );
 export type PaidDelivery = z.infer<typeof paidDeliveries>[number];
@@ -77,6 +94,10 @@ export interface Holdings extends TableStatus {
   readonly taken: readonly number[];
   /** Set if the table knows the listing or the machine under another name. Adding its periods would double them. */
   readonly otherName: string | null;
+  /** The machine's highest period, if any of its periods come from another listing. Otherwise -1. */
+  readonly lastOfOtherFeeds: number;
+  /** Whether the table has never had a delivery of any machine. */
+  readonly isNew: boolean;
 }
 
 /** How a call uses a table. `check` is the regular search for damage, and `choose` reads the whole table again. */
@@ -91,9 +112,11 @@ export interface GrowingTable {
   readonly periods: Pick<ReadonlySet<number>, 'has' | 'size'>;
   readonly damaged: readonly string[];
   readonly compact: boolean;
+  readonly isNew: boolean;
   choose(compact: CompactChoice): Promise<void>;
   otherName(): string | null;
   isFromOtherListing(period: number): boolean;
+  lastOfOtherFeeds(): number;
   /** Looks at the files of these held periods. @throws StaleTable */
   verify(periods: readonly number[]): Promise<void>;
   /** Returns the name of a held period's own file while that exists, and otherwise those of the files that have its rows. */

@@ -1,6 +1,5 @@
 /** Handles the operations on fleets (docs/spec/fleets.md). Their subscriptions do all buying and writing. */
 
-import { isDeepStrictEqual } from 'node:util';
 import { writeFileAtomically, writing } from '../../../../adapters/system/atomic-file.ts';
 import { utf8 } from '../../../../base/bytes.ts';
 import { say } from '../../../../base/sentence.ts';
@@ -11,12 +10,14 @@ import type { CallContext } from '../../../hosting/link.ts';
 import type { Feature } from '../../work/feature.ts';
 import type { Handlers, Member } from '../../work/member.ts';
 import { cannotBuy } from '../orders/accepted-listing.ts';
-import { checkedPath, chooseDestination, fleetTable } from '../subscriptions/destination.ts';
+import { checkedPath, chooseDestination, fleetTable, type FleetShape } from '../subscriptions/destination.ts';
 import { exportMachines, requireOutsideTables } from '../subscriptions/export-deliveries.ts';
-import { type FleetRecord, type Machine, tableIdOf } from '../subscriptions/fleet-records.ts';
+import { type FleetRecord, type Machine, tableIdOf, isNewFormat } from '../subscriptions/fleet-records.ts';
 import type { Subscriptions } from '../subscriptions/subscriptions.ts';
-import { checkMachine, findByName, readFeed, requireFleet, requireMachine, subscriptionsOf } from './machines.ts';
+import { checkMachine, findByName, readFeed, requireFleet, requireMachine, subscriptionsOf, type MachineChoice } from './machines.ts';
 import { type FleetContext, fleetSummaryView, fleetView, machineView } from './views.ts';
+import { withTableLock } from '../subscriptions/delivery-table.ts';
+import { hasGrownFrom, requireStillFitting, withColumn } from './columns.ts';
 
 export class Fleets implements Feature<'fleet.'> {
   readonly #member: Member;
@@ -40,10 +41,10 @@ export class Fleets implements Feature<'fleet.'> {
       return { path };
     },
     'fleet.check': async (request) => {
-      const { subscriptionId, version, warnings } = await checkMachine(this.#member, this.#subscriptions, request);
-      return { subscriptionId, version, warnings };
+      const { subscriptionId, version, fromMs, warnings } = await checkMachine(this.#member, this.#subscriptions, request);
+      return { subscriptionId, version, fromMs, warnings };
     },
-    'fleet.add': async (request) => machineView(this.#context, await this.#subscriptions.mutex(() => this.#add(request))),
+    'fleet.add': async (request) => machineView(this.#context, await this.addMachine(request)),
     'fleet.remove': async (request, caller) => {
       // The machine's invitation would subscribe again later. Remove it before taking the mutex, for which it may be waiting.
       await this.#context.invitations.leave(requireMachine(this.#require(request.name), request.machine).listingId, caller);
@@ -66,6 +67,28 @@ export class Fleets implements Feature<'fleet.'> {
       }),
   };
 
+  /** Does what `fleet.add` does, also for an invited machine. The caller must not hold the subscriptions' mutex. */
+  addMachine(choice: MachineChoice): Promise<Machine> {
+    return this.#subscriptions.mutex(async () => {
+      const { fleet, machine } = await checkMachine(this.#member, this.#subscriptions, choice);
+      const others = fleet.machines.filter(({ name }) => name !== machine.name);
+      await this.#save({ ...fleet, machines: [...others, machine] }, [machine]);
+      return machine;
+    });
+  }
+
+  /** Gives a table without deliveries the check columns, because no program reads it yet. Returns whether the fleet has them. */
+  addCheckColumnsIfNew(name: string): Promise<boolean> {
+    return this.#subscriptions.mutex(async () => {
+      const fleet = this.#require(name);
+      if (fleet.checkColumns) return true;
+      const target = { ...fleetTable(fleet, null), path: fleet.into, bucket: fleet.bucket ?? null, compact: fleet.compact ?? false };
+      const { isNew } = await withTableLock(this.#member.participant, target, (tables) => tables.deliveriesHeld(target, [], {}));
+      if (isNew) await this.#save({ ...fleet, checkColumns: true }, fleet.machines);
+      return isNew;
+    });
+  }
+
   #require(name: string): FleetRecord {
     return requireFleet(this.#subscriptions, name);
   }
@@ -75,16 +98,16 @@ export class Fleets implements Feature<'fleet.'> {
     return fleetView(this.#context, this.#require(name));
   }
 
-  /** Repeating the command with the same template and table is no error. */
+  /** Repeating the command with the same template and table is no error, also after a column was added. */
   async #create(request: RequestOf<'fleet.create'>): Promise<void> {
     const { name } = request;
     const template = await this.#templateOf(request);
     const known = findByName(this.#subscriptions.fleets.all, name);
     if (known !== undefined) {
-      if (isDeepStrictEqual(known.template, template) && known.into === checkedPath(request.path)) return this.#changeTable(request);
+      if (hasGrownFrom(known.template, template) && known.into === checkedPath(request.path)) return this.#changeTable(request);
       throw cannotBuy('FLEET_EXISTS', say`You have a fleet "${known.name}" already.`, say`Choose another name.`);
     }
-    const shape = { template, tableId: tableIdOf(template) };
+    const shape = { template, tableId: tableIdOf(template), ...(request.checkColumns && { checkColumns: request.checkColumns }) };
     const destination = await this.#chooseTable(shape, { ...request, compact: request.compact ?? 'if-new' });
     await this.#save({ version: 1, name, sinceMs: this.#member.participant.clock.nowMs(), ...shape, ...destination, machines: [] }, []);
   }
@@ -97,13 +120,17 @@ export class Fleets implements Feature<'fleet.'> {
   }
 
   async #changeTable(request: RequestOf<'fleet.into'>): Promise<void> {
-    const fleet = this.#require(request.name);
+    const { name, addColumn, checkColumns } = request;
+    const known = this.#require(name);
+    const template = addColumn === undefined ? known.template : withColumn(known.template, addColumn);
+    requireStillFitting(this.#subscriptions, known, template);
+    const fleet = { ...known, template, ...(checkColumns && { checkColumns }) };
     const compact = request.compact ?? (fleet.compact ? 'if-new' : undefined);
     await this.#save({ ...fleet, ...(await this.#chooseTable(fleet, { ...request, compact }, fleet)) }, fleet.machines);
     this.#subscriptions.cleanup.wake();
   }
 
-  async #chooseTable(shape: Pick<FleetRecord, 'template' | 'tableId'>, request: RequestOf<'fleet.into'>, current?: FleetRecord) {
+  async #chooseTable(shape: FleetShape, request: RequestOf<'fleet.into'>, current?: FleetRecord) {
     const into = checkedPath(request.path ?? current?.into ?? '');
     if (isCsvPath(into))
       throw invalidDestination(say`A fleet's table cannot be a CSV file.`, say`Choose a folder or a bucket for the deliveries.`);
@@ -111,13 +138,6 @@ export class Fleets implements Feature<'fleet.'> {
     if (into !== current?.into && this.#subscriptions.tables().includes(into))
       throw invalidDestination(say`Another fleet or subscription keeps its table there.`);
     return { ...(await chooseDestination(this.#member, fleetTable(shape, null), request, current)), into };
-  }
-
-  async #add(request: RequestOf<'fleet.add'>): Promise<Machine> {
-    const { fleet, machine } = await checkMachine(this.#member, this.#subscriptions, request);
-    const others = fleet.machines.filter(({ name }) => name !== machine.name);
-    await this.#save({ ...fleet, machines: [...others, machine] }, [machine]);
-    return machine;
   }
 
   async #remove(request: RequestOf<'fleet.remove'>, caller: CallContext): Promise<void> {
@@ -135,6 +155,7 @@ export class Fleets implements Feature<'fleet.'> {
   }
 
   async #save(fleet: FleetRecord, changed: readonly Machine[]): Promise<void> {
+    if (isNewFormat(fleet)) await this.#member.participant.membership.noteAdaptedFeeds();
     await this.#subscriptions.fleets.save(fleet);
     this.#refill(changed);
   }

@@ -1,7 +1,7 @@
 /** Finds fleets and machines by name, and decides whether a feed may become a machine. */
 
 import { knownAs } from '../../../../adapters/export/growing/refusals.ts';
-import { folded, type GrowingTarget } from '../../../../adapters/export/growing/shapes.ts';
+import { folded, type GrowingTarget, type Holdings } from '../../../../adapters/export/growing/shapes.ts';
 import { isAppError } from '../../../../base/app-error.ts';
 import { type Sentence, say, sentenceOf } from '../../../../base/sentence.ts';
 import { MACHINES_MAX } from '../../../../operations/fleets.ts';
@@ -13,10 +13,16 @@ import type { Member } from '../../work/member.ts';
 import { cannotBuy } from '../orders/accepted-listing.ts';
 import { withTableLock } from '../subscriptions/delivery-table.ts';
 import { targetOf } from '../subscriptions/destination.ts';
-import { type FleetRecord, listingsOf, type Machine, requireFit } from '../subscriptions/fleet-records.ts';
+import { type FleetRecord, listingsOf, type Machine } from '../subscriptions/fleet-records.ts';
+import { requireFit, suppliedColumns } from '../subscriptions/fleet-rules.ts';
 import { holdsFeed } from '../subscriptions/snapshot.ts';
 import type { Subscription } from '../subscriptions/subscription.ts';
 import type { Subscriptions } from '../subscriptions/subscriptions.ts';
+import { assert } from '../../../../base/assert.ts';
+import { periodRange } from '../../../../sharing/listings/periods.ts';
+
+/** No operation has `customer`. Only the code that has checked a customer's invitation sets it. */
+export type MachineChoice = RequestOf<'fleet.add'> & { readonly customer?: string };
 
 export function findByName<One extends { readonly name: string }>(all: readonly One[], typed: string): One | undefined {
   return all.find(({ name }) => folded(name) === folded(typed));
@@ -35,10 +41,10 @@ export function requireMachine(fleet: FleetRecord, name: string): Machine {
 }
 
 /** Returns a machine's subscriptions, ordered from its current feed to its earliest, and newest first within a feed. */
-export function subscriptionsOf({ all }: Subscriptions, machine: Machine): Subscription[] {
+export function subscriptionsOf(subscriptions: Subscriptions, machine: Machine): Subscription[] {
   return listingsOf(machine)
     .reverse()
-    .flatMap((listingId) => all.filter((subscription) => subscription.listingId === listingId));
+    .flatMap((listingId) => subscriptions.ofListing(listingId));
 }
 
 async function findActive(subscriptions: readonly Subscription[]): Promise<Subscription | undefined> {
@@ -57,20 +63,31 @@ export async function readFeed({ participant }: Member, { all }: Subscriptions, 
 }
 
 /** A fleet that is created again continues its table, so a feed must use its earlier name. Only warns if the table is unreadable. */
-async function checkNameInTable({ participant }: Member, target: GrowingTarget): Promise<Sentence[]> {
-  let otherName: string | null;
+async function compareWithTable({ participant }: Member, target: GrowingTarget) {
+  let holdings: Holdings;
   try {
-    ({ otherName } = await withTableLock(participant, target, (tables) => tables.deliveriesHeld(target, [], {})));
+    holdings = await withTableLock(participant, target, (tables) => tables.deliveriesHeld(target, [], {}));
   } catch (error) {
     if (!isAppError(error)) throw error;
-    return [say`The name cannot be compared with the fleet's table. ${sentenceOf(error.sentences.what)}`];
+    return { lastOfOtherFeeds: -1, warnings: [say`The name cannot be compared with the fleet's table. ${sentenceOf(error.sentences.what)}`] };
   }
+  const { otherName, lastOfOtherFeeds } = holdings;
   if (otherName !== null) throw cannotBuy('MACHINE_EXISTS', knownAs(otherName), say`Use that name, or choose a new table for the fleet.`);
-  return [];
+  return { lastOfOtherFeeds, warnings: [] };
+}
+
+/** Returns the highest period that these subscriptions have paid for, or -1. It may still be on its way to the table. */
+async function lastPaidOf(subscriptions: readonly Subscription[]): Promise<number> {
+  let highest = -1;
+  for (const subscription of subscriptions) {
+    const { books, gaps } = await subscription.snapshot();
+    if (!gaps.get(books.lastPaid)) highest = Math.max(highest, books.lastPaid);
+  }
+  return highest;
 }
 
 /** Returns the machine to store, if its feed may join. @throws AppError `FEED_DOES_NOT_FIT`, `MACHINE_EXISTS`, `FLEET_FULL`, `LISTING_*` */
-export async function checkMachine(member: Member, subscriptions: Subscriptions, request: RequestOf<'fleet.add'>) {
+export async function checkMachine(member: Member, subscriptions: Subscriptions, request: MachineChoice) {
   const fleet = requireFleet(subscriptions, request.name);
   const { listing, owner, subscribed, buying } = await readFeed(member, subscriptions, request.listing);
   const { listingId, title } = listing;
@@ -81,11 +98,15 @@ export async function checkMachine(member: Member, subscriptions: Subscriptions,
     throw cannotBuy('MACHINE_EXISTS', say`This feed is the machine "${place.machine}" of the fleet "${place.name}" already.`);
   if (known === undefined && fleet.machines.length >= MACHINES_MAX)
     throw cannotBuy('FLEET_FULL', say`A fleet has at most ${MACHINES_MAX} machines.`, say`Create another fleet.`);
-  requireFit(fleet.template, listing, buying && say`Ask the owner for a feed from the fleet's template, or accept a version that fits.`);
+  const isKnownFeed = known?.listingId === listingId;
+  const customer = request.customer ?? (isKnownFeed ? known.customer : undefined);
+  if (known !== undefined && known.customer !== customer)
+    throw cannotBuy('MACHINE_EXISTS', say`The machine "${known.name}" has another supplier.`, say`Choose another name.`);
+  requireFit({ template: fleet.template, customer }, listing, buying && say`Ask the owner for a feed from the fleet's template, or accept a version that fits.`);
   if (request.ownerName !== undefined) await requireOwnerName(member.participant, owner, request);
 
   const warnings: Sentence[] = [];
-  if (known !== undefined && known.listingId !== listingId) {
+  if (known !== undefined && !isKnownFeed) {
     if (!request.replaces || (await findActive(subscriptionsOf(subscriptions, known))))
       throw cannotBuy(
         'MACHINE_EXISTS',
@@ -93,18 +114,31 @@ export async function checkMachine(member: Member, subscriptions: Subscriptions,
         say`Choose another name. If this is its new feed, remove the machine first, and then replace its feed (--replace).`,
       );
     if (known.owner !== owner) warnings.push(say`The new feed comes from another pseudonym than the earlier one.`);
-    warnings.push(say`If both feeds deliver a period, you pay for both, and the table takes only one.`);
   }
 
   const ownTables = place === undefined ? subscribed.flatMap(({ record }) => record.into ?? []) : [];
   for (const into of new Set(ownTables))
     warnings.push(say`The table ${into} stays, but gets no further deliveries. They go to the fleet's table.`);
-  const further = listing.columns.slice(1 + fleet.template.columns.length).map((column) => column.title);
+  const further = listing.columns.slice(1 + suppliedColumns(fleet.template, listing).length).map((column) => column.title);
   if (further.length > 0) warnings.push(say`These columns stay out of the fleet's table: ${further.join(', ')}.`);
 
   const earlier = known === undefined ? [] : listingsOf(known).filter((other) => other !== listingId);
-  const machine: Machine = { name: known?.name ?? request.machine, listingId, title, owner, earlier };
+  const machine: Machine = { name: known?.name ?? request.machine, listingId, title, owner, earlier, ...(customer !== undefined && { customer }) };
   const target = targetOf(listing, { ...fleet, fleet: { ...fleet, machine: machine.name } });
-  if (target !== null) warnings.push(...(await checkNameInTable(member, target)));
-  return { fleet, machine, subscriptionId: buying?.subscriptionId ?? null, version: listing.version, warnings };
+  assert(target !== null && listing.feed !== null, 'a machine has a feed and a table');
+  const table = await compareWithTable(member, target);
+  warnings.push(...table.warnings);
+
+  // A free feed may fill the gaps that an earlier one has left. One with a price cannot skip single periods, so it starts after them all.
+  const next = 1 + Math.max(table.lastOfOtherFeeds, await lastPaidOf(earlier.flatMap((other) => subscriptions.ofListing(other))));
+  const needed = listing.price !== '0' && next > listing.feed.firstPeriod ? next : undefined;
+  const firstPeriod = isKnownFeed ? known.firstPeriod : needed;
+  return {
+    fleet,
+    machine: firstPeriod === undefined ? machine : { ...machine, firstPeriod },
+    subscriptionId: buying?.subscriptionId ?? null,
+    version: listing.version,
+    fromMs: firstPeriod === undefined ? null : periodRange(listing.feed.cadence, firstPeriod).fromMs,
+    warnings,
+  };
 }

@@ -2,11 +2,13 @@
 import type { Chunk, Series } from '../../../../adapters/viewer/subject.ts';
 import { Viewer } from '../../../../adapters/viewer/viewer.ts';
 import type { Listing } from '../../../../sharing/listings/listing.ts';
-import { misfitOf, type Template } from '../../../../sharing/listings/template.ts';
+import type { Template } from '../../../../sharing/listings/template.ts';
 import { promisedRange } from '../../data/viewer/periods.ts';
 import type { ReadingHome } from '../../home/ports.ts';
 import type { FleetRecord } from '../subscriptions/fleet-records.ts';
-import { deliveredChunks, type Viewed } from '../subscriptions/viewer.ts';
+import { deliveredChunks } from '../subscriptions/viewer.ts';
+import type { Viewed } from '../subscriptions/findings.ts';
+import { misfitIn } from '../subscriptions/fleet-rules.ts';
 
 /** `viewed` has the machine's subscriptions, newest first. As in an export, the oldest one that has a period supplies it. */
 export function machineViewer(participant: ReadingHome, { template, tableId }: FleetRecord, viewed: readonly Viewed[]): Viewer {
@@ -14,8 +16,8 @@ export function machineViewer(participant: ReadingHome, { template, tableId }: F
   const listings: Listing[] = [];
   const byPeriod = new Map<number, Chunk>();
   for (const { subscription, snapshot } of viewed) {
-    const { listing } = subscription.record;
-    if (misfitOf(template, listing) !== null) continue;
+    const { listing, fleet } = subscription.record;
+    if (fleet === undefined || misfitIn(fleet, listing) !== null) continue;
     listings.push(listing);
     const summaries = folders.periodSummaries('received', listing.listingId);
     // The table refuses a period that was bought under weaker conditions than the template's.
@@ -35,8 +37,8 @@ export function machineViewer(participant: ReadingHome, { template, tableId }: F
 
 /** A series has no promised interval if the machine's feeds disagree about it. The viewer then measures the interval. */
 function templateSeries({ columns, promise, cadence }: Template, listings: readonly Listing[]): Series[] {
-  return columns.map(({ kind, title, unit }, place) => {
-    const [interval, ...others] = new Set(listings.map(({ sampling }) => sampling?.intervalsMs[place]));
+  return columns.map(({ kind, title, unit, intervalMs }, place) => {
+    const [interval, ...others] = new Set(listings.map(({ sampling }) => sampling?.intervalsMs[place] ?? intervalMs));
     return {
       id: String(place + 1),
       kind,

@@ -2,24 +2,25 @@
 
 import type { Hex } from '../../../../base/bytes.ts';
 import { say } from '../../../../base/sentence.ts';
-import { DAY_MS } from '../../../../dataset/table/intervals.ts';
 import type { FleetMachineView, FleetSummaryView, FleetView } from '../../../../operations/fleets.ts';
 import type { HealthView } from '../../../../operations/health.ts';
 import { limitsOf, uncountedWei } from '../../../../sharing/listings/buyer-rules.ts';
-import { isExpected } from '../../../../sharing/listings/calendar.ts';
-import { promiseOf } from '../../../../sharing/listings/coverage.ts';
 import type { FeedBooks } from '../../../../sharing/listings/feed-books.ts';
-import { periodAt, periodRange } from '../../../../sharing/listings/periods.ts';
+import { periodRange } from '../../../../sharing/listings/periods.ts';
 import { readersFor } from '../../market/shares/accepted-invitations.ts';
 import type { Member } from '../../work/member.ts';
 import type { Invitations } from '../invitations/invitations.ts';
 import type { FleetRecord, Machine } from '../subscriptions/fleet-records.ts';
 import { restingState, subscriptionSubject } from '../subscriptions/health.ts';
 import { holdsFeed, type Snapshot, stateOf } from '../subscriptions/snapshot.ts';
-import type { Subscription } from '../subscriptions/subscription.ts';
 import type { Subscriptions } from '../subscriptions/subscriptions.ts';
-import { lastShownPeriod, settledSnapshot } from '../subscriptions/views.ts';
+import { settledSnapshot } from '../subscriptions/views.ts';
 import { subscriptionsOf } from './machines.ts';
+import { holdUps } from './hold-ups.ts';
+import { lastMonthOf } from './last-month.ts';
+import type { Viewed } from '../subscriptions/findings.ts';
+import { absentIn } from '../subscriptions/fleet-rules.ts';
+import { conversionsOf } from '../../../../sharing/listings/listing.ts';
 
 export interface FleetContext {
   readonly member: Member;
@@ -27,7 +28,6 @@ export interface FleetContext {
   readonly invitations: Invitations;
 }
 
-const COVERAGE_DAYS = 30;
 const nameOrder = new Intl.Collator('en', { numeric: true });
 
 const unsubscribed: HealthView = {
@@ -39,26 +39,67 @@ const unsubscribed: HealthView = {
   needsAttention: true,
 };
 
+const withoutSubscription = {
+  subscriptionId: null,
+  state: null,
+  code: null,
+  sealedCode: null,
+  readers: null,
+  absentColumns: [],
+  conversions: [],
+  budget: null,
+  budgetLeft: null,
+  warnings: [],
+};
+
 const sum = (counts: readonly number[]) => counts.reduce((total, count) => total + count, 0);
 const sumWei = (amounts: readonly bigint[]) => String(amounts.reduce((total, wei) => total + wei, 0n));
 
 export async function fleetSummaryView(context: FleetContext, fleet: FleetRecord): Promise<FleetSummaryView> {
-  return summaryOf(fleet, await readMachines(context, fleet, readMachine));
+  return summaryOf(fleet, await withIndex(context, () => readMachines(context, fleet)));
 }
 
-export async function fleetView(context: FleetContext, fleet: FleetRecord): Promise<FleetView> {
-  const machines = await readMachines(context, fleet, machineView);
-  return { ...summaryOf(fleet, machines), template: fleet.template, machines: machines.sort(worstFirst) };
+export function fleetView(context: FleetContext, fleet: FleetRecord): Promise<FleetView> {
+  return withIndex(context, async () => {
+    const readings = await readMachines(context, fleet);
+    const heldUp = await heldUpMachines(context, readings);
+    const machines = await Promise.all(readings.map((reading) => describeMachine(context, reading, heldUp.get(reading.machine.name))));
+    return {
+      ...summaryOf(fleet, machines),
+      template: fleet.template,
+      checkColumns: fleet.checkColumns ?? false,
+      budget: sumWei(machines.map(({ budget }) => BigInt(budget ?? 0))),
+      budgetLeft: sumWei(machines.map(({ budgetLeft }) => BigInt(budgetLeft ?? 0))),
+      machines: machines.sort(worstFirst),
+    };
+  });
 }
 
-function readMachines<View>(context: FleetContext, fleet: FleetRecord, read: (context: FleetContext, machine: Machine) => Promise<View>) {
-  const { index } = context.member.participant;
+export async function machineView(context: FleetContext, machine: Machine): Promise<FleetMachineView> {
+  return describeMachine(context, await readMachine(context, machine));
+}
+
+function withIndex<View>({ member }: FleetContext, read: () => Promise<View>): Promise<View> {
+  const { index } = member.participant;
   const readAll = async () => {
     // Catching up wakes the subscriptions that have changed.
     await index.revision();
-    return Promise.all(fleet.machines.map((machine) => read(context, machine)));
+    return read();
   };
   return index.reading(readAll, { orOld: true });
+}
+
+function readMachines(context: FleetContext, fleet: FleetRecord): Promise<MachineReading[]> {
+  return Promise.all(fleet.machines.map((machine) => readMachine(context, machine)));
+}
+
+function heldUpMachines({ member }: FleetContext, readings: readonly MachineReading[]): Promise<Map<string, string>> {
+  const { index, keysOf } = member.participant;
+  const suppliers = readings.flatMap(({ machine, current }) => (current === undefined ? [] : { ...current, name: machine.name }));
+  return holdUps(suppliers, (pseudonymIndex, owner) => {
+    const from = [keysOf(pseudonymIndex).account.address];
+    return index.read((tables) => tables.dailyPayments({ from, to: [owner], kind: 'price' }).map(({ wei }) => wei));
+  });
 }
 
 type MachineTotals = Pick<FleetMachineView, 'health' | 'needsAttention' | 'paid' | 'spent'>;
@@ -80,55 +121,65 @@ function summaryOf(fleet: FleetRecord, machines: readonly MachineTotals[]): Flee
   };
 }
 
-/** Reads what a fleet's summary needs. `current` is the newest subscription of the machine's present feed. */
+type MachineReading = Awaited<ReturnType<typeof readMachine>>;
+
+/** Reads what a fleet's summary needs. `current` has the newest subscription of the machine's present feed. */
 async function readMachine({ member, subscriptions }: FleetContext, machine: Machine) {
   const all = subscriptionsOf(subscriptions, machine);
   const resting = all.map((subscription) => restingState(member, subscription));
-  const readings: Awaited<ReturnType<typeof settledSnapshot>>[] = [];
+  const viewed: (Viewed & Awaited<ReturnType<typeof settledSnapshot>>)[] = [];
   for (const [place, subscription] of all.entries())
-    readings.push(resting[place] ?? (await settledSnapshot(subscription, { waits: false })));
-  const snapshots = readings.map(({ snapshot }) => snapshot);
-  const error = readings.find(({ obstacle }) => obstacle !== null)?.obstacle;
+    viewed.push({ subscription, ...(resting[place] ?? (await settledSnapshot(subscription, { waits: false }))) });
+  const snapshots = viewed.map(({ snapshot }) => snapshot);
+  const error = viewed.find(({ obstacle }) => obstacle !== null)?.obstacle;
   const gaps = new Map(snapshots.flatMap((snapshot) => [...snapshot.gaps]));
-  const current = all.find(({ listingId }) => listingId === machine.listingId);
-  const health = current ? (resting[0]?.health ?? (await member.health.of(subscriptionSubject(member, current)))) : unsubscribed;
-  const needsAttention = health.needsAttention || [...gaps.values()].some((reason) => reason !== null);
-  return { current, snapshots, error, health, needsAttention, notInTable: gaps.size, ...costOf(snapshots) };
+  const current = viewed.find(({ subscription }) => subscription.listingId === machine.listingId);
+  const health = current ? (resting[0]?.health ?? (await member.health.of(subscriptionSubject(member, current.subscription)))) : unsubscribed;
+  const month = await lastMonthOf(member, viewed);
+  const hasLostPeriods = [...gaps.values()].some((reason) => reason !== null);
+  const needsAttention = health.needsAttention || hasLostPeriods || month.findings.some((finding) => finding.needsAttention);
+  return { machine, current, snapshots, error, health, needsAttention, month, notInTable: gaps.size, ...costOf(snapshots) };
 }
 
-export async function machineView(context: FleetContext, machine: Machine): Promise<FleetMachineView> {
-  const { name, listingId, title, owner } = machine;
-  const { current, snapshots, error, health, needsAttention, notInTable, paid, spent } = await readMachine(context, machine);
-  const common = { name, listingId, owner, health, needsAttention, notInTable, paid, spent, lastDeliveryMs: lastDeliveryMs(snapshots) };
-  const [snapshot] = snapshots;
-  if (current === undefined || snapshot === undefined)
-    return {
-      ...common,
-      title,
-      subscriptionId: null,
-      state: null,
-      code: null,
-      sealedCode: null,
-      readers: null,
-      coverage: null,
-      budgetLeft: null,
-      warnings: [],
-    };
+async function describeMachine(context: FleetContext, reading: MachineReading, heldUpBy?: string): Promise<FleetMachineView> {
+  const { machine, current, snapshots, error, health, needsAttention, month, notInTable, paid, spent } = reading;
+  const { name, listingId, title, owner, customer = null } = machine;
+  const common = {
+    name,
+    listingId,
+    owner,
+    customer,
+    health,
+    needsAttention,
+    ...month,
+    coverage: month.deliveredPercent,
+    heldUpBy: heldUpBy ?? null,
+    notInTable,
+    paid,
+    spent,
+    lastDeliveryMs: lastDeliveryMs(snapshots),
+  };
+  if (current === undefined) return { ...common, ...withoutSubscription, title };
 
+  const { subscription, snapshot } = current;
+  const { subscriptionId, record } = subscription;
   const { books } = snapshot;
-  const { subscriptionId } = current;
-  const left = (limitsOf(snapshot).budget ?? 0n) - books.paidWei(subscriptionId) + uncountedWei(snapshot);
+  const budget = limitsOf(snapshot).budget ?? 0n;
+  const left = budget - books.paidWei(subscriptionId) + uncountedWei(snapshot);
+  const isPaying = !snapshot.subscribed.isFree && holdsFeed(snapshot);
   return {
     ...common,
-    title: current.record.listing.title,
+    title: record.listing.title,
     subscriptionId,
     state: stateOf(snapshot),
     code: holdsFeed(snapshot) && books.paidCount(subscriptionId) === 0 ? context.invitations.codeOf(subscriptionId) : null,
     sealedCode: holdsFeed(snapshot) ? context.invitations.sealedCodeOf(subscriptionId) : null,
-    readers: await readersFor(context.member.participant, subscriptionId, current.record.listing),
-    coverage: coverageOf(current, snapshot, snapshots),
-    budgetLeft: snapshot.subscribed.isFree || !holdsFeed(snapshot) ? null : String(left > 0n ? left : 0n),
-    warnings: [...current.warnings(snapshot).values(), ...(error && health.cause !== 'error' ? [error.what, error.remedy] : [])],
+    readers: await readersFor(context.member.participant, subscriptionId, record.listing),
+    absentColumns: record.fleet === undefined ? [] : absentIn(record.fleet.template, record.listing),
+    conversions: conversionsOf(record.listing).map(({ title: column, from }) => ({ title: column, from })),
+    budget: isPaying ? String(budget) : null,
+    budgetLeft: isPaying ? String(left > 0n ? left : 0n) : null,
+    warnings: [...subscription.warnings(snapshot).values(), ...(error && health.cause !== 'error' ? [error.what, error.remedy] : [])],
   };
 }
 
@@ -149,40 +200,12 @@ function lastDeliveryMs(snapshots: readonly Snapshot[]): number | null {
   return ends.length === 0 ? null : Math.max(...ends);
 }
 
-/** Counting periods against working hours is slow, so the result is cached until one of its inputs changes. */
-const coverageCache = new WeakMap<Subscription, { readonly inputs: string; readonly coverage: number | null }>();
-
-/** Returns the percentage of the expected periods that were delivered in the last 30 days. */
-function coverageOf(current: Subscription, snapshot: Snapshot, all: readonly Snapshot[]): number | null {
-  const { cadence, version } = snapshot.subscribed;
-  const { calendar } = current.versions;
-  const nowMs = 1000 * snapshot.nowSeconds;
-  const first = Math.max(periodAt(cadence, nowMs - COVERAGE_DAYS * DAY_MS), Math.min(...all.map(({ subscribed }) => subscribed.first)));
-  const last = lastShownPeriod(snapshot);
-  // The period that has just ended may still be on its way.
-  const lastDue = periodAt(cadence, nowMs) - 2;
-  const paidCounts = all.map(({ books }) => books.paidCount());
-  const inputs = [first, last, lastDue, version, calendar.length, calendar.at(-1)?.fromMs, ...paidCounts].join();
-  const known = coverageCache.get(current);
-  if (known?.inputs === inputs) return known.coverage;
-
-  const timetable = { cadence, calendar, promise: promiseOf(current.record.listing) };
-  let delivered = 0;
-  let missing = 0;
-  for (let period = first; period <= last; period++)
-    if (all.some(({ books }) => books.paidFor(period) !== undefined)) delivered++;
-    else if (period <= lastDue && isExpected(timetable, period)) missing++;
-  const coverage = delivered + missing === 0 ? null : Math.floor((1000 * delivered) / (delivered + missing)) / 10;
-  coverageCache.set(current, { inputs, coverage });
-  return coverage;
-}
-
-function rankOf({ health, needsAttention, warnings }: FleetMachineView): number {
+function rankOf({ health, needsAttention, warnings, heldUpBy }: FleetMachineView): number {
   if (needsAttention) return health.needsAttention && health.state === 'stopped' && health.cause !== 'not-running' ? 0 : 1;
   if (health.cause === 'ended') return 4;
-  return health.cause === 'waiting' || warnings.length > 0 ? 2 : 3;
+  return health.cause === 'waiting' || warnings.length > 0 || heldUpBy !== null ? 2 : 3;
 }
 
 function worstFirst(left: FleetMachineView, right: FleetMachineView): number {
-  return rankOf(left) - rankOf(right) || (left.coverage ?? 100) - (right.coverage ?? 100) || nameOrder.compare(left.name, right.name);
+  return rankOf(left) - rankOf(right) || (left.deliveredPercent ?? 100) - (right.deliveredPercent ?? 100) || nameOrder.compare(left.name, right.name);
 }

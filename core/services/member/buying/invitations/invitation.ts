@@ -58,7 +58,7 @@ interface Progress extends Partial<InvitationView>, Partial<Pick<PartnerFacts, '
   readonly state: InvitationView['state'];
 }
 
-const PAUSE_MS = { joining: 3000, unconfirmed: 15_000, running: 60_000, machine: 10 * 60_000, over: 10 * 60_000 };
+const PAUSE_MS = { joining: 3000, unconfirmed: 15_000, running: 60_000, machine: 60 * 60_000, over: 10 * 60_000 };
 
 export const isOver = ({ state }: Progress): boolean => ['delivered', 'ended', 'stopped'].includes(state);
 
@@ -68,6 +68,7 @@ export class Invitation {
   readonly #member: Member;
   readonly #buying: Buying;
   #readAtMs = 0;
+  #readVersion = 0;
   /** The state and the number of deliveries after the last round. Windows are notified when it changes. */
   #lastProgress = '';
   /** Cached, because checking a mandate takes milliseconds and a fleet's page shows many codes. */
@@ -101,6 +102,13 @@ export class Invitation {
 
   isAffectedBy(changes: ChainChanges): boolean {
     return this.#subscription?.isAffectedBy(changes) ?? (changes.everything || changes.accounts.has(this.buyer));
+  }
+
+  /** Reads the listing again if it has a later version, which may confirm this partner or end the share. */
+  noteVersion(version: number): void {
+    if (version <= this.#readVersion || this.record.isEnded) return;
+    this.#readAtMs = 0;
+    this.task.wake();
   }
 
   /** The caller must hold the task's mutex. */
@@ -201,6 +209,7 @@ export class Invitation {
     if (isEnded || participant.pseudonyms.length === 0) return;
     const { listing, owner } = await readListing(participant, linkOf(share));
     this.#readAtMs = participant.clock.nowMs();
+    this.#readVersion = listing.version;
     const isSameKind = share.kind === 'dataset' ? listing.feed === null : listing.feed?.cadence.periodSeconds === share.periodSeconds;
     if (!listing.partnersOnly || owner !== share.owner || !isSameKind || listing.sealedData !== share.sealed)
       throw shareError(
@@ -252,11 +261,11 @@ export class Invitation {
   }
 
   get #subscription() {
-    const { askedWith } = this.record;
-    return this.#buying.subscriptions.all.find(({ subscriptionId }) => subscriptionId === askedWith);
+    const { askedWith, share } = this.record;
+    return this.#buying.subscriptions.ofListing(share.listingId).find(({ subscriptionId }) => subscriptionId === askedWith);
   }
 
-  /** A fleet can have hundreds of machines, so their invitations read the listing less often. */
+  /** A fleet can have hundreds of machines, so their invitations wait for {@link noteVersion}. */
   get #pauseMs(): number {
     if (this.#subscription?.record.fleet !== undefined) return PAUSE_MS.machine;
     return confirmationOf(this.record) !== 'none' || !this.#lastProgress.startsWith('waiting') ? PAUSE_MS.running : PAUSE_MS.unconfirmed;

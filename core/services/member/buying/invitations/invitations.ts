@@ -72,6 +72,9 @@ export class Invitations implements Feature<'invitation.'> {
       for (const invitation of this.#all)
         if (invitation.task.blockingError === null && invitation.isAffectedBy(changes)) invitation.task.wake();
     });
+    this.#buying.subscriptions.versionWatch.listeners.push((versions) => {
+      for (const invitation of this.#all) invitation.noteVersion(versions.get(invitation.record.share.listingId) ?? 0);
+    });
     for (const { task } of this.#all) task.start();
   }
 

@@ -8,7 +8,7 @@ import type { Member } from '../../work/member.ts';
 import type { Caller } from '../../work/progress.ts';
 import { agreeToListing, cannotBuy, readAcceptedListing } from '../orders/accepted-listing.ts';
 import { budgetOf, lastPeriodOf } from './choices.ts';
-import { requireFit } from './fleet-records.ts';
+import { requireFit } from './fleet-rules.ts';
 import type { SubscriptionRecord } from './record.ts';
 import { requireNotBoughtBefore } from './repeat-purchases.ts';
 import type { Snapshot } from './snapshot.ts';
@@ -46,7 +46,7 @@ export async function acceptVersion(member: Member, subscription: Subscription, 
       say`This version has other periods, weakens the deadline, or lacks columns of yours.`,
       say`Keep your version.`,
     );
-  if (fleet !== undefined) requireFit(fleet.template, listing, say`Keep your version.`);
+  if (fleet !== undefined) requireFit(fleet, listing, say`Keep your version.`);
   const problem = await requirementProblem(participant, listing.conditions);
   if (problem !== null) throw problem;
 

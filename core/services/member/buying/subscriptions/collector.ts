@@ -17,7 +17,6 @@ import { linkOf } from '../../../../sharing/listings/link.ts';
 import type { Listing } from '../../../../sharing/listings/listing.ts';
 import { orderIn } from '../../../../sharing/listings/order.ts';
 import { PeriodSet } from '../../../../sharing/listings/period-set.ts';
-import { misfitOf, type Template } from '../../../../sharing/listings/template.ts';
 import { sealedForOf } from '../../../../sharing/seal/purpose.ts';
 import { transientErrors } from '../../../../sharing/service-ports.ts';
 import type { Task } from '../../../scheduler/task.ts';
@@ -27,10 +26,12 @@ import type { Caller } from '../../work/progress.ts';
 import { fetchPaid, whyAbsent } from '../orders/automatic-purchase.ts';
 import { refusalOfSealed } from '../purchases/delivery-check.ts';
 import { feedOffer } from './bookkeeper.ts';
-import { withTableLock, writeDeliveries } from './delivery-table.ts';
+import { withTableLock, writeDeliveries, type Delivered } from './delivery-table.ts';
 import { type Destination, targetOf } from './destination.ts';
 import type { SubscriptionRecord } from './record.ts';
 import { TableWatcher, type TableWriter } from './table-watcher.ts';
+import { type Demands, misfitIn, suppliedColumns } from './fleet-rules.ts';
+import type { TemplateChecks } from './template-checks.ts';
 
 /** The most writes and steps in one fill. A compaction that needs more steps continues after the table's next check. */
 const WRITES_MAX = 4;
@@ -51,6 +52,9 @@ export class Collector implements TableWriter {
   /** The periods that were written, or perhaps written by a failed attempt, and have not been announced since. */
   readonly written = new Set<number>();
   readonly #member: Member;
+  readonly #checks: TemplateChecks;
+  /** The free periods that the table has from another feed of the machine. Nothing is lost with them, so they are no gaps. */
+  readonly #repeated = new Set<number>();
   /** The paid periods that the table has. */
   #held = new PeriodSet();
   /** The unarchived offers that have been fetched, or that cannot be. */
@@ -70,8 +74,9 @@ export class Collector implements TableWriter {
   #filledCount = 0;
 
   /** `beforeUpkeep` runs before a compaction, while each new delivery still has a file of its own. */
-  constructor(member: Member, beforeUpkeep: (standing: Standing) => Promise<void>) {
+  constructor(member: Member, checks: TemplateChecks, beforeUpkeep: (standing: Standing) => Promise<void>) {
     this.#member = member;
+    this.#checks = checks;
     this.#beforeUpkeep = beforeUpkeep;
   }
 
@@ -144,6 +149,7 @@ export class Collector implements TableWriter {
     this.failures.clear();
     this.#fetched.clear();
     this.#versions.clear();
+    this.#checks.reset();
     this.#watched?.watcher.forgetFailures();
     this.#forgetTable();
   }
@@ -155,6 +161,7 @@ export class Collector implements TableWriter {
     const unarchived = standing.books.unarchived.filter((payment) => isWanted(payment, covered));
     this.#fetched = new Set(unarchived.map(({ offerId }) => offerId).filter((offerId) => this.#fetched.has(offerId)));
     for (const payment of unarchived) if (!this.#fetched.has(payment.offerId)) await this.#fetch(payment, caller);
+    await this.#checks.update(standing, (payment) => this.#isFetched(payment), caller.signal);
 
     const watched = await this.#follow(record);
     if (this.#fillTask !== undefined) watched?.watcher.start();
@@ -186,7 +193,7 @@ export class Collector implements TableWriter {
 
   /** Returns the fetched payments that the table is not known to have. Those paid since the fetch wait for the next fill. */
   #lacking(standing: Standing): PaidPeriod[] {
-    return paymentsCovered(standing, this.#held).filter((payment) => this.#isFetched(payment));
+    return paymentsCovered(standing, this.#held).filter((payment) => this.#isFetched(payment) && !this.#repeated.has(payment.period));
   }
 
   #isFetched(payment: PaidPeriod): boolean {
@@ -198,6 +205,8 @@ export class Collector implements TableWriter {
     const { target, watcher } = watched;
     const { participant } = this.#member;
     const { signal } = caller;
+    const { fleet } = record;
+    const checkOf = fleet && ((delivery: Delivered) => this.#checks.written(delivery, fleet.template));
     let writes = 0;
     this.#isStale = true;
     for (let step = 0; step < STEPS_MAX; step++) {
@@ -211,7 +220,8 @@ export class Collector implements TableWriter {
       if (paid.length > 0 || damaged.length > 0) writes++;
       if (writes > WRITES_MAX) throw keepsChanging(target.path);
       for (const { period } of paid) this.written.add(period);
-      if (paid.length > 0) await writeDeliveries(participant, target, paid, { signal, onProgress: progressOf('copy', caller.onProgress) });
+      const options = { signal, onProgress: progressOf('copy', caller.onProgress), checkOf };
+      if (paid.length > 0) await writeDeliveries(participant, target, paid, options);
       else if (needsUpkeep) {
         await this.#beforeUpkeep(standing);
         if (!(await watcher.maintain(this, target, signal))) break;
@@ -254,31 +264,39 @@ export class Collector implements TableWriter {
       this.gaps.delete(period);
     }
     if (holdings.otherName !== null) for (const period of missing) this.gaps.set(period, knownAs(holdings.otherName));
-    for (const period of holdings.taken) this.gaps.set(period, takenText);
+    for (const period of holdings.taken) {
+      this.gaps.set(period, takenText);
+      if (!standing.subscribed.isFree) continue;
+      this.#repeated.add(period);
+      this.gaps.delete(period);
+      missing.delete(period);
+    }
     for (const payment of payments.filter(({ period }) => missing.has(period) && !this.gaps.get(period)))
-      this.gaps.set(payment.period, await this.whyLeftOut(payment, standing, record, record.fleet?.template));
+      this.gaps.set(payment.period, await this.whyLeftOut(payment, standing, record, record.fleet));
     return holdings;
   }
 
   #forgetTable(): void {
     this.#held = new PeriodSet();
+    this.#repeated.clear();
     this.written.clear();
     this.gaps.clear();
     this.#table = undefined;
     this.#isStale = true;
   }
 
-  /** Returns why no table may have a paid period: its data is absent, was bought against the rules, or does not fit `template`. */
+  /** Returns why no table may have a paid period: its data is absent, was bought against the rules, or does not fit `fleet`. */
   async whyLeftOut(
     { offerId, subscriptionId, period }: PaidPeriod,
     standing: Standing,
     record: SubscriptionRecord,
-    template?: Template,
+    fleet?: Demands,
   ): Promise<LocalizedText | null> {
     const { participant } = this.#member;
     const absence = await whyAbsent(participant, offerId, sealedForOf(record.listing, period));
     if (absence !== null) return this.failures.get(offerId) ?? absence;
-    const title = template === undefined ? null : await (await participant.tables).misfitColumn(offerId, template.columns);
+    const supplied = fleet && suppliedColumns(fleet.template, record.listing);
+    const title = supplied === undefined ? null : await (await participant.tables).misfitColumn(offerId, supplied);
     if (title !== null) return say`The delivery lacks the column "${title}" with the kind and unit of the fleet's template.`;
 
     const { offer, version } = await participant.index.read((tables) => {
@@ -290,10 +308,10 @@ export class Collector implements TableWriter {
     const refusalUnder = async (listing: Listing) =>
       refusalOfPaid(offer, standing, listing) ??
       (await refusalOfSealed(participant, offer, listing)) ??
-      (template ? misfitOf(template, listing) : null);
+      (fleet ? misfitIn(fleet, listing) : null);
     // Most versions differ only in price or terms. So try the current one first, which needs no call to the storage nodes.
     const refusal = await refusalUnder(record.listing);
-    if ((refusal === null && template === undefined) || version === record.listing.version) return refusal;
+    if ((refusal === null && fleet === undefined) || version === record.listing.version) return refusal;
     const bought = await this.#readVersion(record, version);
     if (!isAppError(bought)) return refusalUnder(bought);
     return say`The purchase cannot be checked against version ${version} of the listing. ${sentenceOf(bought.sentences.what)}`;

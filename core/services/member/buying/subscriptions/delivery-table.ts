@@ -1,6 +1,6 @@
 /** Writes a subscription's paid deliveries into the buyer's Delta table or CSV file (docs/spec/deliveries.md). */
 
-import type { GrowingTarget, PaidDelivery } from '../../../../adapters/export/growing/shapes.ts';
+import type { GrowingTarget, PaidDelivery, WrittenCheck } from '../../../../adapters/export/growing/shapes.ts';
 import { assert } from '../../../../base/assert.ts';
 import { toBigEndian, toHex } from '../../../../base/bytes.ts';
 import { createKeyedQueue } from '../../../../base/task-queue.ts';
@@ -12,6 +12,13 @@ import { nameAtPayment } from '../purchases/owner-names.ts';
 /** A CSV file is copied once for each batch. */
 const BATCH = 200;
 const mutex = createKeyedQueue<string>();
+
+export type Delivered = Pick<PaidDelivery, 'offerId' | 'period'>;
+
+interface WriteOptions extends TransferOptions {
+  /** Only for a fleet. */
+  readonly checkOf?: ((delivery: Delivered) => Promise<WrittenCheck>) | undefined;
+}
 
 /** Runs `work` under a mutex. All local tables share one, because two paths can name one table. Each bucket has its own, as it may hang. */
 export function withTableLock<Result>(
@@ -29,14 +36,15 @@ export function withTableLock<Result>(
 export async function writeDeliveries(
   participant: ReadingHome,
   target: GrowingTarget,
-  paid: readonly { readonly offerId: string; readonly period: number }[],
-  { signal, onProgress }: TransferOptions = {},
+  paid: readonly Delivered[],
+  { signal, onProgress, checkOf }: WriteOptions = {},
 ): Promise<void> {
   const sorted = paid.toSorted((left, right) => left.period - right.period);
   for (let done = 0; done < sorted.length; done += BATCH) {
     onProgress?.(done, sorted.length);
     const batch: PaidDelivery[] = [];
-    for (const { offerId, period } of sorted.slice(done, done + BATCH)) batch.push(await describeDelivery(participant, offerId, period));
+    for (const delivery of sorted.slice(done, done + BATCH))
+      batch.push({ ...(await describeDelivery(participant, delivery.offerId, delivery.period)), check: await checkOf?.(delivery) });
     await withTableLock(participant, target, (tables) => tables.addDeliveries(target, batch, signal ? { signal } : {}));
   }
 }

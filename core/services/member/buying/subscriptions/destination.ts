@@ -1,7 +1,7 @@
 /** Describes and checks the destination of deliveries: the table that a user chooses for a subscription or a fleet. */
 import { isAbsolute } from 'node:path';
 import { serviceSettings, settingsProblem, withDefaults } from '../../../../adapters/blobs/bucket-settings.ts';
-import type { GrowingTarget, Series } from '../../../../adapters/export/growing/shapes.ts';
+import type { GrowingTarget, ListedSeries } from '../../../../adapters/export/growing/shapes.ts';
 import { assert } from '../../../../base/assert.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import { say } from '../../../../base/sentence.ts';
@@ -15,16 +15,18 @@ import {
   requireLocalPath,
 } from '../../../../operations/destination.ts';
 import type { Listing } from '../../../../sharing/listings/listing.ts';
-import type { Template } from '../../../../sharing/listings/template.ts';
 import type { Member } from '../../work/member.ts';
 import { cannotBuy } from '../orders/accepted-listing.ts';
 import { withTableLock } from './delivery-table.ts';
+import type { Demands } from './fleet-rules.ts';
 
-export interface FleetPlace {
+export interface FleetPlace extends Demands {
   readonly name: string;
   readonly machine: string;
   readonly tableId: Hex;
-  readonly template: Template;
+  readonly checkColumns?: true | undefined;
+  /** The machine's earlier feeds have supplied the periods before this one. */
+  readonly firstPeriod?: number | undefined;
 }
 
 export interface Destination {
@@ -47,15 +49,18 @@ interface Choice {
 /** What a table holds, apart from where it is. */
 type TableContent = Omit<GrowingTarget, 'path' | 'compact' | 'bucket'>;
 
-const seriesOf = ({ title, unit, kind }: Series): Series => ({ title, unit, kind });
+const seriesOf = ({ title, unit, kind, optional }: ListedSeries): ListedSeries => ({ title, unit, kind, ...(optional && { optional }) });
 
 export function feedTable({ listingId, columns, feed }: Listing): TableContent {
   assert(feed !== null, 'a subscription is for a feed');
   return { listingId, columns: columns.map(seriesOf), cadence: feed.cadence };
 }
 
-export function fleetTable({ tableId, template }: Pick<FleetPlace, 'tableId' | 'template'>, machine: string | null): TableContent {
-  return { listingId: tableId, fleet: { tableId, machine }, columns: template.columns.map(seriesOf), cadence: template.cadence };
+export type FleetShape = Pick<FleetPlace, 'tableId' | 'template' | 'checkColumns'>;
+
+export function fleetTable({ tableId, template, checkColumns }: FleetShape, machine: string | null): TableContent {
+  const { columns, cadence } = template;
+  return { listingId: tableId, fleet: { tableId, machine }, columns: columns.map(seriesOf), cadence, checkColumns };
 }
 
 export function targetOf(listing: Listing, { into, compact = false, bucket = null, fleet }: Destination): GrowingTarget | null {

@@ -12,6 +12,7 @@ import { cannotBuy } from '../orders/accepted-listing.ts';
 import { nameOfPurchase } from '../purchases/owner-names.ts';
 import type { FleetRecord } from './fleet-records.ts';
 import type { Subscription } from './subscription.ts';
+import type { WrittenCheck } from '../../../../adapters/export/growing/shapes.ts';
 
 type ExportRequest = Omit<RequestOf<'subscription.export'>, 'subscriptionId'>;
 type Exported = ResponseOf<'subscription.export'>;
@@ -20,6 +21,8 @@ type Exported = ResponseOf<'subscription.export'>;
 interface Selection {
   readonly offerIds: string[];
   readonly reasons: LocalizedText[];
+  /** For a fleet: the check of each offer. */
+  readonly checks: WrittenCheck[];
 }
 
 const rangeOf = ({ fromMs = 0, untilMs = Number.MAX_SAFE_INTEGER }: ExportRequest) => ({ fromMs, untilMs });
@@ -42,18 +45,23 @@ export async function exportFeed(member: Member, subscription: Subscription, req
 /** `machines` has the subscriptions of each machine, newest first. */
 export async function exportMachines(
   member: Member,
-  { name, template }: FleetRecord,
+  { name, template, checkColumns }: FleetRecord,
   machines: ReadonlyMap<string, readonly Subscription[]>,
   request: ExportRequest,
   caller: Caller,
 ): Promise<Exported> {
   const parts = [];
   for (const [machine, subscriptions] of machines)
-    parts.push({ machine, ...(await select(member, subscriptions.toReversed(), request, caller, template)) });
+    parts.push({ machine, ...(await select(member, subscriptions.toReversed(), request, caller, true)) });
   const selection = { offerIds: parts.flatMap(({ offerIds }) => offerIds), reasons: parts.flatMap(({ reasons }) => reasons) };
   const names = parts.flatMap(({ machine, offerIds }) => offerIds.map(() => machine));
+  const checks = parts.flatMap((part) => part.checks);
   const shape = { columns: template.columns, machines: names, source: `Fleet "${name}", received with Vouchsafe` };
-  return write(member, selection, shape, request, caller);
+  const exported = await write(member, selection, checkColumns ? { ...shape, checks } : shape, request, caller);
+  const missed = checks.filter(({ result }) => result !== 'met').length;
+  if (checkColumns || missed === 0) return exported;
+  const warning = say`Periods in this file that miss the template: ${missed}. Add the check columns to the fleet's table to see which.`;
+  return { ...exported, warnings: [...exported.warnings, warning] };
 }
 
 /** Takes each period once, from the first subscription that can supply it. */
@@ -62,33 +70,37 @@ async function select(
   subscriptions: readonly Subscription[],
   request: ExportRequest,
   { signal }: Caller,
-  template?: FleetRecord['template'],
+  isForFleet = false,
 ): Promise<Selection> {
   const { fromMs, untilMs } = rangeOf(request);
-  const offers = new Map<number, string>();
+  const offers = new Map<number, { readonly offerId: string; readonly check: WrittenCheck | undefined }>();
   const reasons = new Map<number, LocalizedText>();
   await participant.index.reading(async () => {
     for (const subscription of subscriptions) {
       const snapshot = await subscription.snapshot();
+      const { record, collector, checks } = subscription;
+      const fleet = isForFleet ? record.fleet : undefined;
       for (const payment of paymentsCovered(snapshot)) {
         signal.throwIfAborted();
         const range = periodRange(snapshot.subscribed.cadence, payment.period);
         if (offers.has(payment.period) || Math.max(range.fromMs, fromMs) >= Math.min(range.toMs, untilMs)) continue;
-        const reason = await subscription.collector.whyLeftOut(payment, snapshot, subscription.record, template);
-        if (reason === null) offers.set(payment.period, payment.offerId);
+        const reason = await collector.whyLeftOut(payment, snapshot, record, fleet);
+        if (reason === null) offers.set(payment.period, { offerId: payment.offerId, check: fleet && (await checks.written(payment, fleet.template)) });
         else reasons.set(payment.period, reason);
       }
     }
   });
+  const sorted = [...offers].sort(([left], [right]) => left - right).map(([, offer]) => offer);
   return {
-    offerIds: [...offers].sort(([left], [right]) => left - right).map(([, offerId]) => offerId),
+    offerIds: sorted.map(({ offerId }) => offerId),
+    checks: sorted.flatMap(({ check }) => check ?? []),
     reasons: [...reasons].filter(([period]) => !offers.has(period)).map(([, reason]) => reason),
   };
 }
 
 async function write(
   { participant }: Member,
-  { offerIds, reasons }: Selection,
+  { offerIds, reasons }: Omit<Selection, 'checks'>,
   shape: Omit<FeedStretch, 'fromMs' | 'untilMs'>,
   request: ExportRequest,
   { signal, onProgress }: Caller,

@@ -5,15 +5,12 @@
 
 import { sha256 } from '@noble/hashes/sha2.js';
 import { z } from 'zod';
-import { folded } from '../../../../adapters/export/growing/shapes.ts';
+import { folded, requiredColumns } from '../../../../adapters/export/growing/shapes.ts';
 import { type Hex, toHex, utf8 } from '../../../../base/bytes.ts';
-import { say } from '../../../../base/sentence.ts';
 import { storedDestination } from '../../../../operations/destination.ts';
 import { type Documents, documentFamily } from '../../../../sharing/documents.ts';
 import { hexOfLength } from '../../../../sharing/enrolment.ts';
-import type { Listing } from '../../../../sharing/listings/listing.ts';
-import { misfitOf, type Template, takeOf, templateSchema } from '../../../../sharing/listings/template.ts';
-import { cannotBuy } from '../orders/accepted-listing.ts';
+import { type Template, takeOf, templateSchema, hasOptionalColumns } from '../../../../sharing/listings/template.ts';
 import type { Destination, FleetPlace } from './destination.ts';
 
 const machineSchema = z.strictObject({
@@ -23,6 +20,10 @@ const machineSchema = z.strictObject({
   owner: hexOfLength(20),
   /** The listings of the machine's earlier feeds, oldest first. */
   earlier: z.array(hexOfLength(32)),
+  /** Set if the machine has joined by this customer's invitation. Its periods are then checked against the template. */
+  customer: z.string().optional(),
+  /** The present feed is bought from this period on, because the table has the earlier ones. */
+  firstPeriod: z.int().optional(),
 });
 export type Machine = z.infer<typeof machineSchema>;
 
@@ -32,6 +33,8 @@ const fleetSchema = z.strictObject({
   tableId: hexOfLength(32),
   sinceMs: z.int(),
   template: templateSchema,
+  /** The table and the export say whether each period has met the template. */
+  checkColumns: z.literal(true).optional(),
   into: z.string(),
   ...storedDestination,
   machines: z.array(machineSchema),
@@ -42,16 +45,17 @@ export const fleetDocument = documentFamily('fleet-', fleetSchema);
 
 export const listingsOf = ({ earlier, listingId }: Machine): Hex[] => [...earlier, listingId];
 
-/** Derives the id from the name and the shape, so a fleet that is created again with both continues its table. */
+/** Derives the id from the name and the shape, so a fleet that is created again with both continues its table. An added column keeps it. */
 export function tableIdOf({ name, columns, cadence }: Template): Hex {
   const { periodSeconds, zone, every } = cadence;
-  const shape = columns.map(({ title, unit, kind, take }) => [title, unit, kind, takeOf({ kind, take }, cadence)]);
+  const shape = requiredColumns(columns).map(({ title, unit, kind, take }) => [title, unit, kind, takeOf({ kind, take }, cadence)]);
   return toHex(sha256(utf8(JSON.stringify(['vouchsafe fleet', folded(name), shape, periodSeconds, zone, every?.ms]))));
 }
 
-export function requireFit(template: Template, listing: Listing, remedy = say`Ask the owner for a feed from the fleet's template.`): void {
-  const misfit = misfitOf(template, listing);
-  if (misfit !== null) throw cannotBuy('FEED_DOES_NOT_FIT', misfit, remedy);
+/** Version 0.3.0 would skip such a fleet, and go on buying for its machines without their table. */
+export function isNewFormat({ template, checkColumns, machines }: FleetRecord): boolean {
+  const hasNewMachine = machines.some(({ customer, firstPeriod }) => (customer ?? firstPeriod) !== undefined);
+  return checkColumns === true || hasNewMachine || hasOptionalColumns(template);
 }
 
 export class FleetRecords {
@@ -87,10 +91,12 @@ export class FleetRecords {
   #set(records: readonly FleetRecord[]): void {
     this.all = records.toSorted((left, right) => right.sinceMs - left.sinceMs);
     this.#destinations.clear();
-    for (const { name, tableId, template, machines, into, compact, bucket, keepDays } of records)
-      for (const machine of machines) {
-        const fleet = { name, tableId, template, machine: machine.name };
-        for (const listingId of listingsOf(machine)) this.#destinations.set(listingId, { into, compact, bucket, keepDays, fleet });
-      }
+    for (const { name, tableId, template, checkColumns, machines, into, compact, bucket, keepDays } of records)
+      for (const machine of machines)
+        for (const listingId of listingsOf(machine)) {
+          const firstPeriod = listingId === machine.listingId ? machine.firstPeriod : undefined;
+          const fleet = { name, tableId, template, checkColumns, machine: machine.name, customer: machine.customer, firstPeriod };
+          this.#destinations.set(listingId, { into, compact, bucket, keepDays, fleet });
+        }
   }
 }

@@ -14,13 +14,12 @@ import type { Subscription } from './subscription.ts';
 
 export function subscriptionSubject(member: Member, subscription: Subscription): Subject {
   const { subscriptionId, isStopped } = subscription.record;
-  const read = () => member.participant.index.reading(() => factsOf(member, subscription), { orOld: true, freshMs: Infinity });
   return {
     key: subscriptionId,
     about: { kind: 'subscription', id: subscriptionId, side: 'consumer' },
     name: subscription.name,
     isInFleet: subscription.record.fleet !== undefined,
-    examine: async (nowMs) => (isStopped ? endedSubscription : subscriptionHealth(await read(), nowMs)),
+    examine: async (nowMs) => (isStopped ? endedSubscription : subscriptionHealth(await factsOf(member, subscription, nowMs), nowMs)),
   };
 }
 
@@ -37,28 +36,70 @@ export function restingState(
   return health && { snapshot, health, obstacle: null };
 }
 
-async function factsOf(member: Member, subscription: Subscription): Promise<SubscriptionFacts> {
-  const { index, memory } = member.participant;
-  const snapshot = await subscription.snapshot();
+type NetworkFacts = Pick<SubscriptionFacts, 'connection' | 'error'>;
+const readingNetwork = new WeakMap<Member, Promise<NetworkFacts>>();
+
+/** The monitor examines all subscriptions at once, and they share this reading. */
+function networkFacts(member: Member): Promise<NetworkFacts> {
+  const read = async () => ({
+    connection: await neededParts(member, 'subscription'),
+    error: await forkErrorOf(member.participant.index.provider),
+  });
+  const reading = readingNetwork.get(member) ?? read().finally(() => readingNetwork.delete(member));
+  readingNetwork.set(member, reading);
+  return reading;
+}
+
+interface ChainFacts {
+  readonly snapshot: Snapshot;
+  /** When the latest paid period was offered. */
+  readonly deliveredMs: number | null;
+}
+const lastChainFacts = new WeakMap<Subscription, ChainFacts>();
+
+/** A fleet's machine is read again only after its task has run. Any change on the chain would have woken that. */
+async function chainFacts({ participant: { index, memory } }: Member, subscription: Subscription): Promise<ChainFacts> {
+  const { task, record, lastSnapshot } = subscription;
+  const known = lastChainFacts.get(subscription);
+  const isResting = record.fleet !== undefined && task.status.state === 'waiting' && memory.loss === null;
+  if (isResting && known !== undefined && known.snapshot === lastSnapshot) return known;
+
+  const read = async () => {
+    const snapshot = await subscription.snapshot();
+    const latest = snapshot.books.lastPayments(snapshot.subscribed.first);
+    const offeredSeconds = await index.read((tables) => latest.flatMap(({ offerId }) => tables.offer(BigInt(offerId))?.atSeconds ?? []));
+    return { snapshot, deliveredMs: offeredSeconds.length === 0 ? null : 1000 * Math.max(...offeredSeconds) };
+  };
+  const facts = await index.reading(read, { orOld: true, freshMs: Infinity });
+  lastChainFacts.set(subscription, facts);
+  return facts;
+}
+
+async function factsOf(member: Member, subscription: Subscription, nowMs: number): Promise<SubscriptionFacts> {
+  const { participant } = member;
+  const [network, { snapshot: taken, deliveredMs }] = await Promise.all([networkFacts(member), chainFacts(member, subscription)]);
+  const snapshot = { ...taken, nowSeconds: Math.max(taken.nowSeconds, Math.floor(nowMs / 1000)) };
+  const { subscriptionId, record, versions, task } = subscription;
   const { cadence, first } = snapshot.subscribed;
-  const latest = snapshot.books.lastPayments(first);
-  const offeredSeconds = await index.read((tables) => latest.flatMap(({ offerId }) => tables.offer(BigInt(offerId))?.atSeconds ?? []));
-  const isUndeliveredShare = subscription.record.listing.partnersOnly && offeredSeconds.length === 0;
-  const [firstRequest] = snapshot.books.requestsOf(subscription.subscriptionId);
+  const isUndeliveredShare = record.listing.partnersOnly && deliveredMs === null;
+  const [firstRequest] = snapshot.books.requestsOf(subscriptionId);
   // Prefer the chain's time, because this computer's clock may have been ahead when the user subscribed.
-  const subscribedMs = firstRequest === undefined ? subscription.record.sinceMs : 1000 * firstRequest.publishedAt;
+  const subscribedMs = firstRequest === undefined ? record.sinceMs : 1000 * firstRequest.publishedAt;
 
   return {
     state: stateOf(snapshot),
-    isFeedEnded: snapshot.isFeedEnded,
-    hasNewVersion: subscription.newVersion(snapshot) !== null,
-    hasWorked: subscription.task.status.lastSuccessMs !== null,
-    connection: await neededParts(member, 'subscription'),
-    isRestored: memory.loss !== null,
-    error: subscription.task.blockingError ?? (await forkErrorOf(index.provider)),
-    timetable: { cadence, calendar: subscription.versions.calendar, promise: promiseOf(subscription.record.listing) },
+    isFeedEnded: versions.newest.ended,
+    // Comparing two versions is slow, and only an overdue subscription needs it.
+    get hasNewVersion() {
+      return subscription.newVersion(snapshot) !== null;
+    },
+    hasWorked: task.status.lastSuccessMs !== null,
+    connection: network.connection,
+    isRestored: participant.memory.loss !== null,
+    error: task.blockingError ?? network.error,
+    timetable: { cadence, calendar: versions.calendar, promise: promiseOf(record.listing) },
     startMs: Math.max(periodRange(cadence, first).fromMs, subscribedMs),
-    deliveredMs: offeredSeconds.length === 0 ? null : 1000 * Math.max(...offeredSeconds),
-    confirmation: isUndeliveredShare ? await confirmationFor(member.participant, subscription.subscriptionId) : undefined,
+    deliveredMs,
+    confirmation: isUndeliveredShare ? await confirmationFor(participant, subscriptionId) : undefined,
   };
 }

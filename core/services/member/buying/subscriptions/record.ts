@@ -13,6 +13,7 @@ import { periodNumber } from '../../../../sharing/listings/listing.ts';
 import { chainPrice } from '../../../../sharing/listings/order.ts';
 import { acceptedShape } from '../orders/record.ts';
 import type { Destination } from './destination.ts';
+import { storedChecksSchema } from './stored-checks.ts';
 
 const recordSchema = z.strictObject({
   version: z.literal(1),
@@ -30,6 +31,8 @@ const recordSchema = z.strictObject({
   paysAgain: z.literal(true).optional(),
   /** The paid periods that need no `delivery` event any more. */
   announced: z.array(runShape).optional(),
+  /** Only for a fleet's machine whose periods are checked against the template. */
+  checks: storedChecksSchema.optional(),
   /** The offers whose failed deliveries the buyer has looked at. */
   acknowledged: z.array(z.string()),
   /** The keys of the latest warnings of which the user has been notified. */

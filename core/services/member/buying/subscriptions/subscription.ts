@@ -47,9 +47,14 @@ import type { FleetRecords } from './fleet-records.ts';
 import { type StoredSubscription, type SubscriptionRecord, subscribedIn, subscriptionDocument } from './record.ts';
 import { holdsFeed, lastEndedPeriod, type Snapshot, stateOf, warningsOf } from './snapshot.ts';
 import { changesBetween, isOvertaken, isSuccessor, readRequested, Versions } from './versions.ts';
+import { fillsOtherwise, needsNoDecision } from './fleet-rules.ts';
+import { TemplateChecks } from './template-checks.ts';
 
-/** The pauses between two rounds: at rest, and while an offer waits for something that no event announces. */
-const PAUSE_MS = { rest: 10 * 60_000, waiting: 15_000 };
+/**
+ * The pauses between two rounds: at rest, and while an offer waits for something that no event announces.
+ * A fleet's machine rests longer, because version-watch.ts wakes it for a new version.
+ */
+const PAUSE_MS = { rest: 10 * 60_000, machine: 60 * 60_000, waiting: 15_000 };
 const NOTIFIED_MAX = 20;
 /** The keys of the warnings that the health monitor announces. */
 const HEALTH_WARNINGS = /^(ended|paused|used-up)\b/;
@@ -62,6 +67,7 @@ export class Subscription {
   readonly collector: Collector;
   readonly versions: Versions;
   readonly contents: Contents;
+  readonly checks: TemplateChecks;
   /** The open offers whose purchase failed because of the offer. They are skipped for a while, so that they hold up no others. */
   readonly setAside = new Map<string, { readonly reason: LocalizedText; readonly atMs: number }>();
   readonly #member: Member;
@@ -72,6 +78,8 @@ export class Subscription {
   readonly #events: DeliveryEvents;
   readonly #fleets: FleetRecords;
   #stored: StoredSubscription;
+  /** `record` is read often, so it is joined only after a change. */
+  #joined: { readonly stored: StoredSubscription; readonly destination: object; readonly record: SubscriptionRecord } | undefined;
   #mustRefill = false;
 
   constructor(member: Member, record: StoredSubscription, fleets: FleetRecords) {
@@ -84,7 +92,8 @@ export class Subscription {
     this.versions = new Versions(member.participant, record);
     this.contents = new Contents(member.participant, this.versions);
     this.#events = new DeliveryEvents(member, this);
-    this.collector = new Collector(member, (standing) => this.#events.send(standing));
+    this.checks = new TemplateChecks(member, this);
+    this.collector = new Collector(member, this.checks, (standing) => this.#events.send(standing));
     this.task = member.scheduler.add({
       name: `subscription ${record.subscriptionId}`,
       run: (signal) => this.#round({ signal, onProgress: () => undefined }),
@@ -100,7 +109,11 @@ export class Subscription {
 
   get record(): SubscriptionRecord {
     const destination = this.#fleets.destinationOf(this.listingId);
-    return destination === undefined ? this.#stored : { ...this.#stored, ...destination };
+    const stored = this.#stored;
+    if (destination === undefined) return stored;
+    if (this.#joined?.stored !== stored || this.#joined.destination !== destination)
+      this.#joined = { stored, destination, record: { ...stored, ...destination } };
+    return this.#joined.record;
   }
 
   /** The name in notices. Many machines of a fleet can have the same title. */
@@ -143,7 +156,10 @@ export class Subscription {
 
   /** Makes the next snapshot read the books again. Call it after the archive has changed. */
   reloadBooks(): Promise<void> {
-    return this.task.mutex(async () => this.#bookkeeper.reset());
+    return this.task.mutex(async () => {
+      this.#bookkeeper.reset();
+      this.lastSnapshot = undefined;
+    });
   }
 
   /** Reads the chain and the home. Later readings update the returned books in place. @throws AppError `CHAIN_UNREACHABLE` */
@@ -216,7 +232,7 @@ export class Subscription {
   async reconcileRequests(caller: Caller): Promise<void> {
     const { participant } = this.#member;
     for (let hasPublished = false; ; ) {
-      const snapshot = await this.adoptVersion();
+      const snapshot = await this.#skipEarlierFeeds(await this.adoptVersion());
       const step = requestStep(snapshot);
       if (step === null || (step.kind === 'publish' && (hasPublished || snapshot.isOwnerRevoked))) return;
       hasPublished ||= step.kind === 'publish';
@@ -235,6 +251,25 @@ export class Subscription {
     if (this.#mustRefill) this.collector.reset();
     this.#mustRefill = false;
     await this.collector.fill(snapshot, this.record, caller).finally(() => this.#events.send(snapshot));
+  }
+
+  /** Starts after the periods that the machine's earlier feeds have supplied. The new revision makes a request tell the owner. */
+  async #skipEarlierFeeds(snapshot: Snapshot): Promise<Snapshot> {
+    const { fleet, first } = this.record;
+    if (fleet?.firstPeriod === undefined || fleet.firstPeriod <= first || !holdsFeed(snapshot)) return snapshot;
+    const { revision, last, budget } = limitsOf(snapshot);
+    await this.save({ first: fleet.firstPeriod, limits: { revision: revision + 1, last, budget: budget === null ? null : String(budget) } });
+    return this.snapshot();
+  }
+
+  /** Accepts an invited machine's newest version, if that changes something and needs no decision. Returns whether it did. */
+  async #acceptByItself(snapshot: Snapshot): Promise<boolean> {
+    const { fleet, listing } = this.record;
+    const { newest } = this.versions;
+    if (fleet === undefined || !holdsFeed(snapshot) || !needsNoDecision(fleet, listing, newest)) return false;
+    if (this.newVersion(snapshot) === null && !fillsOtherwise(listing, newest)) return false;
+    await this.save({ listing: newest });
+    return true;
   }
 
   async #publish(snapshot: Snapshot, caller: Caller): Promise<void> {
@@ -338,15 +373,17 @@ export class Subscription {
     agenda.expect(subscribed.subscriptionId, isOverdue && !snapshot.isFeedEnded);
 
     const { version } = this.versions.newest;
-    if (holdsFeed(snapshot) && this.versions.isOlderThan(PAUSE_MS.rest)) await throttles.listings(closing, () => this.versions.refresh());
+    const restMs = this.record.fleet === undefined || this.setAside.size > 0 ? PAUSE_MS.rest : PAUSE_MS.machine;
+    if (holdsFeed(snapshot) && this.versions.isOlderThan(restMs)) await throttles.listings(closing, () => this.versions.refresh());
     if (this.versions.newest.version !== version) this.#member.changed('subscriptions');
+    if (await this.#acceptByItself(snapshot)) return 0;
     await this.#notifyWarnings(snapshot);
 
     if (state === 'stopped') return null;
     const isEarly = ({ delivery }: FeedOffer) => delivery !== null && delivery.to > 1000 * snapshot.blockSeconds && delivery.to <= nowMs;
     if (openOffers(snapshot).some(isEarly)) return PAUSE_MS.waiting;
     const { toMs } = periodRange(subscribed.cadence, periodAt(subscribed.cadence, nowMs));
-    return Math.min(PAUSE_MS.rest, toMs - nowMs + 1000);
+    return Math.min(restMs, toMs - nowMs + 1000);
   }
 
   async #notifyWarnings(snapshot: Snapshot): Promise<void> {

@@ -18,7 +18,8 @@ import { budgetOf, firstPeriodOf, lastPeriodOf, requireDeadline } from './choice
 import { cleanupTask } from './cleanup-task.ts';
 import { chooseDestination, type FleetPlace, feedTable } from './destination.ts';
 import { exportFeed, requireOutsideTables } from './export-deliveries.ts';
-import { FleetRecords, fleetDocument, requireFit } from './fleet-records.ts';
+import { FleetRecords, fleetDocument } from './fleet-records.ts';
+import { requireFit } from './fleet-rules.ts';
 import { subscriptionSubject } from './health.ts';
 import { findSubscriptions, foundViews, recordOfFound } from './orphaned.ts';
 import { type SubscriptionRecord, subscriptionDocument } from './record.ts';
@@ -26,6 +27,7 @@ import { buyersOf, requireNotBoughtBefore } from './repeat-purchases.ts';
 import { failedDeliveries, holdsFeed } from './snapshot.ts';
 import { Subscription } from './subscription.ts';
 import { periodsView, refreshedView, subscriptionView } from './views.ts';
+import { VersionWatch } from './version-watch.ts';
 
 export async function openSubscriptions(member: Member): Promise<Subscriptions> {
   const { participant } = member;
@@ -40,15 +42,20 @@ export class Subscriptions implements Feature<'subscription.'> {
   /** Runs one change of the subscriptions or fleets at a time. */
   readonly mutex = createQueue();
   readonly cleanup: Task;
+  readonly versionWatch: VersionWatch;
   readonly #member: Member;
+  /** Newest first. A search of `all` for each machine would take long in a large fleet. */
+  readonly #byListing: Map<Hex, Subscription[]>;
   #hasBegun = false;
 
   constructor(member: Member, records: readonly SubscriptionRecord[], fleets: FleetRecords) {
     this.#member = member;
     this.fleets = fleets;
     this.all = records.toSorted((left, right) => right.sinceMs - left.sinceMs).map((record) => new Subscription(member, record, fleets));
+    this.#byListing = Map.groupBy(this.all, ({ listingId }) => listingId);
     member.health.watch(() => this.all.map((subscription) => subscriptionSubject(member, subscription)));
     this.cleanup = cleanupTask(member, this.all);
+    this.versionWatch = new VersionWatch(member, this.all);
   }
 
   readonly handlers: Handlers<'subscription.'> = {
@@ -100,6 +107,12 @@ export class Subscriptions implements Feature<'subscription.'> {
     this.#hasBegun = true;
     for (const { task } of this.all) task.start();
     this.cleanup.start();
+    this.versionWatch.start();
+  }
+
+  /** Returns the subscriptions of a feed, newest first. */
+  ofListing(listingId: Hex): readonly Subscription[] {
+    return this.#byListing.get(listingId) ?? [];
   }
 
   /** Returns the paths and addresses of all tables. */
@@ -129,12 +142,13 @@ export class Subscriptions implements Feature<'subscription.'> {
   async #add(request: RequestOf<'subscription.add'>, caller: Caller): Promise<Subscription> {
     const record = await newRecord(this.#member, request, caller);
     const fleet = checkFleet(this.fleets, record);
-    for (const known of this.all.filter(({ listingId }) => listingId === record.listing.listingId)) {
+    for (const known of this.ofListing(record.listing.listingId)) {
       const snapshot = await known.snapshot();
       if (!holdsFeed(snapshot)) continue;
 
       const { last, budget } = limitsOf(snapshot);
-      const isSameTime = last === record.limits.last && (request.fromMs === undefined || known.record.first === record.first);
+      const isSameStart = request.fromMs === undefined || [record.first, fleet?.firstPeriod].includes(known.record.first);
+      const isSameTime = last === record.limits.last && isSameStart;
       const isSameTable = fleet !== undefined || known.record.into === record.into;
       if (!isSameTime || (budget === null ? null : String(budget)) !== record.limits.budget || !isSameTable) throw subscribedAlready(known);
       if (!recordsWithin(known.record.listing.feed, request.recordWithinSeconds)) throw subscribedAlready(known);
@@ -176,6 +190,7 @@ export class Subscriptions implements Feature<'subscription.'> {
       throw error;
     }
     this.all.unshift(subscription);
+    this.#byListing.set(subscription.listingId, [subscription, ...this.ofListing(subscription.listingId)]);
     this.#member.changed('subscriptions');
     return subscription;
   }
@@ -225,7 +240,7 @@ function checkFleet(fleets: FleetRecords, { listing, into }: SubscriptionRecord)
   const fleet = fleets.destinationOf(listing.listingId)?.fleet;
   if (fleet === undefined) return undefined;
   if (into !== null) throw usesFleetTable(fleet);
-  requireFit(fleet.template, listing);
+  requireFit(fleet, listing);
   return fleet;
 }
 

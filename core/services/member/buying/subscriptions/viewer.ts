@@ -6,7 +6,7 @@ import type { Chunk, Range } from '../../../../adapters/viewer/subject.ts';
 import { periodBlocks } from '../../../../adapters/viewer/tables.ts';
 import { Viewer } from '../../../../adapters/viewer/viewer.ts';
 import { AppError } from '../../../../base/app-error.ts';
-import { SERIES_READ_MAX, type ViewerPeriod, type ViewerPeriods } from '../../../../operations/viewer.ts';
+import { SERIES_READ_MAX, type ViewerPeriod, type ViewerPeriods, FINDINGS_MAX } from '../../../../operations/viewer.ts';
 import { paymentsCovered } from '../../../../sharing/listings/buyer-rules.ts';
 import type { PaidPeriod } from '../../../../sharing/listings/feed-books.ts';
 import { sealedForOf } from '../../../../sharing/seal/purpose.ts';
@@ -17,11 +17,9 @@ import { whyAbsent } from '../orders/automatic-purchase.ts';
 import type { Snapshot } from './snapshot.ts';
 import type { Subscription } from './subscription.ts';
 import { lastShownPeriod, periodPage, periodStates } from './views.ts';
-
-export interface Viewed {
-  readonly subscription: Subscription;
-  readonly snapshot: Snapshot;
-}
+import { machineFindings, type Viewed } from './findings.ts';
+import type { PeriodFinding } from '../../../../operations/subscriptions.ts';
+import { periodAt } from '../../../../sharing/listings/periods.ts';
 
 /** Listing a year of periods takes longer than a zoom, so each viewer is cached until its data changes. Least recently used first. */
 const viewers = new WeakMap<ReadingHome, Map<object, { readonly stamp: string; readonly viewer: Viewer }>>();
@@ -98,8 +96,18 @@ export function subscriptionPeriods(subscription: Subscription, snapshot: Snapsh
   return joinPeriods(cadence, periods);
 }
 
+/** `viewed` has the subscriptions of one machine. */
+export function findingsWithin(viewed: readonly Viewed[], { from, to }: Range): PeriodFinding[] {
+  const [newest] = viewed;
+  if (newest === undefined) return [];
+  const { subscribed, nowSeconds } = newest.snapshot;
+  const periodOf = (atMs: number) => periodAt(subscribed.cadence, Math.max(0, Math.min(atMs, 1000 * nowSeconds)));
+  const findings = machineFindings(viewed, periodOf(Math.floor(from)), periodOf(Math.ceil(to) - 1));
+  return findings.filter(({ endMs }) => endMs > from).slice(-FINDINGS_MAX);
+}
+
 /** A buyer has no readings of an unsold period, so there is no cause to show. */
 export async function subscriptionPeriod(member: Member, subscription: Subscription, atMs: number): Promise<ViewerPeriod | null> {
   const [view] = (await periodPage(member, subscription, await subscription.snapshot(), { atMs })).items;
-  return view === undefined ? null : { startMs: view.startMs, endMs: view.endMs, state: view.state, reason: view.reason, cause: null };
+  return view === undefined ? null : { startMs: view.startMs, endMs: view.endMs, state: view.state, reason: view.finding?.why ?? view.reason, cause: null };
 }

@@ -33,6 +33,7 @@ import { monthlyCosts } from './monthly-costs.ts';
 import { failedDeliveries, lastEndedPeriod, type Snapshot, stateOf } from './snapshot.ts';
 import type { Subscription } from './subscription.ts';
 import { changesBetween } from './versions.ts';
+import { findingsOf } from './findings.ts';
 
 type PageRequest = Omit<RequestOf<'subscription.periods'>, 'subscriptionId'>;
 
@@ -45,6 +46,7 @@ const WRITING_MS = 3000;
 const noDetails = {
   offerId: null,
   reason: null,
+  finding: null,
   inTable: null,
   rows: null,
   recordedAfterSeconds: null,
@@ -204,6 +206,8 @@ export async function periodPage(
   const lost = (await lostPayments(member.participant)).filter(({ listingId }) => listingId === subscribed.listingId);
   const received = new Set(lost.map(({ delivery }) => delivery?.period));
 
+  const findings = new Map(findingsOf(subscription, snapshot, newest - offset - limit, newest - offset).map(({ startMs, kind, why }) => [startMs, { kind, why }]));
+
   const items: DeliveryView[] = [];
   for (let place = offset; place < Math.min(total, offset + Math.min(limit, PAGE_MAX)); place++) {
     const period = newest - place;
@@ -217,7 +221,8 @@ export async function periodPage(
       outcome.reason = say`You have received this period, but the restored network has lost its payment.`;
     const inTable = subscription.collector.isInTable(period);
     const facts = await offerFacts(member, offerId, endMs);
-    items.push({ startMs, endMs, offerId, ...outcome, inTable, ...facts, coverage: null, longestGapMs: null, rounding: [] });
+    const finding = findings.get(startMs) ?? null;
+    items.push({ startMs, endMs, offerId, ...outcome, finding, inTable, ...facts, coverage: null, longestGapMs: null, rounding: [] });
   }
   return { items, total };
 }

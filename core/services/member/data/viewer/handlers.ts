@@ -14,7 +14,7 @@ import { requireNotDeleted } from '../../buying/received/deletion.ts';
 import { requireOutsideTables } from '../../buying/subscriptions/export-deliveries.ts';
 import type { Subscription } from '../../buying/subscriptions/subscription.ts';
 import type { Subscriptions } from '../../buying/subscriptions/subscriptions.ts';
-import { cachedViewer, subscriptionPeriod, subscriptionPeriods, subscriptionViewer } from '../../buying/subscriptions/viewer.ts';
+import { cachedViewer, subscriptionPeriod, subscriptionPeriods, subscriptionViewer, findingsWithin } from '../../buying/subscriptions/viewer.ts';
 import { settledSnapshot } from '../../buying/subscriptions/views.ts';
 import type { LocalHome } from '../../home/ports.ts';
 import type { OpenFeeds } from '../../selling/feeds/feeds.ts';
@@ -24,6 +24,7 @@ import { type Member, progressOf } from '../../work/member.ts';
 import type { Caller } from '../../work/progress.ts';
 import { requireDataset } from '../datasets/datasets.ts';
 import type { Sources } from '../sources/sources.ts';
+import type { Viewed } from '../../buying/subscriptions/findings.ts';
 
 interface Features {
   sources(): Promise<Sources>;
@@ -63,6 +64,16 @@ export function openViewer(member: Member, features: Features): Feature<'viewer.
     return cachedViewer(participant, machine, viewed, () => machineViewer(participant, fleet, viewed));
   }
 
+  /** Returns the subscriptions behind a subscription or a machine, and none for any other subject. */
+  async function viewedOf(subject: ViewerSubject): Promise<Viewed[]> {
+    const withSnapshot = async (subscription: Subscription) => ({ subscription, snapshot: await lastSnapshot(subscription) });
+    if (subject.kind === 'subscription') return [await withSnapshot((await features.subscriptions()).find(subject.id))];
+    if (subject.kind !== 'fleet' || subject.machine === undefined) return [];
+    const subscriptions = await features.subscriptions();
+    const machine = requireMachine(requireFleet(subscriptions, subject.id), subject.machine);
+    return Promise.all(subscriptionsOf(subscriptions, machine).map(withSnapshot));
+  }
+
   const handlerOf =
     <Method extends ViewerMethod>(method: Method) =>
     (request: RequestOf<`viewer.${ViewerMethod}`>, caller: Caller) =>
@@ -94,12 +105,14 @@ export function openViewer(member: Member, features: Features): Feature<'viewer.
         requireOutsideTables((await features.subscriptions()).tables(), request.path);
         return handlerOf('export')(request, caller);
       },
-      'viewer.periods': ({ subject: { kind, id }, ...range }, caller) =>
+      'viewer.periods': ({ subject, ...asked }, caller) =>
         orOffline(async () => {
-          if (kind === 'feed') return feedPeriods(...(await features.feeds()).find(id), rangeOf(range), patienceOf(caller));
-          if (kind !== 'subscription') return { items: [], isComplete: true };
-          const subscription = (await features.subscriptions()).find(id);
-          return { items: subscriptionPeriods(subscription, await lastSnapshot(subscription), rangeOf(range)), isComplete: true };
+          const range = rangeOf(asked);
+          if (subject.kind === 'feed') return feedPeriods(...(await features.feeds()).find(subject.id), range, patienceOf(caller));
+          const viewed = await viewedOf(subject);
+          const [own] = subject.kind === 'subscription' ? viewed : [];
+          const items = own === undefined ? [] : subscriptionPeriods(own.subscription, own.snapshot, range);
+          return { items, isComplete: true, findings: findingsWithin(viewed, range) };
         }),
       'viewer.period': ({ subject: { kind, id }, atMs }) =>
         orOffline(async () => {

@@ -64,8 +64,14 @@ export async function readersOf(participant: LocalHome, { share, audience }: Inv
   return sealedReaders(shown, 'partner', (await privateLabel(participant, share.owner)) ?? say`the owner`);
 }
 
+/** Each machine of a fleet looks up its invitation. The list of records stays the same until one of them changes. */
+const indexes = new WeakMap<readonly InvitationRecord[], Map<Hex | null, InvitationRecord[]>>();
+
 async function recordFor(participant: LocalHome, id: Hex): Promise<InvitationRecord | undefined> {
-  return (await participant.records(invitationDocument)).find(({ askedWith }) => askedWith === id);
+  const records = await participant.records(invitationDocument);
+  const index = indexes.get(records) ?? Map.groupBy(records, ({ askedWith }) => askedWith);
+  indexes.set(records, index);
+  return index.get(id)?.[0];
 }
 
 /** Returns undefined unless an invitation has made this order or subscription. */

@@ -1,0 +1,56 @@
+/** Adds a column to a fleet's template. It is optional and comes last, so the table keeps its id and every feed still fits. */
+import { isDeepStrictEqual } from 'node:util';
+import { requiredColumns } from '../../../../adapters/export/growing/shapes.ts';
+import { isAppError } from '../../../../base/app-error.ts';
+import { say, sentenceOf } from '../../../../base/sentence.ts';
+import { unitForPeople } from '../../../../dataset/units/for-people.ts';
+import { readUnit } from '../../../../dataset/units/spelling.ts';
+import type { AddedColumn } from '../../../../operations/fleets.ts';
+import { readTemplate, type Template, templateText } from '../../../../sharing/listings/template.ts';
+import { cannotBuy } from '../orders/accepted-listing.ts';
+import type { FleetRecord } from '../subscriptions/fleet-records.ts';
+import { misfitIn } from '../subscriptions/fleet-rules.ts';
+import type { Subscriptions } from '../subscriptions/subscriptions.ts';
+import { subscriptionsOf } from './machines.ts';
+
+/** Returns the template itself if it has this column already. @throws AppError `FLEET_INVALID` */
+export function withColumn(template: Template, { title: typed, unit: spelling, kind, take }: AddedColumn): Template {
+  const title = typed.normalize().trim();
+  if (title === '') throw cannotBuy('FLEET_INVALID', say`The column needs a title.`);
+  if (kind === 'text' && (spelling !== '' || take !== undefined))
+    throw cannotBuy('FLEET_INVALID', say`A column of texts has no unit and no rule for intervals.`);
+  if (take !== undefined && template.cadence.every === null)
+    throw cannotBuy('FLEET_INVALID', say`This fleet has a row for each reading, so its columns have no rule for intervals.`);
+  const { recorded: unit, meanings } = spelling.trim() === '' ? { recorded: '', meanings: [] } : readUnit(spelling, title);
+  if (meanings.length > 1)
+    throw cannotBuy('FLEET_INVALID', say`The unit "${spelling}" can mean ${meanings.map(unitForPeople).join(', ')}.`, say`Write the unit out.`);
+
+  const column = { title, unit, kind, ...(take && { take }), optional: true as const };
+  if (template.columns.some((known) => isDeepStrictEqual(known, column))) return template;
+  try {
+    // Owners get the template as a file, so it must pass the checks of one.
+    return readTemplate(templateText({ ...template, columns: [...template.columns, column] }));
+  } catch (error) {
+    if (!isAppError(error, 'TEMPLATE_INVALID')) throw error;
+    throw cannotBuy('FLEET_INVALID', sentenceOf(error.sentences.what));
+  }
+}
+
+/** Whether a template is `original`, apart from added columns. */
+export function hasGrownFrom(template: Template, original: Template): boolean {
+  const count = original.columns.length;
+  const before = { ...template, columns: template.columns.slice(0, count) };
+  return requiredColumns(template.columns).length <= count && isDeepStrictEqual(before, original);
+}
+
+/** A feed may have the new column already, but with another unit or rule. Its periods would then leave the fleet. */
+export function requireStillFitting(subscriptions: Subscriptions, fleet: FleetRecord, template: Template): void {
+  if (template === fleet.template) return;
+  for (const machine of fleet.machines)
+    for (const { record } of subscriptionsOf(subscriptions, machine)) {
+      const { name, customer } = machine;
+      const misfit = misfitIn({ template, customer }, record.listing);
+      if (misfit !== null && misfitIn({ template: fleet.template, customer }, record.listing) === null)
+        throw cannotBuy('FLEET_INVALID', say`The machine "${name}" would not fit the fleet. ${misfit}`);
+    }
+}

@@ -1,0 +1,38 @@
+/** Finds the machines that get no offer, because their owner waits until a first one is bought (rule O4 in docs/spec/listings.md). */
+import type { Hex } from '../../../../base/bytes.ts';
+import { openOffers, refusalOf } from '../../../../sharing/listings/buyer-rules.ts';
+import { hasPaidFor } from '../../../../sharing/listings/owner-rules.ts';
+import type { Viewed } from '../subscriptions/findings.ts';
+import { stateOf } from '../subscriptions/snapshot.ts';
+
+/** A machine with the subscription of its present feed. */
+export interface Supplier extends Viewed {
+  readonly name: string;
+}
+
+/** Returns the amounts that a buyer has paid an owner. */
+type PaidAmounts = (pseudonymIndex: number, owner: Hex) => Promise<readonly bigint[]>;
+
+/** Whether the machine has offers, and the program buys none of them. */
+function isStuck({ subscription, snapshot }: Viewed): boolean {
+  const open = openOffers(snapshot);
+  const isBuying = snapshot.books.unpaidOf(subscription.subscriptionId).some(({ state }) => state === 'sold');
+  return open.length > 0 && !isBuying && open.every((offer) => subscription.setAside.has(offer.offerId) || refusalOf(offer, snapshot) !== null);
+}
+
+/** Returns, by the name of each machine that waits, the name of the one that holds it up. A confirmed share waits for no other. */
+export async function holdUps(machines: readonly Supplier[], paidAmounts: PaidAmounts): Promise<Map<string, string>> {
+  const found = new Map<string, string>();
+  const byPair = Map.groupBy(machines, ({ subscription: { record } }) => `${record.pseudonymIndex} ${record.owner}`);
+  for (const ofOwner of byPair.values()) {
+    const stuck = ofOwner.find(isStuck);
+    if (stuck === undefined) continue;
+    const { pseudonymIndex, owner } = stuck.subscription.record;
+    const paid = await paidAmounts(pseudonymIndex, owner);
+    for (const { name, subscription, snapshot } of ofOwner) {
+      const waits = stateOf(snapshot) === 'running' && openOffers(snapshot).length === 0 && !subscription.record.listing.partnersOnly;
+      if (waits && !paid.some((wei) => hasPaidFor(snapshot.subscribed.price, wei))) found.set(name, stuck.name);
+    }
+  }
+  return found;
+}

@@ -1,0 +1,86 @@
+/** Sums up a machine's last 30 days. Counting periods is slow, so the figures are cached until one of their inputs changes. */
+import { DAY_MS } from '../../../../dataset/table/intervals.ts';
+import type { FleetMachineView } from '../../../../operations/fleets.ts';
+import type { PeriodFinding } from '../../../../operations/subscriptions.ts';
+import { isExpected } from '../../../../sharing/listings/calendar.ts';
+import { promiseOf } from '../../../../sharing/listings/coverage.ts';
+import { periodAt } from '../../../../sharing/listings/periods.ts';
+import type { Member } from '../../work/member.ts';
+import { machineFindings, type Viewed } from '../subscriptions/findings.ts';
+import type { Subscription } from '../subscriptions/subscription.ts';
+import { ATTENTION_MS } from '../subscriptions/template-checks.ts';
+import { lastShownPeriod } from '../subscriptions/views.ts';
+
+const DAYS = 30;
+
+type LastMonth = Pick<FleetMachineView, 'deliveredPercent' | 'metTemplate' | 'findings' | 'lastArrivalMs'>;
+
+interface Counted extends Omit<LastMonth, 'findings'> {
+  /** The latest finding of each kind. */
+  readonly latest: readonly (PeriodFinding & { readonly count: number })[];
+}
+
+const cache = new WeakMap<Subscription, { readonly inputs: string; readonly counted: Counted }>();
+
+/** `viewed` has the machine's subscriptions, newest first. */
+export async function lastMonthOf(member: Member, viewed: readonly Viewed[]): Promise<LastMonth> {
+  const [newest] = viewed;
+  if (newest === undefined) return { deliveredPercent: null, metTemplate: null, findings: [], lastArrivalMs: null };
+  const nowMs = Math.max(1000 * newest.snapshot.nowSeconds, member.participant.clock.nowMs());
+  const inputs = [periodAt(newest.snapshot.subscribed.cadence, nowMs), lastShownPeriod(newest.snapshot), ...viewed.map(stampOf)].join();
+  const known = cache.get(newest.subscription);
+  const counted = known?.inputs === inputs ? known.counted : await count(member, newest, viewed, nowMs);
+  cache.set(newest.subscription, { inputs, counted });
+
+  const { latest, ...figures } = counted;
+  const needsAttention = ({ kind, endMs }: PeriodFinding) =>
+    kind === 'outside' ? viewed.some(({ subscription }) => subscription.checks.needsAttention) : kind === 'skipped' && nowMs - endMs < ATTENTION_MS;
+  return { ...figures, findings: latest.map((finding) => ({ ...finding, needsAttention: needsAttention(finding) })) };
+}
+
+function stampOf({ subscription: { versions, checks }, snapshot: { subscribed, books } }: Viewed): string {
+  const { calendar } = versions;
+  const checked = Object.values(checks.results?.periods ?? {}).map(({ size }) => size);
+  return [subscribed.first, subscribed.version, calendar.length, calendar.at(-1)?.fromMs, books.paidCount(), books.unpaid.size, checked].join();
+}
+
+async function count(member: Member, newest: Viewed, viewed: readonly Viewed[], nowMs: number): Promise<Counted> {
+  const { cadence } = newest.snapshot.subscribed;
+  const first = periodAt(cadence, nowMs - DAYS * DAY_MS);
+  const now = periodAt(cadence, nowMs);
+  const results = viewed.flatMap(({ subscription }) => subscription.checks.results ?? []);
+  const byKind = Map.groupBy(machineFindings(viewed, first, now), ({ kind }) => kind);
+  return {
+    deliveredPercent: deliveredPercent(newest, viewed, first, now),
+    metTemplate: results.length === 0 ? null : new Set(results.flatMap(({ periods }) => periods.met.list([first, now]))).size,
+    latest: (['outside', 'skipped', 'incomplete'] as const).flatMap((kind) => {
+      const alike = byKind.get(kind) ?? [];
+      return alike.slice(-1).map((finding) => ({ ...finding, count: alike.length }));
+    }),
+    lastArrivalMs: await lastArrivalMs(member, viewed),
+  };
+}
+
+/** Returns the percentage of the expected periods that were delivered. */
+function deliveredPercent({ subscription, snapshot }: Viewed, viewed: readonly Viewed[], since: number, now: number): number | null {
+  const { cadence } = snapshot.subscribed;
+  const timetable = { cadence, calendar: subscription.versions.calendar, promise: promiseOf(subscription.record.listing) };
+  const all = viewed.map((each) => each.snapshot);
+  const first = Math.max(since, Math.min(...all.map(({ subscribed }) => subscribed.first)));
+  const last = lastShownPeriod(snapshot);
+  // The period that has just ended may still be on its way.
+  const lastDue = now - 2;
+  let delivered = 0;
+  let missing = 0;
+  for (let period = first; period <= last; period++)
+    if (all.some(({ books }) => books.paidFor(period) !== undefined)) delivered++;
+    else if (period <= lastDue && isExpected(timetable, period)) missing++;
+  return delivered + missing === 0 ? null : Math.floor((1000 * delivered) / (delivered + missing)) / 10;
+}
+
+/** The program confirms a delivery as soon as it has checked it, and the chain has the time of that payment. */
+async function lastArrivalMs({ participant }: Member, viewed: readonly Viewed[]): Promise<number | null> {
+  const latest = viewed.flatMap(({ snapshot }) => snapshot.books.lastPayments(0));
+  const paidSeconds = await participant.index.read((tables) => latest.flatMap(({ offerId }) => tables.offer(BigInt(offerId))?.dueAt ?? []));
+  return paidSeconds.length === 0 ? null : 1000 * Math.max(...paidSeconds.map(Number));
+}

@@ -1,0 +1,55 @@
+/** Decides which versions of a feed belong in a fleet, and which of the template's columns they supply (docs/spec/fleets.md). */
+import { isDeepStrictEqual } from 'node:util';
+import { type Sentence, say } from '../../../../base/sentence.ts';
+import { absentColumns, conversionsOf, type Listing } from '../../../../sharing/listings/listing.ts';
+import { misfitOf, shapeMisfitOf, sharedColumnCount, type Template, type TemplateColumn } from '../../../../sharing/listings/template.ts';
+import { cannotBuy } from '../orders/accepted-listing.ts';
+import { isSuccessor } from './versions.ts';
+
+/** What a machine's feed must fit. A machine with a `customer` has joined by an invitation, and needs only the template's shape. */
+export interface Demands {
+  readonly template: Template;
+  readonly customer?: string | undefined;
+}
+
+/** Returns the template's columns without the last optional ones that a feed lacks. */
+export function suppliedColumns(template: Template, listing: Pick<Listing, 'columns'>): TemplateColumn[] {
+  return template.columns.slice(0, sharedColumnCount(template, listing.columns));
+}
+
+/** Whether the buyer's program checks each period. A feed promises nothing for an optional column, and an invited one nothing at all. */
+export function isChecked({ template: { columns, promise }, customer }: Demands): boolean {
+  const hasPromise = ({ title, intervalMs }: TemplateColumn) => intervalMs !== undefined || promise.between.some((range) => range.title === title);
+  return customer !== undefined || columns.some((column) => column.optional && hasPromise(column));
+}
+
+export function misfitIn({ template, customer }: Demands, listing: Listing): Sentence | null {
+  if (customer === undefined) return misfitOf(template, listing);
+  return listing.sealedData ? shapeMisfitOf(template, listing) : say`The feed of an invited machine must be free and sealed.`;
+}
+
+export function requireFit(demands: Demands, listing: Listing, remedy = say`Ask the owner for a feed from the fleet's template.`): void {
+  const misfit = misfitIn(demands, listing);
+  if (misfit !== null) throw cannotBuy('FEED_DOES_NOT_FIT', misfit, remedy);
+}
+
+/** Returns the titles of the template's columns that a feed does not fill. */
+export function absentIn(template: Template, listing: Listing): string[] {
+  const supplied = sharedColumnCount(template, listing.columns);
+  const absent = absentColumns(listing);
+  return template.columns.filter(({ title }, place) => place >= supplied || absent.includes(title)).map(({ title }) => title);
+}
+
+/** Whether the buyer's program may accept a new version by itself. Only an invited machine's can be, if it needs no decision. */
+export function needsNoDecision(demands: Demands, current: Listing, next: Listing): boolean {
+  if (demands.customer === undefined || !isSuccessor(current, next) || misfitIn(demands, next) !== null) return false;
+  const hasOwnColumns = next.columns.length > Math.max(current.columns.length, 1 + sharedColumnCount(demands.template, next.columns));
+  const termsOf = ({ price, terms, conditions, everyReading }: Listing) => [price, terms, conditions, everyReading];
+  return !hasOwnColumns && isDeepStrictEqual(termsOf(current), termsOf(next));
+}
+
+/** Whether two versions differ in which columns they fill, or in the units from which those are converted. */
+export function fillsOtherwise(current: Listing, next: Listing): boolean {
+  const fillingOf = (listing: Listing) => [absentColumns(listing), conversionsOf(listing)];
+  return !isDeepStrictEqual(fillingOf(current), fillingOf(next));
+}

@@ -1,0 +1,112 @@
+/**
+ * Checks each period of an invited machine against its fleet's template, once (docs/spec/fleets.md, "Invited machines").
+ * Invariant: a period's result is stored before its rows reach the table. The home's copy is deleted only after that.
+ */
+import type { WrittenCheck } from '../../../../adapters/export/growing/shapes.ts';
+import { english, say } from '../../../../base/sentence.ts';
+import { DAY_MS } from '../../../../dataset/table/intervals.ts';
+import { paymentsCovered, type Standing } from '../../../../sharing/listings/buyer-rules.ts';
+import type { PaidPeriod } from '../../../../sharing/listings/feed-books.ts';
+import { PeriodSet } from '../../../../sharing/listings/period-set.ts';
+import type { Template } from '../../../../sharing/listings/template.ts';
+import { describeMiss, type Miss, resultOf } from '../../../../sharing/listings/template-check.ts';
+import { sealedForOf } from '../../../../sharing/seal/purpose.ts';
+import type { Member } from '../../work/member.ts';
+import { whyAbsent } from '../orders/automatic-purchase.ts';
+import { absentIn, isChecked } from './fleet-rules.ts';
+import type { StoredSubscription, SubscriptionRecord } from './record.ts';
+import { CheckResults } from './stored-checks.ts';
+import type { Delivered } from './delivery-table.ts';
+
+/** How long a period that is outside its range, or skipped, needs attention. It outlasts a weekend. */
+export const ATTENTION_MS = 3 * DAY_MS;
+
+interface SubscriptionPort {
+  readonly record: SubscriptionRecord;
+  readonly name: string;
+  save(change: Partial<StoredSubscription>): Promise<void>;
+}
+
+export class TemplateChecks {
+  readonly #member: Member;
+  readonly #subscription: SubscriptionPort;
+  #known: { readonly template: Template; readonly results: CheckResults } | undefined;
+  /** The periods that are checked, and those whose data this home lacks. */
+  #done = new PeriodSet();
+  #isSaved = true;
+
+  constructor(member: Member, subscription: SubscriptionPort) {
+    this.#member = member;
+    this.#subscription = subscription;
+  }
+
+  /** Undefined if the feed promises all that its fleet's template asks for. */
+  get results(): CheckResults | undefined {
+    const { fleet, checks } = this.#subscription.record;
+    if (fleet === undefined || !isChecked(fleet)) return undefined;
+    if (this.#known?.template !== fleet.template) {
+      this.#known = { template: fleet.template, results: new CheckResults(fleet.template, checks) };
+      this.#done = PeriodSet.of(Object.values(this.#known.results.periods).flatMap((periods) => periods.list()));
+    }
+    return this.#known.results;
+  }
+
+  /** Whether a period outside its range has arrived recently. */
+  get needsAttention(): boolean {
+    const nowMs = this.#member.participant.clock.nowMs();
+    return this.results?.misses.values().some(({ miss, checkedMs }) => miss.kind === 'range' && nowMs - checkedMs < ATTENTION_MS) ?? false;
+  }
+
+  /** Makes the next update look for the data that was absent. */
+  reset(): void {
+    this.#known = undefined;
+  }
+
+  /** Checks the new periods for which `isFetched` holds. */
+  async update(standing: Standing, isFetched: (payment: PaidPeriod) => boolean, signal: AbortSignal): Promise<void> {
+    const { participant } = this.#member;
+    const { results, needsAttention: wasTold } = this;
+    const { fleet, listing } = this.#subscription.record;
+    if (results === undefined || fleet === undefined) return;
+    const done = this.#done;
+    let outside: Miss | undefined;
+    for (const payment of paymentsCovered(standing, done).filter(isFetched)) {
+      signal.throwIfAborted();
+      const { offerId, period } = payment;
+      if ((await whyAbsent(participant, offerId, sealedForOf(listing, period))) === null) {
+        const miss = await this.#check(payment, fleet.template);
+        results.note(period, miss, participant.clock.nowMs());
+        this.#isSaved = false;
+        if (miss?.kind === 'range') outside = miss;
+      }
+      done.add(period);
+    }
+
+    if (outside !== undefined && !wasTold) this.#notify(outside);
+    if (!this.#isSaved) await this.#subscription.save({ checks: results.stored });
+    this.#isSaved = true;
+  }
+
+  /** Returns what the table and the export say about a delivery whose data is in the home. */
+  async written(delivery: Delivered, template: Template): Promise<WrittenCheck> {
+    const { results } = this;
+    const isMet = results === undefined || results.resultOf(delivery.period) === 'met';
+    const miss = isMet ? null : (results.misses.get(delivery.period)?.miss ?? (await this.#check(delivery, template)));
+    return { result: resultOf(miss), reason: miss === null ? '' : english(describeMiss(miss)) };
+  }
+
+  async #check({ offerId, period }: Delivered, template: Template): Promise<Miss | null> {
+    const absent = absentIn(template, this.#subscription.record.listing);
+    return (await this.#member.participant.tables).checkTemplate(offerId, template, period, absent);
+  }
+
+  #notify(miss: Miss): void {
+    const { host } = this.#member;
+    const { record, name } = this.#subscription;
+    const body = describeMiss(miss);
+    // The log of `vouchsafe run` shows only the title of a notice.
+    host.log(`${name}: ${english(body)}`);
+    const about = { kind: 'subscription', id: record.subscriptionId, side: 'consumer' } as const;
+    host.notify('notice', { about, title: say`"${name}" has left its range`, body });
+  }
+}

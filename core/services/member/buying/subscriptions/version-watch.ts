@@ -1,0 +1,54 @@
+/** Notices each minute which listings of the fleets' machines have a new version, with few requests (docs/spec/background-work.md). */
+import type { Hex } from '../../../../base/bytes.ts';
+import type { Task } from '../../../scheduler/task.ts';
+import { readVersionNumbers } from '../../market/catalogue/read-version-numbers.ts';
+import type { Member } from '../../work/member.ts';
+import { holdsFeed } from './snapshot.ts';
+import type { Subscription } from './subscription.ts';
+
+const PAUSE_MS = 60_000;
+/** How often each listing is read if the storage nodes cannot name many versions at once. */
+const ONE_BY_ONE_MS = 10 * 60_000;
+
+export class VersionWatch {
+  /** Each gets the newest known version of each machine's listing, once a minute. */
+  readonly listeners: ((versions: ReadonlyMap<Hex, number>) => void)[] = [];
+  readonly #member: Member;
+  readonly #all: readonly Subscription[];
+  readonly #task: Task;
+  /** What the nodes had named when each listing was last read. A node that names a false version thus causes only one reading. */
+  readonly #named = new WeakMap<Subscription, string>();
+
+  constructor(member: Member, all: readonly Subscription[]) {
+    this.#member = member;
+    this.#all = all;
+    // The health of each machine shows that the storage nodes do not answer.
+    this.#task = member.scheduler.add({ name: 'versions of machines', run: (signal) => this.#check(signal), retryMs: () => PAUSE_MS, topics: [] });
+  }
+
+  start(): void {
+    this.#task.start(PAUSE_MS);
+  }
+
+  async #check(signal: AbortSignal): Promise<number> {
+    const machines = this.#all.filter(({ record, lastSnapshot }) => record.fleet && (lastSnapshot === undefined || holdsFeed(lastSnapshot)));
+    if (machines.length === 0) return PAUSE_MS;
+    const named = await readVersionNumbers(this.#member.participant, [...new Set(machines.map(({ listingId }) => listingId))]);
+    await Promise.all(machines.map((machine) => this.#update(machine, named?.get(machine.listingId), signal)));
+    const newest = new Map(machines.map(({ listingId, versions }) => [listingId, versions.newest.version]));
+    for (const listener of this.listeners) listener(newest);
+    return PAUSE_MS;
+  }
+
+  async #update(machine: Subscription, named: readonly number[] | undefined, signal: AbortSignal): Promise<void> {
+    const { versions, task } = machine;
+    const known = versions.newest.version;
+    const stamp = named?.filter((version) => version > known).sort().join() ?? '';
+    const isDue = named === undefined ? versions.isOlderThan(ONE_BY_ONE_MS) : stamp !== '' && stamp !== this.#named.get(machine);
+    if (!isDue || (await this.#member.throttles.listings(signal, () => versions.refresh())) !== null) return;
+    this.#named.set(machine, stamp);
+    if (versions.newest.version === known) return;
+    this.#member.changed('subscriptions');
+    task.wake();
+  }
+}

@@ -1,0 +1,39 @@
+/** Asks the storage nodes for the newest versions of many listings. The numbers are unsigned, so they only say which listings to read. */
+import { responseTimeout } from '../../../../adapters/system/timeout.ts';
+import type { Hex } from '../../../../base/bytes.ts';
+import { VERSIONS_ASKED_MAX } from '../../../../sharing/listings/version-numbers.ts';
+import type { CatalogueProxy } from '../../../../sharing/trade/ports.ts';
+import type { TradingHome } from '../../home/ports.ts';
+import { type CatalogueSources, catalogueSources, PROXY_READ_TIMEOUT_MS } from '../../home/storage-nodes.ts';
+import { readFromQuorum } from './read-entries.ts';
+
+type VersionNumbers = Map<Hex, number[]>;
+
+export function readVersionNumbers(participant: TradingHome, listingIds: readonly Hex[]): Promise<VersionNumbers | null> {
+  return versionNumbersAt(catalogueSources(participant, 0), listingIds);
+}
+
+/**
+ * Returns the number that each node names for each listing. Returns null if so many nodes lack the route that a version could be missed.
+ * @throws AppError `CATALOGUE_UNREACHABLE`
+ */
+export async function versionNumbersAt(sources: CatalogueSources, listingIds: readonly Hex[]): Promise<VersionNumbers | null> {
+  const timeout = responseTimeout(PROXY_READ_TIMEOUT_MS);
+  const inTime = (node: CatalogueProxy) =>
+    numbersAt(node, listingIds, timeout).catch((error: unknown) => (timeout.aborted ? null : Promise.reject(error)));
+  const answers = await readFromQuorum({ ...sources, retired: [] }, inTime);
+  const complete = [...answers.values()].filter((numbers) => numbers.length === listingIds.length);
+  if (complete.length <= sources.proxies.length - sources.quorum) return null;
+  return new Map(listingIds.map((listingId, place) => [listingId, complete.map((numbers) => numbers[place] as number)]));
+}
+
+/** A node without the route gives no numbers. */
+async function numbersAt(node: CatalogueProxy, listingIds: readonly Hex[], signal: AbortSignal): Promise<number[]> {
+  const numbers: number[] = [];
+  for (let done = 0; done < listingIds.length; done += VERSIONS_ASKED_MAX) {
+    const some = await node.listingVersions(listingIds.slice(done, done + VERSIONS_ASKED_MAX), signal);
+    if (some === null) return [];
+    numbers.push(...some);
+  }
+  return numbers;
+}
