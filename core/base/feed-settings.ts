@@ -48,6 +48,17 @@ export const feedSettingTable = {
   },
 } satisfies Record<string, FeedSetting>;
 
+/** Only a feed without conditions has this setting. */
+export const gapWaitSetting: FeedSetting = {
+  flag: '--gap-wait',
+  help: "for a machine without conditions: send a period that lacks readings this long after the period's end",
+  unit: 'seconds',
+  default: 21_600,
+  least: 0,
+  most: WAIT_SECONDS_MAX,
+  choices: [3600, 21_600, 86_400, 259_200],
+};
+
 export type FeedSettingName = keyof typeof feedSettingTable;
 export const feedSettingList = Object.entries(feedSettingTable) as [FeedSettingName, FeedSetting][];
 

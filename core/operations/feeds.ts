@@ -1,8 +1,9 @@
 /** A member's operations on feeds: series of one source, sold period by period (docs/spec/feeds.md). */
 
 import { z } from 'zod';
-import { type FeedSetting, mapFeedSettings, WAIT_SECONDS_MAX } from '../base/feed-settings.ts';
+import { type FeedSetting, gapWaitSetting, mapFeedSettings, WAIT_SECONDS_MAX } from '../base/feed-settings.ts';
 import { type LocalizedText, say } from '../base/sentence.ts';
+import { conversionSchema } from '../dataset/readings/series-conversion.ts';
 import { takes } from '../dataset/table/cut-choice.ts';
 import { workingHoursSchema } from '../dataset/working-hours.ts';
 import { RECORDING_SECONDS } from '../sharing/listings/deadline.ts';
@@ -32,13 +33,21 @@ export function readersOfHours(admits: Admitted): LocalizedText {
 const feedRef = z.strictObject({ name: shortName });
 
 /** A series as a column. The title defaults to the series' name, and the unit to the one that the source knows. */
-const columnChoice = z.strictObject({
+export const columnChoice = z.strictObject({
   series: seriesName,
   title: z.string().max(300).optional(),
   unit: z.string().max(100).optional(),
   /** The value of an interval. The default is that of `every`, but `last` replaces the mean of a counter, a code or a state. */
   take: z.enum(takes).optional(),
 });
+
+export type ColumnChoice = z.infer<typeof columnChoice>;
+
+/**
+ * Under a template, `title` names the template's column, and `unit` is that of the series, if the source leaves it open.
+ * An optional column without a `series` stays empty. `isDifference` answers whether a converted temperature is a difference.
+ */
+const matchedColumn = columnChoice.extend({ series: seriesName.nullable(), isDifference: z.boolean().optional() });
 
 /** What an owner can change later. Each change makes a new version of the listing. */
 const promises = z.strictObject({
@@ -61,11 +70,13 @@ const chosenSettings = mapFeedSettings((setting) => settingValue(setting).option
 /** Parsing picks the settings out of a larger object, and fills in their defaults. */
 export const feedSettings = z.object(mapFeedSettings((setting) => settingValue(setting).default(setting.default)));
 export type FeedSettings = z.infer<typeof feedSettings>;
+/** How long after its end a period of a feed without conditions waits for missing readings. */
+export const gapWaitSeconds = settingValue(gapWaitSetting).optional();
 
 export const feedChoice = feedRef.extend({
   ...promises.shape,
   source: shortName,
-  columns: z.array(columnChoice).min(1),
+  columns: z.array(matchedColumn).min(1),
   periodSeconds: z.int(),
   zone: z.string().max(100).optional(),
   every: z.strictObject({ ms: z.int().min(1), take: z.enum(takes) }).optional(),
@@ -83,7 +94,7 @@ export const feedChoice = feedRef.extend({
   /** For an unlisted feed. */
   needsApproval: z.boolean().optional(),
   pseudonymIndex: z.int().min(0),
-  /** The feed must fit it. `columns` then begins with its titles, and a `unit` only confirms the template's. */
+  /** The feed must fit it. `columns` then begins with its titles. */
   template: templateSchema.optional(),
   acceptUnsealed,
 });
@@ -103,6 +114,12 @@ export function templateChoice(template: Template) {
   };
 }
 
+/** Returns the choice of a feed that has the template's shape, and promises nothing. */
+export function unpromisedChoice(template: Template) {
+  const nothingPromised = { between: [], minRows: 1, coverage: null, maxGapSeconds: null, recordWithinSeconds: undefined };
+  return { ...templateChoice(template), ...nothingPromised, checkOnDelivery: true };
+}
+
 /** Fills in the default settings. The default grace and wait shrink as far as a template's deadline needs. */
 export function settingsUnder(template: Template | null, chosen: z.input<typeof feedSettings>): FeedSettings {
   const settings = feedSettings.parse(chosen);
@@ -116,7 +133,11 @@ export function settingsUnder(template: Template | null, chosen: z.input<typeof 
 const feedChange = feedRef.extend({
   ...promises.partial().shape,
   dropRanges: z.array(z.string().max(300)).optional(),
-  addColumns: z.array(columnChoice).optional(),
+  /** A column with the title of one of the template's gets that position, unit and rule. So an absent column can get its series. */
+  addColumns: z.array(matchedColumn).optional(),
+  /** A newer template, which the feed must fit. Its further columns are absent unless `addColumns` has them. */
+  template: templateSchema.optional(),
+  gapWaitSeconds,
   acceptUnsealed,
   newName: shortName.optional(),
   /** The owner agrees that a sealed feed gets public conditions on further columns. */
@@ -172,14 +193,20 @@ export const feedView = z.strictObject({
   recordWithinSeconds: z.int().nullable(),
   columns: z.array(
     z.strictObject({
-      series: line(300),
+      /** Null for an absent column. */
+      series: line(300).nullable(),
       title: line(300),
       unit: line(100),
       kind: z.enum(['number', 'text']),
       take: z.enum(takes).optional(),
+      converted: conversionSchema.optional(),
     }),
   ),
+  /** Which columns are converted or absent. */
+  columnNotes: z.array(localizedText),
   ...feedSettings.shape,
+  /** Set only for a feed that follows a template without promising its conditions. */
+  gapWaitSeconds: z.int().nullable(),
   subscribers: z.array(listingBuyerView),
   earned: wei,
   late: z.int(),
@@ -208,6 +235,8 @@ export const feedPlanView = z.strictObject({
   /** Set if the edges of a shift would miss the promised completeness, and would meet it with periods of this length. */
   suggestedPeriodSeconds: z.int().nullable(),
   warnings: z.array(localizedText),
+  /** An example of each conversion, the absent columns, and which periods are withheld or wait. */
+  notes: z.array(localizedText),
   /** The proofs of readings for one period, and the processor time that they take. */
   proofs: z.int(),
   proofSeconds: z.number(),
@@ -235,7 +264,8 @@ export const feedOperations = {
   ),
   /** A paused feed closes no period and makes no offer. */
   'feed.pause': delegate.action(feedRef, feedView),
-  'feed.resume': delegate.action(feedRef, feedView),
+  /** With `skipsPaused`, the periods that the pause has touched never leave. */
+  'feed.resume': delegate.action(feedRef.extend({ skipsPaused: z.boolean().optional() }), feedView),
   'feed.end': delegate.task(feedRef, feedView, { cancellable: false, funds: 'feed' }),
   'feed.approve': delegate.action(feedRef.extend({ buyer: address, approved: z.boolean() }), feedView),
   /** Makes an ordinary dataset from a stretch of a source's journal. The default is all series. The app puts it into the vault. */

@@ -92,6 +92,8 @@ export const pricedView = z.strictObject({
   description: line(2000),
   /** What the owner's import counted as missing. */
   outliers: z.array(localizedText),
+  /** Which columns of a feed are converted or absent. */
+  columnNotes: z.array(localizedText),
   preview: previewLevel.nullable(),
   feed: cadenceView.nullable(),
   /** A feed sells only the periods that it has recorded within this time after their end. */

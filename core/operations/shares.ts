@@ -8,7 +8,7 @@ import { INVITATION_EXTENSION, INVITATION_LENGTH_MAX } from '../sharing/listings
 import { termsOfUseView } from './catalogue.ts';
 import { confirmedNameView } from './confirmed-names.ts';
 import { destinationFields } from './destination.ts';
-import { feedChoice } from './feeds.ts';
+import { feedChoice, gapWaitSeconds } from './feeds.ts';
 import { keepsSelling } from './listings.ts';
 import { noWindow, vault } from './operation.ts';
 import { acceptUnsealed, address, done, errorView, id32, line, localizedText, offerIdText, path, shortName, wei } from './shapes.ts';
@@ -46,6 +46,14 @@ const shareChoice = home.extend({
   series: feedChoice.shape.columns.optional(),
   periodSeconds: z.int().optional(),
   every: feedChoice.shape.every,
+  /** Only for a source. It decides the periods and rows, and `series` begins with its columns. */
+  template: feedChoice.shape.template,
+  /** With `template`: the feed promises no conditions and no deadline, so every period leaves. It must be sealed. */
+  unpromised: z.boolean().optional(),
+  gapWaitSeconds,
+  /** Only for a source: the share gets a feed of its own with this name and these hours. Repeating the choice finds that feed. */
+  feedName: shortName.optional(),
+  hours: feedChoice.shape.hours,
 });
 export type ShareChoice = z.infer<typeof shareChoice>;
 

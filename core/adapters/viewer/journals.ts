@@ -2,9 +2,15 @@
 import { hash } from 'node:crypto';
 import { samplesOf, uncontradicted } from '../../dataset/readings/held-values.ts';
 import { type ReadingValue, type SeriesReadings, textOfReading } from '../../dataset/readings/readings.ts';
-import { allTimes, type MadeTable, type RowRule, tableOfReadings } from '../../dataset/readings/table-of-readings.ts';
+import {
+  allTimes,
+  convertedTable,
+  type MadeTable,
+  type RowRule,
+  type SeriesColumn,
+  tableOfReadings,
+} from '../../dataset/readings/table-of-readings.ts';
 import { cellText } from '../../dataset/table/csv.ts';
-import type { Take } from '../../dataset/table/cut-choice.ts';
 import { firstWhere } from '../../dataset/table/intervals.ts';
 import type { Journal, JournalLayout, JournalSpan } from '../journal/journal-reader.ts';
 import { HOUR_MS } from '../journal/summary.ts';
@@ -24,7 +30,7 @@ export interface JournalReading extends Omit<RowRule, 'fromMs'> {
   readonly journal: Journal;
   readonly layout: JournalLayout;
   nameOf(series: Series): string;
-  takeOf?(series: Series): Take | undefined;
+  ruleOf?(series: Series): Pick<SeriesColumn, 'take' | 'converted'>;
 }
 
 export async function journalSubject(journal: Journal): Promise<Subject> {
@@ -51,7 +57,7 @@ export async function journalSubject(journal: Journal): Promise<Subject> {
 
 /** Returns the chunk of a range, or nothing if the journal has no readings there. The intervals of `every` count from its start. */
 export function journalChunks(reading: JournalReading, number: number, range: Range, candidates = reading.layout.spans): Chunk[] {
-  const { journal, layout, every, zone, nameOf, takeOf } = reading;
+  const { journal, layout, every, zone, nameOf, ruleOf } = reading;
   const spans = candidates.filter((span) => overlaps(span, range));
   if (spans.length === 0) return [];
   const first = spans.reduce((least, span) => Math.min(least, span.from), Infinity);
@@ -60,9 +66,13 @@ export function journalChunks(reading: JournalReading, number: number, range: Ra
   const to = Math.min(range.to, end);
   async function* blocks(series: readonly Series[]) {
     const readings = await journal.read(series.map(nameOf), from, to, layout.cursor);
-    const columns = series.map((one) => ({ ...one, take: takeOf?.(one) }));
-    const asTable = () => madeBlock(series, tableOfReadings(columns, readings, { fromMs: from, every, zone }));
-    const block = every === null ? readingsBlock(readings, asTable) : await asTable();
+    const columns = series.map((one) => ({ ...one, ...ruleOf?.(one) }));
+    const asTable = () => {
+      const table = tableOfReadings(columns, readings, { fromMs: from, every, zone });
+      return madeBlock(series, table && convertedTable(table, columns));
+    };
+    const isAsRead = every === null && columns.every(({ converted }) => converted === undefined);
+    const block = isAsRead ? readingsBlock(readings, asTable) : await asTable();
     if (block !== null) yield block;
   }
   const stamp = hash('sha256', [from, to, layout.epochs, ...new Set(spans.map(({ cursor }) => cursor))].join());

@@ -1,7 +1,7 @@
 /** Implements `vouchsafe feed ...` and `vouchsafe source import`. */
 
 import type { Hex } from '../../base/bytes.ts';
-import { feedSettingList, settingText } from '../../base/feed-settings.ts';
+import { feedSettingList, gapWaitSetting, settingText } from '../../base/feed-settings.ts';
 import { english } from '../../base/sentence.ts';
 import { intervalText } from '../../dataset/table/intervals.ts';
 import { unitForPeople } from '../../dataset/units/for-people.ts';
@@ -23,11 +23,21 @@ import { describeTerms } from '../requests/catalogue-actions.ts';
 import { describeClaim, slotName } from '../trades/trade-text.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
 import { coverageLines } from './coverage-output.ts';
-import { type AddOptions, type ChangeOptions, nameArgument, parseColumns, parseFeedChange, parseFeedChoice } from './feed-options.ts';
+import {
+  type AddOptions,
+  type ChangeOptions,
+  nameArgument,
+  parseColumns,
+  parseDifferences,
+  parseFeedChange,
+  parseFeedChoice,
+} from './feed-options.ts';
 import { hoursOf } from './hours-options.ts';
 import { answerNeeded, templateColumns } from './template-columns.ts';
 
 export async function add(name: string, options: AddOptions): Promise<void> {
+  if (options.template === undefined && (options.without ?? options.difference))
+    throw argumentInvalid('--without and --difference need --template');
   const chosen = await parseFeedChoice(nameArgument(name), options);
   await withMember(options, async (call) => {
     const { template } = chosen;
@@ -61,10 +71,10 @@ function leavingLines({ name, columns, cadence, recordWithinSeconds }: Template,
     cadence.every === null ? 'every reading' : `${take} of each ${intervalText(cadence.every.ms)}`;
   return [
     `What leaves, under the template "${name}":`,
-    ...columns.map(
-      (column, place) =>
-        `  ${choice.columns[place]?.series} as "${column.title}": ${english(contentOf(column))}, ${rule(takeOf(column, cadence))}`,
-    ),
+    ...columns.flatMap((column, place) => {
+      const series = choice.columns[place]?.series;
+      return series ? `  ${series} as "${column.title}": ${english(contentOf(column))}, ${rule(takeOf(column, cadence))}` : [];
+    }),
     `To: ${admits === 'link' ? 'every member who has the link' : 'every member'}${needsApproval ? ', after your approval' : ''}`,
     `Price: ${describePeriodPrice({ price, cadence })}${price === '0' ? ' (--price sets one)' : ''}`,
     ...(recordWithinSeconds === null ? [] : [`Deadline: ${describeDeadline(recordWithinSeconds)}`]),
@@ -87,12 +97,15 @@ export async function change(name: string, options: ChangeOptions): Promise<void
   const changesHours = [options.hours, options.daysOff, options.zone].some((value) => value !== undefined);
   if (options.columnTake !== undefined && options.addColumns === undefined)
     throw argumentInvalid('--column-take needs --add-columns. A column keeps its rule, so another rule needs a new feed');
+  if (options.difference !== undefined && options.addColumns === undefined) throw argumentInvalid('--difference needs --add-columns');
   if (!changesHours && [...Object.values(changes), options.addColumns].every((value) => value === undefined))
     throw argumentInvalid('say what should change, for example with --price');
 
   await withMember(options, async (call) => {
     const { source, keepDays, cadence } = await call('feed.get', { name: nameArgument(name) });
-    const addColumns = await parseColumns(call, source, options.addColumns ?? [], options);
+    const added = await parseColumns(call, source, options.addColumns ?? [], options);
+    const differences = parseDifferences(added, options.difference);
+    const addColumns = added.map((column) => ({ ...column, isDifference: differences.get(column) }));
     const hours = changesHours ? hoursOf(options, cadence.hours) : undefined;
     if (hours === null && options.zone !== undefined) throw argumentInvalid('--zone needs --hours. The zone of the periods cannot change');
     const { publicConditions, acceptUnsealed } = options;
@@ -148,8 +161,13 @@ export async function show(name: string, options: HomeOptions & { readonly all?:
   });
 }
 
-export async function steer(step: 'pause' | 'resume' | 'end', name: string, options: HomeOptions): Promise<void> {
-  await withMember(options, async (call) => report(call, await call(`feed.${step}`, { name: nameArgument(name) }), options));
+export async function steer(
+  step: 'pause' | 'resume' | 'end',
+  name: string,
+  options: HomeOptions & { readonly skipPaused?: boolean },
+): Promise<void> {
+  const request = { name: nameArgument(name), ...(options.skipPaused && { skipsPaused: true }) };
+  await withMember(options, async (call) => report(call, await call(`feed.${step}`, request), options));
 }
 
 export async function approve(name: string, buyer: string, options: HomeOptions & { readonly refuse?: boolean }): Promise<void> {
@@ -204,7 +222,7 @@ async function report(call: Call, feed: FeedView, options: HomeOptions): Promise
     Price: describePeriodPrice(feed),
     Completeness: describeCompleteness(feed),
     Deadline: describeDeadline(feed.recordWithinSeconds),
-    Settings: feedSettingList.map(([name, setting]) => `${setting.flag} ${settingText(setting, feed[name])}`).join(' '),
+    Settings: describeSettings(feed),
     'First period': iso(feed.cadence.firstMs),
     Listing: `${feed.listingId}, version ${feed.version}`,
     Link: feed.partnersOnly ? 'none, only for partners (see share list)' : feed.link,
@@ -212,9 +230,16 @@ async function report(call: Call, feed: FeedView, options: HomeOptions): Promise
     Earned: describeSum(feed.earned),
     ...(feed.late > 0 && { 'Late readings': feed.late }),
   });
+  for (const note of feed.columnNotes) print(english(note));
   if (feed.obstacle !== null) warn(`${english(feed.obstacle.what)} ${english(feed.obstacle.remedy)}`);
   warnIfIdle(feed, options);
   return names;
+}
+
+function describeSettings(feed: FeedView): string {
+  const flags = feedSettingList.map(([name, setting]) => `${setting.flag} ${settingText(setting, feed[name])}`);
+  if (feed.gapWaitSeconds !== null) flags.push(`${gapWaitSetting.flag} ${settingText(gapWaitSetting, feed.gapWaitSeconds)}`);
+  return flags.join(' ');
 }
 
 function warnIfIdle({ state, isKeptGoing }: FeedView, { home }: HomeOptions): void {
@@ -237,6 +262,7 @@ function planLines(plan: FeedPlanView, suggests: boolean): string[] {
   const ranges = suggested.map(({ title, low, high }) => `${title}=${low}..${high}`);
   return [
     ...conditionLines(plan),
+    ...plan.notes.map((note) => english(note)),
     periods.length === 0 ? 'The source has no past period.' : `Past periods that meet them: ${good} of the latest ${periods.length}.`,
     ...periods.filter(({ state }) => state === 'outside').map((period) => `  ${periodLine(period)}`),
     ...(suggests && ranges.length > 0 ? [`With --between you can promise ranges. These fit the past periods: ${ranges.join(' ')}`] : []),

@@ -1,6 +1,6 @@
 /** Defines `vouchsafe feed ...` and `vouchsafe source import`. */
 import { Command, Option } from 'commander';
-import { feedSettingList, settingText } from '../../base/feed-settings.ts';
+import { feedSettingList, gapWaitSetting, settingText } from '../../base/feed-settings.ts';
 import { licenceNames } from '../../base/licences.ts';
 import { acceptUnsealedOption } from '../datasets/unsealed-option.ts';
 import { homeCommand } from '../home-command.ts';
@@ -33,12 +33,18 @@ function addSettings(command: Command, showsDefault: boolean): void {
   }
 }
 
+export const differenceOption = () =>
+  new Option('--difference <title=yes|no...>', "whether a series that is converted to a template's unit is a temperature difference");
+export const withoutOption = () => new Option('--without <title...>', 'the optional columns of the template that stay empty');
+
 function addTemplateOptions(add: Command): void {
   const fixed = ['period', 'every', 'take', 'columnTake', 'between', 'coverage', 'maxGap', 'minRows', 'checkOnDelivery', 'recordWithin'];
   const help = "a buyer's template; it replaces --period, asks for the --columns, and defaults to --price 0 --unlisted --no-chart";
   add
     .addOption(new Option('--template <file>', help).conflicts(fixed))
     .addOption(new Option('--listed', 'with --template: show the feed in the catalogue').conflicts('unlisted'))
+    .addOption(withoutOption())
+    .addOption(differenceOption())
     .option('--yes', 'with --template: agree to what leaves, and ask nothing')
     .on('option:template', () => {
       for (const option of add.options) if (['columns', 'period', 'price'].includes(option.name())) option.makeOptionMandatory(false);
@@ -80,6 +86,9 @@ export function feedCommand(): Command {
     ),
   )
     .addOption(acceptUnsealedOption())
+    .option('--template <file>', "the buyer's newer template; its new columns stay empty unless --add-columns has them")
+    .addOption(differenceOption())
+    .option(`${gapWaitSetting.flag} <length>`, gapWaitSetting.help)
     .option('--drop-range <title...>', 'promise no range for these columns')
     .option('--public-conditions', 'for a sealed feed: agree to further conditions, which every member can see')
     .option('--zone <zone>', 'the time zone of the working hours')
@@ -96,12 +105,11 @@ export function feedCommand(): Command {
     .option('--all', 'show all periods that the feed keeps, not only the latest 48')
     .option('--coverage', 'show the coverage and the gaps of every column, and which of that is proved')
     .action(async (name, options) => (await actions()).show(name, options));
-  for (const [step, description] of [
-    ['pause', 'stop closing and offering periods; the source keeps the readings'],
-    ['resume', 'go on with a paused feed'],
-    ['end', 'end a feed for good; deliveries that are bought still finish'],
-  ] as const)
+  const steering = (step: 'pause' | 'resume' | 'end', description: string) =>
     named(step, description).action(async (name, options) => (await actions()).steer(step, name, options));
+  steering('pause', 'stop closing and offering periods; the source keeps the readings');
+  steering('resume', 'go on with a paused feed').option('--skip-paused', 'never send the periods of the pause, including the current one');
+  steering('end', 'end a feed for good; deliveries that are bought still finish');
   named('approve', 'let a buyer subscribe to a feed that has --ask-me')
     .argument('<buyer>', 'address of the buyer, from feed show')
     .option('--refuse', 'refuse the buyer instead')

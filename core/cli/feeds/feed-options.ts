@@ -2,12 +2,12 @@
 
 import { Option } from 'commander';
 import { textFile } from '../../adapters/system/text-file.ts';
-import { type FeedSetting, mapFeedSettings, settingText, WAIT_SECONDS_MAX } from '../../base/feed-settings.ts';
+import { type FeedSetting, gapWaitSetting, mapFeedSettings, settingText, WAIT_SECONDS_MAX } from '../../base/feed-settings.ts';
 import { type Licence, licences } from '../../base/licences.ts';
 import { say } from '../../base/sentence.ts';
 import { takes } from '../../dataset/table/cut-choice.ts';
 import { intervalUnits } from '../../dataset/table/intervals.ts';
-import { type FeedChoice, settingsUnder, templateChoice } from '../../operations/feeds.ts';
+import { type ColumnChoice, type FeedChoice, settingsUnder, templateChoice } from '../../operations/feeds.ts';
 import type { Call } from '../../services/member/work/member.ts';
 import { DAY_SECONDS } from '../../sharing/listings/periods.ts';
 import { readTemplate } from '../../sharing/listings/template.ts';
@@ -23,6 +23,7 @@ export interface PromiseOptions extends HomeOptions, HoursOptions {
   readonly licence?: Licence;
   readonly termsFile?: string;
   readonly unit?: readonly string[];
+  readonly difference?: readonly string[];
   readonly columnTake?: readonly string[];
   readonly between?: readonly string[];
   readonly minRows?: string;
@@ -31,7 +32,7 @@ export interface PromiseOptions extends HomeOptions, HoursOptions {
   readonly maxGap?: string | false;
 }
 
-export interface ChangeOptions extends PromiseOptions, UnsealedOptions, Partial<Record<'price' | 'name', string>> {
+export interface ChangeOptions extends PromiseOptions, UnsealedOptions, Partial<Record<'price' | 'name' | 'template' | 'gapWait', string>> {
   readonly addColumns?: readonly string[];
   readonly dropRange?: string[];
   readonly publicConditions?: boolean;
@@ -41,6 +42,7 @@ export interface ChangeOptions extends PromiseOptions, UnsealedOptions, Partial<
 export interface AddOptions extends PromiseOptions, UnsealedOptions, Partial<Record<TextOption, string>> {
   readonly source: string;
   readonly columns?: readonly string[];
+  readonly without?: readonly string[];
   readonly listed?: boolean;
   readonly yes?: boolean;
   readonly checkOnDelivery?: boolean;
@@ -55,12 +57,14 @@ type TextOption = 'template' | 'period' | 'price' | 'every' | 'take' | 'from' | 
 
 const given = <Value>(text: string | undefined, read: (text: string) => Value) => (text === undefined ? undefined : read(text));
 
+const templateFile = async (path: string) => readTemplate(await textFile(path, say`the template`));
+
 /** Returns the choice without its columns, which need the source's series. */
 export async function parseFeedChoice(name: string, options: AddOptions): Promise<Omit<FeedChoice, 'columns'>> {
   if (options.template === undefined) return ownChoice(name, options, durationArgument(options.period ?? '', '--period'));
   if (options.zone !== undefined && (options.hours ?? options.daysOff ?? options.from) === undefined)
     throw argumentInvalid('--zone needs --hours. The template sets the zone of the periods');
-  const template = readTemplate(await textFile(options.template, say`the template`));
+  const template = await templateFile(options.template);
   const discreet = { ...options, unlisted: !options.listed, chart: options.chartLater === true };
   const own = await ownChoice(name, discreet, template.cadence.periodSeconds);
   return { ...own, ...templateChoice(template), ...settingsUnder(template, own) };
@@ -100,6 +104,8 @@ export async function parseFeedChange(options: ChangeOptions) {
     price: given(options.price, (text) => String(parseCoins(text, '--price'))),
     dropRanges: options.dropRange,
     newName: given(options.name, nameArgument),
+    template: await given(options.template, templateFile),
+    gapWaitSeconds: given(options.gapWait, (text) => parseSetting(gapWaitSetting, text)),
     ...parseSettings(options),
   };
 }
@@ -173,7 +179,7 @@ export async function parseColumns(
   texts: readonly string[],
   options: Pick<PromiseOptions, 'unit' | 'columnTake'>,
 ) {
-  const columns: FeedChoice['columns'] = [];
+  const columns: ColumnChoice[] = [];
   for (const text of texts) {
     const ends = [...text.matchAll(/=/g)].map(({ index }) => index);
     const found = ends.length === 0 ? [] : (await call('source.series', { name: source, search: text.slice(0, ends[0]) })).items;
@@ -190,8 +196,18 @@ export async function parseColumns(
   return columns;
 }
 
+/** Reads each `TITLE=yes` and `TITLE=no` of `--difference`. */
+export function parseDifferences<Column extends Partial<ColumnChoice>>(columns: readonly Column[], texts?: readonly string[]) {
+  const answers = new Map<Column, boolean>();
+  for (const [column, answer] of parseColumnValues(columns, '--difference', 'yes', texts)) {
+    if (answer !== 'yes' && answer !== 'no') throw argumentInvalid(`--difference takes yes or no for a column, not "${answer}"`);
+    answers.set(column, answer === 'yes');
+  }
+  return answers;
+}
+
 /** Reads each `TITLE=VALUE` of an option. */
-export function parseColumnValues<Column extends Partial<FeedChoice['columns'][number]>>(
+export function parseColumnValues<Column extends Partial<ColumnChoice>>(
   columns: readonly Column[],
   option: string,
   placeholder: string,

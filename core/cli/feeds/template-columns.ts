@@ -3,17 +3,24 @@ import { AppError } from '../../base/app-error.ts';
 import { nearestNames } from '../../base/nearest-names.ts';
 import { english } from '../../base/sentence.ts';
 import { sureSpelling } from '../../dataset/units/spelling.ts';
-import type { FeedChoice } from '../../operations/feeds.ts';
+import type { ColumnChoice, FeedChoice } from '../../operations/feeds.ts';
 import { matches } from '../../operations/page.ts';
 import type { SourceSeriesView } from '../../operations/sources.ts';
 import type { Call } from '../../services/member/work/member.ts';
 import { contentOf, type Template, type TemplateColumn } from '../../sharing/listings/template.ts';
-import { seriesDiffers, seriesFit, suggestedSeries, unitStatement } from '../../sharing/listings/template-series.ts';
+import {
+  differenceQuestion,
+  matchSeries,
+  type SeriesMatch,
+  seriesFit,
+  suggestedSeries,
+  unitStatement,
+} from '../../sharing/listings/template-series.ts';
 import { argumentInvalid } from '../arguments.ts';
 import { shellWord } from '../command-hints.ts';
 import { warn } from '../output.ts';
 import { ask, canAsk, confirms } from '../questions.ts';
-import { type AddOptions, parseColumns, parseColumnValues } from './feed-options.ts';
+import { type AddOptions, parseColumns, parseColumnValues, parseDifferences } from './feed-options.ts';
 
 const SERIES_SHOWN = 20;
 
@@ -21,40 +28,78 @@ export function answerNeeded(what: string, remedy: string): AppError {
   return new AppError('ANSWER_NEEDED', { what, consequence: 'Nothing was changed.', remedy });
 }
 
-export async function templateColumns(call: Call, template: Template, options: AddOptions): Promise<FeedChoice['columns']> {
+export type MatchOptions = Pick<AddOptions, 'source' | 'columns' | 'unit' | 'difference' | 'without' | 'yes'>;
+type Suggest = (open: readonly TemplateColumn[], unused: readonly SourceSeriesView[]) => (SourceSeriesView | undefined)[];
+
+/** Returns one choice for each of the template's columns. `suggest` gives the series that the questions offer. */
+export async function templateColumns(
+  call: Call,
+  template: Pick<Template, 'columns'>,
+  options: MatchOptions,
+  suggest: Suggest = suggestedSeries,
+): Promise<FeedChoice['columns']> {
   const { items: all } = await call('source.series', { name: options.source });
   const chosen = givenSeries(template, await parseColumns(call, options.source, options.columns ?? [], {}), all);
+  for (const title of options.without ?? []) {
+    const column = template.columns.find((each) => each.optional && each.title === title.normalize('NFC'));
+    if (column === undefined) throw argumentInvalid(`the template has no optional column "${title}"`);
+    if (chosen.get(column)) throw argumentInvalid(`--columns and --without both name the column "${title}"`);
+    chosen.set(column, null);
+  }
   const units = parseColumnValues(template.columns, '--unit', 'UNIT', options.unit);
+  const differences = parseDifferences(template.columns, options.difference);
+
   const mayAsk = canAsk() && !options.yes;
   const unused = () => all.filter(({ name }) => ![...chosen.values()].includes(name));
   const open = template.columns.filter((column) => !chosen.has(column));
   if (open.length > 0 && all.length === 0)
     throw answerNeeded(`The source "${options.source}" has no readings yet.`, 'Try again when its first readings have arrived.');
-  const suggested = suggestedSeries(open, unused());
+  const suggested = suggest(open, unused());
   if (open.length > 0 && !mayAsk) throw unmatched(open, suggested);
   for (const [place, column] of open.entries()) chosen.set(column, await askForSeries(column, unused(), suggested[place]));
 
-  const seriesOf = (column: TemplateColumn) => chosen.get(column) as string;
-  const unconfirmed: TemplateColumn[] = [];
-  for (const column of template.columns) {
-    const found = all.find(({ name }) => name === seriesOf(column));
-    if (units.has(column) || found === undefined || seriesFit(column, found) !== 'unsure') continue;
-    const question = `${english(unitStatement(column, found.name))} Is that right? Its last value is ${lastValue(found)}.`;
-    if (mayAsk && (await confirms(question))) units.set(column, column.unit);
-    else unconfirmed.push(column);
+  const answersOf = (column: TemplateColumn) => ({ unit: units.get(column), isDifference: differences.get(column) });
+  const having = (fit: SeriesMatch['fit']) =>
+    template.columns.flatMap((column) => {
+      const series = all.find(({ name }) => name === chosen.get(column));
+      return series !== undefined && seriesFit(column, series, answersOf(column)) === fit ? { column, series } : [];
+    });
+  for (const { column, series } of mayAsk ? having('unsure') : []) {
+    const unit = await askForUnit(column, series);
+    if (unit !== null) units.set(column, unit);
   }
-  const pairs = unconfirmed.map(({ title, unit }) => `${title}=${sureSpelling(unit, title)}`);
-  if (unconfirmed.length > 0)
-    throw answerNeeded(
-      `The source does not show the unit of ${unconfirmed.map((column) => `"${seriesOf(column)}"`).join(', ')}.`,
-      `If the machine sends these units, add: ${flags('--unit', pairs)}`,
-    );
-  return template.columns.map((column) => ({ series: seriesOf(column), title: column.title, unit: units.get(column) }));
+  requireUnits(having('unsure'));
+  for (const { column, series } of having('difference')) differences.set(column, await askForDifference(column, series, mayAsk));
+  return template.columns.map((column) => ({ series: chosen.get(column) ?? null, title: column.title, ...answersOf(column) }));
 }
 
-function givenSeries(template: Template, given: FeedChoice['columns'], all: readonly SourceSeriesView[]): Map<TemplateColumn, string> {
+/** Returns null if the user names no unit. */
+async function askForUnit(column: TemplateColumn, series: SourceSeriesView): Promise<string | null> {
+  const question = `${english(unitStatement(column, series.name))} Is that right? Its last value is ${lastValue(series)}.`;
+  if (await confirms(question)) return column.unit;
+  return (await ask(`Which unit does "${series.name}" have? Press Enter to stop.`)) || null;
+}
+
+function requireUnits(unsure: readonly { readonly column: TemplateColumn; readonly series: SourceSeriesView }[]): void {
+  if (unsure.length === 0) return;
+  const pairs = unsure.map(({ column: { title, unit } }) => `${title}=${sureSpelling(unit, title)}`);
+  throw answerNeeded(
+    `The source does not show the unit of ${unsure.map(({ series }) => `"${series.name}"`).join(', ')}.`,
+    `If the machine sends these units, add: ${flags('--unit', pairs)}  If it sends others, name those, and they are converted.`,
+  );
+}
+
+async function askForDifference({ title }: TemplateColumn, { name }: SourceSeriesView, mayAsk: boolean): Promise<boolean> {
+  const question = english(differenceQuestion(name));
+  const answer = mayAsk ? (await ask(`${question} Type temperature or difference.`))?.toLowerCase() : undefined;
+  if (answer === 'temperature' || answer === 'difference') return answer === 'difference';
+  const [no, yes] = ['no', 'yes'].map((word) => flags('--difference', [`${title}=${word}`]));
+  throw answerNeeded(question, `For a temperature, add ${no}  For a difference, add ${yes}`);
+}
+
+function givenSeries(template: Pick<Template, 'columns'>, given: readonly ColumnChoice[], all: readonly SourceSeriesView[]) {
   const names = all.map(({ name }) => name);
-  const chosen = new Map<TemplateColumn, string>();
+  const chosen = new Map<TemplateColumn, string | null>();
   for (const { series, title = series } of given) {
     const column = template.columns.find((each) => each.title === title.normalize('NFC'));
     if (column === undefined) throw argumentInvalid(`the template has no column "${title}"; --columns takes SERIES=TITLE`);
@@ -68,20 +113,30 @@ function givenSeries(template: Template, given: FeedChoice['columns'], all: read
 
 function unmatched(columns: readonly TemplateColumn[], suggested: readonly (SourceSeriesView | undefined)[]): AppError {
   const pairs = columns.map(({ title }, place) => `${suggested[place]?.name ?? 'SERIES'}=${title}`);
+  const optional = columns.flatMap(({ title, optional }) => (optional ? title : []));
+  const without = optional.length === 0 ? '' : `Optional columns can stay empty with: ${flags('--without', optional)}  `;
   return answerNeeded(
     `No series is chosen for ${columns.map(({ title }) => `"${title}"`).join(', ')}.`,
-    `Look up the series with source show, and add for example: ${flags('--columns', pairs)}`,
+    `${without}Look up the series with source show, and add for example: ${flags('--columns', pairs)}`,
   );
 }
 
-async function askForSeries(column: TemplateColumn, all: readonly SourceSeriesView[], suggested?: SourceSeriesView): Promise<string> {
+/** Returns null if an optional column stays empty. */
+async function askForSeries(
+  column: TemplateColumn,
+  all: readonly SourceSeriesView[],
+  suggested?: SourceSeriesView,
+): Promise<string | null> {
   const hint = suggested ? `Press Enter for ${seriesLine(suggested)}, or type a name.` : 'Type its name, or press Enter for a list.';
+  const empty = column.optional ? ' Type - to leave it empty.' : '';
   for (;;) {
-    const answer = await ask(`Which series is "${column.title}" (${english(contentOf(column))})? ${hint}`);
+    const answer = await ask(`Which series is "${column.title}" (${english(contentOf(column))})? ${hint}${empty}`);
     if (answer === null) throw unmatched([column], [suggested]);
+    if (answer === '-' && column.optional) return null;
     const found = all.find(({ name }) => name === (answer || suggested?.name));
+    const match = found && matchSeries(column, found);
     if (found === undefined) listSeries(all.filter(({ name }) => matches(answer, name)));
-    else if (seriesFit(column, found) === 'differs') warn(english(seriesDiffers(column, found)));
+    else if (match?.fit === 'differs') warn(english(match.why));
     else return found.name;
   }
 }

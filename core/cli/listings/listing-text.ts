@@ -38,6 +38,7 @@ export function printPromises(priced: PricedView): void {
   print('  The owner promises:');
   for (const slot of conditions.slots) print(`    ${slotName(slot)}`, ...slot.claims.map((claim) => `      ${describeClaim(slot, claim)}`));
   for (const note of outliers) print(`  WARNING  ${english(note)}`);
+  for (const note of priced.columnNotes) print(`  ${english(note)}`);
   print(`  ${describeReadingCheck(!everyReading)}`, `  ${ended ? 'This listing has ended.' : admissionLabels[admits]}`);
   if (admits === 'link' && needsApproval && !ended) print(`  ${admissionLabels.approved}`);
   print(`  Listing: ${listingId}, version ${version}`, `  Link: ${link}`);

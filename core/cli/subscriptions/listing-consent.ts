@@ -26,6 +26,7 @@ export async function acceptListing(call: Call, listing: string, { terms, price,
   printMessage(
     names.recordedBy(owner),
     `  ${title}: ${priced.price === '0' ? 'free' : `${coins(priced.price)} coins${priced.feed === null ? '' : ' for each period'}`}`,
+    ...priced.columnNotes.map((note) => `  ${english(note)}`),
     ...priced.outliers.map((note) => `WARNING  ${english(note)}`),
   );
   return {

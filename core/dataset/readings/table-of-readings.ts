@@ -8,12 +8,14 @@ import { type Decimal, decimalPlaces, toFixedPoint } from '../decimal.ts';
 import { fittingDecimals } from '../import/columns/precision.ts';
 import { BLOCK_ROWS, SPREAD_MAX } from '../table/constants.ts';
 import { recordedUnit } from '../table/conversion.ts';
+import type { UnitChange } from '../table/converted.ts';
 import type { Take } from '../table/cut-choice.ts';
 import type { Cells } from '../table/exported.ts';
 import { floorDivide, greater, lesser, powerOfTen, roundDivide } from '../table/integers.ts';
 import { type Column, decimalsOf, EMPTY, type Table } from '../table/table.ts';
 import { type Samples, samplesOf } from './held-values.ts';
 import { decimalOfReading, NS_PER_MS, type ReadingValue, type SeriesKind, type SeriesReadings, textOfReading } from './readings.ts';
+import { conversionChanges, type SeriesConversion } from './series-conversion.ts';
 
 export const TIME_TITLE = 'time';
 /** The whole table is in memory while it is made. */
@@ -31,6 +33,8 @@ export interface SeriesColumn {
   readonly kind: SeriesKind;
   /** The value of an interval. The default is that of the {@link RowRule}. */
   readonly take?: Take | undefined;
+  /** Set if the series has another unit than the column. */
+  readonly converted?: SeriesConversion | undefined;
 }
 
 /** A table in memory, as plain data. `cells` has all cells of each column. */
@@ -53,7 +57,7 @@ interface Grouped {
 
 /**
  * Returns null if there is no reading and no held value. `readings` has one entry for each of `wanted`.
- * A series without readings becomes an empty text column.
+ * A series without readings becomes an empty text column. Each column has the unit of its series until {@link convertedTable}.
  * @throws AppError `READINGS_TOO_MANY`, `READINGS_TOO_LARGE`, `READINGS_NOT_NUMBERS`
  */
 export function tableOfReadings(wanted: readonly SeriesColumn[], readings: readonly SeriesReadings[], rule: RowRule): MadeTable | null {
@@ -79,13 +83,40 @@ export function tableOfReadings(wanted: readonly SeriesColumn[], readings: reado
         remedy: 'Check the sensor, or leave this series out.',
       });
     const take = rule.every === null ? 'last' : (column.take ?? rule.every.take);
-    const { integers, ...stored } = numbersOf(column, values as readonly (number | Decimal)[], ends, take, weights);
+    const unit = column.converted?.from ?? column.unit;
+    const { integers, ...stored } = numbersOf({ ...column, unit }, values as readonly (number | Decimal)[], ends, take, weights);
     const cells = new BigInt64Array(rows).fill(EMPTY);
     for (const [group, integer] of integers.entries()) cells[rowOf[group] as number] = integer;
-    return { column: { kind: 'number', title: column.title, unit: column.unit, ...stored } as const, cells };
+    return { column: { kind: 'number', title: column.title, unit, ...stored } as const, cells };
   });
   const all = [timeColumn(times, rule.zone), ...series];
   return { rows, columns: all.map(({ column }) => column), cells: all.map(({ cells }) => cells) };
+}
+
+/**
+ * Gives each column of {@link tableOfReadings} its wanted unit. It rounds as the export of a purchase does, and further if the values
+ * would not fit otherwise. @throws AppError `READINGS_TOO_LARGE`
+ */
+export function convertedTable(table: MadeTable, wanted: readonly SeriesColumn[]): MadeTable {
+  const columns = [...table.columns];
+  const cells = [...table.cells];
+  for (const [position, own] of table.columns.entries()) {
+    const column = wanted[position - 1];
+    const ownCells = cells[position];
+    if (column?.converted === undefined || !(ownCells instanceof BigInt64Array)) continue;
+    const { all, preferred } = conversionChanges(column.converted, column.unit, own.decimals);
+    const present = [...ownCells].filter((cell) => cell !== EMPTY);
+    const at = (decimals: number): Stored => {
+      const { convert, isExact } = all.find((change) => change.decimals === decimals) as UnitChange;
+      return { integers: present.map(convert), decimals, rounded: own.rounded || !isExact };
+    };
+
+    const { integers, ...stored } = fitted(column, at(preferred[0]?.decimals ?? decimalsOf.number[1]), at);
+    let next = 0;
+    cells[position] = ownCells.map((cell) => (cell === EMPTY ? EMPTY : (integers[next++] as bigint)));
+    columns[position] = { ...own, unit: column.unit, ...stored };
+  }
+  return { ...table, columns, cells };
 }
 
 /** Yields the blocks of a table, each with the cells of all columns. */
@@ -198,7 +229,17 @@ function numbersOf(
   };
   let stored = at(places);
   while (take === 'mean' && stored.rounded && stored.decimals < places + MEAN_PLACES) stored = at(stored.decimals + 1);
-  for (;;) {
+  return fitted(column, stored, at);
+}
+
+/** The filled cells of a number column. */
+interface Stored extends Pick<Column, 'decimals' | 'rounded'> {
+  readonly integers: readonly bigint[];
+}
+
+/** Drops decimal places until the format can hold the values. `at` gives them with another number of places. */
+function fitted(column: SeriesColumn, finest: Stored, at: (decimals: number) => Stored): Stored {
+  for (let stored = finest; ; ) {
     const { integers, decimals } = stored;
     const least = integers.reduce((a, b) => lesser(a, b));
     const greatest = integers.reduce((a, b) => greater(a, b));

@@ -1,7 +1,7 @@
 /** Converts the cells of a number column to another unit of the same quantity. All arithmetic is exact until the last rounding. */
 import { floorDivide, greatestCommonDivisor, powerOfTen } from './integers.ts';
 import { type Column, decimalsOf, EMPTY, INTEGER_END } from './table.ts';
-import { type Fraction, unitInSi } from './units.ts';
+import { type Fraction, type UnitInSi, unitInSi } from './units.ts';
 
 /** new value = (old value * factor) + offset */
 export interface UnitChange {
@@ -28,10 +28,18 @@ export async function unitChange(column: Column, unit: string, cells: AsyncItera
   const from = unitInSi(column.unit);
   const to = unitInSi(unit);
   if (from.si !== to.si) return null;
+  const { preferred } = unitChanges(from, to, column.decimals);
+  const ends = await endsOf(cells);
+  const fits = ({ convert }: UnitChange) => ends.every((end) => convert(end) < INTEGER_END && convert(end) > -INTEGER_END);
+  return preferred.find(fits) ?? null;
+}
+
+/** Returns one change for each possible number of decimal places. `preferred` has an exact one first, and then a fine enough one. */
+export function unitChanges(from: UnitInSi, to: UnitInSi, ownDecimals: number): Record<'all' | 'preferred', UnitChange[]> {
   const perUnit: Fraction = [to.factor[1], to.factor[0]];
   const factor = product(from.factor, perUnit);
   const offset = product([from.offset[0] * to.offset[1] - to.offset[0] * from.offset[1], from.offset[1] * to.offset[1]], perUnit);
-  const step = shifted(factor, -column.decimals);
+  const step = shifted(factor, -ownDecimals);
   const [fewest, most] = decimalsOf.number;
   const changes = Array.from({ length: most - fewest + 1 }, (_, index) => {
     const decimals = fewest + index;
@@ -42,9 +50,7 @@ export async function unitChange(column: Column, unit: string, cells: AsyncItera
   });
   const fine = changes.find(({ isFine }) => isFine);
   const exact = changes.find(({ isExact, decimals }) => isExact && decimals <= (fine?.decimals ?? most) + EXTRA_DECIMALS);
-  const ends = await endsOf(cells);
-  const fits = ({ convert }: UnitChange) => ends.every((end) => convert(end) < INTEGER_END && convert(end) > -INTEGER_END);
-  return [exact, fine].find((change) => change !== undefined && fits(change)) ?? null;
+  return { all: changes, preferred: [exact, fine].filter((change) => change !== undefined) };
 }
 
 /** Returns the least and the greatest integer of a column, or nothing if all its cells are empty. */

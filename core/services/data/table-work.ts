@@ -33,8 +33,8 @@ const facts = z.object({ datasetId: id, seed: id });
 const position = z.int().min(0).max(100_000);
 const segment = z.int().min(0).max(100_000);
 const requirement = z.custom<Requirement>((value) => 'requirement' in parseRequirement(value));
-const { columns, conditions, everyReading, sampling } = listingSchema.shape;
-const periodPromise = z.object({ columns, conditions, everyReading, sampling, cadence: cadenceSchema });
+const { columns, conditions, everyReading, sampling, absent } = listingSchema.shape;
+const periodPromise = z.object({ columns, conditions, everyReading, sampling, absent, cadence: cadenceSchema });
 const expected = z.object({
   datasetId: id,
   datasetRoot: z.bigint(),

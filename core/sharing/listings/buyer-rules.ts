@@ -11,7 +11,7 @@ import { claimIn } from '../trade/preview-claim.ts';
 import { statedIn } from '../trade/terms-of-use.ts';
 import { isProvedAsListed, type Promised, provedIn } from './as-listed.ts';
 import { type DeadlinePromise, isInTime } from './deadline.ts';
-import { claimedColumns, columnsHash } from './delivery.ts';
+import { claimedColumns, claimsFirstColumns, columnsHash } from './delivery.ts';
 import {
   type FeedBooks,
   type FeedOffer,
@@ -128,7 +128,9 @@ export const purchaseRules = {
   },
   B4: ({ offer: { delivery, proved } }, { subscribed }) => {
     const range = delivery && periodRange(subscribed.cadence, delivery.period);
-    const holds = delivery?.columns === subscribed.columns && delivery.from === range?.fromMs && delivery.to === range.toMs;
+    const hasColumns =
+      delivery !== null && (delivery.columns === subscribed.columns || claimsFirstColumns(delivery, claimedColumns(subscribed.promised)));
+    const holds = hasColumns && delivery.from === range?.fromMs && delivery.to === range.toMs;
     return (
       unless(holds, say`The offer names other times or columns than this period of the feed has.`) ??
       unless(isProvedAsListed(proved, subscribed.promised), otherColumns)

@@ -8,7 +8,9 @@ import type { Listing } from './listing.ts';
 import { type Cadence, periodRange } from './periods.ts';
 
 /** What one version of a feed's listing says about each period. */
-export type PeriodPromise = Pick<Listing, 'columns' | 'conditions' | 'everyReading' | 'sampling'> & { readonly cadence: Cadence };
+export type PeriodPromise = Pick<Listing, 'columns' | 'conditions' | 'everyReading' | 'sampling' | 'absent'> & {
+  readonly cadence: Cadence;
+};
 
 /** A promised bound is proved before the payment, or checked on delivery. `none` means that no bound is promised. */
 type ProofState = 'proved' | 'on-delivery' | 'none';
@@ -76,6 +78,11 @@ export async function coverageOfPeriod(table: Table, promised: PeriodPromise, pe
   const intervals: (number | null)[] = [];
   for (let position = 1; position < table.columns.length; position++) {
     const times = await valueTimes(table, position, rows);
+    // A later version can give an absent column its series.
+    if (times.length === 0 && promised.absent?.includes(table.columns[position]?.title ?? '')) {
+      series.push({ ...describe(position, times, null), coverage: null });
+      continue;
+    }
     const intervalMs = sampling?.intervalsMs[position - 1] ?? steadyInterval(times) ?? cadence.every?.ms ?? null;
     intervals.push(intervalMs);
     series.push(describe(position, times, intervalMs));

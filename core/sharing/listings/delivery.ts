@@ -57,7 +57,12 @@ export function claimedColumns(listing: {
   return listing.sealedData ? [] : listing.columns;
 }
 
-/** Returns the claim for a period. `columns` are those of the subscriber's version of the listing. */
+/** Whether a claim names the first of these columns. A period from before a column was added lacks that column. */
+export function claimsFirstColumns(delivery: Delivery, columns: readonly ListedColumn[]): boolean {
+  return delivery.units.length > 0 && delivery.columns === columnsHash(seriesIn(columns).slice(0, delivery.units.length));
+}
+
+/** Returns the claim for a period. `columns` are those of the subscriber's version that the period has. */
 export function deliveryOf(listing: Hex, period: number, { fromMs, toMs }: PeriodRange, columns: readonly ListedColumn[]): Delivery {
   const units = seriesIn(columns).map(({ unit }) => unit);
   return { version: DELIVERY_VERSION, listing, period, from: fromMs, to: toMs, columns: columnsHash(columns), units };

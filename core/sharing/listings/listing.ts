@@ -15,6 +15,7 @@ import { tryParseJson } from '../../base/json.ts';
 import type { Random } from '../../base/ports.ts';
 import type { ChainAccount } from '../../crypto/key-derivation.ts';
 import { boxOverheadBytes, messageKeyFrom, openBox, sealBox } from '../../crypto/message-box.ts';
+import { conversionSchema } from '../../dataset/readings/series-conversion.ts';
 import { takes } from '../../dataset/table/cut-choice.ts';
 import { PREVIEW_VERSION, previewLevel } from '../../dataset/table/preview-shape.ts';
 import { workingHoursSchema } from '../../dataset/working-hours.ts';
@@ -34,6 +35,7 @@ export const PRICED_BYTES_MAX = 16_384;
 export const DESCRIPTION_LENGTH_MAX = 2000;
 export const VERSIONS_MAX = 1000;
 export const SHARES_MAX = 100;
+export const SKIPPED_MAX = 50;
 export const PAGE_LISTINGS = 20;
 /** The numbers of periods stay below this, so that their times fit into a `Date`. */
 export const periodNumber = z.int().min(0).max(9_999_999);
@@ -71,6 +73,15 @@ export const listingSchema = z
     sampling: z
       .object({ coverage: z.number().min(1).max(100), intervalsMs: z.array(z.number().min(1e-6).nullable()), minRows: z.int().min(1) })
       .exactOptional(),
+    /** The titles of a feed's columns that have no series. They keep their position, and are empty. */
+    absent: z.array(text(300)).exactOptional(),
+    /** The columns that a feed converts from the unit of their series. */
+    converted: z.array(z.object({ title: text(300), ...conversionSchema.shape })).exactOptional(),
+    /** The first and last period of the latest pauses whose periods never leave. Those of earlier versions still count. */
+    skipped: z
+      .array(z.tuple([periodNumber, periodNumber]))
+      .max(SKIPPED_MAX)
+      .exactOptional(),
     /** The offers of a dataset carry this claim. A feed shows a past period, and its offers carry no preview. */
     preview: z.object({ version: z.literal(PREVIEW_VERSION), level: previewLevel, hash: hexOfLength(32) }).nullable(),
     datasetId: hexOfLength(32).nullable(),
@@ -101,6 +112,28 @@ export type ListedFeed = NonNullable<Listing['feed']>;
 
 export function needsApproval(listing: Listing): boolean {
   return listing.admits === 'approved' || listing.needsApproval === true;
+}
+
+/** Returns the titles of the columns that keep their position, empty and unchecked. */
+export function absentColumns({ columns, absent = [] }: Pick<Listing, 'columns' | 'absent'>): string[] {
+  return absent.filter((title) => columns.some((column) => column.title === title));
+}
+
+/** Returns the columns that the owner's feed converts, each with the unit of its series. */
+export function conversionsOf({ columns, converted = [] }: Pick<Listing, 'columns' | 'converted'>): NonNullable<Listing['converted']> {
+  return converted.filter(({ title }) => columns.some((column) => column.title === title));
+}
+
+/** Whether the owner has chosen that a paused period never leaves. */
+export function isSkipped(versions: readonly Pick<Listing, 'skipped'>[], period: number): boolean {
+  return versions.some(({ skipped = [] }) => skipped.some(([first, last]) => period >= first && period <= last));
+}
+
+/** Returns the field `skipped` with the latest of these pauses, or no field if there are none. */
+export function skippedField(...lists: readonly Listing['skipped'][]): Pick<Listing, 'skipped'> {
+  const pauses = new Map(lists.flatMap((list = []) => list).map((pause) => [pause.join(), pause]));
+  const skipped = [...pauses.values()].sort((left, right) => left[1] - right[1]).slice(-SKIPPED_MAX);
+  return skipped.length === 0 ? {} : { skipped };
 }
 
 /** One version of a listing as a storage node keeps it. `words` is its JSON, or for an unlisted listing a box in hexadecimal. */

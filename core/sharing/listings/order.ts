@@ -30,6 +30,8 @@ export const orderSchema = z.object({
   share: claimSchema.exactOptional(),
   /** Only for a feed. `first` and `last` are periods, and both belong to the subscription. */
   subscription: z.object({ id: hexOfLength(32), first: periodNumber, last: periodNumber }).exactOptional(),
+  /** The subscriber takes periods from before a column was added. Released programs would refuse their offers. */
+  narrower: z.literal(true).exactOptional(),
 });
 export type Order = z.infer<typeof orderSchema>;
 
@@ -62,7 +64,7 @@ export function orderWords(
     version,
     ...(secret && { mac: orderMac(secret, listingId, buyer) }),
     ...(share && { share }),
-    ...(subscription && { subscription }),
+    ...(subscription && { subscription, narrower: true as const }),
   };
   return { version: 2, ...(listing.admits !== 'link' && { title }), slots: conditions.slots, keywords: [], for: order };
 }

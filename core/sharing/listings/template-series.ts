@@ -1,27 +1,108 @@
-/** Compares an owner's series with the columns of a template. Only the owner chooses a series, and no value is converted. */
+/** Compares an owner's series with the columns of a template (docs/spec/feeds.md#units). Only the owner chooses a series. */
 import { type Sentence, say } from '../../base/sentence.ts';
+import { visibleLine } from '../../base/visible-text.ts';
+import { decimalPlaces, formatDecimal, parseDecimal, toFixedPoint } from '../../dataset/decimal.ts';
 import type { Series } from '../../dataset/readings/readings.ts';
+import {
+  conversionChanges,
+  FAHRENHEIT_DIFFERENCE,
+  isGauge,
+  plainUnit,
+  type SeriesConversion,
+} from '../../dataset/readings/series-conversion.ts';
 import { canMean } from '../../dataset/readings/series-units.ts';
+import { unitInSi } from '../../dataset/table/units.ts';
+import { differenceIn } from '../../dataset/units/differences.ts';
+import { unitForPeople } from '../../dataset/units/for-people.ts';
 import { isSameUnit, readUnit } from '../../dataset/units/spelling.ts';
 import { plain } from '../../proofs/conditions/columns-asked.ts';
 import { areSimilarNames } from '../../proofs/conditions/similar-names.ts';
+import { unitDoubt } from '../../proofs/conditions/unit-doubt.ts';
+import { absentColumns, conversionsOf, type Listing } from './listing.ts';
 import { contentOf, type TemplateColumn } from './template.ts';
 
 type Stated = Pick<Series, 'name' | 'kind' | 'unit'>;
 
-/** The result is `unsure` if the source states no unit, an unknown one, or one with several meanings. */
-export function seriesFit(column: TemplateColumn, { name, kind, unit }: Stated): 'fits' | 'unsure' | 'differs' {
-  if (kind !== column.kind) return 'differs';
-  if (kind === 'text' || !unit) return column.unit === '' ? 'fits' : 'unsure';
-  // A title can settle a spelling such as `g`. The buyer's title says nothing about the owner's machine.
-  const { recorded, meanings } = readUnit(unit, name);
-  if (isSameUnit(recorded, column.unit)) return 'fits';
-  return meanings.length === 0 || canMean(unit, { unit: column.unit, title: name }) ? 'unsure' : 'differs';
+/** What the owner has said about a series. */
+export interface SeriesAnswers {
+  /** The unit of the series. It settles what the source leaves open, and never overrides the source. */
+  readonly unit?: string | undefined;
+  /** Whether the series is a temperature difference. */
+  readonly isDifference?: boolean | undefined;
 }
 
-export function seriesDiffers(column: TemplateColumn, { name, kind, unit }: Stated): Sentence {
+/** `unsure` asks for the series' `unit`, and `difference` asks for `isDifference`. */
+export type SeriesMatch =
+  | { readonly fit: 'fits' | 'unsure' | 'difference' }
+  | { readonly fit: 'converts'; readonly conversion: SeriesConversion }
+  | { readonly fit: 'differs'; readonly why: Sentence };
+
+export function matchSeries(column: TemplateColumn, series: Stated, { unit: given, isDifference }: SeriesAnswers = {}): SeriesMatch {
+  const { name, kind, unit: stated } = series;
+  if (kind !== column.kind) return differs(column, series);
+  if (kind === 'text') return { fit: 'fits' };
+  const known = stated
+    ? matchUnit(column, name, stated, isDifference)
+    : { fit: column.unit === '' ? ('fits' as const) : ('unsure' as const) };
+  if (given === undefined || known.fit === 'differs') return known;
+
+  // Under the title of a difference, °C can mean kelvins. That is wrong for a series that the owner calls a temperature.
+  const confirms = given === column.unit || canMean(given, isDifference === false ? { ...column, title: 'temperature' } : column);
+  const unit = confirms ? column.unit : readUnit(given, name).recorded;
+  const isMeant = (spelling: string) =>
+    readUnit(spelling).meanings.length === 0 || [name, 'temperature'].some((title) => canMean(spelling, { unit, title }));
+  if (stated && !isMeant(stated) && readUnit(stated).recorded !== readUnit(given).recorded)
+    return {
+      fit: 'differs',
+      why: say`The source says that "${name}" has ${contentOf({ kind, unit: stated })}, and not ${contentOf({ kind, unit: given })}.`,
+    };
+  if (stated && known.fit !== 'unsure') return known;
+  const told = confirms ? ({ fit: 'fits' } as const) : matchUnit(column, name, given, isDifference);
+  return told.fit === 'unsure' ? differs(column, { ...series, unit: given }) : told;
+}
+
+export const seriesFit = (column: TemplateColumn, series: Stated, answers?: SeriesAnswers) => matchSeries(column, series, answers).fit;
+
+function matchUnit(column: TemplateColumn, name: string, spelling: string, isDifference: boolean | undefined): SeriesMatch {
+  // A title can settle a spelling such as `g`. The buyer's title says nothing about the owner's machine.
+  const { recorded, meanings } = readUnit(spelling, name);
+  if (isSameUnit(recorded, column.unit)) return { fit: 'fits' };
+  const scale = readUnit(spelling, 'temperature').recorded;
+  if (meanings.length > 0 && [...meanings, scale, column.unit].every(isTemperature))
+    return matchTemperature(column, name, scale, isDifference);
+  if (meanings.length === 1 && canConvert(recorded, column.unit)) return { fit: 'converts', conversion: { from: recorded } };
+  const mayFit = canMean(spelling, { unit: column.unit, title: name }) || meanings.some((code) => canConvert(code, column.unit));
+  return meanings.length === 0 || mayFit ? { fit: 'unsure' } : differs(column, { name, kind: 'number', unit: spelling });
+}
+
+const isTemperature = (unit: string) => unitInSi(plainUnit(unit)).si === 'K';
+
+/** Kelvins serve for temperatures and for differences, so they always need an answer. */
+function matchTemperature({ title, unit }: TemplateColumn, name: string, from: string, answer: boolean | undefined): SeriesMatch {
+  if (isSameUnit(from, unit)) return { fit: 'unsure' };
+  const units = [from, unit];
+  const isClear = units.every((each) => each === 'Cel' || each === '[degF]') && [name, title].every((each) => differenceIn(each) === 'no');
+  const isDifference = units.includes(FAHRENHEIT_DIFFERENCE) || (answer ?? (isClear ? false : undefined));
+  if (isDifference === undefined) return { fit: 'difference' };
+  return { fit: 'converts', conversion: { from, ...(isDifference && { isDifference }) } };
+}
+
+/** Units such as N·m and J have the same SI unit, but the export of a purchase does not convert them either. */
+function canConvert(from: string, to: string): boolean {
+  const [own, asked] = [plainUnit(from), plainUnit(to)];
+  if (isGauge(from) !== isGauge(to) || unitInSi(own).si !== unitInSi(asked).si) return false;
+  return unitDoubt({ asks: '', kind: 'number', unit: asked, claims: [] }, { title: '', unit: own }) === null;
+}
+
+function differs(column: TemplateColumn, { name, kind, unit }: Stated): SeriesMatch {
   const found = { kind, unit: unit ?? '' };
-  return say`The series "${name}" has ${contentOf(found, column)}, but the column "${column.title}" needs ${contentOf(column, found)}.`;
+  const what = say`The series "${name}" has ${contentOf(found, column)}, but the column "${column.title}" needs ${contentOf(column, found)}.`;
+  const units = [readUnit(found.unit, name).recorded, column.unit];
+  const isPressure = units.some(isGauge) && units.every((each) => unitInSi(plainUnit(each)).si === 'Pa');
+  return {
+    fit: 'differs',
+    why: isPressure ? say`${what} Gauge and absolute pressure differ by the air pressure, which is unknown.` : what,
+  };
 }
 
 /** What the owner confirms for an `unsure` series. */
@@ -29,14 +110,70 @@ export function unitStatement(column: TemplateColumn, name: string): Sentence {
   return say`The series "${name}" has ${contentOf(column)}.`;
 }
 
-/** Returns for each column the one series that resembles it, if no other column gets that series too. */
+/** What the owner answers for the fit `difference`. */
+export function differenceQuestion(name: string): Sentence {
+  return say`Is "${name}" a temperature, or a difference of temperatures? A temperature of 10 °C is 50 °F, but a difference of 10 °C is 18 °F.`;
+}
+
+/** Returns for each column the one series that resembles it, if no other column gets that series too. The same unit wins. */
 export function suggestedSeries<Item extends Stated>(columns: readonly TemplateColumn[], all: readonly Item[]): (Item | undefined)[] {
-  const suggested = columns.map((column) => {
-    const title = plain(column.title);
-    const named = all.filter(({ name }) => plain(name) === title || plain(name.split(/[./]/).at(-1) ?? '') === title);
-    const similar = named.length > 0 ? named : all.filter(({ name }) => areSimilarNames(name, column.title));
-    const usable = similar.filter((series) => seriesFit(column, series) !== 'differs');
-    return usable.length === 1 ? usable[0] : undefined;
-  });
+  return withoutRepeats(
+    columns.map((column) => {
+      const title = plain(column.title);
+      const named = all.filter(({ name }) => plain(name) === title || plain(name.split(/[./]/).at(-1) ?? '') === title);
+      const similar = named.length > 0 ? named : all.filter(({ name }) => areSimilarNames(name, column.title));
+      const having = (...fits: SeriesMatch['fit'][]) => similar.filter((series) => fits.includes(seriesFit(column, series)));
+      return onlyOfFirst(having('fits'), having('unsure', 'converts', 'difference'));
+    }),
+  );
+}
+
+/**
+ * Carries one machine's matching over to the next: after `press1 temp`, it suggests `press2 temp` for the machine `press2`.
+ * `model` has the earlier machine's series for each column. `unused` has the series that no machine has yet.
+ */
+export function seriesLike<Item extends Stated>(
+  columns: readonly TemplateColumn[],
+  model: readonly (string | null | undefined)[],
+  machine: string,
+  unused: readonly Item[],
+): (Item | undefined)[] {
+  const own = wordsOf(machine);
+  const number = numberAtEnd(machine);
+  const stemOf = (word: string) => word.replace(/\d+$/, '');
+  const candidates = unused.map((series) => ({ series, words: wordsOf(series.name) }));
+  return withoutRepeats(
+    columns.map((column, place) => {
+      const name = model[place];
+      if (!name) return undefined;
+      const before = wordsOf(name);
+      const differingBy = (test: (word: string, old: string) => boolean) =>
+        candidates.flatMap(({ series, words }) => {
+          const changed = words.length === before.length ? [...words.keys()].filter((at) => words[at] !== before[at]) : [];
+          const [at = 0] = changed;
+          return changed.length === 1 && test(words[at] as string, before[at] as string) ? [series] : [];
+        });
+      const found = onlyOfFirst(
+        differingBy((word) => word === own.join('')),
+        // Another source can have the same names.
+        unused.filter((series) => series.name === name),
+        differingBy((word) => own.includes(word)),
+        differingBy((word, old) => number !== null && numberAtEnd(word) === number && stemOf(word) === stemOf(old)),
+      );
+      return found && seriesFit(column, found) !== 'differs' ? found : undefined;
+    }),
+  );
+}
+
+const wordsOf = (name: string): string[] => name.toLowerCase().match(/[\p{L}\p{N}]+/gu) ?? [];
+const numberAtEnd = (name: string) => /\d+$/.exec(name)?.[0].replace(/^0+(?=\d)/, '') ?? null;
+
+/** Takes the first list that is not empty, and returns its item if it has only one. */
+function onlyOfFirst<Item>(...lists: readonly (readonly Item[])[]): Item | undefined {
+  const best = lists.find(({ length }) => length > 0);
+  return best?.length === 1 ? best[0] : undefined;
+}
+
+function withoutRepeats<Item>(suggested: readonly (Item | undefined)[]): (Item | undefined)[] {
   return suggested.map((series) => (suggested.indexOf(series) === suggested.lastIndexOf(series) ? series : undefined));
 }

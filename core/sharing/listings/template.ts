@@ -20,6 +20,9 @@ import { type Cadence, cadenceSchema, DAY_SECONDS, shortestPeriodMs } from './pe
 
 export const TEMPLATE_LENGTH_MAX = 65_536;
 export const TEMPLATE_FORMAT = 'vouchsafe-template-1';
+/** Only a template with an optional column has this format, which 0.3.0 cannot read. */
+const OPTIONAL_FORMAT = 'vouchsafe-template-2';
+export const isTemplateFormat = (format: unknown): boolean => format === TEMPLATE_FORMAT || format === OPTIONAL_FORMAT;
 
 const isPlainLine = (text: string) => text === visibleLine(text).trim();
 const label = (lengthMax: number) => z.string().max(lengthMax).refine(isPlainLine);
@@ -37,6 +40,8 @@ const columnSchema = z.strictObject({
     .min(1e-6)
     .max(30 * DAY_MS)
     .optional(),
+  /** A machine may lack this column, or its owner may decline it. */
+  optional: z.literal(true).exactOptional(),
 });
 export type TemplateColumn = z.infer<typeof columnSchema>;
 
@@ -60,7 +65,7 @@ export const templateSchema = z.strictObject({
 export type Template = z.infer<typeof templateSchema>;
 
 /** The parts of a listing that a template describes. */
-export interface Shaped extends Pick<Listing, 'columns' | 'conditions' | 'sampling' | 'everyReading'> {
+export interface Shaped extends Pick<Listing, 'columns' | 'conditions' | 'sampling' | 'everyReading' | 'absent'> {
   readonly feed: Omit<ListedFeed, 'columns' | 'hours'> | null;
 }
 
@@ -75,7 +80,14 @@ export function templateOf(name: string, listing: Shaped): Template {
   const columns = listing.columns.slice(1).map(({ title, unit, kind }, place) => {
     const take = takeOf({ kind, take: feed.takes?.[place] }, feed.cadence);
     const intervalMs = boundIn(slots[place], 'values', 'atLeast') && sampling?.intervalsMs[place];
-    return { title, unit, kind, ...(take && { take }), ...(intervalMs && { intervalMs }) };
+    return {
+      title,
+      unit,
+      kind,
+      ...(take && { take }),
+      ...(intervalMs && { intervalMs }),
+      ...(listing.absent?.includes(title) && { optional: true }),
+    };
   });
   const between = columns.flatMap(({ title }, place) => {
     const low = boundIn(slots[place], 'least', 'atLeast');
@@ -95,15 +107,23 @@ export function templateOf(name: string, listing: Shaped): Template {
   return template;
 }
 
+export const hasOptionalColumns = ({ columns }: Template): boolean => columns.some(({ optional }) => optional);
+
 export function templateText(template: Template): string {
-  return `${JSON.stringify({ format: TEMPLATE_FORMAT, ...template }, null, 2)}\n`;
+  const format = hasOptionalColumns(template) ? OPTIONAL_FORMAT : TEMPLATE_FORMAT;
+  return `${JSON.stringify({ format, ...template }, null, 2)}\n`;
 }
 
 /** @throws AppError `TEMPLATE_INVALID` */
 export function readTemplate(text: string): Template {
   const refusal = (what: Sentence) => invalidTemplate(what, say`Correct the file, or ask its sender for another.`);
   const { format, ...fields } = Object(text.length > TEMPLATE_LENGTH_MAX ? undefined : tryParseJson(text.trim()));
-  if (format === TEMPLATE_FORMAT) return validated(fields, refusal);
+  if (isTemplateFormat(format)) {
+    const template = validated(fields, refusal);
+    if (format === TEMPLATE_FORMAT && hasOptionalColumns(template))
+      throw refusal(say`A template with optional columns must have the format "${OPTIONAL_FORMAT}".`);
+    return template;
+  }
   if (typeof format === 'string' && /^vouchsafe-template-\d+$/.test(format))
     throw invalidTemplate(say`The template comes from a newer version of Vouchsafe.`, say`Update Vouchsafe.`);
   throw refusal(say`This file is not a template.`);
@@ -156,12 +176,9 @@ function contradictionIn({ columns, cadence, promise }: Template): Sentence | nu
 
 /** Says the first thing in which a listing differs from the template, or promises less. Returns null if the listing fits. */
 export function misfitOf(template: Template, listing: Shaped): Sentence | null {
-  const { feed, columns } = listing;
-  if (feed === null || columns[0]?.kind !== 'time') return noFeed;
-  const misfit =
-    cadenceMisfit(template.cadence, feed.cadence) ??
-    columnMisfit(template, columns.slice(1), feed) ??
-    conditionMisfit(template, slotsByColumn(listing), shortestPeriodMs(feed));
+  const { feed } = listing;
+  if (feed === null) return noFeed;
+  const misfit = shapeMisfitOf(template, listing) ?? conditionMisfit(template, slotsByColumn(listing), shortestPeriodMs(feed));
   if (misfit !== null) return misfit;
   const { everyReading, recordWithinSeconds } = template;
   if (everyReading && !listing.everyReading)
@@ -169,6 +186,23 @@ export function misfitOf(template: Template, listing: Shaped): Sentence | null {
   if (recordWithinSeconds !== null && !recordsWithin(feed, recordWithinSeconds))
     return say`The feed does not promise to record each period within ${intervalText(1000 * recordWithinSeconds)}.`;
   return null;
+}
+
+/** Like {@link misfitOf}, but compares only the periods, rows and columns. It ignores all promises. */
+export function shapeMisfitOf(template: Template, listing: Shaped): Sentence | null {
+  const { feed, columns } = listing;
+  if (feed === null || columns[0]?.kind !== 'time') return noFeed;
+  return cadenceMisfit(template.cadence, feed.cadence) ?? columnMisfit(template, listing, feed);
+}
+
+/**
+ * Returns how many of the template's columns a fitting listing or table has. It may lack optional ones at the end,
+ * and may have columns of its own in their place. `columns` begins with the time.
+ */
+export function sharedColumnCount(template: Pick<Template, 'columns'>, columns: readonly { readonly title: string }[]): number {
+  let count = 1 + template.columns.findLastIndex(({ optional }) => !optional);
+  while (count < template.columns.length && columns[count + 1]?.title === template.columns[count]?.title) count++;
+  return count;
 }
 
 function cadenceMisfit(wanted: Cadence, found: Cadence): Sentence | null {
@@ -179,11 +213,11 @@ function cadenceMisfit(wanted: Cadence, found: Cadence): Sentence | null {
   return null;
 }
 
-function columnMisfit(template: Template, columns: Listing['columns'], feed: Pick<ListedFeed, 'cadence' | 'takes'>): Sentence | null {
-  for (const [place, wanted] of template.columns.entries()) {
+function columnMisfit(template: Template, { columns, absent }: Shaped, feed: Pick<ListedFeed, 'cadence' | 'takes'>): Sentence | null {
+  for (const [place, wanted] of template.columns.slice(0, sharedColumnCount(template, columns)).entries()) {
     const { title } = wanted;
-    const found = columns[place];
-    if (found === undefined) return say`The feed lacks the column "${title}".`;
+    const found = columns[place + 1];
+    if (found === undefined || (!wanted.optional && absent?.includes(title))) return say`The feed lacks the column "${title}".`;
     if (found.title !== title) return say`The feed has the column "${visibleLine(found.title)}" where the template has "${title}".`;
     if (found.kind !== wanted.kind || found.unit !== wanted.unit)
       return say`The column "${title}" has ${contentOf(found, wanted)}, but the template has ${contentOf(wanted, found)}.`;
@@ -205,17 +239,20 @@ export function contentOf({ kind, unit }: Content, other?: Content): Sentence {
 
 type Slot = RequirementSlot | undefined;
 
+/** An optional column needs no condition, because it can get its series later. */
 function conditionMisfit({ columns, promise }: Template, [time, ...slots]: readonly Slot[], lengthMs: number): Sentence | null {
   const atLeast = (slot: Slot, fact: string, bound: string | number) => isOrdered(String(bound), boundIn(slot, fact, 'atLeast'));
   const atMost = (slot: Slot, fact: string, bound: string | number) => isOrdered(boundIn(slot, fact, 'atMost'), String(bound));
   const { between, minRows, coverage, maxGapSeconds: gap } = promise;
   for (const { title, low, high } of between) {
-    const slot = slots[columns.findIndex((column) => column.title === title)];
+    const place = columns.findIndex((column) => column.title === title);
+    if (columns[place]?.optional) continue;
+    const slot = slots[place];
     if (!atLeast(slot, 'least', low) || !atMost(slot, 'greatest', high))
       return say`The feed does not promise that "${title}" stays between ${{ decimal: low }} and ${{ decimal: high }}.`;
   }
-  for (const [place, { title, intervalMs }] of columns.entries()) {
-    if (coverage === null || intervalMs === undefined) continue;
+  for (const [place, { title, intervalMs, optional }] of columns.entries()) {
+    if (optional || coverage === null || intervalMs === undefined) continue;
     const count = neededValues(coverage, lengthMs, intervalMs);
     if (!atLeast(slots[place], 'values', count)) return say`The feed does not promise ${count} values of "${title}" in each period.`;
   }

@@ -6,7 +6,7 @@ import { useTexts } from '../../app/texts.ts';
 import { type KeyValue, KeyValueList, Stack, Text } from '../../ui/index.ts';
 import { useFacts } from '../listings/facts.tsx';
 import styles from '../listings/listings.module.css';
-import { Outliers } from '../my-requests/offer-notes.tsx';
+import { LocalizedLines, Outliers } from '../my-requests/offer-notes.tsx';
 import { Party } from '../names/party.tsx';
 import { ListingFacts } from './listing-facts.tsx';
 import { PastTrades } from './past-trades.tsx';
@@ -21,7 +21,8 @@ export function useOwnerFacts(owner: string): [KeyValue, KeyValue] {
 
 interface BodyProps {
   readonly listing: ListingView;
-  readonly priced: Pick<PricedView, 'description' | 'conditions' | 'everyReading' | 'outliers' | 'feed' | 'recordWithinSeconds'>;
+  readonly priced: Pick<PricedView, 'description' | 'conditions' | 'everyReading' | 'outliers' | 'feed' | 'recordWithinSeconds'> &
+    Partial<Pick<PricedView, 'columnNotes'>>;
   readonly owner: string;
   /** The preview, and a feed's track record. */
   readonly children: ReactNode;
@@ -38,6 +39,7 @@ export function ListingBody({ listing, priced, owner, children }: BodyProps) {
       {priced.description !== '' && <p className={styles.prose}>{priced.description}</p>}
       {children}
       <ListingFacts listing={listing} feed={priced.feed} />
+      {priced.columnNotes?.[0] !== undefined && <LocalizedLines lines={priced.columnNotes} />}
       <Stack gap={2}>
         <Text tone="quiet">{promises.label}</Text>
         {promises.value}

@@ -95,6 +95,11 @@ function Trial({ data, error }: ReturnType<typeof usePlan>) {
     <Stack gap={2}>
       <Text strong>{t('conditions.trial')}</Text>
       <PeriodStrip periods={data.periods.map(shownPeriod)} />
+      {data.notes.length > 0 && (
+        <Notice>
+          <LocalizedLines lines={data.notes} />
+        </Notice>
+      )}
       {data.warnings.length > 0 && (
         <Notice kind="warning">
           <LocalizedLines lines={data.warnings} />

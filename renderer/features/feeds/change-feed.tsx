@@ -1,18 +1,20 @@
-/** The dialogs that change a feed's name, price, terms and settings, and that add series. */
+/** The dialogs that change a feed's name, price, terms and settings, and that add series or supply absent columns. */
 
 import { useState } from 'react';
-import { feedSettingList } from '../../../core/base/feed-settings.ts';
+import { TemplateMatches } from 'renderer/features/feeds/template-fields.tsx';
+import { feedSettingList, gapWaitSetting } from '../../../core/base/feed-settings.ts';
 import { type FeedView, feedSettings } from '../../../core/operations/feeds.ts';
 import { call, useCall } from '../../api/client.ts';
 import { useNextScreen } from '../../app/next-screen.ts';
 import { feedRoute } from '../../app/places.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
-import { Notice, Query, Text, TextField } from '../../ui/index.ts';
+import { localDuration } from '../../model/figures.ts';
+import { Notice, Query, Select, Text, TextField } from '../../ui/index.ts';
 import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
 import { CoinsField, DescriptionField, Fields } from '../listings/fields.tsx';
 import { typedCoins, weiOf } from '../listings/typed.ts';
-import { type ColumnDraft, columnChoiceOf } from './feed-draft.ts';
-import { SettingFields } from './feed-settings.tsx';
+import { type ColumnDraft, columnChoiceOf, type FeedDraft, matchedColumns } from './feed-draft.ts';
+import { including, SettingFields } from './feed-settings.tsx';
 import { SeriesPicker } from './series-picker.tsx';
 import { TermsField } from './terms-field.tsx';
 
@@ -29,6 +31,7 @@ export function ChangeFeed({ feed, onClose }: ChangeProps) {
   const openNext = useNextScreen();
   const [name, setName] = useState(feed.name);
   const [settings, setSettings] = useState(() => feedSettings.parse(feed));
+  const [gapWaitSeconds, setGapWait] = useState(feed.gapWaitSeconds);
   const [typedPrice, setPrice] = useState(typedCoins(feed.price, language));
   const [description, setDescription] = useState(feed.description);
   const [terms, setTerms] = useState<string | null>();
@@ -40,6 +43,7 @@ export function ChangeFeed({ feed, onClose }: ChangeProps) {
     ...(description !== feed.description && { description }),
     ...(terms !== undefined && { terms }),
     ...(feedSettingList.some(([setting]) => settings[setting] !== feed[setting]) && settings),
+    ...(gapWaitSeconds !== null && gapWaitSeconds !== feed.gapWaitSeconds && { gapWaitSeconds }),
   };
   const isComplete = newName !== '' && price !== null && terms?.trim() !== '' && Object.keys(changes).length > 0;
   const save = async () => {
@@ -53,6 +57,18 @@ export function ChangeFeed({ feed, onClose }: ChangeProps) {
       <Fields>
         {!feed.sealed && <CoinsField label={t('price')} value={typedPrice} onChange={setPrice} help={ofListings('price.help')} autoFocus />}
         <SettingFields settings={settings} onChange={(changed) => setSettings({ ...settings, ...changed })} />
+        {gapWaitSeconds !== null && (
+          <Select
+            label={t('gapWait')}
+            help={t('gapWait.help')}
+            value={String(gapWaitSeconds)}
+            onChange={(id) => setGapWait(Number(id))}
+            options={including(gapWaitSetting.choices, feed.gapWaitSeconds).map((seconds) => ({
+              id: String(seconds),
+              label: localDuration(1000 * seconds, language),
+            }))}
+          />
+        )}
       </Fields>
       {settings.keepDays < feed.keepDays && <Notice kind="warning">{t('keepDays.fewer')}</Notice>}
       <DescriptionField value={description} onChange={setDescription} />
@@ -67,6 +83,7 @@ export function AddSeries({ feed, onClose }: ChangeProps) {
   const ofListings = useTexts('listings');
   const [columns, setColumns] = useState<readonly ColumnDraft[]>([]);
   const hasIntervals = feed.cadence.every !== null;
+  const taken = feed.columns.map(({ series, title }) => ({ series: series ?? '', title }));
   const save = () => call('feed.change', { name: feed.name, addColumns: columns.map((column) => columnChoiceOf(column, hasIntervals)) });
   return (
     <DecisionDialog
@@ -75,8 +92,30 @@ export function AddSeries({ feed, onClose }: ChangeProps) {
       onConfirm={columns.length === 0 ? null : save}
       onClose={onClose}
     >
-      <SeriesPicker source={feed.source} columns={columns} onChange={setColumns} taken={feed.columns} hasIntervals={hasIntervals} />
+      <SeriesPicker source={feed.source} columns={columns} onChange={setColumns} taken={taken} hasIntervals={hasIntervals} />
       <Text tone="quiet">{t('extend.text')}</Text>
+    </DecisionDialog>
+  );
+}
+
+export function SupplyColumns({ feed, onClose }: ChangeProps) {
+  const t = useTexts('feeds');
+  const ofListings = useTexts('listings');
+  const columns = feed.columns.flatMap(({ series, title, unit, kind }) =>
+    series === null ? { title, unit, kind, optional: true as const } : [],
+  );
+  const [matches, setMatches] = useState<FeedDraft['matches']>(() => columns.map(() => ({ series: null })));
+  const addColumns = matchedColumns(columns, matches)?.filter(({ series }) => series !== null) ?? [];
+  const save = () => call('feed.change', { name: feed.name, addColumns });
+  return (
+    <DecisionDialog
+      title={t('supply')}
+      confirmLabel={ofListings('publish')}
+      onConfirm={addColumns.length === 0 ? null : save}
+      onClose={onClose}
+    >
+      <TemplateMatches source={feed.source} template={{ columns }} matches={matches} onChange={setMatches} />
+      <Text tone="quiet">{t('supply.text')}</Text>
     </DecisionDialog>
   );
 }

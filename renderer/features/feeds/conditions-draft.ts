@@ -14,7 +14,9 @@ export interface ConditionsDraft extends Completeness {
 }
 
 export function numberColumns({ columns }: Pick<FeedView, 'columns'>): ColumnDraft[] {
-  return columns.filter(({ kind }) => kind === 'number').map((column) => ({ ...column, low: '', high: '' }));
+  return columns.flatMap(({ series, ...column }) =>
+    series !== null && column.kind === 'number' ? { ...column, series, low: '', high: '' } : [],
+  );
 }
 
 /** If not every column can have a range, the form begins with those that have one. `suggested` fills the missing ranges. */

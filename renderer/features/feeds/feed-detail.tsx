@@ -6,8 +6,9 @@ import { Link } from 'wouter';
 import type { FeedView } from '../../../core/operations/feeds.ts';
 import { call, useAction, useCall } from '../../api/client.ts';
 import { sourceRoute } from '../../app/places.ts';
-import { useLanguage, useTexts, useUsesCoins } from '../../app/texts.ts';
+import { useLanguage, useLocalizedText, useTexts, useUsesCoins } from '../../app/texts.ts';
 import { columnName } from '../../model/column-name.ts';
+import { localDuration } from '../../model/figures.ts';
 import {
   Button,
   ConfirmDialog,
@@ -39,7 +40,7 @@ import { ShareButton, ShareFeed, ShareSource } from '../shares/share-dialog.tsx'
 import { Partners } from '../shares/share-links.tsx';
 import { Viewer, type ViewForSale } from '../viewer/viewer.tsx';
 import { ChangeConditions } from './change-conditions.tsx';
-import { AddSeries, ChangeFeed } from './change-feed.tsx';
+import { AddSeries, ChangeFeed, SupplyColumns } from './change-feed.tsx';
 import { useSettingFacts } from './feed-settings.tsx';
 import { MakeDataset } from './make-dataset.tsx';
 import { shownPeriod } from './periods.ts';
@@ -108,7 +109,7 @@ export function FeedDetail({ feed, onClose }: Shown & { readonly onClose: () => 
 
 function Actions({ feed }: Shown) {
   const t = useTexts('feeds');
-  const [open, setOpen] = useState<'change' | 'conditions' | 'hours' | 'extend' | 'end' | null>(null);
+  const [open, setOpen] = useState<'change' | 'conditions' | 'hours' | 'extend' | 'supply' | 'skip' | 'end' | null>(null);
   const resuming = useAction('feed.resume');
   const { name, state } = feed;
   const close = () => setOpen(null);
@@ -118,6 +119,9 @@ function Actions({ feed }: Shown) {
     detail: t(feed.recordWithinSeconds === null ? 'pause.help' : 'pause.deadline'),
     onAction: () => void call('feed.pause', { name }).catch(toastError),
   };
+  const conditions = { id: 'conditions', label: t('conditions'), detail: t('conditions.help'), onAction: () => setOpen('conditions') };
+  const supply = { id: 'supply', label: t('supply'), onAction: () => setOpen('supply') };
+  const skip = { id: 'skip', label: t('skip'), onAction: () => setOpen('skip') };
   return (
     <>
       {state === 'paused' && (
@@ -130,10 +134,11 @@ function Actions({ feed }: Shown) {
         label={t('more')}
         items={[
           { id: 'change', label: t('change'), detail: t('change.help'), onAction: () => setOpen('change') },
-          { id: 'conditions', label: t('conditions'), detail: t('conditions.help'), onAction: () => setOpen('conditions') },
+          ...(feed.gapWaitSeconds === null ? [conditions] : []),
           { id: 'hours', label: t('hours.change'), onAction: () => setOpen('hours') },
           { id: 'extend', label: t('extend'), onAction: () => setOpen('extend') },
-          ...(state === 'running' ? [pause] : []),
+          ...(feed.columns.some(({ series }) => series === null) ? [supply] : []),
+          state === 'running' ? pause : skip,
           { id: 'end', label: t('end'), danger: true, onAction: () => setOpen('end') },
         ]}
       />
@@ -141,6 +146,16 @@ function Actions({ feed }: Shown) {
       {open === 'conditions' && <ChangeConditions feed={feed} onClose={close} />}
       {open === 'hours' && <ChangeHours feed={feed} onClose={close} />}
       {open === 'extend' && <AddSeries feed={feed} onClose={close} />}
+      {open === 'supply' && <SupplyColumns feed={feed} onClose={close} />}
+      <ConfirmDialog
+        isOpen={open === 'skip'}
+        onClose={close}
+        title={t('skip.title')}
+        confirmLabel={t('skip.confirm')}
+        onConfirm={() => call('feed.resume', { name, skipsPaused: true })}
+      >
+        {t('skip.text')}
+      </ConfirmDialog>
       <ConfirmDialog
         isOpen={open === 'end'}
         onClose={close}
@@ -156,8 +171,13 @@ function Actions({ feed }: Shown) {
 }
 
 function Readings({ feed: { name, listingId, source, state, columns, cadence, recent } }: Shown) {
-  const draftsOf = (series: ViewForSale['series']) =>
-    series.flatMap(({ id }) => columns[Number(id) - 1] ?? []).map((column) => ({ ...column, low: '', high: '' }));
+  // Only a template converts, so a share or a dataset of single series has the units of the machine.
+  const draftsOf = (shown: ViewForSale['series']) =>
+    shown
+      .flatMap(({ id }) => columns[Number(id) - 1] ?? [])
+      .flatMap(({ series, converted, ...column }) =>
+        series === null ? [] : { ...column, series, unit: converted?.from ?? column.unit, low: '', high: '' },
+      );
   const share = ({ series, range }: ViewForSale, onClose: () => void) => {
     if (series.length === columns.length) return <ShareFeed name={name} range={range} onClose={onClose} />;
     const rhythm = { periodSeconds: cadence.periodSeconds, every: cadence.every ?? undefined };
@@ -180,9 +200,11 @@ function Overview({ feed }: Shown) {
   const settings = useSettingFacts(feed);
   const priceOf = usePriceText();
   const facts = useFacts();
+  const inWords = useLocalizedText();
   const { source, cadence, columns, late, state } = feed;
   const language = useLanguage();
   const { coverage } = feed.promise;
+  const notes = feed.columnNotes.map(inWords).join(' ');
   const admits = feed.admits === 'link' && feed.needsApproval ? 'linkApproved' : feed.admits;
   const usesCoins = useUsesCoins();
   const earned = { label: ofListings('earned'), value: <Total wei={feed.earned} side="owner" of={feed.listingId} /> };
@@ -209,7 +231,7 @@ function Overview({ feed }: Shown) {
           // The source of an ended feed may have been removed.
           { label: t('source'), value: state === 'ended' ? source : <Link to={sourceRoute(source)}>{source}</Link> },
           ...(feed.template === null ? [] : [{ label: t('template'), value: feed.template }]),
-          { label: ofCatalogue('columns'), value: columns.map(columnName).join(', ') },
+          { label: ofCatalogue('columns'), value: columns.map(columnName).join(', '), ...(notes !== '' && { help: notes }) },
           ...facts.cadence(cadence),
           ...facts.deadline(feed),
           { label: t('coverage'), value: coverage === null ? t('completeness.none') : percentText(coverage, language) },
@@ -217,6 +239,7 @@ function Overview({ feed }: Shown) {
           facts.check(feed),
           { label: ofCatalogue('terms.title'), value: <TermsName terms={feed.terms} /> },
           ...settings,
+          ...(feed.gapWaitSeconds === null ? [] : [{ label: t('gapWait'), value: localDuration(1000 * feed.gapWaitSeconds, language) }]),
           ...(late === 0 ? [] : [{ label: t('late'), value: <Count value={late} />, help: t('late.help') }]),
         ]}
       />

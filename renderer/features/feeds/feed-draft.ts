@@ -3,12 +3,19 @@
 import { feedSuggestions } from '../../../core/base/defaults.ts';
 import type { Take } from '../../../core/dataset/table/cut-choice.ts';
 import { readCount, readNumber } from '../../../core/dataset/typed/numbers.ts';
-import { type FeedChoice, type FeedPlanView, type FeedSettings, settingsUnder, templateChoice } from '../../../core/operations/feeds.ts';
+import {
+  type ColumnChoice,
+  type FeedChoice,
+  type FeedPlanView,
+  type FeedSettings,
+  settingsUnder,
+  templateChoice,
+} from '../../../core/operations/feeds.ts';
 import type { Admitted } from '../../../core/operations/listings.ts';
 import type { SourceSeriesView } from '../../../core/operations/sources.ts';
 import { SLOTS_MAX } from '../../../core/proofs/conditions/words.ts';
-import type { Template } from '../../../core/sharing/listings/template.ts';
-import { seriesFit } from '../../../core/sharing/listings/template-series.ts';
+import type { Template, TemplateColumn } from '../../../core/sharing/listings/template.ts';
+import { type SeriesAnswers, seriesFit } from '../../../core/sharing/listings/template-series.ts';
 import { readableTitles } from '../../model/readable-titles.ts';
 import { localZone, weiOf } from '../listings/typed.ts';
 import { decimalMarkOf } from '../my-requests/decimal-input.ts';
@@ -30,10 +37,9 @@ export interface ColumnDraft {
 /** Null promises nothing. */
 export type Completeness = FeedPlanView['suggestedPromise'];
 
-/** The series for a column of a template. `isConfirmed` is the owner's word for its unit. */
-export interface Match {
-  readonly series: SourceSeriesView;
-  readonly isConfirmed: boolean;
+/** The series for a column of a template, with the owner's answers. An optional column without a series stays empty. */
+export interface Match extends SeriesAnswers {
+  readonly series: SourceSeriesView | null;
 }
 
 export interface FeedDraft {
@@ -112,7 +118,7 @@ export function withTitles(columns: readonly ColumnDraft[], sourceKind: string, 
   });
 }
 
-export function columnChoiceOf(column: ColumnDraft, hasIntervals = false): FeedChoice['columns'][number] {
+export function columnChoiceOf(column: ColumnDraft, hasIntervals = false): ColumnChoice {
   const unit = column.unit.trim();
   return {
     series: column.series,
@@ -177,13 +183,19 @@ function ownShape(draft: FeedDraft, zone: string, language: string) {
 }
 
 function templateShape(template: Template, matches: FeedDraft['matches']) {
-  const columns: FeedChoice['columns'] = [];
-  for (const [place, column] of template.columns.entries()) {
+  const columns = matchedColumns(template.columns, matches);
+  return columns && { ...templateChoice(template), columns };
+}
+
+/** Returns null while a column lacks its series or an answer. */
+export function matchedColumns(columns: readonly TemplateColumn[], matches: FeedDraft['matches']): FeedChoice['columns'] | null {
+  const chosen: FeedChoice['columns'] = [];
+  for (const [place, column] of columns.entries()) {
     const match = matches[place];
-    if (match === undefined || !(match.isConfirmed || seriesFit(column, match.series) === 'fits')) return null;
-    columns.push({ series: match.series.name, title: column.title, ...(match.isConfirmed && { unit: column.unit }) });
+    if (match === undefined || (match.series && !['fits', 'converts'].includes(seriesFit(column, match.series, match)))) return null;
+    chosen.push({ ...match, series: match.series?.name ?? null, title: column.title });
   }
-  return { ...templateChoice(template), columns };
+  return chosen;
 }
 
 /** Fills the suggested ranges into the columns that have none, as far as the conditions have room. The time takes one place. */

@@ -333,9 +333,10 @@ function useLeaving({ template, matches, admits, needsApproval, price }: FeedDra
   const priceOf = usePeriodPrice();
   const factsOf = useTemplateFacts();
   if (template === null) return [];
-  const lines = template.columns.map((column, place) =>
-    t('template.as', { series: matches[place]?.series.name, column: columnName(column) }),
-  );
+  const lines = template.columns.flatMap((column, place) => {
+    const series = matches[place]?.series;
+    return series ? t('template.as', { series: series.name, column: columnName(column) }) : [];
+  });
   return [
     { label: t('template.leaves'), value: lines.map((line) => <div key={line}>{line}</div>) },
     { label: ofListings('admits'), value: ofListings(`admits.${admits === 'link' && needsApproval ? 'linkApproved' : admits}`) },
@@ -345,7 +346,7 @@ function useLeaving({ template, matches, admits, needsApproval, price }: FeedDra
 }
 
 function Plan({ plan, draft }: { readonly plan: FeedPlanView; readonly draft: FeedDraft }) {
-  const { periods, conditions, proofs, proofSeconds, becomesPublic, warnings } = plan;
+  const { periods, conditions, proofs, proofSeconds, becomesPublic, warnings, notes } = plan;
   const t = useTexts('feeds');
   const language = useLanguage();
   const inWords = useLocalizedText();
@@ -363,6 +364,11 @@ function Plan({ plan, draft }: { readonly plan: FeedPlanView; readonly draft: Fe
           { label: t('plan.public'), value: <Lines lines={becomesPublic.map(inWords)} /> },
         ]}
       />
+      {notes.length > 0 && (
+        <Notice>
+          <LocalizedLines lines={notes} />
+        </Notice>
+      )}
       {warnings.length > 0 && (
         <Notice kind="warning">
           <LocalizedLines lines={warnings} />

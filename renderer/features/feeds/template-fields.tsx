@@ -3,11 +3,18 @@ import { useMutation } from '@tanstack/react-query';
 import { useState } from 'react';
 import type { SourceSeriesView } from '../../../core/operations/sources.ts';
 import { type Template, type TemplateColumn, takeOf } from '../../../core/sharing/listings/template.ts';
-import { seriesDiffers, seriesFit, suggestedSeries, unitStatement } from '../../../core/sharing/listings/template-series.ts';
+import {
+  differenceQuestion,
+  matchSeries,
+  type SeriesAnswers,
+  seriesFit,
+  suggestedSeries,
+  unitStatement,
+} from '../../../core/sharing/listings/template-series.ts';
 import { call, useCall } from '../../api/client.ts';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
 import { columnName } from '../../model/column-name.ts';
-import { Button, Checkbox, type KeyValue, Query, Row, SearchField, Select, Stack, Text } from '../../ui/index.ts';
+import { Button, Checkbox, type KeyValue, Query, Row, SearchField, Select, Stack, Text, TextField } from '../../ui/index.ts';
 import { useFacts } from '../listings/facts.tsx';
 import { Fields } from '../listings/fields.tsx';
 import type { FeedDraft, Match } from './feed-draft.ts';
@@ -40,7 +47,7 @@ export function useTemplateFacts(): (template: Template) => KeyValue[] {
 }
 
 interface MatchesProps extends Pick<FeedDraft, 'source' | 'matches'> {
-  readonly template: Template;
+  readonly template: Pick<Template, 'columns'>;
   readonly onChange: (matches: FeedDraft['matches']) => void;
 }
 
@@ -52,7 +59,7 @@ export function TemplateMatches({ source, template: { columns }, matches, onChan
     { name: source, search, limit: SERIES_LISTED },
     { everyMs: SERIES_REFRESH_MS, keepPrevious: true },
   );
-  const unused = result.data?.items.filter(({ name }) => !matches.some((match) => match?.series.name === name)) ?? [];
+  const unused = result.data?.items.filter(({ name }) => !matches.some((match) => match?.series?.name === name)) ?? [];
   const open = columns.filter((_, place) => matches[place] === undefined);
   const suggested = suggestedSeries(open, unused);
   const suggest = () => onChange(columns.map((column, place) => matches[place] ?? matchOf(suggested[open.indexOf(column)])));
@@ -87,7 +94,9 @@ export function TemplateMatches({ source, template: { columns }, matches, onChan
   );
 }
 
-const matchOf = (series: SourceSeriesView | undefined): Match | undefined => series && { series, isConfirmed: false };
+const matchOf = (series: SourceSeriesView | undefined): Match | undefined => series && { series };
+/** The option for an empty column. No series has a name with an invisible character. */
+const NO_SERIES = '\u0000';
 
 interface MatchProps {
   readonly column: TemplateColumn;
@@ -101,23 +110,75 @@ function MatchField({ column, listed, match, onChange }: MatchProps) {
   const language = useLanguage();
   const inWords = useLocalizedText();
   const last = (series: SourceSeriesView) => t('series.last', { value: lastValueText(series, language) });
-  const offered = match === undefined || listed.some(({ name }) => name === match.series.name) ? listed : [match.series, ...listed];
-  const fit = match && seriesFit(column, match.series);
+  const series = match?.series;
+  const offered = !series || listed.some(({ name }) => name === series.name) ? listed : [series, ...listed];
+  const found = series && matchSeries(column, series, match);
   return (
     <Stack gap={2}>
       <Select
         label={columnName(column)}
-        value={match?.series.name ?? null}
-        onChange={(id) => onChange(matchOf(offered.find(({ name }) => name === id)))}
-        options={offered.map((series) => ({ id: series.name, label: series.name, detail: last(series) }))}
-        help={match && last(match.series)}
-        problem={match && fit === 'differs' ? inWords(seriesDiffers(column, match.series)) : null}
+        value={series === null ? NO_SERIES : (series?.name ?? null)}
+        onChange={(id) => onChange(id === NO_SERIES ? { series: null } : matchOf(offered.find(({ name }) => name === id)))}
+        options={[
+          ...(column.optional ? [{ id: NO_SERIES, label: t('template.absent') }] : []),
+          ...offered.map((each) => ({ id: each.name, label: each.name, detail: last(each) })),
+        ]}
+        help={series ? last(series) : column.optional && t('template.optional')}
+        problem={found?.fit === 'differs' ? inWords(found.why) : null}
       />
-      {match && fit === 'unsure' && (
-        <Checkbox isSelected={match.isConfirmed} onChange={(isConfirmed) => onChange({ ...match, isConfirmed })} help={t('template.unit')}>
-          {inWords(unitStatement(column, match.series.name))}
-        </Checkbox>
-      )}
+      {series && <UnitAnswers column={column} series={series} answers={match} onChange={(answers) => onChange({ ...answers, series })} />}
     </Stack>
+  );
+}
+
+interface AnswersProps {
+  readonly column: TemplateColumn;
+  readonly series: SourceSeriesView;
+  readonly answers: SeriesAnswers;
+  readonly onChange: (answers: SeriesAnswers) => void;
+}
+
+/** Asks what the source leaves open: the series' unit, and whether a temperature is a difference. */
+function UnitAnswers({ column, series, answers: { unit, isDifference }, onChange }: AnswersProps) {
+  const t = useTexts('feeds');
+  const inWords = useLocalizedText();
+  const [isTyping, setTyping] = useState(false);
+  const isConfirmed = unit === column.unit && !isTyping;
+  const confirm = (isTicked: boolean) => {
+    setTyping(false);
+    onChange(isTicked ? { unit: column.unit } : {});
+  };
+  const type = (typed: string) => {
+    setTyping(true);
+    onChange(typed === '' ? {} : { unit: typed });
+  };
+  return (
+    <>
+      {seriesFit(column, series) === 'unsure' && (
+        <>
+          <Checkbox isSelected={isConfirmed} onChange={confirm} help={t('template.unit')}>
+            {inWords(unitStatement(column, series.name))}
+          </Checkbox>
+          {!isConfirmed && column.unit !== '' && (
+            <TextField
+              label={t('template.otherUnit')}
+              value={unit ?? ''}
+              maxLength={100}
+              onChange={type}
+              help={t('template.otherUnit.help')}
+            />
+          )}
+        </>
+      )}
+      {seriesFit(column, series, { unit }) === 'difference' && (
+        <Select
+          label={t('template.difference')}
+          value={isDifference === undefined ? null : isDifference ? 'yes' : 'no'}
+          onChange={(id) => onChange({ unit, isDifference: id === 'yes' })}
+          options={['no', 'yes'].map((id) => ({ id, label: t(`template.difference.${id}`) }))}
+          help={inWords(differenceQuestion(series.name))}
+        />
+      )}
+    </>
   );
 }

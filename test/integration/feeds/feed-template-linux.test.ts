@@ -31,7 +31,9 @@ afterAll(() => scene.end());
 test.each([
   ["--columns 'press.temperature=Temperature' --columns 'SERIES=Strokes'", ['--yes']],
   ["--unit 'Temperature=°C'", [...columns, '--yes']],
-  ['needs numbers in °C', [...columns, '--unit', 'Temperature=°F', '--yes']],
+  ['needs numbers in °C', [...columns, '--unit', 'Temperature=bar', '--yes']],
+  ["--difference 'Temperature=yes'", [...columns, '--unit', 'Temperature=K', '--yes']],
+  ['no optional column "State"', [...matched, '--without', 'State', '--yes']],
   ['has no column "press.recipe"', [...columns, 'press.recipe']],
   ['has no series "press.heat"', ['--columns', 'press.heat=Temperature']],
   ["cannot be used with option '--period", [...matched, '--yes', '--period', '1d']],

@@ -4,11 +4,22 @@ import { expect, test } from 'vitest';
 import { english } from '../../../core/base/sentence.ts';
 import type { JournalReader, Series } from '../../../core/dataset/readings/readings.ts';
 import { takes } from '../../../core/dataset/table/cut-choice.ts';
-import { type FeedChoice, settingsUnder, templateChoice } from '../../../core/operations/feeds.ts';
+import { type FeedChoice, settingsUnder, templateChoice, unpromisedChoice } from '../../../core/operations/feeds.ts';
 import { listedTakes } from '../../../core/services/member/selling/feeds/listing.ts';
 import { planFeed } from '../../../core/services/member/selling/feeds/plan.ts';
-import { misfitOf, readTemplate, type Shaped, type Template, templateOf, templateText } from '../../../core/sharing/listings/template.ts';
-import { seriesFit, suggestedSeries } from '../../../core/sharing/listings/template-series.ts';
+import { absentColumns } from '../../../core/sharing/listings/listing.ts';
+import {
+  misfitOf,
+  readTemplate,
+  type Shaped,
+  shapeMisfitOf,
+  sharedColumnCount,
+  type Template,
+  type TemplateColumn,
+  templateOf,
+  templateText,
+} from '../../../core/sharing/listings/template.ts';
+import { matchSeries, seriesFit, seriesLike, suggestedSeries } from '../../../core/sharing/listings/template-series.ts';
 import { presses } from '../../kit/feeds/templates.ts';
 
 const NOW_MS = Date.UTC(2027, 0, 5, 12);
@@ -78,7 +89,8 @@ test('a template takes only the shape from its model', async () => {
 test.each([
   ['not a template', /^.*$/s, 'null'],
   ['not a template', '{', `{${' '.repeat(65_536)}`],
-  ['newer version', 'template-1', 'template-2'],
+  ['newer version', 'template-1', 'template-3'],
+  ['must have the format "vouchsafe-template-2"', '"kind"', '"optional":true,"kind"'],
   ['cannot set "price"', '{', '{"price":"0",'],
   ['cannot set "series"', '"title"', '"series":"recipe","title"'],
   ['"name"', 'presses', 'a\\nb'],
@@ -127,8 +139,10 @@ test.each<[string | null, string | RegExp, string]>([
 });
 
 test.each<[string, Partial<FeedChoice>, JournalReader]>([
-  ['numbers in °F, but the column "Temperature" needs numbers in °C', { columns: columnsWith({ unit: '°C' }) }, machine(1000, '°F')],
-  ['numbers in K, but', { columns: columnsWith({ unit: 'K' }) }, machine(1000, null)],
+  ['has numbers in °F, and not numbers in °C', { columns: columnsWith({ unit: '°C' }) }, machine(1000, '°F')],
+  ['or a difference of temperatures', { columns: columnsWith({ unit: 'K' }) }, machine(1000, null)],
+  ['numbers in bar, but', { columns: columnsWith({ unit: 'bar' }) }, machine(1000, null)],
+  ['needs a series', { columns: columnsWith({ series: null }) }, machine()],
   ['does not show that "a" has numbers in °C', {}, machine(1000, null)],
   ['about 30 values in a period, but the template asks for 54', {}, machine(120_000)],
   ['lacks the column', { columns: columnsWith().slice(0, 2) }, machine()],
@@ -149,7 +163,15 @@ test.each([
   [null, 'bar', 'unsure'],
   ['Hübe', '', 'unsure'],
   ['g', 'g', 'unsure'],
-  ['mbar', 'bar', 'differs'],
+  ['mbar', 'bar', 'converts'],
+  ['psig', 'barg', 'converts'],
+  ['psig', 'bar', 'differs'],
+  ['bar', 'barg', 'differs'],
+  ['Nm', 'J', 'differs'],
+  ['%', '', 'differs'],
+  ['gal', 'L', 'unsure'],
+  ['°F', 'Cel', 'converts'],
+  ['°F', 'K', 'difference'],
   ['bar', '', 'differs'],
 ])('a series in %s for a column in "%s" %s', (stated, unit, fit) => {
   expect(seriesFit({ title: 'Weight', unit, kind: 'number' }, { name: 'a', kind: 'number', unit: stated })).toBe(fit);
@@ -162,4 +184,72 @@ test('suggests a series only if no other resembles the column as much', () => {
     unit: null,
   }));
   expect(suggestedSeries(presses.columns, all).map((series) => series?.name)).toEqual([undefined, 'press.strokeCount', undefined]);
+});
+
+const named = (name: string, unit: string | null = null): Series => ({ name, kind: 'number', unit });
+
+test('suggests the series with the same unit before one that needs a conversion', () => {
+  const all = [named('us.temperature', '°F'), named('eu.temperature', '°C')];
+  expect(suggestedSeries(presses.columns, all)[0]).toBe(all[1]);
+  expect(suggestedSeries(presses.columns, all.slice(0, 1))[0]).toBe(all[0]);
+});
+
+test.each([
+  ['press1 temp1', 'press2', 'press2 temp1'],
+  ['press1 temp1', 'Press 2', 'press2 temp1'],
+  ['hall/p1/heat', 'Press 02', 'hall/p2/heat'],
+  ['north.heat', 'South', 'south.heat'],
+  ['heat', 'Lathe', 'heat'],
+  ['press1 temp1', 'press9', undefined],
+])('after %s, the machine %s gets %s', (model, machine, expected) => {
+  const unused = ['press1 temp2', 'press2 temp1', 'press3 temp1', 'hall/p2/heat', 'hall/p3/heat', 'south.heat', 'heat'];
+  const suggested = seriesLike(
+    presses.columns,
+    [model, null],
+    machine,
+    unused.map((name) => named(name)),
+  );
+  expect(suggested.map((series) => series?.name)).toEqual([expected, undefined, undefined]);
+});
+
+test('a temperature that may be a difference is a question', () => {
+  const column = { title: 'Spread', unit: 'Cel', kind: 'number' } as const;
+  const series = named('a', '°F');
+  expect(matchSeries(column, series)).toEqual({ fit: 'difference' });
+  expect(seriesFit({ ...column, title: 'Heat' }, named('offset', '°F'))).toBe('difference');
+  expect(matchSeries(column, series, { isDifference: false })).toEqual({ fit: 'converts', conversion: { from: '[degF]' } });
+  expect(matchSeries(column, series, { isDifference: true })).toMatchObject({ conversion: { isDifference: true } });
+  expect(seriesFit({ ...column, unit: 'K' }, named('a'), { unit: '°C', isDifference: false })).toBe('converts');
+});
+
+const heat = presses.columns[0] as TemplateColumn;
+const withOptionalHeat: Template = { ...presses, columns: [{ ...heat, optional: true }, ...presses.columns.slice(1)] };
+const wider: Template = { ...presses, columns: [...presses.columns, { ...heat, title: 'Oil', optional: true }] };
+
+test('only a template with an optional column has the second format', () => {
+  expect([presses, wider].map((template) => JSON.parse(templateText(template)).format.at(-1))).toEqual(['1', '2']);
+  expect(readTemplate(templateText(wider))).toEqual(wider);
+});
+
+test('an absent column keeps its position, has no condition, and fits only if it is optional', async () => {
+  const listing = await listingOf(withOptionalHeat, { columns: columnsWith({ series: null }) });
+  expect(listing.columns.map(({ title }) => title)).toEqual(['time', 'Temperature', 'Strokes', 'State']);
+  expect([absentColumns(listing), listing.conditions.slots.map(({ asks }) => asks)]).toEqual([['Temperature'], ['time', 'Strokes']]);
+  expect(misfitOf(withOptionalHeat, listing)).toBeNull();
+  expect(english(shapeMisfitOf(presses, listing) ?? '')).toContain('lacks the column "Temperature"');
+  expect(templateOf('presses', listing).columns[0]).toMatchObject({ optional: true });
+});
+
+test('a feed still fits after an optional column is appended, also with a column of its own in that place', async () => {
+  const listing = await listingOf(presses);
+  const longer = { ...listing, columns: [...listing.columns, { title: 'More', unit: '', kind: 'text' as const }] };
+  expect([misfitOf(wider, listing), misfitOf(wider, longer), sharedColumnCount(wider, longer.columns)]).toEqual([null, null, 3]);
+});
+
+test('a feed without conditions has the shape of its template, but does not keep its promise', async () => {
+  const choice = { ...unpromisedChoice(presses), unpromised: { gapWaitSeconds: 60 } };
+  const listing = await listingOf(presses, choice, machine(120_000));
+  expect(listing.conditions.slots).toMatchObject([{ kind: 'time', claims: [{ atLeast: '1' }] }]);
+  expect(shapeMisfitOf(presses, listing)).toBeNull();
+  expect(misfitOf(presses, listing)).not.toBeNull();
 });

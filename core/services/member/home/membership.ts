@@ -108,6 +108,11 @@ export class Membership {
     if (!this.#identity.hasSeals) await this.#changeIdentity((identity) => ({ ...identity, hasSeals: true }));
   }
 
+  /** Makes 0.3.0 refuse the home. Call it before a document with converted or optional columns, or skipped periods, is saved. */
+  async noteAdaptedFeeds(): Promise<void> {
+    if (!this.#identity.hasAdaptedFeeds) await this.#changeIdentity((identity) => ({ ...identity, hasAdaptedFeeds: true }));
+  }
+
   /** Marks the home as having an archive, so that older programs refuse it. */
   async noteArchive(): Promise<void> {
     if (!this.#identity.hasArchive) await this.#changeIdentity((identity) => ({ ...identity, hasArchive: true }));

@@ -33,6 +33,8 @@ const holderSchema = z.strictObject({
   hasShares: z.literal(true).exactOptional(),
   /** Version 0.3.0 would sell and buy sealed data as if it had no seal, so this field makes it refuse the home. */
   hasSeals: z.literal(true).exactOptional(),
+  /** Version 0.3.0 knows no converted or optional columns and no skipped periods, so this field makes it refuse the home. */
+  hasAdaptedFeeds: z.literal(true).exactOptional(),
   /** An older program would miss the archived purchases, so this field makes it refuse the home too. */
   hasArchive: z.literal(true).exactOptional(),
   /** Pseudonyms whose enrolment is final on chain. */

@@ -7,6 +7,7 @@ import { say } from '../../../../base/sentence.ts';
 import { previewHash } from '../../../../dataset/table/preview.ts';
 import { type Preview, readPreview } from '../../../../dataset/table/preview-shape.ts';
 import type { CadenceView, EntryView, PricedView } from '../../../../operations/listings.ts';
+import { columnNotes } from '../../../../sharing/listings/column-notes.ts';
 import { rowInterval } from '../../../../sharing/listings/coverage.ts';
 import { linkOf, listingNameIn } from '../../../../sharing/listings/link.ts';
 import {
@@ -158,6 +159,7 @@ export function listingEntryView({ listing, owner, secret }: KnownListing): Entr
       description,
       ended,
       outliers: outlierNotes(listing.outliers, (position) => columns[position]?.title),
+      columnNotes: columnNotes(listing),
       link: linkOf({ listingId, secret }),
       preview: listing.preview?.level ?? null,
       sampleMs: sampleInterval(listing),

@@ -118,7 +118,7 @@ export function planWarnings(promise: FeedPromise, layout: Layout, price: string
     warnings.push(say`The promise fits the short day on which the clocks go forward. Other days may lack their further hours too.`);
 
   const counted = promise.coverage === null ? columns : countedColumns(promise, columns);
-  const others = columns.filter((column) => !counted.includes(column)).map(({ title }) => `"${title}"`);
+  const others = columns.filter((column) => !counted.includes(column) && column.series !== null).map(({ title }) => `"${title}"`);
   const names = [...others.slice(0, NAMES_SHOWN), ...(others.length > NAMES_SHOWN ? ['…'] : [])].join(', ');
   if (others.length > 0) warnings.push(say`Coverage can be promised for seven columns of numbers. It is only shown for ${names}.`);
 

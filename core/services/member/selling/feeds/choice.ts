@@ -46,6 +46,8 @@ export function columnsOf(
   const byName = new Map(known.map((series) => [series.name, series]));
   const columns = [...earlier];
   for (const { series, take, ...given } of chosen) {
+    if (series === null)
+      throw invalidChoice(say`The column "${given.title ?? ''}" needs a series. Only an optional column of a template can stay empty.`);
     const found = byName.get(series);
     if (found === undefined && known.length > 0 && given.unit === undefined)
       throw invalidChoice(

@@ -4,13 +4,16 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { Cursor, JournalReader } from '../../../../dataset/readings/readings.ts';
+import { type MadeTable, readableTable } from '../../../../dataset/readings/table-of-readings.ts';
 import type { PeriodPromise } from '../../../../sharing/listings/coverage.ts';
+import { standingUnder } from '../../../../sharing/listings/period-check.ts';
 import type { Member } from '../../work/member.ts';
 import { deletePeriodDataset } from '../deletion/delete-dataset.ts';
 import type { Selling } from '../listings/listings.ts';
 import { type ClosedPeriods, verdictKey, verdictOf } from './closed-periods.ts';
+import { listedAdaptions } from './listing.ts';
 import { type PeriodTable, periodTable } from './period-table.ts';
-import type { ClosedPeriod, StoredFeed } from './records.ts';
+import { type ClosedPeriod, gapWaitEndMs, type StoredFeed } from './records.ts';
 
 interface ClosingContext {
   readonly member: Member;
@@ -23,13 +26,28 @@ interface ClosingContext {
   readonly cursor: Cursor;
 }
 
-/** Returns the period's new table, or null if the period stays as it is. After an error, a dataset may be left over. */
-export async function closePeriod(context: ClosingContext, period: number): Promise<PeriodTable | null> {
-  const { closed, journal, feed, promised, cursor } = context;
+/**
+ * Returns the period's new table, null if the period stays as it is, or `incomplete` if it stays open to wait for readings.
+ * After an error, a dataset may be left over.
+ */
+export async function closePeriod(context: ClosingContext, period: number): Promise<PeriodTable | 'incomplete' | null> {
+  const { member, closed, journal, feed, promised, cursor } = context;
   if (closed.has(period)) return closeAgain(context, period);
   const made = await periodTable(journal, feed, promised, period, cursor);
+  if (made?.table && (await awaitsReadings(feed, made.table, period, member.participant.clock.nowMs()))) return 'incomplete';
   if (made !== null) await closed.save(await withDataset(context, period, made));
   return made;
+}
+
+/** Whether a period of a feed without conditions only lacks readings, and has time left to get them. */
+export async function awaitsReadings(
+  feed: Pick<StoredFeed, 'columns' | 'cadence' | 'template' | 'unpromised'>,
+  table: MadeTable,
+  period: number,
+  nowMs: number,
+): Promise<boolean> {
+  if (feed.template === undefined || nowMs >= gapWaitEndMs(feed, period)) return false;
+  return (await standingUnder(feed.template, readableTable(table), listedAdaptions(feed).absent ?? [], period)) === 'incomplete';
 }
 
 async function closeAgain(context: ClosingContext, period: number): Promise<PeriodTable | null> {

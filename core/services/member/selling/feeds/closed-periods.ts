@@ -164,7 +164,7 @@ export class ClosedPeriods extends PeriodDocuments {
   }
 
   /** Returns the periods to offer to a subscriber, oldest first. Each meets its version's conditions (O9) and the deadline (O11). */
-  async onSale(feed: StoredFeed, { listing, first, last, bought, isDue, count }: Wanted): Promise<StockItem[]> {
+  async onSale(feed: StoredFeed, { listing, first, last, bought, isDue, count, narrower }: Wanted): Promise<StockItem[]> {
     const { cadence, columns } = feed;
     const series = listing.columns.filter(({ kind }) => kind !== 'time').length;
     // After a restored backup, the listing may name a column that this home does not know.
@@ -172,14 +172,14 @@ export class ClosedPeriods extends PeriodDocuments {
 
     const items: StockItem[] = [];
     const key = verdictKey({ ...listing, cadence });
-    const unfit = this.#unfit.get(`${series} ${key}`) ?? new Set();
-    this.#unfit.set(`${series} ${key}`, unfit);
+    const seriesMin = narrower ? 1 : series;
+    const unfit = this.#unfit.get(`${seriesMin} ${key}`) ?? new Set();
+    this.#unfit.set(`${seriesMin} ${key}`, unfit);
     for (const period of this.#unboughtPeriods(bought)) {
       if (period > last || items.length >= count) break;
       const closed = period >= first && !unfit.has(period) && isDue(period) ? await this.get(period) : undefined;
       if (closed === undefined) continue;
-      // A period that closed before a column was added lacks that column, and its offer would lose the deposit.
-      if (closed.reason !== null || closed.series < series || closed.verdicts?.[key]?.reason) {
+      if (closed.reason !== null || closed.series < seriesMin || closed.verdicts?.[key]?.reason) {
         unfit.add(period);
         continue;
       }
@@ -192,7 +192,9 @@ export class ClosedPeriods extends PeriodDocuments {
       // A subscriber gets its periods in order, also if a later record is quicker.
       if (timing === 'pending' && this.#member.agenda.view({ kind: 'dataset', id: datasetId })?.error === null) break;
       if (timing !== 'in-time') continue;
-      items.push({ datasetId, delivery: deliveryOf(this.#listingId, period, periodRange(cadence, period), claimedColumns(listing)) });
+      // A period that closed before a column was added lacks that column. An offer that claimed it would lose the deposit.
+      const claimed = claimedColumns(listing).slice(0, 1 + closed.series);
+      items.push({ datasetId, delivery: deliveryOf(this.#listingId, period, periodRange(cadence, period), claimed) });
     }
     return items;
   }

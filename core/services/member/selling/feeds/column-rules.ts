@@ -60,7 +60,7 @@ export function withRules(chosen: readonly FeedColumn[], every: Cadence['every']
   const suggestedTakes: { title: string; take: 'last' }[] = [];
   const columns = chosen.map((column, place): FeedColumn => {
     const { title, take } = column;
-    const role = roles[place] ?? 'measurement';
+    const role = column.series === null ? 'measurement' : (roles[place] ?? 'measurement');
     if (take !== undefined && every === null)
       throw invalidChoice(say`The column "${title}" has a rule for intervals, but the rows are the readings themselves.`);
     if (every === null || column.kind === 'text') return column;

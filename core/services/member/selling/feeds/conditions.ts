@@ -43,7 +43,7 @@ export function conditionsOf(promise: FeedPromise, layout: Layout): Pick<Listing
 
   const unknown = unknownRateReason(promise, layout);
   if (unknown !== null) throw needsInterval(unknown);
-  const intervalsMs = rates.map((rate) => cellInterval(rate, cadence));
+  const intervalsMs = rates.map((rate, place) => (columns[place]?.series === null ? null : cellInterval(rate, cadence)));
   const lengthMs = shortestPeriodMs(layout);
   const needed = (intervalMs: number) => neededValues(coverage, lengthMs, intervalMs);
   const slots = countedColumns(promise, columns).map((column) => {
@@ -56,7 +56,7 @@ export function conditionsOf(promise: FeedPromise, layout: Layout): Pick<Listing
 
 /** Returns the columns whose coverage the conditions have room for. Those with a range come first. Proofs count no texts. */
 export function countedColumns({ between }: Pick<FeedPromise, 'between'>, columns: readonly FeedColumn[]): FeedColumn[] {
-  const numbers = columns.filter(({ kind }) => kind === 'number');
+  const numbers = columns.filter(({ kind, series }) => kind === 'number' && series !== null);
   const ranged = between.flatMap(({ title }) => numbers.filter((column) => plain(column.title) === plain(title)));
   return [...new Set([...ranged, ...numbers])].slice(0, SERIES_MAX);
 }
@@ -105,6 +105,7 @@ function rangesOf(between: FeedPromise['between'], columns: readonly FeedColumn[
     const column = numbers.find((each) => plain(each.title) === plain(title));
     if (column === undefined)
       throw invalidChoice(withNearestNames(say`The feed has no column of numbers with the title "${title}".`, title, titles));
+    if (column.series === null) throw invalidChoice(say`The column "${title}" has no series, so it cannot have a range.`);
     if (ranges.has(column)) throw invalidChoice(say`The column "${title}" has two ranges.`);
 
     const claims = [

@@ -4,7 +4,7 @@
  */
 import type { Hex } from '../../../../base/bytes.ts';
 import { listed, say } from '../../../../base/sentence.ts';
-import type { Listing } from '../../../../sharing/listings/listing.ts';
+import { isSkipped, type Listing } from '../../../../sharing/listings/listing.ts';
 import { periodAt, periodRange } from '../../../../sharing/listings/periods.ts';
 import { loadDeletion } from '../../data/datasets/deletion-records.ts';
 import { deadlineRemedy } from '../../work/health/rules.ts';
@@ -86,9 +86,10 @@ export class Recorder {
 
   /** Returns the period's dataset if it meets the conditions of any version, because a subscriber may stay on each of them. */
   async #datasetForSale({ cadence }: StoredFeed, period: number): Promise<Hex | null> {
-    const { datasetId, series = 0 } = (await this.#closed.get(period)) ?? {};
+    if (isSkipped(this.#versions, period)) return null;
+    const datasetId = (await this.#closed.get(period))?.datasetId;
     if (!datasetId || (await loadDeletion(this.#member.participant.documents, datasetId)) !== undefined) return null;
-    for (const listing of this.#versions.filter(({ columns }) => columns.length - 1 <= series))
+    for (const listing of this.#versions)
       if ((await this.#closed.verdict(period, { ...listing, cadence })).reason === null) return datasetId;
     return null;
   }

@@ -8,6 +8,7 @@ import { ClockWatch } from '../../../../adapters/system/clock-watch.ts';
 import { say } from '../../../../base/sentence.ts';
 import { type Calendar, calendarOf } from '../../../../sharing/listings/calendar.ts';
 import type { PeriodPromise } from '../../../../sharing/listings/coverage.ts';
+import { isSkipped, type Listing } from '../../../../sharing/listings/listing.ts';
 import { periodRange } from '../../../../sharing/listings/periods.ts';
 import type { Task } from '../../../scheduler/task.ts';
 import type { Sources } from '../../data/sources/sources.ts';
@@ -22,7 +23,7 @@ import { ClosedPeriods } from './closed-periods.ts';
 import { Recorder } from './deadline-recorder.ts';
 import { addChart, isChartable } from './later-chart.ts';
 import { OpenPeriods } from './open-periods.ts';
-import { feedDocument, type StoredFeed } from './records.ts';
+import { feedDocument, type StoredFeed, soldColumns } from './records.ts';
 
 export interface FeedPorts {
   readonly member: Member;
@@ -39,6 +40,8 @@ const RECORDING_POLL_MS = 1000;
 /** After a restored backup, the retention deletes nothing for this long. */
 const RETENTION_PAUSE_MS = 7 * 86_400_000;
 
+const skippingVersions = ({ versions }: StoredListing) => versions.flatMap(({ listing }) => (listing.skipped ? listing : []));
+
 export class Feed {
   readonly task: Task;
   readonly closed: ClosedPeriods;
@@ -50,6 +53,7 @@ export class Feed {
   #stored: StoredFeed;
   #listing: StoredListing;
   #calendar: Calendar;
+  #skipping: readonly Listing[];
   #begunAtMs: number | undefined;
   #adoption: { readonly atMs: number; readonly isComplete: boolean } | undefined;
   #positionSavedAtMs: number | undefined;
@@ -60,8 +64,9 @@ export class Feed {
     this.#stored = stored;
     this.#listing = listing;
     this.#calendar = this.#calendarOf(listing);
+    this.#skipping = skippingVersions(listing);
     this.closed = closed;
-    this.open = new OpenPeriods(closed);
+    this.open = new OpenPeriods(closed, (period) => this.isSkipped(period));
     this.recorder = stored.recordWithinSeconds === undefined ? undefined : new Recorder(ports.member, ports.selling, closed);
     const taskName = () => `feed ${this.#stored.name}`;
     this.task = ports.member.scheduler.add({
@@ -92,6 +97,11 @@ export class Feed {
     return this.#calendar;
   }
 
+  /** Whether the owner has chosen that this paused period never leaves. */
+  isSkipped(period: number): boolean {
+    return isSkipped(this.#skipping, period);
+  }
+
   begin(): void {
     this.#begunAtMs = this.#ports.member.participant.clock.nowMs();
     this.task.start();
@@ -120,7 +130,10 @@ export class Feed {
   /** A period that takes late readings is not offered until it has closed again. */
   async #onSale(wanted: Wanted): Promise<StockItem[]> {
     if (this.#stored.state !== 'running' || this.#adoption === undefined) return [];
-    return this.closed.onSale(this.#stored, { ...wanted, isDue: (period) => !this.open.has(period) && wanted.isDue(period) });
+    // A restored home may have adopted a version with skipped periods since the feed's last step.
+    const skipping = skippingVersions((await loadListing(this.#ports.member.participant, this.#stored.listingId)) ?? this.#listing);
+    const isDue = (period: number) => !this.open.has(period) && wanted.isDue(period) && !isSkipped(skipping, period);
+    return this.closed.onSale(this.#stored, { ...wanted, isDue });
   }
 
   /** An ended feed without periods has nothing to do, apart from a slow retry of its adoption. */
@@ -151,7 +164,11 @@ export class Feed {
     const stored = this.#stored;
     const listing = stored.state === 'ended' ? undefined : await loadListing(member.participant, stored.listingId);
     if (listing === undefined) return false;
-    if (listing !== this.#listing) this.#calendar = this.#calendarOf(listing);
+    if (listing !== this.#listing) {
+      this.#calendar = this.#calendarOf(listing);
+      this.#skipping = skippingVersions(listing);
+      this.open.dropSkipped();
+    }
     this.#listing = listing;
     const { title: name, conditions, ended } = newestListing(listing);
     if (!ended && name === stored.name && isDeepStrictEqual(conditions, stored.conditions)) return false;
@@ -196,6 +213,10 @@ export class Feed {
       throw error;
     });
 
+    if (made === 'incomplete') {
+      this.open.awaitReadings(period);
+      return member.changed('feeds');
+    }
     if (made !== null) this.recorder?.add(period);
     this.open.delete(period);
     selling.wake();
@@ -269,7 +290,7 @@ export class Feed {
     const cursor = this.open.needed ?? before;
     const checkedBlock = this.#adoption?.isComplete ? (index.status().block ?? checked) : checked;
     if (cursor !== before || checkedBlock !== checked) await this.#save({ ...this.#stored, cursor, checkedBlock });
-    if (state !== 'ended') await sources.use(source, listingId, cursor, columns, this.#stored.name);
+    if (state !== 'ended') await sources.use(source, listingId, cursor, soldColumns(columns), this.#stored.name);
     else await sources.release(source, listingId);
     this.#positionSavedAtMs = clock.nowMs();
   }

@@ -6,7 +6,7 @@ import { createQueue, mapConcurrently } from '../../../../base/task-queue.ts';
 import { type FeedChoice, type FeedView, type feedOperations, feedSettings } from '../../../../operations/feeds.ts';
 import type { RequestOf } from '../../../../operations/table.ts';
 import { removeRecord } from '../../../../sharing/documents.ts';
-import { listingIdOf } from '../../../../sharing/listings/listing.ts';
+import { type Listing, listingIdOf, skippedField } from '../../../../sharing/listings/listing.ts';
 import { periodRange } from '../../../../sharing/listings/periods.ts';
 import { footprintOfSeries } from '../../../../sharing/seal/exposure.ts';
 import type { Footprint } from '../../../../sharing/trade/overlap.ts';
@@ -25,11 +25,12 @@ import { feedError, invalidChoice, requireTimeToRecord } from './choice.ts';
 import { Feed, type FeedPorts } from './feed.ts';
 import { demandOf, feedSubject } from './health.ts';
 import { type ListingContent, lostColumnError, publishFeed, removeExample } from './listing.ts';
-import { type Plan, planFeed, requireFitInOffers } from './plan.ts';
-import { feedDocument, type StoredFeed, settingsOf, storedSettings } from './records.ts';
-import { revisedColumns, revisedConditions, revisedHours } from './revision.ts';
+import { type Plan, type PlannedChoice, planFeed, requireFitInOffers } from './plan.ts';
+import { type FeedColumn, feedDocument, isAdapted, type StoredFeed, seriesOf, settingsOf, soldColumns, storedSettings } from './records.ts';
+import { pausedPeriods, revisedColumns, revisedConditions, revisedHours } from './revision.ts';
 import { addStretch, tableOfStretch } from './source-import.ts';
 import { checkRoom, type FeedSize, fetchLimits, type Sized, sizeOf } from './storage-limits.ts';
+import { requireFit } from './template-plan.ts';
 import { feedView, periodViews } from './views.ts';
 
 type Operation = keyof typeof feedOperations;
@@ -58,14 +59,14 @@ export class OpenFeeds implements Feature<Operation> {
   }
 
   readonly handlers: Handlers<Operation> = {
-    'feed.plan': async ({ isChange, ...choice }) => (isChange ? (await this.#planUnchecked(choice)).view : this.#planForSale(choice)),
+    'feed.plan': async ({ isChange, ...choice }) => (isChange ? this.#planChange(choice) : this.#planForSale(choice)),
     'feed.add': async (choice) => feedView(this.#ports, await this.#mutex(() => this.#add(choice))),
     'feed.change': (request) => this.#mutex(() => this.#change(request.name, (stored) => this.#publishRevision(stored, request))),
     'feed.list': () => mapConcurrently(this.#all, 1, (feed) => feedView(this.#ports, feed)),
     'feed.get': ({ name }) => feedView(this.#ports, this.#requireFeed(name)),
     'feed.periods': ({ name, ...page }) => periodViews(this.#ports, this.#requireFeed(name), page),
-    'feed.pause': ({ name }) => this.#change(name, (stored) => ({ ...requireUnended(stored), state: 'paused' })),
-    'feed.resume': ({ name }) => this.#change(name, (stored) => ({ ...requireUnended(stored), state: 'running' })),
+    'feed.pause': ({ name }) => this.#change(name, (stored) => this.#paused(stored)),
+    'feed.resume': ({ name, skipsPaused }) => this.#change(name, (stored) => this.#resumed(stored, skipsPaused)),
     'feed.end': ({ name }) =>
       this.#change(name, async (stored) => {
         await this.#ports.selling.end(stored.listingId);
@@ -93,8 +94,8 @@ export class OpenFeeds implements Feature<Operation> {
   }
 
   /** Adds a feed that only shares give access to. Returns the id of its listing. */
-  async addForPartners(choice: FeedChoice, terms: Hex | null, isSealed: boolean): Promise<Hex> {
-    return (await this.#mutex(() => this.#add(choice, { partnersOnly: true, terms }, isSealed))).stored.listingId;
+  async addForPartners(choice: PlannedChoice, shared: Pick<ListingContent, 'terms' | 'skipped'>, isSealed: boolean): Promise<Hex> {
+    return (await this.#mutex(() => this.#add(choice, { ...shared, partnersOnly: true }, isSealed))).stored.listingId;
   }
 
   begin(): void {
@@ -138,12 +139,18 @@ export class OpenFeeds implements Feature<Operation> {
     throw feedError('FEED_UNKNOWN', say`There is no feed "${name}".`, say`Look up the name in the list of feeds, and try again.`);
   }
 
-  async #planUnchecked(choice: FeedChoice): Promise<Plan> {
+  async #planUnchecked(choice: PlannedChoice, kept?: FeedColumn[]): Promise<Plan> {
     const { member, sources } = this.#ports;
-    return planFeed(await sources.journalOf(choice.source), choice, member.participant.clock.nowMs());
+    return planFeed(await sources.journalOf(choice.source), choice, member.participant.clock.nowMs(), kept);
   }
 
-  async plan(choice: FeedChoice, isSealed = false): Promise<Plan> {
+  /** A choice without a template cannot describe converted or absent columns, so such a feed lends its own. */
+  async #planChange(choice: FeedChoice): Promise<Plan['view']> {
+    const adapted = this.running().find((feed) => feed.name === choice.name && isAdapted(feed));
+    return (await this.#planUnchecked(choice, adapted?.columns)).view;
+  }
+
+  async plan(choice: PlannedChoice, isSealed = false): Promise<Plan> {
     this.#requireFreeName(choice.name);
     const plan = await this.#planUnchecked(choice);
     const size = {
@@ -178,7 +185,7 @@ export class OpenFeeds implements Feature<Operation> {
     return checkRoom(await fetchLimits(participant, feed.pseudonymIndex), sizeOf(feed, rows), others);
   }
 
-  async #add(choice: FeedChoice, shared?: Pick<ListingContent, 'partnersOnly' | 'terms'>, isSealed = false): Promise<Feed> {
+  async #add(choice: PlannedChoice, shared?: Pick<ListingContent, 'partnersOnly' | 'terms' | 'skipped'>, isSealed = false): Promise<Feed> {
     const { member, sources, selling } = this.#ports;
     const { participant } = member;
     const { name, source, pseudonymIndex, price, admits, needsApproval, description = '', keywords = [], recordWithinSeconds } = choice;
@@ -214,15 +221,17 @@ export class OpenFeeds implements Feature<Operation> {
       ...(recordWithinSeconds && { recordWithinSeconds }),
       ...(chartLater && { chartLater }),
       ...(choice.template && { template: choice.template }),
+      ...(choice.unpromised && { unpromised: choice.unpromised }),
       cursor: 0,
       goneBefore: 0,
       checkedBlock: participant.index.status().block ?? 0,
     };
 
     if (isSealed) await participant.membership.noteSeals();
+    if (isAdapted(stored)) await participant.membership.noteAdaptedFeeds();
     await participant.documents.save(feedDocument(stored.listingId), stored);
     try {
-      await sources.use(source, stored.listingId, 0, columns, name);
+      await sources.use(source, stored.listingId, 0, soldColumns(columns), name);
       const listed = { ...promised, price, admits, needsApproval, description, keywords, terms, rows, hours: choice.hours ?? undefined };
       await publishFeed(participant, selling, stored, { ...listed, ...shared }, choice.chart === false ? null : example);
     } finally {
@@ -238,8 +247,22 @@ export class OpenFeeds implements Feature<Operation> {
     return feedView(this.#ports, feed);
   }
 
+  #paused(stored: StoredFeed): StoredFeed {
+    if (requireUnended(stored).state === 'paused') return stored;
+    return { ...stored, state: 'paused', ...(stored.sealedData && { pausedAtMs: this.#ports.member.participant.clock.nowMs() }) };
+  }
+
+  /** The listing holds the skipped periods, so a home from an earlier backup learns of them too. */
+  async #resumed(stored: StoredFeed, skipsPaused = false): Promise<StoredFeed> {
+    const { pausedAtMs: _, ...resumed } = { ...requireUnended(stored), state: 'running' as const };
+    if (!skipsPaused || stored.state !== 'paused') return resumed;
+    const newestClosed = this.#requireFeed(stored.listingId).closed.numbers.at(-1) ?? -1;
+    const skipped = pausedPeriods(stored, newestClosed, this.#ports.member.participant.clock.nowMs());
+    return this.#publishRevision(resumed, { name: stored.name }, [skipped]);
+  }
+
   /** Publishes the next version. The feed's document follows, so a change that was interrupted can be repeated. */
-  async #publishRevision(stored: StoredFeed, request: RequestOf<'feed.change'>): Promise<StoredFeed> {
+  async #publishRevision(stored: StoredFeed, request: RequestOf<'feed.change'>, skipped: Listing['skipped'] = []): Promise<StoredFeed> {
     const { member, sources, selling } = this.#ports;
     const before = await currentListing(member.participant, requireUnended(stored).listingId);
     const { price = before.price, description = before.description, keywords = before.keywords, addColumns = [] } = request;
@@ -251,12 +274,16 @@ export class OpenFeeds implements Feature<Operation> {
     if (keepDays > stored.keepDays) await this.#checkRoom({ ...stored, keepDays }, before.rows, stored.listingId);
 
     const journal = await sources.journalOf(stored.source);
-    const columns = requireFitInOffers(await revisedColumns(journal, stored, before, addColumns));
-    const revised = { ...stored, ...storedSettings(settings), name, columns };
+    const { template, gapWaitSeconds } = request;
+    if (gapWaitSeconds !== undefined && !stored.unpromised)
+      throw invalidChoice(say`Only a feed without conditions has a wait for missing readings.`, say`Leave that setting out.`);
+    const followed = { ...stored, ...(template && { template }), ...(gapWaitSeconds !== undefined && { unpromised: { gapWaitSeconds } }) };
+    const columns = addColumns.length > 0 || template ? await revisedColumns(journal, followed, before, addColumns) : stored.columns;
+    const revised = { ...followed, ...storedSettings(settings), name, columns: requireFitInOffers(columns) };
     const lost = lostColumnError(revised, before);
     if (lost !== null) throw lost;
     if (addColumns.length > 0 && !stored.sealedData) {
-      const added = addColumns.map(({ series }) => series);
+      const added = seriesOf(addColumns);
       const spans = spansOf(stored, await requireListing(member.participant, stored.listingId));
       await requireAgreement(
         member,
@@ -266,21 +293,33 @@ export class OpenFeeds implements Feature<Operation> {
     }
 
     const promised = await revisedConditions(journal, revised, before, request);
+    if (template) requireFit(revised, { ...promised, everyReading: before.everyReading });
     if (before.sealedData && !request.publicConditions) requireNoNewPublicColumns(promised.conditions, before.conditions);
     const terms = request.terms === undefined ? before.terms : await saveTerms(member.participant, request.terms);
     // Offline, the version would get this computer's time, and a clock that is behind would excuse past periods.
     if (request.hours !== undefined) await member.participant.trade.timeSeconds();
     const { admits, everyReading, rows } = before;
     const hours = revisedHours(before, request.hours);
-    const content = { ...promised, price, description, keywords, terms, admits, everyReading, rows, hours };
+    const content = {
+      ...promised,
+      price,
+      description,
+      keywords,
+      terms,
+      admits,
+      everyReading,
+      rows,
+      hours,
+      ...skippedField(before.skipped, skipped),
+    };
+    if (isAdapted(revised)) await member.participant.membership.noteAdaptedFeeds();
     await publishFeed(member.participant, selling, revised, content);
     return revised;
   }
 }
 
 function footprintOfPlan(source: string, { columns, cadence, firstPeriod }: Plan): Footprint {
-  const series = columns.map((column) => column.series);
-  return footprintOfSeries(source, series, { fromMs: periodRange(cadence, firstPeriod).fromMs, untilMs: null });
+  return footprintOfSeries(source, seriesOf(columns), { fromMs: periodRange(cadence, firstPeriod).fromMs, untilMs: null });
 }
 
 export function requireUnended(stored: StoredFeed): StoredFeed {

@@ -1,6 +1,7 @@
 /** Gathers the facts from which a feed's health follows. It reads only the latest periods. */
 
-import type { LocalizedText } from '../../../../base/sentence.ts';
+import { type LocalizedText, say, sentenceOf } from '../../../../base/sentence.ts';
+import { DAY_MS } from '../../../../dataset/table/intervals.ts';
 import type { ErrorView } from '../../../../operations/shapes.ts';
 import { isExpected } from '../../../../sharing/listings/calendar.ts';
 import { promiseOf } from '../../../../sharing/listings/coverage.ts';
@@ -11,10 +12,11 @@ import { forkErrorOf } from '../../../network/verification-view.ts';
 import { isTransient } from '../../../scheduler/retry-policy.ts';
 import { neededParts } from '../../work/health/connection.ts';
 import type { Subject } from '../../work/health/monitor.ts';
-import { type Demand, type FeedFacts, feedHealth, idleFeed, UNSOLD_MAX } from '../../work/health/rules.ts';
-import type { SeriesFlow } from '../../work/health/silence.ts';
+import { type Demand, type FeedFacts, type Finding, feedHealth, idleFeed, UNSOLD_MAX } from '../../work/health/rules.ts';
+import { hasLasted, type SeriesFlow } from '../../work/health/silence.ts';
 import type { Feed, FeedPorts } from './feed.ts';
 import { lostColumnError } from './listing.ts';
+import { seriesOf } from './records.ts';
 
 /** A machine on standby can fill the periods of a whole weekend. */
 const PERIODS_SEARCHED = 300;
@@ -25,12 +27,16 @@ export function feedSubject(ports: FeedPorts, feed: Feed): Subject {
     key: listingId,
     about: { kind: 'feed', id: name, side: 'owner' },
     name,
-    examine: async (nowMs) => (state === 'running' ? feedHealth(await healthFacts(ports, feed, nowMs), nowMs) : idleFeed[state]),
+    examine: async (nowMs) => {
+      if (state !== 'running') return idleFeed[state];
+      const finding = feedHealth(await healthFacts(ports, feed, nowMs), nowMs);
+      return (finding.cause === 'flowing' ? await withheldFinding(feed, nowMs) : null) ?? finding;
+    },
   };
 }
 
 export function demandOf({ stored, calendar }: Feed): Demand {
-  return { series: stored.columns.map(({ series }) => series), createdMs: stored.createdAtMs, calendar };
+  return { series: seriesOf(stored.columns), createdMs: stored.createdAtMs, calendar };
 }
 
 async function healthFacts(ports: FeedPorts, feed: Feed, nowMs: number): Promise<FeedFacts> {
@@ -86,4 +92,27 @@ async function unsoldReasons(feed: Feed): Promise<LocalizedText[]> {
     reasons.push(reason);
   }
   return reasons;
+}
+
+/** A period that missed its conditions needs attention for a working day, although later ones are sold. */
+export async function withheldFinding(
+  feed: Pick<Feed, 'stored' | 'calendar' | 'promised' | 'closed'>,
+  nowMs: number,
+): Promise<Finding | null> {
+  const { stored, calendar, promised, closed } = feed;
+  const { cadence, createdAtMs } = stored;
+  const timetable = { calendar, cadence, promise: promiseOf(promised) };
+  for (const period of closed.numbers.slice(-PERIODS_SEARCHED).reverse()) {
+    const { fromMs, toMs } = periodRange(cadence, period);
+    if (fromMs <= createdAtMs || hasLasted(DAY_MS, toMs, nowMs, calendar)) break;
+    const { reason } = await closed.verdict(period, promised);
+    if (reason === null || !isExpected(timetable, period)) continue;
+    return {
+      state: 'late',
+      cause: 'unsold',
+      why: say`The period from ${new Date(fromMs)} was withheld from your subscribers. ${sentenceOf(reason)}`,
+      remedy: say`Check the machine's readings. To deliver such periods, change the feed's conditions. This notice ends after a working day.`,
+    };
+  }
+  return null;
 }

@@ -7,7 +7,7 @@ import { datasetIdOf } from '../../../../proofs/identifiers.ts';
 import { datasetDocument } from '../../../../sharing/dataset-record.ts';
 import { hasDocument } from '../../../../sharing/documents.ts';
 import { columnsHash } from '../../../../sharing/listings/delivery.ts';
-import type { ListedFeed, Listing } from '../../../../sharing/listings/listing.ts';
+import { conversionsOf, type ListedFeed, type Listing, skippedField } from '../../../../sharing/listings/listing.ts';
 import { eraseDataset } from '../../data/datasets/datasets.ts';
 import { newDataset } from '../../data/datasets/tables.ts';
 import type { LocalHome } from '../../home/ports.ts';
@@ -17,7 +17,17 @@ import type { StoredFeed } from './records.ts';
 
 export type ListingContent = Pick<
   Listing,
-  'price' | 'description' | 'keywords' | 'terms' | 'admits' | 'everyReading' | 'rows' | 'conditions' | 'sampling' | 'partnersOnly'
+  | 'price'
+  | 'description'
+  | 'keywords'
+  | 'terms'
+  | 'admits'
+  | 'everyReading'
+  | 'rows'
+  | 'conditions'
+  | 'sampling'
+  | 'partnersOnly'
+  | 'skipped'
 > & { readonly hours: ListedFeed['hours']; readonly needsApproval?: boolean | undefined };
 
 export function listedColumns({ columns }: Pick<StoredFeed, 'columns'>): Listing['columns'] {
@@ -28,6 +38,12 @@ export function listedTakes({ columns, cadence: { every } }: Pick<StoredFeed, 'c
   if (every === null) return {};
   const takes = columns.map(({ take = every.take }) => take);
   return takes.every((take) => take === every.take) ? {} : { takes };
+}
+
+export function listedAdaptions({ columns }: Pick<StoredFeed, 'columns'>): Pick<Listing, 'absent' | 'converted'> {
+  const absent = columns.flatMap(({ title, series }) => (series === null ? title : []));
+  const converted = columns.flatMap(({ title, converted }) => (converted ? { title, ...converted } : []));
+  return { ...(absent.length > 0 && { absent }), ...(converted.length > 0 && { converted }) };
 }
 
 /** The listing shows a chart of `example`. Without one, it keeps the chart that it has. @throws AppError `LISTING_INVALID` */
@@ -51,6 +67,8 @@ export async function publishFeed(
       columns,
       conditions,
       ...(sampling && { sampling }),
+      ...listedAdaptions(feed),
+      ...skippedField(content.skipped),
       price,
       description,
       keywords,
@@ -79,13 +97,21 @@ export async function publishFeed(
 }
 
 /** Returns an error if the listing has a column that the feed lacks. A backup from before that column was added causes this. */
-export function lostColumnError({ columns }: StoredFeed, listing: Listing): AppError | null {
-  const lost = listing.columns.slice(1).find(({ title, unit }, place) => columns[place]?.title !== title || columns[place].unit !== unit);
+export function lostColumnError({ columns, template }: StoredFeed, listing: Listing): AppError | null {
+  const lost = listing.columns.slice(1).find(({ title, unit }, place) => {
+    const own = columns[place];
+    if (own?.title !== title || own.unit !== unit) return true;
+    if (listing.absent?.includes(title)) return false;
+    // A series that was converted must not come back as if it had the column's unit.
+    return own.series === null || (own.converted === undefined && conversionsOf(listing).some((each) => each.title === title));
+  });
   if (lost === undefined) return null;
   return new AppError('FEED_COLUMN_LOST', {
     what: say`The listing has the column "${lost.title}", but this home does not know its series.`,
     consequence: 'Subscribers who were promised this column get no deliveries.',
-    remedy: 'Add the column to the feed again, with the same title and unit.',
+    remedy: template
+      ? say`Add the column to the feed again, with the same title. If the buyer has added it, give the newer template too.`
+      : say`Add the column to the feed again, with the same title and unit.`,
   });
 }
 

@@ -4,14 +4,23 @@ import type { Cursor, JournalReader, MinuteArrivals } from '../../../../dataset/
 import { PROOF_GAP_MS_MAX } from '../../../../dataset/readings/value-holder.ts';
 import { closingTime, periodAt, periodRange } from '../../../../sharing/listings/periods.ts';
 import type { ClosedPeriods } from './closed-periods.ts';
-import type { StoredFeed } from './records.ts';
+import { gapWaitEndMs, type StoredFeed, seriesOf } from './records.ts';
 
 /** By this time after a period's end, a source has confirmed the values that held until then, or has lost them. */
 const CONFIRMED_MS = PROOF_GAP_MS_MAX + 30_000;
 
+interface OpenPeriod {
+  quietSinceMs: number;
+  readonly firstCursor: Cursor;
+  readonly hasHeld: boolean;
+  /** The period was due, but lacks readings, and nothing new has arrived since. */
+  isIncomplete: boolean;
+}
+
 export class OpenPeriods {
   readonly #closed: ClosedPeriods;
-  readonly #open = new Map<number, { quietSinceMs: number; readonly firstCursor: Cursor; readonly hasHeld: boolean }>();
+  readonly #isSkipped: (period: number) => boolean;
+  readonly #open = new Map<number, OpenPeriod>();
   /** The open periods that have closed before, and now take late readings. */
   readonly #reopened = new Set<number>();
   /** Readings with repeated times reopen a period only once. Otherwise a stuck series would keep it off sale. */
@@ -19,8 +28,9 @@ export class OpenPeriods {
   #newest = -1;
   #seen: Cursor | undefined;
 
-  constructor(closed: ClosedPeriods) {
+  constructor(closed: ClosedPeriods, isSkipped = (_period: number) => false) {
     this.#closed = closed;
+    this.#isSkipped = isSkipped;
   }
 
   /** All arrivals before this position are known. */
@@ -47,9 +57,24 @@ export class OpenPeriods {
     this.#reopened.delete(period);
   }
 
+  /** Keeps a period open until new readings arrive for it, or until its wait for them ends. */
+  awaitReadings(period: number): void {
+    const open = this.#open.get(period);
+    if (open !== undefined) open.isIncomplete = true;
+  }
+
+  isAwaiting(period: number): boolean {
+    return this.#open.get(period)?.isIncomplete === true;
+  }
+
+  /** Forgets the periods that the owner has skipped since they opened. */
+  dropSkipped(): void {
+    for (const period of this.#open.keys()) if (this.#isSkipped(period)) this.delete(period);
+  }
+
   /** Reads what has arrived since the last call, and stores the counts of late readings. Returns whether a view has changed. */
   async poll(journal: JournalReader, feed: StoredFeed, nowMs: number): Promise<boolean> {
-    const series = feed.columns.map((column) => column.series);
+    const series = seriesOf(feed.columns);
     const arrivals = (since: Cursor) => journal.arrivals(series, since, periodRange(feed.cadence, feed.firstPeriod).fromMs);
     const size = this.#open.size;
     let since = this.#seen;
@@ -91,7 +116,8 @@ export class OpenPeriods {
       const { toMs } = periodRange(feed.cadence, period);
       const earliestMs = open.hasHeld ? Math.max(nowMs, toMs + CONFIRMED_MS) : nowMs;
       const hasLater = period < newest || this.#reopened.has(period);
-      const atMs = Math.max(earliestMs, closingTime({ toMs, quietSinceMs: open.quietSinceMs, hasLater }, feed));
+      const awaitedMs = open.isIncomplete ? gapWaitEndMs(feed, period) : 0;
+      const atMs = Math.max(earliestMs, awaitedMs, closingTime({ toMs, quietSinceMs: open.quietSinceMs, hasLater }, feed));
       if (next === undefined || atMs < next.atMs || (atMs === next.atMs && period < next.period)) next = { period, atMs };
     }
     this.#newest = newest;
@@ -130,12 +156,14 @@ export class OpenPeriods {
   }
 
   #add(period: number, { hasHeld = false, lastArrivalMs, firstCursor }: MinuteArrivals, nowMs: number): void {
+    if (this.#isSkipped(period)) return;
     const known = this.#open.get(period);
     this.#open.set(period, {
       // Repeated times extend no grace, or one stuck series would hold its period open. They only begin it.
       quietSinceMs: Math.max(known?.quietSinceMs ?? 0, Math.min(lastArrivalMs, nowMs)) || nowMs,
       firstCursor: Math.min(known?.firstCursor ?? firstCursor, firstCursor),
       hasHeld: hasHeld || (known?.hasHeld ?? false),
+      isIncomplete: known?.isIncomplete === true && lastArrivalMs === 0 && !hasHeld,
     });
   }
 }

@@ -2,12 +2,12 @@
 import { type AppError, isAppError } from '../../../../base/app-error.ts';
 import { type LocalizedText, listed, say } from '../../../../base/sentence.ts';
 import { type Cursor, type JournalReader, NS_PER_MS, type SeriesReadings, textOfReading } from '../../../../dataset/readings/readings.ts';
-import { type MadeTable, readableTable, tableOfReadings } from '../../../../dataset/readings/table-of-readings.ts';
+import { convertedTable, type MadeTable, readableTable, tableOfReadings } from '../../../../dataset/readings/table-of-readings.ts';
 import { decimalText } from '../../../../dataset/table/facts.ts';
 import type { PeriodPromise } from '../../../../sharing/listings/coverage.ts';
 import { checkPeriod, type PeriodCheck } from '../../../../sharing/listings/period-check.ts';
 import { periodRange } from '../../../../sharing/listings/periods.ts';
-import type { StoredFeed } from './records.ts';
+import { type StoredFeed, seriesOf } from './records.ts';
 
 /** `reason` says why the period is not for sale under any conditions. */
 export type PeriodTable =
@@ -19,21 +19,26 @@ const unreadableCodes = ['READINGS_TOO_MANY', 'READINGS_TOO_LARGE', 'READINGS_NO
 /** These errors would repeat at every attempt, so the period closes without a table. */
 export const isUnreadable = (error: unknown): error is AppError => isAppError(error) && unreadableCodes.includes(error.code);
 
+const noReadings: SeriesReadings = { name: '', timesNs: new BigInt64Array(), values: [] };
+
 /** Returns null if the period has no readings. */
 export async function periodTable(
   journal: JournalReader,
-  { columns, cadence }: Pick<StoredFeed, 'columns' | 'cadence'>,
+  { columns, cadence, unpromised }: Pick<StoredFeed, 'columns' | 'cadence' | 'unpromised'>,
   promised: PeriodPromise,
   period: number,
   untilCursor?: Cursor,
 ): Promise<PeriodTable | null> {
   const { fromMs, toMs } = periodRange(cadence, period);
-  const names = columns.map(({ series }) => series);
   try {
-    const readings = await journal.read(names, fromMs, toMs, untilCursor);
-    const table = tableOfReadings(columns, readings, { ...cadence, fromMs });
-    if (table === null) return null;
-    return { table, check: await checkPeriod(readableTable(table), promised, period), reason: grossRounding(table, readings) };
+    const found = new Map((await journal.read(seriesOf(columns), fromMs, toMs, untilCursor)).map((each) => [each.name, each]));
+    const readings = columns.map(({ series }) => (series === null ? undefined : found.get(series)) ?? noReadings);
+    const asRead = tableOfReadings(columns, readings, { ...cadence, fromMs });
+    if (asRead === null) return null;
+    const table = convertedTable(asRead, columns);
+    // Without conditions, the period with the extreme value is the one that the partner wants to see.
+    const reason = unpromised ? null : grossRounding(asRead, readings);
+    return { table, check: await checkPeriod(readableTable(table), promised, period), reason };
   } catch (error) {
     if (isUnreadable(error)) return { table: null, check: null, reason: error.sentences.what };
     throw error;

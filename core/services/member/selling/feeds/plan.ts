@@ -1,15 +1,17 @@
 /** Shows an owner what a feed would do, from the past periods in its source's journal. It changes nothing. */
 import { type LocalizedText, say } from '../../../../base/sentence.ts';
-import type { JournalReader } from '../../../../dataset/readings/readings.ts';
+import type { JournalReader, SeriesSummary } from '../../../../dataset/readings/readings.ts';
 import type { MadeTable } from '../../../../dataset/readings/table-of-readings.ts';
 import { SEGMENT_CELLS } from '../../../../dataset/table/constants.ts';
 import { decimalText, placeOfFact } from '../../../../dataset/table/facts.ts';
 import { greater, lesser, powerOfTen } from '../../../../dataset/table/integers.ts';
+import { intervalText } from '../../../../dataset/table/intervals.ts';
 import { RUN_VALUES_MIN } from '../../../../dataset/table/preview.ts';
 import { type FeedChoice, type FeedPeriodView, type FeedPlanView, readersOfHours } from '../../../../operations/feeds.ts';
 import { provingSeconds } from '../../../../proofs/conditions/proving-time.ts';
 import type { KnownColumn } from '../../../../proofs/conditions/trial.ts';
 import { fixedCalendar, isOff } from '../../../../sharing/listings/calendar.ts';
+import { absenceNote, conversionExample } from '../../../../sharing/listings/column-notes.ts';
 import { type PeriodPromise, summaryOf } from '../../../../sharing/listings/coverage.ts';
 import { fitsInOffers } from '../../../../sharing/listings/delivery.ts';
 import { periodAt, periodRange } from '../../../../sharing/listings/periods.ts';
@@ -19,10 +21,10 @@ import { cadenceOf, checkDeadline, columnsOf, firstPeriodOf, invalidChoice } fro
 import { observeRoles, withRules } from './column-rules.ts';
 import { conditionsOf } from './conditions.ts';
 import { isChartable } from './later-chart.ts';
-import { listedColumns } from './listing.ts';
+import { listedAdaptions, listedColumns } from './listing.ts';
 import { periodTable } from './period-table.ts';
 import { measureRates } from './rates.ts';
-import type { FeedColumn, StoredFeed } from './records.ts';
+import { type FeedColumn, type StoredFeed, seriesOf } from './records.ts';
 import { shiftAdvice } from './shift-advice.ts';
 import { requireFit, templatedColumns, templatedLayout, templatedView } from './template-plan.ts';
 
@@ -36,7 +38,10 @@ const deadlineWarnings = [
   say`For a warranty, promise no ranges, because periods outside them are never sold. Also keep the periods for enough days.`,
 ];
 
-type Shape = Pick<StoredFeed, 'columns' | 'cadence' | 'firstPeriod'>;
+type Shape = Pick<StoredFeed, 'columns' | 'cadence' | 'firstPeriod' | 'unpromised'>;
+
+/** Only the share of a source makes an `unpromised` feed. */
+export interface PlannedChoice extends FeedChoice, Pick<StoredFeed, 'unpromised'> {}
 
 export interface Plan extends Shape {
   readonly promised: PeriodPromise;
@@ -48,28 +53,37 @@ export interface Plan extends Shape {
   readonly chartLater: boolean;
 }
 
-/** @throws AppError `FEED_INVALID` */
-export async function planFeed(journal: JournalReader, choice: FeedChoice, nowMs: number): Promise<Plan> {
+/** `kept` replaces the chosen columns with those of a running feed. @throws AppError `FEED_INVALID` */
+export async function planFeed(journal: JournalReader, choice: PlannedChoice, nowMs: number, kept?: FeedColumn[]): Promise<Plan> {
   const known = await journal.series();
-  const { template } = choice;
-  const unruled = requireFitInOffers(template ? templatedColumns(template, choice.columns, known) : columnsOf(choice.columns, known));
+  const { template, unpromised } = choice;
+  const unruled =
+    kept ?? requireFitInOffers(template ? templatedColumns(template, choice.columns, known) : columnsOf(choice.columns, known));
   const roles = await observeRoles(journal, unruled);
   const { columns, ...rules } = withRules(unruled, choice.every ?? null, roles);
-  const names = new Set(columns.map(({ series }) => series));
+  const names = new Set(seriesOf(columns));
   const chosen = known.filter(({ name }) => names.has(name));
 
   const cadence = cadenceOf(choice);
   const hasDeadline = choice.recordWithinSeconds !== undefined;
   const fromMs = choice.fromMs ?? (hasDeadline ? nowMs : undefined);
-  const shape = { columns, cadence, firstPeriod: firstPeriodOf(cadence, fromMs, chosen, nowMs) };
+  const shape = { columns, cadence, unpromised, firstPeriod: firstPeriodOf(cadence, fromMs, chosen, nowMs) };
   checkDeadline(choice, cadence, shape.firstPeriod, nowMs);
 
   const measured = { ...shape, rates: await measureRates(journal, columns, known) };
-  const layout = template ? templatedLayout(template, measured) : measured;
-  const { between, minRows = 1, coverage = null, maxGapSeconds = null } = choice;
+  const layout = template && !unpromised ? templatedLayout(template, measured) : measured;
+  const { minRows = 1, coverage = null, maxGapSeconds = null } = choice;
+  const adaptions = listedAdaptions(shape);
+  const between = withoutAbsentRanges(choice, columns);
   const promise = { between, minRows, coverage, maxGapSeconds };
-  const promised = { ...conditionsOf(promise, layout), columns: listedColumns(shape), cadence, everyReading: !choice.checkOnDelivery };
-  if (template) requireFit(template, layout, promised, choice.recordWithinSeconds);
+  const promised = {
+    ...conditionsOf(promise, layout),
+    ...adaptions,
+    columns: listedColumns(shape),
+    cadence,
+    everyReading: !choice.checkOnDelivery,
+  };
+  requireFit({ ...shape, template, recordWithinSeconds: choice.recordWithinSeconds }, promised);
 
   const newest = Math.min(periodAt(cadence, nowMs) - 1, periodAt(cadence, Math.max(0, ...chosen.map(({ lastMs }) => lastMs))));
   const { periods, facts, example } = await pastPeriods(journal, shape, promised, newest, choice);
@@ -94,11 +108,36 @@ export async function planFeed(journal: JournalReader, choice: FeedChoice, nowMs
       ...planWarnings(promise, layout, choice.price),
       ...(hasDeadline ? deadlineWarnings : []),
     ],
+    notes: [...columnExamples(columns, known), ...withholdingNotes(between.length > 0, unpromised)],
     proofs: Math.ceil(typicalRows / SEGMENT_CELLS) * proved,
     proofSeconds: provingSeconds(typicalRows, proved, 1),
     becomesPublic: becomesPublic(choice, example !== null && choice.chart !== false, chartLater),
   };
   return { ...shape, promised, view: template ? templatedView(view, layout) : view, typicalRows, example, chartLater };
+}
+
+/** A template's range applies only to a column that has a series. */
+function withoutAbsentRanges({ between, template }: FeedChoice, columns: readonly FeedColumn[]): FeedChoice['between'] {
+  const isOptional = (title: string) => template?.columns.some((column) => column.title === title && column.optional);
+  return between.filter(({ title }) => !isOptional(title) || columns.some((column) => column.title === title && column.series !== null));
+}
+
+function columnExamples(columns: readonly FeedColumn[], known: readonly SeriesSummary[]): LocalizedText[] {
+  return columns.flatMap((column) => {
+    if (column.series === null) return absenceNote(column.title);
+    return column.converted ? conversionExample(column, column.converted, known.find(({ name }) => name === column.series)?.last) : [];
+  });
+}
+
+function withholdingNotes(hasRange: boolean, unpromised: Shape['unpromised']): LocalizedText[] {
+  if (hasRange)
+    return [say`A promised range withholds each period in which a value leaves it, such as the hour in which a machine overheats.`];
+  if (unpromised === undefined) return [];
+  const wait = intervalText(1000 * unpromised.gapWaitSeconds);
+  return [
+    say`Every period with a reading leaves, also one outside the template's ranges.`,
+    ...(unpromised.gapWaitSeconds > 0 ? [say`A period that only lacks readings waits for them until ${wait} after its end.`] : []),
+  ];
 }
 
 /** @throws AppError `FEED_INVALID` */

@@ -4,7 +4,7 @@ import { steadyInterval } from '../../../../dataset/readings/steady-interval.ts'
 import { DAY_MS } from '../../../../dataset/table/intervals.ts';
 import type { Cadence } from '../../../../sharing/listings/periods.ts';
 import { isUnreadable } from './period-table.ts';
-import type { FeedColumn } from './records.ts';
+import { type FeedColumn, seriesOf } from './records.ts';
 
 export interface Rate {
   /** The newest readings, in milliseconds since a midnight UTC that all series share. */
@@ -25,7 +25,7 @@ export async function measureRates(
   columns: readonly FeedColumn[],
   known: readonly SeriesSummary[],
 ): Promise<Rate[]> {
-  const rates = new Map(columns.map(({ series }) => [series, unknown]));
+  const rates = new Map(seriesOf(columns).map((series) => [series, unknown]));
   let wanted = known.filter(({ name }) => rates.has(name));
   const toMs = 1 + Math.max(0, ...wanted.map(({ lastMs }) => lastMs));
   const originNs = BigInt(toMs - (toMs % DAY_MS)) * NS_PER_MS;
@@ -45,7 +45,7 @@ export async function measureRates(
       return firstMs < fromMs && !reportsChanges && timesMs.length < READINGS_WANTED;
     });
   }
-  return [...rates.values()];
+  return columns.map(({ series }) => (series === null ? unknown : (rates.get(series) as Rate)));
 }
 
 /** Returns null for a stretch that cannot be read. The plan reports the error with the affected periods. */

@@ -1,13 +1,14 @@
 /** The documents of a feed: one for the feed, and one for each closed period within its retention. */
 import { z } from 'zod';
+import { conversionSchema } from '../../../../dataset/readings/series-conversion.ts';
 import { takes } from '../../../../dataset/table/cut-choice.ts';
 import { type FeedSettings, feedSettings } from '../../../../operations/feeds.ts';
 import { localizedText } from '../../../../operations/shapes.ts';
 import { requirementWords } from '../../../../proofs/conditions/words.ts';
 import { documentFamily } from '../../../../sharing/documents.ts';
 import { hexOfLength } from '../../../../sharing/enrolment.ts';
-import { cadenceSchema, DAY_SECONDS } from '../../../../sharing/listings/periods.ts';
-import { templateSchema } from '../../../../sharing/listings/template.ts';
+import { cadenceSchema, DAY_SECONDS, periodRange } from '../../../../sharing/listings/periods.ts';
+import { hasOptionalColumns, templateSchema } from '../../../../sharing/listings/template.ts';
 
 const feedSchema = z.strictObject({
   version: z.literal(1),
@@ -23,18 +24,24 @@ const feedSchema = z.strictObject({
   source: z.string(),
   columns: z.array(
     z.strictObject({
-      series: z.string(),
+      /** Null for an optional column of the template that stays empty. */
+      series: z.string().nullable(),
       title: z.string(),
       unit: z.string(),
       kind: z.enum(['number', 'text']),
       /** The default is that of `cadence.every`. */
       take: z.enum(takes).optional(),
+      converted: conversionSchema.optional(),
     }),
   ),
   cadence: cadenceSchema,
   firstPeriod: z.int(),
   conditions: requirementWords((lengthMax) => z.string().max(lengthMax)),
   template: templateSchema.optional(),
+  /** Set if the feed has only the template's shape, and promises no conditions. Such a feed is sealed. */
+  unpromised: z.strictObject({ gapWaitSeconds: z.int() }).optional(),
+  /** Only a sealed feed has it, because 0.3.0 must still read the document of any other paused feed. */
+  pausedAtMs: z.int().optional(),
   graceMs: z.int(),
   waitMs: z.int(),
   recordWithinSeconds: z.int().optional(),
@@ -54,6 +61,23 @@ const feedSchema = z.strictObject({
 });
 export type StoredFeed = z.infer<typeof feedSchema>;
 export type FeedColumn = StoredFeed['columns'][number];
+
+/** Returns the names of the columns' series. An absent column has none. */
+export function seriesOf(columns: readonly Pick<FeedColumn, 'series'>[]): string[] {
+  return columns.flatMap(({ series }) => series ?? []);
+}
+
+/** Describes the columns to the source, which guards the unit that each series had when it was chosen. */
+export function soldColumns(columns: readonly FeedColumn[]) {
+  return columns.flatMap(({ series, title, kind, unit, converted }) =>
+    series === null ? [] : { series, title, kind, unit: converted?.from ?? unit },
+  );
+}
+
+/** Whether a feed has converted or optional columns, which 0.3.0 does not know. */
+export function isAdapted({ columns, template }: Pick<StoredFeed, 'columns' | 'template'>): boolean {
+  return columns.some(({ converted }) => converted) || (template !== undefined && hasOptionalColumns(template));
+}
 
 /** The released format stores two settings in milliseconds. */
 export function storedSettings({ graceSeconds, waitSeconds, ...others }: FeedSettings) {
@@ -103,4 +127,9 @@ export const feedDocument = documentFamily('feed-', feedSchema);
 /** Returns the number of closed periods that a feed keeps at most. */
 export function maxPeriods({ keepDays, cadence }: Pick<StoredFeed, 'keepDays' | 'cadence'>): number {
   return (keepDays * DAY_SECONDS) / cadence.periodSeconds;
+}
+
+/** Returns the time until which a period that only lacks readings waits for them. Only a feed without conditions waits. */
+export function gapWaitEndMs({ cadence, unpromised }: Pick<StoredFeed, 'cadence' | 'unpromised'>, period: number): number {
+  return unpromised === undefined ? 0 : periodRange(cadence, period).toMs + 1000 * unpromised.gapWaitSeconds;
 }

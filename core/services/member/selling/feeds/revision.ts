@@ -6,11 +6,13 @@ import type { RequestOf } from '../../../../operations/table.ts';
 import { plain } from '../../../../proofs/conditions/columns-asked.ts';
 import { type FeedPromise, promiseOf } from '../../../../sharing/listings/coverage.ts';
 import type { Listing } from '../../../../sharing/listings/listing.ts';
+import { periodAt } from '../../../../sharing/listings/periods.ts';
 import { columnsOf, invalidChoice } from './choice.ts';
 import { observeRoles, withRules } from './column-rules.ts';
 import { conditionsOf, type Layout } from './conditions.ts';
 import { measureRates } from './rates.ts';
 import type { FeedColumn, StoredFeed } from './records.ts';
+import { templatedColumns, withAbsentColumns } from './template-plan.ts';
 
 type Conditions = Pick<Listing, 'conditions' | 'sampling'>;
 type Correction = Pick<RequestOf<'feed.change'>, keyof FeedPromise | 'dropRanges'>;
@@ -18,7 +20,7 @@ type Correction = Pick<RequestOf<'feed.change'>, keyof FeedPromise | 'dropRanges
 /** @throws AppError `FEED_INVALID` */
 export async function revisedConditions(
   journal: JournalReader,
-  feed: Omit<Layout, 'rates'>,
+  feed: Omit<Layout, 'rates'> & Pick<StoredFeed, 'unpromised'>,
   before: Conditions,
   change: Correction,
 ): Promise<Conditions> {
@@ -27,6 +29,8 @@ export async function revisedConditions(
   const { between = [], dropRanges = [], minRows = old.minRows, coverage = old.coverage, maxGapSeconds = old.maxGapSeconds } = change;
   if ([between[0], dropRanges[0], change.minRows, change.coverage, change.maxGapSeconds].every((value) => value === undefined))
     return { conditions, ...(sampling && { sampling }) };
+  if (feed.unpromised)
+    throw invalidChoice(say`This feed promises no conditions, so that every period leaves.`, say`For conditions, add another feed.`);
 
   const measured = await measureRates(journal, feed.columns, await journal.series());
   // The promised rate stays unless the owner changes the coverage, because the machine may be slow today. A restored home has no readings.
@@ -55,16 +59,30 @@ export async function revisedColumns(
   before: Listing,
   chosen: FeedChoice['columns'],
 ): Promise<FeedColumn[]> {
-  const { every } = feed.cadence;
-  const added = columnsOf(chosen, await journal.series(), feed.columns).slice(feed.columns.length);
+  const {
+    template,
+    cadence: { every },
+  } = feed;
+  const known = await journal.series();
+  const earlier = template ? withAbsentColumns(template, feed.columns) : feed.columns;
+  const all = template ? templatedColumns(template, chosen, known, earlier) : columnsOf(chosen, known, earlier);
+  const added = all.slice(earlier.length);
   const roles = await observeRoles(journal, added);
   const ruled = withRules(added, every, roles).columns.map((column, place): FeedColumn => {
-    const position = feed.columns.length + place;
+    const position = earlier.length + place;
     if (every !== null && position < before.columns.length - 1) return { ...column, take: before.feed?.takes?.[position] ?? every.take };
-    const isSuggested = column.take === 'mean' && chosen[place]?.take === undefined && roles[place] !== 'measurement';
+    const isSuggested = column.take === 'mean' && added[place]?.take === undefined && roles[place] !== 'measurement';
     return isSuggested ? { ...column, take: 'last' } : column;
   });
-  return [...feed.columns, ...ruled];
+  return [...all.slice(0, earlier.length), ...ruled];
+}
+
+/** Returns the first and last period that a pause has touched. Without its time, those are all after the newest closed one. */
+export function pausedPeriods({ cadence, firstPeriod, pausedAtMs }: StoredFeed, newestClosed: number, nowMs: number): [number, number] {
+  const current = periodAt(cadence, nowMs);
+  const first = pausedAtMs === undefined ? Math.max(firstPeriod, newestClosed + 1) : periodAt(cadence, pausedAtMs);
+  // The clock may have been set back since.
+  return [Math.min(first, current), Math.max(pausedAtMs === undefined ? 0 : first, current)];
 }
 
 /** A listing that never had hours gets no field for them, so buyers need not read its earlier versions. */

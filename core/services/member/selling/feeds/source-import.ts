@@ -15,7 +15,7 @@ import { describeDatasetById } from '../../data/datasets/views.ts';
 import type { Member } from '../../work/member.ts';
 import { columnsOf } from './choice.ts';
 import { rolesByName, withRules } from './column-rules.ts';
-import type { FeedColumn } from './records.ts';
+import { type FeedColumn, seriesOf } from './records.ts';
 
 /** A table passes between the app's processes as one message. */
 const MESSAGE_MIB_MAX = 64;
@@ -29,7 +29,7 @@ export async function tableOfStretch(
   const within = known.filter(({ firstMs, lastMs }) => firstMs < toMs && lastMs >= fromMs);
   const unruled = columnsOf(chosen ?? within.map((series) => ({ series: series.name })), known);
   const { columns } = withRules(unruled, every ?? null, rolesByName(unruled));
-  const names = columns.map(({ series }) => series);
+  const names = seriesOf(columns);
   const readings = fromMs < toMs && within.length > 0 ? await journal.read(names, fromMs, toMs) : [];
   const table = tableOfReadings(columns, readings, { fromMs, every: every ?? null, zone: null });
   if (table !== null) return table;
@@ -66,7 +66,7 @@ export async function addStretch(
     const { series = title, take } = chosen?.[place] ?? {};
     return { series, title, unit, take, kind: kind === 'number' ? kind : 'text' };
   });
-  const series = columns.map((column): [string, string] => [column.title, column.series]);
+  const series = columns.map(({ title, series }): [string, string] => [title, series ?? title]);
   const reading = readingOfStretch({ source: name, series, fromMs, untilMs: toMs, everyMs: every?.ms ?? 0 });
   await (await participant.tables).writeTable(datasetId, table, { signal });
   await addDataset(participant, work, { ...lineageOfTable(datasetId, { columns: [...table.columns], original: null }), reading });

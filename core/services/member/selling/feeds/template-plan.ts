@@ -1,39 +1,90 @@
 /** Makes the plan of a feed follow a buyer's template (docs/spec/fleets.md). */
 import { type Sentence, say } from '../../../../base/sentence.ts';
-import type { SeriesSummary } from '../../../../dataset/readings/readings.ts';
-import { canMean } from '../../../../dataset/readings/series-units.ts';
+import type { Series, SeriesSummary } from '../../../../dataset/readings/readings.ts';
 import type { FeedChoice, FeedPlanView } from '../../../../operations/feeds.ts';
 import { expectedValues, neededValues, type PeriodPromise } from '../../../../sharing/listings/coverage.ts';
 import { periodRange, shortestPeriodMs } from '../../../../sharing/listings/periods.ts';
-import { contentOf, misfitOf, type Shaped, type Template, takeOf } from '../../../../sharing/listings/template.ts';
-import { seriesDiffers, seriesFit } from '../../../../sharing/listings/template-series.ts';
+import {
+  contentOf,
+  misfitOf,
+  type Shaped,
+  shapeMisfitOf,
+  type Template,
+  type TemplateColumn,
+  takeOf,
+} from '../../../../sharing/listings/template.ts';
+import { differenceQuestion, matchSeries, type SeriesAnswers } from '../../../../sharing/listings/template-series.ts';
 import { columnsOf, invalidChoice } from './choice.ts';
 import type { Layout } from './conditions.ts';
-import { listedTakes } from './listing.ts';
+import { listedAdaptions, listedColumns, listedTakes } from './listing.ts';
 import { cellInterval, type Rate } from './rates.ts';
-import type { FeedColumn } from './records.ts';
+import { type FeedColumn, type StoredFeed, seriesOf } from './records.ts';
 
-const noConversion = say`Vouchsafe converts no values. Choose another series, or convert it before it reaches the source.`;
-
-/** A chosen `unit` confirms a unit of which the source is unsure. It never overrides the source. @throws AppError `FEED_INVALID` */
-export function templatedColumns(template: Template, chosen: FeedChoice['columns'], known: readonly SeriesSummary[]): FeedColumn[] {
-  return columnsOf(chosen, known).map((column, place) => {
+/**
+ * Returns `earlier` with the chosen columns. One with the title of the template's next column, or of an absent one, becomes that column.
+ * @throws AppError `FEED_INVALID`
+ */
+export function templatedColumns(
+  template: Template,
+  chosen: FeedChoice['columns'],
+  known: readonly SeriesSummary[],
+  earlier: readonly FeedColumn[] = [],
+): FeedColumn[] {
+  const byName = new Map(known.map((series) => [series.name, series]));
+  let columns = [...earlier];
+  for (const choice of chosen) {
+    const title = (choice.title ?? choice.series ?? '').normalize('NFC').trim();
+    const absentAt = columns.findIndex((column) => column.series === null && column.title === title);
+    const place = absentAt < 0 ? columns.length : absentAt;
     const wanted = template.columns[place];
-    if (wanted?.title !== column.title) return column;
-    const { title, unit, kind } = wanted;
-    const series = known.find(({ name }) => name === column.series) ?? { name: column.series, kind, unit: null };
-    const fit = seriesFit(wanted, series);
-    const confirmed = chosen[place]?.unit;
-    if (fit === 'differs') throw invalidChoice(seriesDiffers(wanted, series), noConversion);
-    if (confirmed === undefined && fit === 'unsure') {
-      const what = say`The source does not show that "${series.name}" has ${contentOf(wanted)}.`;
-      throw invalidChoice(what, say`Check the unit, and confirm it.`);
+    if (wanted?.title === title && wanted.optional && choice.series === null) {
+      columns[place] = absentColumn(template, wanted);
+      continue;
     }
-    if (confirmed !== undefined && confirmed !== unit && !canMean(confirmed, wanted))
-      throw invalidChoice(seriesDiffers(wanted, { ...series, unit: confirmed }), noConversion);
-    const take = takeOf(wanted, template.cadence);
-    return { series: series.name, title, unit, kind, ...(take && { take }) };
-  });
+
+    if (wanted?.title !== title && template.columns.some((column) => column.title === title))
+      throw invalidChoice(
+        say`The column "${title}" has its series already, or cannot get its position in the template.`,
+        say`To change that, add a new feed.`,
+      );
+    const found = byName.get(choice.series ?? '');
+    const checked = columnsOf([choice], found ? [found] : known, columns.toSpliced(place, 1));
+    if (wanted?.title !== title) columns = [...columns, ...checked.slice(-1)];
+    else columns[place] = matchedColumn(template, wanted, found ?? { name: choice.series ?? '', kind: wanted.kind, unit: null }, choice);
+  }
+  if (seriesOf(columns).length === 0) throw invalidChoice(say`A feed needs a series for at least one column.`);
+  return columns;
+}
+
+/** Appends the optional columns that a feed lacks at the end, so that a column of its own does not take their position. */
+export function withAbsentColumns(template: Template, columns: readonly FeedColumn[]): FeedColumn[] {
+  const lacking = template.columns.slice(columns.length);
+  const canGrow =
+    lacking.every(({ optional }) => optional) && columns.every(({ title }, place) => title === template.columns[place]?.title);
+  return [...columns, ...(canGrow ? lacking.map((column) => absentColumn(template, column)) : [])];
+}
+
+function absentColumn({ cadence }: Template, wanted: TemplateColumn): FeedColumn {
+  const { title, unit, kind } = wanted;
+  const take = takeOf(wanted, cadence);
+  return { series: null, title, unit, kind, ...(take && { take }) };
+}
+
+function matchedColumn(template: Template, wanted: TemplateColumn, series: Series, answers: SeriesAnswers): FeedColumn {
+  const match = matchSeries(wanted, series, answers);
+  if (match.fit === 'differs') throw invalidChoice(match.why, say`Choose another series, or correct its unit.`);
+  if (match.fit === 'unsure')
+    throw invalidChoice(
+      say`The source does not show that "${series.name}" has ${contentOf(wanted)}.`,
+      say`Check the unit, and confirm it.`,
+    );
+  if (match.fit === 'difference') throw invalidChoice(differenceQuestion(series.name), say`Say which it is (--difference).`);
+  return { ...absentColumn(template, wanted), series: series.name, ...(match.fit === 'converts' && { converted: match.conversion }) };
+}
+
+/** Returns the choice from which {@link templatedColumns} or `columnsOf` makes this column again. */
+export function choiceOfColumn({ series, title, unit, take, converted }: FeedColumn): FeedChoice['columns'][number] {
+  return { series, title, take, unit: converted?.from ?? unit, ...(converted && { isDifference: converted.isDifference === true }) };
 }
 
 /** The coverage refers to the template's rates, unless the machine is faster. @throws AppError `FEED_INVALID` */
@@ -41,7 +92,7 @@ export function templatedLayout({ columns, promise: { coverage } }: Template, la
   const lengthMs = shortestPeriodMs(layout);
   const rates = layout.rates.map((rate, place): Rate => {
     const { title = '', intervalMs } = columns[place] ?? {};
-    if (coverage === null || intervalMs === undefined) return rate;
+    if (coverage === null || intervalMs === undefined || layout.columns[place]?.series === null) return rate;
     const values = expectedValues(lengthMs, cellInterval(rate, layout.cadence) ?? intervalMs);
     const needed = neededValues(coverage, lengthMs, intervalMs);
     if (values < needed)
@@ -54,11 +105,20 @@ export function templatedLayout({ columns, promise: { coverage } }: Template, la
   return { ...layout, rates };
 }
 
+type Templated = Pick<StoredFeed, 'template' | 'unpromised'>;
+
+export function misfitUnder({ template, unpromised }: Templated, listing: Shaped): Sentence | null {
+  return template === undefined ? null : (unpromised ? shapeMisfitOf : misfitOf)(template, listing);
+}
+
 /** @throws AppError `FEED_INVALID` */
-export function requireFit(template: Template, layout: Layout, promised: PeriodPromise, recordWithinSeconds: number | undefined): void {
-  const { cadence, firstPeriod } = layout;
-  const feed = { cadence, firstPeriod, ...listedTakes(layout), ...(recordWithinSeconds && { recordWithinSeconds }) };
-  const misfit = misfitOf(template, { ...promised, feed });
+export function requireFit(
+  planned: Templated & Pick<StoredFeed, 'columns' | 'cadence' | 'firstPeriod' | 'recordWithinSeconds'>,
+  promised: Pick<PeriodPromise, 'conditions' | 'sampling' | 'everyReading'>,
+): void {
+  const { cadence, firstPeriod, recordWithinSeconds } = planned;
+  const feed = { cadence, firstPeriod, ...listedTakes(planned), ...(recordWithinSeconds && { recordWithinSeconds }) };
+  const misfit = misfitUnder(planned, { ...promised, absent: [], ...listedAdaptions(planned), columns: listedColumns(planned), feed });
   if (misfit !== null) throw invalidChoice(misfit);
 }
 
@@ -78,7 +138,7 @@ export function templatedView(view: FeedPlanView, { cadence, firstPeriod }: Layo
 }
 
 /** Warns if a change by the owner has made the feed miss its template. */
-export function misfitWarnings(template: Template | undefined, listing: Shaped): Sentence[] {
-  const misfit = template && misfitOf(template, listing);
-  return misfit ? [say`The feed does not fit the template "${template.name}". ${misfit}`] : [];
+export function misfitWarnings(feed: Templated, listing: Shaped): Sentence[] {
+  const misfit = misfitUnder(feed, listing);
+  return misfit ? [say`The feed does not fit the template "${feed.template?.name ?? ''}". ${misfit}`] : [];
 }

@@ -20,8 +20,11 @@ export async function feedViewer({ member, sources }: FeedPorts, feed: Feed): Pr
   // The source of an ended feed may be gone.
   const journal = state === 'ended' ? null : await sources.journalOf(source);
   const nameOf = ({ id }: Series) => columns[Number(id) - 1]?.series ?? '';
-  const takeOf = ({ id }: Series) => columns[Number(id) - 1]?.take;
-  const reading = journal && { ...cadence, journal, layout: await journal.layout(), nameOf, takeOf };
+  const ruleOf = ({ id }: Series) => {
+    const { take, converted } = columns[Number(id) - 1] ?? {};
+    return { take, converted };
+  };
+  const reading = journal && { ...cadence, journal, layout: await journal.layout(), nameOf, ruleOf };
 
   const chunks: Chunk[] = [];
   for (const number of [...new Set([...feed.closed.numbers, ...feed.open.numbers()])].sort((left, right) => left - right)) {
@@ -78,8 +81,11 @@ export async function feedPeriod(ports: FeedPorts, feed: Feed, atMs: number): Pr
   if (view === undefined) return null;
   const { startMs, endMs, state } = view;
   const reasons = {
-    open: feed.stored.state === 'paused' ? say`The feed is paused, so this period stays open.` : say`This period has not closed yet.`,
-    'no-data': say`The source has sent no readings for this period.`,
+    open:
+      feed.stored.state === 'paused'
+        ? say`The feed is paused, so this period stays open.`
+        : (view.reason ?? say`This period has not closed yet.`),
+    'no-data': view.reason ?? say`The source has sent no readings for this period.`,
     'off-hours': say`This period lies outside the feed's working hours.`,
     waiting: say`This period meets the conditions, but no subscriber has paid for it.`,
     outside: view.reason,

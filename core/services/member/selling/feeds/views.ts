@@ -1,11 +1,12 @@
 /** Describes a feed and its periods for windows and commands. */
 
-import { say } from '../../../../base/sentence.ts';
+import { type Sentence, say } from '../../../../base/sentence.ts';
 import { mapConcurrently } from '../../../../base/task-queue.ts';
 import type { FeedPeriodView, FeedView } from '../../../../operations/feeds.ts';
 import type { Page } from '../../../../operations/page.ts';
 import type { RequestOf } from '../../../../operations/table.ts';
 import { isOff } from '../../../../sharing/listings/calendar.ts';
+import { columnNotes } from '../../../../sharing/listings/column-notes.ts';
 import { promiseOf } from '../../../../sharing/listings/coverage.ts';
 import { deadlineMs } from '../../../../sharing/listings/deadline.ts';
 import { needsApproval } from '../../../../sharing/listings/listing.ts';
@@ -20,9 +21,11 @@ import type { Feed, FeedPorts } from './feed.ts';
 import { feedSubject } from './health.ts';
 import { lostColumnError } from './listing.ts';
 import { PERIODS_SHOWN } from './plan.ts';
-import { maxPeriods, settingsOf } from './records.ts';
+import { gapWaitEndMs, maxPeriods, settingsOf } from './records.ts';
 import { shiftAdvice } from './shift-advice.ts';
 import { misfitWarnings } from './template-plan.ts';
+
+const skippedText = say`You have chosen that this paused period never leaves.`;
 
 export async function feedView(ports: FeedPorts, feed: Feed): Promise<FeedView> {
   const recent = (await periodViews(ports, feed, { limit: PERIODS_SHOWN })).items.toReversed();
@@ -54,7 +57,9 @@ export async function feedView(ports: FeedPorts, feed: Feed): Promise<FeedView> 
     conditions,
     promise,
     columns,
+    columnNotes: columnNotes(own.listing),
     ...settingsOf(feed.stored),
+    gapWaitSeconds: feed.stored.unpromised?.gapWaitSeconds ?? null,
     terms: terms && { hash: terms, licence: licenceOf(terms) },
     cadence: { ...cadence, ...rulesAndHours(own.listing), firstMs: periodRange(cadence, firstPeriod).fromMs },
     recordWithinSeconds: feed.stored.recordWithinSeconds ?? null,
@@ -65,7 +70,7 @@ export async function feedView(ports: FeedPorts, feed: Feed): Promise<FeedView> 
     isKeptGoing: feed.task.isActive,
     health: await ports.member.health.of(feedSubject(ports, feed)),
     warnings:
-      state === 'ended' ? [] : [...misfitWarnings(template, own.listing), ...meanWarnings(columns, cadence.every), ...shifts.warnings],
+      state === 'ended' ? [] : [...misfitWarnings(feed.stored, own.listing), ...meanWarnings(columns, cadence.every), ...shifts.warnings],
     obstacle: feed.task.blockingError ?? own.obstacle ?? (lost && viewOfError(lost)),
   };
 }
@@ -97,10 +102,15 @@ export async function periodViews(
     const state = periodState(feed, period, nowMs, facts);
     const why =
       state === 'overdue' ? say`This period was not recorded by ${new Date(deadlineMs(stored, period))}, so it is not for sale.` : miss;
-    const reason = state === 'open' ? null : why;
+    const reason = state === 'open' ? awaitedText(feed, period) : state === 'no-data' && feed.isSkipped(period) ? skippedText : why;
     return { startMs, endMs, state, rows, sales, late, reason, coverage, longestGapMs, ...(columns.length > 0 && { columns }) };
   });
   return { items, total: all.length };
+}
+
+function awaitedText({ stored, open }: Feed, period: number): Sentence | null {
+  if (!open.isAwaiting(period) || stored.state !== 'running') return null;
+  return say`This period lacks readings. It waits for them until ${new Date(gapWaitEndMs(stored, period))}, and then leaves.`;
 }
 
 /** Lists the periods within the retention, newest first. Before the retention's span, only those with readings are listed. */
@@ -122,12 +132,14 @@ interface PeriodFacts {
 }
 
 export function periodState(
-  { stored, open, calendar }: Feed,
+  feed: Feed,
   period: number,
   nowMs: number,
   { sales, isClosed, isOutside, timing }: PeriodFacts,
 ): FeedPeriodView['state'] {
+  const { stored, open, calendar } = feed;
   if (sales > 0) return 'sold';
+  if (feed.isSkipped(period)) return 'no-data';
   if (open.has(period) && stored.state !== 'ended') return 'open';
   if (isOutside) return 'outside';
   if (isClosed) return timing === 'overdue' ? 'overdue' : 'waiting';

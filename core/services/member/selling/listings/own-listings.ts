@@ -26,6 +26,7 @@ import {
   sealForLink,
   secretOf,
   signListing,
+  skippedField,
   VERSIONS_MAX,
 } from '../../../../sharing/listings/listing.ts';
 import { fitsInOrders } from '../../../../sharing/listings/order.ts';
@@ -154,7 +155,9 @@ export function storeDraft(participant: Participant, draft: ListingDraft): Promi
 }
 
 /** Makes older programs refuse a home that has this listing, if they would ignore one of its rules. */
-export async function noteInHome({ membership }: Participant, { needsApproval, sealedData }: Listing): Promise<void> {
+export async function noteInHome({ membership }: Participant, listing: Listing): Promise<void> {
+  const { needsApproval, sealedData, absent, converted, skipped } = listing;
+  if (absent || converted || skipped) await membership.noteAdaptedFeeds();
   if (needsApproval) await membership.noteShares();
   if (sealedData) await membership.noteSeals();
 }
@@ -400,7 +403,7 @@ function mergeChange(base: Listing | undefined, own: Listing, newer: Listing): L
   if (base === undefined || own.feed === null) return own;
   const from = (...fields: (keyof Listing)[]) => (fields.every((field) => isDeepStrictEqual(own[field], base[field])) ? newer : own);
   // Conditions name columns, so both come from one version.
-  const table = from('columns', 'conditions', 'sampling');
+  const table = from('columns', 'conditions', 'sampling', 'absent', 'converted');
   const hours = (isDeepStrictEqual(own.feed.hours, base.feed?.hours) ? newer : own).feed?.hours;
   const listing = {
     ...table,
@@ -412,6 +415,7 @@ function mergeChange(base: Listing | undefined, own: Listing, newer: Listing): L
     terms: from('terms').terms,
     preview: newer.preview ?? own.preview,
     ended: own.ended,
+    ...skippedField(own.skipped, newer.skipped),
   };
   return isValid(listing) ? listing : own;
 }

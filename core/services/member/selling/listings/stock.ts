@@ -21,6 +21,8 @@ export interface Wanted {
   /** False for a period that the subscriber has bought, or has on offer. */
   readonly isDue: (period: number) => boolean;
   readonly count: number;
+  /** Whether the subscriber takes periods that lack the last columns of its version. */
+  readonly narrower?: true | undefined;
 }
 
 export interface Stock {

@@ -3,14 +3,14 @@ import { isDeepStrictEqual } from 'node:util';
 import { type Hex, toHex } from '../../../../base/bytes.ts';
 import { formatCoins } from '../../../../base/coins.ts';
 import { feedSuggestions } from '../../../../base/defaults.ts';
+import { gapWaitSetting } from '../../../../base/feed-settings.ts';
 import { say } from '../../../../base/sentence.ts';
 import { roleByName } from '../../../../dataset/column-role.ts';
-import { type FeedChoice, templateChoice } from '../../../../operations/feeds.ts';
+import { settingsUnder, templateChoice, unpromisedChoice } from '../../../../operations/feeds.ts';
 import type { ShareChoice } from '../../../../operations/shares.ts';
-import { type Listing, SHARES_MAX } from '../../../../sharing/listings/listing.ts';
+import { type Listing, SHARES_MAX, skippedField } from '../../../../sharing/listings/listing.ts';
 import { type Cadence, periodAt, periodRange } from '../../../../sharing/listings/periods.ts';
 import { type Bounds, hasShareEnded, sharedPeriods } from '../../../../sharing/listings/share-rules.ts';
-import { misfitOf } from '../../../../sharing/listings/template.ts';
 import { footprintOfSeries } from '../../../../sharing/seal/exposure.ts';
 import type { Sources } from '../../data/sources/sources.ts';
 import { newestListing, type StoredListing } from '../../home/listing-records.ts';
@@ -20,42 +20,47 @@ import { newPublicConditions, requireNoNewPublicColumns } from '../../market/sha
 import type { Member } from '../../work/member.ts';
 import { cadenceOf } from '../feeds/choice.ts';
 import { type OpenFeeds, requireUnended } from '../feeds/feeds.ts';
-import { type FeedColumn, type StoredFeed, settingsOf } from '../feeds/records.ts';
-import { misfitWarnings } from '../feeds/template-plan.ts';
+import type { PlannedChoice } from '../feeds/plan.ts';
+import { type FeedColumn, type StoredFeed, seriesOf, settingsOf } from '../feeds/records.ts';
+import { choiceOfColumn, misfitUnder, misfitWarnings, templatedColumns } from '../feeds/template-plan.ts';
 import { requireListing, storeShare } from '../listings/own-listings.ts';
 import { sharesOf } from '../listings/partners.ts';
 import { exposureWarning, requireAgreement } from './exposure.ts';
 import { plannedReaders, publicTrade, type SharePlan, seenWithInvitation, wantsSeal } from './own-share.ts';
 
 /** The settings of the feed that a share needs. */
-interface Wanted extends Omit<FeedChoice, 'price' | 'between' | 'checkOnDelivery' | 'admits' | 'terms'> {
+interface Wanted extends Omit<PlannedChoice, 'price' | 'between' | 'checkOnDelivery' | 'admits' | 'terms'> {
   readonly fromMs: number;
 }
 
 export async function planFeedShare(member: Member, feeds: OpenFeeds, sources: Sources, choice: ShareChoice): Promise<SharePlan> {
   const { participant } = member;
+  requireConsistent(choice);
   const feed = choice.feed === undefined ? undefined : requireUnended(feeds.find(choice.feed)[1].stored);
   const listed = feed && newestListing(await requireListing(participant, feed.listingId));
   const wanted = feed && listed ? twinOf(feed, listed) : await feedOfSource(sources, choice);
   const terms = listed?.terms ?? null;
   const candidates = [...(listed?.partnersOnly ? [listed] : []), ...(await partnerFeeds(participant, feeds, wanted, terms))];
-  const existing = joinedFeed(candidates, choice);
+  const named = candidates.filter(({ title }) => title === (choice.feedName ?? title));
+  const existing = joinedFeed(named, choice);
   const price = priceOf(choice, existing);
   const sealed = existing === undefined ? wantsSeal(choice) : existing.sealedData === true;
 
-  const { template } = wanted;
-  const hasDeadline = Boolean(template?.recordWithinSeconds);
+  const { template, unpromised } = wanted;
+  const joined = feeds.running().find(({ listingId }) => listingId === existing?.listingId);
+  const hasDeadline = Boolean(template?.recordWithinSeconds) && !(joined ?? wanted).unpromised;
   // A new feed cannot record past periods in time.
   const fromMs = hasDeadline && existing === undefined ? Math.max(wanted.fromMs, participant.clock.nowMs()) : wanted.fromMs;
   const bounds = boundsOf({ ...wanted, fromMs }, existing, choice);
-  const name = existing?.title ?? freeName(feeds, wanted.name);
-  const promised = template ? templateChoice(template) : { between: [], checkOnDelivery: true };
-  const fresh: FeedChoice = { ...wanted, ...promised, fromMs, name, price, chart: false, admits: 'link' };
+  const name = existing?.title ?? choice.feedName ?? freeName(feeds, wanted.name);
+  const promised = template ? (unpromised ? unpromisedChoice : templateChoice)(template) : { between: [], checkOnDelivery: true };
+  const settings = settingsUnder(hasDeadline ? (template ?? null) : null, wanted);
+  const fresh: PlannedChoice = { ...wanted, ...promised, ...settings, fromMs, name, price, chart: false, admits: 'link' };
 
   const { warnings, conditions } =
     existing === undefined
       ? await planOf(feeds, fresh, sealed)
-      : { warnings: misfitWarnings(template, existing), conditions: existing.conditions };
+      : { warnings: misfitWarnings(joined ?? wanted, existing), conditions: existing.conditions };
   const unagreed = sealed && existing === undefined && !choice.publicConditions ? conditions : undefined;
   if (listed?.partnersOnly && listed.listingId !== existing?.listingId)
     warnings.push(
@@ -67,14 +72,12 @@ export async function planFeedShare(member: Member, feeds: OpenFeeds, sources: S
         ? say`Your partner gets the feed "${name}", which fits the same template. If nobody needs the link of "${listed.title}", you can end that feed.`
         : say`Others can buy "${listed.title}", so it cannot be ended for one partner. Your partner gets the feed "${name}", which has the same series, but not its conditions or deadline.`,
     );
-  if (feeds.running().some(({ listingId, state }) => listingId === existing?.listingId && state === 'paused'))
-    warnings.push(say`The feed "${name}" is paused. Your partner gets nothing until you resume it.`);
+  if (joined?.state === 'paused') warnings.push(say`The feed "${name}" is paused. Your partner gets nothing until you resume it.`);
 
   // A new feed with a deadline uploads every period, also outside the share.
   const uploadsAll = hasDeadline && existing === undefined && !sealed;
   const span = uploadsAll ? { fromMs, untilMs: null } : { ...bounds, fromMs: bounds.fromMs ?? fromMs };
-  const series = wanted.columns.map((column) => column.series);
-  const footprint = footprintOfSeries(wanted.source, series, span);
+  const footprint = footprintOfSeries(wanted.source, seriesOf(wanted.columns), span);
   const exposure = await exposureWarning(member, sealed, [footprint]);
   if (exposure !== null) warnings.push(exposure);
 
@@ -86,7 +89,7 @@ export async function planFeedShare(member: Member, feeds: OpenFeeds, sources: S
       price,
       periodSeconds: wanted.periodSeconds,
       ...bounds,
-      columns: existing?.columns.slice(1).map(({ title }) => title) ?? wanted.columns.map(({ series, title }) => title ?? series),
+      columns: existing?.columns.slice(1).map(({ title }) => title) ?? wanted.columns.map(({ series, title }) => title ?? series ?? ''),
       isPriceFixed: existing !== undefined,
       exposure: sealed ? null : exposure,
       needsConsent: unagreed ? newPublicConditions(unagreed) : null,
@@ -105,15 +108,27 @@ export async function planFeedShare(member: Member, feeds: OpenFeeds, sources: S
     async add(partner) {
       if (unagreed) requireNoNewPublicColumns(unagreed);
       if (!sealed) await requireAgreement(member, choice.acceptUnsealed, [footprint]);
-      const listingId = existing?.listingId ?? (await feeds.addForPartners(fresh, terms, sealed));
+      const listingId = existing?.listingId ?? (await feeds.addForPartners(fresh, { terms, ...skippedField(listed?.skipped) }, sealed));
       return addShare(participant, await requireListing(participant, listingId), partner, bounds);
     },
   };
 }
 
-async function planOf(feeds: OpenFeeds, choice: FeedChoice, isSealed: boolean) {
-  const { warnings, suggestedEvery, conditions } = (await feeds.plan(choice, isSealed)).view;
-  return { conditions, warnings: suggestedEvery === null ? [...warnings] : [...warnings, suggestedEvery.why] };
+/** An ignored option could share more than the owner means. */
+function requireConsistent(choice: ShareChoice): void {
+  const { source, template, unpromised, series } = choice;
+  const has = (...values: unknown[]) => values.some((value) => value !== undefined);
+  if (source === undefined && has(template, choice.feedName, choice.hours))
+    throw shareError('SHARE_INVALID', say`Only the share of a source has a choice of template, name and working hours.`);
+  if (template !== undefined && (series === undefined || has(choice.periodSeconds, choice.every)))
+    throw shareError('SHARE_INVALID', say`A template needs a choice of series, and decides the period and the rows.`);
+  if (unpromised ? template === undefined || !wantsSeal(choice) : has(choice.gapWaitSeconds))
+    throw shareError('SHARE_INVALID', say`Only a free, sealed share with a template can do without its conditions.`);
+}
+
+async function planOf(feeds: OpenFeeds, choice: PlannedChoice, isSealed: boolean) {
+  const { notes, warnings, suggestedEvery, conditions } = (await feeds.plan(choice, isSealed)).view;
+  return { conditions, warnings: [...notes, ...warnings, ...(suggestedEvery === null ? [] : [suggestedEvery.why])] };
 }
 
 /** Describes a feed with the same series and periods as `feed`. */
@@ -124,7 +139,7 @@ function twinOf(feed: StoredFeed, listing: Listing): Wanted {
     source,
     pseudonymIndex,
     template,
-    columns: feed.columns.map(({ kind: _, ...column }) => column),
+    columns: feed.columns.map(choiceOfColumn),
     periodSeconds: cadence.periodSeconds,
     zone: cadence.zone ?? undefined,
     every: cadence.every ?? undefined,
@@ -143,7 +158,21 @@ async function feedOfSource(sources: Sources, choice: ShareChoice): Promise<Want
   }
   const columns = choice.series ?? known.map(({ name }) => ({ series: name }));
   const firstMs = known.reduce((least, series) => Math.min(least, series.firstMs), Infinity);
-  return { name: source, source, columns, periodSeconds, every, fromMs: Math.max(0, firstMs), pseudonymIndex: 0 };
+  const { feedName, template, hours, gapWaitSeconds = gapWaitSetting.default } = choice;
+  // Other shares do not join a feed with a name of its own, so it needs no periods before this share.
+  const fromMs = Math.max(0, firstMs, feedName === undefined ? 0 : (choice.fromMs ?? 0));
+  const wanted = { name: feedName ?? source, source, columns, periodSeconds, every, hours, fromMs, pseudonymIndex: 0 };
+  if (template === undefined) return wanted;
+  const { zone, every: rows, periodSeconds: length } = templateChoice(template);
+  return {
+    ...wanted,
+    template,
+    zone,
+    every: rows,
+    periodSeconds: length,
+    columns: templatedColumns(template, columns, known).map(choiceOfColumn),
+    ...(choice.unpromised && { unpromised: { gapWaitSeconds } }),
+  };
 }
 
 /** Chooses the feed that a share joins. Without a choice of price or seal, a feed's price applies to further partners too. */
@@ -155,14 +184,18 @@ function joinedFeed(candidates: readonly Listing[], choice: ShareChoice): Listin
 /** Returns the listings of the feeds for partners that deliver exactly what is wanted. */
 async function partnerFeeds(participant: LocalHome, feeds: OpenFeeds, wanted: Wanted, terms: Hex | null): Promise<Listing[]> {
   const found: Listing[] = [];
-  for (const { source, cadence, columns, listingId, pseudonymIndex, template } of feeds.running()) {
-    if (!isDeepStrictEqual(template, wanted.template)) continue;
-    const hasColumn = ({ series, title = series, unit, take }: Wanted['columns'][number]) =>
-      columns.some((own) => own.series === series && own.title === title && own.unit === (unit ?? own.unit) && hasTake(own, take, cadence));
+  for (const { source, cadence, columns, listingId, pseudonymIndex, template, unpromised } of feeds.running()) {
+    if (!isDeepStrictEqual(template, wanted.template) || Boolean(unpromised) !== Boolean(wanted.unpromised)) continue;
+    const hasColumn = ({ series, title, unit, take, isDifference }: Wanted['columns'][number]) =>
+      columns.some((column) => {
+        const own = choiceOfColumn(column);
+        const hasUnit = own.unit === (unit ?? own.unit) && own.isDifference === isDifference;
+        return own.series === series && own.title === (title ?? series) && hasUnit && hasTake(column, take, cadence);
+      });
     if (source !== wanted.source || pseudonymIndex !== wanted.pseudonymIndex || !isDeepStrictEqual(cadence, cadenceOf(wanted))) continue;
     if (columns.length !== wanted.columns.length || !wanted.columns.every(hasColumn)) continue;
     const listing = newestListing(await requireListing(participant, listingId));
-    if (template && misfitOf(template, listing) !== null) continue;
+    if (misfitUnder({ template, unpromised }, listing) !== null) continue;
     if (listing.partnersOnly && !listing.ended && listing.terms === terms) found.push(listing);
   }
   return found;

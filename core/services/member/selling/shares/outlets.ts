@@ -27,7 +27,7 @@ import { newestListing, type StoredListing, storedListings } from '../../home/li
 import type { Participant } from '../../home/participant.ts';
 import type { LocalHome } from '../../home/ports.ts';
 import type { Member } from '../../work/member.ts';
-import { feedDocument, type StoredFeed } from '../feeds/records.ts';
+import { feedDocument, type StoredFeed, seriesOf } from '../feeds/records.ts';
 import { sharesOf } from '../listings/partners.ts';
 
 export const outletList = z.array(outletSchema);
@@ -94,7 +94,7 @@ async function feedOutlets(participant: LocalHome): Promise<Outlet[]> {
   const listings = new Map((await storedListings(participant)).map((stored) => [newestListing(stored).listingId, stored]));
   return (await participant.records(feedDocument)).flatMap((feed) => {
     const stored = listings.get(feed.listingId);
-    const series = feed.columns.map((column) => column.series);
+    const series = seriesOf(feed.columns);
     return (stored === undefined ? [] : spansOf(feed, stored)).map(({ id, ...span }) => ({
       id,
       name: feed.name,
