@@ -132,6 +132,14 @@ export function countedOffers(open: number, ofFeed: number, limits = ownerLimits
   return ofFeed === 0 ? Math.min(open, limits.open - 1) : open;
 }
 
+/**
+ * O4: how many more offers a share may get, whatever its confirmed partner leaves unbought elsewhere.
+ * `open` and `unsold` count the share's own offers to all buyers, so further delegates gain no room.
+ */
+export function roomForShare(open: number, unsold: number, limits = ownerLimits): number {
+  return roomForOffers(open, false, limits, unsold);
+}
+
 /** How many more offers fit below the owner's limit of deposits. */
 export function roomForDeposits(deposit: bigint, locked: bigint, limit: bigint): number {
   return locked >= limit ? 0 : Number((limit - locked) / deposit);

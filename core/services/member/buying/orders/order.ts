@@ -94,7 +94,8 @@ export class Order {
     const { listing, owner, pseudonymIndex } = this.record;
     const buyers = [keysOf(pseudonymIndex).account.address];
     if ((await confirmationFor(this.#member.participant, this.record.requestId)) === 'other') return otherPartner.why;
-    // An owner limits the open offers to one buyer, and a subscription's unbought deliveries count too (rule O4).
+    if (listing.partnersOnly) return awaitsApproval;
+    // Outside shares, an owner limits the open offers to one buyer, and a subscription's unbought deliveries count too (rule O4).
     const hasRoom = await index.read((tables) => {
       const offers = tables.offers({ buyers, owners: [owner], states: ['open'] }).items;
       const open = offers.filter(({ requestId }) => orderIn(tables.request(requestId)?.words ?? '')?.subscription !== undefined);

@@ -52,7 +52,7 @@ export interface RunningOffer {
   readonly listingId: Hex;
   readonly buyer: Hex;
   readonly requestId: Hex;
-  /** The share that the offer's request claims. It is unset for a draft. */
+  /** The share that the offer's request claims. */
   readonly shareId?: Hex | undefined;
   readonly datasetId: Hex;
   readonly period: number | null;
@@ -73,8 +73,8 @@ export interface BookState {
   readonly running: Map<string, RunningOffer>;
   /** The highest price that each buyer has paid this owner, for anything. */
   readonly highestPaid: Map<Hex, bigint>;
-  /** For each buyer, the offers that ended unsold within the last day, and when. */
-  readonly unsold: Map<Hex, Map<string, bigint>>;
+  /** For each buyer and each {@link shareAccount}, the offers that ended unsold within the last day, and when. */
+  readonly unsold: Map<string, Map<string, bigint>>;
   /** Whether this owner has an exclusive offer or sale. */
   hasExclusive: boolean;
 }
@@ -83,6 +83,9 @@ const PAGE = 500;
 export const DAY_SECONDS = 86_400n;
 
 export const historyKey = ({ version, subscription }: Order): string => `${version} ${subscription?.id}`;
+
+/** It names the listing, because a request for another listing can claim any share. */
+export const shareAccount = (listingId: Hex, shareId: Hex): string => `${listingId} ${shareId}`;
 
 export class Book {
   readonly #participant: ReadingHome;
@@ -178,7 +181,9 @@ function noteOffer(book: BookState, tables: IndexTables, offer: IndexedOffer): v
     const item = { offerId, listingId, buyer, requestId, datasetId, period };
     book.running.set(offerId, { ...item, shareId: share?.id, deposit: depositOf(offer), isSold, atSeconds: offer.atSeconds });
   } else book.running.delete(offerId);
-  if (state === 'unsold') book.unsold.set(buyer, (book.unsold.get(buyer) ?? new Map()).set(`${offerId} ${offer.dueAt}`, offer.dueAt));
+  if (state !== 'unsold') return;
+  for (const key of share ? [buyer, shareAccount(listingId, share.id)] : [buyer])
+    book.unsold.set(key, (book.unsold.get(key) ?? new Map()).set(`${offerId} ${offer.dueAt}`, offer.dueAt));
 }
 
 function noteSales(book: BookState, { request, state, periods }: SaleGroup): void {
@@ -203,8 +208,8 @@ function noteSales(book: BookState, { request, state, periods }: SaleGroup): voi
 function forgetOld({ listings, unsold }: BookState, seconds: bigint): void {
   for (const { accounts } of listings.values())
     for (const { requests } of accounts.values()) while (requests.length > 1 && (requests[0]?.deadline ?? 0n) < seconds) requests.shift();
-  for (const [buyer, offers] of unsold) {
+  for (const [key, offers] of unsold) {
     for (const [name, endedAt] of offers) if (endedAt + DAY_SECONDS < seconds) offers.delete(name);
-    if (offers.size === 0) unsold.delete(buyer);
+    if (offers.size === 0) unsold.delete(key);
   }
 }

@@ -6,6 +6,7 @@
 import { type AppError, isAppError } from '../../../../base/app-error.ts';
 import { assert } from '../../../../base/assert.ts';
 import type { Hex } from '../../../../base/bytes.ts';
+import { orderIn } from '../../../../sharing/listings/order.ts';
 import {
   countedOffers,
   displacedOffers,
@@ -15,6 +16,7 @@ import {
   promisedColumns,
   roomForDeposits,
   roomForOffers,
+  roomForShare,
   staleOffers,
 } from '../../../../sharing/listings/owner-rules.ts';
 import { sharedPeriods } from '../../../../sharing/listings/share-rules.ts';
@@ -30,7 +32,7 @@ import { nameDelegate } from '../../membership/names/private-names.ts';
 import type { Member } from '../../work/member.ts';
 import { draftSale, notMetError, sales } from '../offers/offers.ts';
 import { isDraft, withdrawSale } from '../offers/withdrawal.ts';
-import { type Book, type BookState, DAY_SECONDS, type RunningOffer } from './book.ts';
+import { type Book, type BookState, DAY_SECONDS, type RunningOffer, shareAccount } from './book.ts';
 import { type Buyer, listBuyers } from './buyers.ts';
 import { depositLimit, depositLimitError } from './deposits.ts';
 import type { Stock, StockItem } from './stock.ts';
@@ -64,6 +66,13 @@ const isAutomaticIn = ({ storedSales }: Round, { offerId }: RunningOffer) =>
 const lockedIn = ({ running }: Round) => [...running.values()].reduce((sum, { deposit }) => sum + deposit, 0n);
 const hasPaidIn = ({ book }: Round, { buyer, asks }: Buyer) =>
   asks !== undefined && hasPaidFor(asks.request.price, book.highestPaid.get(buyer));
+const unsoldToday = ({ book, now }: Round, key: string) =>
+  [...(book.unsold.get(key)?.values() ?? [])].filter((at) => at + DAY_SECONDS >= now).length;
+
+function shareRoom(round: Round, listingId: Hex, shareId: Hex): number {
+  const open = [...round.running.values()].filter((offer) => offer.listingId === listingId && offer.shareId === shareId && !offer.isSold);
+  return roomForShare(open.length, unsoldToday(round, shareAccount(listingId, shareId)));
+}
 
 export class Responder {
   readonly stocks = new Map<Hex, Stock>();
@@ -125,7 +134,8 @@ export class Responder {
       if (!isDraft(work) || running.has(offerId)) continue;
       const { request } = await requirePublishedRequest(participant, requestId);
       const made = { offerId, requestId, datasetId, listingId: listed.listingId, period: listed.delivery?.period ?? null };
-      running.set(offerId, { ...made, buyer: request.buyer, deposit: depositOf(request), isSold: false, atSeconds: Number(now) });
+      const shareId = orderIn(request.words)?.share?.id;
+      running.set(offerId, { ...made, buyer: request.buyer, shareId, deposit: depositOf(request), isSold: false, atSeconds: Number(now) });
     }
     return { listings, displaced: new Set(), book, running, storedSales, limit: await depositLimit(participant), now };
   }
@@ -151,10 +161,9 @@ export class Responder {
 
     const errors: unknown[] = [];
     for (const offer of own().filter(isAutomatic)) errors.push(await this.#resumeJob(round, offer));
-    const { unsold } = round.book;
-    const unsoldToday = [...(unsold.get(buyer.buyer)?.values() ?? [])].filter((at) => at + DAY_SECONDS >= round.now).length;
     const counted = asks.listing.feed === null ? open().length : countedOffers(open().length, own().length);
-    const room = roomForOffers(counted, hasPaidIn(round, buyer), ownerLimits, unsoldToday);
+    const buyerRoom = roomForOffers(counted, hasPaidIn(round, buyer), ownerLimits, unsoldToday(round, buyer.buyer));
+    const room = buyerRoom === 0 && partnersOnly && buyer.claimed ? shareRoom(round, listingId, buyer.claimed.share.shareId) : buyerRoom;
     const deposit = depositOf(asks.request);
 
     const nameOf = (period: number | null) => `${asks.request.requestId} ${period}`;
@@ -262,7 +271,7 @@ export class Responder {
     const choices = { listed, columns, records: true, acceptUnits: true, preview: delivery === null ? listing.preview?.level : undefined };
     const { offerId } = await draftSale(participant, requestId, datasetId, choices);
     const period = delivery?.period ?? null;
-    const made = { offerId, listingId, buyer, requestId, datasetId, period };
+    const made = { offerId, listingId, buyer, requestId, datasetId, period, shareId: claimed?.share.shareId };
     round.running.set(offerId, { ...made, deposit: depositOf(request), isSold: false, atSeconds: Number(round.now) });
     await agenda.add(jobOf(offerId));
   }

@@ -17,6 +17,7 @@ import {
   type Promised,
   promisedColumns,
   roomForOffers,
+  roomForShare,
   type Waiting,
 } from '../../../../../core/sharing/listings/owner-rules.ts';
 import { quantityName } from '../../../../../core/sharing/listings/quantities.ts';
@@ -66,6 +67,10 @@ test('limits the open offers of a buyer, and those that it leaves unsold', () =>
 test("a stalled subscription leaves room for one offer of a paying buyer's other feeds", () => {
   const room = (ofFeed: number, hasPaid: boolean) => roomForOffers(countedOffers(30, ofFeed), hasPaid);
   expect([room(0, true), room(1, true), room(0, false)]).toEqual([1, 0, 0]);
+});
+
+test('a share has room for one offer, until ten of its own have ended unsold', () => {
+  expect([roomForShare(0, 0), roomForShare(1, 0), roomForShare(0, 9), roomForShare(0, 10)]).toEqual([1, 0, 1, 0]);
 });
 
 const time = { kind: 'time', title: 'time', unit: 's' } as const;
