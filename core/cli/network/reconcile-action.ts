@@ -46,7 +46,7 @@ export async function reconcile(options: ReconcileOptions): Promise<void> {
     noticed: isoOrNull(foundAtMs) ?? '',
     'lost records': lost.dataset,
     'lost requests': lost.request,
-    'lost payments': lost.purchase,
+    'lost trades': lost.purchase,
   });
   for (const { name, requestId, datasetId } of lostOffers)
     print(`Offer again by hand: "${name}" (${datasetId}) for the request ${requestId}`);

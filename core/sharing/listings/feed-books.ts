@@ -62,10 +62,20 @@ export interface PaidPeriod extends Pick<FeedRequest, 'version' | 'price'> {
   readonly period: number;
   /** Set if the home has archived the delivery. Reading `offerId` then costs a lookup. */
   readonly isArchived?: true;
+  /** Set for a {@link KeptPeriod}. The chain may lack its offer and its request. Its price is zero, because nothing is paid. */
+  readonly kept?: 'free' | 'unpaid';
+}
+
+/** A period whose data has arrived, and whose sale a restore of the network has lost. */
+export interface KeptPeriod extends Pick<PaidPeriod, 'offerId' | 'subscriptionId' | 'period' | 'version'> {
+  readonly owner: Hex;
+  readonly listingId: Hex;
+  readonly isFree: boolean;
 }
 
 /** The first and the last period that are wanted from the payments of a subscription. */
 export type WantedRange = (subscriptionId: Hex) => readonly [first: number, last: number];
+const everything: WantedRange = () => [0, Infinity];
 
 /** Consecutive paid periods at one price. */
 export interface PaidRun {
@@ -108,6 +118,8 @@ export class FeedBooks {
   readonly unpaid = new Map<string, FeedOffer>();
   /** The paid periods that were noted as offers, in that order. */
   readonly unarchived: PaidPeriod[] = [];
+  /** The kept periods, also those that are paid again. No purchase rule reads them, so each can be bought once more. */
+  readonly kept = new Map<number, PaidPeriod>();
   readonly #archived: ArchivedRequest[] = [];
   readonly #byPeriod = new Map<number, PaidPeriod>();
   readonly #paidOffers = new Set<string>();
@@ -125,28 +137,51 @@ export class FeedBooks {
     this.#charge(request, periods.length);
   }
 
-  /** Lists the paid periods, the archived ones first. Archived periods that are left out cost no time. */
-  payments(wanted: WantedRange = () => [0, Infinity], except?: PeriodSet): PaidPeriod[] {
+  /** The first one of a period counts. */
+  noteKept({ owner, listingId, isFree, ...delivery }: KeptPeriod): void {
+    if (this.kept.has(delivery.period)) return;
+    this.kept.set(delivery.period, { ...delivery, price: 0n, kept: isFree ? 'free' : 'unpaid' });
+    this.#noteOrigin(owner, listingId, delivery.offerId);
+  }
+
+  /** Lists the paid and the kept periods, each once, the archived ones first. Archived periods that are left out cost no time. */
+  payments(wanted = everything, except?: PeriodSet): PaidPeriod[] {
     const archived = this.#archived.flatMap((some) =>
       some.periods.list(wanted(some.request.subscriptionId), except).map((period) => new ArchivedPeriod(some, period)),
     );
-    return [...archived, ...this.unarchived.filter((paid) => isWanted(paid, wanted) && !except?.has(paid.period))];
+    const kept = [...this.kept.values()].filter((each) => this.deliveryFor(each.period, wanted) === each);
+    return [...archived, ...[...this.unarchived, ...kept].filter((paid) => isWanted(paid, wanted) && !except?.has(paid.period))];
   }
 
   paidRuns(subscriptionId: Hex): PaidRun[] {
     const archived = this.#archived.filter(({ request }) => request.subscriptionId === subscriptionId);
-    const others = this.unarchived.filter((paid) => paid.subscriptionId === subscriptionId);
+    const others = [...this.unarchived, ...this.#freeKept()].filter((paid) => paid.subscriptionId === subscriptionId);
     return [
       ...archived.flatMap(({ request, periods }) => periods.runs.map(([first, count]) => ({ first, count, price: request.price }))),
       ...others.map(({ period, price }) => ({ first: period, count: 1, price })),
     ];
   }
 
-  /** Counts the paid periods of one subscription, or of all. */
+  /** Counts the paid periods of one subscription, or of all. A free period that is kept counts too, because nothing is owed for it. */
   paidCount(only?: Hex): number {
     const counts = ({ subscriptionId }: { readonly subscriptionId: Hex }) => subscriptionId === (only ?? subscriptionId);
     const archived = this.#archived.filter(({ request }) => counts(request));
-    return archived.reduce((sum, { periods }) => sum + periods.size, this.unarchived.filter(counts).length);
+    return archived.reduce((sum, { periods }) => sum + periods.size, [...this.unarchived, ...this.#freeKept()].filter(counts).length);
+  }
+
+  /** Counts the periods that one subscription has paid for or has kept. */
+  deliveredCount(subscriptionId: Hex): number {
+    const isUncounted = ({ period, kept }: PaidPeriod) => {
+      const paid = this.paidFor(period);
+      return paid === undefined ? kept === 'unpaid' : paid.subscriptionId !== subscriptionId;
+    };
+    const own = [...this.kept.values()].filter((each) => each.subscriptionId === subscriptionId);
+    return this.paidCount(subscriptionId) + own.filter(isUncounted).length;
+  }
+
+  /** The highest period that is paid or kept, or -1. */
+  get lastDelivered(): number {
+    return [...this.kept.keys()].reduce((highest, period) => Math.max(highest, period), this.lastPaid);
   }
 
   /** The highest paid period, or -1. */
@@ -175,11 +210,10 @@ export class FeedBooks {
     const paid = { offerId, subscriptionId, period: delivery.period, price, version: this.versionOf(offer) };
     this.#byPeriod.set(paid.period, paid);
     this.unarchived.push(paid);
-    const origin = `${offer.owner} ${delivery.listing}`;
-    this.#byOrigin.set(origin, (this.#byOrigin.get(origin) ?? new Set<string>()).add(offerId));
+    this.#noteOrigin(offer.owner, delivery.listing, offerId);
   }
 
-  /** Returns the unarchived payments' offers that come from this owner and feed. A user can buy others by hand. */
+  /** Returns the offers of the unarchived and the kept periods that come from this owner and feed. A user can buy others by hand. */
   paidOffersOf(owner: Hex, listingId: Hex): ReadonlySet<string> {
     return this.#byOrigin.get(`${owner} ${listingId}`) ?? new Set();
   }
@@ -204,6 +238,17 @@ export class FeedBooks {
     return archived === undefined ? this.#byPeriod.get(period) : new ArchivedPeriod(archived, period);
   }
 
+  /** Returns a period's payment, or otherwise its kept delivery. */
+  deliveryFor(period: number, wanted = everything): PaidPeriod | undefined {
+    return [this.paidFor(period), this.kept.get(period)].find((each) => each !== undefined && isWanted(each, wanted));
+  }
+
+  /** Returns a period's delivery, unless its price is still owed. */
+  settledFor(period: number): PaidPeriod | undefined {
+    const delivery = this.deliveryFor(period);
+    return delivery?.kept === 'unpaid' ? undefined : delivery;
+  }
+
   paidWei(subscriptionId: Hex): bigint {
     return this.#paidWei.get(subscriptionId) ?? 0n;
   }
@@ -223,6 +268,15 @@ export class FeedBooks {
   chargedWei(subscriptionId: Hex): bigint {
     const sold = this.unpaidOf(subscriptionId).filter(({ state }) => state === 'sold');
     return sold.reduce((sum, { price }) => sum + price, this.paidWei(subscriptionId));
+  }
+
+  #freeKept(): PaidPeriod[] {
+    return [...this.kept.values()].filter(({ period, kept }) => kept === 'free' && this.paidFor(period) === undefined);
+  }
+
+  #noteOrigin(owner: Hex, listingId: Hex, offerId: string): void {
+    const origin = `${owner} ${listingId}`;
+    this.#byOrigin.set(origin, (this.#byOrigin.get(origin) ?? new Set<string>()).add(offerId));
   }
 
   #charge({ subscriptionId, price }: Pick<FeedRequest, 'subscriptionId' | 'price'>, periods: number): void {

@@ -5,6 +5,8 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { indexFileName } from '../../../core/adapters/chain/index/chain-index.ts';
 import type { Hex } from '../../../core/base/bytes.ts';
+import type { ShareChoice } from '../../../core/operations/shares.ts';
+import { lostPayments, saveLostPayment } from '../../../core/services/member/buying/purchases/lost-payments.ts';
 import { publishDraft, saveRequestDraft } from '../../../core/services/member/buying/requests/publish-request.ts';
 import { advanceTable, importTable } from '../../../core/services/member/data/datasets/tables.ts';
 import { tradeTools } from '../../../core/services/member/home/trade-tools.ts';
@@ -408,4 +410,93 @@ test('sealed shares are recorded again with the same files, and go on in a new m
   const confirmNewest = await share({ datasetId }, 'third');
   await confirmNewest();
   await soon(async () => (await paid()).map(({ market }) => market)).toContain(network.contracts.tradeMarket);
+});
+
+test('ended shares keep what they have delivered, and only a price stays owed', async () => {
+  await Promise.all([owner.stop(), buyer.stop()]);
+  const plant = await net.join('foundry', entityRoles.owner);
+  const maker = await net.join('builder', entityRoles.consumer);
+  const at = (name: string) => join(net.folder, `ended-${name}`);
+  const { datasetId } = await memberAt(plant.home, lock).types('dataset', 'import', writeReadings(at('readings.csv'), 10));
+  await net.backUp();
+  await Promise.all([plant.start(), maker.start()]);
+  const { address, token } = await plant.call('source.add', { name: 'press', url: 'influx://127.0.0.1:0', keepDays: 15 });
+  source = { port: Number(new URL(address).port), token: token as string };
+  await send(0, 1);
+
+  const share = async (name: string, data: ShareChoice, consent = {}) => {
+    const { shareId, listingId, feed } = await plant.call('share.add', { ...data, with: name, path: at(name) });
+    if (feed !== null) await plant.call('feed.change', { name: feed, graceSeconds: 0, waitSeconds: 0 });
+    const accepted = { invitation: readFileSync(at(name), 'utf8'), path: at(`${name}.csv`), ...consent };
+    const { code, subscriptionId } = await maker.call('invitation.accept', accepted);
+    return { shareId, listingId, code: code as string, subscriptionId: subscriptionId as string };
+  };
+  const sealed = await share('sealed', { source: 'press' });
+  const { price } = terms;
+  const priced = await share('priced', { source: 'press', price, acceptUnsealed: true }, { price, budget: String(9n * PRICE) });
+  const dataset = await share('dataset', { datasetId });
+  const shares = [sealed, priced, dataset];
+  await maker.call('fleet.create', { name: 'presses', like: sealed.listingId, path: at('fleet.csv') });
+  await maker.call('fleet.add', { name: 'presses', machine: 'one', listing: sealed.listingId });
+
+  // No unbought first offer holds up another share, and each share gets only one.
+  await maker.stop();
+  for (const { shareId, code } of shares) await plant.call('share.confirm', { shareId, code });
+  const inOrder = <View extends { shareId: string }>(views: View[]) =>
+    shares.map(({ shareId }) => views.find((view) => view.shareId === shareId));
+  const given = async () => inOrder(await plant.call('share.list', {}));
+  const received = async () => inOrder(await maker.call('invitation.list', {}));
+  const offersIn = async (state: string) => (await net.offers()).filter((offer) => offer.owner === plant.address && offer.state === state);
+  await soon(() => offersIn('open')).toHaveLength(3);
+  expect(await given()).toMatchObject(shares.map(() => ({ openOffers: 1 })));
+
+  await maker.start();
+  const tables = [at('fleet.csv'), at('priced.csv')];
+  const rows = () => tables.map((path) => readFileSync(path, 'utf8').trim().split('\n'));
+  await soon(() => offersIn('paid')).toHaveLength(5);
+  await soon(() => rows().map(({ length }) => length)).toEqual([9, 9]);
+  const rowsBefore = rows();
+  for (const { shareId } of shares) await plant.call('share.end', { shareId });
+  await Promise.all([plant.stop(), maker.stop()]);
+  await net.restore();
+  // A fleet's machine reads its listing only every few minutes.
+  net.skip(HOUR_MS);
+  for (const path of tables) rmSync(path);
+  await plant.start();
+  await soon(() => viewOf(plant)).toMatchObject({ state: 'done' });
+  await maker.start();
+  await soon(() => viewOf(maker)).toMatchObject({ state: 'done', lost: { purchase: 5 } });
+
+  const ended = [2, 2, 1].map((delivered) => ({ state: 'ended', delivered }));
+  await soon(given).toMatchObject(ended);
+  await soon(received).toMatchObject(ended);
+  await soon(rows).toEqual(rowsBefore);
+  expect(await offersIn('paid')).toEqual([]);
+  expect((await given())[0]?.stretches).toEqual([{ fromMs: startOf(0), untilMs: startOf(2) }]);
+  expect((await viewOf(maker)).unpaid).toMatchObject([0, 1].map((hour) => ({ listingId: priced.listingId, startMs: startOf(hour) })));
+
+  const exported = { format: 'csv', path: at('export.csv') } as const;
+  const whole = { periods: 2, rows: 8 };
+  expect(await maker.call('fleet.export', { name: 'presses', ...exported })).toMatchObject(whole);
+  expect(await maker.call('subscription.export', { subscriptionId: priced.subscriptionId, ...exported })).toMatchObject(whole);
+  const offerId = (await received())[2]?.offerId as string;
+  expect(await maker.call('received.export', { offerId, ...exported })).toMatchObject({ path: exported.path });
+  const subject = { kind: 'fleet', id: 'presses', machine: 'one' } as const;
+  const { series } = await maker.call('viewer.read', { subject, series: ['1'], from: null, to: null, buckets: 10 });
+  expect(series[0]?.statistics).toMatchObject({ count: 8 });
+  expect((await maker.call('fleet.get', { name: 'presses' })).machines).toMatchObject([{ paid: 2, spent: '0', notInTable: 0 }]);
+  const firstHour = async ({ subscriptionId }: typeof sealed) =>
+    (await maker.call('subscription.periods', { subscriptionId, atMs: startOf(0) })).items;
+  expect(await firstHour(sealed)).toMatchObject([{ state: 'paid', inTable: true, rows: 4, reason: null }]);
+  expect(await firstHour(priced)).toMatchObject([{ state: 'missing', inTable: true }]);
+  await plant.stop();
+
+  // The owner has signed each hour as what it is, so it cannot stand in for another.
+  await maker.stop();
+  const home = await maker.open();
+  const lost = (await lostPayments(home)).filter(({ listingId }) => listingId === sealed.listingId);
+  for (const [place, payment] of lost.entries()) await saveLostPayment(home, { ...payment, delivery: lost[1 - place]?.delivery ?? null });
+  await home.close();
+  await maker.start();
+  await expect(maker.call('fleet.export', { name: 'presses', ...exported })).rejects.toThrow('the owner has not sealed it');
 });

@@ -12,6 +12,7 @@ import { type BoughtWork, type BuyingRule, boughtDocument } from '../../../../sh
 import type { ReadingHome } from '../../home/ports.ts';
 import type { Member } from '../../work/member.ts';
 import type { Caller } from '../../work/progress.ts';
+import { isKept } from '../purchases/lost-payments.ts';
 import { loadPurchase } from '../purchases/purchases.ts';
 import { isReceivedFor } from '../purchases/sealed-purchase.ts';
 
@@ -78,12 +79,13 @@ async function saveUsedNonces({ participant: { index, trade, memory } }: Member,
 export const notFromOwner = say`The data fails its check: the owner has not sealed it for this share, or it is damaged. It is not used.`;
 
 /**
- * Returns why the home lacks the checked data of a paid purchase, or null if it has the data.
+ * Returns why the home lacks the checked data of a paid or kept purchase, or null if it has the data.
  * A forged chain can show any earlier purchase as a delivery, so every use of sealed data checks `sealedFor` here.
  */
 export async function whyAbsent(participant: ReadingHome, offerId: string, sealedFor: SealedFor | null): Promise<LocalizedText | null> {
   const work = await loadPurchase(participant, offerId);
-  if (hasPassedCheck(work)) {
+  // A purchase that is repeated after a restore starts its record again, but the earlier data stays usable.
+  if (hasPassedCheck(work) || (await isKept(participant, offerId))) {
     if (!hasReceived(participant, offerId)) return say`The data of this purchase is deleted from this computer.`;
     return sealedFor === null || (await isReceivedFor(participant, offerId, sealedFor)) ? null : notFromOwner;
   }

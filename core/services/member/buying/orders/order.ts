@@ -7,6 +7,7 @@ import { isAppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import { type LocalizedText, say } from '../../../../base/sentence.ts';
 import type { OrderView } from '../../../../operations/listings.ts';
+import { tradeOfferId } from '../../../../proofs/conditions/identifiers.ts';
 import type { IndexedOffer } from '../../../../sharing/chain-index.ts';
 import { offerReplaced, refusalOfOrdered } from '../../../../sharing/listings/buyer-rules.ts';
 import { type Listing, needsApproval } from '../../../../sharing/listings/listing.ts';
@@ -21,10 +22,11 @@ import { privateLabel } from '../../membership/names/private-names.ts';
 import { otherPartner } from '../../work/health/rules.ts';
 import type { Member } from '../../work/member.ts';
 import type { Caller } from '../../work/progress.ts';
+import { isKept } from '../purchases/lost-payments.ts';
 import { loadPurchase } from '../purchases/purchases.ts';
 import { closeRequest } from '../requests/close-request.ts';
 import { publishRequest } from '../requests/publish-request.ts';
-import { fetchPaid, ignoreRefusal, notFromOwner, runPurchase, signingGuard, whyAbsent } from './automatic-purchase.ts';
+import { fetchPaid, hasPassedCheck, ignoreRefusal, notFromOwner, runPurchase, signingGuard, whyAbsent } from './automatic-purchase.ts';
 import { type OrderRecord, orderDocument, requestsOf } from './record.ts';
 import { draftSuccessor, hasRetiredNodes } from './successor.ts';
 
@@ -64,6 +66,19 @@ export class Order {
       reason: await this.#reason(state, bought, open),
       obstacle: this.task.blockingError,
     };
+  }
+
+  /** Returns the dataset's purchase if a restore of the network has lost it, and why its data cannot be used. */
+  async kept(): Promise<{ readonly offerId: string; readonly reason: LocalizedText | null } | undefined> {
+    const { participant } = this.#member;
+    const { listing } = this.record;
+    if (listing.datasetId === null || (await this.#read()).bought !== undefined) return undefined;
+    for (const requestId of requestsOf(this.record)) {
+      const offerId = String(tradeOfferId(requestId, listing.datasetId));
+      if (hasPassedCheck(await loadPurchase(participant, offerId)) || (await isKept(participant, offerId)))
+        return { offerId, reason: await whyAbsent(participant, offerId, sealedForOf(listing, null)) };
+    }
+    return undefined;
   }
 
   /** Returns why the order waits, or why the home lacks its data. */

@@ -3,7 +3,8 @@ import { z } from 'zod';
 import { documentFamily } from '../../../../sharing/documents.ts';
 import { hexOfLength } from '../../../../sharing/enrolment.ts';
 import { deliverySchema } from '../../../../sharing/listings/delivery.ts';
-import type { LocalHome } from '../../home/ports.ts';
+import { FREE_WEI } from '../../../../sharing/listings/feed-books.ts';
+import type { LocalHome, ReadingHome } from '../../home/ports.ts';
 
 export const deliveredPeriod = deliverySchema.pick({ listing: true, period: true, from: true, to: true });
 
@@ -23,6 +24,15 @@ const lostPaymentSchema = z.strictObject({
 export type LostPayment = z.infer<typeof lostPaymentSchema>;
 
 export const lostPaymentDocument = documentFamily('unpaid-', lostPaymentSchema);
+
+/** The market's least price is no debt: it only stands in for a price of zero. */
+export const isFree = ({ price }: LostPayment): boolean => price === String(FREE_WEI);
+
+/** Whether the data of an offer has passed its check before a restore, and the chain does not show it as paid. */
+export async function isKept(participant: ReadingHome, offerId: string): Promise<boolean> {
+  if ((await participant.record(lostPaymentDocument(offerId))) === undefined) return false;
+  return (await participant.trade.offer(BigInt(offerId)))?.state !== 'paid';
+}
 
 /** Lists all lost payments, including those that have been paid again. */
 export function lostPayments(participant: LocalHome): Promise<LostPayment[]> {

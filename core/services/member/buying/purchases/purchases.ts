@@ -217,7 +217,13 @@ export async function checkReceived(participant: ReadingHome, offerId: string, w
   const work = await loadPurchase(participant, offerId);
   const tables = await participant.tables;
   const record = work && (await participant.chain.dataRecord(work.datasetId));
-  if (record === undefined || record === null || !hasReceived(participant, offerId)) throw notReceived(offerId);
+  if (record === undefined || !hasReceived(participant, offerId)) throw notReceived(offerId);
+  if (record === null)
+    throw new AppError('PURCHASE_NOT_RECEIVED', {
+      what: 'The network has lost the record of this data, so there is nothing to compare it with.',
+      consequence: 'Your data is kept. It passed its check when it arrived.',
+      remedy: "Check it again after the owner's program has recorded it again.",
+    });
   const { root, fileSha256 } = await tables.recompute(offerId, record.datasetId, transferOf(participant, watch));
   const { original } = await tables.received(offerId);
   return [

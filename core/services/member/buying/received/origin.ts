@@ -69,6 +69,11 @@ export async function provedPositions(
   return positions;
 }
 
+/** Returns what {@link provedPositions} has stored, without the chain. */
+export async function storedPositions(home: LocalHome, offerId: string): Promise<number[] | null> {
+  return (await home.record(mappingDocument(offerId)))?.positions ?? null;
+}
+
 /** Stores the details of an offer that the buyer has bought. These details cannot change after the sale. */
 export function saveOrigin(home: LocalHome, offerId: string, facts: Omit<StoredOrigin, 'version' | 'receivedAtMs'>): Promise<void> {
   return home.documents.save(originDocument(offerId), { version: 1, ...facts, receivedAtMs: home.clock.nowMs() });

@@ -3,6 +3,7 @@
 import { hasReceived } from '../../../../adapters/datasets/received-files.ts';
 import { archiveOf } from '../../../../adapters/home/archive.ts';
 import { hasDocument, removeRecord } from '../../../../sharing/documents.ts';
+import { FREE_WEI } from '../../../../sharing/listings/feed-books.ts';
 import { orderIn } from '../../../../sharing/listings/order.ts';
 import { marketOutcomes } from '../../../../sharing/trade/market.ts';
 import { type BoughtWork, boughtDocument } from '../../../../sharing/trade/purchase-workflow.ts';
@@ -49,7 +50,7 @@ async function comparePurchase({ home, chain, loss, report, writes }: Comparison
   const hasData = hasReceived(home, offerId);
   const isOwed = known === 'paid' ? hasPassedCheck(work) : hasData && !isBought && (work.state === 'opened' || work.state === 'received');
   if (isOwed) {
-    const payment = await lostPaymentOf(home, work, hasData);
+    const payment = await lostPaymentOf(home, chain, work, hasData);
     report.purchases.push(offerId);
     writes.push(() => saveLostPayment(home, payment));
   }
@@ -72,7 +73,7 @@ async function comparePurchase({ home, chain, loss, report, writes }: Comparison
   else writes.push(() => removeRecord(documents, boughtDocument(offerId)));
 }
 
-async function lostPaymentOf(home: LocalHome, work: BoughtWork, hasData: boolean): Promise<LostPayment> {
+async function lostPaymentOf(home: LocalHome, chain: Comparison['chain'], work: BoughtWork, hasData: boolean): Promise<LostPayment> {
   const { offerId, requestId, datasetId, pseudonymIndex } = work;
   const origin = await loadOrigin(home, offerId);
   const request = await home.record(requestDocument(requestId));
@@ -80,6 +81,8 @@ async function lostPaymentOf(home: LocalHome, work: BoughtWork, hasData: boolean
   const accepted = [...(await home.records(subscriptionDocument)), ...(await home.records(orderDocument))];
   const requirement = request && requirementOf(request);
   const listed = accepted.find(({ listing }) => listing.listingId === listingId);
+  // The home lacks the request of another computer. A sealed listing never has a price.
+  const price = request?.terms.price ?? chain.request(requestId)?.price ?? (listed?.listing.sealedData && FREE_WEI);
   return {
     version: 1,
     offerId,
@@ -88,7 +91,7 @@ async function lostPaymentOf(home: LocalHome, work: BoughtWork, hasData: boolean
     listingId,
     title: listed?.listing.title ?? requirement?.title ?? requirement?.slots.map(({ asks }) => asks).join(', ') ?? '',
     owner: origin?.owner ?? null,
-    price: request?.terms.price ?? null,
+    price: price === undefined ? null : String(price),
     delivery: origin?.delivery ?? null,
     isDeleted: !hasData,
   };

@@ -6,7 +6,8 @@ import type { IndexedOffer } from '../../../../sharing/chain-index.ts';
 import { deliveryIn } from '../../../../sharing/listings/delivery.ts';
 import { orderIn } from '../../../../sharing/listings/order.ts';
 import { whileOnline } from '../../../../sharing/while-online.ts';
-import { type LostPayment, lostPaymentDocument, lostPayments } from '../../buying/purchases/lost-payments.ts';
+import { orderOfReceived } from '../../buying/purchases/kept-deliveries.ts';
+import { isFree, type LostPayment, lostPaymentDocument, lostPayments } from '../../buying/purchases/lost-payments.ts';
 import { loadPurchase } from '../../buying/purchases/purchases.ts';
 import { deleteReceived } from '../../buying/received/deletion.ts';
 import { memoized, revisionsOf } from '../../home/memo.ts';
@@ -46,13 +47,14 @@ function findRepayments({ index, pseudonyms }: ReadingHome, lost: readonly LostP
   });
 }
 
-/** Oldest period first. Offline, this is what the home last knew. */
+/** Lists the debts, oldest period first. Offline, this is what the home last knew. */
 export async function unpaidViews(participant: ReadingHome): Promise<UnpaidView[]> {
   const lost = await lostPayments(participant);
   const repaid = await whileOnline(() => participant.index.reading(() => repayments(participant, lost), { orOld: true }), []);
   const views = new Map<string, UnpaidView>();
+  const owed = lost.filter((payment, place) => repaid[place] === undefined && !isFree(payment));
   // After two restores, one dataset can have two lost payments.
-  for (const { offerId, datasetId, listingId, title, owner, price, delivery } of lost.filter((_, place) => repaid[place] === undefined)) {
+  for (const { offerId, datasetId, listingId, title, owner, price, delivery } of owed) {
     const startMs = delivery?.from ?? null;
     const endMs = delivery?.to ?? null;
     views.set(datasetId, { offerId, datasetId, listingId, title, owner, price, startMs, endMs });
@@ -60,17 +62,27 @@ export async function unpaidViews(participant: ReadingHome): Promise<UnpaidView[
   return [...views.values()].sort((left, right) => (left.startMs ?? 0) - (right.startMs ?? 0));
 }
 
-/** Removes the repaid entries, and returns how many are left. Paying again delivers a deleted period, so it is deleted once more. */
+/** Removes the repaid entries, and returns how many are not repaid. Paying again delivers a deleted period, so it is deleted once more. */
 export async function clearRepaid(participant: ReadingHome): Promise<number> {
   const lost = await lostPayments(participant);
   const repaid = await repayments(participant, lost);
+  let left = lost.length;
   for (const [place, payment] of lost.entries()) {
     const offer = repaid[place];
     const work = offer && (await loadPurchase(participant, String(offer.offerId)));
     if (work?.state !== 'ended') continue;
+    left--;
+    // The subscription that got a period still needs the entry if another one has paid for it.
+    if (payment.delivery !== null && !payment.isDeleted && !(await isSameSubscription(participant, payment.offerId, work.offerId)))
+      continue;
     if (payment.isDeleted && payment.delivery !== null)
       await deleteReceived(participant, { offerId: work.offerId, datasetId: work.datasetId, side: 'consumer', workState: work.state });
     await participant.documents.remove(lostPaymentDocument(payment.offerId));
   }
-  return (await lostPayments(participant)).length;
+  return left;
+}
+
+async function isSameSubscription(participant: ReadingHome, ...offerIds: string[]): Promise<boolean> {
+  const [one, other] = await Promise.all(offerIds.map((offerId) => orderOfReceived(participant, offerId)));
+  return one?.subscription?.id === other?.subscription?.id;
 }

@@ -4,7 +4,9 @@
  */
 
 import type { IndexTables, SaleGroup } from '../../../../adapters/chain/index/index-tables.ts';
+import { ifWritable } from '../../../../adapters/system/atomic-file.ts';
 import type { Hex } from '../../../../base/bytes.ts';
+import { createQueue } from '../../../../base/task-queue.ts';
 import type { IndexedOffer, IndexedRequest } from '../../../../sharing/chain-index.ts';
 import { deliveryIn } from '../../../../sharing/listings/delivery.ts';
 import { type Order, orderIn } from '../../../../sharing/listings/order.ts';
@@ -12,6 +14,7 @@ import type { Asking } from '../../../../sharing/listings/owner-rules.ts';
 import { PeriodSet } from '../../../../sharing/listings/period-set.ts';
 import { depositOf } from '../../../../sharing/trade/market.ts';
 import type { ReadingHome } from '../../home/ports.ts';
+import { recordDeliveries } from './delivered.ts';
 
 export type BookedRequest = Asking & Pick<IndexedRequest, 'market' | 'blockNumber'>;
 
@@ -66,6 +69,8 @@ interface ListingState {
   readonly accounts: Map<Hex, BuyerAccount>;
   /** What was bought under each share, with the items of {@link ItemSet}. */
   readonly shared: Map<Hex, Set<number | Hex>>;
+  /** The sales of each share that the owner's record may lack. */
+  readonly unrecorded: Map<Hex, PeriodSet>;
 }
 
 export interface BookState {
@@ -91,6 +96,7 @@ export class Book {
   readonly #participant: ReadingHome;
   readonly #requests = new Set<Hex>();
   readonly #offers = new Set<bigint>();
+  readonly #recording = createQueue();
   #cached: { readonly of: string; readonly book: BookState } | undefined;
   readonly close: () => void;
 
@@ -108,8 +114,20 @@ export class Book {
     });
   }
 
-  /** Brings the book up to date. `listingIds` are all of the owner's listings. @throws AppError `CHAIN_UNREACHABLE` */
-  read(listingIds: readonly Hex[]): Promise<BookState> {
+  /** Brings the book and the record of deliveries up to date. `listingIds` are all listings. @throws AppError `CHAIN_UNREACHABLE` */
+  async read(listingIds: readonly Hex[]): Promise<BookState> {
+    const book = await this.#readIndex(listingIds);
+    for (const [listingId, { unrecorded }] of book.listings) {
+      if (unrecorded.size === 0) continue;
+      const sold = new Map(unrecorded);
+      unrecorded.clear();
+      // After a failure, the next start finds these sales on the chain again.
+      await this.#recording(() => ifWritable(() => recordDeliveries(this.#participant, listingId, sold)));
+    }
+    return book;
+  }
+
+  #readIndex(listingIds: readonly Hex[]): Promise<BookState> {
     const owners = this.#participant.pseudonyms.map(({ address }) => address);
     const of = [...owners, ...listingIds].join();
     return this.#participant.index.read((tables, { seconds }) => {
@@ -135,7 +153,7 @@ export class Book {
 }
 
 function emptyBook(listingIds: readonly Hex[]): BookState {
-  const listings = new Map(listingIds.map((listingId) => [listingId, { accounts: new Map(), shared: new Map() }]));
+  const listings = new Map(listingIds.map((listingId) => [listingId, { accounts: new Map(), shared: new Map(), unrecorded: new Map() }]));
   return { listings, running: new Map(), highestPaid: new Map(), unsold: new Map(), hasExclusive: false };
 }
 
@@ -194,9 +212,14 @@ function noteSales(book: BookState, { request, state, periods }: SaleGroup): voi
   const { listing: listingId, share } = orderIn(request.words) ?? {};
   const account = listingId && ensureAccount(book, listingId, buyer);
   if (!listingId || !account) return;
-  const { shared } = book.listings.get(listingId) ?? {};
+  const { shared, unrecorded } = book.listings.get(listingId) as ListingState;
+  if (share) {
+    const sold = unrecorded.get(share.id) ?? new PeriodSet();
+    for (const period of periods) if (period !== null) sold.add(period);
+    unrecorded.set(share.id, sold);
+  }
   for (const item of periods.map((period) => period ?? requestId)) {
-    if (share) shared?.set(share.id, (shared.get(share.id) ?? new Set<number | Hex>()).add(item));
+    if (share) shared.set(share.id, (shared.get(share.id) ?? new Set<number | Hex>()).add(item));
     account.bought.add(item);
     if (state !== 'paid' || account.paidFor.has(item)) continue;
     account.paidFor.add(item);

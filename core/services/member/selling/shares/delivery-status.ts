@@ -12,6 +12,7 @@ import { ownerDelivery, unknown } from '../../market/shares/delivery.ts';
 import { expectedPeriods } from '../../work/health/silence.ts';
 import type { BookState, BuyerAccount } from '../listings/book.ts';
 import { type Buyer, latestSeconds, listBuyers } from '../listings/buyers.ts';
+import { recordedDeliveries } from '../listings/delivered.ts';
 import { knownListing } from '../listings/own-listings.ts';
 import type { OwnShare } from './own-share.ts';
 
@@ -58,8 +59,12 @@ async function progressOf(participant: Participant, { stored, share }: OwnShare,
   const listing = newestListing(stored);
   const sold = [...(book.listings.get(listing.listingId)?.shared.get(share.shareId) ?? [])];
   const accounts = [...(book.listings.get(listing.listingId)?.accounts.values() ?? [])];
+  // A restored network can lose a sale. If the partner does not ask for it again, what has left counts.
+  const isAsking = buyers.some(({ asks }) => asks !== undefined);
+  const recorded = isAsking ? undefined : await recordedDeliveries(participant, listing.listingId, share.shareId);
   if (listing.feed === null) {
-    const isComplete = sold.some((requestId) => accounts.some(({ paidFor }) => paidFor.has(requestId)));
+    const isPaid = sold.some((requestId) => accounts.some(({ paidFor }) => paidFor.has(requestId)));
+    const isComplete = isPaid || (recorded !== undefined && sold.length === 0);
     return { isComplete, hasDelivered: isComplete, overdueSinceMs: null };
   }
 
@@ -74,7 +79,8 @@ async function progressOf(participant: Participant, { stored, share }: OwnShare,
   const versions = stored.versions.map((version) => version.listing);
   const timetable = { cadence, calendar: calendarOf(versions, nowMs), promise: promiseOf(listing) };
   const isOverdue = expectedPeriods(timetable, sinceMs, nowMs, OVERDUE_PERIODS) >= OVERDUE_PERIODS;
-  return { isComplete: paid.includes(last), hasDelivered: paid.length > 0, overdueSinceMs: isOverdue ? sinceMs : null };
+  const isComplete = paid.includes(last) || (recorded?.has(last) === true && !sold.includes(last));
+  return { isComplete, hasDelivered: paid.length > 0, overdueSinceMs: isOverdue ? sinceMs : null };
 }
 
 /** Returns when the buyer's latest paid period was offered. Before the first one, returns when the buyer first asked. */

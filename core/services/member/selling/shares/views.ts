@@ -11,6 +11,7 @@ import { sealedReaders, unsealedReaders } from '../../market/shares/readers.ts';
 import { confirmedNames } from '../../membership/names/directory.ts';
 import type { Member } from '../../work/member.ts';
 import type { BookState } from '../listings/book.ts';
+import { recordedDeliveries } from '../listings/delivered.ts';
 import type { Selling } from '../listings/listings.ts';
 import { audienceOfShare, isSent } from '../listings/own-listings.ts';
 import { loadEpoch, orderOfSale, validClaim } from '../listings/partners.ts';
@@ -49,8 +50,10 @@ export async function shareView({ participant }: Member, selling: Selling, own: 
   const names = await confirmedNames(participant, { addresses });
   const nameOf = (address: Hex) => names.find((name) => name.address === address) ?? null;
 
-  const delivered = book?.listings.get(listingId)?.shared.get(shareId) ?? new Set();
-  const openOffers = book === undefined ? 0 : await countOpenOffers(participant, own, book, delivered);
+  const sold = book?.listings.get(listingId)?.shared.get(shareId) ?? new Set();
+  const recorded = await recordedDeliveries(participant, listingId, shareId);
+  const delivered = new Set([...sold, ...(recorded?.list() ?? [])]);
+  const openOffers = book === undefined ? 0 : await countOpenOffers(participant, own, book, sold);
   const stateOf = (epoch: string | null): ShareView['state'] => {
     if (hasShareEnded(listing, shareId)) return book !== undefined && openOffers === 0 && isSent(participant, stored) ? 'ended' : 'ending';
     if (confirmed !== null) return confirmed.epoch === epoch ? 'active' : 'restored';
@@ -80,7 +83,7 @@ export async function shareView({ participant }: Member, selling: Selling, own: 
     partner: confirmed && { address: confirmed.partner, name: nameOf(confirmed.partner) },
     isVouched: confirmed?.isVouched === true,
     attempts: askers.map((asker) => ({ ...asker, name: nameOf(asker.address) })),
-    delivered: delivered.size,
+    delivered: Math.max(delivered.size, recorded === undefined ? 0 : 1),
     stretches: feed === null ? [] : stretchesOf(feed.cadence, delivered),
     openOffers,
     delivery: state === 'active' ? await readDelivery() : null,
@@ -104,14 +107,14 @@ function acceptedPrice({ stored, share }: OwnShare, book: BookState | undefined,
 }
 
 /** Includes the offers that are being made, or that the index has not seen yet. */
-async function countOpenOffers(participant: ReadingHome, own: OwnShare, book: BookState, delivered: ReadonlySet<number | Hex>) {
+async function countOpenOffers(participant: ReadingHome, own: OwnShare, book: BookState, sold: ReadonlySet<number | Hex>) {
   const { stored, share } = own;
   const { listingId } = newestListing(stored);
   const running = [...book.running.values()].filter((offer) => offer.listingId === listingId);
   let count = running.filter(({ shareId, isSold }) => shareId === share.shareId && !isSold).length;
   for (const sale of await sales(participant)) {
     if (sale.listed?.listingId !== listingId || sale.state === 'ended' || book.running.has(sale.offerId)) continue;
-    if (delivered.has(sale.listed.delivery?.period ?? sale.requestId)) continue;
+    if (sold.has(sale.listed.delivery?.period ?? sale.requestId)) continue;
     if ((await orderOfSale(participant, sale))?.order.share?.id === share.shareId) count++;
   }
   return count;

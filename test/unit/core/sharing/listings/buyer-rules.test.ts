@@ -237,6 +237,27 @@ test('a table gets its own payments, and those of earlier subscriptions for its 
   expect(paymentsCovered(stopped(standing)).map(({ period }) => period)).toEqual([1, 2, 101]);
 });
 
+test('a kept period reaches a table once, can be bought again, and counts as paid only if it was free', () => {
+  const standing = on(5, [0, 28], [4, 30, { subscriptionId: id('0b') }]);
+  const { books } = standing;
+  const { subscriptionId, owner, listingId } = subscribed;
+  for (const period of [1, 2, 3, 4])
+    books.noteKept({ offerId: `kept ${period}`, subscriptionId, owner, listingId, period, version: 1, isFree: period !== 3 });
+  const offersFor = (own: Hex) =>
+    paymentsCovered({ ...standing, subscribed: { ...subscribed, subscriptionId: own } }).map(({ offerId }) => offerId);
+  expect([books.isCharged(1), books.paidWei(subscriptionId), books.lastDelivered]).toEqual([false, 0n, 4]);
+  expect([books.paidCount(subscriptionId), books.deliveredCount(subscriptionId)]).toEqual([3, 4]);
+  expect([books.settledFor(2)?.offerId, books.settledFor(3), books.deliveryFor(3)?.offerId]).toEqual(['kept 2', undefined, 'kept 3']);
+
+  for (const [period, payer] of [subscriptionId, id('0b')].entries()) {
+    const delivery = deliveryOf(listingId, period + 1, { fromMs: 0, toMs: 1 }, []);
+    books.noteOffer({ ...open, offerId: `paid ${period + 1}`, state: 'paid', subscriptionId: payer, delivery });
+  }
+  expect(offersFor(subscriptionId)).toEqual(['paid 1', 'kept 2', 'kept 3', 'kept 4']);
+  expect(offersFor(id('0b'))).toEqual(['paid 1', 'paid 2', 'kept 3', 'kept 4']);
+  expect([books.paidCount(), books.deliveredCount(subscriptionId), books.deliveredCount(id('0b'))]).toEqual([3, 4, 1]);
+});
+
 test('even a stopped subscription warns once for each reason that keeps periods out of its table', () => {
   const gaps = new Map(['Deleted.', null, 'Expired.', 'Deleted.'].entries());
   const snapshot = { ...stopped(on(1, [0, 28])), refused: new Set<string>(), isOwnerRevoked: false, isFeedEnded: false, gaps };

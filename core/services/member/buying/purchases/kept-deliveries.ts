@@ -1,0 +1,71 @@
+/**
+ * A delivery is *kept* if its data has arrived, and a restore of the network has lost its sale (docs/spec/reconciliation.md).
+ * The chain may know nothing of it, so its checks read only the home.
+ */
+import type { PaidDelivery } from '../../../../adapters/export/growing/shapes.ts';
+import { assert } from '../../../../base/assert.ts';
+import { type Hex, toBigEndian, toHex } from '../../../../base/bytes.ts';
+import { type Sentence, say } from '../../../../base/sentence.ts';
+import { isProvedAsListed } from '../../../../sharing/listings/as-listed.ts';
+import { otherColumns, otherOwner, type Standing } from '../../../../sharing/listings/buyer-rules.ts';
+import { deliveryOf } from '../../../../sharing/listings/delivery.ts';
+import type { KeptPeriod, PaidPeriod } from '../../../../sharing/listings/feed-books.ts';
+import type { Listing } from '../../../../sharing/listings/listing.ts';
+import { type Order, orderIn } from '../../../../sharing/listings/order.ts';
+import { periodRange } from '../../../../sharing/listings/periods.ts';
+import { requestDocument } from '../../../../sharing/trade/request-workflow.ts';
+import type { LocalHome, ReadingHome } from '../../home/ports.ts';
+import { loadOrigin, storedPositions } from '../received/origin.ts';
+import { isFree, lostPayments } from './lost-payments.ts';
+
+/** Returns the order under which data has arrived. Only the chain has the request of another computer. */
+export async function orderOfReceived(home: ReadingHome, offerId: string): Promise<Order | null> {
+  const requestId = (await loadOrigin(home, offerId))?.requestId;
+  if (requestId === undefined) return null;
+  const request = (await home.record(requestDocument(requestId))) ?? (await home.index.read((tables) => tables.request(requestId)));
+  return orderIn(request?.words ?? '');
+}
+
+/** Lists the kept periods of one account's subscriptions to a feed. After two restores, a period can have two, and one with data is first. */
+export async function keptPeriods(home: ReadingHome, buyer: Hex, listingId: Hex): Promise<KeptPeriod[]> {
+  const lost = (await lostPayments(home)).filter(({ delivery }) => delivery?.listing === listingId);
+  const kept: KeptPeriod[] = [];
+  for (const payment of lost.sort((left, right) => Number(left.isDeleted) - Number(right.isDeleted))) {
+    const { offerId, delivery, owner, pseudonymIndex } = payment;
+    if (delivery === null || owner === null || home.keysOf(pseudonymIndex).account.address !== buyer) continue;
+    const order = await orderOfReceived(home, offerId);
+    if (order?.listing !== listingId || order.subscription === undefined) continue;
+    const ordered = { subscriptionId: order.subscription.id, version: order.version };
+    kept.push({ offerId, owner, listingId, period: delivery.period, ...ordered, isFree: isFree(payment) });
+  }
+  return kept;
+}
+
+/** The rules B1, B4 and B14 for a kept period, whose data must be in the home. Returns why it is no delivery of `listing`, or null. */
+export async function refusalOfKept(
+  home: LocalHome,
+  { offerId, period }: PaidPeriod,
+  { subscribed, books }: Standing,
+  listing: Listing,
+): Promise<Sentence | null> {
+  const { owner, listingId, cadence } = subscribed;
+  if (!books.paidOffersOf(owner, listingId).has(offerId)) return otherOwner;
+  const tables = await home.tables;
+  if (!(await tables.matchesDelivery(offerId, deliveryOf(listingId, period, periodRange(cadence, period), listing.columns))))
+    return say`The delivery has other times or columns than this period of the feed has.`;
+
+  const { columns } = await tables.received(offerId);
+  const proved = ((await storedPositions(home, offerId)) ?? []).map((position) => {
+    const { title = '', unit = '' } = columns[position] ?? {};
+    return { position, title, unit };
+  });
+  return isProvedAsListed(proved, listing) ? null : otherColumns;
+}
+
+/** Returns what a table records about a kept delivery. The root comes from the data, because its id can return with other content (L5). */
+export async function describeKept(home: LocalHome, offerId: string): Promise<Pick<PaidDelivery, 'root' | 'terms'>> {
+  const origin = await loadOrigin(home, offerId);
+  assert(origin !== undefined, 'a kept delivery has an origin');
+  const { root } = await (await home.tables).recompute(offerId, origin.datasetId, {});
+  return { root: toHex(toBigEndian(root, 32)), terms: origin.stated.terms };
+}
