@@ -1,7 +1,8 @@
 /** One story of a network that is restored several times (docs/spec/reconciliation.md), with replays by buyers and owners. */
 
-import { readFileSync, rmSync } from 'node:fs';
+import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { asyncBufferFromFile, parquetReadObjects } from 'hyparquet';
 import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { indexFileName } from '../../../core/adapters/chain/index/chain-index.ts';
 import type { Hex } from '../../../core/base/bytes.ts';
@@ -436,7 +437,7 @@ test('ended shares keep what they have delivered, and only a price stays owed', 
   const priced = await share('priced', { source: 'press', price, acceptUnsealed: true }, { price, budget: String(9n * PRICE) });
   const dataset = await share('dataset', { datasetId });
   const shares = [sealed, priced, dataset];
-  await maker.call('fleet.create', { name: 'presses', like: sealed.listingId, path: at('fleet.csv') });
+  await maker.call('fleet.create', { name: 'presses', like: sealed.listingId, path: at('fleet') });
   await maker.call('fleet.add', { name: 'presses', machine: 'one', listing: sealed.listingId });
 
   // No unbought first offer holds up another share, and each share gets only one.
@@ -451,17 +452,20 @@ test('ended shares keep what they have delivered, and only a price stays owed', 
   expect(await given()).toMatchObject(shares.map(() => ({ openOffers: 1 })));
 
   await maker.start();
-  const tables = [at('fleet.csv'), at('priced.csv')];
-  const rows = () => tables.map((path) => readFileSync(path, 'utf8').trim().split('\n'));
+  const rows = async () => {
+    const files = readdirSync(at('fleet')).filter((name) => name.endsWith('.parquet'));
+    const read = async (name: string) => parquetReadObjects({ file: await asyncBufferFromFile(join(at('fleet'), name)) });
+    return [(await Promise.all(files.sort().map(read))).flat(), readFileSync(at('priced.csv'), 'utf8').trim().split('\n').slice(1)];
+  };
   await soon(() => offersIn('paid')).toHaveLength(5);
-  await soon(() => rows().map(({ length }) => length)).toEqual([9, 9]);
-  const rowsBefore = rows();
+  await soon(async () => (await rows()).map(({ length }) => length)).toEqual([8, 8]);
+  const rowsBefore = await rows();
   for (const { shareId } of shares) await plant.call('share.end', { shareId });
   await Promise.all([plant.stop(), maker.stop()]);
   await net.restore();
   // A fleet's machine reads its listing only every few minutes.
   net.skip(HOUR_MS);
-  for (const path of tables) rmSync(path);
+  for (const name of ['fleet', 'priced.csv']) rmSync(at(name), { recursive: true });
   await plant.start();
   await soon(() => viewOf(plant)).toMatchObject({ state: 'done' });
   await maker.start();

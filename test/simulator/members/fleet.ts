@@ -26,7 +26,7 @@ export async function* wrongFleet({ buyers: [buyer], owners, trades }: World & S
   for (const { cells } of rows) if (!owners.some(({ name }) => name === cells.machine)) yield `the table has a row of ${cells.machine}`;
   for (const [owner, { subscriptionId }] of buyer.subscriptions) {
     const paid = paidPeriods(trades, buyer, owner);
-    const days = paid.map(({ day }) => Number(day));
+    const days = [...paid, ...buyer.unpaid.filter((lost) => lost.owner === owner)].map(({ day }) => Number(day));
     const inTable = new Set(rows.filter(({ cells }) => cells.machine === owner.name).map(({ ms }) => dayAt(ms)));
     const machine = fleet.machines.find(({ name }) => name === owner.name);
     yield* differences(`the machine ${owner.name}`, machine, {
@@ -57,7 +57,8 @@ export async function* wrongRetention({ buyers: [buyer] }: World) {
 export async function* wrongCharts({ buyers: [buyer], owners, trades }: World & Snapshot) {
   const { participant } = await buyer.member();
   for (const owner of owners) {
-    const kept = paidPeriods(trades, buyer, owner).filter(({ offerId }) => hasReceived(participant, String(offerId)));
+    const delivered = [...paidPeriods(trades, buyer, owner), ...buyer.unpaid.filter((lost) => lost.owner === owner)];
+    const kept = delivered.filter(({ offerId }) => hasReceived(participant, String(offerId)));
     const values = kept.flatMap(({ day }) => readingTimes(Number(day))).map((ms) => owner.reading(ms, 's2'));
     const subject = { kind: 'fleet', id: FLEET, machine: owner.name } as const;
     const { series } = await buyer.call('viewer.read', { subject, series: ['2'], from: null, to: null, buckets: 100 });

@@ -62,10 +62,11 @@ async function* forgottenPayments(world: World, lost: readonly Trade[]) {
       const { unpaid } = await buyer.call('reconciliation.get', {});
       for (const day of daysIn(lost)) {
         const isPaid = daysIn(paid).includes(day);
-        const isListed = unpaid.some((entry) => entry.listingId === listingId && entry.startMs === startOfDay(day));
+        const listed = unpaid.find((entry) => entry.listingId === listingId && entry.startMs === startOfDay(day));
+        const isListed = listed !== undefined;
         if (isListed === isPaid) yield `${buyer.name} takes day ${day} of ${owner.name} for ${isListed ? 'unpaid' : 'paid'}`;
         if (isPaid) continue;
-        if ((await overdueDays(owner)).includes(day)) buyer.unpaid.push({ owner, day });
+        if ((await overdueDays(owner)).includes(day)) buyer.unpaid.push({ owner, day, offerId: listed?.offerId ?? '0' });
         else yield `${buyer.name} has not paid again for day ${day} of ${owner.name}`;
       }
     }

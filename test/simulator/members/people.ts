@@ -131,7 +131,7 @@ export class Buyer extends Computer {
   /** The budget of each subscription that the buyer has ever had. */
   readonly budgets = new Map<string, bigint>();
   /** The periods whose payment a restore of the network has lost, and that are too late to be sold again. */
-  readonly unpaid: { readonly owner: Owner; readonly day: number }[] = [];
+  readonly unpaid: { readonly owner: Owner; readonly day: number; readonly offerId: string }[] = [];
 
   subscribe(owner: Owner, table: string): Promise<void> {
     return this.addSubscription(owner, table, { path: table });
