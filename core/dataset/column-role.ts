@@ -5,7 +5,7 @@ export type ColumnRole = 'counter' | 'code' | 'state' | 'measurement';
 export interface NamedColumn {
   readonly title: string;
   readonly unit: string;
-  readonly series?: string;
+  readonly series?: string | null;
 }
 
 /** Each pattern tests one word in lower case. A German compound, or a name without separators, has its meaning at its end. */
@@ -62,10 +62,10 @@ function ownWords(path: string): string[] {
 }
 
 /** Returns null if neither the unit nor a name says anything. The last known word counts, and the title comes after the series. */
-export function roleByName({ title, unit, series = '' }: NamedColumn): ColumnRole | null {
+export function roleByName({ title, unit, series }: NamedColumn): ColumnRole | null {
   if (energyUnit.test(unit)) return 'counter';
   if (!amountUnit.test(unit)) return 'measurement';
-  const all = [series, title].flatMap(ownWords);
+  const all = [series ?? '', title].flatMap(ownWords);
   const lastRole = (some: string[]) => some.flatMap((word) => words.find(([, pattern]) => pattern.test(word))?.[0] ?? []).at(-1);
   return lastRole(all.filter((word) => !qualifiers.test(word))) ?? lastRole(all) ?? null;
 }

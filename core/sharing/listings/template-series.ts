@@ -1,24 +1,14 @@
 /** Compares an owner's series with the columns of a template (docs/spec/feeds.md#units). Only the owner chooses a series. */
 import { type Sentence, say } from '../../base/sentence.ts';
-import { visibleLine } from '../../base/visible-text.ts';
-import { decimalPlaces, formatDecimal, parseDecimal, toFixedPoint } from '../../dataset/decimal.ts';
 import type { Series } from '../../dataset/readings/readings.ts';
-import {
-  conversionChanges,
-  FAHRENHEIT_DIFFERENCE,
-  isGauge,
-  plainUnit,
-  type SeriesConversion,
-} from '../../dataset/readings/series-conversion.ts';
+import { FAHRENHEIT_DIFFERENCE, isGauge, plainUnit, type SeriesConversion } from '../../dataset/readings/series-conversion.ts';
 import { canMean } from '../../dataset/readings/series-units.ts';
 import { unitInSi } from '../../dataset/table/units.ts';
 import { differenceIn } from '../../dataset/units/differences.ts';
-import { unitForPeople } from '../../dataset/units/for-people.ts';
 import { isSameUnit, readUnit } from '../../dataset/units/spelling.ts';
 import { plain } from '../../proofs/conditions/columns-asked.ts';
 import { areSimilarNames } from '../../proofs/conditions/similar-names.ts';
 import { unitDoubt } from '../../proofs/conditions/unit-doubt.ts';
-import { absentColumns, conversionsOf, type Listing } from './listing.ts';
 import { contentOf, type TemplateColumn } from './template.ts';
 
 type Stated = Pick<Series, 'name' | 'kind' | 'unit'>;

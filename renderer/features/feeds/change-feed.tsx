@@ -1,7 +1,6 @@
 /** The dialogs that change a feed's name, price, terms and settings, and that add series or supply absent columns. */
 
 import { useState } from 'react';
-import { TemplateMatches } from 'renderer/features/feeds/template-fields.tsx';
 import { feedSettingList, gapWaitSetting } from '../../../core/base/feed-settings.ts';
 import { type FeedView, feedSettings } from '../../../core/operations/feeds.ts';
 import { call, useCall } from '../../api/client.ts';
@@ -16,6 +15,7 @@ import { typedCoins, weiOf } from '../listings/typed.ts';
 import { type ColumnDraft, columnChoiceOf, type FeedDraft, matchedColumns } from './feed-draft.ts';
 import { including, SettingFields } from './feed-settings.tsx';
 import { SeriesPicker } from './series-picker.tsx';
+import { TemplateMatches } from './template-fields.tsx';
 import { TermsField } from './terms-field.tsx';
 
 interface ChangeProps {
