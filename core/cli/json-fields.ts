@@ -775,7 +775,7 @@ const declarations = {
     {
       ...pick(supplyView, 'fleet', 'maker', 'from', 'invitee', 'template', 'terms'),
       ...optional(omit(supplyView, 'fleet', 'maker', 'from', 'invitee', 'template', 'terms')),
-      ...optional({ home: text, phrase: textOrNull, applicationId: text }),
+      ...optional({ home: text, phrase: textOrNull, applicationId: text, connectionTest }),
       plan: object({ ...pick(sharePlanView, 'fromMs', 'readers', 'becomesPublic', 'warnings'), columns: z.array(matchedColumn) }).optional(),
       file: file.optional(),
     },

@@ -9,7 +9,7 @@ import { english, verbatim } from '../../base/sentence.ts';
 import { type SupplyView, supplyProblems } from '../../operations/invited-fleets.ts';
 import type { SharePlanView } from '../../operations/shares.ts';
 import type { Call } from '../../services/member/work/member.ts';
-import { nameKey, readFleetInvitation, requireMakerCode } from '../../sharing/fleets/invitation.ts';
+import { nameKey, readFleetInvitation, requireMakerCode, fleetInvitationIn } from '../../sharing/fleets/invitation.ts';
 import { NETWORK_INVITATION_EXTENSION } from '../../sharing/joining-file.ts';
 import { argumentInvalid, timeArgument } from '../arguments.ts';
 import { command, shellWord } from '../command-hints.ts';
@@ -22,8 +22,8 @@ import { limitLines } from '../shares/share-output.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
 import { flagsFor, leavingLines, type MatchFlags, matchMachine, requireAgreement } from './machine-columns.ts';
 import { invitationLines, printSupply, termsLines } from './supply-output.ts';
-import { invitationPath } from '../shares/share-actions.ts';
 import { workingDelegate } from '../shares/invitation-actions.ts';
+import { resolve } from 'node:path';
 
 type TextOption = 'code' | 'source' | 'from' | 'name' | 'delegate' | 'out';
 
@@ -101,7 +101,9 @@ async function accept(call: Call, invitation: string, options: SupplyOptions): P
 }
 
 async function handOver(call: Call, { supplyId }: SupplyView, options: SupplyOptions): Promise<void> {
-  const path = await invitationPath(options.out);
+  const path = resolve(options.out ?? '');
+  if (existsSync(path) && fleetInvitationIn(await textFile(path, verbatim('the file for --out')))?.mandate === undefined)
+    throw argumentInvalid(`the file ${path} exists, and is no invitation for a delegate; choose another name for --out`);
   const delegate = await workingDelegate(call, options.delegate);
   const { invitation } = await call('supply.handOver', { supply: supplyId, delegate: delegate.address });
   await writeFileAtomically(path, utf8(invitation));

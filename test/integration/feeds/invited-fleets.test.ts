@@ -1,0 +1,181 @@
+/** A maker invites two customers from the command line. One is a newcomer, and one has a gateway. The tests build on each other. */
+import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { asyncBufferFromFile, parquetReadObjects } from 'hyparquet';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { type Template, templateText } from '../../../core/sharing/listings/template.ts';
+import { lock, type Person, type ShareScene, startShareScene } from '../../kit/feeds/share-scene.ts';
+import { freePortsInARow } from '../../kit/networks/story-network.ts';
+import { makeOpeningCheap } from '../../kit/runner/cheap-passphrase.ts';
+import { type InfluxSource, sendLines } from '../../kit/sources/line-protocol.ts';
+
+const HOUR_MS = 3_600_000;
+const firstHour = Math.floor(Date.now() / HOUR_MS) - 10;
+const patiently = { timeout: 120_000, interval: 500 };
+const failure = (code: string) => ({ error: { code } });
+const template: Template = {
+  name: 'presses',
+  columns: [
+    { title: 'heat', unit: 'Cel', kind: 'number' },
+    { title: 'oil', unit: 'bar', kind: 'number', optional: true },
+  ],
+  cadence: { periodSeconds: 3600, zone: null, every: null },
+  promise: { between: [{ title: 'heat', low: '0', high: '110' }], minRows: 1, coverage: null, maxGapSeconds: null },
+  everyReading: false,
+  recordWithinSeconds: null,
+};
+
+let scene: ShareScene;
+let maker: Person;
+let acme: Person;
+let birch: Person;
+let gateway: Person;
+let code: string;
+const sources = new Map<Person, InfluxSource>();
+
+const fileOf = (name: string) => scene.at('out', `${name}.vouchsafe-invitation`);
+const invite = (...words: string[]) => maker.types('fleet', 'invite', 'presses', ...words, '--out', scene.at('out'));
+const supplied = async (person: Person) => (await person.types('fleet', 'supplied', 'list'))[0];
+const customer = async (name: string) =>
+  (await maker.types('fleet', 'customers', 'presses')).find((each: { customer: string }) => each.customer === name);
+
+const send = (person: Person, hour: number, ...lines: string[]) =>
+  sendLines(sources.get(person) as InfluxSource, lines.map((line) => `${line} ${(firstHour + hour) * 3600}`).join('\n'));
+
+async function connect(person: Person): Promise<void> {
+  await person.start();
+  const port = await freePortsInARow(1);
+  sources.set(person, { port, token: (await person.types('source', 'add', 'hall', `influx://127.0.0.1:${port}`)).token });
+}
+
+/** Supplies machines with their past hours. Their periods then close without the usual minute of grace. */
+async function supply(person: Person, invitation: string, ...options: string[]) {
+  const view = await person.types('fleet', 'supply', invitation, '--source', 'hall', '--past', '--yes', ...options);
+  for (const { feed, state } of view.machines) if (state === 'running') await person.types('feed', 'change', feed, '--grace', '1s');
+  await maker.types('fleet', 'customers', 'presses');
+  return view;
+}
+
+/** The table is too small for a compaction, so all its files count. */
+async function rows(): Promise<string[]> {
+  const names = existsSync(scene.at('table')) ? readdirSync(scene.at('table')).filter((name) => /^[^.].*\.parquet$/.test(name)) : [];
+  const files = await Promise.all(names.map(async (name) => parquetReadObjects({ file: await asyncBufferFromFile(scene.at('table', name)) })));
+  const cell = (row: Record<string, unknown>, title: string) => Object.entries(row).find(([name]) => name.startsWith(title))?.[1] ?? '-';
+  const describe = (row: Record<string, unknown>) =>
+    [row.machine, Number(Object.values(row)[0]) / HOUR_MS - firstHour, ...['heat', 'oil', 'speed'].map((title) => cell(row, title)), row.template_check].join(' ');
+  return files.flat().map(describe).sort();
+}
+
+beforeAll(async () => {
+  scene = await startShareScene();
+  maker = await scene.member('maker');
+  birch = await scene.member('birch');
+  acme = scene.personAt('acme');
+  gateway = scene.personAt('gateway', 'the passphrase of a gateway');
+  await maker.start();
+});
+afterAll(() => scene.end());
+
+test('a list gives each customer a file, and repeating it changes none', async () => {
+  writeFileSync(scene.at('presses.json'), templateText(template));
+  writeFileSync(scene.at('customers.csv'), 'name\nAcme\nBirch\n../a:b\n../A?b\n');
+  await maker.types('fleet', 'create', 'presses', '--template', scene.at('presses.json'), '--into', scene.at('table'));
+  const words = ['--list', scene.at('customers.csv'), '--network-home', scene.at('network'), '--machines', '2', '--licence', 'CC-BY-4.0'];
+  ({ code } = await invite(...words));
+  expect(readdirSync(scene.at('out')).sort()).toEqual(['Acme', 'Birch', '_A_b-2', '_a_b'].map((name) => `${name}.vouchsafe-invitation`));
+  const file = readFileSync(fileOf('Acme'), 'utf8');
+  expect((await invite(...words)).invitations).toMatchObject(Array(4).fill({ state: 'invited', isNew: false, code }));
+  expect(readFileSync(fileOf('Acme'), 'utf8')).toBe(file);
+});
+
+test('a newcomer compares one code, and its machines join in °C with their overheated hour', async () => {
+  expect(await acme.tries('fleet', 'supply', fileOf('Acme'))).toMatchObject(failure('INVITATION_CODE_NEEDED'));
+  expect(await acme.tries('fleet', 'supply', fileOf('Acme'), '--code', '1234')).toMatchObject(failure('INVITATION_CODE_DIFFERS'));
+  expect(existsSync(acme.home)).toBe(false);
+  expect(await acme.types('fleet', 'supply', fileOf('Acme'), '--code', code)).toMatchObject({ state: 'waiting', phrase: expect.any(String) });
+  await makeOpeningCheap(acme.home, lock.passphrase);
+  await connect(acme);
+  await send(acme, 0, 'press1 t=68,p=2,rpm=7', 'press2 t=212,p=3,rpm=8', 'press3 t=32,p=1');
+  await send(acme, 1, 'press1 t=302,p=2,rpm=7');
+
+  const first = ['--machine', 'press1', '--columns', 'press1.t=heat', 'press1.p=oil', '--unit', 'heat=°F', 'oil=bar'];
+  const asked = ['fleet', 'supply', 'presses', '--source', 'hall', ...first];
+  const { plan } = await acme.types(...asked, '--dry-run');
+  expect(Date.parse(plan.from)).toBeGreaterThanOrEqual((firstHour + 10) * HOUR_MS);
+  expect(plan.warnings).toContainEqual(expect.stringContaining('°F'));
+  expect(await acme.tries(...asked)).toMatchObject(failure('ANSWER_NEEDED'));
+  expect(await acme.types('feed', 'list')).toEqual([]);
+
+  await supply(acme, fileOf('Acme'), ...first, '--machine', 'press2');
+  const third = ['fleet', 'supply', 'presses', '--source', 'hall', '--machine', 'press3', '--yes'];
+  expect((await acme.tries(...third)).error.what).toContain('limit');
+  await expect.poll(rows, patiently).toEqual(['Acme/press1 0 20 2 - met', 'Acme/press1 1 150 2 - outside', 'Acme/press2 0 100 3 - met']);
+});
+
+test("a member's gateway supplies its own press1, without the optional sensor", async () => {
+  writeFileSync(scene.at('passphrase'), 'the passphrase of a gateway');
+  await birch.types('delegate', 'create', 'gate', '--out', gateway.home, '--coins', '1', '--delegate-passphrase-file', scene.at('passphrase'));
+  await makeOpeningCheap(gateway.home, 'the passphrase of a gateway');
+  const signing = ['fleet', 'supply', fileOf('Birch'), '--delegate', 'gate', '--out', fileOf('gate')];
+  expect(await birch.tries(...signing)).toMatchObject(failure('INVITATION_CODE_NEEDED'));
+  await birch.types(...signing, '--code', code);
+  await connect(gateway);
+  await send(gateway, 0, 'press1 heat=40,speed=5');
+  await supply(gateway, fileOf('gate'), '--machine', 'press1', '--columns', 'press1.heat=heat', '--unit', 'heat=°C', '--without', 'oil');
+  await expect.poll(rows, patiently).toContain('Birch/press1 0 40 - - met');
+  const [{ address }] = (await birch.types('identity', 'show')).pseudonyms;
+  expect(await customer('Birch')).toMatchObject({ bound: address, machines: [{ state: 'running', declined: ['oil'] }] });
+});
+
+test('a second use is shown to both sides, and joins nothing', async () => {
+  expect(await birch.tries('fleet', 'supply', fileOf('Acme'))).toMatchObject({ state: 'taken' });
+  expect(await customer('Acme')).toMatchObject({ state: 'bound', secondUses: [expect.any(String)], machines: [{}, {}] });
+  expect(await supplied(acme)).toMatchObject({ state: 'bound', hasSecondUse: true });
+});
+
+test('a new column leaves only where the customer agrees', async () => {
+  await maker.types('fleet', 'change', 'presses', '--add-column', 'speed');
+  expect((await customer('Birch')).machines).toMatchObject([{ unanswered: ['speed'] }]);
+  expect((await supplied(gateway)).machines).toMatchObject([{ unanswered: ['speed'] }]);
+  await acme.types('fleet', 'supplied', 'answer', 'presses', '--columns', 'press1.rpm=speed', '--yes');
+  await Promise.all([send(acme, 2, 'press2 t=50,p=3,rpm=8'), send(gateway, 2, 'press1 heat=41,speed=5')]);
+  await expect.poll(rows, patiently).toEqual(expect.arrayContaining(['Acme/press2 2 10 3 8 met', 'Birch/press1 2 41 - - met']));
+  await gateway.types('fleet', 'supplied', 'answer', 'presses', '--without', 'speed');
+  expect((await customer('Birch')).machines).toMatchObject([{ declined: ['oil', 'speed'], unanswered: [] }]);
+});
+
+test('a pause and an end reach the maker, and a machine that is supplied again continues', async () => {
+  await acme.types('fleet', 'supplied', 'pause', 'presses', 'press1');
+  await acme.types('fleet', 'supplied', 'end', 'presses', 'press2');
+  expect((await customer('Acme')).machines).toMatchObject([{ state: 'paused' }, { state: 'ended' }]);
+  await acme.types('fleet', 'supplied', 'resume', 'presses', '--all');
+  await send(acme, 3, 'press2 t=59,p=3,rpm=9');
+  await supply(acme, 'presses', '--machine', 'press2');
+  await expect.poll(rows, patiently).toContain('Acme/press2 3 15 3 9 met');
+  expect((await rows()).filter((row) => row.startsWith('Acme/press2'))).toHaveLength(3);
+});
+
+test('a removed machine stays out until the maker admits it again', async () => {
+  await maker.types('fleet', 'remove', 'presses', 'Birch/press1');
+  expect((await customer('Birch')).machines).toMatchObject([{ state: 'removed' }]);
+  expect((await supplied(gateway)).machines).toMatchObject([{ hasJoined: false, refusal: expect.stringContaining('removed') }]);
+  expect((await maker.types('fleet', 'readmit', 'presses', 'Birch/press1')).machines).toMatchObject([{ state: 'running' }]);
+});
+
+test('one step confirms all machines of a restored home', async () => {
+  // No backup holds this file.
+  rmSync(scene.at('acme', 'share-epoch'));
+  expect((await supplied(acme)).machines).toMatchObject([{ state: 'restored' }, { state: 'restored' }]);
+  expect((await acme.types('fleet', 'supplied', 'confirm', 'presses')).machines).toMatchObject([{ state: 'running' }, { state: 'running' }]);
+});
+
+test("a withdrawal ends the customer's shares, and a new file continues its machines", async () => {
+  expect(await maker.types('fleet', 'withdraw', 'presses', 'acme')).toMatchObject({ state: 'withdrawn' });
+  expect(await supplied(acme)).toMatchObject({ state: 'withdrawn', machines: [{ state: 'ended' }, { state: 'ended' }] });
+  expect(await acme.types('feed', 'list')).toMatchObject(Array(3).fill({ state: 'ended' }));
+  expect((await invite('Acme')).invitations).toMatchObject([{ state: 'withdrawn', file: null }]);
+
+  expect((await invite('Acme', '--again')).invitations).toMatchObject([{ state: 'invited', file: fileOf('Acme'), isNew: true }]);
+  await supply(acme, fileOf('Acme'), '--machine', 'press1');
+  expect(await customer('Acme')).toMatchObject({ state: 'bound', machines: [{ machine: 'Acme/press1', state: 'running' }, { state: 'ended' }] });
+  expect((await maker.types('fleet', 'show', 'presses')).machineCount).toBe(3);
+});
