@@ -3,6 +3,7 @@
 import { z } from 'zod';
 import { say } from '../base/sentence.ts';
 import { visibleLine } from '../base/visible-text.ts';
+import { takes } from '../dataset/table/cut-choice.ts';
 import { TEMPLATE_LENGTH_MAX, templateSchema } from '../sharing/listings/template.ts';
 import { destinationFields, destinationView, windowDestination } from './destination.ts';
 import { healthView } from './health.ts';
@@ -10,7 +11,6 @@ import { acceptedListing } from './listings.ts';
 import { delegate } from './operation.ts';
 import { address, done, id32, line, localizedText, nothing, path, shortName, wei } from './shapes.ts';
 import { exportedView, exportFields, periodFinding, subscriptionView } from './subscriptions.ts';
-import { takes } from '../dataset/table/cut-choice.ts';
 
 export const MACHINES_MAX = 1000;
 
@@ -113,7 +113,13 @@ const checkColumns = z.literal(true).optional();
 export const fleetOperations = {
   /** Takes the shape from the feed `like`, or from the text of a template's file. A new table compacts by default. */
   'fleet.create': delegate.task(
-    fleetRef.extend({ like: listing.optional(), template: z.string().max(TEMPLATE_LENGTH_MAX).optional(), checkColumns, path, ...destinationFields }),
+    fleetRef.extend({
+      like: listing.optional(),
+      template: z.string().max(TEMPLATE_LENGTH_MAX).optional(),
+      checkColumns,
+      path,
+      ...destinationFields,
+    }),
     fleetView,
     {
       cancellable: false,
@@ -148,10 +154,14 @@ export const fleetOperations = {
    * Changes the table, its settings or its columns. The background work then writes what the table lacks.
    * `addColumn` appends an optional column to the template. Repeating it is harmless.
    */
-  'fleet.into': delegate.task(fleetRef.extend({ path: path.optional(), ...destinationFields, addColumn: addedColumn.optional(), checkColumns }), fleetView, {
-    windowRequest: (request) => request.omit({ path: true }).extend(windowDestination),
-    windowResponse: (response) => response.nullable(),
-  }),
+  'fleet.into': delegate.task(
+    fleetRef.extend({ path: path.optional(), ...destinationFields, addColumn: addedColumn.optional(), checkColumns }),
+    fleetView,
+    {
+      windowRequest: (request) => request.omit({ path: true }).extend(windowDestination),
+      windowResponse: (response) => response.nullable(),
+    },
+  ),
   /** Like `subscription.export`, with a column for the machine. The default is all machines. */
   'fleet.export': delegate.task(
     fleetRef.extend({ machines: z.array(shortName).max(MACHINES_MAX).optional(), ...exportFields }),

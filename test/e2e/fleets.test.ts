@@ -199,10 +199,10 @@ test('forgets a removed machine without deliveries, and gives another one a new 
   await hands.pick('More for SN-2', 'Replace the feed');
   await pasteLink(3);
   await hands.agree('Check the feed');
-  await says(running, /^If both feeds deliver a period/);
+  await says(running, /^The table has this machine until/);
   await hands.select('From', 'The beginning');
   await hands.agree('Subscribe');
-  await hands.row(/SN-2.*0\.3 coins/).waitFor(patience);
+  await hands.row(/SN-2.*0\.2 coins/).waitFor(patience);
 });
 
 test('a dissolved fleet leaves its subscriptions, and its template makes a new one', async () => {

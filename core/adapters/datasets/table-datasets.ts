@@ -41,6 +41,8 @@ import type { Lineage } from '../../sharing/lineage.ts';
 import { type ColumnCoverage, coverageOfPeriod, type PeriodPromise } from '../../sharing/listings/coverage.ts';
 import { type Delivery, matchesDelivery } from '../../sharing/listings/delivery.ts';
 import { checkPeriod, type PeriodCheck } from '../../sharing/listings/period-check.ts';
+import type { Template } from '../../sharing/listings/template.ts';
+import { checkTemplate, type Miss } from '../../sharing/listings/template-check.ts';
 import { type Sealing, sealPayload } from '../../sharing/seal/payload.ts';
 import type { TransferOptions } from '../../sharing/service-ports.ts';
 import { exportDeliveries, type FeedStretch } from '../export/deliveries.ts';
@@ -78,8 +80,6 @@ import {
 } from './table-folder.ts';
 import { previewOfReceived } from './table-preview.ts';
 import { confirmUnitsIn, misreadUnitsIn } from './unit-check.ts';
-import { checkTemplate, type Miss } from '../../sharing/listings/template-check.ts';
-import type { Template } from '../../sharing/listings/template.ts';
 
 /** The two values that the file operations need to know about a dataset: its id and the seed of its commitment. */
 export interface TableFacts {

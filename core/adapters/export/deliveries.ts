@@ -4,7 +4,7 @@ import type { Cells } from '../../dataset/table/exported.ts';
 import type { Table } from '../../dataset/table/table.ts';
 import type { TransferOptions } from '../../sharing/service-ports.ts';
 import type { ExportFile } from './export-table.ts';
-import { fitted, fleetColumns, type HeldColumn, widened, assertFits } from './growing/columns.ts';
+import { assertFits, fitted, fleetColumns, type HeldColumn, widened } from './growing/columns.ts';
 import type { ListedSeries, WrittenCheck } from './growing/shapes.ts';
 import { exportPieces } from './pieces.ts';
 

@@ -30,7 +30,15 @@ export async function create(typed: string, options: CreateOptions): Promise<voi
   const shape = await readFleetShape(options);
   const out = options.out === undefined ? undefined : await templatePath(options.out, name);
   await withMember(options, async (call) => {
-    reportFleet(await call('fleet.create', { name, ...shape, checkColumns: options.checkColumns, path: options.into, ...(await parseDestination(options)) }));
+    reportFleet(
+      await call('fleet.create', {
+        name,
+        ...shape,
+        checkColumns: options.checkColumns,
+        path: options.into,
+        ...(await parseDestination(options)),
+      }),
+    );
     printMessage('', english(fleetOnChain), '');
     if (out !== undefined) await writeTemplate(call, name, out);
     print(`Add each machine with: ${command(`fleet add ${shellWord(name)} LINK --as MACHINE --budget COINS`, options.home)}`);

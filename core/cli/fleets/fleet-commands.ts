@@ -1,10 +1,10 @@
 /** Defines `vouchsafe fleet ...`. */
 
 import { Command, Option } from 'commander';
+import { takes } from '../../dataset/table/cut-choice.ts';
 import { homeCommand } from '../home-command.ts';
 import { destinationOptions } from '../subscriptions/destination-options.ts';
 import { acceptingOptions, exportOptions } from '../subscriptions/subscription-commands.ts';
-import { takes } from '../../dataset/table/cut-choice.ts';
 
 const actions = () => import('./fleet-actions.ts');
 const into = ['--into <folder>', 'the Delta table for all machines, also at s3://bucket/path'] as const;

@@ -5,11 +5,11 @@ import { english } from '../../base/sentence.ts';
 import { intervalText } from '../../dataset/table/intervals.ts';
 import { unitForPeople } from '../../dataset/units/for-people.ts';
 import type { FleetMachineView, FleetSummaryView, FleetView } from '../../operations/fleets.ts';
+import type { TemplateColumn } from '../../sharing/listings/template.ts';
 import { describeCompleteness, describeDeadline, describeRows } from '../listings/listing-text.ts';
 import { addResult, alignedRows, formatMs, print, printFields, warn } from '../output.ts';
 import { describeSum } from '../price-text.ts';
 import { keepDaysWarning } from '../subscriptions/destination.ts';
-import type { TemplateColumn } from '../../sharing/listings/template.ts';
 
 const NAMES_SHOWN = 5;
 const ID_LENGTH_SHOWN = 12;

@@ -13,11 +13,11 @@ import {
   PRICED_BYTES_MAX,
   type SignedListing,
 } from '../../sharing/listings/listing.ts';
+import { versionsRequestSchema } from '../../sharing/listings/version-numbers.ts';
 import type { CataloguePlace } from '../../sharing/trade/catalogue.ts';
 import { newPreviewSchema, PREVIEW_BOX_BYTES_MAX } from '../../sharing/trade/preview-claim.ts';
 import type { Authenticators, CatalogueLimits } from './catalogue.ts';
 import { deletePreviews, type PreviewLimits, storePreview } from './previews.ts';
-import { versionsRequestSchema } from '../../sharing/listings/version-numbers.ts';
 
 /** The tables added in version 6 of the proxy's database. `shown` is 1 if any version of the listing was public. */
 export const listingTables = `

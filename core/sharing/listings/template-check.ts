@@ -12,7 +12,15 @@ import type { Template, TemplateColumn } from './template.ts';
 
 /** The first promise that a period misses. A home stores it as facts, so that its sentence can change. */
 export const missSchema = z.discriminatedUnion('kind', [
-  z.strictObject({ kind: z.literal('range'), title: z.string(), unit: z.string(), value: z.string(), low: z.string(), high: z.string(), atMs: z.int() }),
+  z.strictObject({
+    kind: z.literal('range'),
+    title: z.string(),
+    unit: z.string(),
+    value: z.string(),
+    low: z.string(),
+    high: z.string(),
+    atMs: z.int(),
+  }),
   z.strictObject({ kind: z.literal('rows'), found: z.int(), needed: z.int() }),
   z.strictObject({ kind: z.literal('values'), title: z.string(), found: z.int(), needed: z.int() }),
   z.strictObject({ kind: z.literal('gap'), fromMs: z.int(), toMs: z.int(), allowedSeconds: z.int() }),

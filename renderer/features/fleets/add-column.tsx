@@ -36,7 +36,9 @@ export function AddColumnDialog({ fleet, onClose }: Props) {
         onChange={(id) => setKind(kinds.find((each) => each === id) ?? kind)}
         options={kinds.map((id) => ({ id, label: t(`column.kind.${id}`) }))}
       />
-      {kind === 'number' && <TextField label={t('column.unit')} value={unit} onChange={setUnit} maxLength={100} help={t('column.unit.help')} />}
+      {kind === 'number' && (
+        <TextField label={t('column.unit')} value={unit} onChange={setUnit} maxLength={100} help={t('column.unit.help')} />
+      )}
       {kind === 'number' && take !== undefined && (
         <Select
           label={t('column.take')}

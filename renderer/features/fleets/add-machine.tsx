@@ -1,5 +1,6 @@
 /** The dialogs that add a machine or replace its feed. The feed is checked against the template before anything is bought. */
 import { useState } from 'react';
+import type { FleetView } from '../../../core/operations/fleets.ts';
 import type { ClaimedSeal, RequestOf, ResponseOf } from '../../../electron/ipc-contract.ts';
 import type { FileView } from '../../../electron/views.ts';
 import { call } from '../../api/client.ts';
@@ -15,7 +16,6 @@ import { useInvitation } from '../shares/use-shares.ts';
 import { JoinedFleet } from '../subscriptions/fleet-budget.tsx';
 import { SubscribeDialog } from '../subscriptions/subscribe-dialog.tsx';
 import { useFeedChoice } from './feed-choice.tsx';
-import type { FleetView } from '../../../core/operations/fleets.ts';
 
 interface Checked extends ResponseOf<'fleet.check'> {
   readonly choice: RequestOf<'fleet.add' | 'link.addMachine'>;
@@ -111,7 +111,9 @@ function AddDialog({ checked: { choice, entry, subscriptionId, fromMs, warnings,
     </>
   );
   if (entry?.priced.feed)
-    return <SubscribeDialog entry={entry} cadence={entry.priced.feed} earliestMs={fromMs} notice={notice} onSubscribed={add} onClose={onClose} />;
+    return (
+      <SubscribeDialog entry={entry} cadence={entry.priced.feed} earliestMs={fromMs} notice={notice} onSubscribed={add} onClose={onClose} />
+    );
   return (
     <DecisionDialog title={t('add.title', { machine: choice.machine })} confirmLabel={t('add.confirm')} onConfirm={add} onClose={onClose}>
       <Text>{t(isInvited ? 'add.invited' : 'add.subscribed')}</Text>

@@ -2,6 +2,7 @@
 import { Factory } from 'lucide-react';
 import { useState } from 'react';
 import { useLocation } from 'wouter';
+import { unitForPeople } from '../../../core/dataset/units/for-people.ts';
 import type { FleetMachineView, FleetView } from '../../../core/operations/fleets.ts';
 import type { InvitationView } from '../../../core/operations/shares.ts';
 import { call } from '../../api/client.ts';
@@ -30,7 +31,6 @@ import { Readers } from '../shares/readers.tsx';
 import { useInvitations } from '../shares/use-shares.ts';
 import type { MachineDialogs } from './add-machine.tsx';
 import styles from './machine-list.module.css';
-import { unitForPeople } from '../../../core/dataset/units/for-people.ts';
 
 interface MachineRow extends FleetMachineView {
   /** Set until the invitation has become a subscription. */
@@ -173,7 +173,9 @@ function useNotes({ health, warnings, heldUpBy, findings, metTemplate, absentCol
   return [
     ...(heldUpBy === null ? [] : [t('heldUp', { machine: heldUpBy })]),
     ...(reason === undefined ? [] : [inWords(reason)]),
-    ...findings.map(({ kind, count, startMs, why }) => t(`found.${kind}`, { count, time: formatTime(startMs, language), why: inWords(why) })),
+    ...findings.map(({ kind, count, startMs, why }) =>
+      t(`found.${kind}`, { count, time: formatTime(startMs, language), why: inWords(why) }),
+    ),
     ...(findings.length === 0 && metTemplate ? [t('met')] : []),
     ...(absentColumns.length === 0 ? [] : [t('absent', { columns: absentColumns.join(', ') })]),
     ...(converted.length === 0 ? [] : [t('conversions', { columns: converted.join(', ') })]),

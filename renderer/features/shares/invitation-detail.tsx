@@ -25,7 +25,7 @@ import { TermsName } from '../catalogue/terms-of-use.tsx';
 import { Agreement } from '../listings/agreement.tsx';
 import { CoinsField } from '../listings/fields.tsx';
 import { KeepRunning } from '../listings/keep-running.tsx';
-import { weiOf, typedCoins } from '../listings/typed.ts';
+import { typedCoins, weiOf } from '../listings/typed.ts';
 import { Party } from '../names/party.tsx';
 import { Naming } from '../people/naming.tsx';
 import { MissingRole } from '../roles/add-role.tsx';

@@ -1,6 +1,7 @@
 /** Shows the periods of a feed or a subscription on the viewer's time axis, and explains the one that the user picks. */
 import { X } from 'lucide-react';
 import type { MouseEvent } from 'react';
+import type { PeriodFinding } from '../../../core/operations/subscriptions.ts';
 import type { ViewerPeriod, ViewerPeriods } from '../../../core/operations/viewer.ts';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
 import { Button, classNames, formatCount, IconButton, Notice, Row, Stack, Text } from '../../ui/index.ts';
@@ -13,7 +14,6 @@ import { between, clamp, fractionOf, overlaps, type Range } from './ranges.ts';
 import type { View } from './use-view.ts';
 import { useWords } from './use-words.ts';
 import styles from './viewer.module.css';
-import type { PeriodFinding } from '../../../core/operations/subscriptions.ts';
 
 type Period = Omit<ViewerPeriods, 'count'>;
 
@@ -109,7 +109,9 @@ export function Findings({ view }: { readonly view: View }) {
   const t = useTexts('viewer');
   const inWords = useLocalizedText();
   const words = useWords(view);
-  const all = view.selections.flatMap(({ subject, name }) => (view.findings[keyOf(subject)] ?? []).map((finding) => ({ ...finding, name })));
+  const all = view.selections.flatMap(({ subject, name }) =>
+    (view.findings[keyOf(subject)] ?? []).map((finding) => ({ ...finding, name })),
+  );
   if (all.length === 0) return null;
   const rankOf = ({ kind }: PeriodFinding) => Number(kind === 'incomplete');
   const shown = all.sort((left, right) => rankOf(left) - rankOf(right) || right.startMs - left.startMs).slice(0, FINDINGS_SHOWN);

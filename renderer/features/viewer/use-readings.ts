@@ -55,7 +55,9 @@ export function usePeriods(subject: ViewerSubject, machines: readonly ViewerSubj
   const subjects = subject.kind === 'feed' || subject.kind === 'subscription' ? [subject] : machines;
   const requests = subjects.map((each) => ({ subject: each, ...range }));
   return useLatest('periods', requests, requests.length > 0, async (sent) => {
-    const all = await Promise.all(sent.map(async (request) => ({ key: keyOf(request.subject), ...(await call('viewer.periods', request)) })));
+    const all = await Promise.all(
+      sent.map(async (request) => ({ key: keyOf(request.subject), ...(await call('viewer.periods', request)) })),
+    );
     return {
       items: all.flatMap(({ items }) => items),
       findings: Object.fromEntries(all.map(({ key, findings = [] }) => [key, findings])),

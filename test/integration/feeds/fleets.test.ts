@@ -8,6 +8,7 @@ import { type Member, memberAt } from '../../kit/commands/typing-member.ts';
 import { freePortsInARow } from '../../kit/networks/story-network.ts';
 import { startTradeNetwork, type TradeNetwork } from '../../kit/networks/trade-network.ts';
 import { type InfluxSource, sendLines } from '../../kit/sources/line-protocol.ts';
+import { rowsInTable } from '../../kit/tables/delivered-tables.ts';
 
 const HOUR_MS = 3_600_000;
 const firstHour = Math.floor(Date.now() / HOUR_MS) - 10;
@@ -136,6 +137,7 @@ test('machines join by link and by invitation, while another has used up its bud
   expect(await buyer.types('fleet', 'show', 'presses')).toMatchObject({
     paid: 4,
     spent: '1.5',
+    budget: '6',
     needAttention: 1,
     machines: [
       { name: 'SN-17', health: { cause: 'used-up' }, spent: '1', budgetLeft: '0', lastDelivery: startOf(2).toISOString() },
@@ -182,6 +184,12 @@ test('a replaced feed goes on under its name, without the periods that were boug
   await expect
     .poll(() => machine('SN-17'), patiently)
     .toMatchObject({ paid: 4, notInTable: 1, needsAttention: true, warnings: [expect.stringContaining('stays between 0 and 100')] });
+
+  // The table has the hours 0 and 1 of the earlier feed. The new one has skipped hour 2.
+  expect(await buyer.types('subscription', 'show', subscriptionId)).toMatchObject({ from: startOf(2).toISOString() });
+  const { findings, lastArrival } = await machine('SN-17');
+  expect(findings).toMatchObject([{ kind: 'skipped', start: startOf(2).toISOString(), count: 1, needsAttention: true }]);
+  expect(new Date(lastArrival) > startOf(9)).toBe(true);
 });
 
 test('views each machine with the periods that the table has of all its feeds', async () => {
@@ -223,4 +231,50 @@ test('dissolving gives a subscription its own table back, and the same fleet con
   await buyer.types('fleet', 'add', 'presses', listingId, '--as', '=SN/18');
   await send('b', 5, 35);
   await expect.poll(() => rowsOf('moved'), patiently).toEqual([...rows, '=SN/18 5 35'].sort());
+});
+
+test('adds a column to the same table, which a fleet from the new template continues', async () => {
+  const before = await rowsInTable(at('moved'));
+  const change = ['fleet', 'change', 'presses', '--add-column', 'oil', '--unit', '°C'];
+  const columns = [{ title: 'heat' }, { title: 'oil', unit: 'Cel', optional: true }];
+  expect(await buyer.types(...change)).toMatchObject({ template: { columns }, machines: [{ absentColumns: ['oil'] }] });
+  expect(await buyer.types(...change)).toMatchObject({ template: { columns } });
+  expect(await refusal('fleet', 'change', 'presses', '--add-column', 'Heat')).toMatchObject({ code: 'FLEET_INVALID' });
+  const create = (template: string) => buyer.types('fleet', 'create', 'presses', '--template', at(template), '--into', at('moved'));
+  expect(await create('again.json')).toMatchObject({ template: { columns } });
+
+  const { listingId } = await machine('=SN/18');
+  await buyer.types('fleet', 'template', 'presses', '--out', at('wider.json'));
+  await buyer.types('fleet', 'dissolve', 'presses');
+  await create('wider.json');
+  await buyer.types('fleet', 'add', 'presses', listingId, '--as', '=SN/18');
+  await send('b', 6, 36);
+  const added = { time: startOf(6), machine: '=SN/18', heat: 36, oil: null };
+  await expect.poll(() => rowsInTable(at('moved')), patiently).toEqual([...before, added]);
+});
+
+test('says in the table, the page, the export and the view that a period has left a range that its feed does not promise', async () => {
+  const template = JSON.parse(readFileSync(at('presses.json'), 'utf8'));
+  const columns = [{ ...template.columns[0], optional: true }];
+  writeFileSync(at('ovens.json'), JSON.stringify({ ...template, format: 'vouchsafe-template-2', columns }));
+  await buyer.types('fleet', 'create', 'ovens', '--template', at('ovens.json'), '--into', at('ovens'), '--check-columns');
+  await Promise.all([send('e', 0, 99), send('e', 1, 131)]);
+  await buyer.types('fleet', 'add', 'ovens', await addFeed('e', ...byHand('°C', '0..900')), '--as', 'O-1', '--budget', '5', ...from);
+
+  const why = expect.stringContaining('"heat" reached 131 °C');
+  const rows = [
+    { heat: 99, template_check: 'met', template_reason: null },
+    { heat: 131, template_check: 'outside', template_reason: why },
+  ];
+  await expect.poll(() => rowsInTable(at('ovens')), patiently).toMatchObject(rows);
+  await buying.stop();
+  const findings = [{ kind: 'outside', start: startOf(1).toISOString(), why }];
+  expect(await buyer.types('fleet', 'show', 'ovens')).toMatchObject({ machines: [{ metTemplate: 1, needsAttention: true, findings }] });
+  expect(await buyer.types('view', 'fleet', 'ovens')).toMatchObject({ findings });
+  await buyer.types('fleet', 'export', 'ovens', at('ovens.csv'));
+  expect(readFileSync(at('ovens.csv'), 'utf8')).toMatch(/,O-1,99,met,\s.*,O-1,131,outside,.*reached 131/s);
+
+  rmSync(at('ovens'), { recursive: true });
+  buying = await run(buyer);
+  await expect.poll(() => rowsInTable(at('ovens')), patiently).toMatchObject(rows);
 });

@@ -7,7 +7,7 @@ import { floorDivide, powerOfTen } from '../../../dataset/table/integers.ts';
 import { type Column, EMPTY, type Table } from '../../../dataset/table/table.ts';
 import { isSilent } from '../../../sharing/listings/delivery.ts';
 import { tooManyColumns } from './refusals.ts';
-import { type Series, seriesShape, type GrowingTarget, type ListedSeries, requiredColumns, type WrittenCheck } from './shapes.ts';
+import { type GrowingTarget, type ListedSeries, requiredColumns, type Series, seriesShape, type WrittenCheck } from './shapes.ts';
 
 /** A column after the time. `position` is its place in a delivery, or 0 for a label that the buyer's program adds. */
 export const heldColumn = seriesShape.extend({ position: z.int().min(0) });

@@ -7,7 +7,7 @@ import type { Table } from '../../../dataset/table/table.ts';
 import type { PeriodSet } from '../../../sharing/listings/period-set.ts';
 import { systemClock } from '../../system/system-clock.ts';
 import { valuesOf } from '../parquet.ts';
-import { fitted, fleetColumns, type HeldColumn, widened, assertFits } from './columns.ts';
+import { assertFits, fitted, fleetColumns, type HeldColumn, widened } from './columns.ts';
 import { filesToMerge } from './compaction.ts';
 import { type Block, DamagedFile, type DataFile, hasWholePeriods, mergedFileName, rowsOf, writeDataFile } from './data-files.ts';
 import type { Action } from './delta-actions.ts';

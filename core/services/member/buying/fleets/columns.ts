@@ -23,7 +23,11 @@ export function withColumn(template: Template, { title: typed, unit: spelling, k
     throw cannotBuy('FLEET_INVALID', say`This fleet has a row for each reading, so its columns have no rule for intervals.`);
   const { recorded: unit, meanings } = spelling.trim() === '' ? { recorded: '', meanings: [] } : readUnit(spelling, title);
   if (meanings.length > 1)
-    throw cannotBuy('FLEET_INVALID', say`The unit "${spelling}" can mean ${meanings.map(unitForPeople).join(', ')}.`, say`Write the unit out.`);
+    throw cannotBuy(
+      'FLEET_INVALID',
+      say`The unit "${spelling}" can mean ${meanings.map(unitForPeople).join(', ')}.`,
+      say`Write the unit out.`,
+    );
 
   const column = { title, unit, kind, ...(take && { take }), optional: true as const };
   if (template.columns.some((known) => isDeepStrictEqual(known, column))) return template;

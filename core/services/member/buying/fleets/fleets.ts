@@ -10,14 +10,14 @@ import type { CallContext } from '../../../hosting/link.ts';
 import type { Feature } from '../../work/feature.ts';
 import type { Handlers, Member } from '../../work/member.ts';
 import { cannotBuy } from '../orders/accepted-listing.ts';
-import { checkedPath, chooseDestination, fleetTable, type FleetShape } from '../subscriptions/destination.ts';
-import { exportMachines, requireOutsideTables } from '../subscriptions/export-deliveries.ts';
-import { type FleetRecord, type Machine, tableIdOf, isNewFormat } from '../subscriptions/fleet-records.ts';
-import type { Subscriptions } from '../subscriptions/subscriptions.ts';
-import { checkMachine, findByName, readFeed, requireFleet, requireMachine, subscriptionsOf, type MachineChoice } from './machines.ts';
-import { type FleetContext, fleetSummaryView, fleetView, machineView } from './views.ts';
 import { withTableLock } from '../subscriptions/delivery-table.ts';
+import { checkedPath, chooseDestination, type FleetShape, fleetTable } from '../subscriptions/destination.ts';
+import { exportMachines, requireOutsideTables } from '../subscriptions/export-deliveries.ts';
+import { type FleetRecord, isNewFormat, type Machine, tableIdOf } from '../subscriptions/fleet-records.ts';
+import type { Subscriptions } from '../subscriptions/subscriptions.ts';
 import { hasGrownFrom, requireStillFitting, withColumn } from './columns.ts';
+import { checkMachine, findByName, type MachineChoice, readFeed, requireFleet, requireMachine, subscriptionsOf } from './machines.ts';
+import { type FleetContext, fleetSummaryView, fleetView, machineView } from './views.ts';
 
 export class Fleets implements Feature<'fleet.'> {
   readonly #member: Member;
@@ -148,7 +148,7 @@ export class Fleets implements Feature<'fleet.'> {
       const { subscriptionId } = subscription;
       await this.#subscriptions.handlers['subscription.stop']({ subscriptionId }, caller);
       const { books } = await subscription.snapshot();
-      hasDeliveries ||= books.paidCount() > 0 || books.chargedWei(subscriptionId) > 0n;
+      hasDeliveries ||= books.lastDelivered >= 0 || books.chargedWei(subscriptionId) > 0n;
     }
     // A machine with deliveries stays in the fleet, because a repair of the table needs its subscriptions.
     if (!hasDeliveries) await this.#save({ ...fleet, machines: fleet.machines.filter((other) => other !== machine) }, [machine]);

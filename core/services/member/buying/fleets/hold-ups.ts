@@ -17,7 +17,9 @@ type PaidAmounts = (pseudonymIndex: number, owner: Hex) => Promise<readonly bigi
 function isStuck({ subscription, snapshot }: Viewed): boolean {
   const open = openOffers(snapshot);
   const isBuying = snapshot.books.unpaidOf(subscription.subscriptionId).some(({ state }) => state === 'sold');
-  return open.length > 0 && !isBuying && open.every((offer) => subscription.setAside.has(offer.offerId) || refusalOf(offer, snapshot) !== null);
+  return (
+    open.length > 0 && !isBuying && open.every((offer) => subscription.setAside.has(offer.offerId) || refusalOf(offer, snapshot) !== null)
+  );
 }
 
 /** Returns, by the name of each machine that waits, the name of the one that holds it up. A confirmed share waits for no other. */

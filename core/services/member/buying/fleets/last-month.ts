@@ -34,14 +34,25 @@ export async function lastMonthOf(member: Member, viewed: readonly Viewed[]): Pr
 
   const { latest, ...figures } = counted;
   const needsAttention = ({ kind, endMs }: PeriodFinding) =>
-    kind === 'outside' ? viewed.some(({ subscription }) => subscription.checks.needsAttention) : kind === 'skipped' && nowMs - endMs < ATTENTION_MS;
+    kind === 'outside'
+      ? viewed.some(({ subscription }) => subscription.checks.needsAttention)
+      : kind === 'skipped' && nowMs - endMs < ATTENTION_MS;
   return { ...figures, findings: latest.map((finding) => ({ ...finding, needsAttention: needsAttention(finding) })) };
 }
 
 function stampOf({ subscription: { versions, checks }, snapshot: { subscribed, books } }: Viewed): string {
   const { calendar } = versions;
   const checked = Object.values(checks.results?.periods ?? {}).map(({ size }) => size);
-  return [subscribed.first, subscribed.version, calendar.length, calendar.at(-1)?.fromMs, books.paidCount(), books.unpaid.size, checked].join();
+  return [
+    subscribed.first,
+    subscribed.version,
+    calendar.length,
+    calendar.at(-1)?.fromMs,
+    books.paidCount(),
+    books.unpaid.size,
+    books.kept.size,
+    checked,
+  ].join();
 }
 
 async function count(member: Member, newest: Viewed, viewed: readonly Viewed[], nowMs: number): Promise<Counted> {
@@ -73,7 +84,7 @@ function deliveredPercent({ subscription, snapshot }: Viewed, viewed: readonly V
   let delivered = 0;
   let missing = 0;
   for (let period = first; period <= last; period++)
-    if (all.some(({ books }) => books.paidFor(period) !== undefined)) delivered++;
+    if (all.some(({ books }) => books.deliveryFor(period) !== undefined)) delivered++;
     else if (period <= lastDue && isExpected(timetable, period)) missing++;
   return delivered + missing === 0 ? null : Math.floor((1000 * delivered) / (delivered + missing)) / 10;
 }

@@ -3,10 +3,12 @@
 import { knownAs } from '../../../../adapters/export/growing/refusals.ts';
 import { folded, type GrowingTarget, type Holdings } from '../../../../adapters/export/growing/shapes.ts';
 import { isAppError } from '../../../../base/app-error.ts';
+import { assert } from '../../../../base/assert.ts';
 import { type Sentence, say, sentenceOf } from '../../../../base/sentence.ts';
 import { MACHINES_MAX } from '../../../../operations/fleets.ts';
 import type { RequestOf } from '../../../../operations/table.ts';
 import { listingNameIn } from '../../../../sharing/listings/link.ts';
+import { periodRange } from '../../../../sharing/listings/periods.ts';
 import { readListing } from '../../market/catalogue/read-listings.ts';
 import { requireOwnerName } from '../../membership/names/demands.ts';
 import type { Member } from '../../work/member.ts';
@@ -18,8 +20,6 @@ import { requireFit, suppliedColumns } from '../subscriptions/fleet-rules.ts';
 import { holdsFeed } from '../subscriptions/snapshot.ts';
 import type { Subscription } from '../subscriptions/subscription.ts';
 import type { Subscriptions } from '../subscriptions/subscriptions.ts';
-import { assert } from '../../../../base/assert.ts';
-import { periodRange } from '../../../../sharing/listings/periods.ts';
 
 /** No operation has `customer`. Only the code that has checked a customer's invitation sets it. */
 export type MachineChoice = RequestOf<'fleet.add'> & { readonly customer?: string };
@@ -69,7 +69,10 @@ async function compareWithTable({ participant }: Member, target: GrowingTarget) 
     holdings = await withTableLock(participant, target, (tables) => tables.deliveriesHeld(target, [], {}));
   } catch (error) {
     if (!isAppError(error)) throw error;
-    return { lastOfOtherFeeds: -1, warnings: [say`The name cannot be compared with the fleet's table. ${sentenceOf(error.sentences.what)}`] };
+    return {
+      lastOfOtherFeeds: -1,
+      warnings: [say`The name cannot be compared with the fleet's table. ${sentenceOf(error.sentences.what)}`],
+    };
   }
   const { otherName, lastOfOtherFeeds } = holdings;
   if (otherName !== null) throw cannotBuy('MACHINE_EXISTS', knownAs(otherName), say`Use that name, or choose a new table for the fleet.`);
@@ -81,7 +84,7 @@ async function lastPaidOf(subscriptions: readonly Subscription[]): Promise<numbe
   let highest = -1;
   for (const subscription of subscriptions) {
     const { books, gaps } = await subscription.snapshot();
-    if (!gaps.get(books.lastPaid)) highest = Math.max(highest, books.lastPaid);
+    if (!gaps.get(books.lastDelivered)) highest = Math.max(highest, books.lastDelivered);
   }
   return highest;
 }
@@ -102,7 +105,11 @@ export async function checkMachine(member: Member, subscriptions: Subscriptions,
   const customer = request.customer ?? (isKnownFeed ? known.customer : undefined);
   if (known !== undefined && known.customer !== customer)
     throw cannotBuy('MACHINE_EXISTS', say`The machine "${known.name}" has another supplier.`, say`Choose another name.`);
-  requireFit({ template: fleet.template, customer }, listing, buying && say`Ask the owner for a feed from the fleet's template, or accept a version that fits.`);
+  requireFit(
+    { template: fleet.template, customer },
+    listing,
+    buying && say`Ask the owner for a feed from the fleet's template, or accept a version that fits.`,
+  );
   if (request.ownerName !== undefined) await requireOwnerName(member.participant, owner, request);
 
   const warnings: Sentence[] = [];
@@ -123,7 +130,14 @@ export async function checkMachine(member: Member, subscriptions: Subscriptions,
   if (further.length > 0) warnings.push(say`These columns stay out of the fleet's table: ${further.join(', ')}.`);
 
   const earlier = known === undefined ? [] : listingsOf(known).filter((other) => other !== listingId);
-  const machine: Machine = { name: known?.name ?? request.machine, listingId, title, owner, earlier, ...(customer !== undefined && { customer }) };
+  const machine: Machine = {
+    name: known?.name ?? request.machine,
+    listingId,
+    title,
+    owner,
+    earlier,
+    ...(customer !== undefined && { customer }),
+  };
   const target = targetOf(listing, { ...fleet, fleet: { ...fleet, machine: machine.name } });
   assert(target !== null && listing.feed !== null, 'a machine has a feed and a table');
   const table = await compareWithTable(member, target);

@@ -5,10 +5,10 @@ import type { Listing } from '../../../../sharing/listings/listing.ts';
 import type { Template } from '../../../../sharing/listings/template.ts';
 import { promisedRange } from '../../data/viewer/periods.ts';
 import type { ReadingHome } from '../../home/ports.ts';
-import type { FleetRecord } from '../subscriptions/fleet-records.ts';
-import { deliveredChunks } from '../subscriptions/viewer.ts';
 import type { Viewed } from '../subscriptions/findings.ts';
+import type { FleetRecord } from '../subscriptions/fleet-records.ts';
 import { misfitIn } from '../subscriptions/fleet-rules.ts';
+import { deliveredChunks } from '../subscriptions/viewer.ts';
 
 /** `viewed` has the machine's subscriptions, newest first. As in an export, the oldest one that has a period supplies it. */
 export function machineViewer(participant: ReadingHome, { template, tableId }: FleetRecord, viewed: readonly Viewed[]): Viewer {

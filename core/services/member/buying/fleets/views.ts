@@ -6,21 +6,21 @@ import type { FleetMachineView, FleetSummaryView, FleetView } from '../../../../
 import type { HealthView } from '../../../../operations/health.ts';
 import { limitsOf, uncountedWei } from '../../../../sharing/listings/buyer-rules.ts';
 import type { FeedBooks } from '../../../../sharing/listings/feed-books.ts';
+import { conversionsOf } from '../../../../sharing/listings/listing.ts';
 import { periodRange } from '../../../../sharing/listings/periods.ts';
 import { readersFor } from '../../market/shares/accepted-invitations.ts';
 import type { Member } from '../../work/member.ts';
 import type { Invitations } from '../invitations/invitations.ts';
+import type { Viewed } from '../subscriptions/findings.ts';
 import type { FleetRecord, Machine } from '../subscriptions/fleet-records.ts';
+import { absentIn } from '../subscriptions/fleet-rules.ts';
 import { restingState, subscriptionSubject } from '../subscriptions/health.ts';
 import { holdsFeed, type Snapshot, stateOf } from '../subscriptions/snapshot.ts';
 import type { Subscriptions } from '../subscriptions/subscriptions.ts';
 import { settledSnapshot } from '../subscriptions/views.ts';
-import { subscriptionsOf } from './machines.ts';
 import { holdUps } from './hold-ups.ts';
 import { lastMonthOf } from './last-month.ts';
-import type { Viewed } from '../subscriptions/findings.ts';
-import { absentIn } from '../subscriptions/fleet-rules.ts';
-import { conversionsOf } from '../../../../sharing/listings/listing.ts';
+import { subscriptionsOf } from './machines.ts';
 
 export interface FleetContext {
   readonly member: Member;
@@ -134,7 +134,9 @@ async function readMachine({ member, subscriptions }: FleetContext, machine: Mac
   const error = viewed.find(({ obstacle }) => obstacle !== null)?.obstacle;
   const gaps = new Map(snapshots.flatMap((snapshot) => [...snapshot.gaps]));
   const current = viewed.find(({ subscription }) => subscription.listingId === machine.listingId);
-  const health = current ? (resting[0]?.health ?? (await member.health.of(subscriptionSubject(member, current.subscription)))) : unsubscribed;
+  const health = current
+    ? (resting[0]?.health ?? (await member.health.of(subscriptionSubject(member, current.subscription))))
+    : unsubscribed;
   const month = await lastMonthOf(member, viewed);
   const hasLostPeriods = [...gaps.values()].some((reason) => reason !== null);
   const needsAttention = health.needsAttention || hasLostPeriods || month.findings.some((finding) => finding.needsAttention);
@@ -187,6 +189,7 @@ async function describeMachine(context: FleetContext, reading: MachineReading, h
 function costOf(snapshots: readonly Snapshot[]) {
   const booksById = new Map<Hex, FeedBooks>();
   for (const { books } of snapshots) for (const { subscriptionId } of books.requests.values()) booksById.set(subscriptionId, books);
+  for (const { books } of snapshots) for (const { subscriptionId } of books.kept.values()) booksById.set(subscriptionId, books);
   return {
     paid: sum([...booksById].map(([id, books]) => books.paidCount(id))),
     spent: sumWei([...booksById].map(([id, books]) => books.paidWei(id) - books.freeWei(id))),
@@ -195,7 +198,7 @@ function costOf(snapshots: readonly Snapshot[]) {
 
 function lastDeliveryMs(snapshots: readonly Snapshot[]): number | null {
   const ends = snapshots.flatMap(({ books, subscribed }) =>
-    books.lastPaid < 0 ? [] : periodRange(subscribed.cadence, books.lastPaid).toMs,
+    books.lastDelivered < 0 ? [] : periodRange(subscribed.cadence, books.lastDelivered).toMs,
   );
   return ends.length === 0 ? null : Math.max(...ends);
 }
@@ -207,5 +210,9 @@ function rankOf({ health, needsAttention, warnings, heldUpBy }: FleetMachineView
 }
 
 function worstFirst(left: FleetMachineView, right: FleetMachineView): number {
-  return rankOf(left) - rankOf(right) || (left.deliveredPercent ?? 100) - (right.deliveredPercent ?? 100) || nameOrder.compare(left.name, right.name);
+  return (
+    rankOf(left) - rankOf(right) ||
+    (left.deliveredPercent ?? 100) - (right.deliveredPercent ?? 100) ||
+    nameOrder.compare(left.name, right.name)
+  );
 }

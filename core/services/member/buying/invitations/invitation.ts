@@ -329,27 +329,31 @@ export class Invitation {
     if (askedWith === null) return { state: await this.#readiness() };
     const order = await this.#order?.view();
     if (order !== undefined) {
-      const { state, offerId, reason, obstacle } = order;
-      if (state === 'paid' && reason !== null) return { state: 'delivered', delivered: 1, delivery: failed(reason), obstacle };
-      if (state === 'paid') return { state: 'delivered', delivered: 1, offerId, delivery: allDelivered, obstacle };
+      const { state, obstacle } = order;
+      const kept = await this.#order?.kept();
+      const { offerId, reason } = kept ?? order;
+      const isDelivered = state === 'paid' || (kept !== undefined && state === 'cancelled');
+      if (isDelivered && reason !== null) return { state: 'delivered', delivered: 1, delivery: failed(reason), obstacle };
+      if (isDelivered) return { state: 'delivered', delivered: 1, offerId, delivery: allDelivered, obstacle };
       if (state === 'refunded') return { state: 'stopped', delivery: refunded };
       if (state === 'cancelled') return { state: 'stopped' };
-      const refusal = reason === awaitsApproval ? null : reason;
-      if (state === 'buying') return { state: 'receiving', offer: offerId === null ? 'open' : 'sold', refusal, obstacle };
-      return { state: 'waiting', refusal, obstacle };
+      const refusal = order.reason === awaitsApproval ? null : order.reason;
+      const facts = { refusal, obstacle, ...(kept && { delivered: 1, offerId: reason === null ? offerId : null }) };
+      if (state === 'buying') return { ...facts, state: 'receiving', offer: order.offerId === null ? 'open' : 'sold' };
+      return { ...facts, state: 'waiting' };
     }
 
     const subscription = this.#subscription;
     if (subscription === undefined) return { state: 'stopped' };
     const snapshot = await subscription.snapshot();
-    const delivered = snapshot.books.paidCount(askedWith);
+    const delivered = snapshot.books.deliveredCount(askedWith);
     const { into, listing } = subscription.record;
     const facts = { subscriptionId: askedWith, delivered, into, price: listing.price, obstacle: subscription.task.blockingError };
     const state = stateOf(snapshot);
     if (state === 'stopped') return { ...facts, state };
     if (state === 'ended') {
       const { isOwnerRevoked, books } = snapshot;
-      const delivery = endOfFeed({ isOwnerRevoked, hasLastPeriod: books.paidFor(limitsOf(snapshot).last) !== undefined });
+      const delivery = endOfFeed({ isOwnerRevoked, hasLastPeriod: books.deliveryFor(limitsOf(snapshot).last) !== undefined });
       return { ...facts, state: delivered > 0 ? 'delivered' : 'stopped', delivery };
     }
     const sold = snapshot.books.unpaidOf(askedWith).some((offer) => offer.state === 'sold') ? 'sold' : null;

@@ -10,14 +10,14 @@ import type { ChainAccount } from '../../../../crypto/key-derivation.ts';
 import type { ChainChanges, IndexedOffer, IndexedRequest } from '../../../../sharing/chain-index.ts';
 import { provedIn } from '../../../../sharing/listings/as-listed.ts';
 import { deliveryIn } from '../../../../sharing/listings/delivery.ts';
-import { FeedBooks, type FeedOffer, type FeedRequest } from '../../../../sharing/listings/feed-books.ts';
+import { FeedBooks, type FeedOffer, type FeedRequest, type KeptPeriod } from '../../../../sharing/listings/feed-books.ts';
 import { limitsIn } from '../../../../sharing/listings/limits.ts';
 import { orderIn } from '../../../../sharing/listings/order.ts';
 import { describedHash } from '../../../../sharing/trade/messages.ts';
 import { statedIn } from '../../../../sharing/trade/terms-of-use.ts';
-import type { Participant } from '../../home/participant.ts';
 import type { ReadingHome } from '../../home/ports.ts';
 import { splitOffers } from '../purchases/archived-offers.ts';
+import { keptPeriods } from '../purchases/kept-deliveries.ts';
 
 export function feedOffer(tables: IndexTables, offer: IndexedOffer, subscriptionId: Hex): FeedOffer {
   const { offerId, market, state, owner, price, dueAt, answer, words } = offer;
@@ -41,16 +41,19 @@ export function feedOffer(tables: IndexTables, offer: IndexedOffer, subscription
 export class Bookkeeper {
   /** Stops following the index. */
   readonly close: () => void;
-  readonly #index: Participant['index'];
+  readonly #participant: ReadingHome;
   readonly #archive: Archive;
   readonly #account: ChainAccount;
   readonly #listingId: Hex;
   readonly #changed = { requests: new Set<Hex>(), offers: new Set<bigint>() };
   /** Undefined if everything must be read again. */
   #books: FeedBooks | undefined;
+  /** Read once, because only a reconciliation adds to them, and that reopens the program. */
+  #kept: KeptPeriod[] | undefined;
 
-  constructor({ home, index }: ReadingHome, account: ChainAccount, listingId: Hex) {
-    this.#index = index;
+  constructor(participant: ReadingHome, account: ChainAccount, listingId: Hex) {
+    const { home, index } = participant;
+    this.#participant = participant;
     this.#archive = archiveOf(home);
     this.#account = account;
     this.#listingId = listingId;
@@ -70,8 +73,9 @@ export class Bookkeeper {
   }
 
   /** Returns the books at the newest final block. @throws AppError `CHAIN_UNREACHABLE` */
-  read(): Promise<{ readonly books: FeedBooks; readonly blockSeconds: number }> {
-    return this.#index.read((tables, { seconds, hash }) => {
+  async read(): Promise<{ readonly books: FeedBooks; readonly blockSeconds: number }> {
+    this.#kept ??= await keptPeriods(this.#participant, this.#account.address, this.#listingId);
+    return this.#participant.index.read((tables, { seconds, hash }) => {
       const known = this.#books;
       // A reading that fails halfway must not leave half of a block in the books.
       this.#books = undefined;
@@ -82,6 +86,7 @@ export class Bookkeeper {
           this.#noteRequest(books, tables, tables.request(requestId));
         const others = [...books.requests.values()].flatMap((request) => this.#noteArchived(books, tables, request));
         for (const offer of others) noteOffer(books, tables, offer);
+        for (const kept of this.#kept ?? []) books.noteKept(kept);
       } else {
         for (const requestId of requests) this.#noteRequest(books, tables, tables.request(requestId));
         for (const offerId of offers) noteOffer(books, tables, tables.offer(offerId));

@@ -15,22 +15,23 @@ import { coveredRange, paymentsCovered, refusalOfPaid, type Standing } from '../
 import { type FeedBooks, isWanted, type PaidPeriod } from '../../../../sharing/listings/feed-books.ts';
 import { linkOf } from '../../../../sharing/listings/link.ts';
 import type { Listing } from '../../../../sharing/listings/listing.ts';
-import { orderIn } from '../../../../sharing/listings/order.ts';
 import { PeriodSet } from '../../../../sharing/listings/period-set.ts';
 import { sealedForOf } from '../../../../sharing/seal/purpose.ts';
 import { transientErrors } from '../../../../sharing/service-ports.ts';
 import type { Task } from '../../../scheduler/task.ts';
+import type { ReadingHome } from '../../home/ports.ts';
 import { readListing } from '../../market/catalogue/read-listings.ts';
 import { type Member, progressOf } from '../../work/member.ts';
 import type { Caller } from '../../work/progress.ts';
 import { fetchPaid, whyAbsent } from '../orders/automatic-purchase.ts';
 import { refusalOfSealed } from '../purchases/delivery-check.ts';
+import { refusalOfKept } from '../purchases/kept-deliveries.ts';
 import { feedOffer } from './bookkeeper.ts';
-import { withTableLock, writeDeliveries, type Delivered } from './delivery-table.ts';
+import { type Delivered, withTableLock, writeDeliveries } from './delivery-table.ts';
 import { type Destination, targetOf } from './destination.ts';
+import { type Demands, misfitIn, suppliedColumns } from './fleet-rules.ts';
 import type { SubscriptionRecord } from './record.ts';
 import { TableWatcher, type TableWriter } from './table-watcher.ts';
-import { type Demands, misfitIn, suppliedColumns } from './fleet-rules.ts';
 import type { TemplateChecks } from './template-checks.ts';
 
 /** The most writes and steps in one fill. A compaction that needs more steps continues after the table's next check. */
@@ -197,7 +198,7 @@ export class Collector implements TableWriter {
   }
 
   #isFetched(payment: PaidPeriod): boolean {
-    return payment.isArchived ?? this.#fetched.has(payment.offerId);
+    return payment.isArchived || payment.kept !== undefined || this.#fetched.has(payment.offerId);
   }
 
   /** Writes the missing deliveries, and then repairs or compacts the table. In this order, a failed compaction holds up no delivery. */
@@ -286,28 +287,17 @@ export class Collector implements TableWriter {
   }
 
   /** Returns why no table may have a paid period: its data is absent, was bought against the rules, or does not fit `fleet`. */
-  async whyLeftOut(
-    { offerId, subscriptionId, period }: PaidPeriod,
-    standing: Standing,
-    record: SubscriptionRecord,
-    fleet?: Demands,
-  ): Promise<LocalizedText | null> {
+  async whyLeftOut(payment: PaidPeriod, standing: Standing, record: SubscriptionRecord, fleet?: Demands): Promise<LocalizedText | null> {
     const { participant } = this.#member;
+    const { offerId, period, version } = payment;
     const absence = await whyAbsent(participant, offerId, sealedForOf(record.listing, period));
     if (absence !== null) return this.failures.get(offerId) ?? absence;
     const supplied = fleet && suppliedColumns(fleet.template, record.listing);
     const title = supplied === undefined ? null : await (await participant.tables).misfitColumn(offerId, supplied);
     if (title !== null) return say`The delivery lacks the column "${title}" with the kind and unit of the fleet's template.`;
 
-    const { offer, version } = await participant.index.read((tables) => {
-      const indexed = tables.offer(BigInt(offerId));
-      const order = indexed && orderIn(tables.request(indexed.requestId)?.words ?? '');
-      assert(indexed !== undefined && !!order, 'a paid delivery must answer a subscription');
-      return { offer: feedOffer(tables, indexed, subscriptionId), version: order.version };
-    });
     const refusalUnder = async (listing: Listing) =>
-      refusalOfPaid(offer, standing, listing) ??
-      (await refusalOfSealed(participant, offer, listing)) ??
+      (await (payment.kept ? refusalOfKept : refusalOfSale)(participant, payment, standing, listing)) ??
       (fleet ? misfitIn(fleet, listing) : null);
     // Most versions differ only in price or terms. So try the current one first, which needs no call to the storage nodes.
     const refusal = await refusalUnder(record.listing);
@@ -329,4 +319,13 @@ export class Collector implements TableWriter {
     this.#versions.set(version, found);
     return found;
   }
+}
+
+async function refusalOfSale(participant: ReadingHome, { offerId, subscriptionId }: PaidPeriod, standing: Standing, listing: Listing) {
+  const offer = await participant.index.read((tables) => {
+    const indexed = tables.offer(BigInt(offerId));
+    assert(indexed !== undefined, 'a paid delivery must have an offer');
+    return feedOffer(tables, indexed, subscriptionId);
+  });
+  return refusalOfPaid(offer, standing, listing) ?? refusalOfSealed(participant, offer, listing);
 }

@@ -4,9 +4,11 @@ import type { GrowingTarget, PaidDelivery, WrittenCheck } from '../../../../adap
 import { assert } from '../../../../base/assert.ts';
 import { toBigEndian, toHex } from '../../../../base/bytes.ts';
 import { createKeyedQueue } from '../../../../base/task-queue.ts';
+import type { PaidPeriod } from '../../../../sharing/listings/feed-books.ts';
 import type { TransferOptions } from '../../../../sharing/service-ports.ts';
 import { statedIn } from '../../../../sharing/trade/terms-of-use.ts';
 import type { LocalHome, ReadingHome } from '../../home/ports.ts';
+import { describeKept } from '../purchases/kept-deliveries.ts';
 import { nameAtPayment } from '../purchases/owner-names.ts';
 
 /** A CSV file is copied once for each batch. */
@@ -36,25 +38,27 @@ export function withTableLock<Result>(
 export async function writeDeliveries(
   participant: ReadingHome,
   target: GrowingTarget,
-  paid: readonly Delivered[],
+  paid: readonly Pick<PaidPeriod, 'offerId' | 'period' | 'kept'>[],
   { signal, onProgress, checkOf }: WriteOptions = {},
 ): Promise<void> {
   const sorted = paid.toSorted((left, right) => left.period - right.period);
   for (let done = 0; done < sorted.length; done += BATCH) {
     onProgress?.(done, sorted.length);
     const batch: PaidDelivery[] = [];
-    for (const delivery of sorted.slice(done, done + BATCH))
-      batch.push({ ...(await describeDelivery(participant, delivery.offerId, delivery.period)), check: await checkOf?.(delivery) });
+    for (const { offerId, period, kept } of sorted.slice(done, done + BATCH)) {
+      const ownerName = (await nameAtPayment(participant, offerId))?.name;
+      const check = await checkOf?.({ offerId, period });
+      batch.push({ offerId, period, ownerName, check, ...(await (kept ? describeKept : describeSale)(participant, offerId)) });
+    }
     await withTableLock(participant, target, (tables) => tables.addDeliveries(target, batch, signal ? { signal } : {}));
   }
 }
 
-async function describeDelivery(participant: ReadingHome, offerId: string, period: number): Promise<PaidDelivery> {
+async function describeSale(participant: ReadingHome, offerId: string): Promise<Pick<PaidDelivery, 'root' | 'terms'>> {
   const { trade, chain } = participant;
   const offer = await trade.offer(BigInt(offerId));
   const record = offer && (await chain.dataRecord(offer.datasetId));
   assert(record !== null, 'a paid delivery must be recorded');
   const { terms } = statedIn((await trade.offerWords(BigInt(offerId))).words);
-  const ownerName = (await nameAtPayment(participant, offerId))?.name;
-  return { offerId, period, root: toHex(toBigEndian(record.datasetRoot, 32)), terms, ownerName };
+  return { root: toHex(toBigEndian(record.datasetRoot, 32)), terms };
 }

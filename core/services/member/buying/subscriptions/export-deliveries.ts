@@ -1,6 +1,7 @@
 /** Exports the paid deliveries of a subscription or a fleet for a time range, into one file. It reads the home, and not the table. */
 import { resolve, sep } from 'node:path';
 import type { FeedStretch } from '../../../../adapters/export/deliveries.ts';
+import type { WrittenCheck } from '../../../../adapters/export/growing/shapes.ts';
 import { english, type LocalizedText, say, sentenceOf } from '../../../../base/sentence.ts';
 import { recordedBy } from '../../../../operations/confirmed-names.ts';
 import type { RequestOf, ResponseOf } from '../../../../operations/table.ts';
@@ -12,7 +13,6 @@ import { cannotBuy } from '../orders/accepted-listing.ts';
 import { nameOfPurchase } from '../purchases/owner-names.ts';
 import type { FleetRecord } from './fleet-records.ts';
 import type { Subscription } from './subscription.ts';
-import type { WrittenCheck } from '../../../../adapters/export/growing/shapes.ts';
 
 type ExportRequest = Omit<RequestOf<'subscription.export'>, 'subscriptionId'>;
 type Exported = ResponseOf<'subscription.export'>;
@@ -85,7 +85,8 @@ async function select(
         const range = periodRange(snapshot.subscribed.cadence, payment.period);
         if (offers.has(payment.period) || Math.max(range.fromMs, fromMs) >= Math.min(range.toMs, untilMs)) continue;
         const reason = await collector.whyLeftOut(payment, snapshot, record, fleet);
-        if (reason === null) offers.set(payment.period, { offerId: payment.offerId, check: fleet && (await checks.written(payment, fleet.template)) });
+        if (reason === null)
+          offers.set(payment.period, { offerId: payment.offerId, check: fleet && (await checks.written(payment, fleet.template)) });
         else reasons.set(payment.period, reason);
       }
     }

@@ -3,12 +3,12 @@ import { say } from '../../../../base/sentence.ts';
 import type { PeriodFinding } from '../../../../operations/subscriptions.ts';
 import { isExpected } from '../../../../sharing/listings/calendar.ts';
 import { promiseOf } from '../../../../sharing/listings/coverage.ts';
-import { periodRange, periodAt } from '../../../../sharing/listings/periods.ts';
+import { isSkipped } from '../../../../sharing/listings/listing.ts';
+import { periodAt, periodRange } from '../../../../sharing/listings/periods.ts';
 import { describeMiss } from '../../../../sharing/listings/template-check.ts';
 import type { Snapshot } from './snapshot.ts';
 import type { CheckResults } from './stored-checks.ts';
 import type { Subscription } from './subscription.ts';
-import { isSkipped } from '../../../../sharing/listings/listing.ts';
 
 type Found = Pick<PeriodFinding, 'kind' | 'why'>;
 
@@ -60,7 +60,8 @@ function skippedPeriods({ record, versions }: Subscription, { subscribed, books 
   const until = Math.min(last, lastOwn);
   const found = new Map<number, Found>();
   for (let period = from; period <= until; period++)
-    if (books.paidFor(period) === undefined && !offered.has(period) && isExpected(timetable, period)) found.set(period, isSkipped([record.listing, versions.newest], period) ? paused : skipped);
+    if (books.deliveryFor(period) === undefined && !offered.has(period) && isExpected(timetable, period))
+      found.set(period, isSkipped([record.listing, versions.newest], period) ? paused : skipped);
   return found;
 }
 
@@ -68,7 +69,7 @@ function skippedPeriods({ record, versions }: Subscription, { subscribed, books 
 export function machineFindings(viewed: readonly Viewed[], first: number, last: number): PeriodFinding[] {
   const all = viewed.flatMap(({ subscription, snapshot }) => findingsOf(subscription, snapshot, first, last));
   const isDelivered = (atMs: number) =>
-    viewed.some(({ snapshot: { books, subscribed } }) => books.paidFor(periodAt(subscribed.cadence, atMs)) !== undefined);
+    viewed.some(({ snapshot: { books, subscribed } }) => books.deliveryFor(periodAt(subscribed.cadence, atMs)) !== undefined);
   const valid = all.filter(({ kind, startMs }) => kind !== 'skipped' || !isDelivered(startMs));
   return [...new Map(valid.map((finding) => [finding.startMs, finding])).values()].sort((left, right) => left.startMs - right.startMs);
 }

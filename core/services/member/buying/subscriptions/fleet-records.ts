@@ -10,7 +10,7 @@ import { type Hex, toHex, utf8 } from '../../../../base/bytes.ts';
 import { storedDestination } from '../../../../operations/destination.ts';
 import { type Documents, documentFamily } from '../../../../sharing/documents.ts';
 import { hexOfLength } from '../../../../sharing/enrolment.ts';
-import { type Template, takeOf, templateSchema, hasOptionalColumns } from '../../../../sharing/listings/template.ts';
+import { hasOptionalColumns, type Template, takeOf, templateSchema } from '../../../../sharing/listings/template.ts';
 import type { Destination, FleetPlace } from './destination.ts';
 
 const machineSchema = z.strictObject({

@@ -19,7 +19,8 @@ export function suppliedColumns(template: Template, listing: Pick<Listing, 'colu
 
 /** Whether the buyer's program checks each period. A feed promises nothing for an optional column, and an invited one nothing at all. */
 export function isChecked({ template: { columns, promise }, customer }: Demands): boolean {
-  const hasPromise = ({ title, intervalMs }: TemplateColumn) => intervalMs !== undefined || promise.between.some((range) => range.title === title);
+  const hasPromise = ({ title, intervalMs }: TemplateColumn) =>
+    intervalMs !== undefined || promise.between.some((range) => range.title === title);
   return customer !== undefined || columns.some((column) => column.optional && hasPromise(column));
 }
 

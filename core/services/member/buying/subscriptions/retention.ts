@@ -9,7 +9,6 @@ import { archiveOf } from '../../../../adapters/home/archive.ts';
 import { deleteSummaries } from '../../../../adapters/viewer/summaries.ts';
 import { DAY_MS } from '../../../../dataset/table/intervals.ts';
 import { coveredRange } from '../../../../sharing/listings/buyer-rules.ts';
-import { isWanted } from '../../../../sharing/listings/feed-books.ts';
 import { PeriodSet } from '../../../../sharing/listings/period-set.ts';
 import { periodAt } from '../../../../sharing/listings/periods.ts';
 import type { Member } from '../../work/member.ts';
@@ -65,9 +64,10 @@ async function expiredCopies({ participant }: Member, subscription: Subscription
   const copies: Copy[] = archived.filter(({ period }) => books.paidFor(period)?.isArchived);
   // An offer that the user bought from another owner is not in the table, even if its period is. So its copy stays.
   const delivered = books.paidOffersOf(subscribed.owner, subscribed.listingId);
-  for (const { offerId, period } of books.unarchived) {
+  for (const { offerId, period, kept } of [...books.unarchived, ...books.kept.values()]) {
     if (period >= before || !delivered.has(offerId) || !hasReceived(participant, offerId)) continue;
-    if (isFinished(await loadPurchase(participant, offerId))) copies.push({ offerId, period });
+    const work = await loadPurchase(participant, offerId);
+    if (kept ? work?.state === 'ended' : isFinished(work)) copies.push({ offerId, period });
   }
   const covered = periodsCovered(snapshot, copies);
   return copies.filter(({ period }) => covered.has(period));
@@ -75,8 +75,7 @@ async function expiredCopies({ participant }: Member, subscription: Subscription
 
 function periodsCovered(snapshot: Snapshot, copies: readonly Copy[]): Set<number> {
   const covered = coveredRange(snapshot);
-  const payments = copies.flatMap(({ period }) => snapshot.books.paidFor(period) ?? []);
-  return new Set(payments.filter((payment) => isWanted(payment, covered)).map(({ period }) => period));
+  return new Set(copies.flatMap(({ period }) => snapshot.books.deliveryFor(period, covered)?.period ?? []));
 }
 
 /** Returns the copies that a subscription does not need. It reads the table again, because the collector's comparison may be outdated. */

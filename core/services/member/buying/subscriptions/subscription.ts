@@ -44,11 +44,11 @@ import { Collector } from './collector.ts';
 import { Contents } from './contents.ts';
 import { DeliveryEvents } from './delivery-events.ts';
 import type { FleetRecords } from './fleet-records.ts';
+import { fillsOtherwise, needsNoDecision } from './fleet-rules.ts';
 import { type StoredSubscription, type SubscriptionRecord, subscribedIn, subscriptionDocument } from './record.ts';
 import { holdsFeed, lastEndedPeriod, type Snapshot, stateOf, warningsOf } from './snapshot.ts';
-import { changesBetween, isOvertaken, isSuccessor, readRequested, Versions } from './versions.ts';
-import { fillsOtherwise, needsNoDecision } from './fleet-rules.ts';
 import { TemplateChecks } from './template-checks.ts';
+import { changesBetween, isOvertaken, isSuccessor, readRequested, Versions } from './versions.ts';
 
 /**
  * The pauses between two rounds: at rest, and while an offer waits for something that no event announces.
@@ -258,7 +258,10 @@ export class Subscription {
     const { fleet, first } = this.record;
     if (fleet?.firstPeriod === undefined || fleet.firstPeriod <= first || !holdsFeed(snapshot)) return snapshot;
     const { revision, last, budget } = limitsOf(snapshot);
-    await this.save({ first: fleet.firstPeriod, limits: { revision: revision + 1, last, budget: budget === null ? null : String(budget) } });
+    await this.save({
+      first: fleet.firstPeriod,
+      limits: { revision: revision + 1, last, budget: budget === null ? null : String(budget) },
+    });
     return this.snapshot();
   }
 

@@ -26,8 +26,8 @@ import { type SubscriptionRecord, subscriptionDocument } from './record.ts';
 import { buyersOf, requireNotBoughtBefore } from './repeat-purchases.ts';
 import { failedDeliveries, holdsFeed } from './snapshot.ts';
 import { Subscription } from './subscription.ts';
-import { periodsView, refreshedView, subscriptionView } from './views.ts';
 import { VersionWatch } from './version-watch.ts';
+import { periodsView, refreshedView, subscriptionView } from './views.ts';
 
 export async function openSubscriptions(member: Member): Promise<Subscriptions> {
   const { participant } = member;

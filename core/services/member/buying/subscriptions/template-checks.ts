@@ -13,10 +13,10 @@ import { describeMiss, type Miss, resultOf } from '../../../../sharing/listings/
 import { sealedForOf } from '../../../../sharing/seal/purpose.ts';
 import type { Member } from '../../work/member.ts';
 import { whyAbsent } from '../orders/automatic-purchase.ts';
+import type { Delivered } from './delivery-table.ts';
 import { absentIn, isChecked } from './fleet-rules.ts';
 import type { StoredSubscription, SubscriptionRecord } from './record.ts';
 import { CheckResults } from './stored-checks.ts';
-import type { Delivered } from './delivery-table.ts';
 
 /** How long a period that is outside its range, or skipped, needs attention. It outlasts a weekend. */
 export const ATTENTION_MS = 3 * DAY_MS;

@@ -23,7 +23,12 @@ export class VersionWatch {
     this.#member = member;
     this.#all = all;
     // The health of each machine shows that the storage nodes do not answer.
-    this.#task = member.scheduler.add({ name: 'versions of machines', run: (signal) => this.#check(signal), retryMs: () => PAUSE_MS, topics: [] });
+    this.#task = member.scheduler.add({
+      name: 'versions of machines',
+      run: (signal) => this.#check(signal),
+      retryMs: () => PAUSE_MS,
+      topics: [],
+    });
   }
 
   start(): void {
@@ -31,7 +36,9 @@ export class VersionWatch {
   }
 
   async #check(signal: AbortSignal): Promise<number> {
-    const machines = this.#all.filter(({ record, lastSnapshot }) => record.fleet && (lastSnapshot === undefined || holdsFeed(lastSnapshot)));
+    const machines = this.#all.filter(
+      ({ record, lastSnapshot }) => record.fleet && (lastSnapshot === undefined || holdsFeed(lastSnapshot)),
+    );
     if (machines.length === 0) return PAUSE_MS;
     const named = await readVersionNumbers(this.#member.participant, [...new Set(machines.map(({ listingId }) => listingId))]);
     await Promise.all(machines.map((machine) => this.#update(machine, named?.get(machine.listingId), signal)));
@@ -43,7 +50,11 @@ export class VersionWatch {
   async #update(machine: Subscription, named: readonly number[] | undefined, signal: AbortSignal): Promise<void> {
     const { versions, task } = machine;
     const known = versions.newest.version;
-    const stamp = named?.filter((version) => version > known).sort().join() ?? '';
+    const stamp =
+      named
+        ?.filter((version) => version > known)
+        .sort()
+        .join() ?? '';
     const isDue = named === undefined ? versions.isOlderThan(ONE_BY_ONE_MS) : stamp !== '' && stamp !== this.#named.get(machine);
     if (!isDue || (await this.#member.throttles.listings(signal, () => versions.refresh())) !== null) return;
     this.#named.set(machine, stamp);

@@ -6,20 +6,20 @@ import type { Chunk, Range } from '../../../../adapters/viewer/subject.ts';
 import { periodBlocks } from '../../../../adapters/viewer/tables.ts';
 import { Viewer } from '../../../../adapters/viewer/viewer.ts';
 import { AppError } from '../../../../base/app-error.ts';
-import { SERIES_READ_MAX, type ViewerPeriod, type ViewerPeriods, FINDINGS_MAX } from '../../../../operations/viewer.ts';
+import type { PeriodFinding } from '../../../../operations/subscriptions.ts';
+import { FINDINGS_MAX, SERIES_READ_MAX, type ViewerPeriod, type ViewerPeriods } from '../../../../operations/viewer.ts';
 import { paymentsCovered } from '../../../../sharing/listings/buyer-rules.ts';
 import type { PaidPeriod } from '../../../../sharing/listings/feed-books.ts';
+import { periodAt } from '../../../../sharing/listings/periods.ts';
 import { sealedForOf } from '../../../../sharing/seal/purpose.ts';
 import { joinPeriods, listedSeries, periodsWithin, timeOfPeriod } from '../../data/viewer/periods.ts';
 import type { ReadingHome } from '../../home/ports.ts';
 import type { Member } from '../../work/member.ts';
 import { whyAbsent } from '../orders/automatic-purchase.ts';
+import { machineFindings, type Viewed } from './findings.ts';
 import type { Snapshot } from './snapshot.ts';
 import type { Subscription } from './subscription.ts';
 import { lastShownPeriod, periodPage, periodStates } from './views.ts';
-import { machineFindings, type Viewed } from './findings.ts';
-import type { PeriodFinding } from '../../../../operations/subscriptions.ts';
-import { periodAt } from '../../../../sharing/listings/periods.ts';
 
 /** Listing a year of periods takes longer than a zoom, so each viewer is cached until its data changes. Least recently used first. */
 const viewers = new WeakMap<ReadingHome, Map<object, { readonly stamp: string; readonly viewer: Viewer }>>();
@@ -109,5 +109,7 @@ export function findingsWithin(viewed: readonly Viewed[], { from, to }: Range): 
 /** A buyer has no readings of an unsold period, so there is no cause to show. */
 export async function subscriptionPeriod(member: Member, subscription: Subscription, atMs: number): Promise<ViewerPeriod | null> {
   const [view] = (await periodPage(member, subscription, await subscription.snapshot(), { atMs })).items;
-  return view === undefined ? null : { startMs: view.startMs, endMs: view.endMs, state: view.state, reason: view.finding?.why ?? view.reason, cause: null };
+  return view === undefined
+    ? null
+    : { startMs: view.startMs, endMs: view.endMs, state: view.state, reason: view.finding?.why ?? view.reason, cause: null };
 }

@@ -27,13 +27,12 @@ import { readersFor } from '../../market/shares/accepted-invitations.ts';
 import type { Member } from '../../work/member.ts';
 import { whyAbsent } from '../orders/automatic-purchase.ts';
 import { failedCheckOf } from '../orders/order.ts';
-import { lostPayments } from '../purchases/lost-payments.ts';
+import { findingsOf } from './findings.ts';
 import { subscriptionSubject } from './health.ts';
 import { monthlyCosts } from './monthly-costs.ts';
 import { failedDeliveries, lastEndedPeriod, type Snapshot, stateOf } from './snapshot.ts';
 import type { Subscription } from './subscription.ts';
 import { changesBetween } from './versions.ts';
-import { findingsOf } from './findings.ts';
 
 type PageRequest = Omit<RequestOf<'subscription.periods'>, 'subscriptionId'>;
 
@@ -143,7 +142,7 @@ function recentStates(subscription: Subscription, snapshot: Snapshot): DeliveryV
 /** Returns a function that gives a period's state from the books alone. */
 export function periodStates(subscription: Subscription, snapshot: Snapshot): (period: number) => DeliveryView['state'] {
   const offers = unpaidOffers(snapshot);
-  return (period) => (snapshot.books.paidFor(period) ? 'paid' : unpaidOutcome(subscription, snapshot, period, offers.get(period)).state);
+  return (period) => (snapshot.books.settledFor(period) ? 'paid' : unpaidOutcome(subscription, snapshot, period, offers.get(period)).state);
 }
 
 /** Like {@link subscriptionView}, but first asks the storage nodes for the newest version. */
@@ -174,7 +173,7 @@ export function periodsView(member: Member, subscription: Subscription, page: Pa
 async function measure({ collector, contents, record }: Subscription, snapshot: Snapshot, views: DeliveryView[], withColumns: boolean) {
   const { cadence } = snapshot.subscribed;
   for (const view of views.filter(({ state }) => state === 'paid').slice(0, MEASURED_MAX)) {
-    const paid = snapshot.books.paidFor(periodAt(cadence, view.startMs)) as PaidPeriod;
+    const paid = snapshot.books.settledFor(periodAt(cadence, view.startMs)) as PaidPeriod;
     try {
       if ((await collector.whyLeftOut(paid, snapshot, record)) !== null) continue;
       Object.assign(view, await contents.outline(paid.offerId));
@@ -203,21 +202,21 @@ export async function periodPage(
 
   const byPeriod = unpaidOffers(snapshot);
   const later = laterSubscriptions(snapshot);
-  const lost = (await lostPayments(member.participant)).filter(({ listingId }) => listingId === subscribed.listingId);
-  const received = new Set(lost.map(({ delivery }) => delivery?.period));
 
-  const findings = new Map(findingsOf(subscription, snapshot, newest - offset - limit, newest - offset).map(({ startMs, kind, why }) => [startMs, { kind, why }]));
+  const findings = new Map(
+    findingsOf(subscription, snapshot, newest - offset - limit, newest - offset).map(({ startMs, kind, why }) => [startMs, { kind, why }]),
+  );
 
   const items: DeliveryView[] = [];
   for (let place = offset; place < Math.min(total, offset + Math.min(limit, PAGE_MAX)); place++) {
     const period = newest - place;
     const { fromMs: startMs, toMs: endMs } = periodRange(subscribed.cadence, period);
-    const paid = books.paidFor(period);
+    const paid = books.settledFor(period);
     const offer = byPeriod.get(period);
     const offerId = paid?.offerId ?? offer?.offerId ?? null;
     const outcome =
       paid === undefined ? unpaidOutcome(subscription, snapshot, period, offer) : await paidOutcome(member, subscription, paid, later);
-    if (offerId === null && received.has(period))
+    if (offerId === null && books.kept.has(period))
       outcome.reason = say`You have received this period, but the restored network has lost its payment.`;
     const inTable = subscription.collector.isInTable(period);
     const facts = await offerFacts(member, offerId, endMs);
@@ -241,6 +240,8 @@ export const lastShownPeriod = (snapshot: Snapshot): number => Math.min(lastEnde
 /** Returns the last period before the subscription was stopped. Later periods must not show as missing. */
 function lastPeriodBeforeStop({ subscribed, books }: Snapshot): number {
   const newest = books.requestsOf(subscribed.subscriptionId).at(-1);
+  // A restored network can lose all requests of a stopped subscription.
+  if (newest === undefined && subscribed.isStopped) return books.lastDelivered;
   return newest?.isClosed ? periodAt(subscribed.cadence, 1000 * newest.deadline) - 1 : Number.POSITIVE_INFINITY;
 }
 

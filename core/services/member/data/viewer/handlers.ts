@@ -12,9 +12,16 @@ import { requireFleet, requireMachine, subscriptionsOf } from '../../buying/flee
 import { machineViewer } from '../../buying/fleets/viewer.ts';
 import { requireNotDeleted } from '../../buying/received/deletion.ts';
 import { requireOutsideTables } from '../../buying/subscriptions/export-deliveries.ts';
+import type { Viewed } from '../../buying/subscriptions/findings.ts';
 import type { Subscription } from '../../buying/subscriptions/subscription.ts';
 import type { Subscriptions } from '../../buying/subscriptions/subscriptions.ts';
-import { cachedViewer, subscriptionPeriod, subscriptionPeriods, subscriptionViewer, findingsWithin } from '../../buying/subscriptions/viewer.ts';
+import {
+  cachedViewer,
+  findingsWithin,
+  subscriptionPeriod,
+  subscriptionPeriods,
+  subscriptionViewer,
+} from '../../buying/subscriptions/viewer.ts';
 import { settledSnapshot } from '../../buying/subscriptions/views.ts';
 import type { LocalHome } from '../../home/ports.ts';
 import type { OpenFeeds } from '../../selling/feeds/feeds.ts';
@@ -24,7 +31,6 @@ import { type Member, progressOf } from '../../work/member.ts';
 import type { Caller } from '../../work/progress.ts';
 import { requireDataset } from '../datasets/datasets.ts';
 import type { Sources } from '../sources/sources.ts';
-import type { Viewed } from '../../buying/subscriptions/findings.ts';
 
 interface Features {
   sources(): Promise<Sources>;

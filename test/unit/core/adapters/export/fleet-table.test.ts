@@ -9,7 +9,7 @@ import { misfitColumn } from '../../../../../core/adapters/export/growing/column
 import { commitName } from '../../../../../core/adapters/export/growing/delta-log.ts';
 import { REPLACED_MS } from '../../../../../core/adapters/export/growing/delta-properties.ts';
 import { folderStore } from '../../../../../core/adapters/export/growing/folder-store.ts';
-import { deliveriesHeld, deliveryFiles } from '../../../../../core/adapters/export/growing/growing-table.ts';
+import { addDeliveries, chooseTable, deliveriesHeld, deliveryFiles } from '../../../../../core/adapters/export/growing/growing-table.ts';
 import { type GrowingTarget, machineKey, periodFileName } from '../../../../../core/adapters/export/growing/shapes.ts';
 import type { TableStore } from '../../../../../core/adapters/export/growing/store.ts';
 import {
@@ -233,4 +233,44 @@ test('lists and reads nothing for a delivery or a check', async () => {
   await deliver(target, [FIRST + 4]);
   await maintain(target);
   expect(await deliveriesHeld(target, firstHours(5))).toMatchObject({ held: 5, missing: [] });
+});
+
+test('appends an optional column and the check columns, and keeps them through a compaction and a writer that lacks them', async () => {
+  const before = machineOf({ ...fresh(), compact: false }, 'A');
+  await deliver(before, [FIRST]);
+  const checked = { ...before, checkColumns: true };
+  const wider = { ...checked, columns: [...listed, { kind: 'number', title: 'power', unit: 'kW', optional: true } as const] };
+  for (const target of [checked, wider]) await chooseTable(target, true);
+  expect((await logOf(wider)).metaData?.schemaString).toMatch(/"Time_2".*"template_check".*"template_reason".*"power"/);
+
+  const outside = {
+    offerId: '1',
+    period: FIRST + 1,
+    root: id('22'),
+    terms: null,
+    check: { result: 'outside', reason: 'Too hot.' } as const,
+  };
+  await addDeliveries(wider, [outside], (_, work) => work(hourOf(FIRST + 1, numbers('power', 'kW', 0, 7n, 8n))));
+  await deliver(wider, [FIRST + 2]);
+  await deliver(wider, [FIRST + 3], (period) => hourOf(period, numbers('flow', 'kW', 0, 1n, 2n)));
+  const moved = restarted(before);
+  await deliver(moved, firstHours(12));
+  await maintain(moved);
+  expect((await logOf(moved)).files.size).toBe(1);
+  const rows = (await readTable(moved.path)).map(({ cells }) => [cells.template_check, cells.template_reason, cells.power]);
+  expect([rows.length, rows.filter(([check, , power]) => (check ?? power) !== undefined)]).toEqual([
+    24,
+    [
+      ['outside', 'Too hot.', 7],
+      ['outside', 'Too hot.', 8],
+    ],
+  ]);
+});
+
+test('knows whether it is new, and until when it has a machine from other feeds', async () => {
+  const target = machineOf(fresh(), 'A');
+  expect(await deliveriesHeld(target, [])).toMatchObject({ isNew: true });
+  await deliver(target, firstHours(2));
+  expect(await deliveriesHeld(target, [])).toMatchObject({ isNew: false, lastOfOtherFeeds: -1 });
+  expect(await deliveriesHeld({ ...target, listingId: id('44') }, [])).toMatchObject({ lastOfOtherFeeds: FIRST + 1 });
 });
