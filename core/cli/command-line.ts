@@ -19,6 +19,7 @@ import { clockCommand } from './hosting/clock-commands.ts';
 import { serviceCommands } from './hosting/service-commands.ts';
 import { webhookCommand } from './hosting/webhook-commands.ts';
 import { completeIds } from './id-prefixes.ts';
+import { withInvitedFleets } from './invited-fleets/invited-commands.ts';
 import { invocation, type Terminal, withTerminal } from './invocation.ts';
 import { backupCommand, identityRestoreCommand } from './member/backup-commands.ts';
 import { addFeesCommand } from './member/fees-command.ts';
@@ -39,7 +40,6 @@ import { shareCommand } from './shares/share-commands.ts';
 import { sourceCommand } from './sources/source-commands.ts';
 import { addOrderCommands, subscriptionCommand } from './subscriptions/subscription-commands.ts';
 import { ownerCommands } from './trades/owner-commands.ts';
-import { withInvitedFleets } from './invited-fleets/invited-commands.ts';
 
 /** Defines all commands. A command's implementation is imported only when the command runs, so help and usage errors appear quickly. */
 export function commandLine(): Command {
@@ -60,7 +60,14 @@ export function commandLine(): Command {
   program.addCommand(passphraseCommand());
   for (const command of [...serviceCommands(), ...personCommands(), ...ownerCommands(), ...consumerCommands(), ...catalogueCommands()])
     program.addCommand(command);
-  for (const command of [sourceCommand(), feedCommand(), subscriptionCommand(), withInvitedFleets(fleetCommand()), shareCommand(), delegateCommand()])
+  for (const command of [
+    sourceCommand(),
+    feedCommand(),
+    subscriptionCommand(),
+    withInvitedFleets(fleetCommand()),
+    shareCommand(),
+    delegateCommand(),
+  ])
     program.addCommand(command);
   const group = (name: string) => program.commands.find((command) => command.name() === name) as Command;
   group('identity').addCommand(identityRestoreCommand());

@@ -16,6 +16,7 @@ import { fleetMachineView, fleetSummaryView, fleetView } from '../operations/fle
 import { healthEntryView, healthView } from '../operations/health.ts';
 import { activityView, outboxView, personView } from '../operations/history.ts';
 import { identityOperations, roleRequestView } from '../operations/identity.ts';
+import { customerView, matchedColumn, supplyView } from '../operations/invited-fleets.ts';
 import { cadenceView, columnCoverageView, listingBuyerView, orderView, pricedView, trackRecordView } from '../operations/listings.ts';
 import * as machines from '../operations/machines.ts';
 import { namingView } from '../operations/naming.ts';
@@ -30,10 +31,10 @@ import { checksView, leftOutReasons, receivedView } from '../operations/purchase
 import { reconciliationView, unpaidView } from '../operations/reconciliation.ts';
 import { matchView, requirementView, termsView } from '../operations/requests.ts';
 import { errorView, localizedText, seconds, wei } from '../operations/shapes.ts';
-import { invitationView, shareView, sharePlanView } from '../operations/shares.ts';
+import { invitationView, sharePlanView, shareView } from '../operations/shares.ts';
 import { problemView, sourceSeriesView, sourceView } from '../operations/sources.ts';
 import { owedWei, settledMonthView, statementOperations } from '../operations/statements.ts';
-import { deliveryView, foundSubscriptionView, subscriptionView } from '../operations/subscriptions.ts';
+import { deliveryView, foundSubscriptionView, periodFinding, subscriptionView } from '../operations/subscriptions.ts';
 import { scheduleView } from '../operations/unattended.ts';
 import { viewerOutline, viewerPeriod, viewerPeriods, viewerStatistics } from '../operations/viewer.ts';
 import { webhookView } from '../operations/webhook.ts';
@@ -41,7 +42,6 @@ import { auditorSchema, chainReadersSchema } from '../sharing/auditors.ts';
 import { planProgressSchema } from '../sharing/nodes/plan-progress.ts';
 import type { PlannedField } from './json-conversion.ts';
 import { derive, field, flat, omit, optional, pick, renamed } from './json-schema.ts';
-import { customerView, supplyView, matchedColumn } from '../operations/invited-fleets.ts';
 
 /** A note is Markdown for docs/commands.md, which also lists the values of each enum. */
 const object = <Fields extends z.ZodRawShape>(fields: Fields, note = '') => z.strictObject(fields).describe(note);
@@ -735,6 +735,7 @@ const declarations = {
       from: textOrNull,
       until: textOrNull,
       periods: z.array(viewerPeriods),
+      findings: list({ machine: text.optional(), ...periodFinding.shape }),
       series: list({ machine: text.optional(), title: text, unit: text, ...viewerStatistics.shape }),
       ...optional({ reason: textOrNull, cause: viewerPeriod.shape.cause.unwrap().extend({ from: time, to: time }).nullable() }),
       ...optional({ titles: texts, rows: z.array(texts) }),
@@ -758,7 +759,10 @@ const declarations = {
     '`code` comes with an invitation. Tell it to the owner by phone. For a sealed share, `sealedCode` keeps it after the confirmation.',
   ),
   'fleet list': list(fleetSummaryView.shape),
-  'fleet show': object(fleetView.shape, '`coverage` is the percentage of the due periods of the last 30 days that were delivered.'),
+  'fleet show': object(
+    fleetView.shape,
+    '`deliveredPercent` counts the due periods of the last 30 days that were delivered, and `coverage` repeats it. `lastDelivery` is the end of the latest period, and `lastArrival` is when the latest delivery arrived.',
+  ),
   'fleet template': object({ file }),
   'fleet change': fleetView,
   'fleet export': exportedPeriods,
@@ -776,7 +780,10 @@ const declarations = {
       ...pick(supplyView, 'fleet', 'maker', 'from', 'invitee', 'template', 'terms'),
       ...optional(omit(supplyView, 'fleet', 'maker', 'from', 'invitee', 'template', 'terms')),
       ...optional({ home: text, phrase: textOrNull, applicationId: text, connectionTest }),
-      plan: object({ ...pick(sharePlanView, 'fromMs', 'readers', 'becomesPublic', 'warnings'), columns: z.array(matchedColumn) }).optional(),
+      plan: object({
+        ...pick(sharePlanView, 'fromMs', 'readers', 'becomesPublic', 'warnings'),
+        columns: z.array(matchedColumn),
+      }).optional(),
       file: file.optional(),
     },
     '`phrase` comes with a new home, `plan` with `--dry-run`, and `file` with `--delegate`. A dry run without a home has no `state`.',

@@ -1,5 +1,6 @@
 /** The operations of an invited fleet: a maker's on its customers, and a customer's on what it supplies (docs/spec/invited-fleets.md). */
 import { z } from 'zod';
+import { type Sentence, say } from '../base/sentence.ts';
 import { invitationExtrasSchema, statedName } from '../sharing/admission.ts';
 import { CUSTOMER_MACHINES_MAX, CUSTOMER_NAME_MAX } from '../sharing/fleets/limits.ts';
 import { INVITATION_LENGTH_MAX } from '../sharing/listings/invitation.ts';
@@ -7,7 +8,6 @@ import { templateSchema } from '../sharing/listings/template.ts';
 import { delegate, noWindow, vault } from './operation.ts';
 import { address, errorView, id32, line, localizedText, path, shortName } from './shapes.ts';
 import { shareDeliveryView, sharePlanView } from './shares.ts';
-import { type Sentence, say } from '../base/sentence.ts';
 
 export const customerName = statedName.max(CUSTOMER_NAME_MAX);
 const fleetRef = z.strictObject({ name: shortName });

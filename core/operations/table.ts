@@ -15,6 +15,7 @@ import { fleetOperations } from './fleets.ts';
 import { healthOperations } from './health.ts';
 import { historyOperations } from './history.ts';
 import { identityOperations } from './identity.ts';
+import { customerOperations, supplyOperations } from './invited-fleets.ts';
 import { listingOperations, orderOperations } from './listings.ts';
 import { machineOperations } from './machines.ts';
 import { namingOperations } from './naming.ts';
@@ -30,7 +31,6 @@ import { statementOperations } from './statements.ts';
 import { subscriptionOperations } from './subscriptions.ts';
 import { version1Operations } from './version-1.ts';
 import { viewerOperations } from './viewer.ts';
-import { customerOperations, supplyOperations } from './invited-fleets.ts';
 
 export const operations = {
   ...datasetOperations,

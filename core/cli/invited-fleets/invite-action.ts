@@ -41,7 +41,8 @@ interface Inviting {
 export async function invite(typed: string, names: readonly string[], options: InviteOptions): Promise<void> {
   const { home, networkHome, again, licence, termsFile } = options;
   if (options.out === '') throw argumentInvalid('name a folder for --out');
-  if (networkHome === undefined && (options.coins ?? options.days) !== undefined) throw argumentInvalid('--coins and --days go with --network-home');
+  if (networkHome === undefined && (options.coins ?? options.days) !== undefined)
+    throw argumentInvalid('--coins and --days go with --network-home');
   const invitees = await parseInvitees(names, options);
   const machinesMax = options.machines === undefined ? undefined : wholeNumber(options.machines, '--machines', 1, CUSTOMER_MACHINES_MAX);
   const days = options.days === undefined ? undefined : wholeNumber(options.days, '--days', 1, ADMISSION_DAYS_MAX);
@@ -68,7 +69,9 @@ export async function invite(typed: string, names: readonly string[], options: I
         if (written.path === null) print(`${view.customer}: withdrawn. To invite it again, name it with --again.`);
         else print(`${view.customer}: ${written.path}${written.isNew ? '' : '  (exists, and stays as it is)'}`);
         if (again && before !== undefined)
-          print('  The earlier file is void, and its machines have ended. Their rows stay, and they continue once they are supplied again.');
+          print(
+            '  The earlier file is void, and its machines have ended. Their rows stay, and they continue once they are supplied again.',
+          );
       }
     });
 
@@ -78,13 +81,18 @@ export async function invite(typed: string, names: readonly string[], options: I
     print(`Machines join by themselves while this runs: ${command('run', home)}`);
     print(`See who has answered: ${command(`fleet customers ${shellWord(name)}`, home)}`);
     if (!(await call('fleet.get', { name })).checkColumns)
-      warn(`The table does not say which periods miss the template. Add that: ${command(`fleet change ${shellWord(name)} --check-columns`, home)}`);
+      warn(
+        `The table does not say which periods miss the template. Add that: ${command(`fleet change ${shellWord(name)} --check-columns`, home)}`,
+      );
   });
 }
 
 async function parseInvitees(names: readonly string[], { list, coins }: InviteOptions): Promise<Invitee[]> {
   if ((list === undefined) === (names.length === 0)) throw argumentInvalid('give either the names of customers, or a CSV file with --list');
-  const all = list === undefined ? names.map((name): Invitee => ({ invitee: statedNameArgument(name, "a customer's name") })) : await readInvitees(list);
+  const all =
+    list === undefined
+      ? names.map((name): Invitee => ({ invitee: statedNameArgument(name, "a customer's name") }))
+      : await readInvitees(list);
   const long = all.find(({ invitee }) => !customerName.safeParse(invitee).success);
   if (long !== undefined) throw argumentInvalid(`a customer's name has at most ${CUSTOMER_NAME_MAX} characters; shorten "${long.invitee}"`);
   if (new Set(all.map(({ invitee }) => nameKey(invitee))).size < all.length) throw argumentInvalid('a customer is named twice');
@@ -98,7 +106,8 @@ async function writeFile(inviting: Inviting, view: CustomerView, { startingCoins
   const { path, found } = await chooseFile(inviting, view);
   const admits = node !== null && view.state === 'invited';
   const hasAdmission = found?.admission !== undefined && node?.isGood(admissionIdOf(admissionKeyOf(found.admission)));
-  if (found !== null && invitationIdOf(found.fleet) === view.invitationId && (hasAdmission || !admits)) return { ...view, path, isNew: false };
+  if (found !== null && invitationIdOf(found.fleet) === view.invitationId && (hasAdmission || !admits))
+    return { ...view, path, isNew: false };
 
   if (admits) await node.withdrawIfOpen(view.admissionId);
   const admission = admits ? await node.admit({ invitee: view.customer, startingCoins, days }) : undefined;
@@ -106,7 +115,10 @@ async function writeFile(inviting: Inviting, view: CustomerView, { startingCoins
 }
 
 /** Returns this customer's file for this fleet, or the first free name. It never chooses another file, also if only the case differs. */
-async function chooseFile({ folder, fleet }: Inviting, { customer, code }: CustomerView): Promise<{ path: string; found: FleetInvitation | null }> {
+async function chooseFile(
+  { folder, fleet }: Inviting,
+  { customer, code }: CustomerView,
+): Promise<{ path: string; found: FleetInvitation | null }> {
   const present = new Map((await readdir(folder)).map((name) => [name.normalize().toUpperCase(), name]));
   for (let copy = 1; ; copy++) {
     const wanted = invitationFileName(customer, copy);

@@ -41,8 +41,8 @@ function addMakerCommands(fleet: Command): void {
     (await maker()).list(name, options),
   );
   const withdraw = about('withdraw', "end a customer's invitation and all its machines; their rows stay in the table");
-  withNode(withdraw.argument('<customer>', 'name of the customer'), 'also withdraw an unused admission').action(async (name, who, options) =>
-    (await maker()).withdraw(name, who, options),
+  withNode(withdraw.argument('<customer>', 'name of the customer'), 'also withdraw an unused admission').action(
+    async (name, who, options) => (await maker()).withdraw(name, who, options),
   );
   about('readmit', 'let an invited machine that you have removed join again')
     .argument('<machine>', 'its name in the fleet, such as Acme/press1')

@@ -1,5 +1,7 @@
 /** Matches the series of a customer's machine to a fleet's template, and shows what would leave. */
 import { english } from '../../base/sentence.ts';
+import { intervalText } from '../../dataset/table/intervals.ts';
+import { unitForPeople } from '../../dataset/units/for-people.ts';
 import type { MatchedColumn } from '../../operations/invited-fleets.ts';
 import type { RequestOf } from '../../operations/table.ts';
 import type { Call } from '../../services/member/work/member.ts';
@@ -8,8 +10,6 @@ import { parseColumns } from '../feeds/feed-options.ts';
 import { answerNeeded, type MatchOptions, templateColumns } from '../feeds/template-columns.ts';
 import { printMessage, warn } from '../output.ts';
 import { confirms } from '../questions.ts';
-import { intervalText } from '../../dataset/table/intervals.ts';
-import { unitForPeople } from '../../dataset/units/for-people.ts';
 
 export type MatchFlags = Omit<MatchOptions, 'source'>;
 
@@ -27,7 +27,8 @@ export async function matchMachine(
   const given = await parseColumns(call, source, flags.columns ?? [], {});
   const isGiven = (title: string) => flags.without?.includes(title) || given.some((column) => (column.title ?? column.series) === title);
   const suggested = (await call('supply.suggest', machine)).filter(
-    ({ title, series }) => columns.some((column) => column.title === title) && !isGiven(title) && !given.some((column) => column.series === series),
+    ({ title, series }) =>
+      columns.some((column) => column.title === title) && !isGiven(title) && !given.some((column) => column.series === series),
   );
   const carried = suggested.filter(({ origin }) => origin === 'earlier');
   const unless = (texts: readonly string[] = [], title: string, value: string | undefined) =>
@@ -39,7 +40,10 @@ export async function matchMachine(
     columns: [...(flags.columns ?? []), ...carried.flatMap(({ title, series }) => (series === null ? [] : `${series}=${title}`))],
     without: [...(flags.without ?? []), ...carried.flatMap(({ title, series }) => (series === null ? title : []))],
     unit: [...(flags.unit ?? []), ...carried.flatMap(({ title, unit }) => unless(flags.unit, title, unit || undefined))],
-    difference: [...(flags.difference ?? []), ...carried.flatMap((each) => unless(flags.difference, each.title, yesOrNo(each.isDifference)))],
+    difference: [
+      ...(flags.difference ?? []),
+      ...carried.flatMap((each) => unless(flags.difference, each.title, yesOrNo(each.isDifference))),
+    ],
   };
   const chosen = await templateColumns(call, { columns: [...columns] }, options, (open, unused) =>
     open.map(({ title }) => unused.find(({ name }) => name === suggested.find((each) => each.title === title)?.series)),

@@ -55,7 +55,8 @@ export function answer(fleet: string, names: readonly string[], options: HomeOpt
   return withMember(options, async (call) => {
     let view = await findSupply(call, fleet);
     const { supplyId: supply, template, machines } = view;
-    const chosen = names.length === 0 ? machines.filter(({ unanswered }) => unanswered.length > 0) : names.map((name) => machineIn(view, name));
+    const chosen =
+      names.length === 0 ? machines.filter(({ unanswered }) => unanswered.length > 0) : names.map((name) => machineIn(view, name));
     if (chosen.length === 0) printMessage('No column waits for an answer.');
     for (const [place, { name: machine, source, columns: present, unanswered }] of chosen.entries()) {
       // A decision against a column holds for all these machines.

@@ -1,5 +1,6 @@
 /** Implements `vouchsafe fleet supply`. It compares the code, joins the network if needed, and adds the machines. */
 import { existsSync, statSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { HomeStore } from '../../adapters/home/home-store.ts';
 import { writeFileAtomically } from '../../adapters/system/atomic-file.ts';
 import { textFile } from '../../adapters/system/text-file.ts';
@@ -9,7 +10,7 @@ import { english, verbatim } from '../../base/sentence.ts';
 import { type SupplyView, supplyProblems } from '../../operations/invited-fleets.ts';
 import type { SharePlanView } from '../../operations/shares.ts';
 import type { Call } from '../../services/member/work/member.ts';
-import { nameKey, readFleetInvitation, requireMakerCode, fleetInvitationIn } from '../../sharing/fleets/invitation.ts';
+import { fleetInvitationIn, nameKey, readFleetInvitation, requireMakerCode } from '../../sharing/fleets/invitation.ts';
 import { NETWORK_INVITATION_EXTENSION } from '../../sharing/joining-file.ts';
 import { argumentInvalid, timeArgument } from '../arguments.ts';
 import { command, shellWord } from '../command-hints.ts';
@@ -18,12 +19,11 @@ import { answerNeeded } from '../feeds/template-columns.ts';
 import { join } from '../member/person-actions.ts';
 import { addResult, formatMs, print, printMessage, setExitCode } from '../output.ts';
 import { ask, canAsk, confirms } from '../questions.ts';
+import { workingDelegate } from '../shares/invitation-actions.ts';
 import { limitLines } from '../shares/share-output.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
 import { flagsFor, leavingLines, type MatchFlags, matchMachine, requireAgreement } from './machine-columns.ts';
 import { invitationLines, printSupply, termsLines } from './supply-output.ts';
-import { workingDelegate } from '../shares/invitation-actions.ts';
-import { resolve } from 'node:path';
 
 type TextOption = 'code' | 'source' | 'from' | 'name' | 'delegate' | 'out';
 
@@ -49,7 +49,10 @@ export async function supply(typed: string, given: SupplyOptions): Promise<void>
     if (options.dryRun) {
       if (options.code !== undefined) requireMakerCode(fleet.maker, options.code);
       addResult('fleet supply', { fleet: template.name, maker: fleet.maker, from, invitee, template, terms: fleet.terms });
-      return print(...lines, `There is no home in ${options.home}. Without --dry-run, this command makes one, and joins the maker's network.`);
+      return print(
+        ...lines,
+        `There is no home in ${options.home}. Without --dry-run, this command makes one, and joins the maker's network.`,
+      );
     }
     printMessage(...lines);
     const code = options.code ?? (await askForCode());
@@ -177,5 +180,8 @@ function commonLines({ terms }: SupplyView, plan: SharePlanView): string[] {
 function nextSteps({ supplyId, machines }: SupplyView, { home }: HomeOptions): string[] {
   const adding = command(`fleet supply ${supplyId} --source SOURCE --machine NAME`, home);
   if (machines.length > 0) return [`The machines deliver while this runs: ${command('run', home)}`, `Add a further one with: ${adding}`];
-  return [`Connect your machines with ${command('source add SOURCE ADDRESS', home)}, and start: ${command('run', home)}`, `Then add them with: ${adding}`];
+  return [
+    `Connect your machines with ${command('source add SOURCE ADDRESS', home)}, and start: ${command('run', home)}`,
+    `Then add them with: ${adding}`,
+  ];
 }

@@ -1,11 +1,11 @@
 /** Prints what a customer supplies to a fleet, and its next steps. */
 import { english } from '../../base/sentence.ts';
+import { intervalText } from '../../dataset/table/intervals.ts';
+import { unitForPeople } from '../../dataset/units/for-people.ts';
 import { type SuppliedMachineView, type SupplyView, secondUseNote, supplyProblems } from '../../operations/invited-fleets.ts';
 import type { Template } from '../../sharing/listings/template.ts';
 import { command } from '../command-hints.ts';
 import { print, setExitCode, warn } from '../output.ts';
-import { intervalText } from '../../dataset/table/intervals.ts';
-import { unitForPeople } from '../../dataset/units/for-people.ts';
 
 type Asked = Pick<SupplyView, 'from' | 'invitee' | 'template' | 'terms' | 'machinesMax'>;
 
@@ -22,7 +22,9 @@ export function invitationLines({ from, invitee, template, terms, machinesMax }:
 }
 
 export function termsLines(terms: string | null): string[] {
-  return terms === null ? ['The maker agrees to no terms of use.'] : ['The maker agrees to these terms of use:', ...terms.split('\n').map((line) => `  | ${line}`)];
+  return terms === null
+    ? ['The maker agrees to no terms of use.']
+    : ['The maker agrees to these terms of use:', ...terms.split('\n').map((line) => `  | ${line}`)];
 }
 
 /** Sets the exit status if the last step with the storage nodes has failed. */
@@ -33,9 +35,12 @@ export function printSupply(view: SupplyView, home: string): void {
   if (problem !== undefined) print(`  ${english(problem.what)} ${english(problem.remedy)}`);
   if (view.hasSecondUse) print(`  ${english(secondUseNote)}`);
   const unanswered = new Set(machines.flatMap((machine) => machine.unanswered));
-  if (unanswered.size > 0) print(`  The maker asks for ${[...unanswered].join(', ')}. Decide with: ${command(`fleet supplied answer ${supplyId}`, home)}`);
+  if (unanswered.size > 0)
+    print(`  The maker asks for ${[...unanswered].join(', ')}. Decide with: ${command(`fleet supplied answer ${supplyId}`, home)}`);
   if (machines.some((machine) => machine.state === 'restored'))
-    print(`  This home was restored, so nothing leaves. If the machines should go on: ${command(`fleet supplied confirm ${supplyId}`, home)}`);
+    print(
+      `  This home was restored, so nothing leaves. If the machines should go on: ${command(`fleet supplied confirm ${supplyId}`, home)}`,
+    );
   if (obstacle === null) return;
   warn(`${english(obstacle.what)} ${english(obstacle.remedy)}`, 'Your changes are stored, and `vouchsafe run` passes them on.');
   setExitCode(1);
@@ -44,5 +49,12 @@ export function printSupply(view: SupplyView, home: string): void {
 function machineLine({ name, state, hasJoined, refusal, delivered, delivery }: SuppliedMachineView): string {
   const note = refusal ?? (delivery?.state === 'blocked' ? delivery.why : null);
   const waits = state === 'running' && !hasJoined && refusal === null;
-  return ['', name, state, `delivered: ${delivered}`, ...(note ? [english(note)] : []), ...(waits ? ["Waiting for the maker's program."] : [])].join('  ');
+  return [
+    '',
+    name,
+    state,
+    `delivered: ${delivered}`,
+    ...(note ? [english(note)] : []),
+    ...(waits ? ["Waiting for the maker's program."] : []),
+  ].join('  ');
 }

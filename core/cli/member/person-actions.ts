@@ -14,6 +14,7 @@ import { delegateCannot } from '../../services/member/home/delegation.ts';
 import { identityDocument } from '../../services/member/home/person-home.ts';
 import type { Call } from '../../services/member/work/member.ts';
 import { ENROLMENT_BATCH } from '../../sharing/enrolment.ts';
+import { makerCode } from '../../sharing/fleets/invitation.ts';
 import { type JoiningFile, readJoiningFile } from '../../sharing/joining-file.ts';
 import { readNetworkFile } from '../../sharing/network-file.ts';
 import { applicantSchema } from '../../sharing/pkg-messages.ts';
@@ -25,7 +26,6 @@ import { type Ask, askingOthers } from '../partial-results.ts';
 import { namesOfRoles, roleArgument, roleLabel, rolesText } from '../role-names.ts';
 import { type HomeOptions, newLockOf, secretFrom, withDocuments, withMember } from '../unlock.ts';
 import { testBeforeJoining } from './connection-test.ts';
-import { makerCode } from '../../sharing/fleets/invitation.ts';
 
 interface ApplicantOptions {
   readonly name: string;

@@ -131,7 +131,8 @@ export function readFleetInvitation(text: string): FleetInvitation & { readonly 
 }
 
 /** It names the maker, so a delegate that gets the mandate needs no code. */
-const mandateDigest = ({ key, maker }: InvitationKey, delegate: Hex) => hashMessage(derived(fromHex(key), 'fleet-mandate', maker, delegate));
+const mandateDigest = ({ key, maker }: InvitationKey, delegate: Hex) =>
+  hashMessage(derived(fromHex(key), 'fleet-mandate', maker, delegate));
 
 /** Lets one delegate supply machines under one invitation, in the customer's place. */
 export function signFleetMandate(customer: ChainAccount, invitation: InvitationKey, delegate: Hex): Hex {

@@ -18,7 +18,12 @@ import { CUSTOMER_MACHINES_MAX, DECISIONS_MAX, MACHINE_NAME_MAX, refusalCauses, 
 
 /** Without a slash, no customer can name a machine into another customer's names. */
 export const isMachineName = (name: string): boolean =>
-  name !== '' && name.length <= MACHINE_NAME_MAX && name === name.trim() && name.isWellFormed() && isVisibleName(name) && !name.includes('/');
+  name !== '' &&
+  name.length <= MACHINE_NAME_MAX &&
+  name === name.trim() &&
+  name.isWellFormed() &&
+  isVisibleName(name) &&
+  !name.includes('/');
 
 const offeredMachineSchema = z.object({
   name: z.string().refine(isMachineName),
@@ -75,7 +80,12 @@ async function open<Letter>(key: MessageKey, label: BoxLabel, box: Uint8Array, s
 }
 
 /** The letter holds the secrets of shares, so only the maker can open it. */
-export function sealCustomerLetter(random: Random, invitation: InvitationKey & { readonly boxKey: Hex }, author: Hex, letter: CustomerLetter) {
+export function sealCustomerLetter(
+  random: Random,
+  invitation: InvitationKey & { readonly boxKey: Hex },
+  author: Hex,
+  letter: CustomerLetter,
+) {
   return sealBox(random, fromHex(invitation.boxKey), labelOf(invitation, author), utf8(JSON.stringify(letter)));
 }
 

@@ -1,6 +1,6 @@
 /** Suggests the series of a customer's further machine. A suggestion makes nothing leave (docs/spec/invited-fleets.md). */
 import type { TemplateColumn } from '../listings/template.ts';
-import { type SeriesAnswers, seriesFit, seriesLike, suggestedSeries } from '../listings/template-series.ts';
+import { type SeriesAnswers, type seriesFit, seriesLike, suggestedSeries } from '../listings/template-series.ts';
 import { nameKey } from './invitation.ts';
 
 type Series = Parameters<typeof seriesFit>[1];
@@ -37,19 +37,29 @@ export function suggestMatching(
   const taken = others.flatMap((each) => each.columns);
 
   // The model has decided on the most columns, so that one answer to a new column serves the other machines.
-  const [model] = earlier.toSorted((left, right) => right.columns.length - left.columns.length || Number(isSame(right)) - Number(isSame(left)));
+  const [model] = earlier.toSorted(
+    (left, right) => right.columns.length - left.columns.length || Number(isSame(right)) - Number(isSame(left)),
+  );
   const carried = model === undefined ? [] : carriedOver(columns, model, machine.name, unusedBy(taken));
   const open = columns.filter(({ title }) => !carried.some((match) => match.title === title));
   const unused = unusedBy([...taken, ...carried]);
   const own = unused.filter(({ name }) => name.split(/[./ ]/).some((part) => nameKey(part) === nameKey(machine.name)));
   const isNamed = own.length > 0 || carried.some(({ series }) => series?.includes(machine.name));
   const named = suggestedSeries(open, isNamed ? own : unused);
-  return [...carried, ...open.flatMap(({ title }, place) => (named[place] ? { title, series: named[place].name, origin: 'name' as const } : []))];
+  return [
+    ...carried,
+    ...open.flatMap(({ title }, place) => (named[place] ? { title, series: named[place].name, origin: 'name' as const } : [])),
+  ];
 }
 
 function carriedOver(columns: readonly TemplateColumn[], model: MatchedMachine, machine: string, unused: readonly Series[]) {
   const matches = columns.map(({ title }) => model.columns.find((match) => match.title === title));
-  const alike = seriesLike(columns, matches.map((match) => match?.series), machine, unused);
+  const alike = seriesLike(
+    columns,
+    matches.map((match) => match?.series),
+    machine,
+    unused,
+  );
   const carried = matches.flatMap((match, place): Suggestion[] => {
     if (match === undefined) return [];
     if (match.series === null) return [{ title: match.title, series: null, origin: 'earlier' }];

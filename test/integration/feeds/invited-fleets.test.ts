@@ -58,10 +58,17 @@ async function supply(person: Person, invitation: string, ...options: string[]) 
 /** The table is too small for a compaction, so all its files count. */
 async function rows(): Promise<string[]> {
   const names = existsSync(scene.at('table')) ? readdirSync(scene.at('table')).filter((name) => /^[^.].*\.parquet$/.test(name)) : [];
-  const files = await Promise.all(names.map(async (name) => parquetReadObjects({ file: await asyncBufferFromFile(scene.at('table', name)) })));
+  const files = await Promise.all(
+    names.map(async (name) => parquetReadObjects({ file: await asyncBufferFromFile(scene.at('table', name)) })),
+  );
   const cell = (row: Record<string, unknown>, title: string) => Object.entries(row).find(([name]) => name.startsWith(title))?.[1] ?? '-';
   const describe = (row: Record<string, unknown>) =>
-    [row.machine, Number(Object.values(row)[0]) / HOUR_MS - firstHour, ...['heat', 'oil', 'speed'].map((title) => cell(row, title)), row.template_check].join(' ');
+    [
+      row.machine,
+      Number(Object.values(row)[0]) / HOUR_MS - firstHour,
+      ...['heat', 'oil', 'speed'].map((title) => cell(row, title)),
+      row.template_check,
+    ].join(' ');
   return files.flat().map(describe).sort();
 }
 
@@ -91,7 +98,10 @@ test('a newcomer compares one code, and its machines join in °C with their over
   expect(await acme.tries('fleet', 'supply', fileOf('Acme'))).toMatchObject(failure('INVITATION_CODE_NEEDED'));
   expect(await acme.tries('fleet', 'supply', fileOf('Acme'), '--code', '1234')).toMatchObject(failure('INVITATION_CODE_DIFFERS'));
   expect(existsSync(acme.home)).toBe(false);
-  expect(await acme.types('fleet', 'supply', fileOf('Acme'), '--code', code)).toMatchObject({ state: 'waiting', phrase: expect.any(String) });
+  expect(await acme.types('fleet', 'supply', fileOf('Acme'), '--code', code)).toMatchObject({
+    state: 'waiting',
+    phrase: expect.any(String),
+  });
   await makeOpeningCheap(acme.home, lock.passphrase);
   await connect(acme);
   await send(acme, 0, 'press1 t=68,p=2,rpm=7', 'press2 t=212,p=3,rpm=8', 'press3 t=32,p=1');
@@ -113,7 +123,17 @@ test('a newcomer compares one code, and its machines join in °C with their over
 
 test("a member's gateway supplies its own press1, without the optional sensor", async () => {
   writeFileSync(scene.at('passphrase'), 'the passphrase of a gateway');
-  await birch.types('delegate', 'create', 'gate', '--out', gateway.home, '--coins', '1', '--delegate-passphrase-file', scene.at('passphrase'));
+  await birch.types(
+    'delegate',
+    'create',
+    gateway.home,
+    '--name',
+    'gate',
+    '--coins',
+    '1',
+    '--delegate-passphrase-file',
+    scene.at('passphrase'),
+  );
   await makeOpeningCheap(gateway.home, 'the passphrase of a gateway');
   const signing = ['fleet', 'supply', fileOf('Birch'), '--delegate', 'gate', '--out', fileOf('gate')];
   expect(await birch.tries(...signing)).toMatchObject(failure('INVITATION_CODE_NEEDED'));
@@ -165,7 +185,10 @@ test('one step confirms all machines of a restored home', async () => {
   // No backup holds this file.
   rmSync(scene.at('acme', 'share-epoch'));
   expect((await supplied(acme)).machines).toMatchObject([{ state: 'restored' }, { state: 'restored' }]);
-  expect((await acme.types('fleet', 'supplied', 'confirm', 'presses')).machines).toMatchObject([{ state: 'running' }, { state: 'running' }]);
+  expect((await acme.types('fleet', 'supplied', 'confirm', 'presses')).machines).toMatchObject([
+    { state: 'running' },
+    { state: 'running' },
+  ]);
 });
 
 test("a withdrawal ends the customer's shares, and a new file continues its machines", async () => {
@@ -176,6 +199,9 @@ test("a withdrawal ends the customer's shares, and a new file continues its mach
 
   expect((await invite('Acme', '--again')).invitations).toMatchObject([{ state: 'invited', file: fileOf('Acme'), isNew: true }]);
   await supply(acme, fileOf('Acme'), '--machine', 'press1');
-  expect(await customer('Acme')).toMatchObject({ state: 'bound', machines: [{ machine: 'Acme/press1', state: 'running' }, { state: 'ended' }] });
+  expect(await customer('Acme')).toMatchObject({
+    state: 'bound',
+    machines: [{ machine: 'Acme/press1', state: 'running' }, { state: 'ended' }],
+  });
   expect((await maker.types('fleet', 'show', 'presses')).machineCount).toBe(3);
 });

@@ -5,8 +5,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import { isAppError } from '../../../../base/app-error.ts';
 import { fromHex, type Hex } from '../../../../base/bytes.ts';
-import { createQueue } from '../../../../base/task-queue.ts';
 import { say } from '../../../../base/sentence.ts';
+import { createQueue } from '../../../../base/task-queue.ts';
 import type { ErrorView } from '../../../../operations/shapes.ts';
 import { customerOf, type InvitationKey, invitationIdOf, nameKey } from '../../../../sharing/fleets/invitation.ts';
 import { type MakerLetter, openCustomerLetter, openMakerLetter, sealMakerLetter } from '../../../../sharing/fleets/letters.ts';
@@ -132,7 +132,10 @@ export class Customer {
     if (!this.isWithdrawn) await this.#takeLetters(fleet, guests, caller);
     // An empty digest makes the program send its letter again.
     const isCurrent = isStored && !isOwnNewer;
-    await this.save({ mailboxState: state, sent: isCurrent ? sent : { serial: Math.max(sent?.serial ?? 0, own?.serial ?? 0), digest: '' } });
+    await this.save({
+      mailboxState: state,
+      sent: isCurrent ? sent : { serial: Math.max(sent?.serial ?? 0, own?.serial ?? 0), digest: '' },
+    });
     return guests.some(({ author }) => !this.record.letters.some((letter) => letter.author === author));
   }
 
@@ -155,7 +158,10 @@ export class Customer {
       if (letter === null && stored.has(author)) continue;
       fresh.push({ author, serial, machines: letter?.machines ?? [], writesFor: customerOf(this.invitation, author, letter?.mandate) });
     }
-    const binding = bind(before, fresh.map(({ writesFor }) => writesFor));
+    const binding = bind(
+      before,
+      fresh.map(({ writesFor }) => writesFor),
+    );
     for (const { writesFor, ...letter } of fresh)
       if (writesFor === binding.bound && (stored.has(letter.author) || stored.size < NAMED_MAX)) stored.set(letter.author, letter);
     await this.save({ ...binding, letters: [...stored.values()] });
@@ -194,7 +200,8 @@ export class Customer {
       const machine = machineNameOf(this.record.name, offered.name);
       host.notify('notice', {
         about: this.#about(fleet),
-        title: cause === null ? say`The machine ${machine} has joined "${fleet.name}"` : say`The machine ${machine} cannot join "${fleet.name}"`,
+        title:
+          cause === null ? say`The machine ${machine} has joined "${fleet.name}"` : say`The machine ${machine} cannot join "${fleet.name}"`,
         body: cause === null ? say`Its periods go into the fleet's table.` : refusalTexts[cause],
       });
     }
@@ -254,7 +261,15 @@ export class Customer {
       const refusal = this.hasJoined(offered) ? null : refusals[shareId];
       return refusal === undefined || offered.state === 'ended' || this.isWithdrawn ? [] : { shareId, refusal };
     });
-    return { version: 1, bound, secondUses, isWithdrawn: this.isWithdrawn, template, machinesMax, decisions: decisions.slice(0, DECISIONS_MAX) };
+    return {
+      version: 1,
+      bound,
+      secondUses,
+      isWithdrawn: this.isWithdrawn,
+      template,
+      machinesMax,
+      decisions: decisions.slice(0, DECISIONS_MAX),
+    };
   }
 
   #about({ name }: FleetRecord) {

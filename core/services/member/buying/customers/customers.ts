@@ -2,10 +2,11 @@
 import { writeFileAtomically, writing } from '../../../../adapters/system/atomic-file.ts';
 import { isAppError } from '../../../../base/app-error.ts';
 import { toHex, utf8 } from '../../../../base/bytes.ts';
-import { createQueue } from '../../../../base/task-queue.ts';
 import { say } from '../../../../base/sentence.ts';
+import { createQueue } from '../../../../base/task-queue.ts';
 import type { RequestOf } from '../../../../operations/table.ts';
 import { admissionIdOf, admissionKeyOf } from '../../../../sharing/admission-proof.ts';
+import { entityRoles } from '../../../../sharing/chain-reader.ts';
 import { firstKeyOf, fleetInvitationText, nameKey, signInvitation } from '../../../../sharing/fleets/invitation.ts';
 import { CUSTOMER_MACHINES_DEFAULT } from '../../../../sharing/fleets/limits.ts';
 import { type CallContext, viewOfError } from '../../../hosting/link.ts';
@@ -14,17 +15,16 @@ import { saveTerms, termsText } from '../../data/terms-of-use.ts';
 import { networkTextOf } from '../../home/person-home.ts';
 import { FLEET_PSEUDONYM, hasRole } from '../../market/fleet-letters.ts';
 import { changedMailboxes } from '../../market/mailboxes.ts';
+import { requireAdmissionFits } from '../../market/shares/invitation-checks.ts';
 import { shareError } from '../../market/shares/lookup.ts';
 import type { Feature } from '../../work/feature.ts';
 import type { Handlers } from '../../work/member.ts';
 import { requireFleet } from '../fleets/machines.ts';
+import { requireOutsideTables } from '../subscriptions/export-deliveries.ts';
 import { Customer } from './customer.ts';
 import type { CustomerContext } from './joining.ts';
 import { type CustomerRecord, customerDocument } from './record.ts';
 import { describeCustomer } from './views.ts';
-import { entityRoles } from '../../../../sharing/chain-reader.ts';
-import { requireOutsideTables } from '../subscriptions/export-deliveries.ts';
-import { requireAdmissionFits } from '../../market/shares/invitation-checks.ts';
 
 const POLL_MS = 20_000;
 /** A withdrawal is refilled for this long. The storage nodes may then drop the mailbox. */
@@ -138,7 +138,11 @@ export class Customers implements Feature<'customer.'> {
     const { participant } = this.#context.member;
     const known = this.#find(request);
     if (participant.pseudonyms.length === 0 || !(await hasRole(participant, entityRoles.consumer)))
-      throw shareError('CUSTOMER_INVALID', say`Only an enrolled buyer can invite customers.`, say`Finish joining, or add the buyer's role.`);
+      throw shareError(
+        'CUSTOMER_INVALID',
+        say`Only an enrolled buyer can invite customers.`,
+        say`Finish joining, or add the buyer's role.`,
+      );
     const terms = request.terms === undefined ? (known?.record.terms ?? null) : await saveTerms(participant, request.terms);
     const machinesMax = request.machinesMax ?? known?.record.machinesMax ?? CUSTOMER_MACHINES_DEFAULT;
     if (known !== undefined && !request.again) {

@@ -6,13 +6,13 @@ import type { RefusalCause } from '../../../../sharing/fleets/limits.ts';
 import { listingRefusal } from '../../../../sharing/fleets/rules.ts';
 import { invitationText } from '../../../../sharing/listings/invitation.ts';
 import { linkOf } from '../../../../sharing/listings/link.ts';
+import type { CallContext } from '../../../hosting/link.ts';
 import { networkTextOf } from '../../home/person-home.ts';
-import { FLEET_PSEUDONYM } from '../../market/fleet-letters.ts';
 import { readListing } from '../../market/catalogue/read-listings.ts';
+import { FLEET_PSEUDONYM } from '../../market/fleet-letters.ts';
 import { invitationRecords } from '../../market/shares/accepted-invitations.ts';
 import { savePartnerName } from '../../membership/names/private-names.ts';
 import type { Member } from '../../work/member.ts';
-import type { CallContext } from '../../../hosting/link.ts';
 import type { Fleets } from '../fleets/fleets.ts';
 import type { Invitations } from '../invitations/invitations.ts';
 import type { FleetRecord } from '../subscriptions/fleet-records.ts';
@@ -85,6 +85,9 @@ async function checkAndAdd(context: CustomerContext, joining: Joining, caller: C
   const { periodSeconds } = fleet.template.cadence;
   const invited = { ...share, owner: author, kind: 'feed', title, price: '0', periodSeconds, terms, untilMs: null, sealed: true } as const;
   const invitation = invitationText(invited, await networkTextOf(participant));
-  await context.invitations.handlers['invitation.accept']({ invitation, terms: terms ?? undefined, pseudonymIndex: FLEET_PSEUDONYM }, caller);
+  await context.invitations.handlers['invitation.accept'](
+    { invitation, terms: terms ?? undefined, pseudonymIndex: FLEET_PSEUDONYM },
+    caller,
+  );
   return null;
 }

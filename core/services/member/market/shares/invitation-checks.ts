@@ -2,9 +2,9 @@
 import { say } from '../../../../base/sentence.ts';
 import type { InvitationExtras } from '../../../../sharing/admission.ts';
 import { panelOf } from '../../../../sharing/authorities/panel.ts';
+import { readNetworkFile } from '../../../../sharing/network-file.ts';
 import type { LocalHome } from '../../home/ports.ts';
 import { shareError } from './lookup.ts';
-import { readNetworkFile } from '../../../../sharing/network-file.ts';
 
 export function requireAdmissionFits({ network }: LocalHome, { admission }: InvitationExtras): void {
   if (admission === undefined || panelOf(network, null).members.some(({ account }) => account === admission.authority)) return;

@@ -4,20 +4,17 @@ import { assert } from '../../../../base/assert.ts';
 import { utf8 } from '../../../../base/bytes.ts';
 import { say } from '../../../../base/sentence.ts';
 import type { InvitationExtras } from '../../../../sharing/admission.ts';
-import { panelOf } from '../../../../sharing/authorities/panel.ts';
 import { invitationText } from '../../../../sharing/listings/invitation.ts';
 import { readNetworkFile } from '../../../../sharing/network-file.ts';
 import { signerCode } from '../../../../sharing/signer-code.ts';
 import { networkTextOf } from '../../home/person-home.ts';
 import type { LocalHome } from '../../home/ports.ts';
-import { shareError } from '../../market/shares/lookup.ts';
 import { knownListing } from '../listings/own-listings.ts';
 import { keyOfShare } from '../listings/partners.ts';
 import type { OwnShare } from './own-share.ts';
 
 /** The file to write, and what it carries beside the share. */
 export type InvitationFile = InvitationExtras & { readonly path: string };
-
 
 export async function writeInvitation(participant: LocalHome, { stored, share }: OwnShare, { path, ...extras }: InvitationFile) {
   const { listing, owner, secret } = knownListing(participant, stored);

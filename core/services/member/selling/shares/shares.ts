@@ -1,4 +1,6 @@
 /** Handles the owner's operations on shares (docs/spec/shares.md). The listings' background work delivers them. */
+
+import type { Hex } from '../../../../base/bytes.ts';
 import { say } from '../../../../base/sentence.ts';
 import { createQueue, mapConcurrently } from '../../../../base/task-queue.ts';
 import type { ShareChoice, ShareView } from '../../../../operations/shares.ts';
@@ -10,11 +12,13 @@ import type { Sources } from '../../data/sources/sources.ts';
 import { newestListing, storedListings } from '../../home/listing-records.ts';
 import type { LocalHome } from '../../home/ports.ts';
 import { tradeTools } from '../../home/trade-tools.ts';
+import { requireAdmissionFits } from '../../market/shares/invitation-checks.ts';
 import { findShare, shareError } from '../../market/shares/lookup.ts';
 import { requireSealingJudges } from '../../market/shares/sealing-judges.ts';
 import { renewFirst } from '../../membership/identity/renewal.ts';
 import type { Feature } from '../../work/feature.ts';
 import type { Member } from '../../work/member.ts';
+import type { Caller } from '../../work/progress.ts';
 import type { OpenFeeds } from '../feeds/feeds.ts';
 import type { Selling } from '../listings/listings.ts';
 import { currentListing, isSent, sendListing, storeShare } from '../listings/own-listings.ts';
@@ -26,9 +30,6 @@ import { planFeedShare } from './feed-share.ts';
 import { type InvitationFile, writeInvitation } from './invitation-file.ts';
 import type { OwnShare, SharePlan } from './own-share.ts';
 import { shareView } from './views.ts';
-import { requireAdmissionFits } from '../../market/shares/invitation-checks.ts';
-import type { Hex } from '../../../../base/bytes.ts';
-import type { Caller } from '../../work/progress.ts';
 
 interface LazyFeatures {
   feeds(): Promise<OpenFeeds>;
@@ -87,10 +88,7 @@ export function openShares(member: Member, selling: Selling, features: LazyFeatu
 
   const confirm = async (request: RequestOf<'share.confirm'>) => {
     // A home from a backup learns here that the share has ended since.
-    await currentListing(
-      participant,
-      newestListing((await requireShare(participant, request.shareId)).stored).listingId,
-    );
+    await currentListing(participant, newestListing((await requireShare(participant, request.shareId)).stored).listingId);
     const own = await requireActiveShare(participant, request.shareId);
     const { shareId, confirmed } = own.share;
     const partner = await participant.index.reading(async () => identifyPartner(participant, own, await selling.readBook(), request));

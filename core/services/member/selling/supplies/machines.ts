@@ -12,9 +12,8 @@ import type { CallContext } from '../../../hosting/link.ts';
 import { saveTerms } from '../../data/terms-of-use.ts';
 import { shareError } from '../../market/shares/lookup.ts';
 import { sealedReaders } from '../../market/shares/readers.ts';
-import { choiceOfColumn } from '../feeds/template-plan.ts';
 import { seenWithInvitation } from '../shares/own-share.ts';
-import { type SuppliedMachine, supplyDocument, matchingOf } from './record.ts';
+import { matchingOf, type SuppliedMachine, supplyDocument } from './record.ts';
 import type { Supply, SupplyContext } from './supply.ts';
 
 const invalid = (what: Sentence, remedy?: Sentence) => shareError('SUPPLY_INVALID', what, remedy);
@@ -25,12 +24,17 @@ function findMachine({ record }: Supply, name: string): SuppliedMachine | undefi
 
 export function requireMachine(supply: Supply, name: string): SuppliedMachine {
   const found = findMachine(supply, name);
-  if (found === undefined) throw shareError('MACHINE_UNKNOWN', say`You supply no machine "${name}" to the fleet "${supply.template.name}".`);
+  if (found === undefined)
+    throw shareError('MACHINE_UNKNOWN', say`You supply no machine "${name}" to the fleet "${supply.template.name}".`);
   return found;
 }
 
-
-export async function planMachine(context: SupplyContext, supply: Supply, request: MachineChoice, caller: CallContext): Promise<SharePlanView> {
+export async function planMachine(
+  context: SupplyContext,
+  supply: Supply,
+  request: MachineChoice,
+  caller: CallContext,
+): Promise<SharePlanView> {
   const plan = await context.shares.handlers['share.plan'](await shareChoiceOf(context, supply, request), caller);
   // This share's own invitation never becomes a file.
   const becomesPublic = plan.becomesPublic.filter((sentence) => sentence !== seenWithInvitation);

@@ -3,10 +3,10 @@ import { z } from 'zod';
 import { documentFamily } from '../../../../sharing/documents.ts';
 import { hexOfLength } from '../../../../sharing/enrolment.ts';
 import { makerLetterSchema } from '../../../../sharing/fleets/letters.ts';
-import { sentSchema } from '../../market/fleet-letters.ts';
 import type { MatchedMachine } from '../../../../sharing/fleets/matching.ts';
-import { choiceOfColumn } from '../feeds/template-plan.ts';
+import { sentSchema } from '../../market/fleet-letters.ts';
 import type { OpenFeeds } from '../feeds/feeds.ts';
+import { choiceOfColumn } from '../feeds/template-plan.ts';
 
 /** The machine's feed and share hold all the rest, so `feed pause` and `share end` count too. */
 const machineSchema = z.strictObject({
@@ -23,6 +23,8 @@ const supplySchema = z.strictObject({
   acceptedAtMs: z.int(),
   /** Only the member's delegates supply machines. */
   viaDelegate: z.boolean(),
+  /** The member's pseudonym that binds the invitation, once it has signed for a delegate. By default it is the first. */
+  signerIndex: z.int().min(0).nullable(),
   /** The maker's newest letter. Until the first one, it holds what the file says, and the serial is 0. */
   letter: makerLetterSchema,
   serial: z.int(),

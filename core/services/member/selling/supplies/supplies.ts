@@ -1,26 +1,32 @@
 /** Handles a customer's operations on the fleets that it supplies (docs/spec/invited-fleets.md). */
 import { isAppError } from '../../../../base/app-error.ts';
+import { assert } from '../../../../base/assert.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import { say } from '../../../../base/sentence.ts';
 import { createQueue, mapConcurrently } from '../../../../base/task-queue.ts';
+import { supplyProblems } from '../../../../operations/invited-fleets.ts';
 import type { RequestOf } from '../../../../operations/table.ts';
-import { fleetInvitationText, nameKey, readFleetInvitation, requireMakerCode, signFleetMandate } from '../../../../sharing/fleets/invitation.ts';
+import {
+  fleetInvitationText,
+  nameKey,
+  readFleetInvitation,
+  requireMakerCode,
+  signFleetMandate,
+} from '../../../../sharing/fleets/invitation.ts';
 import { suggestMatching } from '../../../../sharing/fleets/matching.ts';
+import { isShutOut } from '../../../../sharing/fleets/rules.ts';
 import type { CallContext } from '../../../hosting/link.ts';
 import type { Task } from '../../../scheduler/task.ts';
 import { FLEET_PSEUDONYM } from '../../market/fleet-letters.ts';
+import { requireSameNetwork } from '../../market/shares/invitation-checks.ts';
 import { shareError } from '../../market/shares/lookup.ts';
 import { delegatesIn, predecessorsIn } from '../../membership/delegates/records.ts';
 import type { Feature } from '../../work/feature.ts';
 import type { Handlers } from '../../work/member.ts';
 import { addMachine, answerColumns, planMachine, requireMachine } from './machines.ts';
-import { type SuppliedMachine, type SupplyRecord, supplyDocument, matchingOf } from './record.ts';
+import { matchingOf, type SuppliedMachine, type SupplyRecord, supplyDocument } from './record.ts';
 import { Supply, type SupplyContext } from './supply.ts';
 import { describeSupply } from './views.ts';
-import { supplyProblems } from '../../../../operations/invited-fleets.ts';
-import { isShutOut } from '../../../../sharing/fleets/rules.ts';
-import { assert } from '../../../../base/assert.ts';
-import { requireSameNetwork } from '../../market/shares/invitation-checks.ts';
 
 export async function openSupplies(context: SupplyContext): Promise<Supplies> {
   return new Supplies(context, await context.member.participant.records(supplyDocument));
@@ -48,7 +54,7 @@ export class Supplies implements Feature<'supply.'> {
     'supply.handOver': ({ supply, delegate }) => this.#handOver(this.#require(supply), delegate as Hex),
     'supply.list': () => mapConcurrently(this.#all, 1, (supply) => describeSupply(this.#context, supply)),
     'supply.refresh': ({ supply: typed }, caller) =>
- mapConcurrently(typed === undefined ? this.#all : [this.#require(typed)], 1, (supply) => this.#advance(supply, caller)),
+      mapConcurrently(typed === undefined ? this.#all : [this.#require(typed)], 1, (supply) => this.#advance(supply, caller)),
     'supply.suggest': async (request) => {
       const supply = await this.#named(request);
       const { machine: name, source } = request;
@@ -98,7 +104,8 @@ export class Supplies implements Feature<'supply.'> {
   /** An invitation that goes on comes before those that cannot. */
   #require(typed: string): Supply {
     const matching = this.#all.filter(
-      ({ supplyId, template }) => nameKey(template.name) === nameKey(typed) || (typed.length > 2 && supplyId.startsWith(typed.toLowerCase())),
+      ({ supplyId, template }) =>
+        nameKey(template.name) === nameKey(typed) || (typed.length > 2 && supplyId.startsWith(typed.toLowerCase())),
     );
     const live = matching.filter(({ record, customer }) => !record.letter.isWithdrawn && !isShutOut(record.letter, customer));
     const [found, other] = live.length > 0 ? live : matching.slice(0, 1);
@@ -126,6 +133,7 @@ export class Supplies implements Feature<'supply.'> {
       invitation: fleetInvitationText({ ...file, admission: undefined }),
       acceptedAtMs: participant.clock.nowMs(),
       viaDelegate: false,
+      signerIndex: null,
       letter: { version: 1, bound: null, secondUses: [], isWithdrawn: false, template, machinesMax, decisions: [] },
       serial: 0,
       opening: null,
@@ -168,14 +176,25 @@ export class Supplies implements Feature<'supply.'> {
   }
 
   /** The pseudonym that funds the delegate signs, because the delegate knows no other. */
-  async #handOver({ file }: Supply, delegate: Hex) {
+  async #handOver(supply: Supply, delegate: Hex) {
     const { participant } = this.#context.member;
     const record = (await delegatesIn(participant.documents)).find(({ address, state }) => address === delegate && state === 'working');
     if (record === undefined) throw shareError('SHARE_INVALID', say`You have no working delegate with the address ${delegate}.`);
-    // With two signers, the customer's own gateways would be a second use.
-    if (record.pseudonymIndex !== FLEET_PSEUDONYM)
-      throw shareError('SUPPLY_INVALID', say`Only a delegate of your first pseudonym can supply a fleet.`, say`Create such a delegate.`);
-    const signature = signFleetMandate(participant.keysOf(FLEET_PSEUDONYM).account, file.fleet, delegate);
+    const { pseudonymIndex } = record;
+    await taskOf(supply).mutex(async () => {
+      const { signerIndex, viaDelegate } = supply.record;
+      const wanted = signerIndex ?? (viaDelegate ? pseudonymIndex : FLEET_PSEUDONYM);
+      // With two signers, the customer's own gateways would be a second use.
+      if (pseudonymIndex !== wanted)
+        throw shareError(
+          'SUPPLY_INVALID',
+          say`Your pseudonym ${wanted} has bound this invitation, but another one pays for this delegate.`,
+          say`Create a delegate for which that pseudonym pays.`,
+        );
+      await supply.save({ signerIndex: pseudonymIndex });
+    });
+    const { file } = supply;
+    const signature = signFleetMandate(participant.keysOf(pseudonymIndex).account, file.fleet, delegate);
     return { invitation: fleetInvitationText({ ...file, mandate: { delegate, signature } }) };
   }
 

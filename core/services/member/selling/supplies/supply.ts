@@ -3,13 +3,22 @@
  * Invariant: a letter of the maker can end shares, but never makes anything leave.
  */
 import { isDeepStrictEqual } from 'node:util';
+import { assert } from '../../../../base/assert.ts';
 import { fromHex, type Hex } from '../../../../base/bytes.ts';
+import { claimedName } from '../../../../base/names.ts';
 import { type Sentence, say } from '../../../../base/sentence.ts';
 import { type SupplyView, secondUseNote, takenRemedy } from '../../../../operations/invited-fleets.ts';
-import { customerOf, invitationIdOf, readFleetInvitation } from '../../../../sharing/fleets/invitation.ts';
-import { type CustomerLetter, type MakerLetter, type OfferedMachine, openMakerLetter, sealCustomerLetter } from '../../../../sharing/fleets/letters.ts';
-import { adoptLetter, isShutOut } from '../../../../sharing/fleets/rules.ts';
+import { entityRoles } from '../../../../sharing/chain-reader.ts';
+import { customerOf, invitationIdOf, readFleetInvitation, signFleetMandate } from '../../../../sharing/fleets/invitation.ts';
+import {
+  type CustomerLetter,
+  type MakerLetter,
+  type OfferedMachine,
+  openMakerLetter,
+  sealCustomerLetter,
+} from '../../../../sharing/fleets/letters.ts';
 import { SECOND_USES_MAX } from '../../../../sharing/fleets/limits.ts';
+import { adoptLetter, isShutOut } from '../../../../sharing/fleets/rules.ts';
 import { hasShareEnded } from '../../../../sharing/listings/share-rules.ts';
 import type { Letter } from '../../../../sharing/mailboxes/letter.ts';
 import type { CallContext } from '../../../hosting/link.ts';
@@ -25,10 +34,7 @@ import type { Selling } from '../listings/listings.ts';
 import { knownListing, requireListing } from '../listings/own-listings.ts';
 import { keyOfShare, sharesOf } from '../listings/partners.ts';
 import type { Shares } from '../shares/shares.ts';
-import { type SuppliedMachine, type SupplyRecord, supplyDocument, matchingOf } from './record.ts';
-import { entityRoles } from '../../../../sharing/chain-reader.ts';
-import { claimedName } from '../../../../base/names.ts';
-import { assert } from '../../../../base/assert.ts';
+import { matchingOf, type SuppliedMachine, type SupplyRecord, supplyDocument } from './record.ts';
 
 export interface SupplyContext {
   readonly member: Member;
@@ -42,7 +48,7 @@ const PAUSE_MS = { joining: 3000, undecided: 15_000, running: 60_000 };
 
 export class Supply {
   record: SupplyRecord;
-  file: ReturnType<typeof readFleetInvitation>;
+  readonly file: ReturnType<typeof readFleetInvitation>;
   readonly supplyId: Hex;
   /** Null until the invitation is stored. */
   task: Task | null = null;
@@ -66,7 +72,7 @@ export class Supply {
 
   /** The pseudonym that binds the invitation: this home's, or that of a delegate's member. */
   get customer(): Hex {
-    return customerOf(this.file.fleet, this.#author, this.file.mandate?.signature);
+    return customerOf(this.file.fleet, this.#author, this.#mandate);
   }
 
   async state(): Promise<SupplyView['state']> {
@@ -84,7 +90,6 @@ export class Supply {
     const record = { ...this.record, ...change };
     if (isDeepStrictEqual(record, this.record)) return;
     await this.#context.member.participant.documents.save(supplyDocument(this.supplyId), record);
-    if (record.invitation !== this.record.invitation) this.file = readFleetInvitation(record.invitation);
     this.record = record;
     this.#context.member.changed('shares');
   }
@@ -120,12 +125,20 @@ export class Supply {
     const isSeen = letter.secondUses.includes(this.customer) || letter.secondUses.length === SECOND_USES_MAX;
     if (viaDelegate || (isShutOut(letter, this.customer) && isSeen)) return PAUSE_MS.running;
     const offered = await this.#write(isStored);
-    const isDecided = ({ state, share }: OfferedMachine) => state === 'ended' || letter.decisions.some(({ shareId }) => shareId === share.shareId);
+    const isDecided = ({ state, share }: OfferedMachine) =>
+      state === 'ended' || letter.decisions.some(({ shareId }) => shareId === share.shareId);
     return offered.every(isDecided) ? PAUSE_MS.running : PAUSE_MS.undecided;
   }
 
   get #author(): Hex {
     return this.#context.member.participant.keysOf(FLEET_PSEUDONYM).account.address;
+  }
+
+  /** A member's own letter needs a mandate too, if another of its pseudonyms has signed for its delegates. */
+  get #mandate(): Hex | undefined {
+    const index = this.record.signerIndex ?? FLEET_PSEUDONYM;
+    if (index === FLEET_PSEUDONYM) return this.file.mandate?.signature;
+    return signFleetMandate(this.#context.member.participant.keysOf(index).account, this.file.fleet, this.#author);
   }
 
   /** Returns whether the nodes have this home's last letter. */
@@ -175,10 +188,10 @@ export class Supply {
   /** Returns the machines of the letter. */
   async #write(isStored: boolean): Promise<OfferedMachine[]> {
     const { participant } = this.#context.member;
-    const { fleet, mandate } = this.file;
+    const { fleet } = this.file;
     const { sent, opening } = this.record;
     const machines = await Promise.all(this.record.machines.map((machine) => this.#offer(machine)));
-    const letter: CustomerLetter = { version: 1, mandate: mandate?.signature, machines };
+    const letter: CustomerLetter = { version: 1, mandate: this.#mandate, machines };
     const digest = digestOf(letter);
     if (isStored && digest === sent?.digest) return machines;
     const box = await sealCustomerLetter(participant.random, fleet, this.#author, letter);

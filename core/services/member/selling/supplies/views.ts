@@ -1,13 +1,14 @@
 /** Describes what a customer supplies to a fleet. */
+
+import { assert } from '../../../../base/assert.ts';
+import { mapConcurrently } from '../../../../base/task-queue.ts';
 import type { SuppliedMachineView, SupplyView } from '../../../../operations/invited-fleets.ts';
 import { refusalTexts } from '../../market/fleet-letters.ts';
 import { requireListing } from '../listings/own-listings.ts';
 import { sharesOf } from '../listings/partners.ts';
 import { shareView } from '../shares/views.ts';
-import { type SuppliedMachine, matchingOf } from './record.ts';
+import { matchingOf, type SuppliedMachine } from './record.ts';
 import type { Supply, SupplyContext } from './supply.ts';
-import { assert } from '../../../../base/assert.ts';
-import { mapConcurrently } from '../../../../base/task-queue.ts';
 
 export async function describeSupply(context: SupplyContext, supply: Supply): Promise<SupplyView> {
   const { supplyId, file, record, template } = supply;

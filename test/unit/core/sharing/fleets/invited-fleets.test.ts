@@ -117,7 +117,15 @@ describe('the file', () => {
   });
 });
 
-const answer: MakerLetter = { version: 1, bound: acme.address, secondUses: [], isWithdrawn: false, template, machinesMax: 2, decisions: [] };
+const answer: MakerLetter = {
+  version: 1,
+  bound: acme.address,
+  secondUses: [],
+  isWithdrawn: false,
+  template,
+  machinesMax: 2,
+  decisions: [],
+};
 
 describe('letters', () => {
   const letter: CustomerLetter = { version: 1, machines: [machine('press1')] };
@@ -136,7 +144,10 @@ describe('letters', () => {
   });
 
   test("a machine's name stays inside its customer", () => {
-    expect(['press 1', 'Presse-ä', '', ' a', 'a/b', 'a\nb', 'a\u202e', 'a'.repeat(25)].filter(isMachineName)).toEqual(['press 1', 'Presse-ä']);
+    expect(['press 1', 'Presse-ä', '', ' a', 'a/b', 'a\nb', 'a\u202e', 'a'.repeat(25)].filter(isMachineName)).toEqual([
+      'press 1',
+      'Presse-ä',
+    ]);
   });
 
   test('a later letter only appends optional columns, and undoes no withdrawal', () => {
@@ -186,7 +197,15 @@ describe('rules', () => {
 
   test("only the author's free, sealed, fitting listing with the invitation's terms joins", () => {
     const columns = [{ title: 'time', unit: '', kind: 'time' }, heat];
-    const good = { price: '0', sealedData: true, partnersOnly: true, terms: null, ended: false, columns, feed: { cadence: template.cadence } };
+    const good = {
+      price: '0',
+      sealedData: true,
+      partnersOnly: true,
+      terms: null,
+      ended: false,
+      columns,
+      feed: { cadence: template.cadence },
+    };
     const refusal = (change: object, owner: Hex = acme.address) =>
       listingRefusal({ listing: { ...good, ...change } as Listing, owner }, acme.address, { template, terms: null });
     expect([refusal({}), refusal({}, eve.address), refusal({ ended: true })]).toEqual([null, 'unusable', 'unusable']);
@@ -196,12 +215,17 @@ describe('rules', () => {
 });
 
 describe('suggestions', () => {
-  const all = ['press1.t', 'press2.t', 'press2.oil', 'press3.oil', 'press3.heat'].map((name) => ({ name, kind: 'number' as const, unit: null }));
+  const all = ['press1.t', 'press2.t', 'press2.oil', 'press3.oil', 'press3.heat'].map((name) => ({
+    name,
+    kind: 'number' as const,
+    unit: null,
+  }));
   const columns = [
     { title: 'heat', series: 'press1.t', unit: '[degF]' },
     { title: 'oil', series: null },
   ];
-  const suggest = (name: string) => suggestMatching([heat, oil], all, { name, source: 'hall' }, [{ name: 'press1', source: 'hall', columns }]);
+  const suggest = (name: string) =>
+    suggestMatching([heat, oil], all, { name, source: 'hall' }, [{ name: 'press1', source: 'hall', columns }]);
 
   test("one machine's series, units and declined columns serve the next", () => {
     expect(suggest('press2')).toEqual([
