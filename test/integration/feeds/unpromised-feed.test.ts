@@ -108,14 +108,15 @@ test('late readings join the waiting hour, and an absent column gets its series'
 test('a skipped hour stays at home after a restart, and one that still lacks readings leaves after its wait', async () => {
   await plant.types('feed', 'pause', 'press1');
   await send(4, 50, 5);
-  await send(5, 32, 1);
+  const current = Math.floor(Date.now() / 1000 / HOUR_SECONDS) - firstHour;
+  await send(current, 32, 1);
   await plant.types('feed', 'resume', 'press1', '--skip-paused');
   await plant.stop();
   await plant.start();
   await plant.types('feed', 'change', 'press1', '--gap-wait', '0');
   await expect.poll(() => rowsIn('press1.csv')['10,4,6.8948'], patiently).toBe(5);
   const { periods } = await plant.types('feed', 'show', 'press1');
-  expect(periods[5]).toMatchObject({ state: 'no-data', reason: expect.stringContaining('never leaves') });
+  expect(periods[current]).toMatchObject({ state: 'no-data', reason: expect.stringContaining('never leaves') });
 });
 
 test('an unsealed feed sells the hours from before a column was added, too', async () => {

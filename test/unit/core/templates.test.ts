@@ -167,7 +167,7 @@ test.each([
   ['psig', 'barg', 'converts'],
   ['psig', 'bar', 'differs'],
   ['bar', 'barg', 'differs'],
-  ['Nm', 'J', 'differs'],
+  ['Nm', 'kJ', 'differs'],
   ['%', '', 'differs'],
   ['gal', 'L', 'unsure'],
   ['°F', 'Cel', 'converts'],
