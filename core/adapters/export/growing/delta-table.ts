@@ -126,7 +126,7 @@ export class DeltaTable implements GrowingTable {
     const { log } = this.#state;
     const columns = fleetColumns(this.#state.columns, target);
     if (!acceptsFiles(log, columns)) throw changedByOthers(store.location);
-    if (log.metaData === undefined || withColumns(log.metaData, columns) === log.metaData) return;
+    if (!log.metaData || withColumns(log.metaData, columns) === log.metaData) return;
     this.#state.columns = columns;
     await this.#saveNote();
     await this.#commit({ operation: 'ADD COLUMNS' }, [], []);

@@ -63,6 +63,7 @@ export class Fleets implements Feature<'fleet.'> {
         const fleet = this.#require(name);
         await this.#subscriptions.fleets.remove(fleet);
         this.#refill(fleet.machines);
+        this.#context.invitations.wake(fleet.machines.map(({ listingId }) => listingId));
         return {};
       }),
   };

@@ -96,6 +96,11 @@ export class Invitations implements Feature<'invitation.'> {
     });
   }
 
+  /** Call it when listings have left a fleet. Their invitations must then look for new versions themselves. */
+  wake(listingIds: readonly Hex[]): void {
+    for (const { record, task } of this.#all) if (listingIds.includes(record.share.listingId)) task.wake();
+  }
+
   /** Removes all invitations to a listing, as `invitation.remove` does. */
   leave(listingId: Hex, caller: CallContext): Promise<void> {
     return this.#mutex(async () => {
