@@ -41,9 +41,9 @@ export async function supply(typed: string, given: SupplyOptions): Promise<void>
   const fromMs = given.from === undefined ? undefined : Math.max(0, timeArgument(given.from, '--from', 'start').atMs);
   const isFile = typed.endsWith(`.${NETWORK_INVITATION_EXTENSION}`) || (existsSync(typed) && !statSync(typed).isDirectory());
   const invitation = isFile ? await textFile(typed, verbatim('the invitation')) : undefined;
-  const options = { ...given };
+  const options = { ...given, isNewHome: invitation !== undefined && !(await HomeStore.exists(given.home)) };
 
-  if (invitation !== undefined && !(await HomeStore.exists(options.home))) {
+  if (invitation !== undefined && options.isNewHome) {
     const { from = null, invitee = null, template, fleet, admission } = readFleetInvitation(invitation);
     const lines = invitationLines({ ...fleet, from, invitee, template });
     if (options.dryRun) {
@@ -59,7 +59,7 @@ export async function supply(typed: string, given: SupplyOptions): Promise<void>
     requireMakerCode(fleet.maker, code);
     // An admission grants both roles. Without one, the operator is asked only for the role that the fleet needs.
     await join({ ...options, network: typed, networkCode: code, roles: admission ? ['owner', 'buyer'] : ['owner'] }, { forShare: true });
-    Object.assign(options, { code });
+    options.code = code;
   }
 
   await withMember(options, async (call) => {
@@ -86,7 +86,7 @@ export async function findSupply(call: Call, typed: string): Promise<SupplyView>
   return view as SupplyView;
 }
 
-async function accept(call: Call, invitation: string, options: SupplyOptions): Promise<SupplyView> {
+async function accept(call: Call, invitation: string, options: SupplyOptions & { readonly isNewHome: boolean }): Promise<SupplyView> {
   const { needsCode, ...seen } = await call('supply.inspect', { invitation, code: options.code });
   if (options.dryRun) {
     print(...invitationLines(seen));
@@ -98,7 +98,7 @@ async function accept(call: Call, invitation: string, options: SupplyOptions): P
   const { fleet, admission } = readFleetInvitation(invitation);
   if (needsCode) requireMakerCode(fleet.maker, code);
   const view = await call('supply.accept', { invitation, code, viaDelegate: options.delegate !== undefined });
-  if (view.state !== 'joining' || admission === undefined || (await call('identity.application', {})).admissionProblem) return view;
+  if (view.state !== 'joining' || admission === undefined || options.isNewHome) return view;
   await call('identity.addAdmission', { admission });
   return findSupply(call, view.supplyId);
 }

@@ -170,7 +170,7 @@ export class Customer {
       member.host.notify('notice', {
         about: this.#about(fleet),
         title: say`The invitation of ${before.name} was used twice`,
-        body: say`The second use joins nothing. Call the customer. If its program shows no joined machines, issue the file again.`,
+        body: say`The second use joins nothing. Call the customer. If the first use was a stranger's, issue the file again.`,
       });
     // The signed listing decides about an end, and the share's invitation announces it. The letter only makes it look at once.
     for (const { name, share } of offeredMachines(before).filter(({ state }) => state !== 'ended'))
