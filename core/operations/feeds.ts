@@ -47,7 +47,7 @@ export type ColumnChoice = z.infer<typeof columnChoice>;
  * Under a template, `title` names the template's column, and `unit` is that of the series, if the source leaves it open.
  * An optional column without a `series` stays empty. `isDifference` answers whether a converted temperature is a difference.
  */
-const matchedColumn = columnChoice.extend({ series: seriesName.nullable(), isDifference: z.boolean().optional() });
+export const matchedColumn = columnChoice.extend({ series: seriesName.nullable(), isDifference: z.boolean().optional() });
 
 /** What an owner can change later. Each change makes a new version of the listing. */
 const promises = z.strictObject({

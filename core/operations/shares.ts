@@ -54,6 +54,8 @@ const shareChoice = home.extend({
   /** Only for a source: the share gets a feed of its own with this name and these hours. Repeating the choice finds that feed. */
   feedName: shortName.optional(),
   hours: feedChoice.shape.hours,
+  /** Only for a source: the hash of terms of use whose text the home has stored. */
+  terms: id32.optional(),
 });
 export type ShareChoice = z.infer<typeof shareChoice>;
 

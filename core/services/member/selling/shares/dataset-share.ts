@@ -23,9 +23,10 @@ import { type ListingDraft, listingsOf, loadListing, storeShare } from '../listi
 import { firstShareOf, sharesOf } from '../listings/partners.ts';
 import { originalOf } from '../offers/contents.ts';
 import { exposureWarning, requireAgreement } from './exposure.ts';
-import { plannedReaders, publicTrade, type SharePlan, seenWithInvitation, wantsSeal } from './own-share.ts';
+import { plannedReaders, publicTrade, requireNoSourceOptions, type SharePlan, seenWithInvitation, wantsSeal } from './own-share.ts';
 
 export async function planDatasetShare(member: Member, selling: Selling, choice: ShareChoice): Promise<SharePlan> {
+  requireNoSourceOptions(choice);
   const { participant } = member;
   const { fromMs = null, untilMs = null, price = '0', original = false, ranges = false } = choice;
   if (original && (fromMs ?? untilMs ?? choice.columns) !== undefined)

@@ -26,7 +26,7 @@ import { choiceOfColumn, misfitUnder, misfitWarnings, templatedColumns } from '.
 import { requireListing, storeShare } from '../listings/own-listings.ts';
 import { sharesOf } from '../listings/partners.ts';
 import { exposureWarning, requireAgreement } from './exposure.ts';
-import { plannedReaders, publicTrade, type SharePlan, seenWithInvitation, wantsSeal } from './own-share.ts';
+import { plannedReaders, publicTrade, requireNoSourceOptions, type SharePlan, seenWithInvitation, wantsSeal } from './own-share.ts';
 
 /** The settings of the feed that a share needs. */
 interface Wanted extends Omit<PlannedChoice, 'price' | 'between' | 'checkOnDelivery' | 'admits' | 'terms'> {
@@ -35,11 +35,12 @@ interface Wanted extends Omit<PlannedChoice, 'price' | 'between' | 'checkOnDeliv
 
 export async function planFeedShare(member: Member, feeds: OpenFeeds, sources: Sources, choice: ShareChoice): Promise<SharePlan> {
   const { participant } = member;
-  requireConsistent(choice);
+  if (choice.source === undefined) requireNoSourceOptions(choice);
+  else requireTemplateOptions(choice);
   const feed = choice.feed === undefined ? undefined : requireUnended(feeds.find(choice.feed)[1].stored);
   const listed = feed && newestListing(await requireListing(participant, feed.listingId));
   const wanted = feed && listed ? twinOf(feed, listed) : await feedOfSource(sources, choice);
-  const terms = listed?.terms ?? null;
+  const terms = listed?.terms ?? (choice.terms as Hex | undefined) ?? null;
   const candidates = [...(listed?.partnersOnly ? [listed] : []), ...(await partnerFeeds(participant, feeds, wanted, terms))];
   const named = candidates.filter(({ title }) => title === (choice.feedName ?? title));
   const existing = joinedFeed(named, choice);
@@ -114,12 +115,9 @@ export async function planFeedShare(member: Member, feeds: OpenFeeds, sources: S
   };
 }
 
-/** An ignored option could share more than the owner means. */
-function requireConsistent(choice: ShareChoice): void {
-  const { source, template, unpromised, series } = choice;
+function requireTemplateOptions(choice: ShareChoice): void {
+  const { template, unpromised, series } = choice;
   const has = (...values: unknown[]) => values.some((value) => value !== undefined);
-  if (source === undefined && has(template, choice.feedName, choice.hours))
-    throw shareError('SHARE_INVALID', say`Only the share of a source has a choice of template, name and working hours.`);
   if (template !== undefined && (series === undefined || has(choice.periodSeconds, choice.every)))
     throw shareError('SHARE_INVALID', say`A template needs a choice of series, and decides the period and the rows.`);
   if (unpromised ? template === undefined || !wantsSeal(choice) : has(choice.gapWaitSeconds))

@@ -6,6 +6,7 @@ import type { Listing } from '../../../../sharing/listings/listing.ts';
 import type { Share } from '../../../../sharing/listings/share-rules.ts';
 import { audienceOf } from '../../../../sharing/seal/audience.ts';
 import type { StoredListing } from '../../home/listing-records.ts';
+import { shareError } from '../../market/shares/lookup.ts';
 import { sealedReaders, unsealedReaders } from '../../market/shares/readers.ts';
 import type { Caller } from '../../work/progress.ts';
 
@@ -30,4 +31,10 @@ export const wantsSeal = ({ price = '0', unsealed }: ShareChoice): boolean => pr
 export function plannedReaders(sealed: boolean, price: string, listing?: Listing): Pick<SharePlanView, 'sealed' | 'readers'> {
   if (!sealed) return { sealed, readers: unsealedReaders(price) };
   return { sealed, readers: sealedReaders(audienceOf(listing ?? {}, null), 'owner', say`your partner`) };
+}
+
+/** Refuses the options of a source's share on any other. An ignored option could share more than the owner means. */
+export function requireNoSourceOptions({ template, unpromised, gapWaitSeconds, feedName, hours, terms }: ShareChoice): void {
+  if ([template, unpromised, gapWaitSeconds, feedName, hours, terms].some((value) => value !== undefined))
+    throw shareError('SHARE_INVALID', say`Only the share of a source has a choice of template, name, working hours and terms of use.`);
 }
