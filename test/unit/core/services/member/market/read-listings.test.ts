@@ -77,6 +77,13 @@ test('a node keeps each version unchanged, and takes nothing after the end', asy
   expect([(await others.listing(listingId))?.version, await others.listing(id(5))]).toEqual([3, null]);
 });
 
+test('a node names the newest versions of 500 listings at once', async () => {
+  const { own, others } = await start();
+  for (const version of [1, 2]) await own.putListing(await signed({ version }));
+  const unknown = Array.from({ length: 499 }, (_, place) => id(place));
+  expect(await others.listingVersions([listingId, ...unknown])).toEqual([2, ...unknown.map(() => 0)]);
+});
+
 test('a node takes a listing only from the owner of its id', async () => {
   const { own, others } = await start();
   const tries = [
