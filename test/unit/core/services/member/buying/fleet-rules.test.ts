@@ -126,7 +126,7 @@ test('a period is skipped once a later one has arrived, unless it is offered, of
     const { subscription, snapshot } = machineWith({ paid: [1, 5], open: [3], ...options });
     return findingsOf(subscription, snapshot, 0, 9).map(({ startMs }) => startMs / 3_600_000);
   };
-  const hours = { zone: 'UTC', shifts: [{ days: ['thu'], from: '04:00', to: '08:00' }], daysOff: [] };
+  const hours = { zone: 'UTC', shifts: [{ days: ['Thu'], from: '04:00', to: '08:00' }], daysOff: [] };
   expect(skipped({})).toEqual([2, 4]);
   expect(skipped({ calendar: [{ fromMs: -Infinity, hours }] as Calendar })).toEqual([4]);
   expect(skipped({ fleet: invited })).toEqual([]);
