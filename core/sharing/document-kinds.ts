@@ -144,6 +144,8 @@ export const memberKinds = {
   'listing-': { belongsTo: 'home', afterPhrase: 'rebuilt', afterNetwork: 'stepped-back' },
   /** The preview of a listing, until a later version replaces it. */
   'listed-preview-': { belongsTo: 'listing-', whenDeleted: 'kept', afterPhrase: 'lost', afterNetwork: 'kept' },
+  /** What has left under each share of a listing. It outlasts the sales that a restored network loses. */
+  'delivered-': { belongsTo: 'listing-', whenDeleted: 'kept', afterPhrase: 'made-again', afterNetwork: 'kept' },
   /** The shares, feeds and uploads of the profile's other home, to warn of readings that are both sealed and unsealed. */
   'other-home-outlets': { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'kept' },
   /** An accepted invitation to a fleet: its file, its machines, and the maker's newest letter. */
@@ -176,7 +178,7 @@ export const memberKinds = {
   'read-offer-': { belongsTo: 'bought-', whenDeleted: 'kept', afterPhrase: 'lost', afterNetwork: 'kept' },
   /** The terms to which the buyer has agreed, for an offer or a listing. */
   'terms-agreed-': { belongsTo: 'bought-', whenDeleted: 'kept', afterPhrase: 'lost', afterNetwork: 'kept' },
-  /** A purchase whose payment the network has lost. */
+  /** A purchase whose sale the network has lost. Its data stays in use, and a price stays owed. */
   'unpaid-': { belongsTo: 'bought-', whenDeleted: 'kept', afterPhrase: 'lost', afterNetwork: 'rewritten' },
   /** An order of a listed dataset. */
   'order-': { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'stepped-back' },

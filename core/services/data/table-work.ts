@@ -6,7 +6,7 @@
 import { z } from 'zod';
 import { folderName } from '../../adapters/datasets/home-folders.ts';
 import type { TableDatasets } from '../../adapters/datasets/table-datasets.ts';
-import { compactChoice, growingTarget, paidDeliveries, periodList } from '../../adapters/export/growing/shapes.ts';
+import { compactChoice, growingTarget, paidDeliveries, periodList, writtenCheck } from '../../adapters/export/growing/shapes.ts';
 import { notationShape } from '../../adapters/import/notation.ts';
 import { importOptionsSchema } from '../../dataset/import/options.ts';
 import { cutChoice } from '../../dataset/table/cut-choice.ts';
@@ -21,6 +21,7 @@ import { hexOfLength } from '../../sharing/enrolment.ts';
 import { deliverySchema } from '../../sharing/listings/delivery.ts';
 import { listingSchema, periodNumber } from '../../sharing/listings/listing.ts';
 import { cadenceSchema } from '../../sharing/listings/periods.ts';
+import { templateSchema } from '../../sharing/listings/template.ts';
 import { sealedForSchema } from '../../sharing/seal/purpose.ts';
 import type { TransferOptions } from '../../sharing/service-ports.ts';
 import { bytes, folderKeys, label } from './work-shapes.ts';
@@ -77,7 +78,13 @@ const joinedOffers = z.array(z.object({ offerId: offerIdText, seller: z.string()
 const offerIds = z.array(offerIdText).min(1);
 const feedStretch = growingTarget
   .pick({ columns: true })
-  .extend({ fromMs: z.int(), untilMs: z.int(), source: z.string().max(600), machines: z.array(z.string().max(80)).optional() });
+  .extend({
+    fromMs: z.int(),
+    untilMs: z.int(),
+    source: z.string().max(600),
+    machines: z.array(z.string().max(80)).optional(),
+    checks: z.array(writtenCheck).optional(),
+  });
 
 type Methods = {
   [Name in keyof TableDatasets as ReturnType<TableDatasets[Name]> extends Promise<unknown> ? Name : never]: TableDatasets[Name];
@@ -120,6 +127,7 @@ export const tableWork: { readonly [Name in TableWorkName]: TableWork<GivenTo<Na
   receivedPreview: { takes: [offerIdText, previewLevel] },
   checkPeriod: { takes: [id, periodPromise, periodNumber] },
   receivedCoverage: { takes: [offerIdText, periodPromise, periodNumber] },
+  checkTemplate: { takes: [offerIdText, templateSchema, periodNumber, names] },
   matchesDelivery: { takes: [offerIdText, deliverySchema] },
   deliveriesHeld: { takes: [growingTarget, periodList] },
   deliveryFiles: { takes: [growingTarget, periodNumber] },

@@ -112,9 +112,9 @@ export function periodsLeft(standing: Standing): number {
 export type PurchaseRules = Readonly<Record<string, (purchase: Purchase, standing: Standing) => Sentence | null>>;
 
 const unless = (holds: boolean, refusal: Sentence) => (holds ? null : refusal);
-const otherOwner = say`The offer is not from the owner of the listing.`;
+export const otherOwner = say`The offer is not from the owner of the listing.`;
 const otherTerms = say`The offer has other terms of use than those that you accepted.`;
-const otherColumns = say`The offer proves the conditions on other columns than the listing names.`;
+export const otherColumns = say`The offer proves the conditions on other columns than the listing names.`;
 export const offerReplaced = say`The owner has changed the offer.`;
 
 export const purchaseRules = {

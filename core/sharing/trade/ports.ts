@@ -44,6 +44,8 @@ export interface CatalogueProxy {
   putListing(listing: SignedListing): Promise<void>;
   /** Returns one version of a listing, by default the newest. Returns null if the proxy has none, or keeps no listings. */
   listing(listingId: Hex, version?: number, signal?: AbortSignal): Promise<SignedListing | null>;
+  /** Returns the number of each listing's newest version, or 0. Returns null if the proxy lacks this route. */
+  listingVersions(listingIds: readonly Hex[], signal?: AbortSignal): Promise<number[] | null>;
   /** Returns the newest versions of the catalogue's listings, or of the caller's. A proxy that keeps no listings has an empty page. */
   listingPage(whose: 'all' | 'own', from: Hex, signal?: AbortSignal): Promise<ListingPage>;
   putListingPreview(listingId: Hex, hash: Hex, box: Uint8Array): Promise<void>;

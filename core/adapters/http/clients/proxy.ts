@@ -363,6 +363,13 @@ export class ProxyClient {
     return (await this.#connection.requestJson(request, listingMessageSchema).catch(nullIfAbsent))?.listing ?? null;
   }
 
+  async listingVersions(listingIds: readonly Hex[], signal?: AbortSignal): Promise<number[] | null> {
+    const { versionNumbersSchema } = await import('../../../sharing/listings/version-numbers.ts');
+    const value = { version: tradeMessagesVersion, listingIds };
+    const request = { method: 'POST', path: '/v2/listing-versions', value, signer: this.#signer(), signal };
+    return (await this.#connection.requestJson(request, versionNumbersSchema).catch(nullIfAbsent))?.newest ?? null;
+  }
+
   async listingPage(whose: 'all' | 'own', from: Hex, signal?: AbortSignal): Promise<ListingPage> {
     const { listingPageSchema } = await listingFormat();
     const request = { method: 'GET', path: `/v2/listing-pages/${whose}/${from}`, signer: this.#signer(), signal };

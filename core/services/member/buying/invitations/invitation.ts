@@ -2,7 +2,6 @@
 import { mkdir } from 'node:fs/promises';
 import { dirname, extname, join } from 'node:path';
 import { writing } from '../../../../adapters/system/atomic-file.ts';
-import { AppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import { say } from '../../../../base/sentence.ts';
 import { plainFileName } from '../../../../base/visible-text.ts';
@@ -38,7 +37,7 @@ import {
   unknown,
 } from '../../market/shares/delivery.ts';
 import { shareError } from '../../market/shares/lookup.ts';
-import { enrolFirst } from '../../membership/identity/renewal.ts';
+import { enrolIfApproved } from '../../membership/identity/renewal.ts';
 import { confirmedNames } from '../../membership/names/directory.ts';
 import { privateLabel } from '../../membership/names/private-names.ts';
 import { type Member, whileOnline } from '../../work/member.ts';
@@ -275,17 +274,7 @@ export class Invitation {
   async #isMember(): Promise<boolean> {
     const { participant } = this.#member;
     if (participant.pseudonyms.length > 0) return true;
-    if (this.task.isActive) return false;
-    const { state } = await participant.membership.application();
-    if (state === 'pending') return false;
-    if (state !== 'approved')
-      throw new AppError('INVITATION_NEEDS_MEMBERSHIP', {
-        what: 'The network has refused or revoked your membership.',
-        consequence: 'The invitation is stored, but no data arrives.',
-        remedy: 'Ask the operator of the network for the reason.',
-      });
-    await enrolFirst(this.#member);
-    return true;
+    return !this.task.isActive && (await enrolIfApproved(this.#member));
   }
 
   async #shouldOrder(): Promise<boolean> {

@@ -9,7 +9,6 @@ import type { InvitationView } from '../../../../operations/shares.ts';
 import type { RequestOf } from '../../../../operations/table.ts';
 import { type InvitedShare, invitationText, readInvitation } from '../../../../sharing/listings/invitation.ts';
 import { principalOf, signMandate } from '../../../../sharing/listings/share-rules.ts';
-import { readNetworkFile } from '../../../../sharing/network-file.ts';
 import { type CallContext, viewOfError } from '../../../hosting/link.ts';
 import { networkTextOf } from '../../home/person-home.ts';
 import {
@@ -19,6 +18,7 @@ import {
   invitationRecords,
   isVouched,
 } from '../../market/shares/accepted-invitations.ts';
+import { requireSameNetwork } from '../../market/shares/invitation-checks.ts';
 import { findShare, shareError } from '../../market/shares/lookup.ts';
 import { delegatesIn, predecessorsIn } from '../../membership/delegates/records.ts';
 import { saveSenderName, unconfirmedNames } from '../../membership/names/private-names.ts';
@@ -193,15 +193,9 @@ export class Invitations implements Feature<'invitation.'> {
   }
 
   #readShare({ invitation, path, keepDays, pseudonymIndex = 0 }: Acceptance): InvitedShare {
-    const { network: own, pseudonyms, keysOf } = this.#member.participant;
+    const { pseudonyms, keysOf } = this.#member.participant;
     const { share, network: text } = readInvitation(invitation);
-    const { network } = readNetworkFile(text);
-    if (network.chain.chainId !== own.chain.chainId || network.contracts.entityRegistry !== own.contracts.entityRegistry)
-      throw shareError(
-        'INVITATION_OTHER_NETWORK',
-        say`This invitation is for another network, "${network.name}".`,
-        say`Accept it with a new home or profile, which then joins that network.`,
-      );
+    requireSameNetwork(this.#member.participant, text);
 
     if (pseudonyms.some(({ address }) => address === share.owner))
       throw shareError('INVITATION_OWN', say`This is your own invitation.`, say`Send the file to your partner.`);

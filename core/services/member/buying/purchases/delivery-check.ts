@@ -21,8 +21,11 @@ export async function refusalOfSealed(
   listing: Listing,
 ): Promise<Sentence | null> {
   if (!listing.sealedData || delivery === null) return null;
-  const listed = deliveryOf(listing.listingId, delivery.period, { fromMs: delivery.from, toMs: delivery.to }, listing.columns);
-  return (await (await participant.tables).matchesDelivery(offerId, listed)) ? null : say`The delivery has other columns than the feed.`;
+  const tables = await participant.tables;
+  // A period from before a column was added lacks that column.
+  const columns = listing.columns.slice(0, Math.max(2, (await tables.received(offerId)).columns.length));
+  const listed = deliveryOf(listing.listingId, delivery.period, { fromMs: delivery.from, toMs: delivery.to }, columns);
+  return (await tables.matchesDelivery(offerId, listed)) ? null : say`The delivery has other columns than the feed.`;
 }
 
 /** Whether the judges who check deliveries can decide a sale of this market by themselves. A judge who does not answer does not count. */

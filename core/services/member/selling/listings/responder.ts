@@ -225,13 +225,14 @@ export class Responder {
     count: number,
     isPaused: (period: number | null) => boolean,
   ): Promise<readonly StockItem[]> {
-    const { subscription } = request.order;
+    const { subscription, narrower } = request.order;
     if (listing.datasetId !== null) return open.length > 0 || isPaused(null) ? [] : [{ datasetId: listing.datasetId, delivery: null }];
     if (subscription === undefined || listing.feed === null) return [];
     const { first, last } = claimed ? sharedPeriods(listing.feed.cadence, claimed.share, subscription) : subscription;
     const offered = new Set(open.map(({ period }) => period));
     const isDue = (period: number) => isPeriodDue(period, { first, last }, offered, account.bought) && !isPaused(period);
-    const items = (await this.stocks.get(listing.listingId)?.next({ listing, first, last, bought: account.bought, isDue, count })) ?? [];
+    const wanted = { listing, first, last, bought: account.bought, isDue, count, narrower };
+    const items = (await this.stocks.get(listing.listingId)?.next(wanted)) ?? [];
     return items.filter(({ delivery }) => delivery !== null && isDue(delivery.period)).slice(0, count);
   }
 

@@ -114,6 +114,7 @@ describe('a reader of the catalogue', () => {
     terms: async () => '',
     putListing: async () => undefined,
     listing: async () => null,
+    listingVersions: async () => null,
     listingPage: async () => ({ version: 2, listings: [], next: null }),
     putListingPreview: async () => undefined,
     listingPreview: async () => new Uint8Array(),
