@@ -2,7 +2,6 @@
 import { type Command, Option } from 'commander';
 import { invitationDefaults } from '../../base/defaults.ts';
 import { licenceNames } from '../../base/licences.ts';
-import { CUSTOMER_MACHINES_DEFAULT } from '../../sharing/fleets/limits.ts';
 import { differenceOption, withoutOption } from '../feeds/feed-commands.ts';
 import { homeCommand } from '../home-command.ts';
 
@@ -27,7 +26,7 @@ function addMakerCommands(fleet: Command): void {
     .argument('[customers...]', 'your names for the customers, which their files show')
     .option('--list <file>', 'a CSV file with a customer in each row, in the column "name"; a column "coins" is optional')
     .requiredOption('--out <folder>', 'the folder for the files')
-    .option('--machines <number>', `the most machines of each customer (default: as before, or ${CUSTOMER_MACHINES_DEFAULT})`)
+    .option('--machines <number>', `the most machines of each customer (default: as before, or ${invitationDefaults.machinesMax})`)
     .addOption(new Option('--licence <name>', 'a standard licence as the terms of use').choices(licenceNames).conflicts('termsFile'))
     .option('--terms-file <file>', 'a text file with the terms under which you use the data')
     .option('--sender <name>', 'your name in the invitation, or "" for none (default: the name with which you joined)')

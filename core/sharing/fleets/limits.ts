@@ -4,7 +4,6 @@
 export const CUSTOMER_NAME_MAX = 55;
 export const MACHINE_NAME_MAX = 24;
 
-export const CUSTOMER_MACHINES_DEFAULT = 20;
 export const CUSTOMER_MACHINES_MAX = 100;
 /** How often one machine can be supplied again. Each feed leaves a subscription in the maker's home. */
 export const MACHINE_FEEDS_MAX = 50;

@@ -2,13 +2,13 @@
 import { writeFileAtomically, writing } from '../../../../adapters/system/atomic-file.ts';
 import { isAppError } from '../../../../base/app-error.ts';
 import { toHex, utf8 } from '../../../../base/bytes.ts';
+import { invitationDefaults } from '../../../../base/defaults.ts';
 import { say } from '../../../../base/sentence.ts';
 import { createQueue } from '../../../../base/task-queue.ts';
 import type { RequestOf } from '../../../../operations/table.ts';
 import { admissionIdOf, admissionKeyOf } from '../../../../sharing/admission-proof.ts';
 import { entityRoles } from '../../../../sharing/chain-reader.ts';
 import { firstKeyOf, fleetInvitationText, nameKey, signInvitation } from '../../../../sharing/fleets/invitation.ts';
-import { CUSTOMER_MACHINES_DEFAULT } from '../../../../sharing/fleets/limits.ts';
 import { type CallContext, viewOfError } from '../../../hosting/link.ts';
 import type { Task } from '../../../scheduler/task.ts';
 import { saveTerms, termsText } from '../../data/terms-of-use.ts';
@@ -144,7 +144,7 @@ export class Customers implements Feature<'customer.'> {
         say`Finish joining, or add the buyer's role.`,
       );
     const terms = request.terms === undefined ? (known?.record.terms ?? null) : await saveTerms(participant, request.terms);
-    const machinesMax = request.machinesMax ?? known?.record.machinesMax ?? CUSTOMER_MACHINES_DEFAULT;
+    const machinesMax = request.machinesMax ?? known?.record.machinesMax ?? invitationDefaults.machinesMax;
     if (known !== undefined && !request.again) {
       if (terms !== known.record.terms && !known.isWithdrawn)
         throw shareError(
