@@ -59,7 +59,7 @@ export async function supply(typed: string, given: SupplyOptions): Promise<void>
     requireMakerCode(fleet.maker, code);
     // An admission grants both roles. Without one, the operator is asked only for the role that the fleet needs.
     await join({ ...options, network: typed, networkCode: code, roles: admission ? ['owner', 'buyer'] : ['owner'] }, { forShare: true });
-    options.code = code;
+    if (code !== undefined) options.code = code;
   }
 
   await withMember(options, async (call) => {
