@@ -3,13 +3,14 @@ import { expect, test } from 'vitest';
 import { canaries, editedSource } from './members/canaries.ts';
 import { simulateMembers } from './members/command.ts';
 
-test('buys through subscriptions, an order and shares while things go wrong for members and companies', () => {
+test('buys through subscriptions, an order, shares and an invited fleet while things go wrong for members and companies', () => {
   // The events that last for weeks are left to longer runs.
   const events =
     'name,order,shared-dataset,shared-feed,unsealed-share,priced-share,share-for-gateway,storage-outage,chain-outage,firewall,lying-node,null-receipts,clock-jump,backup,phrase,new-column,damaged-table,compaction';
   // Joining, leaving and the restore of all companies each open a new market.
   const ofCompanies = 'full-disk,read-only-disk,closed-port,wrong-clock,move,join-and-leave,restore-one,restore-all,authority-outage';
-  const { status, output } = simulateMembers(`--days 6 --seed 1 --events ${events},${ofCompanies}`);
+  const ofInvitedFleet = 'overheated-machine,paused-machine,fleet-column';
+  const { status, output } = simulateMembers(`--days 6 --seed 1 --events ${events},${ofCompanies},${ofInvitedFleet}`);
   expect(status, output).toBe(0);
   expect(output).toMatch(/all checks hold; \d+ days, deliveries: [1-9]\d*, orders: 3, trial trades: [1-9]/);
 });

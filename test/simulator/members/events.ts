@@ -15,6 +15,7 @@ import {
 import { honest } from '../../kit/ledger/lying-node.ts';
 import { companyEvents } from './company-events.ts';
 import type { Computer } from './computer.ts';
+import { invitedEvents } from './invited-events.ts';
 import { COIN } from './network.ts';
 import { AMPLE_BUDGET, type Buyer, type Owner } from './people.ts';
 import { shareEvents } from './share-events.ts';
@@ -231,6 +232,8 @@ export const events: Readonly<Record<string, Event>> = {
   }),
 
   ...companyEvents,
+
+  ...invitedEvents,
 
   /** The buyer misses all days on which its program would renew the enrolment. */
   'membership-expires': {

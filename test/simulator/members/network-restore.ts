@@ -1,4 +1,4 @@
-/** All companies lose their computers. Their backups lack a new market, a new member, and a recorded and sold period. */
+/** All companies lose their computers. Their backups lack a new market, a new member, new letters, and recorded and sold periods. */
 import type { Hex } from '../../../core/base/bytes.ts';
 import { entityRoles } from '../../../core/sharing/chain-reader.ts';
 import { Computer, STARTING_WEI } from './computer.ts';
@@ -12,7 +12,7 @@ import { idle, RETRY_TICK_MS, settle, type World } from './world.ts';
 
 export async function* restoreAll(context: Context): Steps {
   const { world, note } = context;
-  const { network, owners, members } = world;
+  const { network, owners, members, invitedFleet } = world;
   note('save their backups');
   for (const company of network.companies) await company.saveBackup();
   const savedHeight = await network.height();
@@ -24,9 +24,11 @@ export async function* restoreAll(context: Context): Steps {
   await newcomer.join(entityRoles.consumer);
   await network.awaitCoins(newcomer.address);
   members.push(newcomer);
+  const letters = await invitedFleet.writeLetters();
+  invitedFleet.extraDays.add(savedDay - 1);
   const lost = yield* waitFor(context, 'a period is sold', async () => {
     const sold = (await paidPeriods(world)).filter(({ blockNumber }) => blockNumber > savedHeight);
-    return sold.length > 0 ? sold : null;
+    return sold.some(({ owner }) => owner !== invitedFleet.customer.address) ? sold : null;
   });
 
   // Choosing a table wakes the archiving, so this buyer loses archived payments.
@@ -46,6 +48,7 @@ export async function* restoreAll(context: Context): Steps {
   await network.awaitCoins(newcomer.address);
   await members.pop()?.stop();
   await requireNone('lost payments are repeated or listed', forgottenPayments(world, lost));
+  await requireNone('the mailbox is refilled', invitedFleet.olderLetters(letters));
 }
 
 async function paidPeriods(world: World): Promise<Trade[]> {

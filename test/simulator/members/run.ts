@@ -1,6 +1,6 @@
 /**
  * The simulated year: plays one seed, day by day, with the real programs of the members and the real nodes of four companies.
- * A seed picks who meets each event (events.ts, share-events.ts, company-events.ts) and when. checks.ts says what must hold.
+ * A seed picks who meets each event (events.ts and the files that it collects) and when. checks.ts says what must hold.
  * When all programs are idle, a virtual clock jumps ahead. Proofs are forged with a trapdoor in the verifying keys.
  *
  * A seed fixes the events, the readings and the members' keys. It fixes neither the services' keys nor the order of work on real sockets
@@ -84,7 +84,7 @@ async function runMachines(world: World, day: number): Promise<boolean> {
     noteDaysAtRisk(world, owner);
     await owner.sendBacklog();
   }
-  return receiving.length > 0;
+  return (await world.invitedFleet.work(day - 1)) || receiving.length > 0;
 }
 
 function runPlant(world: World, day: number): Promise<void> {
@@ -139,7 +139,7 @@ export async function play(world: World, days: number, eventNames: readonly stri
       paid.add(trade.offerId);
       notePayment(world, trade);
     }
-    const daily = fresh.filter(({ owner }) => owner !== world.plant.owner.address);
+    const daily = fresh.filter(({ owner }) => world.owners.some(({ address }) => address === owner));
     if (!hasPlayed) samples.push(...sampleOfDay(world, before, after, daily));
     await check('daily', observed);
     if (isCalm) await check('calm', observed);

@@ -1,9 +1,10 @@
-/** Two owners, three buyers and a plant on the companies' network, and the way in which their time passes. */
+/** Two owners, three buyers, a plant and an invited fleet on the companies' network, and the way in which their time passes. */
 import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { entityRoles } from '../../../core/sharing/chain-reader.ts';
 import type { Computer, Environment } from './computer.ts';
 import { FleetBuyer } from './fleet-buyer.ts';
+import { InvitedFleet } from './invited-fleet.ts';
 import { LastingShare } from './lasting-share.ts';
 import { SimulatedNetwork } from './network.ts';
 import { Buyer, Owner } from './people.ts';
@@ -22,6 +23,7 @@ export interface World extends Environment {
   readonly buyers: readonly [FleetBuyer, Buyer, Buyer];
   readonly plant: Plant;
   readonly lastingShare: LastingShare;
+  readonly invitedFleet: InvitedFleet;
   readonly members: Computer[];
   /** The computers on which a delegate runs, or has run. */
   readonly gateways: Computer[];
@@ -39,9 +41,11 @@ export async function createWorld(seed: number, folder: string, story: Story): P
   owners[1].recordWithinSeconds = 30 * 3600;
   const buyers = [new FleetBuyer('buyer-1', environment), new Buyer('buyer-2', environment), new Buyer('buyer-3', environment)] as const;
   const plant = new Plant(environment);
-  const members = [...owners, ...buyers, plant.owner, plant.buyer];
-  for (const buyer of [...buyers, plant.buyer]) await buyer.join(entityRoles.consumer);
-  for (const owner of [...owners, plant.owner]) await owner.join(entityRoles.owner);
+  const invitedFleet = new InvitedFleet(environment);
+  const { maker, customer } = invitedFleet;
+  const members = [...owners, ...buyers, plant.owner, plant.buyer, maker, customer];
+  for (const buyer of [...buyers, plant.buyer, maker]) await buyer.join(entityRoles.consumer);
+  for (const owner of [...owners, plant.owner, customer]) await owner.join(entityRoles.owner);
   for (const { address } of members) await network.awaitCoins(address);
   for (const owner of owners) await owner.beginSelling();
   await buyers[0].createFleet(owners[0]);
@@ -51,7 +55,8 @@ export async function createWorld(seed: number, folder: string, story: Story): P
   await plant.begin();
   const lastingShare = new LastingShare(owners[0], buyers[2], story);
   await lastingShare.begin();
-  return { ...environment, owners, buyers, plant, lastingShare, members, gateways: [], tradedDespite: new Set() };
+  await invitedFleet.begin();
+  return { ...environment, owners, buyers, plant, lastingShare, invitedFleet, members, gateways: [], tradedDespite: new Set() };
 }
 
 /** Lets time pass in ticks of `tickMs`, until `quietTicks` of them in a row bring no block. */

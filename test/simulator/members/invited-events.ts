@@ -1,0 +1,61 @@
+/** What happens to the invited fleet. */
+import type { Computer } from './computer.ts';
+import { INVITED_FLEET } from './invited-fleet.ts';
+import { SERIES } from './people.ts';
+import { command, type Event, event, waitFor } from './steps.ts';
+import { today } from './time.ts';
+import type { World } from './world.ts';
+
+const customers = (world: World): readonly Computer[] => [world.invitedFleet.customer];
+
+export const invitedEvents: Readonly<Record<string, Event>> = {
+  'overheated-machine': event(customers, async function* (_, { world: { invitedFleet }, random, note }) {
+    const machine = random.pick(invitedFleet.machines);
+    note(`sees ${machine.name} overheat`);
+    machine.hotDays.add(today());
+    invitedFleet.extraDays.add(today());
+    yield 2;
+  }),
+
+  /** The machines run during the pause, and on the day after it. */
+  'paused-machine': event(customers, async function* (customer, context) {
+    const { world, random, note } = context;
+    const { machines, extraDays } = world.invitedFleet;
+    const machine = random.pick(machines);
+    const chosen = { supply: INVITED_FLEET, machines: [machine.name] };
+    note(`pauses ${machine.name}`);
+    await customer.call('supply.pause', chosen);
+    machine.isPaused = true;
+    extraDays.add(today());
+    yield 1 + random.below(2);
+    note(`restarts, and resumes ${machine.name} without the paused days`);
+    await customer.stop();
+    await customer.start();
+    yield* command(context, () => customer.call('supply.resume', { ...chosen, withPaused: false }));
+    machine.isPaused = false;
+    machine.skippedDays.add(today());
+    extraDays.add(today() + 1);
+    yield 2;
+  }),
+
+  /** One machine supplies the column, and the other declines it. */
+  'fleet-column': event(customers, async function* (customer, context) {
+    const { invitedFleet } = context.world;
+    const { maker, machines } = invitedFleet;
+    const title = SERIES[invitedFleet.columns++];
+    if (title === undefined) return;
+    // A period that closes during the change could have the column or lack it.
+    invitedFleet.isResting = true;
+    yield* waitFor(context, 'the table is whole', async () => (await invitedFleet.wrongRows().next()).done === true);
+    context.note(`is asked for the column ${title}`);
+    yield* command(context, () => maker.call('fleet.into', { name: INVITED_FLEET, addColumn: { title, unit: '°C', kind: 'number' } }));
+    machines[0].titles.push(title);
+    for (const machine of machines) {
+      const answer = { supply: INVITED_FLEET, machine: machine.name, columns: [machine.match(title)] };
+      yield* waitFor(context, 'the customer answers', () => customer.call('supply.answer', answer));
+    }
+    invitedFleet.isResting = false;
+    invitedFleet.extraDays.add(today());
+    yield 2;
+  }),
+};
