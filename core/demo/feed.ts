@@ -2,10 +2,9 @@
  * `demo --feed`: a machine writes four hours through InfluxDB's write API, one of them out of range.
  * The owner's and the subscriber's programs do the rest by themselves. The subscriber pays for three hours, and its folder holds those.
  */
-import { readdir, readFile } from 'node:fs/promises';
+import { readdir } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { parquetReadObjects } from 'hyparquet';
 import { freePorts } from '../adapters/system/free-ports.ts';
 import { poll } from '../adapters/system/polling.ts';
 import { formatCoins } from '../base/coins.ts';
@@ -15,17 +14,15 @@ import type { Participant } from '../services/member/home/participant.ts';
 import { ReopeningProgram } from '../services/member/program/reopening-program.ts';
 import type { Call } from '../services/member/work/member.ts';
 import { entityRoles } from '../sharing/chain-reader.ts';
+import { HOUR_MS, patience, readParquetFiles, writeLines } from './other-programs.ts';
 import { person } from './story.ts';
 import type { StoryListener, StoryPlan } from './story-parts.ts';
 
-const HOUR_MS = 3_600_000;
 const EVERY_MS = 10_000;
 const HOURS = [0, 1, 2, 3];
 const HOT_HOUR = 2;
 const PRICE = 10n ** 17n;
 const NAME = 'press';
-/** A slow machine needs minutes for the proofs. */
-const patience = { everyMs: 250, forMs: 20 * 60_000 };
 
 interface Reading {
   readonly time: Date;
@@ -123,10 +120,7 @@ async function writeReadings(owner: Call, readings: readonly Reading[], listener
   await poll(async () => (await owner('source.get', { name: NAME })).state !== 'stopped' || undefined, patience);
   listener.done(`a source listens for InfluxDB's write API at ${address}`);
   const body = readings.map(({ time, temperature }) => `${NAME} temperature=${temperature} ${time.getTime()}\n`).join('');
-  const request = { method: 'POST', headers: { authorization: `Token ${token}` }, body };
-  const send = () => fetch(`http://${address}/api/v2/write?precision=ms`, request).catch(() => undefined); // the source is starting
-  const response = await poll(send, { ...patience, forMs: 60_000 });
-  listener.check(`the source has ${readings.length} readings on disk`, response?.status === 204);
+  listener.check(`the source has ${readings.length} readings on disk`, await writeLines(address, token ?? '', body));
 }
 
 async function addFeed(owner: Call, fromMs: number, listener: StoryListener): Promise<FeedView> {
@@ -184,9 +178,7 @@ async function showFolder(folder: string, hours: readonly (readonly Reading[])[]
   const commits = async () => (await readdir(join(folder, '_delta_log')).catch(() => [])).filter((name) => name.endsWith('.json')).length;
   await poll(async () => (await commits()) >= hours.length || undefined, { ...patience, forMs: 60_000 });
   listener.check('the Delta table has one commit for each paid hour', (await commits()) === hours.length);
-  const found = [];
-  for (const name of (await readdir(folder)).filter((file) => file.endsWith('.parquet')).sort())
-    found.push(await parquetReadObjects({ file: new Uint8Array(await readFile(join(folder, name))).buffer }));
+  const found = await readParquetFiles(folder);
   listener.check(`it holds exactly the ${hours.flat().length} readings that were bought`, isDeepStrictEqual(found, hours));
   listener.done(`with --keep, pandas reads it: pandas.read_parquet(${JSON.stringify(folder)}).sort_values("time")`);
 }

@@ -1,7 +1,7 @@
-/** Plays the administrators of several companies. They run the commands of docs/operate, each in a process of its own. */
+/** Plays the administrators of several companies. They run the commands of the documentation, each in a process of its own. */
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { join } from 'node:path';
+import { join, resolve, sep } from 'node:path';
 import { z } from 'zod';
 import { AppError } from '../base/app-error.ts';
 import { ownNodeCard } from '../services/company/node-folder.ts';
@@ -9,6 +9,7 @@ import { nodeAddress } from '../sharing/nodes/card.ts';
 import { exitOf, ready, spawnCommand, stopService } from './service-processes.ts';
 import type { StoryListener } from './story-parts.ts';
 
+const NODE_READY = /The node is running/g;
 const proposalSchema = z.object({ id: z.string(), code: z.string() });
 const approvalSchema = z.object({ words: z.string() });
 
@@ -40,8 +41,21 @@ export class NodeOperators {
     const settings = isNew ? ['--name', company, ...this.placeOf(company)] : [];
     const node = this.#begin(company, ['node', 'up', ...settings]);
     this.#nodes.set(company, node);
-    await ready(node, `node of ${company}`, 1, /The node is running/g);
+    await ready(node, `node of ${company}`, 1, NODE_READY);
     return nodeAddress(await ownNodeCard(this.homeOf(company)));
+  }
+
+  /** Founds a network of one company in the home `server`, and leaves it running. */
+  async foundAlone(company: string): Promise<void> {
+    this.commands++;
+    const node = this.#begin('server', ['node', 'up', '--found', '--name', company, ...this.placeOf(company)]);
+    await ready(node, `node of ${company}`, 1, NODE_READY);
+  }
+
+  /** Starts a member's program, and leaves it running. */
+  async startProgram(company: string): Promise<void> {
+    this.commands++;
+    await ready(this.#begin(company, ['run']), `program of ${company}`);
   }
 
   async switchOff(company: string): Promise<void> {
@@ -61,22 +75,12 @@ export class NodeOperators {
 
   /** Runs a command to its end, and returns its JSON. */
   async run(company: string, words: readonly string[]): Promise<unknown> {
-    this.commands++;
-    const child = this.#begin(company, words, ['--json']);
-    let output = '';
-    child.stdout?.setEncoding('utf8').on('data', (text: string) => {
-      output += text;
-    });
-    child.stderr?.setEncoding('utf8').on('data', (text: string) => {
-      for (const line of text.trim().split('\n')) this.#listener.progress(line);
-    });
-    const [code] = await once(child, 'close');
-    if (code === 0) return JSON.parse(output);
-    throw new AppError('DEMO_CHECK_FAILED', {
-      what: `The command of ${company} failed (${exitOf(child)}): ${output.trim()}`,
-      consequence: 'The demo was stopped here.',
-      remedy: 'Fix that problem and try again.',
-    });
+    return JSON.parse(await this.#outputOf(company, words, ['--json']));
+  }
+
+  /** Runs a command to its end, and shows what it prints for people. */
+  async show(company: string, words: readonly string[]): Promise<void> {
+    this.#print(await this.#outputOf(company, words, []));
   }
 
   /** A repeated command finds the same plan, and waits for it. */
@@ -94,9 +98,34 @@ export class NodeOperators {
     return spawnCommand(args, passphrase);
   }
 
+  async #outputOf(company: string, words: readonly string[], more: readonly string[]): Promise<string> {
+    this.commands++;
+    const child = this.#begin(company, words, more);
+    let output = '';
+    child.stdout?.setEncoding('utf8').on('data', (text: string) => {
+      output += text;
+    });
+    child.stderr?.setEncoding('utf8').on('data', (text: string) => this.#print(text));
+    const [code] = await once(child, 'close');
+    if (code === 0) return output;
+    throw new AppError('DEMO_CHECK_FAILED', {
+      what: `The command of ${company} failed (${exitOf(child)}): ${output.trim()}`,
+      consequence: 'The demo was stopped here.',
+      remedy: 'Fix that problem and try again.',
+    });
+  }
+
+  #print(text: string): void {
+    for (const line of this.#withoutFolder(text).trim().split('\n')) this.#listener.progress(line);
+  }
+
+  #withoutFolder(text: string): string {
+    return text.replaceAll(resolve(this.#folder) + sep, '');
+  }
+
   #begin(company: string, words: readonly string[], more: readonly string[] = []): ChildProcess {
     const homeOption = words[0] === 'member' ? '--network-home' : '--home';
-    const shown = words.join(' ').replaceAll(/([0-9a-f]{8})[0-9a-f]{16,}/g, '$1...');
+    const shown = this.#withoutFolder(words.join(' ')).replaceAll(/([0-9a-f]{8})[0-9a-f]{16,}/g, '$1...');
     this.#listener.done(`$ vouchsafe ${shown} ${homeOption} ${company.toLowerCase()}`);
     const child = this.spawn(company, [...words, homeOption, this.homeOf(company), ...more], this.#passphrase);
     this.#children.push(child);

@@ -17,6 +17,7 @@ import { english } from '../../base/sentence.ts';
 import type { PassphraseCost } from '../../crypto/sealed-document.ts';
 import { playAuthorities } from '../../demo/authorities.ts';
 import { playFeed } from '../../demo/feed.ts';
+import { playFleet } from '../../demo/fleet.ts';
 import { forceRefusals } from '../../demo/force.ts';
 import { NodeOperators } from '../../demo/node-operators.ts';
 import { playNodes } from '../../demo/nodes.ts';
@@ -59,6 +60,7 @@ interface DemoOptions {
   readonly authorities?: string;
   readonly companies?: string;
   readonly feed?: boolean;
+  readonly fleet?: boolean;
 }
 
 export async function runDemo(options: DemoOptions): Promise<void> {
@@ -100,15 +102,16 @@ export async function runDemo(options: DemoOptions): Promise<void> {
       ...(options.column === undefined ? {} : { column: options.column }),
     };
     const network = await planNetwork(options, plan, report);
-    if (companies === 1 && options.companies === undefined) {
+    if (companies === 1 && options.companies === undefined && !options.fleet) {
       report.stage(0, 'Make the network');
       await createNetwork(network);
       await startServices(services, network.home, passphrase, report);
     }
 
+    const story = { folder, lock, operators: new NodeOperators(folder, passphrase, report, services), listener: report };
     try {
-      if (options.companies !== undefined)
-        await playNodes({ folder, lock, operators: new NodeOperators(folder, passphrase, report, services), listener: report });
+      if (options.companies !== undefined) await playNodes(story);
+      else if (options.fleet) await playFleet(story);
       else if (options.feed) await playFeed(plan, report);
       else await (companies === 1 ? playStory(plan, report) : playAuthorities(plan, network, companies, report));
     } catch (error) {

@@ -23,6 +23,19 @@ export function demoCommand(): Command {
       ]),
     )
     .addOption(
+      new Option('--fleet', 'show a maker who invites two customers, and gets all hours of their machines in one table').conflicts([
+        'data',
+        'column',
+        'between',
+        'rows',
+        'chain',
+        'authorities',
+        'force',
+        'feed',
+        'companies',
+      ]),
+    )
+    .addOption(
       new Option('--companies <number>', 'let 4 companies found a network and sell a feed; a fifth joins, and the first one leaves')
         .choices(['4'])
         .conflicts(['data', 'column', 'between', 'rows', 'chain', 'authorities', 'force']),

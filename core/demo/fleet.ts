@@ -1,0 +1,178 @@
+/**
+ * `demo --fleet` types the commands of docs/manual/machine-to-maker.md. A maker invites two customers, who each have a `press1`.
+ * One measures in °F and overheats. The other lacks the optional sensor.
+ */
+import { existsSync } from 'node:fs';
+import { writeFile } from 'node:fs/promises';
+import { resolve } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { z } from 'zod';
+import { freePorts } from '../adapters/system/free-ports.ts';
+import { poll } from '../adapters/system/polling.ts';
+import { type Template, templateText } from '../sharing/listings/template.ts';
+import type { NodeStory } from './nodes.ts';
+import { HOUR_MS, patience, readParquetFiles, writeLines } from './other-programs.ts';
+
+const MINUTE_MS = 60_000;
+const HOURS = 3;
+const HOT_HOUR = 1;
+const MAKER_COMMANDS_MAX = 6;
+
+export const pressTemplate: Template = {
+  name: 'presses',
+  columns: [
+    { title: 'temperature', unit: 'Cel', kind: 'number', intervalMs: MINUTE_MS },
+    { title: 'pressure', unit: 'bar', kind: 'number', optional: true },
+  ],
+  cadence: { periodSeconds: 3600, zone: null, every: { ms: MINUTE_MS, take: 'mean' } },
+  promise: { between: [{ title: 'temperature', low: '0', high: '110' }], minRows: 1, coverage: 95, maxGapSeconds: null },
+  everyReading: false,
+  recordWithinSeconds: null,
+};
+
+interface Reading {
+  readonly temperature: number;
+  readonly pressure: number | null;
+}
+
+interface Customer {
+  readonly name: string;
+  /** The options that answer the questions of `fleet supply`. */
+  readonly answers: string;
+  /** What the press measures in this minute of the demo's hours, in the template's units. */
+  readingAt(minute: number): Reading;
+  /** The same in the press's own words. */
+  fieldsOf(reading: Reading): string;
+}
+
+const hourOf = (minute: number) => Math.floor(minute / 60);
+const isTooHot = (minute: number) => hourOf(minute) === HOT_HOUR && minute % 60 >= 20 && minute % 60 < 25;
+
+const customers: readonly Customer[] = [
+  {
+    name: 'Acme',
+    answers: '--columns press1.temp=temperature press1.oil=pressure --unit temperature=°F pressure=bar',
+    readingAt: (minute) => ({ temperature: isTooHot(minute) ? 130 : 65 + 5 * (minute % 3), pressure: 180 + (minute % 7) }),
+    fieldsOf: ({ temperature, pressure }) => `temp=${(temperature * 9) / 5 + 32},oil=${pressure}`,
+  },
+  {
+    name: 'Birch',
+    answers: '--columns press1.heat=temperature --unit temperature=°C --without pressure',
+    readingAt: (minute) => ({ temperature: 60 + (minute % 11), pressure: null }),
+    fieldsOf: ({ temperature }) => `heat=${temperature}`,
+  },
+];
+
+const networkInvitation = z.object({ networkCode: z.string() });
+const fleetInvitations = z.object({ code: z.string() });
+const addedSource = z.object({ token: z.string() });
+
+const minutes = (count: number) => Array.from({ length: count }, (_, minute) => minute);
+/** A code may be typed without its spaces. */
+const typed = (code: string) => code.replaceAll(' ', '');
+
+/** Runs all stages, and leaves the programs running. @throws the AppErrors of the steps */
+export async function playFleet(story: NodeStory): Promise<void> {
+  const { folder, operators, listener } = story;
+  const nowMs = Date.now();
+  const fromMs = (Math.floor(nowMs / HOUR_MS) - HOURS) * HOUR_MS;
+
+  listener.stage(1, 'The maker starts from an empty server');
+  const code = await inviteCustomers(story);
+  listener.check(`the maker has needed ${operators.commands} commands`, operators.commands <= MAKER_COMMANDS_MAX);
+
+  for (const [place, customer] of customers.entries()) {
+    listener.stage(2 + place, `${customer.name} gets its file, and the code by phone`);
+    await supplyPress(story, customer, code, { fromMs, untilMs: nowMs });
+  }
+
+  listener.stage(4, 'The machines join by themselves, and their hours arrive');
+  listener.done('an hour leaves once no reading has arrived for it for a minute');
+  const table = resolve(folder, 'table');
+  const rows = await awaitRows(story, table);
+  await operators.show('maker', ['fleet', 'show', pressTemplate.name]);
+
+  listener.stage(5, "Read the maker's table");
+  checkRows(story, rows, fromMs);
+  listener.done(`with --keep, Python reads it: deltalake.DeltaTable(${JSON.stringify(table)}).to_pandas()`);
+}
+
+/** Returns the code that the maker tells each customer. */
+async function inviteCustomers({ folder, operators }: NodeStory): Promise<string> {
+  const at = (name: string) => resolve(folder, name);
+  const { name } = pressTemplate;
+  await writeFile(at('presses.json'), templateText(pressTemplate));
+  await writeFile(at('customers.csv'), ['name', ...customers.map((customer) => customer.name), ''].join('\n'));
+
+  await operators.foundAlone('Maker');
+  const ownFile = at('maker.vouchsafe-invitation');
+  const { networkCode } = networkInvitation.parse(await operators.run('server', ['node', 'invite', '--for', 'Maker', '--out', ownFile]));
+  await operators.run('maker', ['join', '--network', ownFile, '--network-code', typed(networkCode)]);
+  await operators.show('maker', ['fleet', 'create', name, '--template', at('presses.json'), '--into', at('table')]);
+  const inviting = ['fleet', 'invite', name, '--list', at('customers.csv'), '--network-home', at('server'), '--out', at('invitations')];
+  const { code } = fleetInvitations.parse(await operators.run('maker', inviting));
+  await operators.startProgram('maker');
+  return code;
+}
+
+async function supplyPress(story: NodeStory, customer: Customer, code: string, past: { fromMs: number; untilMs: number }): Promise<void> {
+  const { folder, operators, listener } = story;
+  const { name, answers, readingAt, fieldsOf } = customer;
+  const file = resolve(folder, 'invitations', `${name}.vouchsafe-invitation`);
+  await operators.run(name, ['fleet', 'supply', file, '--code', typed(code)]);
+  const address = `127.0.0.1:${(await freePorts(1))[0]}`;
+  const { token } = addedSource.parse(await operators.run(name, ['source', 'add', 'hall', `influx://${address}`]));
+  await operators.startProgram(name);
+
+  // The readings of the current hour close the one before it.
+  const count = Math.floor((past.untilMs - past.fromMs) / MINUTE_MS) + 1;
+  const lines = minutes(count).map((minute) => `press1 ${fieldsOf(readingAt(minute))} ${past.fromMs + minute * MINUTE_MS}\n`);
+  listener.check(`the press of ${name} has written the last ${HOURS} hours`, await writeLines(address, token, lines.join('')));
+  await operators.show(name, `fleet supply ${pressTemplate.name} --source hall --machine press1 ${answers} --past --yes`.split(' '));
+}
+
+type Row = Record<string, unknown>;
+
+/** Reads the table as another program would, without the home. */
+async function awaitRows({ listener }: NodeStory, table: string): Promise<Row[]> {
+  let rows: Row[] = [];
+  const attempt = async () => {
+    const found = existsSync(table) ? (await readParquetFiles(table)).flat() : [];
+    if (found.length > rows.length) listener.progress(`the table has ${found.length} rows`);
+    rows = found;
+    return rows.length >= customers.length * HOURS * 60 || undefined;
+  };
+  await poll(attempt, { ...patience, everyMs: 1000 });
+  return rows.toSorted(
+    (left, right) => Number(left.time) - Number(right.time) || String(left.machine).localeCompare(String(right.machine)),
+  );
+}
+
+function checkRows({ listener }: NodeStory, rows: readonly Row[], fromMs: number): void {
+  const minuteOf = ({ time }: Row) => (Number(time) - fromMs) / MINUTE_MS;
+  const titles = ['time', 'machine', 'temperature', 'pressure', 'template_check'];
+  const lineOf = (cells: readonly unknown[]) =>
+    cells
+      .map((cell) => String(cell ?? '').padEnd(18))
+      .join('')
+      .trimEnd();
+  listener.done('the row of minute 20 in each hour:');
+  listener.progress(lineOf(titles));
+  for (const row of rows.filter((each) => minuteOf(each) % 60 === 20))
+    listener.progress(lineOf([new Date(Number(row.time)).toISOString().slice(0, 16), ...titles.slice(1).map((title) => row[title])]));
+
+  const measured = minutes(HOURS * 60).flatMap((minute) =>
+    customers.map(({ name, readingAt }) => ({ minute, machine: `${name}/press1`, ...readingAt(minute) })),
+  );
+  const found = rows.map((row) => ({ minute: minuteOf(row), machine: row.machine, temperature: row.temperature, pressure: row.pressure }));
+  listener.check(
+    `the table holds exactly the ${measured.length} rows of both presses, in °C, and without a pressure for Birch`,
+    isDeepStrictEqual(found, measured),
+  );
+  const isOverheated = (row: Row) => row.machine === 'Acme/press1' && hourOf(minuteOf(row)) === HOT_HOUR;
+  listener.check(
+    'the overheated hour has arrived, and only its rows are marked "outside"',
+    rows.every((row) => row.template_check === (isOverheated(row) ? 'outside' : 'met')),
+  );
+  listener.done(`its template_reason is: ${rows.find(isOverheated)?.template_reason}`);
+}
