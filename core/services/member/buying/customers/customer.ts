@@ -17,7 +17,7 @@ import { NAMED_MAX } from '../../../../sharing/mailboxes/limits.ts';
 import { type CallContext, viewOfError } from '../../../hosting/link.ts';
 import { digestOf, FLEET_PSEUDONYM, mailboxOf, refusalTexts } from '../../market/fleet-letters.ts';
 import { mailboxId, readLetters, sendLetter } from '../../market/mailboxes.ts';
-import { invitationRecords } from '../../market/shares/accepted-invitations.ts';
+import { acceptedListings } from '../../market/shares/accepted-invitations.ts';
 import { isOver } from '../invitations/invitation.ts';
 import type { FleetRecord } from '../subscriptions/fleet-records.ts';
 import { type CustomerContext, joinMachine, machineNameOf, type Offered, offeredMachines } from './joining.ts';
@@ -97,7 +97,7 @@ export class Customer {
   /** Leaving a share removes its invitation, also through `fleet.remove`. The caller must hold the mutex. */
   async noteRemovals(): Promise<void> {
     if (!this.record.places.some(({ state }) => state === 'joined')) return;
-    const accepted = new Set((await invitationRecords(this.#context.member.participant)).map(({ share }) => share.listingId));
+    const accepted = await acceptedListings(this.#context.member.participant);
     for (const place of this.record.places)
       if (place.state === 'joined' && !accepted.has(place.listings.at(-1) as Hex)) await this.savePlace({ ...place, state: 'removed' });
   }

@@ -74,6 +74,16 @@ async function recordFor(participant: LocalHome, id: Hex): Promise<InvitationRec
   return index.get(id)?.[0];
 }
 
+const listingSets = new WeakMap<readonly InvitationRecord[], ReadonlySet<Hex>>();
+
+/** Returns the listings of all stored invitations. Each customer of a fleet asks in every round, so the result is cached. */
+export async function acceptedListings(participant: LocalHome): Promise<ReadonlySet<Hex>> {
+  const records = await participant.records(invitationDocument);
+  const listings = listingSets.get(records) ?? new Set(records.map(({ share }) => share.listingId));
+  listingSets.set(records, listings);
+  return listings;
+}
+
 /** Returns undefined unless an invitation has made this order or subscription. */
 export async function confirmationFor(participant: LocalHome, id: Hex): Promise<Confirmation | undefined> {
   const record = await recordFor(participant, id);
