@@ -1,6 +1,7 @@
 /**
  * Measures sources, feeds and subscriptions. Needs Linux's /proc. `--only ROW,ROW` chooses rows.
  * In the rows `plant` and `fleet`, `--closing` limits how many feeds deliver an hour. feeds/fleet.ts explains `--folder`.
+ * In `invited-fleet`, all machines deliver, so it limits their number.
  */
 import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -14,6 +15,7 @@ import { fleet } from './feeds/fleet.ts';
 import { MACHINES } from './feeds/fleet-scene.ts';
 import { measureHealth } from './feeds/health.ts';
 import { ingest } from './feeds/ingest.ts';
+import { invitedFleet } from './feeds/invited-fleet.ts';
 import { FEEDS, plant } from './feeds/plant.ts';
 import { provedPlant } from './feeds/proved-plant.ts';
 import { usageOf } from './feeds/usage.ts';
@@ -26,6 +28,7 @@ const rows = {
   plant: (): Promise<void> => plant(Math.min(closing, FEEDS)),
   'proved-plant': provedPlant,
   fleet: (): Promise<void> => fleet({ closing, folder: values.folder }),
+  'invited-fleet': (): Promise<void> => invitedFleet(closing),
   health: measureHealth,
   compaction,
   table: agedTable,

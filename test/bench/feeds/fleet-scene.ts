@@ -24,8 +24,8 @@ export const MACHINES = 200;
 const COIN = 10n ** 18n;
 const PRICE = String(COIN / 100n);
 /** Only a later reading closes a period. */
-const closingRules = { graceSeconds: 1, waitSeconds: 30 * 86_400 };
-const range = (first: number, end: number) => Array.from({ length: end - first }, (_, place) => first + place);
+export const closingRules = { graceSeconds: 1, waitSeconds: 30 * 86_400 };
+export const range = (first: number, end: number) => Array.from({ length: end - first }, (_, place) => first + place);
 
 /** The machines of each buyer. */
 export const fleets = { one: [0], ten: range(1, 11), all: range(0, MACHINES) };
@@ -34,7 +34,7 @@ export const buyers = Object.keys(fleets) as Buyer[];
 /** The machines of each owner. `live` delivers during the measurement, and `partner` shares its feeds by invitation. */
 const plants = { live: [0], partner: range(150, MACHINES), first: range(1, 50), second: range(50, 100), third: range(100, 150) };
 
-interface Scene {
+export interface Scene {
   readonly firstMs: number;
   /** The source of each owner. */
   readonly sources: Record<string, { port: number; token: string }>;
@@ -139,7 +139,7 @@ async function awaitOffers(member: Member, seller: Program, link: string, count:
   await untilOpen(count - 1);
 }
 
-async function admit(programs: Programs, name: string, roles: number): Promise<void> {
+export async function admit(programs: Programs, name: string, roles: number): Promise<void> {
   const networkFile = readFileSync(programs.at('network', 'network.json'), 'utf8');
   const { participant } = await createParticipant({ home: programs.at(name), lock, networkFile });
   const { applicationId } = await participant.membership.apply({ name, contact: name, roles });
@@ -151,7 +151,7 @@ async function admit(programs: Programs, name: string, roles: number): Promise<v
   await participant.close();
 }
 
-function columnsOf(machine: number) {
+export function columnsOf(machine: number) {
   return ['temperature', 'pressure', 'flow', 'power'].map((title) => ({ series: `m${machine}.${title}`, title }));
 }
 

@@ -34,10 +34,10 @@ export interface FleetOptions {
 }
 
 const FLEET = 'presses';
-const DELIVERIES = 5;
+export const DELIVERIES = 5;
 const PAGES = 20;
 const REST_SECONDS = 80;
-const DELIVERED = ' delivery {';
+export const DELIVERED = ' delivery {';
 
 export async function fleet({ closing, folder }: FleetOptions): Promise<void> {
   await enableQuickProofs();
@@ -142,7 +142,7 @@ async function startMeter(run: Run): Promise<() => Promise<Used>> {
 }
 
 /** Compares the mean cost of a step, including the background work meanwhile. A first step loads the code, and does not count. */
-async function compared(large: Run, small: Run, smallName: string, times: number, step: () => Promise<unknown>) {
+export async function compared(large: Run, small: Run, smallName: string, times: number, step: () => Promise<unknown>) {
   await step();
   const meters = { large: await startMeter(large), small: await startMeter(small) };
   for (let done = 0; done < times; done++) await step();
