@@ -68,8 +68,6 @@ const fleetInvitations = z.object({ code: z.string() });
 const addedSource = z.object({ token: z.string() });
 
 const minutes = (count: number) => Array.from({ length: count }, (_, minute) => minute);
-/** A code may be typed without its spaces. */
-const typed = (code: string) => code.replaceAll(' ', '');
 
 /** Runs all stages, and leaves the programs running. @throws the AppErrors of the steps */
 export async function playFleet(story: NodeStory): Promise<void> {
@@ -107,7 +105,7 @@ async function inviteCustomers({ folder, operators }: NodeStory): Promise<string
   await operators.foundAlone('Maker');
   const ownFile = at('maker.vouchsafe-invitation');
   const { networkCode } = networkInvitation.parse(await operators.run('server', ['node', 'invite', '--for', 'Maker', '--out', ownFile]));
-  await operators.run('maker', ['join', '--network', ownFile, '--network-code', typed(networkCode)]);
+  await operators.run('maker', ['join', '--network', ownFile, '--network-code', networkCode]);
   await operators.show('maker', ['fleet', 'create', name, '--template', at('presses.json'), '--into', at('table')]);
   const inviting = ['fleet', 'invite', name, '--list', at('customers.csv'), '--network-home', at('server'), '--out', at('invitations')];
   const { code } = fleetInvitations.parse(await operators.run('maker', inviting));
@@ -119,7 +117,7 @@ async function supplyPress(story: NodeStory, customer: Customer, code: string, p
   const { folder, operators, listener } = story;
   const { name, answers, readingAt, fieldsOf } = customer;
   const file = resolve(folder, 'invitations', `${name}.vouchsafe-invitation`);
-  await operators.run(name, ['fleet', 'supply', file, '--code', typed(code)]);
+  await operators.run(name, ['fleet', 'supply', file, '--code', code]);
   const address = `127.0.0.1:${(await freePorts(1))[0]}`;
   const { token } = addedSource.parse(await operators.run(name, ['source', 'add', 'hall', `influx://${address}`]));
   await operators.startProgram(name);
