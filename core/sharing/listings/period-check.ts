@@ -1,18 +1,13 @@
-/**
- * Checks a period's table against one version of its feed's conditions, as the proof will (rule O9 in docs/spec/listings.md),
- * or against a template.
- */
+/** Checks a period's table against one version of its feed's conditions, as the proof will (rule O9 in docs/spec/listings.md). */
 import { listed, type Sentence, say } from '../../base/sentence.ts';
-import { compareDecimals, type Decimal, parseDecimal } from '../../dataset/decimal.ts';
 import { placeOfFact } from '../../dataset/table/facts.ts';
 import type { Table } from '../../dataset/table/table.ts';
 import { columnsAsked } from '../../proofs/conditions/columns-asked.ts';
 import { sampleColumns } from '../../proofs/conditions/sample-trial.ts';
 import { type KnownColumn, type TriedClaim, tryColumns } from '../../proofs/conditions/trial.ts';
 import { boundOf } from '../../proofs/conditions/words.ts';
-import { type ColumnCoverage, coverageOfPeriod, neededValues, type PeriodPromise, rowTimes } from './coverage.ts';
-import { type PeriodRange, periodRange, shortestPeriodMs } from './periods.ts';
-import type { Template } from './template.ts';
+import { type ColumnCoverage, coverageOfPeriod, type PeriodPromise, rowTimes } from './coverage.ts';
+import { type PeriodRange, periodRange } from './periods.ts';
 
 export interface PeriodCheck {
   readonly known: readonly KnownColumn[];
@@ -90,38 +85,4 @@ async function firstRowWith(table: Table, position: number, value: bigint): Prom
     row += block.length;
   }
   return 0;
-}
-
-/** How a period compares with a template's promise. `outside` a range wins against `incomplete`. */
-export type TemplateStanding = 'met' | 'incomplete' | 'outside';
-
-/** Compares a table with a template whose shape it has. The columns in `absent`, and those that the table lacks, do not count. */
-export async function standingUnder(
-  template: Template,
-  table: Table,
-  absent: readonly string[],
-  period: number,
-): Promise<TemplateStanding> {
-  const { cadence, promise } = template;
-  const { coverage, maxGapSeconds } = promise;
-  const lengthMs = shortestPeriodMs({ cadence, firstPeriod: period });
-  const known = await sampleColumns(table);
-  let isIncomplete = table.rows < promise.minRows;
-
-  for (const [place, { title, intervalMs }] of template.columns.entries()) {
-    const column = known[place + 1];
-    if (column?.title !== title || absent.includes(title)) continue;
-    const factOf = (fact: string) => (column.kind === 'number' ? (column.facts[placeOfFact('number', fact) as number] as bigint) : 0n);
-    const compared = (fact: string, bound: string) =>
-      compareDecimals({ digits: factOf(fact), exponent: -column.decimals }, parseDecimal(bound, '.') as Decimal);
-    const range = column.kind === 'number' ? promise.between.find((each) => each.title === title) : undefined;
-    if (range && (compared('least', range.low) < 0 || compared('greatest', range.high) > 0)) return 'outside';
-    if (coverage !== null && intervalMs !== undefined) isIncomplete ||= factOf('values') < neededValues(coverage, lengthMs, intervalMs);
-  }
-  if (isIncomplete || maxGapSeconds === null) return isIncomplete ? 'incomplete' : 'met';
-
-  const times = await rowTimes(table, periodRange(cadence, period).fromMs);
-  const edgesMs = lengthMs - ((times.at(-1) as number) - (times[0] as number));
-  const gapMs = times.reduce((longest, time, row) => Math.max(longest, time - (times[row - 1] ?? time)), edgesMs);
-  return gapMs > 1000 * maxGapSeconds ? 'incomplete' : 'met';
 }

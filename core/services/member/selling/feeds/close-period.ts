@@ -6,7 +6,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Cursor, JournalReader } from '../../../../dataset/readings/readings.ts';
 import { type MadeTable, readableTable } from '../../../../dataset/readings/table-of-readings.ts';
 import type { PeriodPromise } from '../../../../sharing/listings/coverage.ts';
-import { standingUnder } from '../../../../sharing/listings/period-check.ts';
+import { checkTemplate, resultOf } from '../../../../sharing/listings/template-check.ts';
 import type { Member } from '../../work/member.ts';
 import { deletePeriodDataset } from '../deletion/delete-dataset.ts';
 import type { Selling } from '../listings/listings.ts';
@@ -47,7 +47,7 @@ export async function awaitsReadings(
   nowMs: number,
 ): Promise<boolean> {
   if (feed.template === undefined || nowMs >= gapWaitEndMs(feed, period)) return false;
-  return (await standingUnder(feed.template, readableTable(table), listedAdaptions(feed).absent ?? [], period)) === 'incomplete';
+  return resultOf(await checkTemplate(readableTable(table), feed.template, period, listedAdaptions(feed).absent ?? [])) === 'incomplete';
 }
 
 async function closeAgain(context: ClosingContext, period: number): Promise<PeriodTable | null> {
