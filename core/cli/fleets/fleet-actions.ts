@@ -5,6 +5,7 @@ import { resolve } from 'node:path';
 import { textFile } from '../../adapters/system/text-file.ts';
 import { tryParseJson } from '../../base/json.ts';
 import { english, verbatim } from '../../base/sentence.ts';
+import { takes } from '../../dataset/table/cut-choice.ts';
 import { requireLocalPath } from '../../operations/destination.ts';
 import { type AddedColumn, fleetOnChain } from '../../operations/fleets.ts';
 import type { Call } from '../../services/member/work/member.ts';
@@ -22,7 +23,7 @@ import { feedArgument } from './adding.ts';
 import { describeMachineCount, reportFleet } from './fleet-output.ts';
 
 type TableOptions = HomeOptions & DestinationOptions & { checkColumns?: true };
-type ChangeOptions = TableOptions & { addColumn?: string; unit?: string; text?: true; take?: AddedColumn['take'] };
+type ChangeOptions = TableOptions & { addColumn?: string; unit?: string; text?: true; take?: string };
 type CreateOptions = TableOptions & { into: string; like?: string; template?: string; out?: string };
 
 export async function create(typed: string, options: CreateOptions): Promise<void> {
@@ -102,7 +103,9 @@ export function change(typed: string, options: ChangeOptions): Promise<void> {
   });
 }
 
-function parseColumn({ addColumn: title, unit, text, take }: ChangeOptions): AddedColumn | undefined {
+function parseColumn({ addColumn: title, unit, text, take: typed }: ChangeOptions): AddedColumn | undefined {
+  const take = takes.find((each) => each === typed);
+  if (take !== typed) throw argumentInvalid(`--take takes mean, min, max or last, not "${typed}"`);
   if (title !== undefined) return { title, unit: unit ?? '', kind: text ? 'text' : 'number', take };
   if ((unit ?? text ?? take) !== undefined) throw argumentInvalid('--unit, --text and --take need --add-column');
   return undefined;

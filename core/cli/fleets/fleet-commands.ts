@@ -1,7 +1,6 @@
 /** Defines `vouchsafe fleet ...`. */
 
 import { Command, Option } from 'commander';
-import { takes } from '../../dataset/table/cut-choice.ts';
 import { homeCommand } from '../home-command.ts';
 import { destinationOptions } from '../subscriptions/destination-options.ts';
 import { acceptingOptions, exportOptions } from '../subscriptions/subscription-commands.ts';
@@ -45,7 +44,7 @@ export function fleetCommand(): Command {
     .option('--add-column <title>', 'append an optional column to the template and the table; old rows have no value in it')
     .option('--unit <unit>', 'unit of the added column, such as °C')
     .option('--text', 'the added column holds texts instead of numbers')
-    .addOption(new Option('--take <rule>', "the added column's value for each interval (default: that of the fleet)").choices(takes))
+    .option('--take <which>', "the added column's value of an interval: mean, min, max or last (default: that of the fleet)")
     .option(...checkColumns)
     .action(async (name, options) => (await actions()).change(name, options));
   for (const command of [create, change]) destinationOptions(command);

@@ -168,14 +168,16 @@ async function describeMachine(context: FleetContext, reading: MachineReading, h
   const { books } = snapshot;
   const budget = limitsOf(snapshot).budget ?? 0n;
   const left = budget - books.paidWei(subscriptionId) + uncountedWei(snapshot);
+  // A customer has compared the maker's code instead.
+  const hasCode = customer === null && holdsFeed(snapshot);
   const isPaying = !snapshot.subscribed.isFree && holdsFeed(snapshot);
   return {
     ...common,
     title: record.listing.title,
     subscriptionId,
     state: stateOf(snapshot),
-    code: holdsFeed(snapshot) && books.paidCount(subscriptionId) === 0 ? context.invitations.codeOf(subscriptionId) : null,
-    sealedCode: holdsFeed(snapshot) ? context.invitations.sealedCodeOf(subscriptionId) : null,
+    code: hasCode && books.paidCount(subscriptionId) === 0 ? context.invitations.codeOf(subscriptionId) : null,
+    sealedCode: hasCode ? context.invitations.sealedCodeOf(subscriptionId) : null,
     readers: await readersFor(context.member.participant, subscriptionId, record.listing),
     absentColumns: record.fleet === undefined ? [] : absentIn(record.fleet.template, record.listing),
     conversions: conversionsOf(record.listing).map(({ title: column, from }) => ({ title: column, from })),
