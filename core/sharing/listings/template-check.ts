@@ -72,8 +72,10 @@ export async function checkTemplate(table: Table, template: Template, period: nu
   if (table.rows < minRows) return { kind: 'rows', found: table.rows, needed: minRows };
   for (const { column, count } of measured) {
     const { title, intervalMs, optional } = column;
-    if (coverage === null || intervalMs === undefined || (optional && absent.includes(title))) continue;
-    const needed = neededValues(coverage, range.toMs - range.fromMs, intervalMs);
+    if (optional && absent.includes(title)) continue;
+    // A silent sensor does not show that its range was kept.
+    const forRange = between.some((each) => each.title === title) ? 1 : 0;
+    const needed = coverage === null || intervalMs === undefined ? forRange : neededValues(coverage, range.toMs - range.fromMs, intervalMs);
     if (count < needed) return { kind: 'values', title, found: count, needed };
   }
   return maxGapSeconds === null ? null : gapIn(times, range, maxGapSeconds);

@@ -63,3 +63,9 @@ test('asks nothing of an absent optional column, but checks one that is supplied
   expect(await check([normal, silent])).toContain('"oil" is 0');
   expect(await check([normal, numbers('oil', 'bar', 0, 1n, 10n, 1n, 1n)], { absent: ['oil'] })).toContain('reached 10 bar');
 });
+
+test('a silent sensor does not meet its range, also without a coverage', async () => {
+  const table = tableOf([times(0, BigInt(FIRST * 3600)), texts('heat', null), numbers('oil', 'bar', 0, 1n)]);
+  const promise = { ...template.promise, minRows: 1, coverage: null, maxGapSeconds: null };
+  expect(await checkTemplate(table, { ...template, promise }, FIRST, [])).toEqual({ kind: 'values', title: 'heat', found: 0, needed: 1 });
+});
