@@ -8,6 +8,7 @@ import { concatBytes, fromHex, type Hex, utf8 } from '../../base/bytes.ts';
 import { tryParseJson } from '../../base/json.ts';
 import { isVisibleName } from '../../base/names.ts';
 import type { Random } from '../../base/ports.ts';
+import { visibleText } from '../../base/visible-text.ts';
 import type { ChainAccount } from '../../crypto/key-derivation.ts';
 import { type BoxLabel, type MessageKey, messageKeyFrom, openBox, sealBox } from '../../crypto/message-box.ts';
 import { hexOfLength } from '../enrolment.ts';
@@ -21,7 +22,8 @@ export const isMachineName = (name: string): boolean =>
   name !== '' &&
   name.length <= MACHINE_NAME_MAX &&
   name === name.trim() &&
-  name.isWellFormed() &&
+  // Operations replace such characters, so the maker could not name the machine to remove it.
+  name === visibleText(name) &&
   isVisibleName(name) &&
   !name.includes('/');
 

@@ -189,7 +189,7 @@ export class Customers implements Feature<'customer.'> {
       bound: null,
       secondUses: [],
       letters: [],
-      places: earlier?.places ?? [],
+      places: earlier?.places.map((place) => (place.state === 'removed' ? place : { ...place, state: 'earlier' as const })) ?? [],
       refusals: {},
       mailboxState: null,
       sent: null,

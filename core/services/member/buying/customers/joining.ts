@@ -53,6 +53,8 @@ interface Joining {
   readonly offered: Offered;
   /** Leaves the machine's earlier feed. It runs only once the new one has passed its checks. */
   makeRoom(): Promise<void>;
+  /** Stores the place before the share is accepted. After a failure, the machine then counts, and a withdrawal still ends it. */
+  reserve(): Promise<void>;
 }
 
 /** Returns why the machine does not join, or null if it has. Safe to repeat. */
@@ -80,6 +82,7 @@ async function checkAndAdd(context: CustomerContext, joining: Joining, caller: C
 
   await joining.makeRoom();
   await context.fleets.addMachine({ name: fleet.name, machine, listing: linkOf(share), replaces: true, customer: customer.name });
+  await joining.reserve();
   await savePartnerName(participant, author, customer.name);
   const { title } = found.listing;
   const { periodSeconds } = fleet.template.cadence;

@@ -12,8 +12,11 @@ const placeSchema = z.strictObject({
   /** The listings of its feeds, oldest first, and the share of the newest. */
   listings: z.array(hexOfLength(32)),
   shareId: hexOfLength(8),
-  /** `free`: this program has left the newest share, so a feed can take the place. `removed`: the maker has left it. */
-  state: z.enum(['joined', 'free', 'removed']),
+  /**
+   * `free`: the newest share is not accepted, so a feed can take the place. `removed`: the maker has left that share.
+   * `earlier`: it has joined only under a withdrawn file, perhaps a stolen one, and does not count.
+   */
+  state: z.enum(['joined', 'free', 'removed', 'earlier']),
 });
 export type StoredPlace = z.infer<typeof placeSchema>;
 

@@ -33,7 +33,10 @@ interface Wanted extends Omit<PlannedChoice, 'price' | 'between' | 'checkOnDeliv
   readonly fromMs: number;
 }
 
-export async function planFeedShare(member: Member, feeds: OpenFeeds, sources: Sources, choice: ShareChoice): Promise<SharePlan> {
+/** No operation has `skipped`. A new feed takes it over from the feed that it continues. */
+export type FeedShareChoice = ShareChoice & Pick<Listing, 'skipped'>;
+
+export async function planFeedShare(member: Member, feeds: OpenFeeds, sources: Sources, choice: FeedShareChoice): Promise<SharePlan> {
   const { participant } = member;
   if (choice.source === undefined) requireNoSourceOptions(choice);
   else requireTemplateOptions(choice);
@@ -109,7 +112,8 @@ export async function planFeedShare(member: Member, feeds: OpenFeeds, sources: S
     async add(partner) {
       if (unagreed) requireNoNewPublicColumns(unagreed);
       if (!sealed) await requireAgreement(member, choice.acceptUnsealed, [footprint]);
-      const listingId = existing?.listingId ?? (await feeds.addForPartners(fresh, { terms, ...skippedField(listed?.skipped) }, sealed));
+      const listingId =
+        existing?.listingId ?? (await feeds.addForPartners(fresh, { terms, ...skippedField(listed?.skipped, choice.skipped) }, sealed));
       return addShare(participant, await requireListing(participant, listingId), partner, bounds);
     },
   };

@@ -26,7 +26,7 @@ import { ensureEpoch, sharesOf } from '../listings/partners.ts';
 import { identifyPartner } from './confirm-partner.ts';
 import { planDatasetShare } from './dataset-share.ts';
 import { withExposure } from './exposure.ts';
-import { planFeedShare } from './feed-share.ts';
+import { type FeedShareChoice, planFeedShare } from './feed-share.ts';
 import { type InvitationFile, writeInvitation } from './invitation-file.ts';
 import type { OwnShare, SharePlan } from './own-share.ts';
 import { shareView } from './views.ts';
@@ -38,7 +38,7 @@ interface LazyFeatures {
 
 export interface Shares extends Feature<'share.'> {
   /** Makes a share for a partner whose code the user has compared already. It writes no invitation. */
-  addConfirmed(choice: ShareChoice, name: string, partner: Hex, caller: Caller): Promise<{ listingId: Hex; shareId: Hex }>;
+  addConfirmed(choice: FeedShareChoice, name: string, partner: Hex, caller: Caller): Promise<{ listingId: Hex; shareId: Hex }>;
 }
 
 export function openShares(member: Member, selling: Selling, features: LazyFeatures): Shares {
@@ -50,7 +50,7 @@ export function openShares(member: Member, selling: Selling, features: LazyFeatu
   const viewsOf = async (shares: readonly OwnShare[]) =>
     withExposure(member, await mapConcurrently(shares, 1, (own) => shareView(member, selling, own)));
   const currentView = async (shareId: string) => (await viewsOf([await requireShare(participant, shareId)]))[0] as ShareView;
-  const plan = async (choice: ShareChoice): Promise<SharePlan> => {
+  const plan = async (choice: FeedShareChoice): Promise<SharePlan> => {
     requireUpgraded(participant);
     requireConsistent(choice);
     const planned = await (choice.datasetId === undefined
@@ -69,7 +69,7 @@ export function openShares(member: Member, selling: Selling, features: LazyFeatu
     return { ...(await writeInvitation(participant, own, file)), ...(await currentView(own.share.shareId)) };
   };
 
-  const add = async (choice: ShareChoice, name: string, caller: Caller) => {
+  const add = async (choice: FeedShareChoice, name: string, caller: Caller) => {
     await renewFirst(member, caller.signal);
     const shareId = await adding(async () => (await plan(choice)).add(name, caller));
     member.changed('shares');

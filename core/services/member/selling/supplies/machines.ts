@@ -7,11 +7,15 @@ import { nameKey } from '../../../../sharing/fleets/invitation.ts';
 import { isMachineName } from '../../../../sharing/fleets/letters.ts';
 import { CUSTOMER_MACHINES_MAX, MACHINE_NAME_MAX } from '../../../../sharing/fleets/limits.ts';
 import type { MatchedMachine } from '../../../../sharing/fleets/matching.ts';
+import { skippedField } from '../../../../sharing/listings/listing.ts';
+import { periodAt, periodRange } from '../../../../sharing/listings/periods.ts';
 import { termsHash } from '../../../../sharing/trade/terms-of-use.ts';
 import type { CallContext } from '../../../hosting/link.ts';
 import { saveTerms } from '../../data/terms-of-use.ts';
+import { newestListing } from '../../home/listing-records.ts';
 import { shareError } from '../../market/shares/lookup.ts';
 import { sealedReaders } from '../../market/shares/readers.ts';
+import { requireListing } from '../listings/own-listings.ts';
 import { seenWithInvitation } from '../shares/own-share.ts';
 import { matchingOf, type SuppliedMachine, supplyDocument } from './record.ts';
 import type { Supply, SupplyContext } from './supply.ts';
@@ -48,8 +52,29 @@ export async function addMachine(context: SupplyContext, supply: Supply, request
   if (known !== undefined && (await supply.stateOfMachine(known)) !== 'ended') return;
   const { maker, terms } = supply.file.fleet;
   await saveTerms(context.member.participant, terms);
-  const made = await context.shares.addConfirmed(choice, supply.makerName, maker, caller);
+  const made = await context.shares.addConfirmed(
+    { ...choice, ...(await earlierPauses(context, supply, request)) },
+    supply.makerName,
+    maker,
+    caller,
+  );
   await supply.save({ machines: [...supply.record.machines.filter((other) => other !== known), { name: request.machine, ...made }] });
+}
+
+/** Returns the skipped pauses of the machine's earlier feeds, also under other invitations. Its past hours must not include them. */
+async function earlierPauses({ member: { participant }, feeds }: SupplyContext, { template }: Supply, { machine, source }: MachineChoice) {
+  const supplied = (await participant.records(supplyDocument)).flatMap(({ machines }) => machines);
+  const pauses: [number, number][] = [];
+  for (const { listingId } of supplied.filter(({ name }) => nameKey(name) === nameKey(machine))) {
+    const { source: earlierSource, cadence } = feeds.find(listingId)[1].stored;
+    if (earlierSource !== source) continue;
+    for (const [first, last] of newestListing(await requireListing(participant, listingId)).skipped ?? [])
+      pauses.push([
+        periodAt(template.cadence, periodRange(cadence, first).fromMs),
+        periodAt(template.cadence, periodRange(cadence, last).toMs - 1),
+      ]);
+  }
+  return skippedField(pauses);
 }
 
 async function shareChoiceOf(context: SupplyContext, supply: Supply, request: MachineChoice): Promise<ShareChoice> {

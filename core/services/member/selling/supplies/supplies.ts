@@ -141,7 +141,9 @@ export class Supplies implements Feature<'supply.'> {
       machines: [],
     });
     if (file.mandate !== undefined) await this.#requireOwnMandate(supply, file.mandate.delegate);
-    return { supply, isTrusted: file.mandate !== undefined || this.#all.some((known) => known.file.fleet.maker === maker) };
+    // Otherwise a known maker could replace another maker's file, take its name, and nobody would ask for the code.
+    const isKnown = this.#all.some((known) => known.file.fleet.maker === maker && known.makerName === supply.makerName);
+    return { supply, isTrusted: file.mandate !== undefined || isKnown };
   }
 
   /** The mandate stands in for the code, so only one from the pseudonym that funds this delegate counts. */
@@ -164,7 +166,12 @@ export class Supplies implements Feature<'supply.'> {
     if (!isTrusted || code !== undefined) requireMakerCode(supply.file.fleet.maker, code);
     const known = this.#stored(supply);
     if (known !== undefined) {
-      if (!viaDelegate) await taskOf(known).mutex(() => known.save({ viaDelegate }));
+      await taskOf(known).mutex(async () => {
+        if (!viaDelegate) await known.save({ viaDelegate });
+        // A gateway that has used the file without a mandate is a second use until it gets one.
+        if (supply.file.mandate !== undefined && isShutOut(known.record.letter, known.customer))
+          await known.save({ invitation: supply.record.invitation });
+      });
       return known;
     }
     supply.record = { ...supply.record, viaDelegate };

@@ -48,7 +48,7 @@ const PAUSE_MS = { joining: 3000, undecided: 15_000, running: 60_000 };
 
 export class Supply {
   record: SupplyRecord;
-  readonly file: ReturnType<typeof readFleetInvitation>;
+  file: ReturnType<typeof readFleetInvitation>;
   readonly supplyId: Hex;
   /** Null until the invitation is stored. */
   task: Task | null = null;
@@ -90,6 +90,7 @@ export class Supply {
     const record = { ...this.record, ...change };
     if (isDeepStrictEqual(record, this.record)) return;
     await this.#context.member.participant.documents.save(supplyDocument(this.supplyId), record);
+    if (record.invitation !== this.record.invitation) this.file = readFleetInvitation(record.invitation);
     this.record = record;
     this.#context.member.changed('shares');
   }

@@ -144,10 +144,9 @@ describe('letters', () => {
   });
 
   test("a machine's name stays inside its customer", () => {
-    expect(['press 1', 'Presse-ä', '', ' a', 'a/b', 'a\nb', 'a\u202e', 'a'.repeat(25)].filter(isMachineName)).toEqual([
-      'press 1',
-      'Presse-ä',
-    ]);
+    expect(['press 1', 'Presse-ä', '', ' a', 'a/b', 'a\nb', 'a\u202e', 'a\u3164', 'a\ud800', 'a'.repeat(25)].filter(isMachineName)).toEqual(
+      ['press 1', 'Presse-ä'],
+    );
   });
 
   test('a later letter only appends optional columns, and undoes no withdrawal', () => {
