@@ -1,7 +1,6 @@
 /** An operator's operations on admissions: approvals in advance, which invitations carry (docs/spec/admissions.md). */
 import { z } from 'zod';
 import { ADMISSION_DAYS_MAX, admissionSchema, admissionStates, INVITEE_LENGTH_MAX, statedName } from '../sharing/admission.ts';
-import { NETWORK_INVITATION_EXTENSION } from '../sharing/joining-file.ts';
 import { noWindow, operator } from './operation.ts';
 import { applicationIdText, line, nothing, path, wei } from './shapes.ts';
 
@@ -40,7 +39,7 @@ export const admissionOperations = {
   'ownNetwork.admit': noWindow.action(admissionOrder, z.strictObject({ admission: admissionSchema, issued: issuedAdmissionView })),
   /** Writes an invitation with a new admission. `from` is the company's name by default. */
   'ownNetwork.invite': operator.action(admissionOrder.extend({ from: statedName.optional(), path }), issuedAdmissionView.extend({ path }), {
-    saveAs: `invitation.${NETWORK_INVITATION_EXTENSION}`,
+    saveAs: 'invitation.vouchsafe-invitation',
     windowRequest: (request) => request.omit({ path: true }),
     windowResponse: (response) => response.nullable(),
   }),
