@@ -27,6 +27,9 @@ import { type CustomerRecord, customerDocument, type StoredPlace } from './recor
 const RETRY_REFUSED_MS = 10 * 60_000;
 const listingCauses: readonly RefusalCause[] = ['not-free', 'not-sealed', 'other-terms', 'misfit', 'unusable'];
 
+const isOffered = ({ letters }: CustomerRecord, { listings }: StoredPlace) =>
+  letters.some(({ machines }) => machines.some(({ state, share }) => state !== 'ended' && share.listingId === listings.at(-1)));
+
 export class Customer {
   record: CustomerRecord;
   /** Why the last step failed. */
@@ -173,30 +176,32 @@ export class Customer {
         body: say`The second use joins nothing. Call the customer. If the first use was a stranger's, issue the file again.`,
       });
     // The signed listing decides about an end, and the share's invitation announces it. The letter only makes it look at once.
-    for (const { name, share } of offeredMachines(before).filter(({ state }) => state !== 'ended'))
-      if (this.placeOf(name)?.shareId === share.shareId && !this.#isOffered(share.listingId))
-        await invitations.handlers['invitation.list']({ shareId: share.shareId }, { ...caller, isCommand: true });
+    for (const place of before.places)
+      if (isOffered(before, place) && !isOffered(this.record, place))
+        await invitations.handlers['invitation.list']({ shareId: place.shareId }, { ...caller, isCommand: true });
   }
 
-  #isOffered(listingId: Hex | undefined): boolean {
-    return offeredMachines(this.record).some(({ state, share }) => state !== 'ended' && share.listingId === listingId);
-  }
-
+  /** Refused feeds are bounded by the customer's limit. Otherwise false ones could hold up all other customers, or flood the user. */
   async #admit(hasRead: boolean, caller: CallContext): Promise<void> {
     const { participant, host } = this.#context.member;
     const nowMs = participant.clock.nowMs();
     const retries = hasRead || Math.abs(nowMs - this.#retriedAtMs) >= RETRY_REFUSED_MS;
     if (retries) this.#retriedAtMs = nowMs;
     const refusals: CustomerRecord['refusals'] = {};
+    let refusedFeeds = 0;
+    let hasToldRefusal = false;
     for (const offered of offeredMachines(this.record)) {
       const { fleet } = this;
       if (fleet === undefined || offered.state === 'ended' || this.hasJoined(offered)) continue;
       caller.signal.throwIfAborted();
       const earlier = this.record.refusals[offered.share.shareId];
       const waits = earlier !== undefined && listingCauses.includes(earlier) && !retries;
-      const cause = waits ? earlier : await this.#join(fleet, offered, caller);
+      let cause: RefusalCause | null = 'limit';
+      if (refusedFeeds < this.record.machinesMax) cause = waits ? earlier : await this.#join(fleet, offered, caller);
+      if (cause !== null && cause !== 'limit' && cause !== 'removed') refusedFeeds++;
       if (cause !== null) refusals[offered.share.shareId] = cause;
-      if (cause === 'removed' || cause === earlier) continue;
+      if (cause === 'removed' || cause === earlier || (cause !== null && hasToldRefusal)) continue;
+      hasToldRefusal ||= cause !== null;
       const machine = machineNameOf(this.record.name, offered.name);
       host.notify('notice', {
         about: this.#about(fleet),
@@ -210,24 +215,28 @@ export class Customer {
 
   async #join(fleet: FleetRecord, offered: Offered, caller: CallContext): Promise<RefusalCause | null> {
     const { listingId, shareId } = offered.share;
-    const place = this.placeOf(offered.name);
+    const known = this.placeOf(offered.name);
+    const place = known?.state === 'earlier' ? undefined : known;
     const isHeld = place !== undefined && (await this.#isHeld(place, caller));
-    const places = this.record.places.map((each) => ({ ...each, isRemoved: each.state === 'removed', isHeld: isHeld && each === place }));
+    const places = this.record.places
+      .filter(({ state }) => state !== 'earlier')
+      .map((each) => ({ ...each, isRemoved: each.state === 'removed', isHeld: isHeld && each === place }));
+    const next = { name: known?.name ?? offered.name, listings: [...new Set([...(place?.listings ?? []), listingId])], shareId };
+    const reserve = () => this.savePlace({ ...next, state: 'free' });
     const makeRoom = async () => {
       if (place !== undefined && place.listings.at(-1) !== listingId) await this.#free(place, caller);
     };
     const refusal =
       placeRefusal(offered, places, this.record.machinesMax) ??
-      (await joinMachine(this.#context, { fleet, customer: this.record, offered, makeRoom }, caller));
-    if (refusal !== null) return refusal;
-    const listings = [...new Set([...(place?.listings ?? []), listingId])];
-    await this.savePlace({ name: place?.name ?? offered.name, listings, shareId, state: 'joined' });
-    return null;
+      (await joinMachine(this.#context, { fleet, customer: this.record, offered, makeRoom, reserve }, caller));
+    if (refusal === null) await this.savePlace({ ...next, state: 'joined' });
+    return refusal;
   }
 
   /** A gateway that was revoked never ends its machines, so the state of the share counts too. */
-  async #isHeld({ state, listings, shareId }: StoredPlace, caller: CallContext): Promise<boolean> {
-    if (state !== 'joined' || !this.#isOffered(listings.at(-1))) return false;
+  async #isHeld(place: StoredPlace, caller: CallContext): Promise<boolean> {
+    const { state, shareId } = place;
+    if (state !== 'joined' || !isOffered(this.record, place)) return false;
     const [view] = await this.#context.invitations.handlers['invitation.list']({ shareId }, { ...caller, isCommand: false });
     return view !== undefined && !isOver(view);
   }
