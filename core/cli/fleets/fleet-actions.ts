@@ -42,7 +42,8 @@ export async function create(typed: string, options: CreateOptions): Promise<voi
     );
     printMessage('', english(fleetOnChain), '');
     if (out !== undefined) await writeTemplate(call, name, out);
-    print(`Add each machine with: ${command(`fleet add ${shellWord(name)} LINK --as MACHINE --budget COINS`, options.home)}`);
+    print(`Invite your customers with: ${command(`fleet invite ${shellWord(name)} --list FILE --out FOLDER`, options.home)}`);
+    print(`Or add a machine's feed with: ${command(`fleet add ${shellWord(name)} LINK --as MACHINE --budget COINS`, options.home)}`);
   });
 }
 
@@ -76,7 +77,8 @@ export async function saveTemplate(typed: string, options: HomeOptions & { out: 
 export function list(options: HomeOptions): Promise<void> {
   return withMember(options, async (call) => {
     const views = await call('fleet.list', {});
-    if (views.length === 0) print(`No fleet yet. Create one with: ${command('fleet create NAME --like LINK --into FOLDER', options.home)}`);
+    if (views.length === 0)
+      print(`No fleet yet. Create one with: ${command('fleet create NAME --template FILE --into FOLDER', options.home)}`);
     for (const view of views)
       print(`${view.name}  machines: ${describeMachineCount(view)}  spent: ${describeSum(view.spent)}  ${view.into}`);
     addEntries('fleet list', views);

@@ -63,11 +63,13 @@ function describeColumn({ title, unit, optional }: TemplateColumn): string {
 export function printMachines(machines: readonly FleetMachineView[]): void {
   const header = ['machine', 'health', 'last arrival', 'delivered', 'spent', 'budget left', 'subscription'];
   const hasShares = machines.some(({ readers }) => readers !== null);
+  const hasCodes = machines.some(({ readers, customer }) => readers !== null && customer === null);
   const rows = machines.map((machine) => [
     ...machineRow(machine),
-    ...(hasShares ? [machine.readers?.level ?? '-', machine.code ?? machine.sealedCode ?? '-'] : []),
+    ...(hasShares ? [machine.readers?.level ?? '-'] : []),
+    ...(hasCodes ? [machine.code ?? machine.sealedCode ?? '-'] : []),
   ]);
-  print('', ...alignedRows([[...header, ...(hasShares ? ['readers', 'your code'] : [])], ...rows]));
+  print('', ...alignedRows([[...header, ...(hasShares ? ['readers'] : []), ...(hasCodes ? ['your code'] : [])], ...rows]));
   const messages = machines.flatMap((machine) => machineMessages(machine).map((text) => ({ text, name: machine.name })));
   for (const [text, same] of Map.groupBy(messages, (message) => message.text)) {
     const names = same.slice(0, NAMES_SHOWN).map(({ name }) => name);
