@@ -51,6 +51,7 @@ import {
   settingsView,
   statementView,
 } from './views.ts';
+import { customerName, customerView, supplyView } from '../core/operations/invited-fleets.ts';
 
 const main = operationsIn('main');
 const mainEvenLocked = operationsIn('main', { whileLocked: true });
@@ -99,6 +100,12 @@ const pendingInvitationView = sharePlanView
   .extend(networkInvitationView.shape);
 export type PendingInvitationView = z.infer<typeof pendingInvitationView>;
 
+/** The invitation to a fleet. Its key stays in the main process. No view has the code, which the user must get from the maker. */
+const fleetInvitationView = supplyView
+  .pick({ maker: true, template: true, terms: true, machinesMax: true })
+  .extend({ ...networkInvitationView.shape, isCompared: z.boolean() });
+export type FleetInvitationView = z.infer<typeof fleetInvitationView>;
+
 /** What the unsigned file of an invitation says. */
 const claimedSeal = pendingInvitationView.pick({ sealed: true, readers: true });
 export type ClaimedSeal = z.infer<typeof claimedSeal>;
@@ -136,6 +143,7 @@ export const contract = {
       links: z.array(pendingLinkView),
       invitations: z.array(pendingInvitationView),
       networkInvitations: z.array(networkInvitationView),
+      fleetInvitations: z.array(fleetInvitationView),
     }),
   ),
   'app.discardLink': mainEvenLocked.action(linkRef, done),
@@ -146,14 +154,32 @@ export const contract = {
   'link.networkFile': mainAtFirstStart.query(linkRef, fileView),
   /** Gives an invitation to a profile, which becomes the active one. */
   'link.accept': main.action(linkRef.extend({ profileId: localId }), shareView.pick({ shareId: true })),
+  /** Checks the code of an invitation to a fleet. Until then, nobody can join with it. */
+  'link.compareCode': mainAtFirstStart.action(linkRef.extend({ code: z.string().max(100) }), done),
+  /** Like `link.accept`, for an invitation to a fleet. */
+  'link.supply': main.action(linkRef.extend({ profileId: localId }), supplyView.pick({ supplyId: true })),
   /** Gives the admission in an invitation to the active profile, whose application waits. */
   'link.admit': main.action(linkRef, done),
-  /** Moves the active profile's invitations to feeds into its delegate. */
+  /** Moves the active profile's invitations to feeds and fleets into its delegate. */
   'link.handOver': main.action(nothing, done),
   /** `fleet.check` and `fleet.add` for the feed of an invitation, whose link the window must not see. */
   'link.checkMachine': main.query(invitedMachine, operations['fleet.check'].response.extend({ share: claimedSeal })),
   /** Also accepts the invitation. `shareId` is null if the profile buys that feed already. */
   'link.addMachine': main.action(invitedMachine, z.strictObject({ shareId: shareView.shape.shareId.nullable() })),
+  /** Asks for a folder, and writes each customer's invitation there. `admits` needs the app that runs the network. Null if cancelled. */
+  'customer.inviteAll': main.task(
+    operations['customer.invite'].request
+      .omit({ customer: true })
+      .extend({ customers: z.array(customerName).min(1).max(1000), from: statedName.optional(), admits: z.boolean() }),
+    z
+      .strictObject({
+        folder: line(4096),
+        invitations: z.array(
+          customerView.pick({ customer: true, code: true }).extend({ path: line(4096).nullable(), isNew: z.boolean() }),
+        ),
+      })
+      .nullable(),
+  ),
 
   // First start, lock, profiles
   'lock.begin': mainEvenLocked.action(z.strictObject({ withPassphrase: z.boolean() }), appView),
@@ -224,7 +250,7 @@ export const contract = {
   // Files
   /** Shows a dialog for choosing files. Returns an empty list if the user cancels. Only the kind `data` allows several files. */
   'file.choose': mainAtFirstStart.action(
-    z.strictObject({ kind: z.enum(['data', 'network', 'invitation', 'validator', 'pem', 'backup', 'powers', 'template']) }),
+    z.strictObject({ kind: z.enum(['data', 'network', 'invitation', 'validator', 'pem', 'backup', 'powers', 'template', 'list']) }),
     z.array(fileView),
   ),
   /**
@@ -250,6 +276,8 @@ export const contract = {
   /** Contacts the hosts in a network file. It sends no name, token or key. */
   'file.testNetwork': mainAtFirstStart.action(z.strictObject({ file: fileToken }), connectionTestView),
   'file.readTemplate': main.query(z.strictObject({ file: fileToken }), templateSchema),
+  /** Returns the names in a list of companies. */
+  'file.readInvitees': data.query(z.strictObject({ file: fileToken }), z.array(statedName)),
   'file.readValidator': main.query(z.strictObject({ file: fileToken }), listedValidatorView),
   'file.inspect': data.task(
     z.strictObject({ file: fileToken, more: moreFiles, answers: importOptionsSchema.exactOptional() }),

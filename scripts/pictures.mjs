@@ -1,14 +1,28 @@
 /** `npm run pictures` replaces the pictures in docs/pictures with new screenshots of the real app. */
 import { cpSync } from 'node:fs';
 import path from 'node:path';
-import { inSession } from './e2e.mjs';
-import { projectRoot } from './setup/places.mjs';
+import { inSession, runEndToEnd } from './e2e.mjs';
+import { buildFolder, projectRoot } from './setup/places.mjs';
+
+const pictures = path.join(projectRoot, 'docs', 'pictures');
 
 /** Resolves to the exit code. The old pictures stay if a step fails. */
-export function makePictures() {
+export async function makePictures() {
+  return (await pictureTrade()) || pictureFleet();
+}
+
+function pictureTrade() {
   return inSession(async (place, runNode) => {
     const code = await runNode(['test/e2e/manual-pictures.ts']);
-    if (code === 0) cpSync(path.join(place, 'screenshots'), path.join(projectRoot, 'docs', 'pictures'), { recursive: true });
+    if (code === 0) cpSync(path.join(place, 'screenshots'), pictures, { recursive: true });
     return code;
   });
+}
+
+async function pictureFleet() {
+  const code = await runEndToEnd(['invited-fleets', '--pictures']);
+  if (code !== 0) return code;
+  for (const name of ['fleet.png', 'invite.png', 'supply.png'])
+    cpSync(path.join(buildFolder, 'screenshots', `manual-${name}`), path.join(pictures, name));
+  return 0;
 }

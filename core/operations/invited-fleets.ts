@@ -60,15 +60,10 @@ export const customerOperations = {
     }),
     customerView,
   ),
-  /** Writes the invitation. The home keeps only the id of the admission. A window gives only `from`. */
-  'customer.save': delegate.action(
+  /** Writes the invitation. The home keeps only the id of the admission. */
+  'customer.save': noWindow.action(
     customerRef.extend({ path, ...invitationExtrasSchema.omit({ invitee: true }).shape }),
     customerView.extend({ path }),
-    {
-      saveAs: 'invitation.vouchsafe-invitation',
-      windowRequest: (request) => request.omit({ path: true, admission: true }),
-      windowResponse: (response) => response.nullable(),
-    },
   ),
   /** By name. It asks no storage node. */
   'customer.list': delegate.query(fleetRef, z.array(customerView)),
@@ -196,7 +191,7 @@ export const supplyOperations = {
     windowRequest: (request) => request.omit({ invitation: true }),
   }),
   /** Makes the machine's feed and share, confirms the maker, and tells it. Repeating it is harmless. */
-  'supply.add': delegate.action(machineChoice, supplyView),
+  'supply.add': delegate.action(machineChoice, supplyView, { funds: 'feed' }),
   'supply.pause': delegate.action(machinesRef, supplyView),
   'supply.resume': delegate.action(machinesRef.extend({ withPaused: z.boolean() }), supplyView),
   'supply.end': delegate.action(machinesRef, supplyView),

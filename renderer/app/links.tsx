@@ -19,7 +19,7 @@ export function useInvitation(): InvitationView | null {
 
 /** Returns the links and the invitations that wait for the user, newest first. */
 export function usePendingLinks() {
-  return useCall('app.links', {}).data ?? { links: [], invitations: [], networkInvitations: [] };
+  return useCall('app.links', {}).data ?? { links: [], invitations: [], networkInvitations: [], fleetInvitations: [] };
 }
 
 export const discardLink = (id: string): void => void call('app.discardLink', { id }).catch(toastError);

@@ -15,16 +15,19 @@ import { screenOf } from './routes.tsx';
 import styles from './shell.module.css';
 import { useProfile } from './state.tsx';
 import { useTexts } from './texts.ts';
+import { FleetInvitationDialog } from 'renderer/features/supplies/invitation.tsx';
 
 export function PendingLinks() {
   const [path] = useLocation();
-  const { links, invitations, networkInvitations } = usePendingLinks();
+  const { links, invitations, networkInvitations, fleetInvitations } = usePendingLinks();
   useHandOver();
   const [toNetwork] = networkInvitations;
+  const [toFleet] = fleetInvitations;
   const [invitation] = invitations;
   const [link] = links;
   if (path === '/welcome') return null;
   if (toNetwork !== undefined) return <NetworkInvitationDialog key={toNetwork.id} invitation={toNetwork} />;
+  if (toFleet !== undefined) return <FleetInvitationDialog key={toFleet.id} invitation={toFleet} />;
   if (invitation !== undefined) return <InvitationDialog key={invitation.id} invitation={invitation} />;
   return link === undefined ? null : <PendingLink key={link.id} link={link} />;
 }

@@ -13,6 +13,8 @@ export const feedRoute = (name: string) => `/feeds/feed/${routePart(name)}`;
 export const routeOfFeed = ({ name, listingId, state }: Pick<FeedView, 'name' | 'listingId' | 'state'>) =>
   feedRoute(state === 'ended' ? listingId : name);
 export const fleetRoute = (name: string) => `/received/fleet/${routePart(name)}`;
+/** Returns the route of what a customer supplies, given the invitation's id or the fleet's name. */
+export const supplyRoute = (supply: string) => `/shares/fleet/${routePart(supply)}`;
 export const shareRoute = (shareId: string, side: AboutView['side']) => `/shares/${side === 'owner' ? '' : 'received/'}${shareId}`;
 
 /** Returns the route of the screen that shows an item. Owners and buyers have different screens. */
@@ -40,7 +42,7 @@ export function routeOf({ kind, id, side }: AboutView): string {
     case 'share':
       return shareRoute(id, side);
     case 'fleet':
-      return side === 'owner' ? '/shares' : fleetRoute(id);
+      return side === 'owner' ? supplyRoute(id) : fleetRoute(id);
     case 'source':
       return sourceRoute(id);
     case 'feed':

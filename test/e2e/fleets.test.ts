@@ -49,7 +49,7 @@ test('a buyer reads what the chain reveals, creates a fleet and saves its templa
   await expectGoodLayout(running, 'fleet-new');
   await willChoose(running.app, table);
   await hands.agree('Choose the folder');
-  await says(running, /^Save the template from the menu/);
+  await says(running, /^Invite your customers/);
   await bilingualPicture(running, 'fleet-empty');
   await willSaveTo(running.app, template);
   await hands.pick(MENU, 'Save the template');

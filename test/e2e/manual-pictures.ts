@@ -1,13 +1,11 @@
 /** Plays the sample trade, and takes the manual's pictures on the way. `npm run pictures` runs this program. */
 import { fileURLToPath } from 'node:url';
-import { launch, newFolder, savePicture } from './app.ts';
+import { launch, savePicture } from './app.ts';
 import { ask, until } from './bridge.ts';
 import { drop } from './drop.ts';
 import { handsAt } from './hands.ts';
-import { sellPresses, subscribe } from './sample-presses.ts';
 import { paid, publishRequirement, trySample } from './sample-trade.ts';
 import { settled } from './settled.ts';
-import { willChoose } from './system-dialogs.ts';
 
 const { app, window, close } = await launch();
 const hands = handsAt(window);
@@ -63,19 +61,6 @@ try {
   await paid(window, offerId);
   await open(`/received/${offerId}`);
   await take('received');
-
-  await hands.become('Ada');
-  const links = await sellPresses(window, ['Cel', 'Cel', 'Cel', 'Cel']);
-  await hands.become('Carl');
-  await willChoose(app, newFolder());
-  await ask(window, 'fleet.create', { name: 'Presses', like: links[0], into: 'table' });
-  for (const [place, listing] of links.entries()) {
-    await subscribe(window, listing, place === 2 ? 1n : 48n);
-    await ask(window, 'fleet.add', { name: 'Presses', machine: `SN-${17 + place}`, listing });
-  }
-  await open('/received/fleet/Presses');
-  await window.getByText('7 deliveries').waitFor();
-  await take('fleet');
 } finally {
   await close();
 }

@@ -126,11 +126,11 @@ const channelsOf: Readonly<Record<string, readonly ChannelName[]>> = {
   'fleet change': ['fleet.into'],
   'fleet export': ['fleet.export'],
   'fleet dissolve': ['fleet.dissolve'],
-  'fleet invite': ['customer.invite', 'customer.save'],
+  'fleet invite': ['customer.invite', 'customer.inviteAll', 'file.readInvitees'],
   'fleet customers': ['customer.list', 'customer.refresh'],
   'fleet withdraw': ['customer.withdraw'],
   'fleet readmit': ['customer.readmit'],
-  'fleet supply': ['supply.suggest', 'supply.plan', 'supply.add'],
+  'fleet supply': ['link.compareCode', 'link.supply', 'supply.suggest', 'supply.plan', 'supply.add'],
   'fleet supplied list': ['supply.list', 'supply.refresh'],
   'fleet supplied pause': ['supply.pause'],
   'fleet supplied resume': ['supply.resume'],
@@ -274,8 +274,8 @@ test("the command line calls every action of a member's program", () => {
     .join('');
   const actions = Object.entries(operations).flatMap(([name, { kind }]) => (kind === 'action' ? [name] : []));
   const putTogether = ['purchase.fetch', 'feed.pause', 'feed.resume', 'feed.end', 'subscription.resume', 'subscription.stop'];
-  // 'ceremony.check' includes the check of the keys. `createGateway` calls 'delegate.add'.
-  expect(actions.filter((name) => !source.includes(`'${name}'`))).toEqual([...putTogether, 'delegate.add', 'network.checkKeys']);
+  // 'ceremony.check' includes the check of the keys. `createGateway` calls 'delegate.add', and `inviteCustomers` those of customers.
+  expect(actions.filter((name) => !source.includes(`'${name}'`))).toEqual([...putTogether, 'customer.invite', 'customer.save', 'delegate.add', 'network.checkKeys']);
 });
 
 test("the command line calls every action of an operator's program", () => {

@@ -1,41 +1,27 @@
 /** Implements `vouchsafe fleet invite`. It is safe to repeat: a file that still works stays as it is. */
-import { mkdir, readdir } from 'node:fs/promises';
-import { join, resolve } from 'node:path';
-import { writing } from '../../adapters/system/atomic-file.ts';
+import { resolve } from 'node:path';
 import { textFile } from '../../adapters/system/text-file.ts';
-import { isAppError } from '../../base/app-error.ts';
 import { licences } from '../../base/licences.ts';
 import { verbatim } from '../../base/sentence.ts';
-import { type CustomerView, customerName } from '../../operations/invited-fleets.ts';
-import type { Call } from '../../services/member/work/member.ts';
+import { customerName } from '../../operations/invited-fleets.ts';
+import { type InvitedCustomer, inviteCustomers } from '../../services/member/program/customer-files.ts';
 import { ADMISSION_DAYS_MAX, statedName } from '../../sharing/admission.ts';
-import { admissionIdOf, admissionKeyOf } from '../../sharing/admission-proof.ts';
-import { type FleetInvitation, fleetInvitationIn, invitationIdOf, makerCode, nameKey } from '../../sharing/fleets/invitation.ts';
+import { nameKey } from '../../sharing/fleets/invitation.ts';
 import { CUSTOMER_MACHINES_MAX, CUSTOMER_NAME_MAX } from '../../sharing/fleets/limits.ts';
-import { invitationFileName } from '../../sharing/joining-file.ts';
 import { argumentInvalid, parseCoins, statedNameArgument, wholeNumber } from '../arguments.ts';
 import { command, shellWord } from '../command-hints.ts';
 import { nameArgument } from '../feeds/feed-options.ts';
 import { warnOfAddress } from '../network/address-warning.ts';
-import { type Invitee, readInvitees } from '../node/invitee-list.ts';
+import { type Invitee, readInvitees } from '../../adapters/import/invitee-list.ts';
 import { addResult, print, warn } from '../output.ts';
 import type { ExtrasOptions } from '../shares/invitation-extras.ts';
 import { withMember } from '../unlock.ts';
-import { type NodeAdmissions, withNodeAdmissions } from './node-admissions.ts';
+import { withNodeAdmissions } from './node-admissions.ts';
 
 interface InviteOptions extends ExtrasOptions, Partial<Record<'list' | 'machines' | 'termsFile' | 'days', string>> {
   readonly out: string;
   readonly licence?: keyof typeof licences;
   readonly again?: boolean;
-}
-
-interface Inviting {
-  readonly call: Call;
-  readonly node: NodeAdmissions | null;
-  readonly fleet: string;
-  readonly folder: string;
-  readonly from: string | undefined;
-  readonly days: number | undefined;
 }
 
 export async function invite(typed: string, names: readonly string[], options: InviteOptions): Promise<void> {
@@ -53,22 +39,17 @@ export async function invite(typed: string, names: readonly string[], options: I
   await withMember(options, async (call) => {
     const { name } = await call('fleet.get', { name: nameArgument(typed) });
     const from = options.sender === undefined ? statedName.safeParse((await call('identity.stored', {})).realName).data : sender;
-    const earlier = await call('customer.list', { name });
-    await writing(folder, () => mkdir(folder, { recursive: true, mode: 0o700 }));
     if (networkHome !== undefined) await warnOfAddress(networkHome);
-    const invitations: (CustomerView & { path: string | null; isNew: boolean })[] = [];
+    const invitations: InvitedCustomer[] = [];
 
     await withNodeAdmissions(options, async (node) => {
-      for (const invitee of invitees) {
-        const before = earlier.find(({ customer }) => nameKey(customer) === nameKey(invitee.invitee));
-        const view = await call('customer.invite', { name, customer: invitee.invitee, machinesMax, terms, again });
-        if (again) await node?.withdrawIfOpen(before?.admissionId ?? null);
-        const written = await writeFile({ call, node, fleet: name, folder, from, days }, view, invitee);
+      const inviting = { call, node, admits: true, request: { name, machinesMax, terms, again }, folder, from, days };
+      for await (const { written, isReissued } of inviteCustomers(inviting, invitees)) {
         invitations.push(written);
-        addResult('fleet invite', { code: view.code, invitations });
-        if (written.path === null) print(`${view.customer}: withdrawn. To invite it again, name it with --again.`);
-        else print(`${view.customer}: ${written.path}${written.isNew ? '' : '  (exists, and stays as it is)'}`);
-        if (again && before !== undefined)
+        addResult('fleet invite', { code: written.code, invitations });
+        if (written.path === null) print(`${written.customer}: withdrawn. To invite it again, name it with --again.`);
+        else print(`${written.customer}: ${written.path}${written.isNew ? '' : '  (exists, and stays as it is)'}`);
+        if (isReissued)
           print(
             '  The earlier file is void, and its machines have ended. Their rows stay, and they continue once they are supplied again.',
           );
@@ -98,44 +79,4 @@ async function parseInvitees(names: readonly string[], { list, coins }: InviteOp
   if (new Set(all.map(({ invitee }) => nameKey(invitee))).size < all.length) throw argumentInvalid('a customer is named twice');
   const wei = String(parseCoins(coins ?? '0', '--coins'));
   return all.map(({ invitee, startingCoins = wei }) => ({ invitee, startingCoins }));
-}
-
-async function writeFile(inviting: Inviting, view: CustomerView, { startingCoins }: Invitee) {
-  if (view.state === 'withdrawn') return { ...view, path: null, isNew: false };
-  const { call, node, fleet, from, days } = inviting;
-  const { path, found } = await chooseFile(inviting, view);
-  const admits = node !== null && view.state === 'invited';
-  const hasAdmission = found?.admission !== undefined && node?.isGood(admissionIdOf(admissionKeyOf(found.admission)));
-  if (found !== null && invitationIdOf(found.fleet) === view.invitationId && (hasAdmission || !admits))
-    return { ...view, path, isNew: false };
-
-  if (admits) await node.withdrawIfOpen(view.admissionId);
-  const admission = admits ? await node.admit({ invitee: view.customer, startingCoins, days }) : undefined;
-  return { ...(await call('customer.save', { name: fleet, customer: view.customer, path, from, admission })), isNew: true };
-}
-
-/** Returns this customer's file for this fleet, or the first free name. It never chooses another file, also if only the case differs. */
-async function chooseFile(
-  { folder, fleet }: Inviting,
-  { customer, code }: CustomerView,
-): Promise<{ path: string; found: FleetInvitation | null }> {
-  const present = new Map((await readdir(folder)).map((name) => [name.normalize().toUpperCase(), name]));
-  for (let copy = 1; ; copy++) {
-    const wanted = invitationFileName(customer, copy);
-    const existing = present.get(wanted.toUpperCase());
-    const path = join(folder, existing ?? wanted);
-    if (existing === undefined) return { path, found: null };
-    const found = await invitationAt(path);
-    const isOwn = found !== null && makerCode(found.fleet.maker) === code && found.fleet.template.name === fleet;
-    if (isOwn && nameKey(found.invitee ?? '') === nameKey(customer)) return { path, found };
-  }
-}
-
-async function invitationAt(path: string): Promise<FleetInvitation | null> {
-  try {
-    return fleetInvitationIn(await textFile(path, verbatim('a file in the folder for --out')));
-  } catch (error) {
-    if (isAppError(error, 'INVITATION_FALSE')) return null;
-    throw error;
-  }
 }

@@ -19,7 +19,7 @@ import { warnOfAddress } from '../network/address-warning.ts';
 import { withOperator } from '../network/with-operator.ts';
 import { addEntries, addResult, formatMs, print, warn } from '../output.ts';
 import type { HomeOptions } from '../unlock.ts';
-import type { Invitee } from './invitee-list.ts';
+import type { Invitee } from '../../adapters/import/invitee-list.ts';
 
 interface InviteOptions extends HomeOptions, Partial<Record<'for' | 'list' | 'coins' | 'sender', string>> {
   readonly out: string;
@@ -69,7 +69,7 @@ async function plannedFiles({ for: name, list, out }: InviteOptions): Promise<Pl
   if (name !== undefined) return [{ invitee: statedNameArgument(name, '--for'), path: resolve(out) }];
   if (list === undefined) throw argumentInvalid('name the company with --for, or a CSV file of companies with --list');
   const taken = new Set<string>();
-  return (await (await import('./invitee-list.ts')).readInvitees(list)).map((each) => {
+  return (await (await import('../../adapters/import/invitee-list.ts')).readInvitees(list)).map((each) => {
     // Some file systems ignore the case of a name.
     const keyOf = (copy: number) => invitationFileName(each.invitee, copy).toUpperCase();
     let copy = 1;

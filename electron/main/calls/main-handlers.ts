@@ -52,6 +52,7 @@ import type { MainWindow } from '../windows/windows.ts';
 import type { MainHandlers } from './call-routing.ts';
 import { clockHandlers } from './clock-handlers.ts';
 import type { ChosenFiles } from './file-tokens.ts';
+import { inviteAll } from '../links/customer-invitations.ts';
 
 interface HandlerParts extends GatewayPorts {
   readonly window: MainWindow;
@@ -94,6 +95,7 @@ const filtersOf: Record<RequestOf<'file.choose'>['kind'], Electron.FileFilter[]>
   ],
   validator: [{ name: 'JSON', extensions: ['json'] }],
   template: [{ name: 'JSON', extensions: ['json'] }],
+  list: [{ name: 'CSV', extensions: ['csv', 'tsv', 'txt'] }],
   pem: [
     { name: 'PEM', extensions: ['pem', 'crt', 'cer', 'der', 'key'] },
     { name: '*', extensions: ['*'] },
@@ -149,11 +151,12 @@ function appHandlers(parts: HandlerParts): MainHandlers {
   };
 }
 
-function linkHandlers({ links, invitations, installation, profiles, files, lock }: HandlerParts): MainHandlers {
+function linkHandlers(parts: HandlerParts): MainHandlers {
+  const { links, invitations, installation, profiles, files, lock } = parts;
   return {
     'app.links': async () => {
       const waiting = Object.groupBy(lock.state === 'locked' ? [] : await links.all(), ({ kind }) => kind);
-      const { link = [], invitation = [], 'network-invitation': toNetworks = [] } = waiting;
+      const { link = [], invitation = [], 'network-invitation': toNetworks = [], 'fleet-invitation': toFleets = [] } = waiting;
       const { activeProfile } = installation.state;
       const roles = activeProfile === null ? [] : installation.profile(activeProfile).roles;
       return {
@@ -163,6 +166,7 @@ function linkHandlers({ links, invitations, installation, profiles, files, lock 
         }),
         invitations: await Promise.all(invitation.map((each) => invitations.shareViewOf(each))),
         networkInvitations: await Promise.all(toNetworks.map((each) => invitations.viewOf(each))),
+        fleetInvitations: await Promise.all(toFleets.map((each) => invitations.fleetViewOf(each))),
       };
     },
     'app.discardLink': async ({ id }) => {
@@ -171,12 +175,15 @@ function linkHandlers({ links, invitations, installation, profiles, files, lock 
     'link.openFile': ({ file }) => invitations.open(files.get(file).path),
     'link.networkFile': async ({ id }) => files.addText('network.json', await invitations.networkFile(id)),
     'link.accept': ({ id, profileId }) => invitations.accept(id, profileId),
+    'link.compareCode': ({ id, code }) => invitations.compareCode(id, code),
+    'link.supply': ({ id, profileId }) => invitations.supply(id, profileId),
     'link.admit': ({ id }) => invitations.admit(id, profiles.activeId()),
     'link.checkMachine': async ({ file, ...machine }) =>
       invitations.checkMachine(profiles.activeId(), await files.text(file, readNetworkText), machine),
     'link.addMachine': async ({ file, ...machine }) =>
       invitations.addMachine(profiles.activeId(), await files.text(file, readNetworkText), machine),
     'link.handOver': () => invitations.handOver(profiles.activeId()),
+    'customer.inviteAll': (request, context) => inviteAll(parts, profiles.activeId(), request, context),
   };
 }
 

@@ -4,13 +4,16 @@ import type { Copies } from '../profiles/copies.ts';
 
 type Request = Record<string, unknown>;
 
+const plans: readonly ChannelName[] = ['share.plan', 'supply.plan'];
+const senders: readonly ChannelName[] = ['share.add', 'feed.add', 'supply.add', 'supply.answer'];
+
 /** Whether a call plans a share, can seal readings, or can send sealed ones without a seal. */
 export function concernsOutlets(name: ChannelName, request: Request): boolean {
-  return ['share.plan', 'share.add', 'feed.add'].includes(name) || request.addColumns !== undefined || request.acceptUnsealed === true;
+  return [...plans, ...senders].includes(name) || request.addColumns !== undefined || request.acceptUnsealed === true;
 }
 
 export async function withOutlets(copies: Copies, profile: string, name: ChannelName, handle: () => Promise<unknown>): Promise<unknown> {
-  const isForPlan = name === 'share.plan';
+  const isForPlan = plans.includes(name);
   await copies.exchangeOutlets(profile, { isForPlan });
   if (isForPlan) return handle();
   // A call that fails may have sent something.

@@ -1,4 +1,4 @@
-/** Answers the window's calls about listings, shares and deletions, which concern both homes. The window never sees a copy. */
+/** Answers the window's calls about listings, shares and deletions that need several processes. The window never sees a copy. */
 import type { DeletionView } from '../../../core/operations/deletions.ts';
 import { pageOf } from '../../../core/operations/page.ts';
 import type { ShareView } from '../../../core/operations/shares.ts';
@@ -56,6 +56,11 @@ const handlers: { readonly [Name in ChannelName]?: (homes: Homes, request: Windo
     closeInvitation(homes, await (request.inDelegate ? homes.delegate : homes.vault)('share.confirm', request)),
   'share.end': async (homes, request) =>
     closeInvitation(homes, await (request.inDelegate ? endInDelegate(homes, 'share.end', request) : homes.vault('share.end', request))),
+  'customer.withdraw': async ({ saved, profile, delegate }, request) => {
+    const customer = await delegate('customer.withdraw', request);
+    if (customer.admissionId !== null) await saved.withdraw(profile, [customer.admissionId]);
+    return customer;
+  },
   'invitation.remove': (homes, request) =>
     request.inDelegate ? endInDelegate(homes, 'invitation.remove', request) : homes.vault('invitation.remove', request),
   'invitation.consent': ({ delegates, profile, vault, delegate }, request) => {

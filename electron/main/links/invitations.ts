@@ -1,6 +1,6 @@
 /**
- * Carries an invitation from its file to a profile's vault, and that of a feed on to the profile's delegate.
- * Invariant: its secrets, such as the admission, reach neither a window nor a log.
+ * Carries an invitation from its file to a profile's vault, and that of a feed or fleet on to the profile's delegate.
+ * Invariant: its secrets, such as the admission and a fleet's key, reach neither a window nor a log.
  */
 
 import { join } from 'node:path';
@@ -12,7 +12,7 @@ import { claimedReaders } from '../../../core/services/member/market/shares/read
 import { readJoiningFile } from '../../../core/sharing/joining-file.ts';
 import { type InvitedShare, invitationText, readInvitation } from '../../../core/sharing/listings/invitation.ts';
 import { linkOf } from '../../../core/sharing/listings/link.ts';
-import { type ClaimedSeal, events, type NetworkInvitationView, type PendingInvitationView } from '../../ipc-contract.ts';
+import { type ClaimedSeal, events, type NetworkInvitationView, type PendingInvitationView, type FleetInvitationView } from '../../ipc-contract.ts';
 import type { CallContext } from '../calls/call-routing.ts';
 import type { Installation } from '../installation/installation.ts';
 import { networkIdentity, networkOf, readNetworkText } from '../networks/network-files.ts';
@@ -21,6 +21,7 @@ import type { Delegates } from '../profiles/delegates.ts';
 import { type Newcomer, type Profiles, vaultId } from '../profiles/profiles.ts';
 import type { Services } from '../services/supervisor.ts';
 import type { PendingLink, PendingLinks } from './pending-links.ts';
+import { fleetInvitationText, readFleetInvitation, requireMakerCode } from '../../../core/sharing/fleets/invitation.ts';
 
 type NamedMachine = Omit<RequestOf<'fleet.add'>, 'listing'>;
 
@@ -33,6 +34,8 @@ interface InvitationPorts {
   readonly delegates: Pick<Delegates, 'of' | 'funded'>;
   log(line: string): void;
 }
+
+const linkKinds = { share: 'invitation', invitation: 'network-invitation', fleet: 'fleet-invitation' } as const;
 
 export class Invitations {
   readonly #ports: InvitationPorts;
@@ -48,7 +51,8 @@ export class Invitations {
     const file = readJoiningFile(text);
     if (file.kind === 'network') throw noInvitation();
     await networkOf(file.network);
-    await this.#ports.links.add(file.kind === 'share' ? 'invitation' : 'network-invitation', text);
+    if (file.kind === 'fleet') readFleetInvitation(text); // throws for an invalid template
+    await this.#ports.links.add(linkKinds[file.kind], text);
   }
 
   async viewOf({ id, text }: PendingLink): Promise<NetworkInvitationView> {
@@ -63,11 +67,23 @@ export class Invitations {
     return { ...(await this.viewOf(link)), kind, title, price, fromMs, untilMs, ...claimedSeal(share) };
   }
 
+  async fleetViewOf(link: PendingLink): Promise<FleetInvitationView> {
+    const { fleet, template } = readFleetInvitation(link.text);
+    const { maker, terms, machinesMax } = fleet;
+    return { ...(await this.viewOf(link)), maker, template, terms, machinesMax, isCompared: link.code !== undefined };
+  }
+
+  /** @throws AppError `INVITATION_CODE_DIFFERS` */
+  async compareCode(id: string, code: string): Promise<void> {
+    requireMakerCode(readFleetInvitation((await this.#require(id)).text).fleet.maker, code);
+    await this.#ports.links.update(id, { code });
+  }
+
   async networkFile(id: string): Promise<string> {
     return readJoiningFile(await this.#textOf(id)).network;
   }
 
-  /** Creates a profile in the invitation's network. The invitation to a share then still waits for {@link accept}. */
+  /** Creates a profile in the invitation's network. That to a share or fleet then still waits for {@link accept} or {@link supply}. */
   async join(id: string, newcomer: Newcomer, context: CallContext): Promise<{ profileId: string }> {
     const { network, admission } = readJoiningFile(await this.#textOf(id));
     const created = await this.#ports.profiles.create(newcomer, { text: network, admission }, context);
@@ -77,8 +93,12 @@ export class Invitations {
 
   /** Adds the invitation's admission to a profile's waiting application. A member leaves it unused. */
   async admit(id: string, profile: string): Promise<void> {
+    await this.#admit(id, await this.#textOf(id), profile);
+  }
+
+  async #admit(id: string, text: string, profile: string): Promise<void> {
     const { profiles, services, installation } = this.#ports;
-    const { admission } = readJoiningFile(await this.#textOf(id));
+    const { admission } = readJoiningFile(text);
     if (admission === undefined) return;
     await services.call(await profiles.startVault(installation.profile(profile).id), 'addAdmission', admission);
     await this.#forgetAdmission(id);
@@ -88,9 +108,11 @@ export class Invitations {
   async #forgetAdmission(id: string): Promise<void> {
     const { links } = this.#ports;
     const link = (await links.all()).find((each) => each.id === id);
+    if (link?.kind === 'fleet-invitation')
+      return links.update(id, { text: fleetInvitationText({ ...readFleetInvitation(link.text), admission: undefined }) });
     if (link?.kind !== 'invitation') return links.remove(id);
     const { share, network, from, invitee } = readInvitation(link.text);
-    await links.replace(id, invitationText(share, network, { from, invitee }));
+    await links.update(id, { text: invitationText(share, network, { from, invitee }) });
   }
 
   /** Agrees to no price or terms. Anybody can edit the file, so the window asks for consent once it has the signed listing. */
@@ -104,6 +126,18 @@ export class Invitations {
     installation.update({ activeProfile: profile });
     await links.remove(id);
     return { shareId };
+  }
+
+  /** The vault demands the code unless it knows the maker, so it comes before the admission is sent. */
+  async supply(id: string, profile: string): Promise<{ supplyId: string }> {
+    const { profiles, links, installation } = this.#ports;
+    const { text, code } = await this.#require(id);
+    const vault = await profiles.startVault(installation.profile(profile).id);
+    const { supplyId } = await this.#ask(vault, 'supply.accept', { invitation: text, code, viaDelegate: true });
+    await this.#admit(id, text, profile);
+    installation.update({ activeProfile: profile });
+    await links.remove(id);
+    return { supplyId };
   }
 
   async checkMachine(
@@ -126,7 +160,7 @@ export class Invitations {
     return { shareId: isNew ? share.shareId : null };
   }
 
-  /** Moves the invitations to feeds that are ready into the delegate. Every step is safe to repeat. */
+  /** Moves the invitations to feeds and fleets that are ready into the delegate. Every step is safe to repeat. */
   handOver(profile: string): Promise<void> {
     const { profiles, delegates, installation } = this.#ports;
     return this.#handingOver(async () => {
@@ -140,7 +174,20 @@ export class Invitations {
         await delegates.funded(profile, entered, () => this.#ask(service, 'invitation.accept', request));
         await this.#ask(vault, 'invitation.remove', { shareId });
       }
+      await this.#handOverSupplies(profile, vault);
     });
+  }
+
+  /** The vault keeps its invitation, so a later delegate gets it too. */
+  async #handOverSupplies(profile: string, vault: string): Promise<void> {
+    const { delegates, installation } = this.#ports;
+    const ready = (await this.#ask(vault, 'supply.list', {})).filter(({ state }) => state === 'delegated');
+    if (ready.length === 0) return;
+    const service = await delegates.of(profile);
+    const delegate = installation.profile(profile).delegate as string;
+    const known = new Set((await this.#ask(service, 'supply.list', {})).map(({ supplyId }) => supplyId));
+    for (const { supplyId } of ready.filter((supply) => !known.has(supply.supplyId)))
+      await this.#ask(service, 'supply.accept', await this.#ask(vault, 'supply.handOver', { supply: supplyId, delegate }));
   }
 
   /** Hands over when a vault reports a change of its shares. After a failure, the window tries again and shows the error. */
@@ -166,9 +213,16 @@ export class Invitations {
     return found;
   }
 
+  /** That of a fleet needs its code, because its network may be contacted next. */
   async #textOf(id: string): Promise<string> {
+    const { kind, text, code } = await this.#require(id);
+    if (kind === 'fleet-invitation') requireMakerCode(readFleetInvitation(text).fleet.maker, code);
+    return text;
+  }
+
+  async #require(id: string): Promise<PendingLink> {
     const link = (await this.#ports.links.all()).find((each) => each.id === id);
-    if (link !== undefined) return link.text;
+    if (link !== undefined) return link;
     throw new AppError('INVITATION_GONE', {
       what: 'This invitation has been accepted or discarded.',
       consequence: 'Nothing was changed.',

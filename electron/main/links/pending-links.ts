@@ -17,8 +17,8 @@ import { newLocalId } from '../services/tasks.ts';
 /** Any web page can open links, so they never displace invitations. */
 const PER_KIND_MAX = 10;
 
-/** An `invitation` is one to a share. */
-const pendingLink = z.object({ id: localId, kind: z.enum(['link', 'invitation', 'network-invitation']), text: z.string() });
+/** An `invitation` is one to a share. One to a fleet has its `code` once the user has typed the right one. */
+const pendingLink = z.object({ id: localId, kind: z.enum(['link', 'invitation', 'network-invitation', 'fleet-invitation']), text: z.string(), code: z.string().optional() });
 export type PendingLink = z.infer<typeof pendingLink>;
 const fileSchema = z.union([z.object({ sealed: z.base64() }), z.object({ plain: z.string() })]);
 
@@ -53,8 +53,8 @@ export class PendingLinks {
     });
   }
 
-  replace(id: string, text: string): Promise<void> {
-    return this.#change((links) => links.map((link) => (link.id === id ? { ...link, text } : link)));
+  update(id: string, change: Partial<Pick<PendingLink, 'text' | 'code'>>): Promise<void> {
+    return this.#change((links) => links.map((link) => (link.id === id ? { ...link, ...change } : link)));
   }
 
   remove(id: string): Promise<void> {

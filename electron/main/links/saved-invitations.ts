@@ -51,7 +51,7 @@ export class SavedInvitations {
     try {
       return this.#remember(await write({ admission }), issued.admissionId);
     } catch (error) {
-      await this.#withdraw(networkId, [issued.admissionId]);
+      await this.withdraw(profile, [issued.admissionId]);
       throw error;
     }
   }
@@ -59,9 +59,7 @@ export class SavedInvitations {
   /** Withdraws the unused admissions of a share that has its partner or has ended. A forwarded file then admits nobody. */
   async close(profile: string, shareId: string): Promise<void> {
     const { installation } = this.#ports;
-    const { networkId } = installation.profile(profile);
-    const admissions = this.#admissionsOf(shareId);
-    if (networkId !== null && admissions.length > 0) await this.#withdraw(networkId, admissions);
+    await this.withdraw(profile, this.#admissionsOf(shareId));
     installation.update({ savedInvitations: installation.state.savedInvitations.filter((file) => file.shareId !== shareId) });
   }
 
@@ -78,13 +76,15 @@ export class SavedInvitations {
   }
 
   /** A failure must not hide the result of the owner's step. The admission then stays under Members until it expires. */
-  async #withdraw(networkId: string, admissionIds: readonly string[]): Promise<void> {
+  async withdraw(profile: string, admissionIds: readonly string[]): Promise<void> {
+    const { networkId } = this.#ports.installation.profile(profile);
+    if (networkId === null || admissionIds.length === 0) return;
     try {
       for (const { admissionId, state } of await this.#ask(networkId, 'ownNetwork.admissions', {}))
         if (state === 'open' && admissionIds.includes(admissionId))
           await this.#ask(networkId, 'ownNetwork.withdrawAdmission', { admissionId });
     } catch (error) {
-      this.#ports.log(`the admission of a share was not withdrawn: ${viewOfError(error).code}`);
+      this.#ports.log(`an admission was not withdrawn: ${viewOfError(error).code}`);
     }
   }
 

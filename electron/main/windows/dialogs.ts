@@ -27,6 +27,11 @@ export class Dialogs {
     return filePath;
   }
 
+  /** Lets {@link showInFolder} reveal a file that was written into a chosen folder. */
+  noteSaved(path: string): void {
+    this.#savedTo.add(path);
+  }
+
   /**
    * Reveals a file in the system's file manager. The path must come from an earlier save dialog, or be among `known`.
    * @throws AppError `FILE_MISSING`

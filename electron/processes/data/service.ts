@@ -21,6 +21,7 @@ import { hexOfLength } from '../../../core/sharing/enrolment.ts';
 import { contract } from '../../ipc-contract.ts';
 import { SAMPLES_MAX } from '../../views.ts';
 import type { StartedService, Surroundings } from '../service-process.ts';
+import { readInvitees } from '../../../core/adapters/import/invitee-list.ts';
 
 const folder = z.strictObject({ path, key: hexOfLength(32) });
 const viewShape = z.strictObject({ folder, method: z.enum(viewerMethods), request: z.unknown() });
@@ -32,6 +33,7 @@ const viewShape = z.strictObject({ folder, method: z.enum(viewerMethods), reques
 const windowShapes = {
   'file.inspect': contract['file.inspect'].request.omit({ file: true, more: true }).extend({ path, morePaths }),
   'file.try': contract['file.try'].request.omit({ file: true }).extend({ path }),
+  'file.readInvitees': z.strictObject({ path }),
 } as const;
 
 export async function startData(_: unknown, { peer, log }: Pick<Surroundings, 'peer' | 'log'>): Promise<StartedService> {
@@ -56,6 +58,10 @@ export async function startData(_: unknown, { peer, log }: Pick<Surroundings, 'p
     'file.try': (value: unknown) => {
       const { path, words } = windowShapes['file.try'].parse(value);
       return trySample(path, words);
+    },
+    'file.readInvitees': async (value: unknown) => {
+      const { path } = windowShapes['file.readInvitees'].parse(value);
+      return (await readInvitees(path)).map(({ invitee }) => invitee);
     },
   } satisfies Handlers;
 

@@ -7,6 +7,7 @@ import { Button, Dialog, ErrorPanel, Stack } from '../../ui/index.ts';
 
 interface DecisionProps {
   readonly title: string;
+  readonly size?: 'medium' | 'large';
   readonly confirmLabel: string;
   /**
    * Runs when the user confirms. If this function succeeds, the dialog closes. If it fails, the dialog shows the error.
@@ -20,7 +21,7 @@ interface DecisionProps {
 /** The `ref` of a result or an error. The user may have scrolled far down in a long form or pane. */
 export const reveal = (element: HTMLElement | null) => void element?.scrollIntoView({ block: 'nearest' });
 
-export function DecisionDialog({ title, confirmLabel, onConfirm, onClose, children }: DecisionProps) {
+export function DecisionDialog({ title, size = 'medium', confirmLabel, onConfirm, onClose, children }: DecisionProps) {
   const t = useTexts('ui');
   const deciding = useMutation({ mutationFn: async () => onConfirm?.(), onSuccess: onClose });
   const footer = (
@@ -32,7 +33,7 @@ export function DecisionDialog({ title, confirmLabel, onConfirm, onClose, childr
     </>
   );
   return (
-    <Dialog isOpen isDismissable={false} onClose={onClose} title={title} footer={footer}>
+    <Dialog isOpen size={size} isDismissable={false} onClose={onClose} title={title} footer={footer}>
       <Stack gap={4}>
         {deciding.isError && (
           <div ref={reveal}>

@@ -15,7 +15,7 @@ import { typedCoins, weiOf } from '../listings/typed.ts';
 import { type ColumnDraft, columnChoiceOf, type FeedDraft, matchedColumns } from './feed-draft.ts';
 import { including, SettingFields } from './feed-settings.tsx';
 import { SeriesPicker } from './series-picker.tsx';
-import { TemplateMatches } from './template-fields.tsx';
+import { Conversions, TemplateMatches } from './template-fields.tsx';
 import { TermsField } from './terms-field.tsx';
 
 interface ChangeProps {
@@ -115,6 +115,7 @@ export function SupplyColumns({ feed, onClose }: ChangeProps) {
       onClose={onClose}
     >
       <TemplateMatches source={feed.source} template={{ columns }} matches={matches} onChange={setMatches} />
+      <Conversions template={{ columns }} matches={matches} />
       <Text tone="quiet">{t('supply.text')}</Text>
     </DecisionDialog>
   );

@@ -4,12 +4,13 @@ import { useState } from 'react';
 import { Redirect, useRoute } from 'wouter';
 import { useCall } from '../../api/client.ts';
 import { useNextScreen } from '../../app/next-screen.ts';
-import { machineRoute, routeOfFeed, sourceRoute } from '../../app/places.ts';
+import { machineRoute, routeOfFeed, sourceRoute, supplyRoute } from '../../app/places.ts';
 import { routePart, textOfPart } from '../../model/route-part.ts';
 import { Query } from '../../ui/index.ts';
 import { ConnectMachine, type TickedSeries } from '../machines/connect-machine.tsx';
 import { NewFeed } from './new-feed.tsx';
 import { Overview } from './overview.tsx';
+import { takesMachines, useSupplies } from '../shares/use-shares.ts';
 
 /** Routes below `/feeds`: `feed/:name`, `new/:source?`, `sources/:name?`, `new-source`, `connect/:source?` and `listing/:listingId`. */
 export default function Feeds() {
@@ -19,9 +20,11 @@ export default function Feeds() {
   const name = textOfPart(params?.name);
   const openNext = useNextScreen();
   const [connected, setConnected] = useState<{ readonly source: string; readonly series: readonly TickedSeries[] }>();
+  // A customer connects its first machine for the fleet that has invited it.
+  const waiting = useSupplies().all.find((supply) => takesMachines(supply) && supply.machines.length === 0);
   const toFeed = (source: string, series: readonly TickedSeries[]) => {
     setConnected({ source, series });
-    openNext(`/feeds/new/${routePart(source)}`, { replace: true });
+    openNext(waiting ? supplyRoute(waiting.supplyId) : `/feeds/new/${routePart(source)}`, { replace: true });
   };
   if (view === 'connect') return name === null ? <ConnectMachine source={undefined} onStored={toFeed} /> : <ChangeMachine name={name} />;
   if (view === 'listing') return <OwnListing listingId={name} />;

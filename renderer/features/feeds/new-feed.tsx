@@ -7,7 +7,6 @@ import { useCall, useTask } from '../../api/client.ts';
 import { useNextScreen } from '../../app/next-screen.ts';
 import { feedRoute } from '../../app/places.ts';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
-import { columnName } from '../../model/column-name.ts';
 import { localDuration } from '../../model/figures.ts';
 import { roughDuration } from '../../model/rough-duration.ts';
 import {
@@ -49,6 +48,8 @@ import { TemplateMatches, useTemplateFacts, useTemplateFile } from './template-f
 import { TermsField } from './terms-field.tsx';
 import { type SuggestedPlan, useSuggestedPlan } from './use-plan.ts';
 import { HoursFields } from './working-hours.tsx';
+import { useLeavingFact } from 'renderer/features/feeds/template-fields.tsx';
+import { SupplyLinks } from 'renderer/features/supplies/supply-links.tsx';
 
 const deadlinesSeconds = [7200, 21_600, 86_400, 259_200, 604_800];
 /** Each ticked series has four fields. With more series than this, the form begins without ticks. */
@@ -97,6 +98,7 @@ export function NewFeed({ sources, first, ticked }: NewFeedProps) {
       />
       <Stack gap={8}>
         <ErrorPanel error={opening.error} compact />
+        <SupplyLinks source={source} />
         <Fields>
           <TextField label={t('name')} value={name} onChange={(typed) => change({ name: typed })} maxLength={80} help={t('name.help')} />
           <Select
@@ -327,18 +329,14 @@ function SuggestedRows({ every, change }: Pick<Editing, 'change'> & { readonly e
 
 /** The owner has not typed what a template decides, so the plan shows all that leaves, to whom, and for how much. */
 function useLeaving({ template, matches, admits, needsApproval, price }: FeedDraft): KeyValue[] {
-  const t = useTexts('feeds');
   const ofListings = useTexts('listings');
   const wei = weiOf(price, useLanguage());
   const priceOf = usePeriodPrice();
   const factsOf = useTemplateFacts();
+  const leaving = useLeavingFact();
   if (template === null) return [];
-  const lines = template.columns.flatMap((column, place) => {
-    const series = matches[place]?.series;
-    return series ? t('template.as', { series: series.name, column: columnName(column) }) : [];
-  });
   return [
-    { label: t('template.leaves'), value: lines.map((line) => <div key={line}>{line}</div>) },
+    leaving({ template, matches }),
     { label: ofListings('admits'), value: ofListings(`admits.${admits === 'link' && needsApproval ? 'linkApproved' : admits}`) },
     ...(wei === null ? [] : [{ label: ofListings('price'), value: priceOf(wei, template.cadence) }]),
     ...factsOf(template),

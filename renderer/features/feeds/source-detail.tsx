@@ -39,6 +39,7 @@ import { type Repair, RepairDialog } from './repair-dialog.tsx';
 import { GapList, RuleList, SeriesList } from './source-lists.tsx';
 import { failureOf, isStarting, SourceProblems } from './source-problems.tsx';
 import { telegrafConfiguration } from './telegraf.ts';
+import { SupplyLinks } from 'renderer/features/supplies/supply-links.tsx';
 
 /** Readings arrive without an event. */
 export const SOURCE_REFRESH_MS = 3000;
@@ -91,6 +92,7 @@ export function SourceDetail({ source, token, onToken, onClose }: DetailProps) {
     <DetailPane wide title={name} badge={<HealthBadge health={source.health} />} onClose={onClose} actions={actions}>
       <Stack gap={5}>
         <SourceProblems source={source} />
+        {series > 0 && <SupplyLinks source={name} />}
         {kind === 'influx' && (token !== null || series === 0) && <Configuration source={source} token={token} />}
         {isStarting(source) && <Notice>{t(`source.waiting.${kind}`)}</Notice>}
         {series > 0 && <Readings source={source} />}

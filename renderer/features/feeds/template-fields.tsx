@@ -14,11 +14,14 @@ import {
 import { call, useCall } from '../../api/client.ts';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
 import { columnName } from '../../model/column-name.ts';
-import { Button, Checkbox, type KeyValue, Query, Row, SearchField, Select, Stack, Text, TextField } from '../../ui/index.ts';
+import { Button, Checkbox, type KeyValue, Query, Row, SearchField, Select, Stack, Text, TextField, Notice } from '../../ui/index.ts';
 import { useFacts } from '../listings/facts.tsx';
 import { Fields } from '../listings/fields.tsx';
 import type { FeedDraft, Match } from './feed-draft.ts';
 import { lastValueText, SERIES_REFRESH_MS } from './series-picker.tsx';
+import { conversionExample } from '../../../core/sharing/listings/conversion-notes.ts';
+import { unitForPeople } from '../../../core/dataset/units/for-people.ts';
+import { LocalizedLines } from 'renderer/features/my-requests/offer-notes.tsx';
 
 /** Each column lists these series, so a larger source is searched. */
 const SERIES_LISTED = 100;
@@ -36,22 +39,30 @@ export function useTemplateFile(onRead: (template: Template) => void) {
 /** Returns a function that gives the period, the rows, the check and the deadline of a template. */
 export function useTemplateFacts(): (template: Template) => KeyValue[] {
   const facts = useFacts();
-  return (template) => {
-    const { cadence, columns } = template;
+  const cadenceFacts = useCadenceFacts();
+  return (template) => [...cadenceFacts(template), facts.check(template), ...facts.deadline(template)];
+}
+
+/** Like {@link useTemplateFacts}, without what an invited machine does not promise. */
+export function useCadenceFacts(): (template: Template) => KeyValue[] {
+  const facts = useFacts();
+  return ({ cadence, columns }) => {
     const takes = columns.flatMap((column) => {
       const take = takeOf(column, cadence);
       return take === undefined || take === cadence.every?.take ? [] : { title: column.title, take };
     });
-    return [...facts.cadence({ ...cadence, takes, hours: null }), facts.check(template), ...facts.deadline(template)];
+    return facts.cadence({ ...cadence, takes, hours: null });
   };
 }
 
 interface MatchesProps extends Pick<FeedDraft, 'source' | 'matches'> {
   readonly template: Pick<Template, 'columns'>;
   readonly onChange: (matches: FeedDraft['matches']) => void;
+  /** False if the caller suggests series itself. */
+  readonly suggests?: boolean;
 }
 
-export function TemplateMatches({ source, template: { columns }, matches, onChange }: MatchesProps) {
+export function TemplateMatches({ source, template: { columns }, matches, onChange, suggests = true }: MatchesProps) {
   const t = useTexts('feeds');
   const [search, setSearch] = useState('');
   const result = useCall(
@@ -81,7 +92,7 @@ export function TemplateMatches({ source, template: { columns }, matches, onChan
               />
             ))}
           </Fields>
-          {suggested.some((series) => series !== undefined) && (
+          {suggests && suggested.some((series) => series !== undefined) && (
             <Row>
               <Button size="small" onPress={suggest}>
                 {t('template.suggest')}
@@ -91,6 +102,35 @@ export function TemplateMatches({ source, template: { columns }, matches, onChan
         </Stack>
       )}
     </Query>
+  );
+}
+
+type Matching = Pick<MatchesProps, 'template' | 'matches'>;
+
+/** Returns a function that gives the row with each series that leaves. */
+export function useLeavingFact(): (matching: Matching) => KeyValue {
+  const t = useTexts('feeds');
+  return ({ template, matches }) => ({
+    label: t('template.leaves'),
+    value: template.columns.map((column, place) => {
+      const series = matches[place]?.series;
+      return series && <div key={column.title}>{t('template.as', { series: series.name, column: columnName(column) })}</div>;
+    }),
+  });
+}
+
+/** Shows each conversion with an example, in a form without a plan. */
+export function Conversions({ template, matches }: Matching) {
+  const examples = template.columns.flatMap((column, place) => {
+    const match = matches[place];
+    const found = match?.series && matchSeries(column, match.series, match);
+    return found?.fit === 'converts' ? conversionExample(column, found.conversion, match?.series?.last) : [];
+  });
+  if (examples.length === 0) return null;
+  return (
+    <Notice>
+      <LocalizedLines lines={examples} />
+    </Notice>
   );
 }
 
@@ -162,7 +202,7 @@ function UnitAnswers({ column, series, answers: { unit, isDifference }, onChange
           {!isConfirmed && column.unit !== '' && (
             <TextField
               label={t('template.otherUnit')}
-              value={unit ?? ''}
+              value={isTyping ? (unit ?? '') : unitForPeople(unit ?? '')}
               maxLength={100}
               onChange={type}
               help={t('template.otherUnit.help')}

@@ -55,6 +55,7 @@ export default function FirstStart({ onWay }: { readonly onWay?: (isTaken: boole
   const finish = () => finishAt();
   const leadOf = (taken: Way) => {
     if (taken !== 'join' || opened === undefined) return t(`way.${taken}.lead`);
+    if ('template' in opened) return t('join.invited.fleet', { name: opened.template.name });
     return 'title' in opened ? t('join.invited', { title: opened.title }) : t('join.invited.network', { name: opened.networkName });
   };
   const isFirst = app.profiles.length === 0 && app.networks.length === 0;

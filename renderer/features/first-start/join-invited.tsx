@@ -1,15 +1,16 @@
-/** Joins the network that an invitation carries. The new profile then accepts the invitation to a share. */
+/** Joins the network that an invitation carries. The new profile then accepts the invitation to a share or fleet. */
 import { useQueryClient } from '@tanstack/react-query';
 import { useState } from 'react';
-import type { NetworkInvitationView, PendingInvitationView } from '../../../electron/ipc-contract.ts';
+import type { NetworkInvitationView, PendingInvitationView, FleetInvitationView } from '../../../electron/ipc-contract.ts';
 import { useCall } from '../../api/client.ts';
 import { discardLink } from '../../app/links.tsx';
 import { Query, Skeleton } from '../../ui/index.ts';
 import { useAccepting } from '../shares/invitation-dialog.tsx';
 import { NetworkContents } from './network-file.tsx';
 import { ProfileForm } from './profile-form.tsx';
+import { NewcomerCode } from 'renderer/features/supplies/invitation.tsx';
 
-export type OpenedInvitation = NetworkInvitationView | PendingInvitationView;
+export type OpenedInvitation = NetworkInvitationView | PendingInvitationView | FleetInvitationView;
 
 interface JoinProps {
   readonly invitation: OpenedInvitation;
@@ -21,20 +22,22 @@ export function JoinInvited({ invitation, onBegin, onDone }: JoinProps) {
   const { id } = invitation;
   const queries = useQueryClient();
   const [stage, setStage] = useState<'file' | 'profile' | 'joined'>('file');
-  const file = useCall('link.networkFile', { id }, { enabled: stage === 'file' });
-  const accepting = useAccepting(id);
+  const needsCode = 'template' in invitation && !invitation.isCompared;
+  const file = useCall('link.networkFile', { id }, { enabled: stage === 'file' && !needsCode });
+  const accepting = useAccepting(invitation);
   const begin = () => {
     setStage('profile');
     onBegin();
   };
   const finish = async (profileId: string) => {
     setStage('joined');
-    // After a failure, the share's invitation still waits. Its dialog then opens, tries again and shows the error.
-    if ('title' in invitation) return accepting.mutateAsync(profileId).then(onDone, () => onDone());
+    // After a failure, the invitation still waits. Its dialog then opens, tries again and shows the error.
+    if ('title' in invitation || 'template' in invitation) return accepting.mutateAsync(profileId).then(onDone, () => onDone());
     // Otherwise the next screen would briefly offer the used invitation.
     await queries.invalidateQueries({ queryKey: ['app.links'] });
     onDone();
   };
+  if (needsCode) return <NewcomerCode invitation={invitation} />;
   if (stage === 'joined') return <Skeleton lines={4} />;
   if (stage === 'profile')
     return <ProfileForm network={{ invitation: id }} opened={invitation} restore={false} onDone={(profileId) => void finish(profileId)} />;

@@ -12,8 +12,8 @@ import { ProfileForm } from './profile-form.tsx';
 
 /** Returns the invitation with which to join. One to a network comes first, because a share's may lack the admission. */
 export function useOpenedInvitation(): OpenedInvitation | undefined {
-  const { invitations, networkInvitations } = usePendingLinks();
-  return networkInvitations[0] ?? invitations[0];
+  const { invitations, networkInvitations, fleetInvitations } = usePendingLinks();
+  return networkInvitations[0] ?? fleetInvitations[0] ?? invitations[0];
 }
 
 export function JoinNetwork({ onDone }: { readonly onDone: (to?: string) => void }) {

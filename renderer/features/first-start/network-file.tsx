@@ -6,7 +6,7 @@
 import { useState } from 'react';
 import type { TrustView } from '../../../core/operations/network.ts';
 import { signerCode } from '../../../core/sharing/signer-code.ts';
-import type { NetworkInvitationView, PendingInvitationView } from '../../../electron/ipc-contract.ts';
+import type { FleetInvitationView, NetworkInvitationView, PendingInvitationView } from '../../../electron/ipc-contract.ts';
 import type { FileView, InvitationView } from '../../../electron/views.ts';
 import { errorViewOf, useAction, useCall } from '../../api/client.ts';
 import { useInvitation } from '../../app/links.tsx';
@@ -56,7 +56,7 @@ export function NetworkFile({ onAccept, isJoining = false }: NetworkFileProps) {
 interface ContentsProps extends NetworkFileProps {
   readonly file: FileView;
   /** The invitation that carries the file. */
-  readonly opened?: NetworkInvitationView | PendingInvitationView;
+  readonly opened?: NetworkInvitationView | PendingInvitationView | FleetInvitationView;
   readonly onOther: () => void;
 }
 
@@ -80,10 +80,16 @@ export function NetworkContents({ file, opened, isJoining = false, onAccept, onO
             <Card title={network.name}>
               <Stack gap={3}>
                 {sender.length > 0 && <KeyValueList items={sender} />}
-                <Text>{t('join.signer.help')}</Text>
-                <Text size="title" strong>
-                  {signerCode(network.signer)}
-                </Text>
+                {opened !== undefined && 'isCompared' in opened ? (
+                  <Text>{t('join.compared')}</Text>
+                ) : (
+                  <>
+                    <Text>{t('join.signer.help')}</Text>
+                    <Text size="title" strong>
+                      {signerCode(network.signer)}
+                    </Text>
+                  </>
+                )}
                 <Text tone="quiet">{network.reach === null ? t('join.local') : t('join.host', { host: hostsOf(network) })}</Text>
                 <Disclosure title={t('details')}>
                   <KeyValueList

@@ -1,12 +1,12 @@
-/** The names that an invitation states. Anybody can edit its file, so the sender's name is marked as unconfirmed. */
+/** The names that an invitation states. Anybody can edit its file, so the sender's name is unconfirmed until a fleet's code is compared. */
 import type { NetworkInvitationView } from '../../../electron/ipc-contract.ts';
 import { useTexts } from '../../app/texts.ts';
 import type { KeyValue } from '../../ui/index.ts';
 
-export function useSenderFacts(invitation: NetworkInvitationView | undefined): KeyValue[] {
+export function useSenderFacts(invitation: (NetworkInvitationView & { readonly isCompared?: boolean }) | undefined): KeyValue[] {
   const t = useTexts('first-start');
   const facts: KeyValue[] = [];
-  if (invitation?.from) facts.push({ label: t('join.from'), value: t('join.unconfirmed', { name: invitation.from }) });
+  if (invitation?.from) facts.push({ label: t('join.from'), value: invitation.isCompared ? invitation.from : t('join.unconfirmed', { name: invitation.from }) });
   if (invitation?.invitee) facts.push({ label: t('join.for'), value: invitation.invitee });
   return facts;
 }

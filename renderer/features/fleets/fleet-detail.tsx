@@ -1,27 +1,12 @@
-/** The detail pane of a fleet: its machines, their readings, its table and its template. */
-import { Plus } from 'lucide-react';
+/** The detail pane of a fleet: its machines, their readings, its customers, its table and its template. */
+import { Plus, UserPlus } from 'lucide-react';
 import { useState } from 'react';
 import { type FleetView, fleetOnChain } from '../../../core/operations/fleets.ts';
-import { call } from '../../api/client.ts';
+import { call, useCall } from '../../api/client.ts';
 import { useLanguage, useLocalizedText, useTexts, useUsesCoins } from '../../app/texts.ts';
 import { columnName } from '../../model/column-name.ts';
 import { localDecimal } from '../../model/figures.ts';
-import {
-  Amount,
-  Button,
-  ConfirmDialog,
-  DetailPane,
-  ErrorPanel,
-  KeyValueList,
-  Menu,
-  Row,
-  Section,
-  Stack,
-  Tabs,
-  Text,
-  toast,
-  toastError,
-} from '../../ui/index.ts';
+import { Amount, Button, ConfirmDialog, DetailPane, ErrorPanel, KeyValueList, Menu, Row, Section, Stack, Tabs, Text, toast, toastError, Notice, Query } from '../../ui/index.ts';
 import { useTemplateFacts } from '../feeds/template-fields.tsx';
 import { Lines } from '../listings/facts.tsx';
 import { KeepRunning } from '../listings/keep-running.tsx';
@@ -33,6 +18,8 @@ import { AddColumnDialog, CheckColumnsDialog } from './add-column.tsx';
 import { useMachineDialogs } from './add-machine.tsx';
 import { FleetBadge } from './fleet-badge.tsx';
 import { MachineList } from './machine-list.tsx';
+import { CustomerList, needsAttention } from 'renderer/features/customers/customer-list.tsx';
+import { InviteDialog } from 'renderer/features/customers/invite-dialog.tsx';
 
 interface FleetProps {
   readonly fleet: FleetView;
@@ -43,7 +30,12 @@ interface FleetProps {
 export function FleetDetail({ fleet, error, onClose }: FleetProps & { readonly error: Error | null }) {
   const t = useTexts('fleets');
   const ofSubscriptions = useTexts('subscriptions');
+  const ofCustomers = useTexts('customers');
   const [tab, setTab] = useState('machines');
+  const [isInviting, setInviting] = useState(false);
+  const customers = useCall('customer.list', { name: fleet.name });
+  const troubled = customers.data?.filter(needsAttention).length ?? 0;
+  const isByInvitation = fleet.machines.every(({ customer }) => customer !== null);
   const exporting = useExporting(fleet);
   const dialogs = useMachineDialogs(fleet);
   const deliveries = ofSubscriptions('deliveries.count', { count: fleet.paid });
@@ -56,7 +48,10 @@ export function FleetDetail({ fleet, error, onClose }: FleetProps & { readonly e
   const lead = useUsesCoins() ? withCost : deliveries;
   const actions = (
     <>
-      <Button kind="primary" icon={<Plus />} onPress={dialogs.add}>
+      <Button kind={isByInvitation ? 'primary' : 'secondary'} icon={<UserPlus />} onPress={() => setInviting(true)}>
+        {ofCustomers('invite')}
+      </Button>
+      <Button kind={isByInvitation ? 'secondary' : 'primary'} icon={<Plus />} onPress={dialogs.add}>
         {t('add')}
       </Button>
       <ShowFolder holder={fleet} />
@@ -64,21 +59,29 @@ export function FleetDetail({ fleet, error, onClose }: FleetProps & { readonly e
     </>
   );
   const machines = <MachineList fleet={fleet} dialogs={dialogs} />;
+  const customerList = <Query result={customers}>{(all) => <CustomerList fleet={fleet.name} customers={all} />}</Query>;
   return (
     <DetailPane wide title={fleet.name} badge={<FleetBadge fleet={fleet} />} lead={lead} actions={actions} onClose={onClose}>
       <ErrorPanel error={error} compact />
       <ExportStatus exporting={exporting} />
+      {troubled > 0 && tab !== 'customers' && (
+        <Notice kind="warning" action={<Button onPress={() => setTab('customers')}>{ofCustomers('show')}</Button>}>
+          {ofCustomers('attention', { count: troubled })}
+        </Notice>
+      )}
       <Tabs
         label={t('fleet')}
         selected={tab}
         onSelect={setTab}
         tabs={[
           { id: 'machines', label: t('machines'), count: fleet.machineCount, fills: true, content: machines },
+          { id: 'customers', label: ofCustomers('title'), count: customers.data?.length ?? 0, fills: true, content: customerList },
           { id: 'readings', label: t('readings'), content: <FleetViewer fleet={fleet} /> },
           { id: 'details', label: t('details'), content: <Details fleet={fleet} /> },
         ]}
       />
       {dialogs.element}
+      {isInviting && <InviteDialog fleet={fleet.name} onInvited={() => setTab('customers')} onClose={() => setInviting(false)} />}
     </DetailPane>
   );
 }

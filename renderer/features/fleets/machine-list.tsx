@@ -105,8 +105,9 @@ function useColumns(
   const menu = (machine: MachineRow) => {
     const { name, state, invitation } = machine;
     const isBuying = invitation !== undefined || (state !== null && state !== 'stopped' && state !== 'ended');
+    const replace = { id: 'replace', label: t('replace'), detail: t('replace.help'), isDisabled: isBuying, onAction: () => onReplace(name) };
     const items = [
-      { id: 'replace', label: t('replace'), detail: t('replace.help'), isDisabled: isBuying, onAction: () => onReplace(name) },
+      ...(machine.customer === null ? [replace] : []),
       { id: 'remove', label: t('remove'), danger: true, onAction: () => onRemove(machine) },
     ];
     return <Menu label={t('machine.more', { machine: name })} items={items} />;
@@ -123,9 +124,9 @@ function useColumns(
     {
       id: 'machine',
       header: t('machine'),
-      cell: ({ name, owner }) => (
+      cell: ({ name, owner, customer }) => (
         <TitleCell title={name}>
-          <PersonName address={owner} side="owner" plain />
+          {customer === null ? <PersonName address={owner} side="owner" plain /> : undefined}
         </TitleCell>
       ),
     },
@@ -186,7 +187,8 @@ function MachineState({ machine }: { readonly machine: MachineRow }) {
   const t = useTexts('fleets');
   const notes = useNotes(machine);
   const { invitation, readers } = machine;
-  const code = machine.code ?? machine.sealedCode;
+  // A customer has compared the maker's one code instead.
+  const code = machine.customer === null ? (machine.code ?? machine.sealedCode) : null;
   if (invitation !== undefined) return <ShareBadge share={invitation} />;
   return (
     <>

@@ -22,32 +22,43 @@ import { type AnyShare, routeOfShare, ShareBadge, useShareWords } from './facts.
 import { InvitationDetail } from './invitation-detail.tsx';
 import { Readers } from './readers.tsx';
 import { ShareDetail } from './share-detail.tsx';
-import { REFRESH_MS, useInvitation, useInvitations, useShares } from './use-shares.ts';
+import { REFRESH_MS, useInvitation, useInvitations, useShares, supplyOfShare, useSupplies } from './use-shares.ts';
+import { SupplyBadge, SupplyDetail } from 'renderer/features/supplies/supply-detail.tsx';
+import { textOfPart } from '../../model/route-part.ts';
+import { supplyRoute } from '../../app/places.ts';
+import type { SupplyView } from '../../../core/operations/invited-fleets.ts';
+
+type Entry = AnyShare | SupplyView;
+
+const routeOfEntry = (entry: Entry) => ('supplyId' in entry ? supplyRoute(entry.supplyId) : routeOfShare(entry));
 
 async function openInvitation(): Promise<void> {
   const [file] = await call('file.choose', { kind: 'invitation' });
   if (file !== undefined) await call('link.openFile', { file: file.token });
 }
 
-/** Routes: `/shares/:shareId?` and `/shares/received/:shareId`. */
+/** Routes: `/shares/:shareId?`, `/shares/received/:shareId` and `/shares/fleet/:supply`. */
 export default function Shares() {
   const t = useTexts('shares');
   const [path, navigate] = useLocation();
   const [search, setSearch] = useState('');
   const shares = useShares(REFRESH_MS);
   const invitations = useInvitations(REFRESH_MS);
+  const supplies = useSupplies(REFRESH_MS);
   const opening = useMutation({ mutationFn: openInvitation });
-  const all = [...invitations.all, ...shares.all];
+  const all = [...supplies.all, ...invitations.all, ...shares.all.filter((share) => !supplyOfShare(supplies.all, share))];
   // A notification can lead to the invitation of a fleet's machine, which has no row.
   const sought = useInvitation(useRoute('/shares/received/:id')[1]?.id ?? '');
-  const shown = all.find((share) => routeOfShare(share) === path) ?? sought;
+  const fleet = textOfPart(useRoute('/shares/fleet/:supply')[1]?.supply);
+  const own = shares.all.find((share) => routeOfShare(share) === path);
+  const supply = own ? supplyOfShare(supplies.all, own) : supplies.all.find((each) => [each.supplyId, each.fleet].includes(fleet ?? ''));
+  const shown = supply ?? all.find((entry) => routeOfEntry(entry) === path) ?? sought;
   const close = () => navigate('/shares');
-  const detail = (share: AnyShare) =>
-    'with' in share ? (
-      <ShareDetail key={path} share={share} onClose={close} />
-    ) : (
-      <InvitationDetail key={path} invitation={share} onClose={close} />
-    );
+  const detail = (entry: Entry) => {
+    if ('supplyId' in entry) return <SupplyDetail key={path} supply={entry} onClose={close} />;
+    if ('with' in entry) return <ShareDetail key={path} share={entry} onClose={close} />;
+    return <InvitationDetail key={path} invitation={entry} onClose={close} />;
+  };
   const action = (
     <Button kind={shown ? 'secondary' : 'primary'} icon={<MailOpen />} busy={opening.isPending} onPress={() => opening.mutate()}>
       {t('open')}
@@ -57,39 +68,47 @@ export default function Shares() {
     <ListPane
       header={<ListHeader title={t('title')} action={action} search={{ label: t('search'), value: search, onChange: setSearch }} />}
     >
-      <ErrorPanel error={opening.error ?? shares.error ?? invitations.error} compact />
-      {shares.isLoading || invitations.isLoading ? <Skeleton lines={4} /> : <ShareTable shares={all} search={search} />}
+      <ErrorPanel error={opening.error ?? shares.error ?? invitations.error ?? supplies.error} compact />
+      {[shares, invitations, supplies].some(({ isLoading }) => isLoading) ? <Skeleton lines={4} /> : <ShareTable shares={all} search={search} />}
     </ListPane>
   );
   return <SplitView detailLabel={t('detail')} onClose={close} detail={shown && detail(shown)} list={list} />;
 }
 
-function ShareTable({ shares, search }: { readonly shares: readonly AnyShare[]; readonly search: string }) {
+function ShareTable({ shares, search }: { readonly shares: readonly Entry[]; readonly search: string }) {
   const t = useTexts('shares');
+  const ofSupplies = useTexts('supplies');
   const [path, navigate] = useLocation();
   const words = useShareWords();
-  const columns: readonly DataColumn<AnyShare>[] = [
-    {
-      id: 'data',
-      header: t('data'),
-      width: '2fr',
-      cell: (share) => {
-        const isOwn = 'with' in share;
-        return <TitleCell title={share.title}>{t(isOwn ? 'to' : 'from', { name: words.party(share) })}</TitleCell>;
-      },
-    },
-    { id: 'readers', header: t('readers'), secondary: true, cell: ({ readers }) => <Readers level={readers.level} /> },
-    { id: 'price', header: t('price'), secondary: true, cell: words.price },
-    { id: 'state', header: t('state'), width: '10rem', cell: (share) => <ShareBadge share={share} /> },
+  const shareRow = (share: AnyShare) => ({
+    title: share.title,
+    party: t('with' in share ? 'to' : 'from', { name: words.party(share) }),
+    level: share.readers.level,
+    price: words.price(share),
+    badge: <ShareBadge share={share} />,
+  });
+  const supplyRow = (supply: SupplyView) => ({
+    title: supply.fleet,
+    party: ofSupplies('of', { name: supply.from ?? ofSupplies('maker') }),
+    level: 'partners' as const,
+    price: words.price({ price: '0', periodSeconds: null }),
+    badge: <SupplyBadge supply={supply} />,
+  });
+  const rows = shares.map((entry) => ({ route: routeOfEntry(entry), ...('supplyId' in entry ? supplyRow(entry) : shareRow(entry)) }));
+  const columns: readonly DataColumn<(typeof rows)[number]>[] = [
+    { id: 'data', header: t('data'), width: '2fr', cell: ({ title, party }) => <TitleCell title={title}>{party}</TitleCell> },
+    { id: 'readers', header: t('readers'), secondary: true, cell: ({ level }) => <Readers level={level} /> },
+    { id: 'price', header: t('price'), secondary: true, cell: ({ price }) => price },
+    { id: 'state', header: t('state'), width: '10rem', cell: ({ badge }) => badge },
   ];
   return (
     <DataTable
       label={t('title')}
       columns={columns}
-      rows={shares.filter((share) => matches(search, share.title, words.party(share)))}
-      rowKey={routeOfShare}
+      rows={rows.filter(({ title, party }) => matches(search, title, party))}
+      rowKey={({ route }) => route}
       selected={path}
-      onOpen={(share) => navigate(routeOfShare(share))}
+      onOpen={({ route }) => navigate(route)}
       empty={<EmptyState icon={<Share2 />} title={t(search === '' ? 'empty' : 'noMatch')} text={t('empty.text')} />}
     />
   );

@@ -156,7 +156,7 @@ function NextStep({ invitation }: Shown) {
   }
 }
 
-function Joining() {
+export function Joining() {
   const t = useTexts('shares');
   const ofSettings = useTexts('settings');
   const state = useCall('identity.get', {}).data?.state ?? 'pending';

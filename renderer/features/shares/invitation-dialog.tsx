@@ -2,10 +2,10 @@
 import { useMutation, useQueryClient } from '@tanstack/react-query';
 import { useState } from 'react';
 import { useLocation } from 'wouter';
-import type { PendingInvitationView } from '../../../electron/ipc-contract.ts';
+import type { FleetInvitationView, NetworkInvitationView, PendingInvitationView } from '../../../electron/ipc-contract.ts';
 import { call } from '../../api/client.ts';
 import { discardLink } from '../../app/links.tsx';
-import { shareRoute } from '../../app/places.ts';
+import { shareRoute, supplyRoute } from '../../app/places.ts';
 import { useApp } from '../../app/state.tsx';
 import { useTexts } from '../../app/texts.ts';
 import { Button, Dialog, ErrorPanel, KeyValueList, Select, Stack, Text } from '../../ui/index.ts';
@@ -14,16 +14,33 @@ import { useKeepRunningChoice } from '../listings/keep-running.tsx';
 import { useShareWords } from './facts.tsx';
 import { useSealFacts } from './readers.tsx';
 
-/** The mutation takes a profile, and returns the route of the accepted share. */
-export function useAccepting(id: string) {
+/** The mutation takes a profile, and returns the route of the accepted share or fleet. */
+export function useAccepting(invitation: NetworkInvitationView | FleetInvitationView) {
   const queries = useQueryClient();
   return useMutation({
     mutationFn: async (profileId: string) => {
-      const { shareId } = await call('link.accept', { id, profileId });
+      const request = { id: invitation.id, profileId };
+      const route =
+        'template' in invitation
+          ? supplyRoute((await call('link.supply', request)).supplyId)
+          : shareRoute((await call('link.accept', request)).shareId, 'consumer');
       await queries.invalidateQueries({ queryKey: ['app.links'] });
-      return shareRoute(shareId, 'consumer');
+      return route;
     },
   });
+}
+
+/** Chooses one of the profiles in the invitation's network. `member` is undefined if there is none. */
+export function useMemberChoice(invitation: NetworkInvitationView) {
+  const t = useTexts('shares');
+  const { profiles, activeProfile } = useApp();
+  const members = profiles.filter((profile) => invitation.profiles.includes(profile.id));
+  const [chosen, setChosen] = useState(activeProfile);
+  const member = members.find((profile) => profile.id === chosen) ?? members[0];
+  const field = member !== undefined && profiles.length > 1 && (
+    <Select label={t('accept.as')} value={member.id} onChange={setChosen} options={members.map(({ id, name }) => ({ id, label: name }))} />
+  );
+  return { member, field };
 }
 
 export function InvitationDialog({ invitation }: { readonly invitation: PendingInvitationView }) {
@@ -32,14 +49,11 @@ export function InvitationDialog({ invitation }: { readonly invitation: PendingI
   const [, navigate] = useLocation();
   const words = useShareWords();
   const seal = useSealFacts();
-  const app = useApp();
   const sender = useSenderFacts(invitation);
   const keep = useKeepRunningChoice();
   const { id, kind, title, price, networkName } = invitation;
-  const members = app.profiles.filter((profile) => invitation.profiles.includes(profile.id));
-  const [chosen, setChosen] = useState(app.activeProfile);
-  const member = members.find((profile) => profile.id === chosen) ?? members[0];
-  const accepting = useAccepting(id);
+  const { member, field } = useMemberChoice(invitation);
+  const accepting = useAccepting(invitation);
   const accept = async () => {
     if (member === undefined) return navigate('/welcome');
     const route = await accepting.mutateAsync(member.id).catch(() => null); // the panel below shows the error
@@ -70,14 +84,7 @@ export function InvitationDialog({ invitation }: { readonly invitation: PendingI
             ...seal.limits(invitation),
           ]}
         />
-        {member !== undefined && app.profiles.length > 1 && (
-          <Select
-            label={t('accept.as')}
-            value={member.id}
-            onChange={setChosen}
-            options={members.map((each) => ({ id: each.id, label: each.name }))}
-          />
-        )}
+        {field}
         {member !== undefined && kind === 'feed' && keep.field}
         <Text tone="quiet">{t(member === undefined ? 'invitation.join' : 'accept.text')}</Text>
         <ErrorPanel error={accepting.error} compact />

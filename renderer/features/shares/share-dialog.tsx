@@ -154,7 +154,7 @@ function ShareDialog({ name, subject, range, zone, keep, children, onClose }: Di
   const adding = useTask('share.add');
   const [partner, setPartner] = useState('');
   const sender = useSenderField();
-  const admission = useAdmission();
+  const admission = useAdmission('shares');
   const usesCoins = useUsesCoins();
   const [draft, setDraft] = useState(() => shareDraftOf(range, zone, language));
   const limits = limitsOf(draft, zone, language);
@@ -285,7 +285,7 @@ function EarlierShares({ partner, datasetId }: { readonly partner: string; reado
   );
 }
 
-function AddressWarning() {
+export function AddressWarning() {
   const t = useTexts('shares');
   const inWords = useLocalizedText();
   const networkId = useProfile()?.networkId;
@@ -301,8 +301,8 @@ function AddressWarning() {
 }
 
 /** Asks only in the app that runs the network. Both people of the sample are members already. */
-function useAdmission(): { readonly field: ReactNode; readonly isWanted: boolean } {
-  const t = useTexts('shares');
+export function useAdmission(area: 'shares' | 'customers'): { readonly field: ReactNode; readonly isWanted: boolean } {
+  const t = useTexts(area);
   const profile = useProfile();
   const trust = useCall('network.file', {}).data?.trust;
   const [isWanted, setWanted] = useState(true);

@@ -32,7 +32,7 @@ export function ShareNotices() {
   const [first] = due;
   if (first === undefined) return null;
   const action = (
-    <LinkButton to={due.length === 1 ? routeOfShare(first) : '/shares'} kind="secondary">
+    <LinkButton to={due.length === 1 ? first.route : '/shares'} kind="secondary">
       {t('show')}
     </LinkButton>
   );

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { readInvitees } from '../../../../core/cli/node/invitee-list.ts';
+import { readInvitees } from '../../../../../core/adapters/import/invitee-list.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'invitees-'));
 afterAll(() => rmSync(folder, { recursive: true }));

@@ -1,11 +1,13 @@
-/** Reads the list of `node invite --list`: a CSV file as a spreadsheet saves it, or a text with one name on each line. */
+/** Reads a list of companies to invite: a CSV file as a spreadsheet saves it, or a text with one name on each line. */
 import { isUtf8 } from 'node:buffer';
-import { codePageOf } from '../../adapters/import/code-pages.ts';
-import { fileBytes } from '../../adapters/system/text-file.ts';
-import { verbatim } from '../../base/sentence.ts';
+import { AppError } from '../../base/app-error.ts';
+import { type Sentence, say } from '../../base/sentence.ts';
 import { decodeText } from '../../base/typed-text.ts';
 import { RecordSplitter } from '../../dataset/import/formats/records.ts';
-import { argumentInvalid, parseCoins, statedNameArgument } from '../arguments.ts';
+import { readCoins } from '../../dataset/typed/numbers.ts';
+import { INVITEE_LENGTH_MAX, statedName } from '../../sharing/admission.ts';
+import { fileBytes } from '../system/text-file.ts';
+import { codePageOf } from './code-pages.ts';
 
 const INVITEES_MAX = 1000;
 const nameTitle = /^(?:names?|compan(?:y|ies)|customers?|(?:company|customer) name|firm(?:a|en|enname)|kunden?|kundenname|unternehmen)$/i;
@@ -26,27 +28,35 @@ interface Row {
   readonly line: number;
 }
 
+function invalid(what: Sentence): AppError {
+  return new AppError('ARGUMENT_INVALID', { what, consequence: 'Nothing was done.', remedy: 'Correct it and try again.' });
+}
+
 export async function readInvitees(path: string): Promise<Invitee[]> {
   const { rows, nameAt, coinsAt } = tableOf(await textIn(path), path);
   if (rows.length === 0 || rows.length > INVITEES_MAX)
-    throw argumentInvalid(`a list has 1 to ${INVITEES_MAX} companies, but the file ${path} has ${rows.length}`);
+    throw invalid(say`A list has 1 to ${INVITEES_MAX} companies, but the file ${path} has ${rows.length}.`);
   const lines = new Map<string, number>();
   return rows.map(({ cells, line }) => {
-    const invitee = statedNameArgument(cells[nameAt] ?? '', `the name in line ${line} of ${path}`);
+    const invitee = statedName.safeParse(cells[nameAt]).data;
+    if (invitee === undefined)
+      throw invalid(say`The name in line ${line} of ${path} must be one line of 1 to ${INVITEE_LENGTH_MAX} visible characters.`);
     const key = invitee.normalize('NFC').toLowerCase();
     const earlier = lines.get(key);
-    if (earlier !== undefined) throw argumentInvalid(`lines ${earlier} and ${line} of ${path} both name "${invitee}"`);
+    if (earlier !== undefined) throw invalid(say`Lines ${earlier} and ${line} of ${path} both name "${invitee}".`);
     lines.set(key, line);
-    const coins = cells[coinsAt];
-    return { invitee, startingCoins: coins ? String(parseCoins(coins, `line ${line} of ${path}`)) : undefined };
+    const typed = cells[coinsAt];
+    const coins = typed ? readCoins(typed) : undefined;
+    if (coins?.ok === false) throw invalid(say`Line ${line} of ${path} needs an amount of coins, such as 5 or 0.25, and not "${typed ?? ''}".`);
+    return { invitee, startingCoins: coins && String(coins.value) };
   });
 }
 
 async function textIn(path: string): Promise<string> {
-  const bytes = await fileBytes(path, verbatim('the list of companies'));
+  const bytes = await fileBytes(path, say`the list of companies`);
   // UTF-16 has zero bytes. Excel saves a plain CSV file in the system's code page.
   const text = bytes.includes(0) || isUtf8(bytes) ? decodeText(bytes) : new TextDecoder((await codePageOf(bytes)).encoding).decode(bytes);
-  if (text.includes('\0')) throw argumentInvalid(`the file ${path} is not text; save the list as CSV`);
+  if (text.includes('\0')) throw invalid(say`The file ${path} is not text; save the list as CSV.`);
   // Excel reads the delimiter from such a line.
   return text.replace(/^"?sep=."?(?=[\r\n])/i, '');
 }
@@ -61,7 +71,7 @@ function tableOf(text: string, path: string): { rows: Row[]; nameAt: number; coi
   const [header, ...rows] = rowsIn(text, delimiter);
   const columns = header?.cells ?? [];
   const long = rows.find(({ cells }) => cells.slice(columns.length).some((cell) => cell !== ''));
-  if (long !== undefined) throw argumentInvalid(`line ${long.line} of ${path} has more cells than titles; put its name in double quotes`);
+  if (long !== undefined) throw invalid(say`Line ${long.line} of ${path} has more cells than titles; put its name in double quotes.`);
   // A title in quotes may contain the delimiter, so the positions come from the parsed row.
   return { rows, nameAt: columns.indexOf(titles[nameAt] as string), coinsAt: columns.findIndex((title) => coinsTitle.test(title)) };
 }
@@ -72,7 +82,7 @@ function plainRows(text: string, path: string): Row[] {
   const split = rowsIn(text, ',');
   const hasColumns =
     rows.some(({ cells }) => /[\t;]/.test(cells.join())) || (rows.length > 0 && split.every(({ cells }) => cells.length > 1));
-  if (hasColumns) throw argumentInvalid(`the file ${path} needs a first line with titles, and "name" above the companies`);
+  if (hasColumns) throw invalid(say`The file ${path} needs a first line with titles, and "name" above the companies.`);
   return rows;
 }
 

@@ -1,0 +1,106 @@
+/** Invites a fleet's customers into a folder, for the command line and the app. Safe to repeat: a file that still works stays as it is. */
+import { mkdir, readdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { Invitee } from '../../../adapters/import/invitee-list.ts';
+import { writing } from '../../../adapters/system/atomic-file.ts';
+import { textFile } from '../../../adapters/system/text-file.ts';
+import { isAppError } from '../../../base/app-error.ts';
+import { say } from '../../../base/sentence.ts';
+import type { AdmissionOrder } from '../../../operations/admissions.ts';
+import type { CustomerView } from '../../../operations/invited-fleets.ts';
+import type { OperatorOperation, OperatorRequest, OperatorResponse } from '../../../operations/operator.ts';
+import type { RequestOf } from '../../../operations/table.ts';
+import type { Admission } from '../../../sharing/admission.ts';
+import { admissionIdOf, admissionKeyOf } from '../../../sharing/admission-proof.ts';
+import { type FleetInvitation, fleetInvitationIn, invitationIdOf, makerCode, nameKey } from '../../../sharing/fleets/invitation.ts';
+import { invitationFileName } from '../../../sharing/joining-file.ts';
+import type { Call } from '../work/member.ts';
+
+type Operate = <Name extends OperatorOperation>(name: Name, request: OperatorRequest<Name>) => Promise<OperatorResponse<Name>>;
+
+/** The admissions of a maker who runs the network. */
+export interface NodeAdmissions {
+  admit(order: AdmissionOrder): Promise<Admission>;
+  /** Whether this admission is open or used. */
+  isGood(admissionId: string): boolean;
+  withdrawIfOpen(admissionId: string | null): Promise<void>;
+}
+
+export async function nodeAdmissions(operate: Operate): Promise<NodeAdmissions> {
+  const states = new Map((await operate('ownNetwork.admissions', {})).map(({ admissionId, state }) => [admissionId, state]));
+  return {
+    admit: async (order) => (await operate('ownNetwork.admit', order)).admission,
+    isGood: (admissionId) => ['open', 'used'].includes(states.get(admissionId) ?? ''),
+    async withdrawIfOpen(admissionId) {
+      if (admissionId !== null && states.get(admissionId) === 'open') await operate('ownNetwork.withdrawAdmission', { admissionId });
+    },
+  };
+}
+
+interface Inviting {
+  readonly call: Call;
+  readonly node: NodeAdmissions | null;
+  /** Whether new files get an admission from `node`. */
+  readonly admits: boolean;
+  /** What holds for every customer. */
+  readonly request: Omit<RequestOf<'customer.invite'>, 'customer'>;
+  readonly folder: string;
+  readonly from: string | undefined;
+  readonly days?: number | undefined;
+}
+
+/** A withdrawn invitation has no file. */
+export type InvitedCustomer = CustomerView & { readonly path: string | null; readonly isNew: boolean };
+
+/** Yields each customer once its file is written. `isReissued` says that an earlier file has become void. */
+export async function* inviteCustomers(inviting: Inviting, invitees: readonly Invitee[]) {
+  const { call, node, request, folder } = inviting;
+  const earlier = await call('customer.list', { name: request.name });
+  await writing(folder, () => mkdir(folder, { recursive: true, mode: 0o700 }));
+  for (const invitee of invitees) {
+    const replaced = request.again ? earlier.find(({ customer }) => nameKey(customer) === nameKey(invitee.invitee)) : undefined;
+    const view = await call('customer.invite', { ...request, customer: invitee.invitee });
+    await node?.withdrawIfOpen(replaced?.admissionId ?? null);
+    yield { written: await writeFile(inviting, view, invitee), isReissued: replaced !== undefined };
+  }
+}
+
+async function writeFile(inviting: Inviting, view: CustomerView, { startingCoins }: Invitee): Promise<InvitedCustomer> {
+  if (view.state === 'withdrawn') return { ...view, path: null, isNew: false };
+  const { call, request, from, days } = inviting;
+  const { path, found } = await chooseFile(inviting, view);
+  const node = inviting.admits && view.state === 'invited' ? inviting.node : null;
+  const hasAdmission = found?.admission !== undefined && node?.isGood(admissionIdOf(admissionKeyOf(found.admission)));
+  if (found !== null && invitationIdOf(found.fleet) === view.invitationId && (hasAdmission || node === null))
+    return { ...view, path, isNew: false };
+
+  await node?.withdrawIfOpen(view.admissionId);
+  const admission = await node?.admit({ invitee: view.customer, startingCoins, days });
+  return { ...(await call('customer.save', { name: request.name, customer: view.customer, path, from, admission })), isNew: true };
+}
+
+/** Returns this customer's file for this fleet, or the first free name. It never chooses another file, also if only the case differs. */
+async function chooseFile(
+  { folder, request }: Inviting,
+  { customer, code }: CustomerView,
+): Promise<{ path: string; found: FleetInvitation | null }> {
+  const present = new Map((await readdir(folder)).map((name) => [name.normalize().toUpperCase(), name]));
+  for (let copy = 1; ; copy++) {
+    const wanted = invitationFileName(customer, copy);
+    const existing = present.get(wanted.toUpperCase());
+    const path = join(folder, existing ?? wanted);
+    if (existing === undefined) return { path, found: null };
+    const found = await invitationAt(path);
+    const isOwn = found !== null && makerCode(found.fleet.maker) === code && found.fleet.template.name === request.name;
+    if (isOwn && nameKey(found.invitee ?? '') === nameKey(customer)) return { path, found };
+  }
+}
+
+async function invitationAt(path: string): Promise<FleetInvitation | null> {
+  try {
+    return fleetInvitationIn(await textFile(path, say`a file in the folder for the invitations`));
+  } catch (error) {
+    if (isAppError(error, 'INVITATION_FALSE')) return null;
+    throw error;
+  }
+}

@@ -1,0 +1,31 @@
+/** Says in words how a column is converted. Windows may import this file. */
+import { type Sentence, say } from '../../base/sentence.ts';
+import { visibleLine } from '../../base/visible-text.ts';
+import { decimalPlaces, formatDecimal, parseDecimal, toFixedPoint } from '../../dataset/decimal.ts';
+import { conversionChanges, type SeriesConversion } from '../../dataset/readings/series-conversion.ts';
+import { unitForPeople } from '../../dataset/units/for-people.ts';
+import type { TemplateColumn } from './template.ts';
+
+/** Shows a conversion with one reading, such as the series' last one. */
+export function conversionExample(
+  { title, unit }: Pick<TemplateColumn, 'title' | 'unit'>,
+  conversion: SeriesConversion,
+  reading = '',
+): Sentence {
+  const value = parseDecimal(reading, '.') ?? { digits: 100n, exponent: 0 };
+  const places = decimalPlaces(value);
+  const [change] = conversionChanges(conversion, unit, places).preferred;
+  const integer = toFixedPoint(value, places)?.integer;
+  const note = conversionNote(title, conversion, unit);
+  if (change === undefined || integer === undefined) return note;
+  const own = { decimal: formatDecimal(value) };
+  const converted = { decimal: formatDecimal({ digits: change.convert(integer), exponent: -change.decimals }) };
+  return say`${note} For example, ${own} ${unitForPeople(conversion.from)} becomes ${converted} ${unitForPeople(unit)}.`;
+}
+
+export function conversionNote(title: string, { from, isDifference }: SeriesConversion, unit: string): Sentence {
+  const [name = '', own = '', wanted = ''] = [title, unitForPeople(from), unitForPeople(unit)].map((text) => visibleLine(text));
+  return isDifference
+    ? say`"${name}" is converted from ${own} to ${wanted}, as a temperature difference.`
+    : say`"${name}" is converted from ${own} to ${wanted}.`;
+}

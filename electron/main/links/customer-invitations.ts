@@ -1,0 +1,48 @@
+/**
+ * Writes the invitations of a fleet's customers into a folder that the user chooses.
+ * Invariant: an admission's secret goes only from the operator's process to the delegate, which writes the file.
+ */
+import { verbatim } from '../../../core/base/sentence.ts';
+import type { Call } from '../../../core/services/member/work/member.ts';
+import type { RequestOf, ResponseOf } from '../../ipc-contract.ts';
+import type { CallContext } from '../calls/call-routing.ts';
+import type { Installation } from '../installation/installation.ts';
+import type { Networks } from '../networks/networks.ts';
+import type { Delegates } from '../profiles/delegates.ts';
+import type { Services } from '../services/supervisor.ts';
+import type { Dialogs } from '../windows/dialogs.ts';
+
+interface Ports {
+  readonly installation: Pick<Installation, 'profile'>;
+  readonly services: Pick<Services, 'call'>;
+  readonly networks: Pick<Networks, 'operatorOf'>;
+  readonly delegates: Pick<Delegates, 'of'>;
+  readonly dialogs: Pick<Dialogs, 'askForFolder' | 'noteSaved'>;
+}
+
+export async function inviteAll(
+  { installation, services, networks, delegates, dialogs }: Ports,
+  profile: string,
+  { customers, from, admits, ...request }: RequestOf<'customer.inviteAll'>,
+  { signal, onProgress }: CallContext,
+): Promise<ResponseOf<'customer.inviteAll'>> {
+  const folder = await dialogs.askForFolder();
+  if (folder === null) return null;
+  const { inviteCustomers, nodeAdmissions } = await import('../../../core/services/member/program/customer-files.ts');
+  const delegate = await delegates.of(profile);
+  const call: Call = (name, value) => services.call(delegate, name, value);
+  const { networkId } = installation.profile(profile);
+  const operator = networkId === null ? null : await networks.operatorOf(networkId);
+  const node = operator === null ? null : await nodeAdmissions((name, value) => services.call(operator, name, value));
+
+  const invitations = [];
+  const invitees = customers.map((invitee) => ({ invitee }));
+  for await (const { written } of inviteCustomers({ call, node, admits, request, folder, from }, invitees)) {
+    const { customer, code, path, isNew } = written;
+    invitations.push({ customer, code, path, isNew });
+    if (path !== null) dialogs.noteSaved(path);
+    signal.throwIfAborted();
+    onProgress({ step: 'invite-customers', fraction: invitations.length / customers.length, detail: verbatim(customer) });
+  }
+  return { folder, invitations };
+}

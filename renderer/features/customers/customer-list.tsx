@@ -1,0 +1,152 @@
+/** Lists a fleet's invited customers with their machines. Those that need the maker come first. */
+import { Users } from 'lucide-react';
+import { useState } from 'react';
+import type { CustomerMachineView, CustomerView } from '../../../core/operations/invited-fleets.ts';
+import { call } from '../../api/client.ts';
+import { useLocalizedText, useTexts } from '../../app/texts.ts';
+import {
+  Badge,
+  ConfirmDialog,
+  type DataColumn,
+  DataTable,
+  EmptyState,
+  ErrorPanel,
+  Menu,
+  matches,
+  SearchField,
+  Stack,
+  Text,
+  TitleCell,
+  toastError,
+} from '../../ui/index.ts';
+import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
+import styles from '../fleets/machine-list.module.css';
+import { InviteDialog, LimitField, MakerCode } from './invite-dialog.tsx';
+
+type Step = 'save' | 'limit' | 'again' | 'withdraw';
+
+export function needsAttention({ state, secondUses, machines }: CustomerView): boolean {
+  return state !== 'withdrawn' && (secondUses.length > 0 || machines.some((machine) => machine.state === 'refused'));
+}
+
+export function CustomerList({ fleet, customers }: { readonly fleet: string; readonly customers: readonly CustomerView[] }) {
+  const t = useTexts('customers');
+  const [search, setSearch] = useState('');
+  const [open, setOpen] = useState<{ readonly step: Step; readonly customer: CustomerView } | null>(null);
+  const [first] = customers;
+  if (first === undefined) return <EmptyState icon={<Users />} title={t('empty')} text={t('empty.text')} />;
+  const menu = (view: CustomerView) => {
+    const { customer, state, machines } = view;
+    const steps: Step[] = state === 'withdrawn' ? ['again'] : ['save', 'limit', 'again', 'withdraw'];
+    const removed = machines.filter((machine) => machine.state === 'removed');
+    const items = [
+      ...removed.map(({ name: machine }) => ({
+        id: `readmit ${machine}`,
+        label: t('readmit', { machine }),
+        onAction: () => void call('customer.readmit', { name: fleet, customer, machine }).catch(toastError),
+      })),
+      ...steps.map((step) => ({ id: step, label: t(`step.${step}`), danger: step === 'withdraw', onAction: () => setOpen({ step, customer: view }) })),
+    ];
+    return <Menu label={t('more', { name: customer })} items={items} />;
+  };
+  const columns: DataColumn<CustomerView>[] = [
+    {
+      id: 'customer',
+      header: t('customer'),
+      cell: ({ customer, machinesMax }) => <TitleCell title={customer}>{t('limit.of', { count: machinesMax })}</TitleCell>,
+    },
+    { id: 'state', header: t('state'), cell: (customer) => <CustomerState customer={customer} /> },
+    {
+      id: 'machines',
+      header: t('machines'),
+      width: '2fr',
+      cell: ({ machines }) => (machines.length === 0 ? '–' : machines.map((each) => <Machine key={each.name} machine={each} />)),
+    },
+    { id: 'more', header: t('more.column'), width: '2.25rem', align: 'end', cell: menu },
+  ];
+  const rows = customers
+    .filter(({ customer, machines }) => matches(search, customer, ...machines.map(({ name }) => name)))
+    .sort((left, right) => Number(needsAttention(right)) - Number(needsAttention(left)));
+  const noMatch = <EmptyState icon={<Users />} title={t('noMatch')} text={t('noMatch.text')} />;
+  return (
+    <>
+      <Stack gap={3}>
+        <ErrorPanel error={customers.find(({ obstacle }) => obstacle !== null)?.obstacle} compact />
+        <MakerCode code={first.code} />
+        <SearchField label={t('search')} value={search} onChange={setSearch} />
+      </Stack>
+      <div className={styles.list}>
+        <DataTable label={t('title')} columns={columns} rows={rows} rowKey={({ customer }) => customer} empty={noMatch} overscan={2} />
+      </div>
+      {open !== null && <StepDialog fleet={fleet} {...open} onClose={() => setOpen(null)} />}
+    </>
+  );
+}
+
+function CustomerState({ customer: { state, secondUses } }: { readonly customer: CustomerView }) {
+  const t = useTexts('customers');
+  if (state === 'withdrawn' || secondUses.length === 0)
+    return <Badge tone={state === 'bound' ? 'accent' : 'neutral'}>{t(`state.${state}`)}</Badge>;
+  return (
+    <>
+      <Badge tone="warning">{t('state.contested')}</Badge>
+      <Text size="small" tone="quiet">
+        {t(state === 'bound' ? 'secondUse' : 'contested')}
+      </Text>
+    </>
+  );
+}
+
+function Machine({ machine: { name, state, refusal, declined, unanswered } }: { readonly machine: CustomerMachineView }) {
+  const t = useTexts('customers');
+  const inWords = useLocalizedText();
+  const notes = [
+    t(`machine.${state}`),
+    ...(refusal === null ? [] : [inWords(refusal)]),
+    ...(declined.length === 0 ? [] : [t('declined', { columns: declined.join(', ') })]),
+    ...(unanswered.length === 0 ? [] : [t('unanswered', { columns: unanswered.join(', ') })]),
+  ];
+  return (
+    <Text>
+      {name}{' '}
+      <Text as="span" size="small" tone={refusal === null ? 'quiet' : 'warning'}>
+        {notes.join(' · ')}
+      </Text>
+    </Text>
+  );
+}
+
+interface StepProps {
+  readonly fleet: string;
+  readonly step: Step;
+  readonly customer: CustomerView;
+  readonly onClose: () => void;
+}
+
+function StepDialog({ fleet, step, customer: { customer, machinesMax }, onClose }: StepProps) {
+  const t = useTexts('customers');
+  const [limit, setLimit] = useState(machinesMax);
+  const request = { name: fleet, customer };
+  if (step === 'save' || step === 'again')
+    return <InviteDialog fleet={fleet} repeated={{ customer, again: step === 'again' }} onClose={onClose} />;
+  if (step === 'limit') {
+    const change = () => call('customer.invite', { ...request, machinesMax: limit });
+    return (
+      <DecisionDialog title={customer} confirmLabel={t('limit.save')} onConfirm={Number.isNaN(limit) ? null : change} onClose={onClose}>
+        <LimitField initial={machinesMax} onChange={setLimit} />
+      </DecisionDialog>
+    );
+  }
+  return (
+    <ConfirmDialog
+      isOpen
+      danger
+      title={t('withdraw.title', { name: customer })}
+      confirmLabel={t('step.withdraw')}
+      onConfirm={() => call('customer.withdraw', request)}
+      onClose={onClose}
+    >
+      {t('withdraw.text')}
+    </ConfirmDialog>
+  );
+}

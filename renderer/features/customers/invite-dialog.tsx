@@ -1,0 +1,173 @@
+/** The dialog that writes the invitations of a fleet's customers into a folder, and then shows the code for the phone. */
+import { useMutation } from '@tanstack/react-query';
+import { FolderOpen } from 'lucide-react';
+import { useState } from 'react';
+import { customerName } from '../../../core/operations/invited-fleets.ts';
+import { CUSTOMER_MACHINES_MAX, CUSTOMER_NAME_MAX } from '../../../core/sharing/fleets/limits.ts';
+import type { ResponseOf } from '../../../electron/ipc-contract.ts';
+import { call, useTask } from '../../api/client.ts';
+import { useTexts } from '../../app/texts.ts';
+import { Button, Dialog, ErrorPanel, Notice, NumberField, Row, Stack, TaskProgress, Text, TextField, toastError } from '../../ui/index.ts';
+import { reveal } from '../catalogue/decision-dialog.tsx';
+import { TermsField } from '../feeds/terms-field.tsx';
+import { Fields } from '../listings/fields.tsx';
+import { useKeepRunningChoice } from '../listings/keep-running.tsx';
+import styles from '../members/members.module.css';
+import { useSenderField } from '../shares/sender-field.tsx';
+import { AddressWarning, useAdmission } from '../shares/share-dialog.tsx';
+import { invitationDefaults } from '../../../core/base/defaults.ts';
+
+/** One customer's file. With `again`, its present invitation is withdrawn. */
+export interface Repeated {
+  readonly customer: string;
+  readonly again: boolean;
+}
+
+interface InviteProps {
+  readonly fleet: string;
+  readonly repeated?: Repeated;
+  readonly onInvited?: () => void;
+  readonly onClose: () => void;
+}
+
+export function InviteDialog({ fleet, repeated, onInvited, onClose }: InviteProps) {
+  const t = useTexts('customers');
+  const ui = useTexts('ui');
+  const inviting = useTask('customer.inviteAll');
+  const names = useNames();
+  const sender = useSenderField();
+  const admission = useAdmission('customers');
+  const keep = useKeepRunningChoice();
+  // A customer who is invited already keeps its limit, unless the user changes this field.
+  const [machinesMax, setMachinesMax] = useState<number>();
+  const [terms, setTerms] = useState<string | null>(null);
+  if (inviting.value) return <SendDialog {...inviting.value} onClose={onClose} />;
+
+  const customers = repeated ? [repeated.customer] : names.customers;
+  const invite = async () => {
+    const settings = { machinesMax, terms: terms ?? undefined, from: sender.from, admits: admission.isWanted, again: repeated?.again };
+    const written = await inviting.run({ name: fleet, customers, ...settings }).catch(() => null); // TaskProgress shows it
+    if (written === null) return;
+    keep.save();
+    onInvited?.();
+  };
+  const isComplete = customers.length > 0 && !Number.isNaN(machinesMax) && terms?.trim() !== '';
+  const footer = (
+    <>
+      <Button onPress={onClose}>{ui('dialog.cancel')}</Button>
+      <Button kind="primary" busy={inviting.running} isDisabled={!isComplete} onPress={() => void invite()}>
+        {t('invite.folder')}
+      </Button>
+    </>
+  );
+  const title = t(repeated === undefined ? 'invite' : repeated.again ? 'step.again' : 'step.save');
+  return (
+    <Dialog isOpen size="large" isDismissable={false} title={title} onClose={onClose} footer={footer}>
+      <Stack gap={4}>
+        {(inviting.running || inviting.error !== null) && (
+          <div ref={reveal}>
+            <TaskProgress task={inviting} />
+          </div>
+        )}
+        <AddressWarning />
+        {repeated === undefined ? (
+          <>
+            {names.fields}
+            <Fields>
+              {sender.field}
+              <LimitField initial={invitationDefaults.machinesMax} onChange={setMachinesMax} />
+            </Fields>
+            <TermsField value={terms} onChange={setTerms} />
+          </>
+        ) : (
+          <>
+            <Notice kind={repeated.again ? 'warning' : 'info'}>
+              {t(repeated.again ? 'again.text' : 'save.text', { name: repeated.customer })}
+            </Notice>
+            {sender.field}
+          </>
+        )}
+        {admission.field}
+        {keep.field}
+      </Stack>
+    </Dialog>
+  );
+}
+
+export function LimitField(field: { readonly initial: number; readonly onChange: (limit: number) => void }) {
+  const t = useTexts('customers');
+  return <NumberField label={t('limit')} min={1} max={CUSTOMER_MACHINES_MAX} {...field} />;
+}
+
+/** `customers` is empty while a name is invalid. A list's file fills the field, so the user sees whom it names. */
+function useNames() {
+  const t = useTexts('customers');
+  const [typed, setTyped] = useState('');
+  const reading = useMutation({
+    mutationFn: async () => {
+      const [file] = await call('file.choose', { kind: 'list' });
+      if (file !== undefined) setTyped((await call('file.readInvitees', { file: file.token })).join('\n'));
+    },
+  });
+  const names = typed.split('\n').flatMap((line) => line.trim() || []);
+  const keys = names.map((name) => name.normalize().toLowerCase());
+  const invalid = names.find((name) => !customerName.safeParse(name).success);
+  const twice = names.find((_, place) => keys.indexOf(keys[place] as string) < place);
+  const problem = invalid ? t('names.invalid', { name: invalid, most: CUSTOMER_NAME_MAX }) : twice && t('names.twice', { name: twice });
+  const fields = (
+    <Stack gap={2}>
+      <TextField label={t('names')} multiline value={typed} onChange={setTyped} help={t('names.help')} problem={problem ?? null} autoFocus />
+      <Row wrap>
+        <Button size="small" busy={reading.isPending} onPress={() => reading.mutate()}>
+          {t('names.read')}
+        </Button>
+        {names.length > 0 && <Text tone="quiet">{t('names.count', { count: names.length })}</Text>}
+      </Row>
+      <ErrorPanel error={reading.error} compact />
+    </Stack>
+  );
+  return { fields, customers: problem ? [] : names };
+}
+
+function SendDialog({ folder, invitations, onClose }: NonNullable<ResponseOf<'customer.inviteAll'>> & Pick<InviteProps, 'onClose'>) {
+  const t = useTexts('customers');
+  const paths = invitations.flatMap(({ path }) => path ?? []);
+  const withdrawn = invitations.filter(({ path }) => path === null).map(({ customer }) => customer);
+  const [path] = paths;
+  const footer = (
+    <>
+      {path !== undefined && (
+        <Button icon={<FolderOpen />} onPress={() => void call('file.show', { path }).catch(toastError)}>
+          {t('send.show')}
+        </Button>
+      )}
+      <Button kind="primary" onPress={onClose} autoFocus>
+        {t('send.done')}
+      </Button>
+    </>
+  );
+  return (
+    <Dialog isOpen title={t('send')} onClose={onClose} footer={footer}>
+      <Stack gap={4}>
+        <p role="status" className={styles.saved}>
+          {t('send.saved', { count: paths.length, folder })}
+        </p>
+        {withdrawn.length > 0 && <Notice kind="warning">{t('send.withdrawn', { names: withdrawn.join(', ') })}</Notice>}
+        <Text>{t('send.text')}</Text>
+        <MakerCode code={invitations[0]?.code ?? ''} />
+      </Stack>
+    </Dialog>
+  );
+}
+
+export function MakerCode({ code }: { readonly code: string }) {
+  const t = useTexts('customers');
+  return (
+    <Stack gap={1}>
+      <Text tone="quiet">{t('code')}</Text>
+      <Text size="title" strong>
+        {code}
+      </Text>
+    </Stack>
+  );
+}

@@ -1,0 +1,44 @@
+/** What a customer reads about the fleet that has invited it. */
+import type { SupplyView } from '../../../core/operations/invited-fleets.ts';
+import { useTexts } from '../../app/texts.ts';
+import { columnName } from '../../model/column-name.ts';
+import type { KeyValue } from '../../ui/index.ts';
+import styles from '../catalogue/catalogue.module.css';
+import { useCadenceFacts } from '../feeds/template-fields.tsx';
+import { Disclosure } from '../my-requests/disclosure.tsx';
+
+type Asked = Pick<SupplyView, 'template' | 'terms' | 'machinesMax'>;
+
+/** Returns functions that give rows for a KeyValueList. */
+export function useSupplyFacts() {
+  const t = useTexts('supplies');
+  const ofFleets = useTexts('fleets');
+  const ofCatalogue = useTexts('catalogue');
+  const cadenceFacts = useCadenceFacts();
+  const terms = ({ terms: text }: Asked): KeyValue => ({
+    label: ofCatalogue('terms.title'),
+    value:
+      text === null ? (
+        t('terms.none')
+      ) : (
+        <Disclosure title={t('terms.read')}>
+          <p className={styles.terms}>{text}</p>
+        </Disclosure>
+      ),
+  });
+  const rhythm = ({ template }: Asked) => cadenceFacts(template);
+  const columnsOf = ({ template }: Asked) =>
+    template.columns.map((column) => (
+      <div key={column.title}>{column.optional ? ofFleets('template.optional', { column: columnName(column) }) : columnName(column)}</div>
+    ));
+  return {
+    terms,
+    rhythm,
+    asked: (asked: Asked): KeyValue[] => [
+      { label: t('asks'), value: columnsOf(asked) },
+      ...rhythm(asked),
+      { label: t('machines'), value: t('machines.most', { count: asked.machinesMax }) },
+      terms(asked),
+    ],
+  };
+}

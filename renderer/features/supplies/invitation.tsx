@@ -1,0 +1,113 @@
+/** Shows an opened invitation to a fleet, and asks for the maker's code. Nothing is sent before that. */
+import { useMutation } from '@tanstack/react-query';
+import { type SubmitEvent, useState } from 'react';
+import { useLocation } from 'wouter';
+import type { FleetInvitationView } from '../../../electron/ipc-contract.ts';
+import { call, useAction } from '../../api/client.ts';
+import { discardLink } from '../../app/links.tsx';
+import { useApp } from '../../app/state.tsx';
+import { useTexts } from '../../app/texts.ts';
+import { Button, Card, Dialog, ErrorPanel, KeyValueList, Row, Stack, Text, TextField } from '../../ui/index.ts';
+import { reveal } from '../catalogue/decision-dialog.tsx';
+import { useSenderFacts } from '../first-start/sender-facts.ts';
+import { useAccepting, useMemberChoice } from '../shares/invitation-dialog.tsx';
+import { useSupplies } from '../shares/use-shares.ts';
+import { useSupplyFacts } from './facts.tsx';
+
+interface Opened {
+  readonly invitation: FleetInvitationView;
+}
+
+function Facts({ invitation }: Opened) {
+  const t = useTexts('shares');
+  const sender = useSenderFacts(invitation);
+  const asked = useSupplyFacts().asked(invitation);
+  return <KeyValueList items={[...sender, { label: t('network'), value: invitation.networkName }, ...asked]} />;
+}
+
+function CodeField(field: { readonly value: string; readonly onChange: (code: string) => void }) {
+  const t = useTexts('supplies');
+  return <TextField label={t('code')} help={t('code.help')} maxLength={100} autoFocus {...field} />;
+}
+
+export function NewcomerCode({ invitation }: Opened) {
+  const t = useTexts('supplies');
+  const ofStart = useTexts('first-start');
+  const comparing = useAction('link.compareCode');
+  const [code, setCode] = useState('');
+  const { id } = invitation;
+  const submit = (event: SubmitEvent) => {
+    event.preventDefault();
+    if (code.trim() !== '') comparing.start({ id, code });
+  };
+  return (
+    <form onSubmit={submit}>
+      <Stack gap={4}>
+        <Card>
+          <Stack gap={4}>
+            <Facts invitation={invitation} />
+            <CodeField value={code} onChange={setCode} />
+          </Stack>
+        </Card>
+        {comparing.error !== null && (
+          <div ref={reveal}>
+            <ErrorPanel error={comparing.error} compact />
+          </div>
+        )}
+        <Row justify="end" wrap>
+          <Button onPress={() => discardLink(id)}>{ofStart('join.other')}</Button>
+          <Button kind="primary" type="submit" busy={comparing.running} isDisabled={code.trim() === ''}>
+            {t('code.compare')}
+          </Button>
+        </Row>
+      </Stack>
+    </form>
+  );
+}
+
+/** For an installation that is set up. Without a profile in the network, the page for newcomers asks for the code. */
+export function FleetInvitationDialog({ invitation }: Opened) {
+  const t = useTexts('supplies');
+  const ofShares = useTexts('shares');
+  const ofApp = useTexts('app');
+  const [, navigate] = useLocation();
+  const { activeProfile } = useApp();
+  const { member, field } = useMemberChoice(invitation);
+  const { id, maker, template, isCompared } = invitation;
+  const knowsMaker = useSupplies().all.some((supply) => supply.maker === maker) && member?.id === activeProfile;
+  const needsCode = member !== undefined && !isCompared && !knowsMaker;
+  const [code, setCode] = useState('');
+  const accepting = useAccepting(invitation);
+  const deciding = useMutation({
+    mutationFn: async () => {
+      if (needsCode) await call('link.compareCode', { id, code });
+      navigate(member === undefined ? '/welcome' : await accepting.mutateAsync(member.id));
+    },
+  });
+  const footer = (
+    <>
+      <Button isDisabled={deciding.isPending} onPress={() => discardLink(id)}>
+        {ofApp('link.discard')}
+      </Button>
+      <Button kind="primary" busy={deciding.isPending} isDisabled={needsCode && code.trim() === ''} onPress={() => deciding.mutate()}>
+        {member === undefined ? ofApp('link.join') : ofShares('accept')}
+      </Button>
+    </>
+  );
+  const title = t('invitation', { name: template.name });
+  return (
+    <Dialog isOpen size="large" isDismissable={false} onClose={() => discardLink(id)} title={title} footer={footer}>
+      <Stack gap={4}>
+        <Facts invitation={invitation} />
+        {field}
+        {needsCode && <CodeField value={code} onChange={setCode} />}
+        <Text tone="quiet">{member === undefined ? ofShares('invitation.join') : t('invitation.text')}</Text>
+        {deciding.error !== null && (
+          <div ref={reveal}>
+            <ErrorPanel error={deciding.error} compact />
+          </div>
+        )}
+      </Stack>
+    </Dialog>
+  );
+}

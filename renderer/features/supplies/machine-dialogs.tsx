@@ -1,0 +1,179 @@
+/** The dialogs in which a customer matches a machine's series to a fleet's columns, sees what leaves, and agrees. */
+import { keepPreviousData, useQuery } from '@tanstack/react-query';
+import { useState } from 'react';
+import type { MachineChoice, MatchedColumn, SuppliedMachineView, SupplyView } from '../../../core/operations/invited-fleets.ts';
+import type { SharePlanView } from '../../../core/operations/shares.ts';
+import { MACHINE_NAME_MAX } from '../../../core/sharing/fleets/limits.ts';
+import type { TemplateColumn } from '../../../core/sharing/listings/template.ts';
+import { call, useCall } from '../../api/client.ts';
+import { useLocalizedText, useTexts } from '../../app/texts.ts';
+import { Checkbox, ErrorPanel, KeyValueList, Notice, RadioCards, Skeleton, Text, TextField, useSettled } from '../../ui/index.ts';
+import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
+import { type FeedDraft, type Match, matchedColumns } from '../feeds/feed-draft.ts';
+import { Conversions, TemplateMatches, useLeavingFact } from '../feeds/template-fields.tsx';
+import { Lines } from '../listings/facts.tsx';
+import { useKeepRunningChoice } from '../listings/keep-running.tsx';
+import { LocalizedLines } from '../my-requests/offer-notes.tsx';
+import { useShareWords } from '../shares/facts.tsx';
+import { useSealFacts } from '../shares/readers.tsx';
+import { useSupplyFacts } from './facts.tsx';
+
+type MachineRef = Pick<MachineChoice, 'supply' | 'machine' | 'source'>;
+
+/** Returns the suggestion for each title. */
+async function suggestedMatches(machine: MachineRef): Promise<Map<string, Match>> {
+  const [suggested, { items }] = await Promise.all([call('supply.suggest', machine), call('source.series', { name: machine.source })]);
+  return new Map(
+    suggested.flatMap(({ title, series: name, unit, isDifference }) => {
+      const series = name === null ? null : items.find((each) => each.name === name);
+      return series === undefined ? [] : [[title, { series, unit, isDifference }] as const];
+    }),
+  );
+}
+
+/** A column follows the suggestion until the user chooses. `matched` is null while a column lacks its series or an answer. */
+function useMatching(machine: MachineRef, columns: readonly TemplateColumn[], declined: readonly string[] = []) {
+  const settled = useSettled(machine);
+  const suggesting = useQuery({
+    queryKey: ['supply.suggest', settled],
+    queryFn: () => suggestedMatches(settled),
+    enabled: settled.machine !== '',
+    placeholderData: keepPreviousData,
+    gcTime: 0,
+  });
+  const [chosen, setChosen] = useState(() => new Map<string, Match | undefined>(declined.map((title) => [title, { series: null }])));
+  const matches = columns.map(({ title }) => chosen.get(title) ?? suggesting.data?.get(title));
+  const change = (next: FeedDraft['matches']) => {
+    const changed = columns.flatMap(({ title }, place) => (next[place] === matches[place] ? [] : [[title, next[place]] as const]));
+    setChosen(new Map([...chosen, ...changed]));
+  };
+  const isCurrent = !suggesting.isPending && !suggesting.isPlaceholderData && JSON.stringify(settled) === JSON.stringify(machine);
+  const matched = matchedColumns(columns, matches)?.map(
+    ({ title = '', series, unit, isDifference }): MatchedColumn => ({ title, series, unit, isDifference }),
+  );
+  const { source } = machine;
+  const fields = (
+    <>
+      <TemplateMatches key={source} source={source} template={{ columns }} matches={matches} onChange={change} suggests={false} />
+      <ErrorPanel error={suggesting.error} compact />
+    </>
+  );
+  return { fields, matches, matched: isCurrent ? (matched ?? null) : null, reset: () => setChosen(new Map()) };
+}
+
+interface DialogProps {
+  readonly supply: SupplyView;
+  readonly onClose: () => void;
+}
+
+/** `sources` are those with readings. */
+export function AddMachineDialog({ supply, sources, onClose }: DialogProps & { readonly sources: readonly string[] }) {
+  const t = useTexts('supplies');
+  const ofFeeds = useTexts('feeds');
+  const keep = useKeepRunningChoice();
+  const { supplyId, template, machines } = supply;
+  const [name, setName] = useState('');
+  const [source, setSource] = useState(sources.find((each) => each === machines.at(-1)?.source) ?? sources[0] ?? '');
+  const [sendsPast, setSendsPast] = useState(false);
+  const [taken] = useState(() => machines.flatMap((each) => (each.state === 'ended' ? [] : each.name.toLowerCase())));
+  const machine = { supply: supplyId, machine: name.trim(), source };
+  const isTaken = taken.includes(machine.machine.toLowerCase());
+  const { fields, matches, matched, reset } = useMatching(machine, template.columns);
+  const isComplete = machine.machine !== '' && !isTaken && matched !== null;
+  const choice = { ...machine, columns: matched ?? [], ...(sendsPast && { fromMs: 0 }) };
+  const plan = useCall('supply.plan', choice, { enabled: isComplete });
+  const add = async () => {
+    await call('supply.add', choice);
+    keep.save();
+  };
+  const changeSource = (next: string) => {
+    setSource(next);
+    reset();
+  };
+  return (
+    <DecisionDialog size="large" title={t('add')} confirmLabel={t('agree')} onConfirm={isComplete && plan.isSuccess ? add : null} onClose={onClose}>
+      <TextField
+        label={t('name')}
+        value={name}
+        onChange={setName}
+        maxLength={MACHINE_NAME_MAX}
+        help={t('name.help')}
+        problem={isTaken ? t('name.taken') : null}
+        autoFocus
+      />
+      {sources.length > 1 && (
+        <RadioCards
+          label={ofFeeds('source')}
+          columns={3}
+          value={source}
+          onChange={changeSource}
+          options={sources.map((id) => ({ id, title: id }))}
+        />
+      )}
+      {fields}
+      <Checkbox isSelected={sendsPast} onChange={setSendsPast}>
+        {t('past')}
+      </Checkbox>
+      {!isComplete && <Text tone="quiet">{ofFeeds('template.incomplete')}</Text>}
+      {isComplete && <ErrorPanel error={plan.error} compact />}
+      {isComplete && plan.isPending && <Skeleton lines={4} />}
+      {isComplete && plan.isSuccess && <Plan supply={supply} matches={matches} plan={plan.data} />}
+      {keep.field}
+    </DecisionDialog>
+  );
+}
+
+function Plan({ supply, matches, plan }: Pick<FeedDraft, 'matches'> & { readonly supply: SupplyView; readonly plan: SharePlanView }) {
+  const t = useTexts('shares');
+  const inWords = useLocalizedText();
+  const words = useShareWords();
+  const seal = useSealFacts();
+  const facts = useSupplyFacts();
+  const leaving = useLeavingFact();
+  return (
+    <>
+      {plan.warnings.length > 0 && (
+        <Notice>
+          <LocalizedLines lines={plan.warnings} />
+        </Notice>
+      )}
+      <KeyValueList
+        items={[
+          leaving({ template: supply.template, matches }),
+          seal.readers(plan),
+          { label: t('time'), value: words.time(plan) },
+          { label: t('price'), value: words.price(plan) },
+          ...facts.rhythm(supply),
+          facts.terms(supply),
+          { label: t('public'), value: <Lines lines={plan.becomesPublic.map(inWords)} /> },
+          ...seal.limits(plan),
+        ]}
+      />
+    </>
+  );
+}
+
+/** Decides on a machine's new columns, and lets its empty ones get a series. */
+export function ColumnsDialog({ supply, machine, onClose }: DialogProps & { readonly machine: SuppliedMachineView }) {
+  const t = useTexts('supplies');
+  const ofFeeds = useTexts('feeds');
+  const leaving = useLeavingFact();
+  const declined = machine.columns.flatMap(({ title, series }) => (series === null ? title : []));
+  const columns = supply.template.columns.filter(({ title }) => [...declined, ...machine.unanswered].includes(title));
+  const ref = { supply: supply.supplyId, machine: machine.name };
+  const { fields, matches, matched } = useMatching({ ...ref, source: machine.source }, columns, declined);
+  const answers = matched?.filter(({ title, series }) => series !== null || !declined.includes(title)) ?? [];
+  const sends = answers.some(({ series }) => series !== null);
+  return (
+    <DecisionDialog
+      title={t('columns.title', { machine: machine.name })}
+      confirmLabel={t(sends || answers.length === 0 ? 'agree' : 'columns.decline')}
+      onConfirm={answers.length === 0 ? null : () => call('supply.answer', { ...ref, columns: answers })}
+      onClose={onClose}
+    >
+      {fields}
+      <Conversions template={{ columns }} matches={matches} />
+      {sends && <KeyValueList items={[{ ...leaving({ template: { columns }, matches }), help: ofFeeds('supply.text') }]} />}
+    </DecisionDialog>
+  );
+}

@@ -1,0 +1,161 @@
+/** Lists the machines that supply a fleet, and pauses, resumes or ends them. */
+import { Factory } from 'lucide-react';
+import { useState } from 'react';
+import { useLocation } from 'wouter';
+import type { SuppliedMachineView, SupplyView } from '../../../core/operations/invited-fleets.ts';
+import { call } from '../../api/client.ts';
+import { feedRoute } from '../../app/places.ts';
+import { useLocalizedText, useTexts } from '../../app/texts.ts';
+import {
+  Badge,
+  Checkbox,
+  ConfirmDialog,
+  Count,
+  type DataColumn,
+  DataTable,
+  EmptyState,
+  Menu,
+  type MenuEntry,
+  matches,
+  SearchField,
+  Text,
+  TitleCell,
+  type Tone,
+  toastError,
+} from '../../ui/index.ts';
+import styles from '../fleets/machine-list.module.css';
+import { takesMachines } from '../shares/use-shares.ts';
+import { ColumnsDialog } from './machine-dialogs.tsx';
+
+type Open = { readonly step: 'resume' | 'end'; readonly machines: string[] } | { readonly step: 'answer'; readonly machine: SuppliedMachineView };
+
+export type Steering = ReturnType<typeof useSteering>;
+
+export function useSteering(supply: SupplyView) {
+  const t = useTexts('supplies');
+  const [open, setOpen] = useState<Open | null>(null);
+  const close = () => setOpen(null);
+  const { supplyId } = supply;
+  return {
+    answer: (machine: SuppliedMachineView) => setOpen({ step: 'answer', machine }),
+    /** Returns the steps that one or all of these machines can take. */
+    entries(chosen: readonly SuppliedMachineView[], scope: 'one' | 'all'): MenuEntry[] {
+      const steps = { pause: ['running'], resume: ['paused'], end: ['running', 'paused', 'restored'] };
+      return (['pause', 'resume', 'end'] as const).flatMap((step) => {
+        const machines = chosen.filter(({ state }) => steps[step].includes(state)).map(({ name }) => name);
+        const onAction = () =>
+          step === 'pause' ? void call('supply.pause', { supply: supplyId, machines }).catch(toastError) : setOpen({ step, machines });
+        return machines.length === 0 ? [] : { id: step, label: t(`${step}.${scope}`), danger: step === 'end', onAction };
+      });
+    },
+    dialog:
+      open?.step === 'answer' ? (
+        <ColumnsDialog supply={supply} machine={open.machine} onClose={close} />
+      ) : (
+        open && <StepDialog supply={supplyId} {...open} onClose={close} />
+      ),
+  };
+}
+
+interface StepProps {
+  readonly supply: string;
+  readonly step: 'resume' | 'end';
+  readonly machines: string[];
+  readonly onClose: () => void;
+}
+
+function StepDialog({ step, onClose, ...request }: StepProps) {
+  const t = useTexts('supplies');
+  const [withPaused, setWithPaused] = useState(false);
+  const { machines } = request;
+  return (
+    <ConfirmDialog
+      isOpen
+      danger={step === 'end'}
+      title={t(`${step}.title`, { count: machines.length, machine: machines[0] })}
+      confirmLabel={t(`${step}.one`)}
+      onConfirm={() => (step === 'end' ? call('supply.end', request) : call('supply.resume', { ...request, withPaused }))}
+      onClose={onClose}
+    >
+      {step === 'end' ? (
+        t('end.text')
+      ) : (
+        <Checkbox isSelected={withPaused} onChange={setWithPaused} help={t('resume.paused.help')}>
+          {t('resume.paused')}
+        </Checkbox>
+      )}
+    </ConfirmDialog>
+  );
+}
+
+export function SuppliedMachines({ supply, steering }: { readonly supply: SupplyView; readonly steering: Steering }) {
+  const t = useTexts('supplies');
+  const ofFleets = useTexts('fleets');
+  const [, navigate] = useLocation();
+  const [search, setSearch] = useState('');
+  const menu = (machine: SuppliedMachineView) => {
+    const { name, state, columns, unanswered } = machine;
+    if (state === 'ended') return null;
+    const canAnswer = takesMachines(supply) && (unanswered.length > 0 || columns.some(({ series }) => series === null));
+    const answer = { id: 'answer', label: t('columns'), onAction: () => steering.answer(machine) };
+    const items = [...(canAnswer ? [answer] : []), ...steering.entries([machine], 'one')];
+    return <Menu label={ofFleets('machine.more', { machine: name })} items={items} />;
+  };
+  const columns: DataColumn<SuppliedMachineView>[] = [
+    { id: 'machine', header: ofFleets('machine'), cell: ({ name, source }) => <TitleCell title={name}>{source}</TitleCell> },
+    { id: 'state', header: t('state'), width: '1.5fr', cell: (machine) => <MachineState machine={machine} /> },
+    {
+      id: 'series',
+      header: t('series'),
+      width: '1.5fr',
+      secondary: true,
+      cell: (machine) => machine.columns.flatMap(({ series }) => series ?? []).join(', '),
+    },
+    {
+      id: 'delivered',
+      header: t('delivered'),
+      width: '6rem',
+      align: 'end',
+      secondary: true,
+      cell: ({ delivered }) => <Count value={delivered} />,
+    },
+    { id: 'more', header: ofFleets('more.column'), width: '2.25rem', align: 'end', cell: menu },
+  ];
+  return (
+    <>
+      <div>
+        <SearchField label={ofFleets('search')} value={search} onChange={setSearch} />
+      </div>
+      <div className={styles.list}>
+        <DataTable
+          label={t('machines')}
+          columns={columns}
+          rows={supply.machines.filter(({ name, source }) => matches(search, name, source))}
+          rowKey={({ name }) => name}
+          onOpen={({ listingId }) => navigate(feedRoute(listingId))}
+          empty={<EmptyState icon={<Factory />} title={ofFleets('noMatch')} text={t('noMatch.text')} />}
+        />
+      </div>
+    </>
+  );
+}
+
+const tones: Readonly<Record<string, Tone>> = { working: 'success', waiting: 'neutral', ended: 'neutral' };
+
+function MachineState({ machine: { state, hasJoined, refusal, delivery } }: { readonly machine: SuppliedMachineView }) {
+  const t = useTexts('supplies');
+  const inWords = useLocalizedText();
+  const shown = state !== 'running' ? state : refusal === null ? (delivery?.state ?? 'waiting') : 'refused';
+  const notes = [refusal, ...(delivery === null || delivery.state === 'working' ? [] : [delivery.why, delivery.remedy])];
+  const lines = shown === 'waiting' && !hasJoined ? [t('machine.joining')] : notes.flatMap((note) => (note === null ? [] : inWords(note)));
+  return (
+    <>
+      <Badge tone={tones[shown] ?? 'warning'}>{t(`machine.${shown}`)}</Badge>
+      {lines.length > 0 && (
+        <Text size="small" tone="quiet">
+          {lines.join(' ')}
+        </Text>
+      )}
+    </>
+  );
+}

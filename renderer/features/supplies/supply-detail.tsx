@@ -1,0 +1,146 @@
+/** The page of a fleet that the profile supplies: its next step, its machines, and what the maker asks for. */
+import { Cable, Factory, Plus } from 'lucide-react';
+import { useState } from 'react';
+import { type SupplyView, secondUseNote, supplyProblems } from '../../../core/operations/invited-fleets.ts';
+import { useAction, useCall } from '../../api/client.ts';
+import { useLocalizedText, useTexts } from '../../app/texts.ts';
+import { Badge, Button, DetailPane, EmptyState, ErrorPanel, KeyValueList, LinkButton, Menu, Notice, Stack, Tabs } from '../../ui/index.ts';
+import { SERIES_REFRESH_MS } from '../feeds/series-picker.tsx';
+import { KeepRunning } from '../listings/keep-running.tsx';
+import { MissingRole } from '../roles/add-role.tsx';
+import { Joining } from '../shares/invitation-detail.tsx';
+import { isSupplyDue, takesMachines, useHandOver } from '../shares/use-shares.ts';
+import { useSupplyFacts } from './facts.tsx';
+import { AddMachineDialog } from './machine-dialogs.tsx';
+import { type Steering, SuppliedMachines, useSteering } from './supplied-machines.tsx';
+
+interface Shown {
+  readonly supply: SupplyView;
+}
+
+/** Green needs a delivery of each machine that has not ended. */
+export function SupplyBadge({ supply }: Shown) {
+  const t = useTexts('supplies');
+  const ofHome = useTexts('home');
+  const { state, machines, obstacle } = supply;
+  if (!takesMachines(supply)) return <Badge tone={state === 'taken' || state === 'needs-role' ? 'warning' : 'neutral'}>{t(`state.${state}`)}</Badge>;
+  const isBlocked = obstacle !== null || machines.some(({ refusal, delivery }) => refusal !== null || delivery?.state === 'blocked');
+  if (isBlocked || isSupplyDue(supply)) return <Badge tone="warning">{t(isBlocked ? 'state.blocked' : 'state.due')}</Badge>;
+  const all = machines.filter((each) => each.state !== 'ended').length;
+  const working = machines.filter(({ delivery }) => delivery?.state === 'working').length;
+  if (all === 0) return <Badge>{t('machine.ended')}</Badge>;
+  return <Badge tone={working === all ? 'success' : 'neutral'}>{ofHome('flow.working', { working, all })}</Badge>;
+}
+
+export function SupplyDetail({ supply, onClose }: Shown & { readonly onClose: () => void }) {
+  const t = useTexts('supplies');
+  const [tab, setTab] = useState('machines');
+  const [isAdding, setAdding] = useState(false);
+  const steering = useSteering(supply);
+  const { fleet, from, machines } = supply;
+  const isOpen = takesMachines(supply);
+  // A new source has series only with its first readings.
+  const sources = useCall('source.list', {}, { enabled: isOpen, ...(machines.length === 0 && { everyMs: SERIES_REFRESH_MS }) });
+  const usable = sources.data?.filter(({ series }) => series > 0).map(({ name }) => name) ?? [];
+  const forAll = steering.entries(machines, 'all');
+  const actions = (
+    <>
+      {isOpen && usable.length > 0 && (
+        <Button kind="primary" icon={<Plus />} onPress={() => setAdding(true)}>
+          {t('add')}
+        </Button>
+      )}
+      {forAll.length > 0 && <Menu label={t('more')} items={forAll} />}
+    </>
+  );
+  const empty = isOpen && sources.data && <NoMachines hasSource={sources.data.length > 0} hasReadings={usable.length > 0} />;
+  const list = machines.length > 0 ? <SuppliedMachines supply={supply} steering={steering} /> : empty;
+  const lead = t('of', { name: from ?? t('maker') });
+  return (
+    <DetailPane wide title={fleet} badge={<SupplyBadge supply={supply} />} lead={lead} actions={actions} onClose={onClose}>
+      <ErrorPanel error={supply.obstacle ?? sources.error} compact />
+      <StateNotice supply={supply} />
+      {isOpen && <Questions supply={supply} steering={steering} />}
+      <Tabs
+        label={t('fleet')}
+        selected={tab}
+        onSelect={setTab}
+        tabs={[
+          { id: 'machines', label: t('machines'), count: machines.length, fills: true, content: list },
+          { id: 'details', label: t('details'), content: <Details supply={supply} /> },
+        ]}
+      />
+      {isAdding && <AddMachineDialog supply={supply} sources={usable} onClose={() => setAdding(false)} />}
+      {steering.dialog}
+    </DetailPane>
+  );
+}
+
+function NoMachines({ hasSource, hasReadings }: { readonly hasSource: boolean; readonly hasReadings: boolean }) {
+  const t = useTexts('supplies');
+  const ofFeeds = useTexts('feeds');
+  if (hasReadings) return <EmptyState icon={<Factory />} title={t('empty')} text={t('empty.text')} />;
+  const step = hasSource ? 'noReadings' : 'noSource';
+  const action = (
+    <LinkButton to={hasSource ? '/feeds' : '/feeds/new-source'} kind="primary">
+      {hasSource ? t('noReadings.show') : ofFeeds('source.add')}
+    </LinkButton>
+  );
+  return <EmptyState icon={<Cable />} title={t(step)} text={t(`${step}.text`)} action={action} />;
+}
+
+function StateNotice({ supply: { state, hasSecondUse } }: Shown) {
+  const t = useTexts('supplies');
+  const inWords = useLocalizedText();
+  const handOverError = useHandOver();
+  if (state === 'joining') return <Joining />;
+  if (state === 'needs-role') return <MissingRole wanted="owner" />;
+  if (state === 'delegated') return handOverError ? <ErrorPanel error={handOverError} compact /> : <Notice>{t('preparing')}</Notice>;
+  const problem = supplyProblems[state];
+  if (problem === undefined) return hasSecondUse && <Notice kind="warning">{inWords(secondUseNote)}</Notice>;
+  return (
+    <Notice kind="warning" title={inWords(problem.what)}>
+      {inWords(problem.remedy)}
+    </Notice>
+  );
+}
+
+/** What waits for the customer's decision. */
+function Questions({ supply: { supplyId, machines }, steering }: Shown & { readonly steering: Steering }) {
+  const t = useTexts('supplies');
+  const confirming = useAction('supply.confirm');
+  const asked = machines.find(({ unanswered }) => unanswered.length > 0);
+  if (machines.some(({ state }) => state === 'restored')) {
+    const confirm = (
+      <Button busy={confirming.running} onPress={() => confirming.start({ supply: supplyId })}>
+        {t('restored.confirm')}
+      </Button>
+    );
+    return (
+      <>
+        <Notice kind="warning" action={confirm}>
+          {t('restored')}
+        </Notice>
+        <ErrorPanel error={confirming.error} compact />
+      </>
+    );
+  }
+  if (asked === undefined) return null;
+  const answer = <Button onPress={() => steering.answer(asked)}>{t('asked.answer', { machine: asked.name })}</Button>;
+  return (
+    <Notice kind="warning" action={answer}>
+      {t('asked', { columns: asked.unanswered.join(', ') })}
+    </Notice>
+  );
+}
+
+function Details({ supply }: Shown) {
+  const t = useTexts('supplies');
+  const asked = useSupplyFacts().asked(supply);
+  return (
+    <Stack gap={5}>
+      <KeyValueList items={[...(supply.invitee === null ? [] : [{ label: t('invitee'), value: supply.invitee }]), ...asked]} />
+      {takesMachines(supply) && <KeepRunning />}
+    </Stack>
+  );
+}

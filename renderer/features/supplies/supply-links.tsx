@@ -1,0 +1,15 @@
+/** Points from a source to the fleets that have no machine from it yet. */
+import { supplyRoute } from '../../app/places.ts';
+import { useTexts } from '../../app/texts.ts';
+import { LinkButton, Notice } from '../../ui/index.ts';
+import { takesMachines, useSupplies } from '../shares/use-shares.ts';
+
+export function SupplyLinks({ source }: { readonly source: string }) {
+  const t = useTexts('supplies');
+  const open = useSupplies().all.filter((supply) => takesMachines(supply) && !supply.machines.some((each) => each.source === source));
+  return open.map(({ supplyId, fleet }) => (
+    <Notice key={supplyId} action={<LinkButton to={supplyRoute(supplyId)}>{t('link')}</LinkButton>}>
+      {t('link.text', { name: fleet })}
+    </Notice>
+  ));
+}
