@@ -12,6 +12,7 @@ import { connectionTestView } from '../core/operations/connection.ts';
 import { delegateName, delegateView } from '../core/operations/delegates.ts';
 import { authorityAddresses, host, nodePorts, port } from '../core/operations/founding.ts';
 import { roleRequestView } from '../core/operations/identity.ts';
+import { customerName, customerView, supplyView } from '../core/operations/invited-fleets.ts';
 import { listingName } from '../core/operations/listings.ts';
 import { type Operation, operationsIn } from '../core/operations/operation.ts';
 import { operatorOperations } from '../core/operations/operator.ts';
@@ -51,7 +52,6 @@ import {
   settingsView,
   statementView,
 } from './views.ts';
-import { customerName, customerView, supplyView } from '../core/operations/invited-fleets.ts';
 
 const main = operationsIn('main');
 const mainEvenLocked = operationsIn('main', { whileLocked: true });
@@ -174,9 +174,7 @@ export const contract = {
     z
       .strictObject({
         folder: line(4096),
-        invitations: z.array(
-          customerView.pick({ customer: true, code: true }).extend({ path: line(4096).nullable(), isNew: z.boolean() }),
-        ),
+        invitations: z.array(customerView.pick({ customer: true, code: true }).extend({ path: line(4096).nullable(), isNew: z.boolean() })),
       })
       .nullable(),
   ),

@@ -1,6 +1,7 @@
 /** Shows the links and invitations that the user has opened. A link that cannot open yet says what it waits for. */
 
 import { useState } from 'react';
+import { FleetInvitationDialog } from '../features/supplies/invitation.tsx';
 import { useLocation } from 'wouter';
 import type { PendingLinkView } from '../../electron/ipc-contract.ts';
 import { useCall } from '../api/client.ts';
@@ -15,7 +16,6 @@ import { screenOf } from './routes.tsx';
 import styles from './shell.module.css';
 import { useProfile } from './state.tsx';
 import { useTexts } from './texts.ts';
-import { FleetInvitationDialog } from 'renderer/features/supplies/invitation.tsx';
 
 export function PendingLinks() {
   const [path] = useLocation();

@@ -275,7 +275,13 @@ test("the command line calls every action of a member's program", () => {
   const actions = Object.entries(operations).flatMap(([name, { kind }]) => (kind === 'action' ? [name] : []));
   const putTogether = ['purchase.fetch', 'feed.pause', 'feed.resume', 'feed.end', 'subscription.resume', 'subscription.stop'];
   // 'ceremony.check' includes the check of the keys. `createGateway` calls 'delegate.add', and `inviteCustomers` those of customers.
-  expect(actions.filter((name) => !source.includes(`'${name}'`))).toEqual([...putTogether, 'customer.invite', 'customer.save', 'delegate.add', 'network.checkKeys']);
+  expect(actions.filter((name) => !source.includes(`'${name}'`))).toEqual([
+    ...putTogether,
+    'customer.invite',
+    'customer.save',
+    'delegate.add',
+    'network.checkKeys',
+  ]);
 });
 
 test("the command line calls every action of an operator's program", () => {

@@ -47,7 +47,8 @@ export async function readInvitees(path: string): Promise<Invitee[]> {
     lines.set(key, line);
     const typed = cells[coinsAt];
     const coins = typed ? readCoins(typed) : undefined;
-    if (coins?.ok === false) throw invalid(say`Line ${line} of ${path} needs an amount of coins, such as 5 or 0.25, and not "${typed ?? ''}".`);
+    if (coins?.ok === false)
+      throw invalid(say`Line ${line} of ${path} needs an amount of coins, such as 5 or 0.25, and not "${typed ?? ''}".`);
     return { invitee, startingCoins: coins && String(coins.value) };
   });
 }

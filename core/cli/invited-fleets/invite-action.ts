@@ -1,5 +1,6 @@
 /** Implements `vouchsafe fleet invite`. It is safe to repeat: a file that still works stays as it is. */
 import { resolve } from 'node:path';
+import { type Invitee, readInvitees } from '../../adapters/import/invitee-list.ts';
 import { textFile } from '../../adapters/system/text-file.ts';
 import { licences } from '../../base/licences.ts';
 import { verbatim } from '../../base/sentence.ts';
@@ -12,7 +13,6 @@ import { argumentInvalid, parseCoins, statedNameArgument, wholeNumber } from '..
 import { command, shellWord } from '../command-hints.ts';
 import { nameArgument } from '../feeds/feed-options.ts';
 import { warnOfAddress } from '../network/address-warning.ts';
-import { type Invitee, readInvitees } from '../../adapters/import/invitee-list.ts';
 import { addResult, print, warn } from '../output.ts';
 import type { ExtrasOptions } from '../shares/invitation-extras.ts';
 import { withMember } from '../unlock.ts';

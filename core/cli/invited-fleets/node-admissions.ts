@@ -7,5 +7,7 @@ export async function withNodeAdmissions<Result>(options: ExtrasOptions, work: (
   const { networkHome } = options;
   if (networkHome === undefined) return work(null);
   const { withOperator } = await import('../network/with-operator.ts');
-  return withOperator({ home: networkHome, lock: await networkLock(options, networkHome) }, async (operate) => work(await nodeAdmissions(operate)));
+  return withOperator({ home: networkHome, lock: await networkLock(options, networkHome) }, async (operate) =>
+    work(await nodeAdmissions(operate)),
+  );
 }

@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
+import type { Invitee } from '../../adapters/import/invitee-list.ts';
 import { writing } from '../../adapters/system/atomic-file.ts';
 import { textFile } from '../../adapters/system/text-file.ts';
 import { verbatim } from '../../base/sentence.ts';
@@ -19,7 +20,6 @@ import { warnOfAddress } from '../network/address-warning.ts';
 import { withOperator } from '../network/with-operator.ts';
 import { addEntries, addResult, formatMs, print, warn } from '../output.ts';
 import type { HomeOptions } from '../unlock.ts';
-import type { Invitee } from '../../adapters/import/invitee-list.ts';
 
 interface InviteOptions extends HomeOptions, Partial<Record<'for' | 'list' | 'coins' | 'sender', string>> {
   readonly out: string;

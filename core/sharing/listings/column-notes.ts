@@ -1,10 +1,8 @@
 /** Says in words which columns of a feed are converted or absent. */
 import { type Sentence, say } from '../../base/sentence.ts';
 import { visibleLine } from '../../base/visible-text.ts';
-import { absentColumns, conversionsOf, type Listing } from './listing.ts';
 import { conversionNote } from './conversion-notes.ts';
-
-
+import { absentColumns, conversionsOf, type Listing } from './listing.ts';
 
 export const absenceNote = (title: string): Sentence => say`"${visibleLine(title)}" has no series, and stays empty.`;
 

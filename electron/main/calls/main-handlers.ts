@@ -25,6 +25,7 @@ import { earlierInstallations, goBackTo } from '../installation/earlier-installa
 import type { Installation } from '../installation/installation.ts';
 import { setStartAtLogin } from '../lifecycle/start-at-login.ts';
 import { checkForUpdate, updatesItself } from '../lifecycle/updates.ts';
+import { inviteAll } from '../links/customer-invitations.ts';
 import { readLink } from '../links/deep-links.ts';
 import type { Invitations } from '../links/invitations.ts';
 import type { PendingLinks } from '../links/pending-links.ts';
@@ -52,7 +53,6 @@ import type { MainWindow } from '../windows/windows.ts';
 import type { MainHandlers } from './call-routing.ts';
 import { clockHandlers } from './clock-handlers.ts';
 import type { ChosenFiles } from './file-tokens.ts';
-import { inviteAll } from '../links/customer-invitations.ts';
 
 interface HandlerParts extends GatewayPorts {
   readonly window: MainWindow;

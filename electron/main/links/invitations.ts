@@ -9,10 +9,17 @@ import { createQueue } from '../../../core/base/task-queue.ts';
 import type { OperationName, RequestOf, ResponseOf } from '../../../core/operations/table.ts';
 import { viewOfError } from '../../../core/services/hosting/link.ts';
 import { claimedReaders } from '../../../core/services/member/market/shares/readers.ts';
+import { fleetInvitationText, readFleetInvitation, requireMakerCode } from '../../../core/sharing/fleets/invitation.ts';
 import { readJoiningFile } from '../../../core/sharing/joining-file.ts';
 import { type InvitedShare, invitationText, readInvitation } from '../../../core/sharing/listings/invitation.ts';
 import { linkOf } from '../../../core/sharing/listings/link.ts';
-import { type ClaimedSeal, events, type NetworkInvitationView, type PendingInvitationView, type FleetInvitationView } from '../../ipc-contract.ts';
+import {
+  type ClaimedSeal,
+  events,
+  type FleetInvitationView,
+  type NetworkInvitationView,
+  type PendingInvitationView,
+} from '../../ipc-contract.ts';
 import type { CallContext } from '../calls/call-routing.ts';
 import type { Installation } from '../installation/installation.ts';
 import { networkIdentity, networkOf, readNetworkText } from '../networks/network-files.ts';
@@ -21,7 +28,6 @@ import type { Delegates } from '../profiles/delegates.ts';
 import { type Newcomer, type Profiles, vaultId } from '../profiles/profiles.ts';
 import type { Services } from '../services/supervisor.ts';
 import type { PendingLink, PendingLinks } from './pending-links.ts';
-import { fleetInvitationText, readFleetInvitation, requireMakerCode } from '../../../core/sharing/fleets/invitation.ts';
 
 type NamedMachine = Omit<RequestOf<'fleet.add'>, 'listing'>;
 

@@ -18,7 +18,12 @@ import { newLocalId } from '../services/tasks.ts';
 const PER_KIND_MAX = 10;
 
 /** An `invitation` is one to a share. One to a fleet has its `code` once the user has typed the right one. */
-const pendingLink = z.object({ id: localId, kind: z.enum(['link', 'invitation', 'network-invitation', 'fleet-invitation']), text: z.string(), code: z.string().optional() });
+const pendingLink = z.object({
+  id: localId,
+  kind: z.enum(['link', 'invitation', 'network-invitation', 'fleet-invitation']),
+  text: z.string(),
+  code: z.string().optional(),
+});
 export type PendingLink = z.infer<typeof pendingLink>;
 const fileSchema = z.union([z.object({ sealed: z.base64() }), z.object({ plain: z.string() })]);
 

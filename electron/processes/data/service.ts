@@ -5,6 +5,7 @@
 
 import { z } from 'zod';
 import { inspectTable } from '../../../core/adapters/import/inspect.ts';
+import { readInvitees } from '../../../core/adapters/import/invitee-list.ts';
 import { loadPoseidon } from '../../../core/adapters/proving/poseidon.ts';
 import { PATIENCE_MS, viewerMethods } from '../../../core/adapters/viewer/viewer.ts';
 import type { ProgressView } from '../../../core/operations/shapes.ts';
@@ -21,7 +22,6 @@ import { hexOfLength } from '../../../core/sharing/enrolment.ts';
 import { contract } from '../../ipc-contract.ts';
 import { SAMPLES_MAX } from '../../views.ts';
 import type { StartedService, Surroundings } from '../service-process.ts';
-import { readInvitees } from '../../../core/adapters/import/invitee-list.ts';
 
 const folder = z.strictObject({ path, key: hexOfLength(32) });
 const viewShape = z.strictObject({ folder, method: z.enum(viewerMethods), request: z.unknown() });

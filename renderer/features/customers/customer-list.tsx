@@ -45,7 +45,12 @@ export function CustomerList({ fleet, customers }: { readonly fleet: string; rea
         label: t('readmit', { machine }),
         onAction: () => void call('customer.readmit', { name: fleet, customer, machine }).catch(toastError),
       })),
-      ...steps.map((step) => ({ id: step, label: t(`step.${step}`), danger: step === 'withdraw', onAction: () => setOpen({ step, customer: view }) })),
+      ...steps.map((step) => ({
+        id: step,
+        label: t(`step.${step}`),
+        danger: step === 'withdraw',
+        onAction: () => setOpen({ step, customer: view }),
+      })),
     ];
     return <Menu label={t('more', { name: customer })} items={items} />;
   };

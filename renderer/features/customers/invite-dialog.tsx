@@ -2,6 +2,7 @@
 import { useMutation } from '@tanstack/react-query';
 import { FolderOpen } from 'lucide-react';
 import { useState } from 'react';
+import { invitationDefaults } from '../../../core/base/defaults.ts';
 import { customerName } from '../../../core/operations/invited-fleets.ts';
 import { CUSTOMER_MACHINES_MAX, CUSTOMER_NAME_MAX } from '../../../core/sharing/fleets/limits.ts';
 import type { ResponseOf } from '../../../electron/ipc-contract.ts';
@@ -15,7 +16,6 @@ import { useKeepRunningChoice } from '../listings/keep-running.tsx';
 import styles from '../members/members.module.css';
 import { useSenderField } from '../shares/sender-field.tsx';
 import { AddressWarning, useAdmission } from '../shares/share-dialog.tsx';
-import { invitationDefaults } from '../../../core/base/defaults.ts';
 
 /** One customer's file. With `again`, its present invitation is withdrawn. */
 export interface Repeated {
@@ -116,7 +116,15 @@ function useNames() {
   const problem = invalid ? t('names.invalid', { name: invalid, most: CUSTOMER_NAME_MAX }) : twice && t('names.twice', { name: twice });
   const fields = (
     <Stack gap={2}>
-      <TextField label={t('names')} multiline value={typed} onChange={setTyped} help={t('names.help')} problem={problem ?? null} autoFocus />
+      <TextField
+        label={t('names')}
+        multiline
+        value={typed}
+        onChange={setTyped}
+        help={t('names.help')}
+        problem={problem ?? null}
+        autoFocus
+      />
       <Row wrap>
         <Button size="small" busy={reading.isPending} onPress={() => reading.mutate()}>
           {t('names.read')}

@@ -8,9 +8,9 @@ import { machineRoute, routeOfFeed, sourceRoute, supplyRoute } from '../../app/p
 import { routePart, textOfPart } from '../../model/route-part.ts';
 import { Query } from '../../ui/index.ts';
 import { ConnectMachine, type TickedSeries } from '../machines/connect-machine.tsx';
+import { takesMachines, useSupplies } from '../shares/use-shares.ts';
 import { NewFeed } from './new-feed.tsx';
 import { Overview } from './overview.tsx';
-import { takesMachines, useSupplies } from '../shares/use-shares.ts';
 
 /** Routes below `/feeds`: `feed/:name`, `new/:source?`, `sources/:name?`, `new-source`, `connect/:source?` and `listing/:listingId`. */
 export default function Feeds() {

@@ -2,6 +2,8 @@
 
 import { useQueryClient } from '@tanstack/react-query';
 import { useState } from 'react';
+import { useLeavingFact } from './template-fields.tsx';
+import { SupplyLinks } from '../supplies/supply-links.tsx';
 import { type FeedPlanView, type FeedView, feedDeposits } from '../../../core/operations/feeds.ts';
 import { useCall, useTask } from '../../api/client.ts';
 import { useNextScreen } from '../../app/next-screen.ts';
@@ -48,8 +50,6 @@ import { TemplateMatches, useTemplateFacts, useTemplateFile } from './template-f
 import { TermsField } from './terms-field.tsx';
 import { type SuggestedPlan, useSuggestedPlan } from './use-plan.ts';
 import { HoursFields } from './working-hours.tsx';
-import { useLeavingFact } from 'renderer/features/feeds/template-fields.tsx';
-import { SupplyLinks } from 'renderer/features/supplies/supply-links.tsx';
 
 const deadlinesSeconds = [7200, 21_600, 86_400, 259_200, 604_800];
 /** Each ticked series has four fields. With more series than this, the form begins without ticks. */

@@ -2,6 +2,7 @@
 
 import { Plus } from 'lucide-react';
 import { useState } from 'react';
+import { SupplyLinks } from '../supplies/supply-links.tsx';
 import { useLocation } from 'wouter';
 import type { SourceView } from '../../../core/operations/sources.ts';
 import { call } from '../../api/client.ts';
@@ -39,7 +40,6 @@ import { type Repair, RepairDialog } from './repair-dialog.tsx';
 import { GapList, RuleList, SeriesList } from './source-lists.tsx';
 import { failureOf, isStarting, SourceProblems } from './source-problems.tsx';
 import { telegrafConfiguration } from './telegraf.ts';
-import { SupplyLinks } from 'renderer/features/supplies/supply-links.tsx';
 
 /** Readings arrive without an event. */
 export const SOURCE_REFRESH_MS = 3000;

@@ -1,7 +1,10 @@
 /** Lets an owner open a buyer's template, and match a series to each of its columns. */
 import { useMutation } from '@tanstack/react-query';
 import { useState } from 'react';
+import { LocalizedLines } from '../my-requests/offer-notes.tsx';
+import { unitForPeople } from '../../../core/dataset/units/for-people.ts';
 import type { SourceSeriesView } from '../../../core/operations/sources.ts';
+import { conversionExample } from '../../../core/sharing/listings/conversion-notes.ts';
 import { type Template, type TemplateColumn, takeOf } from '../../../core/sharing/listings/template.ts';
 import {
   differenceQuestion,
@@ -14,14 +17,11 @@ import {
 import { call, useCall } from '../../api/client.ts';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
 import { columnName } from '../../model/column-name.ts';
-import { Button, Checkbox, type KeyValue, Query, Row, SearchField, Select, Stack, Text, TextField, Notice } from '../../ui/index.ts';
+import { Button, Checkbox, type KeyValue, Notice, Query, Row, SearchField, Select, Stack, Text, TextField } from '../../ui/index.ts';
 import { useFacts } from '../listings/facts.tsx';
 import { Fields } from '../listings/fields.tsx';
 import type { FeedDraft, Match } from './feed-draft.ts';
 import { lastValueText, SERIES_REFRESH_MS } from './series-picker.tsx';
-import { conversionExample } from '../../../core/sharing/listings/conversion-notes.ts';
-import { unitForPeople } from '../../../core/dataset/units/for-people.ts';
-import { LocalizedLines } from 'renderer/features/my-requests/offer-notes.tsx';
 
 /** Each column lists these series, so a larger source is searched. */
 const SERIES_LISTED = 100;

@@ -6,7 +6,11 @@ import type { KeyValue } from '../../ui/index.ts';
 export function useSenderFacts(invitation: (NetworkInvitationView & { readonly isCompared?: boolean }) | undefined): KeyValue[] {
   const t = useTexts('first-start');
   const facts: KeyValue[] = [];
-  if (invitation?.from) facts.push({ label: t('join.from'), value: invitation.isCompared ? invitation.from : t('join.unconfirmed', { name: invitation.from }) });
+  if (invitation?.from)
+    facts.push({
+      label: t('join.from'),
+      value: invitation.isCompared ? invitation.from : t('join.unconfirmed', { name: invitation.from }),
+    });
   if (invitation?.invitee) facts.push({ label: t('join.for'), value: invitation.invitee });
   return facts;
 }

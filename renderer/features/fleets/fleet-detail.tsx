@@ -1,12 +1,31 @@
 /** The detail pane of a fleet: its machines, their readings, its customers, its table and its template. */
 import { Plus, UserPlus } from 'lucide-react';
 import { useState } from 'react';
+import { CustomerList, needsAttention } from '../customers/customer-list.tsx';
+import { InviteDialog } from '../customers/invite-dialog.tsx';
 import { type FleetView, fleetOnChain } from '../../../core/operations/fleets.ts';
 import { call, useCall } from '../../api/client.ts';
 import { useLanguage, useLocalizedText, useTexts, useUsesCoins } from '../../app/texts.ts';
 import { columnName } from '../../model/column-name.ts';
 import { localDecimal } from '../../model/figures.ts';
-import { Amount, Button, ConfirmDialog, DetailPane, ErrorPanel, KeyValueList, Menu, Row, Section, Stack, Tabs, Text, toast, toastError, Notice, Query } from '../../ui/index.ts';
+import {
+  Amount,
+  Button,
+  ConfirmDialog,
+  DetailPane,
+  ErrorPanel,
+  KeyValueList,
+  Menu,
+  Notice,
+  Query,
+  Row,
+  Section,
+  Stack,
+  Tabs,
+  Text,
+  toast,
+  toastError,
+} from '../../ui/index.ts';
 import { useTemplateFacts } from '../feeds/template-fields.tsx';
 import { Lines } from '../listings/facts.tsx';
 import { KeepRunning } from '../listings/keep-running.tsx';
@@ -18,8 +37,6 @@ import { AddColumnDialog, CheckColumnsDialog } from './add-column.tsx';
 import { useMachineDialogs } from './add-machine.tsx';
 import { FleetBadge } from './fleet-badge.tsx';
 import { MachineList } from './machine-list.tsx';
-import { CustomerList, needsAttention } from 'renderer/features/customers/customer-list.tsx';
-import { InviteDialog } from 'renderer/features/customers/invite-dialog.tsx';
 
 interface FleetProps {
   readonly fleet: FleetView;

@@ -105,7 +105,13 @@ function useColumns(
   const menu = (machine: MachineRow) => {
     const { name, state, invitation } = machine;
     const isBuying = invitation !== undefined || (state !== null && state !== 'stopped' && state !== 'ended');
-    const replace = { id: 'replace', label: t('replace'), detail: t('replace.help'), isDisabled: isBuying, onAction: () => onReplace(name) };
+    const replace = {
+      id: 'replace',
+      label: t('replace'),
+      detail: t('replace.help'),
+      isDisabled: isBuying,
+      onAction: () => onReplace(name),
+    };
     const items = [
       ...(machine.customer === null ? [replace] : []),
       { id: 'remove', label: t('remove'), danger: true, onAction: () => onRemove(machine) },
@@ -125,9 +131,7 @@ function useColumns(
       id: 'machine',
       header: t('machine'),
       cell: ({ name, owner, customer }) => (
-        <TitleCell title={name}>
-          {customer === null ? <PersonName address={owner} side="owner" plain /> : undefined}
-        </TitleCell>
+        <TitleCell title={name}>{customer === null ? <PersonName address={owner} side="owner" plain /> : undefined}</TitleCell>
       ),
     },
     { id: 'state', header: ofListings('state'), width: '1.5fr', cell: (machine) => <MachineState machine={machine} /> },

@@ -2,9 +2,13 @@
 import { useMutation } from '@tanstack/react-query';
 import { MailOpen, Share2 } from 'lucide-react';
 import { useState } from 'react';
+import { SupplyBadge, SupplyDetail } from '../supplies/supply-detail.tsx';
 import { useLocation, useRoute } from 'wouter';
+import type { SupplyView } from '../../../core/operations/invited-fleets.ts';
 import { call } from '../../api/client.ts';
+import { supplyRoute } from '../../app/places.ts';
 import { useTexts } from '../../app/texts.ts';
+import { textOfPart } from '../../model/route-part.ts';
 import {
   Button,
   type DataColumn,
@@ -22,11 +26,7 @@ import { type AnyShare, routeOfShare, ShareBadge, useShareWords } from './facts.
 import { InvitationDetail } from './invitation-detail.tsx';
 import { Readers } from './readers.tsx';
 import { ShareDetail } from './share-detail.tsx';
-import { REFRESH_MS, useInvitation, useInvitations, useShares, supplyOfShare, useSupplies } from './use-shares.ts';
-import { SupplyBadge, SupplyDetail } from 'renderer/features/supplies/supply-detail.tsx';
-import { textOfPart } from '../../model/route-part.ts';
-import { supplyRoute } from '../../app/places.ts';
-import type { SupplyView } from '../../../core/operations/invited-fleets.ts';
+import { REFRESH_MS, supplyOfShare, useInvitation, useInvitations, useShares, useSupplies } from './use-shares.ts';
 
 type Entry = AnyShare | SupplyView;
 
@@ -69,7 +69,11 @@ export default function Shares() {
       header={<ListHeader title={t('title')} action={action} search={{ label: t('search'), value: search, onChange: setSearch }} />}
     >
       <ErrorPanel error={opening.error ?? shares.error ?? invitations.error ?? supplies.error} compact />
-      {[shares, invitations, supplies].some(({ isLoading }) => isLoading) ? <Skeleton lines={4} /> : <ShareTable shares={all} search={search} />}
+      {[shares, invitations, supplies].some(({ isLoading }) => isLoading) ? (
+        <Skeleton lines={4} />
+      ) : (
+        <ShareTable shares={all} search={search} />
+      )}
     </ListPane>
   );
   return <SplitView detailLabel={t('detail')} onClose={close} detail={shown && detail(shown)} list={list} />;

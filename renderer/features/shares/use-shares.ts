@@ -14,7 +14,11 @@ export const REFRESH_MS = 15_000;
 const idOf = (each: ShareView | InvitationView | SupplyView) => ('supplyId' in each ? each.supplyId : each.shareId);
 
 /** Joins the lists of the vault and the delegate. During a hand-over both have an invitation, and the delegate's counts. */
-function useBothHomes<Name extends 'share.list' | 'invitation.list' | 'supply.list'>(channel: Name, request: RequestOf<Name>, everyMs?: number) {
+function useBothHomes<Name extends 'share.list' | 'invitation.list' | 'supply.list'>(
+  channel: Name,
+  request: RequestOf<Name>,
+  everyMs?: number,
+) {
   const trader = useTrader();
   const refresh = everyMs === undefined ? {} : { everyMs };
   const own = useCall(channel, request, { enabled: trader !== null, ...refresh });

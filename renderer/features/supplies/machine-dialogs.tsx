@@ -32,7 +32,7 @@ async function suggestedMatches(machine: MachineRef): Promise<Map<string, Match>
 }
 
 /** A column follows the suggestion until the user chooses. `matched` is null while a column lacks its series or an answer. */
-function useMatching(machine: MachineRef, columns: readonly TemplateColumn[], declined: readonly string[] = []) {
+function useMatching(machine: MachineRef, columns: TemplateColumn[], declined: readonly string[] = []) {
   const settled = useSettled(machine);
   const suggesting = useQuery({
     queryKey: ['supply.suggest', settled],
@@ -91,7 +91,13 @@ export function AddMachineDialog({ supply, sources, onClose }: DialogProps & { r
     reset();
   };
   return (
-    <DecisionDialog size="large" title={t('add')} confirmLabel={t('agree')} onConfirm={isComplete && plan.isSuccess ? add : null} onClose={onClose}>
+    <DecisionDialog
+      size="large"
+      title={t('add')}
+      confirmLabel={t('agree')}
+      onConfirm={isComplete && plan.isSuccess ? add : null}
+      onClose={onClose}
+    >
       <TextField
         label={t('name')}
         value={name}

@@ -27,7 +27,8 @@ import styles from '../fleets/machine-list.module.css';
 import { takesMachines } from '../shares/use-shares.ts';
 import { ColumnsDialog } from './machine-dialogs.tsx';
 
-type Open = { readonly step: 'resume' | 'end'; readonly machines: string[] } | { readonly step: 'answer'; readonly machine: SuppliedMachineView };
+type Open =
+  { readonly step: 'resume' | 'end'; readonly machines: string[] } | { readonly step: 'answer'; readonly machine: SuppliedMachineView };
 
 export type Steering = ReturnType<typeof useSteering>;
 

@@ -23,7 +23,8 @@ export function SupplyBadge({ supply }: Shown) {
   const t = useTexts('supplies');
   const ofHome = useTexts('home');
   const { state, machines, obstacle } = supply;
-  if (!takesMachines(supply)) return <Badge tone={state === 'taken' || state === 'needs-role' ? 'warning' : 'neutral'}>{t(`state.${state}`)}</Badge>;
+  if (!takesMachines(supply))
+    return <Badge tone={state === 'taken' || state === 'needs-role' ? 'warning' : 'neutral'}>{t(`state.${state}`)}</Badge>;
   const isBlocked = obstacle !== null || machines.some(({ refusal, delivery }) => refusal !== null || delivery?.state === 'blocked');
   if (isBlocked || isSupplyDue(supply)) return <Badge tone="warning">{t(isBlocked ? 'state.blocked' : 'state.due')}</Badge>;
   const all = machines.filter((each) => each.state !== 'ended').length;

@@ -12,6 +12,7 @@ import { provingSeconds } from '../../../../proofs/conditions/proving-time.ts';
 import type { KnownColumn } from '../../../../proofs/conditions/trial.ts';
 import { fixedCalendar, isOff } from '../../../../sharing/listings/calendar.ts';
 import { absenceNote } from '../../../../sharing/listings/column-notes.ts';
+import { conversionExample } from '../../../../sharing/listings/conversion-notes.ts';
 import { type PeriodPromise, summaryOf } from '../../../../sharing/listings/coverage.ts';
 import { fitsInOffers } from '../../../../sharing/listings/delivery.ts';
 import { periodAt, periodRange } from '../../../../sharing/listings/periods.ts';
@@ -27,7 +28,6 @@ import { measureRates } from './rates.ts';
 import { type FeedColumn, type StoredFeed, seriesOf } from './records.ts';
 import { shiftAdvice } from './shift-advice.ts';
 import { requireFit, templatedColumns, templatedLayout, templatedView } from './template-plan.ts';
-import { conversionExample } from '../../../../sharing/listings/conversion-notes.ts';
 
 export const PERIODS_SHOWN = 48;
 /** The plan reads no further period after this many cells, so that it answers within seconds. */
