@@ -62,7 +62,7 @@ async function choose(running: RunningApp, name: string, text: string): Promise<
 }
 
 async function match(column: string, option: string): Promise<void> {
-  await customer.window.getByRole('button', { name: new RegExp(` ${column}( \\(.*\\))?$`) }).click();
+  await customer.window.getByRole('button', { name: new RegExp(` ${column}( \\(.*\\))?$`) }).and(customer.window.locator('[aria-haspopup]')).click();
   await customer.window.getByRole('option', { name: option }).click();
 }
 
@@ -122,7 +122,10 @@ test('a maker creates a fleet from a template, and invites a list of customers w
   await expectGoodLayout(maker, 'invited-dialog');
   await willChoose(app, out);
   await agree('Choose the folder');
-  code = await window.getByRole('dialog').getByText(/^[0-9A-F]{4}(-[0-9A-F]{4}){5}$/).innerText();
+  code = await window
+    .getByRole('dialog')
+    .getByText(/^[0-9A-F]{4}(-[0-9A-F]{4}){5}$/)
+    .innerText();
   await picture(maker, 'invited-send');
   await agree('Done');
   expect(readdirSync(out)).toHaveLength(3);
@@ -200,13 +203,14 @@ test('the first machine is matched by hand, and a further one takes at most 4 cl
 test('the maker sees the overheated hour, and adds a column', async () => {
   const { press, type, agree, row } = handsAt(maker.window);
   await row(/Acme.*Accepted.*press1.*Declined: Vibration/).waitFor();
-  await picture(maker, 'manual-invite');
   await expectGoodLayout(maker, 'invited-customers');
   await openTab(maker, 'Machines');
   await row(/Acme\/press1.*Out of range.*150.*Converted: Oil from °F/).waitFor(patience);
   await sees(maker, '4 deliveries');
   await picture(maker, 'manual-fleet');
   await expectNoCoins(maker);
+  await openTab(maker, 'Customers');
+  await picture(maker, 'manual-invite');
   await openTab(maker, 'Readings');
   await sees(maker, /^One period in this view misses the template/);
   await picture(maker, 'invited-viewer');

@@ -134,7 +134,7 @@ function useColumns(
         <TitleCell title={name}>{customer === null ? <PersonName address={owner} side="owner" plain /> : undefined}</TitleCell>
       ),
     },
-    { id: 'state', header: ofListings('state'), width: '1.5fr', cell: (machine) => <MachineState machine={machine} /> },
+    { id: 'state', header: ofListings('state'), width: '2.5fr', cell: (machine) => <MachineState machine={machine} /> },
     ...(hasShares ? [readers] : []),
     {
       ...figure,
@@ -173,14 +173,14 @@ function useNotes({ health, warnings, heldUpBy, findings, metTemplate, absentCol
   const t = useTexts('fleets');
   const language = useLanguage();
   const inWords = useLocalizedText();
-  const [reason] = health.needsAttention ? [health.why] : warnings;
   const converted = conversions.map(({ title, from }) => t('converted', { title, unit: unitForPeople(from) }));
   return [
     ...(heldUpBy === null ? [] : [t('heldUp', { machine: heldUpBy })]),
-    ...(reason === undefined ? [] : [inWords(reason)]),
+    ...(health.needsAttention ? [inWords(health.why)] : []),
     ...findings.map(({ kind, count, startMs, why }) =>
       t(`found.${kind}`, { count, time: formatTime(startMs, language), why: inWords(why) }),
     ),
+    ...(health.needsAttention ? [] : warnings.slice(0, 1).map(inWords)),
     ...(findings.length === 0 && metTemplate ? [t('met')] : []),
     ...(absentColumns.length === 0 ? [] : [t('absent', { columns: absentColumns.join(', ') })]),
     ...(converted.length === 0 ? [] : [t('conversions', { columns: converted.join(', ') })]),
