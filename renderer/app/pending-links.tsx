@@ -1,7 +1,6 @@
 /** Shows the links and invitations that the user has opened. A link that cannot open yet says what it waits for. */
 
 import { useState } from 'react';
-import { FleetInvitationDialog } from '../features/supplies/invitation.tsx';
 import { useLocation } from 'wouter';
 import type { PendingLinkView } from '../../electron/ipc-contract.ts';
 import { useCall } from '../api/client.ts';
@@ -9,6 +8,7 @@ import { NetworkInvitationDialog } from '../features/first-start/invitation-dial
 import { AddRoleDialog } from '../features/roles/add-role.tsx';
 import { InvitationDialog } from '../features/shares/invitation-dialog.tsx';
 import { useHandOver } from '../features/shares/use-shares.ts';
+import { FleetInvitationDialog } from '../features/supplies/invitation.tsx';
 import { Button, ConfirmDialog, LinkButton, Notice, Row } from '../ui/index.ts';
 import { discardLink, usePendingLinks } from './links.tsx';
 import { listingRoute, routeOf } from './places.ts';

@@ -62,7 +62,10 @@ async function choose(running: RunningApp, name: string, text: string): Promise<
 }
 
 async function match(column: string, option: string): Promise<void> {
-  await customer.window.getByRole('button', { name: new RegExp(` ${column}( \\(.*\\))?$`) }).and(customer.window.locator('[aria-haspopup]')).click();
+  await customer.window
+    .getByRole('button', { name: new RegExp(` ${column}( \\(.*\\))?$`) })
+    .and(customer.window.locator('[aria-haspopup]'))
+    .click();
   await customer.window.getByRole('option', { name: option }).click();
 }
 

@@ -100,7 +100,6 @@ export function AddSeries({ feed, onClose }: ChangeProps) {
 
 export function SupplyColumns({ feed, onClose }: ChangeProps) {
   const t = useTexts('feeds');
-  const ofListings = useTexts('listings');
   const columns = feed.columns.flatMap(({ series, title, unit, kind }) =>
     series === null ? { title, unit, kind, optional: true as const } : [],
   );
@@ -110,7 +109,7 @@ export function SupplyColumns({ feed, onClose }: ChangeProps) {
   return (
     <DecisionDialog
       title={t('supply')}
-      confirmLabel={ofListings('publish')}
+      confirmLabel={t('supply.confirm')}
       onConfirm={addColumns.length === 0 ? null : save}
       onClose={onClose}
     >

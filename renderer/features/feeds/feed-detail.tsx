@@ -126,7 +126,8 @@ function Actions({ feed }: Shown) {
     <>
       {state === 'paused' && (
         <Button kind="primary" icon={<Play />} busy={resuming.running} onPress={() => void resuming.run({ name }).catch(toastError)}>
-          {t('resume')}
+          {/* An invited machine's paused hours leave only if its owner says so. */}
+          {t(feed.gapWaitSeconds === null ? 'resume' : 'resume.all')}
         </Button>
       )}
       <ShareButton dialog={(onClose) => <ShareFeed name={name} onClose={onClose} />} />

@@ -2,8 +2,6 @@
 
 import { useQueryClient } from '@tanstack/react-query';
 import { useState } from 'react';
-import { useLeavingFact } from './template-fields.tsx';
-import { SupplyLinks } from '../supplies/supply-links.tsx';
 import { type FeedPlanView, type FeedView, feedDeposits } from '../../../core/operations/feeds.ts';
 import { useCall, useTask } from '../../api/client.ts';
 import { useNextScreen } from '../../app/next-screen.ts';
@@ -39,6 +37,7 @@ import { PeriodStrip } from '../listings/period-strip.tsx';
 import { localZone, weiOf } from '../listings/typed.ts';
 import type { TickedSeries } from '../machines/connect-machine.tsx';
 import { LocalizedLines } from '../my-requests/offer-notes.tsx';
+import { SupplyLinks } from '../supplies/supply-links.tsx';
 import { CompletenessFields } from './completeness-fields.tsx';
 import { emptyFeed, type FeedDraft, hasDeadline, plannedChoice, settingsOf, withRanges, withTakes, withTitles } from './feed-draft.ts';
 import { feedRowsMs, PeriodField, RowFields, SettingFields } from './feed-settings.tsx';
@@ -46,7 +45,7 @@ import { hoursIn } from './hours-draft.ts';
 import { shownPeriod } from './periods.ts';
 import { draftOf, SERIES_REFRESH_MS, SeriesPicker } from './series-picker.tsx';
 import { SourceProblems } from './source-problems.tsx';
-import { TemplateMatches, useTemplateFacts, useTemplateFile } from './template-fields.tsx';
+import { TemplateMatches, useLeavingFact, useTemplateFacts, useTemplateFile } from './template-fields.tsx';
 import { TermsField } from './terms-field.tsx';
 import { type SuggestedPlan, useSuggestedPlan } from './use-plan.ts';
 import { HoursFields } from './working-hours.tsx';

@@ -2,7 +2,6 @@
 
 import { Plus } from 'lucide-react';
 import { useState } from 'react';
-import { SupplyLinks } from '../supplies/supply-links.tsx';
 import { useLocation } from 'wouter';
 import type { SourceView } from '../../../core/operations/sources.ts';
 import { call } from '../../api/client.ts';
@@ -31,6 +30,7 @@ import {
 import { HealthBadge } from '../listings/health.tsx';
 import { KeepRunning } from '../listings/keep-running.tsx';
 import { ShareButton, ShareSource } from '../shares/share-dialog.tsx';
+import { SupplyLinks } from '../supplies/supply-links.tsx';
 import { Viewer, type ViewForSale } from '../viewer/viewer.tsx';
 import type { AddedSource } from './add-source.tsx';
 import styles from './feeds.module.css';

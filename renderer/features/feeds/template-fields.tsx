@@ -1,7 +1,6 @@
 /** Lets an owner open a buyer's template, and match a series to each of its columns. */
 import { useMutation } from '@tanstack/react-query';
 import { useState } from 'react';
-import { LocalizedLines } from '../my-requests/offer-notes.tsx';
 import { unitForPeople } from '../../../core/dataset/units/for-people.ts';
 import type { SourceSeriesView } from '../../../core/operations/sources.ts';
 import { conversionExample } from '../../../core/sharing/listings/conversion-notes.ts';
@@ -20,6 +19,7 @@ import { columnName } from '../../model/column-name.ts';
 import { Button, Checkbox, type KeyValue, Notice, Query, Row, SearchField, Select, Stack, Text, TextField } from '../../ui/index.ts';
 import { useFacts } from '../listings/facts.tsx';
 import { Fields } from '../listings/fields.tsx';
+import { LocalizedLines } from '../my-requests/offer-notes.tsx';
 import type { FeedDraft, Match } from './feed-draft.ts';
 import { lastValueText, SERIES_REFRESH_MS } from './series-picker.tsx';
 

@@ -1,12 +1,12 @@
 /** Joins the network that an invitation carries. The new profile then accepts the invitation to a share or fleet. */
 import { useQueryClient } from '@tanstack/react-query';
 import { useState } from 'react';
-import { NewcomerCode } from '../supplies/invitation.tsx';
 import type { FleetInvitationView, NetworkInvitationView, PendingInvitationView } from '../../../electron/ipc-contract.ts';
 import { useCall } from '../../api/client.ts';
 import { discardLink } from '../../app/links.tsx';
 import { Query, Skeleton } from '../../ui/index.ts';
 import { useAccepting } from '../shares/invitation-dialog.tsx';
+import { NewcomerCode } from '../supplies/invitation.tsx';
 import { NetworkContents } from './network-file.tsx';
 import { ProfileForm } from './profile-form.tsx';
 

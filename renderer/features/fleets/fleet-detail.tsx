@@ -1,8 +1,6 @@
 /** The detail pane of a fleet: its machines, their readings, its customers, its table and its template. */
 import { Plus, UserPlus } from 'lucide-react';
 import { useState } from 'react';
-import { CustomerList, needsAttention } from '../customers/customer-list.tsx';
-import { InviteDialog } from '../customers/invite-dialog.tsx';
 import { type FleetView, fleetOnChain } from '../../../core/operations/fleets.ts';
 import { call, useCall } from '../../api/client.ts';
 import { useLanguage, useLocalizedText, useTexts, useUsesCoins } from '../../app/texts.ts';
@@ -26,6 +24,8 @@ import {
   toast,
   toastError,
 } from '../../ui/index.ts';
+import { CustomerList, needsAttention } from '../customers/customer-list.tsx';
+import { InviteDialog } from '../customers/invite-dialog.tsx';
 import { useTemplateFacts } from '../feeds/template-fields.tsx';
 import { Lines } from '../listings/facts.tsx';
 import { KeepRunning } from '../listings/keep-running.tsx';

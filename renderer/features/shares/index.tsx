@@ -2,7 +2,6 @@
 import { useMutation } from '@tanstack/react-query';
 import { MailOpen, Share2 } from 'lucide-react';
 import { useState } from 'react';
-import { SupplyBadge, SupplyDetail } from '../supplies/supply-detail.tsx';
 import { useLocation, useRoute } from 'wouter';
 import type { SupplyView } from '../../../core/operations/invited-fleets.ts';
 import { call } from '../../api/client.ts';
@@ -22,6 +21,7 @@ import {
   SplitView,
   TitleCell,
 } from '../../ui/index.ts';
+import { SupplyBadge, SupplyDetail } from '../supplies/supply-detail.tsx';
 import { type AnyShare, routeOfShare, ShareBadge, useShareWords } from './facts.tsx';
 import { InvitationDetail } from './invitation-detail.tsx';
 import { Readers } from './readers.tsx';
