@@ -86,7 +86,7 @@ function ShareTable({ shares, search }: { readonly shares: readonly Entry[]; rea
   const words = useShareWords();
   const shareRow = (share: AnyShare) => ({
     title: share.title,
-    party: t('with' in share ? 'to' : 'from', { name: words.party(share) }),
+    party: 'with' in share ? t('to', { name: words.party(share) }) : t('from', { name: words.party(share) }),
     level: share.readers.level,
     price: words.price(share),
     badge: <ShareBadge share={share} />,
