@@ -6,6 +6,7 @@ import { z } from 'zod';
 import { isVisibleName } from '../base/names.ts';
 import { hexOfLength } from './enrolment.ts';
 
+export const NETWORK_INVITATION_EXTENSION = 'vouchsafe-invitation';
 export const ADMISSION_DAYS_MAX = 365;
 export const INVITEE_LENGTH_MAX = 200;
 export const admissionStates = ['open', 'used', 'expired', 'withdrawn', 'cancelled'] as const;

@@ -3,11 +3,10 @@ import { z } from 'zod';
 import { AppError } from '../base/app-error.ts';
 import { tryParseJson } from '../base/json.ts';
 import { plainFileName } from '../base/visible-text.ts';
-import { admissionSchema, type InvitationExtras, invitationExtrasSchema } from './admission.ts';
+import { admissionSchema, type InvitationExtras, invitationExtrasSchema, NETWORK_INVITATION_EXTENSION } from './admission.ts';
 import { type FleetInvitation, fleetInvitationIn } from './fleets/invitation.ts';
 import { INVITATION_LENGTH_MAX, type InvitedShare, invitationIn } from './listings/invitation.ts';
 
-export const NETWORK_INVITATION_EXTENSION = 'vouchsafe-invitation';
 const NETWORK_INVITATION_FORMAT = 'vouchsafe-invitation-1';
 
 /** `network` is the text of the network file. */

@@ -13,7 +13,7 @@ import { statementCsv } from '../../../core/operations/statement-file.ts';
 import { statementPage } from '../../../core/operations/statement-page.ts';
 import type { SubscriptionView } from '../../../core/operations/subscriptions.ts';
 import { endSchedule, scheduleView } from '../../../core/services/company/backup-schedule.ts';
-import { NETWORK_INVITATION_EXTENSION } from '../../../core/sharing/joining-file.ts';
+import { NETWORK_INVITATION_EXTENSION } from '../../../core/sharing/admission.ts';
 import { INVITATION_EXTENSION } from '../../../core/sharing/listings/invitation.ts';
 import { readTemplate } from '../../../core/sharing/listings/template.ts';
 import type { RequestOf } from '../../ipc-contract.ts';
