@@ -8,6 +8,7 @@ import { NetworkInvitationDialog } from '../features/first-start/invitation-dial
 import { AddRoleDialog } from '../features/roles/add-role.tsx';
 import { InvitationDialog } from '../features/shares/invitation-dialog.tsx';
 import { useHandOver } from '../features/shares/use-shares.ts';
+import { FleetInvitationDialog } from '../features/supplies/invitation.tsx';
 import { Button, ConfirmDialog, LinkButton, Notice, Row } from '../ui/index.ts';
 import { discardLink, usePendingLinks } from './links.tsx';
 import { listingRoute, routeOf } from './places.ts';
@@ -18,13 +19,15 @@ import { useTexts } from './texts.ts';
 
 export function PendingLinks() {
   const [path] = useLocation();
-  const { links, invitations, networkInvitations } = usePendingLinks();
+  const { links, invitations, networkInvitations, fleetInvitations } = usePendingLinks();
   useHandOver();
   const [toNetwork] = networkInvitations;
+  const [toFleet] = fleetInvitations;
   const [invitation] = invitations;
   const [link] = links;
   if (path === '/welcome') return null;
   if (toNetwork !== undefined) return <NetworkInvitationDialog key={toNetwork.id} invitation={toNetwork} />;
+  if (toFleet !== undefined) return <FleetInvitationDialog key={toFleet.id} invitation={toFleet} />;
   if (invitation !== undefined) return <InvitationDialog key={invitation.id} invitation={invitation} />;
   return link === undefined ? null : <PendingLink key={link.id} link={link} />;
 }

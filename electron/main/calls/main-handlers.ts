@@ -13,7 +13,7 @@ import { statementCsv } from '../../../core/operations/statement-file.ts';
 import { statementPage } from '../../../core/operations/statement-page.ts';
 import type { SubscriptionView } from '../../../core/operations/subscriptions.ts';
 import { endSchedule, scheduleView } from '../../../core/services/company/backup-schedule.ts';
-import { NETWORK_INVITATION_EXTENSION } from '../../../core/sharing/joining-file.ts';
+import { NETWORK_INVITATION_EXTENSION } from '../../../core/sharing/admission.ts';
 import { INVITATION_EXTENSION } from '../../../core/sharing/listings/invitation.ts';
 import { readTemplate } from '../../../core/sharing/listings/template.ts';
 import type { RequestOf } from '../../ipc-contract.ts';
@@ -25,6 +25,7 @@ import { earlierInstallations, goBackTo } from '../installation/earlier-installa
 import type { Installation } from '../installation/installation.ts';
 import { setStartAtLogin } from '../lifecycle/start-at-login.ts';
 import { checkForUpdate, updatesItself } from '../lifecycle/updates.ts';
+import { inviteAll } from '../links/customer-invitations.ts';
 import { readLink } from '../links/deep-links.ts';
 import type { Invitations } from '../links/invitations.ts';
 import type { PendingLinks } from '../links/pending-links.ts';
@@ -94,6 +95,7 @@ const filtersOf: Record<RequestOf<'file.choose'>['kind'], Electron.FileFilter[]>
   ],
   validator: [{ name: 'JSON', extensions: ['json'] }],
   template: [{ name: 'JSON', extensions: ['json'] }],
+  list: [{ name: 'CSV', extensions: ['csv', 'tsv', 'txt'] }],
   pem: [
     { name: 'PEM', extensions: ['pem', 'crt', 'cer', 'der', 'key'] },
     { name: '*', extensions: ['*'] },
@@ -149,11 +151,12 @@ function appHandlers(parts: HandlerParts): MainHandlers {
   };
 }
 
-function linkHandlers({ links, invitations, installation, profiles, files, lock }: HandlerParts): MainHandlers {
+function linkHandlers(parts: HandlerParts): MainHandlers {
+  const { links, invitations, installation, profiles, files, lock } = parts;
   return {
     'app.links': async () => {
       const waiting = Object.groupBy(lock.state === 'locked' ? [] : await links.all(), ({ kind }) => kind);
-      const { link = [], invitation = [], 'network-invitation': toNetworks = [] } = waiting;
+      const { link = [], invitation = [], 'network-invitation': toNetworks = [], 'fleet-invitation': toFleets = [] } = waiting;
       const { activeProfile } = installation.state;
       const roles = activeProfile === null ? [] : installation.profile(activeProfile).roles;
       return {
@@ -163,6 +166,7 @@ function linkHandlers({ links, invitations, installation, profiles, files, lock 
         }),
         invitations: await Promise.all(invitation.map((each) => invitations.shareViewOf(each))),
         networkInvitations: await Promise.all(toNetworks.map((each) => invitations.viewOf(each))),
+        fleetInvitations: await Promise.all(toFleets.map((each) => invitations.fleetViewOf(each))),
       };
     },
     'app.discardLink': async ({ id }) => {
@@ -171,12 +175,15 @@ function linkHandlers({ links, invitations, installation, profiles, files, lock 
     'link.openFile': ({ file }) => invitations.open(files.get(file).path),
     'link.networkFile': async ({ id }) => files.addText('network.json', await invitations.networkFile(id)),
     'link.accept': ({ id, profileId }) => invitations.accept(id, profileId),
+    'link.compareCode': ({ id, code }) => invitations.compareCode(id, code),
+    'link.supply': ({ id, profileId }) => invitations.supply(id, profileId),
     'link.admit': ({ id }) => invitations.admit(id, profiles.activeId()),
     'link.checkMachine': async ({ file, ...machine }) =>
       invitations.checkMachine(profiles.activeId(), await files.text(file, readNetworkText), machine),
     'link.addMachine': async ({ file, ...machine }) =>
       invitations.addMachine(profiles.activeId(), await files.text(file, readNetworkText), machine),
     'link.handOver': () => invitations.handOver(profiles.activeId()),
+    'customer.inviteAll': (request, context) => inviteAll(parts, profiles.activeId(), request, context),
   };
 }
 

@@ -5,6 +5,7 @@
 
 import { z } from 'zod';
 import { inspectTable } from '../../../core/adapters/import/inspect.ts';
+import { readInvitees } from '../../../core/adapters/import/invitee-list.ts';
 import { loadPoseidon } from '../../../core/adapters/proving/poseidon.ts';
 import { PATIENCE_MS, viewerMethods } from '../../../core/adapters/viewer/viewer.ts';
 import type { ProgressView } from '../../../core/operations/shapes.ts';
@@ -32,6 +33,7 @@ const viewShape = z.strictObject({ folder, method: z.enum(viewerMethods), reques
 const windowShapes = {
   'file.inspect': contract['file.inspect'].request.omit({ file: true, more: true }).extend({ path, morePaths }),
   'file.try': contract['file.try'].request.omit({ file: true }).extend({ path }),
+  'file.readInvitees': z.strictObject({ path }),
 } as const;
 
 export async function startData(_: unknown, { peer, log }: Pick<Surroundings, 'peer' | 'log'>): Promise<StartedService> {
@@ -56,6 +58,10 @@ export async function startData(_: unknown, { peer, log }: Pick<Surroundings, 'p
     'file.try': (value: unknown) => {
       const { path, words } = windowShapes['file.try'].parse(value);
       return trySample(path, words);
+    },
+    'file.readInvitees': async (value: unknown) => {
+      const { path } = windowShapes['file.readInvitees'].parse(value);
+      return (await readInvitees(path)).map(({ invitee }) => invitee);
     },
   } satisfies Handlers;
 

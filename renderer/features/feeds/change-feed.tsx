@@ -15,7 +15,7 @@ import { typedCoins, weiOf } from '../listings/typed.ts';
 import { type ColumnDraft, columnChoiceOf, type FeedDraft, matchedColumns } from './feed-draft.ts';
 import { including, SettingFields } from './feed-settings.tsx';
 import { SeriesPicker } from './series-picker.tsx';
-import { TemplateMatches } from './template-fields.tsx';
+import { Conversions, TemplateMatches } from './template-fields.tsx';
 import { TermsField } from './terms-field.tsx';
 
 interface ChangeProps {
@@ -100,7 +100,6 @@ export function AddSeries({ feed, onClose }: ChangeProps) {
 
 export function SupplyColumns({ feed, onClose }: ChangeProps) {
   const t = useTexts('feeds');
-  const ofListings = useTexts('listings');
   const columns = feed.columns.flatMap(({ series, title, unit, kind }) =>
     series === null ? { title, unit, kind, optional: true as const } : [],
   );
@@ -110,11 +109,12 @@ export function SupplyColumns({ feed, onClose }: ChangeProps) {
   return (
     <DecisionDialog
       title={t('supply')}
-      confirmLabel={ofListings('publish')}
+      confirmLabel={t('supply.confirm')}
       onConfirm={addColumns.length === 0 ? null : save}
       onClose={onClose}
     >
       <TemplateMatches source={feed.source} template={{ columns }} matches={matches} onChange={setMatches} />
+      <Conversions template={{ columns }} matches={matches} />
       <Text tone="quiet">{t('supply.text')}</Text>
     </DecisionDialog>
   );

@@ -7,7 +7,6 @@ import { useCall, useTask } from '../../api/client.ts';
 import { useNextScreen } from '../../app/next-screen.ts';
 import { feedRoute } from '../../app/places.ts';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
-import { columnName } from '../../model/column-name.ts';
 import { localDuration } from '../../model/figures.ts';
 import { roughDuration } from '../../model/rough-duration.ts';
 import {
@@ -38,6 +37,7 @@ import { PeriodStrip } from '../listings/period-strip.tsx';
 import { localZone, weiOf } from '../listings/typed.ts';
 import type { TickedSeries } from '../machines/connect-machine.tsx';
 import { LocalizedLines } from '../my-requests/offer-notes.tsx';
+import { SupplyLinks } from '../supplies/supply-links.tsx';
 import { CompletenessFields } from './completeness-fields.tsx';
 import { emptyFeed, type FeedDraft, hasDeadline, plannedChoice, settingsOf, withRanges, withTakes, withTitles } from './feed-draft.ts';
 import { feedRowsMs, PeriodField, RowFields, SettingFields } from './feed-settings.tsx';
@@ -45,7 +45,7 @@ import { hoursIn } from './hours-draft.ts';
 import { shownPeriod } from './periods.ts';
 import { draftOf, SERIES_REFRESH_MS, SeriesPicker } from './series-picker.tsx';
 import { SourceProblems } from './source-problems.tsx';
-import { TemplateMatches, useTemplateFacts, useTemplateFile } from './template-fields.tsx';
+import { TemplateMatches, useLeavingFact, useTemplateFacts, useTemplateFile } from './template-fields.tsx';
 import { TermsField } from './terms-field.tsx';
 import { type SuggestedPlan, useSuggestedPlan } from './use-plan.ts';
 import { HoursFields } from './working-hours.tsx';
@@ -97,6 +97,7 @@ export function NewFeed({ sources, first, ticked }: NewFeedProps) {
       />
       <Stack gap={8}>
         <ErrorPanel error={opening.error} compact />
+        <SupplyLinks source={source} />
         <Fields>
           <TextField label={t('name')} value={name} onChange={(typed) => change({ name: typed })} maxLength={80} help={t('name.help')} />
           <Select
@@ -327,18 +328,14 @@ function SuggestedRows({ every, change }: Pick<Editing, 'change'> & { readonly e
 
 /** The owner has not typed what a template decides, so the plan shows all that leaves, to whom, and for how much. */
 function useLeaving({ template, matches, admits, needsApproval, price }: FeedDraft): KeyValue[] {
-  const t = useTexts('feeds');
   const ofListings = useTexts('listings');
   const wei = weiOf(price, useLanguage());
   const priceOf = usePeriodPrice();
   const factsOf = useTemplateFacts();
+  const leaving = useLeavingFact();
   if (template === null) return [];
-  const lines = template.columns.flatMap((column, place) => {
-    const series = matches[place]?.series;
-    return series ? t('template.as', { series: series.name, column: columnName(column) }) : [];
-  });
   return [
-    { label: t('template.leaves'), value: lines.map((line) => <div key={line}>{line}</div>) },
+    leaving({ template, matches }),
     { label: ofListings('admits'), value: ofListings(`admits.${admits === 'link' && needsApproval ? 'linkApproved' : admits}`) },
     ...(wei === null ? [] : [{ label: ofListings('price'), value: priceOf(wei, template.cadence) }]),
     ...factsOf(template),

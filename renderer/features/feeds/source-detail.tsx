@@ -30,6 +30,7 @@ import {
 import { HealthBadge } from '../listings/health.tsx';
 import { KeepRunning } from '../listings/keep-running.tsx';
 import { ShareButton, ShareSource } from '../shares/share-dialog.tsx';
+import { SupplyLinks } from '../supplies/supply-links.tsx';
 import { Viewer, type ViewForSale } from '../viewer/viewer.tsx';
 import type { AddedSource } from './add-source.tsx';
 import styles from './feeds.module.css';
@@ -91,6 +92,7 @@ export function SourceDetail({ source, token, onToken, onClose }: DetailProps) {
     <DetailPane wide title={name} badge={<HealthBadge health={source.health} />} onClose={onClose} actions={actions}>
       <Stack gap={5}>
         <SourceProblems source={source} />
+        {series > 0 && <SupplyLinks source={name} />}
         {kind === 'influx' && (token !== null || series === 0) && <Configuration source={source} token={token} />}
         {isStarting(source) && <Notice>{t(`source.waiting.${kind}`)}</Notice>}
         {series > 0 && <Readings source={source} />}

@@ -105,8 +105,15 @@ function useColumns(
   const menu = (machine: MachineRow) => {
     const { name, state, invitation } = machine;
     const isBuying = invitation !== undefined || (state !== null && state !== 'stopped' && state !== 'ended');
+    const replace = {
+      id: 'replace',
+      label: t('replace'),
+      detail: t('replace.help'),
+      isDisabled: isBuying,
+      onAction: () => onReplace(name),
+    };
     const items = [
-      { id: 'replace', label: t('replace'), detail: t('replace.help'), isDisabled: isBuying, onAction: () => onReplace(name) },
+      ...(machine.customer === null ? [replace] : []),
       { id: 'remove', label: t('remove'), danger: true, onAction: () => onRemove(machine) },
     ];
     return <Menu label={t('machine.more', { machine: name })} items={items} />;
@@ -123,13 +130,11 @@ function useColumns(
     {
       id: 'machine',
       header: t('machine'),
-      cell: ({ name, owner }) => (
-        <TitleCell title={name}>
-          <PersonName address={owner} side="owner" plain />
-        </TitleCell>
+      cell: ({ name, owner, customer }) => (
+        <TitleCell title={name}>{customer === null ? <PersonName address={owner} side="owner" plain /> : undefined}</TitleCell>
       ),
     },
-    { id: 'state', header: ofListings('state'), width: '1.5fr', cell: (machine) => <MachineState machine={machine} /> },
+    { id: 'state', header: ofListings('state'), width: '2.5fr', cell: (machine) => <MachineState machine={machine} /> },
     ...(hasShares ? [readers] : []),
     {
       ...figure,
@@ -168,14 +173,14 @@ function useNotes({ health, warnings, heldUpBy, findings, metTemplate, absentCol
   const t = useTexts('fleets');
   const language = useLanguage();
   const inWords = useLocalizedText();
-  const [reason] = health.needsAttention ? [health.why] : warnings;
   const converted = conversions.map(({ title, from }) => t('converted', { title, unit: unitForPeople(from) }));
   return [
     ...(heldUpBy === null ? [] : [t('heldUp', { machine: heldUpBy })]),
-    ...(reason === undefined ? [] : [inWords(reason)]),
+    ...(health.needsAttention ? [inWords(health.why)] : []),
     ...findings.map(({ kind, count, startMs, why }) =>
       t(`found.${kind}`, { count, time: formatTime(startMs, language), why: inWords(why) }),
     ),
+    ...(health.needsAttention ? [] : warnings.slice(0, 1).map(inWords)),
     ...(findings.length === 0 && metTemplate ? [t('met')] : []),
     ...(absentColumns.length === 0 ? [] : [t('absent', { columns: absentColumns.join(', ') })]),
     ...(converted.length === 0 ? [] : [t('conversions', { columns: converted.join(', ') })]),
@@ -186,7 +191,8 @@ function MachineState({ machine }: { readonly machine: MachineRow }) {
   const t = useTexts('fleets');
   const notes = useNotes(machine);
   const { invitation, readers } = machine;
-  const code = machine.code ?? machine.sealedCode;
+  // A customer has compared the maker's one code instead.
+  const code = machine.customer === null ? (machine.code ?? machine.sealedCode) : null;
   if (invitation !== undefined) return <ShareBadge share={invitation} />;
   return (
     <>

@@ -11,7 +11,8 @@ import { type FeedChoice, type FeedPeriodView, type FeedPlanView, readersOfHours
 import { provingSeconds } from '../../../../proofs/conditions/proving-time.ts';
 import type { KnownColumn } from '../../../../proofs/conditions/trial.ts';
 import { fixedCalendar, isOff } from '../../../../sharing/listings/calendar.ts';
-import { absenceNote, conversionExample } from '../../../../sharing/listings/column-notes.ts';
+import { absenceNote } from '../../../../sharing/listings/column-notes.ts';
+import { conversionExample } from '../../../../sharing/listings/conversion-notes.ts';
 import { type PeriodPromise, summaryOf } from '../../../../sharing/listings/coverage.ts';
 import { fitsInOffers } from '../../../../sharing/listings/delivery.ts';
 import { periodAt, periodRange } from '../../../../sharing/listings/periods.ts';
