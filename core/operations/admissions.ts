@@ -1,7 +1,13 @@
 /** An operator's operations on admissions: approvals in advance, which invitations carry (docs/spec/admissions.md). */
 import { z } from 'zod';
-import { ADMISSION_DAYS_MAX, admissionSchema, admissionStates, INVITEE_LENGTH_MAX, statedName } from '../sharing/admission.ts';
-import { NETWORK_INVITATION_EXTENSION } from '../sharing/joining-file.ts';
+import {
+  ADMISSION_DAYS_MAX,
+  admissionSchema,
+  admissionStates,
+  INVITEE_LENGTH_MAX,
+  NETWORK_INVITATION_EXTENSION,
+  statedName,
+} from '../sharing/admission.ts';
 import { noWindow, operator } from './operation.ts';
 import { applicationIdText, line, nothing, path, wei } from './shapes.ts';
 

@@ -1,8 +1,7 @@
 /** Checks a delivered period against the promise of a fleet's template (docs/spec/fleets.md, "Invited machines"). */
 import { z } from 'zod';
 import { type Sentence, say } from '../../base/sentence.ts';
-import { compareDecimals, type Decimal, parseDecimal } from '../../dataset/decimal.ts';
-import { decimalText } from '../../dataset/table/facts.ts';
+import { compareDecimals, type Decimal, formatDecimal, parseDecimal } from '../../dataset/decimal.ts';
 import { intervalText } from '../../dataset/table/intervals.ts';
 import { EMPTY, type Table } from '../../dataset/table/table.ts';
 import { unitForPeople } from '../../dataset/units/for-people.ts';
@@ -66,7 +65,7 @@ export async function checkTemplate(table: Table, template: Template, period: nu
     const outside = extremes.find(({ cell }) => !isBetween({ digits: cell, exponent: -decimals }, low, high));
     if (outside === undefined) continue;
     const atMs = range.fromMs + Math.floor(times[outside.row] as number);
-    return { kind: 'range', title, unit, value: decimalText(outside.cell, decimals), low, high, atMs };
+    return { kind: 'range', title, unit, value: formatDecimal({ digits: outside.cell, exponent: -decimals }), low, high, atMs };
   }
 
   if (table.rows < minRows) return { kind: 'rows', found: table.rows, needed: minRows };

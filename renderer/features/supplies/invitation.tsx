@@ -2,6 +2,7 @@
 import { useMutation } from '@tanstack/react-query';
 import { type SubmitEvent, useState } from 'react';
 import { useLocation } from 'wouter';
+import type { SupplyView } from '../../../core/operations/invited-fleets.ts';
 import type { FleetInvitationView } from '../../../electron/ipc-contract.ts';
 import { call, useAction } from '../../api/client.ts';
 import { discardLink } from '../../app/links.tsx';
@@ -74,7 +75,9 @@ export function FleetInvitationDialog({ invitation }: Opened) {
   const { activeProfile } = useApp();
   const { member, field } = useMemberChoice(invitation);
   const { id, maker, template, isCompared } = invitation;
-  const knowsMaker = useSupplies().all.some((supply) => supply.maker === maker) && member?.id === activeProfile;
+  const isFromMaker = (supply: SupplyView) =>
+    supply.maker === maker && (supply.from ?? supply.fleet) === (invitation.from ?? template.name);
+  const knowsMaker = useSupplies().all.some(isFromMaker) && member?.id === activeProfile;
   const needsCode = member !== undefined && !isCompared && !knowsMaker;
   const [code, setCode] = useState('');
   const accepting = useAccepting(invitation);

@@ -39,13 +39,13 @@ async function check(series: FilledColumn[], { minutes = [0, 15, 30, 45], absent
 test('a range includes its bounds, and names the reading that leaves it', async () => {
   expect(await check([heat(-50n, 1100n, null, 0n)])).toBeNull();
   expect(await check([heat(200n, 1101n, 1310n, 0n)])).toBe(
-    '"heat" reached 131.0 °C at 2026-01-01T00:30:00.000Z. The template\'s range is -5 to 110.',
+    '"heat" reached 131 °C at 2026-01-01T00:30:00.000Z. The template\'s range is -5 to 110.',
   );
   expect(await check([heat(-51n, 0n, 0n, 0n)])).toContain('reached -5.1 °C');
 });
 
 test('a value outside its range counts before missing readings', async () => {
-  expect(await check([heat(1310n)], { minutes: [0] })).toContain('reached 131.0');
+  expect(await check([heat(1310n)], { minutes: [0] })).toContain('reached 131 °C');
   expect(await check([heat(200n)], { minutes: [0] })).toBe('The number of rows is 1, and the template asks for 2.');
 });
 
