@@ -76,15 +76,13 @@ const exportFile = z.object({ path, format: z.enum(exportFormats), replaces: z.b
 /** An argument with this schema names the folder of each offer. */
 const joinedOffers = z.array(z.object({ offerId: offerIdText, seller: z.string().max(200), positions: z.array(position).max(8) })).min(1);
 const offerIds = z.array(offerIdText).min(1);
-const feedStretch = growingTarget
-  .pick({ columns: true })
-  .extend({
-    fromMs: z.int(),
-    untilMs: z.int(),
-    source: z.string().max(600),
-    machines: z.array(z.string().max(80)).optional(),
-    checks: z.array(writtenCheck).optional(),
-  });
+const feedStretch = growingTarget.pick({ columns: true }).extend({
+  fromMs: z.int(),
+  untilMs: z.int(),
+  source: z.string().max(600),
+  machines: z.array(z.string().max(80)).optional(),
+  checks: z.array(writtenCheck).optional(),
+});
 
 type Methods = {
   [Name in keyof TableDatasets as ReturnType<TableDatasets[Name]> extends Promise<unknown> ? Name : never]: TableDatasets[Name];
