@@ -1,9 +1,9 @@
 /** Defines and signs the EIP-712 messages for data records and grants (docs/spec/formats-contracts.md). */
-import { SigningKey } from 'ethers/crypto';
 import { TypedDataEncoder } from 'ethers/hash';
-import { type Hex, toHex } from '../base/bytes.ts';
+import type { Hex } from '../base/bytes.ts';
 import type { ChainAccount } from '../crypto/key-derivation.ts';
 import { contractDomain } from './enrolment.ts';
+import { signDigest } from './signatures.ts';
 
 type Fields = Record<string, { name: string; type: string }[]>;
 
@@ -39,5 +39,5 @@ export function signTypedData(
   value: Record<string, unknown>,
 ): Hex {
   const digest = TypedDataEncoder.hash(contractDomain(BigInt(domain.chainId), domain.verifyingContract), types, value);
-  return new SigningKey(toHex(account.privateKey)).sign(digest).serialized as Hex;
+  return signDigest(account, digest);
 }

@@ -2,13 +2,13 @@
  * Signs contract calls and checks their signatures.
  * The contract `Authorities` executes a call once a majority of the authorities has signed that call.
  */
-import { SigningKey } from 'ethers/crypto';
 import { TypedDataEncoder } from 'ethers/hash';
 import { recoverAddress } from 'ethers/transaction';
 import { z } from 'zod';
-import { type Hex, toHex } from '../../base/bytes.ts';
+import type { Hex } from '../../base/bytes.ts';
 import type { ChainAccount } from '../../crypto/key-derivation.ts';
 import { contractDomain, hexOfLength, hexUpTo } from '../enrolment.ts';
+import { signDigest } from '../signatures.ts';
 
 export const callSchema = z.strictObject({
   target: hexOfLength(20),
@@ -44,7 +44,7 @@ export function callDigest({ chainId, contract }: CallDomain, call: AuthoritiesC
 }
 
 export function signCall(account: ChainAccount, domain: CallDomain, call: AuthoritiesCall): Hex {
-  return new SigningKey(toHex(account.privateKey)).sign(callDigest(domain, call)).serialized as Hex;
+  return signDigest(account, callDigest(domain, call));
 }
 
 /**

@@ -3,9 +3,7 @@
  * Invariant: the code names the maker, and the maker's signature covers all but the admission and the mandate.
  */
 import canonicalize from 'canonicalize';
-import { SigningKey } from 'ethers/crypto';
 import { hashMessage } from 'ethers/hash';
-import { computeAddress } from 'ethers/transaction';
 import { z } from 'zod';
 import { AppError } from '../../base/app-error.ts';
 import { fromHex, type Hex, toHex, utf8 } from '../../base/bytes.ts';
@@ -17,8 +15,8 @@ import { hexOfLength } from '../enrolment.ts';
 import { INVITATION_LENGTH_MAX } from '../listings/invitation.ts';
 import { derived } from '../listings/listing.ts';
 import { readTemplate, type Template, templateText } from '../listings/template.ts';
+import { isDigestSignedBy, signDigest, signerOfDigest } from '../signatures.ts';
 import { inGroups, isSameCode } from '../signer-code.ts';
-import { isDigestSignedBy } from '../trade/messages.ts';
 import { termsSchema } from '../trade/terms-of-use.ts';
 import { CUSTOMER_MACHINES_MAX } from './limits.ts';
 
@@ -83,8 +81,6 @@ function signedDigest({ invitee, from, fleet, network }: Omit<FleetInvitation, '
   return hashMessage(derived(fromHex(fleet.key), 'fleet-invitation', toHex(content)));
 }
 
-const sign = ({ privateKey }: ChainAccount, digest: string) => new SigningKey(toHex(privateKey)).sign(digest).serialized as Hex;
-
 interface Offer extends Pick<FleetInvitation['fleet'], 'key' | 'terms' | 'machinesMax'> {
   readonly template: Template;
 }
@@ -96,7 +92,7 @@ export function signInvitation(
 ): FleetInvitation {
   const boxKey = toHex(boxKeyOf(maker, key).publicKey);
   const fleet = { key, maker: maker.address, boxKey, template: JSON.parse(templateText(template)), terms, machinesMax };
-  return { ...rest, fleet, signature: sign(maker, signedDigest({ ...rest, fleet })) };
+  return { ...rest, fleet, signature: signDigest(maker, signedDigest({ ...rest, fleet })) };
 }
 
 export function fleetInvitationText({ invitee, from, admission, fleet, signature, mandate, network }: FleetInvitation): string {
@@ -136,17 +132,12 @@ const mandateDigest = ({ key, maker }: InvitationKey, delegate: Hex) =>
 
 /** Lets one delegate supply machines under one invitation, in the customer's place. */
 export function signFleetMandate(customer: ChainAccount, invitation: InvitationKey, delegate: Hex): Hex {
-  return sign(customer, mandateDigest(invitation, delegate));
+  return signDigest(customer, mandateDigest(invitation, delegate));
 }
 
 /** Returns the pseudonym for which an author writes. With a malformed mandate, it writes for itself. */
 export function customerOf(invitation: InvitationKey, author: Hex, mandate: Hex | undefined): Hex {
-  if (mandate === undefined) return author;
-  try {
-    return computeAddress(SigningKey.recoverPublicKey(mandateDigest(invitation, author), mandate)).toLowerCase() as Hex;
-  } catch {
-    return author;
-  }
+  return (mandate && signerOfDigest(mandate, mandateDigest(invitation, author))) ?? author;
 }
 
 /** No error shows the right code, because the user must get it in another way than the file. */

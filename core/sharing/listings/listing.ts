@@ -5,7 +5,6 @@
 
 import { hmac } from '@noble/hashes/hmac.js';
 import { sha256 } from '@noble/hashes/sha2.js';
-import { SigningKey } from 'ethers/crypto';
 import { TypedDataEncoder } from 'ethers/hash';
 import { z } from 'zod';
 import { isAppError } from '../../base/app-error.ts';
@@ -22,9 +21,9 @@ import { workingHoursSchema } from '../../dataset/working-hours.ts';
 import { requirementWords } from '../../proofs/conditions/words.ts';
 import { firstRecords } from '../chain.ts';
 import { contractDomain, hexOfLength } from '../enrolment.ts';
+import { isDigestSignedBy, signDigest } from '../signatures.ts';
 import type { CataloguePlace } from '../trade/catalogue.ts';
 import { listingWords } from '../trade/listing.ts';
-import { isDigestSignedBy } from '../trade/messages.ts';
 import { outliersField } from '../trade/stated-outliers.ts';
 import { RECORD_WITHIN_SECONDS_MAX, RECORDING_SECONDS } from './deadline.ts';
 import { columnsHash } from './delivery.ts';
@@ -212,7 +211,7 @@ export async function signListing(
   const secret = secretOf(account, listingId, listing.partnersOnly);
   const words = sealed ? toHex(await sealForLink(random, { listingId, secret }, purposeOf(listing), json)) : json;
   const content = { listingId, version, sealed, ended, words };
-  const signature = new SigningKey(toHex(account.privateKey)).sign(digestOf(place, content)).serialized as Hex;
+  const signature = signDigest(account, digestOf(place, content));
   return { ...content, owner: account.address, salt, signature };
 }
 

@@ -1,14 +1,12 @@
 /** The rules S1 to S6 and S8, by which only the confirmed partner of a share gets offers (docs/spec/shares.md). */
-import { SigningKey } from 'ethers/crypto';
 import { hashMessage } from 'ethers/hash';
-import { computeAddress } from 'ethers/transaction';
 import { z } from 'zod';
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
 import type { ChainAccount } from '../../crypto/key-derivation.ts';
 import { hexOfLength } from '../enrolment.ts';
 import { partnerKeyOf } from '../seal/keys.ts';
+import { isDigestSignedBy, signDigest, signerOfDigest } from '../signatures.ts';
 import { inGroups } from '../signer-code.ts';
-import { isDigestSignedBy } from '../trade/messages.ts';
 import { derived, type Listing } from './listing.ts';
 import type { ShareClaim } from './order.ts';
 import { type Cadence, periodAt } from './periods.ts';
@@ -61,17 +59,12 @@ const claimMac = (key: Hex, buyer: Hex, partner: Hex) => toHex(derived(fromHex(k
 
 /** Lets one delegate ask for one share in the partner's place. */
 export function signMandate(partner: ChainAccount, key: Hex, delegate: Hex): Hex {
-  return new SigningKey(toHex(partner.privateKey)).sign(mandateDigest(key, delegate)).serialized as Hex;
+  return signDigest(partner, mandateDigest(key, delegate));
 }
 
 /** Returns the address for which a buyer asks. With a malformed mandate, it asks for itself. */
 export function principalOf(key: Hex, buyer: Hex, mandate: Hex | undefined): Hex {
-  if (mandate === undefined) return buyer;
-  try {
-    return computeAddress(SigningKey.recoverPublicKey(mandateDigest(key, buyer), mandate)).toLowerCase() as Hex;
-  } catch {
-    return buyer;
-  }
+  return (mandate && signerOfDigest(mandate, mandateDigest(key, buyer))) ?? buyer;
 }
 
 export function shareClaim(id: Hex, key: Hex, buyer: Hex, mandate?: Hex): ShareClaim {
@@ -91,7 +84,7 @@ const partnerKeyDigest = (key: Hex, listingId: Hex, partnerKey: Hex) =>
 /** Signs the buyer's key for one sealed share. The chain cannot say who has sent a request, because its operator can forge it. */
 export function signPartnerKey(buyer: ChainAccount, key: Hex, listingId: Hex): NonNullable<ShareClaim['seal']> {
   const partnerKey = toHex(partnerKeyOf(buyer, listingId).publicKey);
-  const signature = new SigningKey(toHex(buyer.privateKey)).sign(partnerKeyDigest(key, listingId, partnerKey)).serialized as Hex;
+  const signature = signDigest(buyer, partnerKeyDigest(key, listingId, partnerKey));
   return { key: partnerKey, signature };
 }
 

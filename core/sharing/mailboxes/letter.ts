@@ -5,7 +5,6 @@
 
 import { hmac } from '@noble/hashes/hmac.js';
 import { sha256 } from '@noble/hashes/sha2.js';
-import { SigningKey } from 'ethers/crypto';
 import { TypedDataEncoder } from 'ethers/hash';
 import { z } from 'zod';
 import { fromHex, type Hex, toHex, utf8 } from '../../base/bytes.ts';
@@ -14,8 +13,8 @@ import type { ChainAccount } from '../../crypto/key-derivation.ts';
 import { type RequestKey, requestKeyFrom, signWithRequestKey, verifyRequestSignature } from '../../crypto/request-key.ts';
 import { firstRecords } from '../chain.ts';
 import { contractDomain, hexOfLength, hexUpTo } from '../enrolment.ts';
+import { isDigestSignedBy, signDigest } from '../signatures.ts';
 import type { CataloguePlace } from '../trade/catalogue.ts';
-import { isDigestSignedBy } from '../trade/messages.ts';
 import { GUEST_BOX_BYTES_MAX, MAILBOXES_MAX, NAMED_MAX, OPENER_BOX_BYTES_MAX, UNNAMED_MAX } from './limits.ts';
 
 /** What the opener and its guests know of a mailbox. Storage nodes never see `secret`. */
@@ -87,7 +86,7 @@ export function mailboxIdOf({ opener, writeKey }: MailboxAddress): Hex {
 
 /** The opener is `account`. The result is the same each time. */
 export function signOpening(account: ChainAccount, place: CataloguePlace, secret: Hex): Hex {
-  return sign(account, openingDigest(place, addressOf({ opener: account.address, secret })));
+  return signDigest(account, openingDigest(place, addressOf({ opener: account.address, secret })));
 }
 
 export function signLetter(
@@ -99,7 +98,7 @@ export function signLetter(
   const unsigned = { ...addressOf(mailbox), author: account.address, ...content };
   const digest = letterDigest(place, unsigned);
   const keySignature = toHex(signWithRequestKey(writeKeyOf(mailbox.secret), fromHex(digest)));
-  return { ...unsigned, signature: sign(account, digest), keySignature };
+  return { ...unsigned, signature: signDigest(account, digest), keySignature };
 }
 
 /** Whether the letter belongs to the mailbox `id` of this network, and its author knew the secret. */
@@ -151,8 +150,4 @@ function letterDigest(place: CataloguePlace, letter: Omit<Letter, 'signature' | 
   const { access, named } = rules ?? { access: '', named: [] };
   const boxHash = sha256(fromHex(box));
   return TypedDataEncoder.hash(domainOf(place), letterTypes, { mailboxId: mailboxIdOf(letter), author, serial, access, named, boxHash });
-}
-
-function sign({ privateKey }: ChainAccount, digest: string): Hex {
-  return new SigningKey(toHex(privateKey)).sign(digest).serialized as Hex;
 }

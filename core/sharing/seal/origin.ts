@@ -2,14 +2,13 @@
  * The owner's signature inside a seal (docs/spec/sealed-shares.md). It binds the readings to one listing and period.
  * The chain cannot do that, because whoever runs its validators can forge records and offers.
  */
-import { SigningKey } from 'ethers/crypto';
 import { hashMessage } from 'ethers/hash';
 import { fromHex, type Hex, toBigEndian, toHex, utf8 } from '../../base/bytes.ts';
 import { tryParseJson } from '../../base/json.ts';
 import type { ChainAccount } from '../../crypto/key-derivation.ts';
 import { hexOfLength } from '../enrolment.ts';
 import { derived, listingIdOf } from '../listings/listing.ts';
-import { isDigestSignedBy } from '../trade/messages.ts';
+import { isDigestSignedBy, signDigest } from '../signatures.ts';
 import { type CheckedSeal, type SealPurpose, sealPurposeSchema } from './purpose.ts';
 
 const originSchema = sealPurposeSchema.extend({ signature: hexOfLength(65) });
@@ -34,7 +33,7 @@ function digestOf(
 
 /** Returns the text that goes into the seal. */
 export function signOrigin(owner: ChainAccount, purpose: SealPurpose, data: SignedData): string {
-  const signature = new SigningKey(toHex(owner.privateKey)).sign(digestOf(owner.address, purpose, data)).serialized;
+  const signature = signDigest(owner, digestOf(owner.address, purpose, data));
   return JSON.stringify({ ...sealPurposeSchema.parse(purpose), signature });
 }
 

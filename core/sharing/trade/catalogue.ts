@@ -4,16 +4,15 @@
  * To remove a listing, the owner signs a new, empty entry. Replaying the old entry therefore cannot bring the listing back.
  */
 
-import { SigningKey } from 'ethers/crypto';
 import { TypedDataEncoder } from 'ethers/hash';
 import { z } from 'zod';
-import { type Hex, toHex, utf8 } from '../../base/bytes.ts';
+import { utf8 } from '../../base/bytes.ts';
 import { tryParseJson } from '../../base/json.ts';
 import type { ChainAccount } from '../../crypto/key-derivation.ts';
 import { firstRecords, type RecordAddresses } from '../chain.ts';
 import { contractDomain, hexOfLength } from '../enrolment.ts';
+import { isDigestSignedBy, signDigest } from '../signatures.ts';
 import { listingWords } from './listing.ts';
-import { isDigestSignedBy } from './messages.ts';
 
 export const LISTING_BYTES_MAX = 8192;
 /** The maximum number of entries that a proxy stores, including empty entries. A client reads no more than this from any one proxy. */
@@ -67,9 +66,9 @@ export function wordsOfListing(listing: Listing): string {
 
 type Content = Pick<Entry, 'datasetId' | 'serial' | 'words'>;
 
-export function signEntry({ address, privateKey }: ChainAccount, place: CataloguePlace, content: Content): Entry {
-  const signature = new SigningKey(toHex(privateKey)).sign(digestOf(place, content)).serialized as Hex;
-  return { version: 2, ...content, owner: address, signature };
+export function signEntry(account: ChainAccount, place: CataloguePlace, content: Content): Entry {
+  const signature = signDigest(account, digestOf(place, content));
+  return { version: 2, ...content, owner: account.address, signature };
 }
 
 export function isEntrySigned(entry: Entry, place: CataloguePlace): boolean {

@@ -1,12 +1,11 @@
 /** HTTP bodies of version 2, and the receipts that proxies sign for the market (docs/spec/trade.md). */
 import { keccak_256 } from '@noble/hashes/sha3.js';
-import { Signature, SigningKey } from 'ethers/crypto';
 import { TypedDataEncoder } from 'ethers/hash';
-import { computeAddress } from 'ethers/transaction';
 import { z } from 'zod';
 import { concatBytes, type Hex, toBigEndian, toHex, utf8 } from '../../base/bytes.ts';
 import type { ChainAccount } from '../../crypto/key-derivation.ts';
 import { contractDomain, hexOfLength, hexUpTo } from '../enrolment.ts';
+import { isDigestSignedBy, signDigest } from '../signatures.ts';
 
 export const tradeMessagesVersion = 2;
 const version = z.literal(tradeMessagesVersion);
@@ -101,22 +100,13 @@ export interface MarketPlace {
 }
 
 /** Signs a proxy's receipt for the grant of an offer. */
-export function signReceipt({ privateKey }: ChainAccount, place: MarketPlace, offer: bigint, grantHash: Hex): Hex {
-  return new SigningKey(toHex(privateKey)).sign(receiptDigest(place, offer, grantHash)).serialized as Hex;
+export function signReceipt(account: ChainAccount, place: MarketPlace, offer: bigint, grantHash: Hex): Hex {
+  return signDigest(account, receiptDigest(place, offer, grantHash));
 }
 
 /** Returns whether `account` signed this receipt. The signature must have its canonical encoding, because the market accepts no other. */
 export function isReceiptOf(account: Hex, receipt: Hex, place: MarketPlace, offer: bigint, grantHash: Hex): boolean {
   return isDigestSignedBy(account, receipt, receiptDigest(place, offer, grantHash));
-}
-
-export function isDigestSignedBy(account: Hex, signature: Hex, digest: string): boolean {
-  try {
-    const publicKey = SigningKey.recoverPublicKey(digest, signature);
-    return computeAddress(publicKey).toLowerCase() === account && Signature.from(signature).serialized === signature;
-  } catch {
-    return false; // ethers throws for a malformed signature
-  }
 }
 
 function receiptDigest({ chainId, market }: MarketPlace, offer: bigint, grantHash: Hex): string {

@@ -6,7 +6,6 @@
  */
 import { sha256 } from '@noble/hashes/sha2.js';
 import canonicalize from 'canonicalize';
-import { SigningKey } from 'ethers/crypto';
 import { z } from 'zod';
 import { AppError } from '../../../base/app-error.ts';
 import { type Hex, toHex, utf8 } from '../../../base/bytes.ts';
@@ -24,6 +23,7 @@ import {
   readNetworkFile,
   type TradeMarket,
 } from '../../network-file.ts';
+import { signDigest } from '../../signatures.ts';
 import { inGroups } from '../../signer-code.ts';
 import { signerOf } from '../calls.ts';
 
@@ -134,8 +134,9 @@ export function documentId({ attempt, pieces }: Omit<ChangeDocument, 'version'>)
 }
 
 /** Signs `content` as an authority's answer to a change document. `document` is the id of that document. */
-export function signPiece({ address: author, privateKey }: ChainAccount, document: Hex, content: Hex): Piece {
-  const signature = new SigningKey(toHex(privateKey)).sign(digestOf('piece', { document, author, content })).serialized as Hex;
+export function signPiece(account: ChainAccount, document: Hex, content: Hex): Piece {
+  const author = account.address;
+  const signature = signDigest(account, digestOf('piece', { document, author, content }));
   return { author, content, signature };
 }
 
