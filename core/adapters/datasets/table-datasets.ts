@@ -19,7 +19,7 @@ import { asWritten, type ImportOptions, withExpectedUnits } from '../../dataset/
 import type { Reading } from '../../dataset/import/recipe.ts';
 import { fileChanged, noColumn } from '../../dataset/import/refusals.ts';
 import { fillTable, type TableRoom, tableOf } from '../../dataset/import/rows/filled-table.ts';
-import { blocksOf, type MadeTable } from '../../dataset/readings/table-of-readings.ts';
+import { blocksOf, isRoundedToFit, type MadeTable } from '../../dataset/readings/table-of-readings.ts';
 import { numberCells, timeCells } from '../../dataset/table/cells.ts';
 import { type Commitment, commitTable } from '../../dataset/table/commitment.ts';
 import { csvOf } from '../../dataset/table/csv.ts';
@@ -333,6 +333,10 @@ export class TableDatasets extends HomeFolders {
 
   receivedCoverage(offerId: string, promised: PeriodPromise, period: number): Promise<ColumnCoverage[]> {
     return withTable(this.receivedFiles(offerId), (table) => coverageOfPeriod(table, promised, period));
+  }
+
+  isRoundedToFit(offerId: string): Promise<boolean> {
+    return withTable(this.receivedFiles(offerId), isRoundedToFit);
   }
 
   checkTemplate(offerId: string, template: Template, period: number, absent: readonly string[]): Promise<Miss | null> {

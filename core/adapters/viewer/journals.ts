@@ -57,7 +57,7 @@ export async function journalSubject(journal: Journal): Promise<Subject> {
 
 /** Returns the chunk of a range, or nothing if the journal has no readings there. The intervals of `every` count from its start. */
 export function journalChunks(reading: JournalReading, number: number, range: Range, candidates = reading.layout.spans): Chunk[] {
-  const { journal, layout, every, zone, nameOf, ruleOf } = reading;
+  const { journal, layout, every, zone, skipsUnfit, nameOf, ruleOf } = reading;
   const spans = candidates.filter((span) => overlaps(span, range));
   if (spans.length === 0) return [];
   const first = spans.reduce((least, span) => Math.min(least, span.from), Infinity);
@@ -68,7 +68,7 @@ export function journalChunks(reading: JournalReading, number: number, range: Ra
     const readings = await journal.read(series.map(nameOf), from, to, layout.cursor);
     const columns = series.map((one) => ({ ...one, ...ruleOf?.(one) }));
     const asTable = () => {
-      const table = tableOfReadings(columns, readings, { fromMs: from, every, zone });
+      const table = tableOfReadings(columns, readings, { fromMs: from, every, zone, skipsUnfit });
       return madeBlock(series, table && convertedTable(table, columns));
     };
     const isAsRead = every === null && columns.every(({ converted }) => converted === undefined);

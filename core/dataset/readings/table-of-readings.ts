@@ -2,13 +2,13 @@
  * Makes a table from the readings of some series (docs/spec/feeds.md). The time comes first, then one column for each series.
  * All arithmetic is exact. A value is rounded only if the format cannot hold it, and its column then says so.
  */
-import { AppError } from '../../base/app-error.ts';
+import { AppError, isAppError } from '../../base/app-error.ts';
 import { say } from '../../base/sentence.ts';
 import { type Decimal, decimalPlaces, toFixedPoint } from '../decimal.ts';
 import { fittingDecimals } from '../import/columns/precision.ts';
 import { BLOCK_ROWS, SPREAD_MAX } from '../table/constants.ts';
 import { recordedUnit } from '../table/conversion.ts';
-import type { UnitChange } from '../table/converted.ts';
+import { endsOf, type UnitChange } from '../table/converted.ts';
 import type { Take } from '../table/cut-choice.ts';
 import type { Cells } from '../table/exported.ts';
 import { floorDivide, greater, lesser, powerOfTen, roundDivide } from '../table/integers.ts';
@@ -47,6 +47,8 @@ export interface RowRule {
   readonly fromMs: number;
   readonly every: { readonly ms: number; readonly take: Take } | null;
   readonly zone: string | null;
+  /** A reading that its column cannot hold counts as missing, and its row stays. Otherwise no table is made. */
+  readonly skipsUnfit?: boolean | undefined;
 }
 
 /** The readings of one series, in groups that each become one cell. A group ends before the reading at its place in `ends`. */
@@ -68,8 +70,10 @@ export function tableOfReadings(wanted: readonly SeriesColumn[], readings: reado
   if (rows === 0) return null;
   requireRoom(rows, wanted.length);
   const series = wanted.map((column, position) => {
-    const { values, weights } = samples[position] as Samples;
-    const { timesNs, ends } = groups[position] as Grouped;
+    const all = samples[position] as Samples;
+    const kept = rule.skipsUnfit && column.kind === 'number' ? fittingSamples(column, all) : all;
+    const { values, weights } = kept;
+    const { timesNs, ends } = kept === all ? (groups[position] as Grouped) : grouped(kept.timesNs, rule);
     const rowOf = rowsOf(timesNs, times);
     if (column.kind === 'text' || values.length === 0) {
       const cells = new Array<string>(rows).fill('');
@@ -148,6 +152,30 @@ function allSamples(readings: readonly SeriesReadings[], { every, fromMs }: RowR
   for (const { held = [] } of readings)
     requireRoom(Number(held.reduce((sum, { fromNs, toNs }) => sum + toNs - fromNs, 0n) / stepNs), readings.length);
   return readings.map((series) => samplesOf(series, { originNs, stepNs }));
+}
+
+/** Returns `samples` itself if the column can hold them all. */
+function fittingSamples(column: SeriesColumn, samples: Samples): Samples {
+  const { timesNs, values, weights } = samples;
+  const sizes = Float64Array.from(values, (value) => (typeof value === 'string' ? Infinity : Math.abs(numberOf(value))));
+  const distinct = Float64Array.from(new Set(sizes)).sort();
+  const sizeMax = distinct.findLast((size) => size < Infinity && makesColumn(column, size)) ?? -1;
+  if (sizeMax === distinct.at(-1)) return samples;
+  const isKept = (_: unknown, place: number) => (sizes[place] as number) <= sizeMax;
+  return { timesNs: timesNs.filter(isKept), values: values.filter(isKept), ...(weights && { weights: weights.filter(isKept) }) };
+}
+
+const numberOf = (value: number | Decimal) => (typeof value === 'number' ? value : Number(textOfReading(value)));
+
+function makesColumn(column: SeriesColumn, value: number): boolean {
+  const readings = { name: column.title, timesNs: BigInt64Array.of(0n), values: [value] };
+  try {
+    convertedTable(tableOfReadings([column], [readings], { fromMs: 0, every: null, zone: null }) as MadeTable, [column]);
+    return true;
+  } catch (error) {
+    if (isAppError(error, 'READINGS_TOO_LARGE')) return false;
+    throw error;
+  }
 }
 
 function grouped(timesNs: BigInt64Array, { every, fromMs }: RowRule): Grouped {
@@ -249,6 +277,17 @@ function fitted(column: SeriesColumn, finest: Stored, at: (decimals: number) => 
     if (fitting === null || decimals === decimalsOf.number[0]) return tooLarge(column);
     stored = at(Math.min(fitting, decimals - 1));
   }
+}
+
+/** Whether the format has forced a rounding. Means and converted values are nearly always rounded, but only in digits that nobody measured. */
+export async function isRoundedToFit(table: Table): Promise<boolean> {
+  for (const [position, { kind, decimals, rounded }] of table.columns.entries()) {
+    if (!rounded) continue;
+    if (kind === 'time') return true;
+    const [least, greatest] = (await endsOf(table.integers(position))).map((digits) => ({ digits, exponent: -decimals }));
+    if (least && greatest && fittingDecimals(least, greatest, decimals + 1) !== decimals + 1) return true;
+  }
+  return false;
 }
 
 function tooLarge({ title }: SeriesColumn): never {

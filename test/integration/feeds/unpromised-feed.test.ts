@@ -54,6 +54,8 @@ beforeAll(async () => {
   await send(0, 68);
   await send(1, 86, 20);
   await send(2, 212, 10);
+  // No column can hold this fault code, so its row is empty.
+  await sendLines(source, `press heat=3.4e38 ${HOUR_SECONDS * (firstHour + 2) + 1800}`);
   await plant.stop();
 });
 afterAll(() => scene.end());
@@ -96,13 +98,15 @@ test('the hot hour leaves at once, and the incomplete one waits, also under a ve
   await maker.start();
   const { code } = await maker.types('share', 'accept', scene.at('press1.share'), '--into', scene.at('press1.csv'));
   await plant.types('share', 'confirm', 'Maker', '--code', code);
-  await expect.poll(() => rowsIn('press1.csv'), patiently).toEqual({ 20: 60, 100: 10 });
+  await expect.poll(() => rowsIn('press1.csv'), patiently).toEqual({ 20: 60, 100: 10, '': 1 });
 });
 
 test('late readings join the waiting hour, and an absent column gets its series', async () => {
   await plant.types('feed', 'change', 'press1', '--add-columns', 'press.force=Force', '--unit', 'Force=kN');
   await send(1, 86);
-  await expect.poll(() => rowsIn('press1.csv'), patiently).toEqual({ 20: 60, 100: 10, '30,1,6.8948': 60 });
+  await expect.poll(() => rowsIn('press1.csv'), patiently).toEqual({ 20: 60, 100: 10, '': 1, '30,1,6.8948': 60 });
+  // The listing announces the conversion, and so its rounding.
+  expect(await maker.types('subscription', 'list')).toMatchObject([{ warnings: [] }]);
 });
 
 test('a skipped hour stays at home after a restart, and one that still lacks readings leaves after its wait', async () => {

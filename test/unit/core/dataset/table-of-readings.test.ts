@@ -1,7 +1,13 @@
 /** Tests how readings become a table: exact values, intervals, rounding and limits. */
 import { expect, test } from 'vitest';
 import type { ReadingValue } from '../../../../core/dataset/readings/readings.ts';
-import { type MadeTable, type RowRule, readableTable, tableOfReadings } from '../../../../core/dataset/readings/table-of-readings.ts';
+import {
+  isRoundedToFit,
+  type MadeTable,
+  type RowRule,
+  readableTable,
+  tableOfReadings,
+} from '../../../../core/dataset/readings/table-of-readings.ts';
 import { decimalText } from '../../../../core/dataset/table/facts.ts';
 import { checkColumns, EMPTY } from '../../../../core/dataset/table/table.ts';
 import { sampleColumns } from '../../../../core/proofs/conditions/sample-trial.ts';
@@ -10,7 +16,7 @@ const SECOND = 1_000_000_000n;
 type Reading = readonly [bigint, ReadingValue];
 const each = (...values: ReadingValue[]) => values.map((value, row): Reading => [BigInt(row) * SECOND, value]);
 
-function tableOf(series: readonly (readonly Reading[])[], every: RowRule['every'] = null, unit = '') {
+function tableOf(series: readonly (readonly Reading[])[], every: RowRule['every'] = null, unit = '', skipsUnfit = false) {
   const kindOf = (readings: readonly Reading[]) => (typeof readings[0]?.[1] === 'string' ? 'text' : 'number');
   return tableOfReadings(
     series.map((readings, place) => ({ title: `s${place}`, unit: kindOf(readings) === 'text' ? '' : unit, kind: kindOf(readings) })),
@@ -19,7 +25,7 @@ function tableOf(series: readonly (readonly Reading[])[], every: RowRule['every'
       timesNs: BigInt64Array.from(readings, ([ns]) => ns),
       values: readings.map(([, value]) => value),
     })),
-    { fromMs: 0, every, zone: null },
+    { fromMs: 0, every, zone: null, skipsUnfit },
   ) as MadeTable;
 }
 
@@ -76,6 +82,18 @@ test('refuses what no column of numbers can hold', () => {
   expect(() => tableOf([each(1, 3.4e38)])).toThrow('too large');
   expect(() => tableOf([each(1, 1e300)])).toThrow('too large');
   expect(() => tableOf([each(1, 'broken')])).toThrow('holds texts');
+});
+
+test('can leave out such readings instead, and keeps their rows and the other values', () => {
+  const table = tableOf([each(1.5, 3.4e38, 'broken', -1e300, 2), each(3.4e38, 3.4e38)], null, 'bar', true);
+  expect([1, 2].map((position) => textsOf(table, position))).toEqual([['1.5', null, null, null, '2.0'], Array(5).fill('')]);
+  expect(textsOf(tableOf([each(1, 3.4e38, 2, 1e19)], { ms: 4000, take: 'mean' }, 'bar', true), 1)).toEqual(['1.5']);
+  expect(tableOf([each(3.4e38)], null, '', true).rows).toBe(1);
+});
+
+test('tells a rounding that the format has forced from that of a mean', async () => {
+  const isForced = (...values: number[]) => isRoundedToFit(readableTable(tableOf([each(...values)], { ms: 3000, take: 'mean' })));
+  expect([await isForced(0, 0, 1, 75), await isForced(0, 0, 1, 4_294_967_295), await isForced(1, 2)]).toEqual([false, true, false]);
 });
 
 test('random readings of any size make valid tables with the promised unit', async () => {

@@ -26,6 +26,10 @@ export class Contents {
     return { rows, rounding: columns.flatMap((column) => roundingNote(column) ?? []) };
   }
 
+  async isRoundedToFit(offerId: string): Promise<boolean> {
+    return (await this.#participant.tables).isRoundedToFit(offerId);
+  }
+
   /** Measures each column against the promise of the version under which the period was bought. */
   async coverage({ offerId, period, version }: PaidPeriod, cadence: Cadence): Promise<ColumnCoverage[]> {
     const known = this.#measured.get(offerId);

@@ -71,7 +71,7 @@ export class DeliveryEvents {
   async #notify(record: SubscriptionRecord, cadence: Cadence, { offerId, period }: PaidPeriod, files: string[]): Promise<void> {
     const { rows, rounding } = await this.#subscription.contents.outline(offerId);
     const { fromMs, toMs } = periodRange(cadence, period);
-    this.isLatestRounded = rounding.length > 0;
+    this.isLatestRounded = rounding.length > 0 && (await this.#subscription.contents.isRoundedToFit(offerId));
     this.#member.host.notify('delivery', {
       subscriptionId: record.subscriptionId,
       listingId: record.listing.listingId,

@@ -33,7 +33,7 @@ export async function periodTable(
   try {
     const found = new Map((await journal.read(seriesOf(columns), fromMs, toMs, untilCursor)).map((each) => [each.name, each]));
     const readings = columns.map(({ series }) => (series === null ? undefined : found.get(series)) ?? noReadings);
-    const asRead = tableOfReadings(columns, readings, { ...cadence, fromMs });
+    const asRead = tableOfReadings(columns, readings, { ...cadence, fromMs, skipsUnfit: unpromised !== undefined });
     if (asRead === null) return null;
     const table = convertedTable(asRead, columns);
     // Without conditions, the period with the extreme value is the one that the partner wants to see.

@@ -24,7 +24,8 @@ export async function feedViewer({ member, sources }: FeedPorts, feed: Feed): Pr
     const { take, converted } = columns[Number(id) - 1] ?? {};
     return { take, converted };
   };
-  const reading = journal && { ...cadence, journal, layout: await journal.layout(), nameOf, ruleOf };
+  const skipsUnfit = feed.stored.unpromised !== undefined;
+  const reading = journal && { ...cadence, skipsUnfit, journal, layout: await journal.layout(), nameOf, ruleOf };
 
   const chunks: Chunk[] = [];
   for (const number of [...new Set([...feed.closed.numbers, ...feed.open.numbers()])].sort((left, right) => left - right)) {

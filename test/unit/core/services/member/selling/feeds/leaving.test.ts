@@ -60,6 +60,8 @@ test.each<[string, (number | null)[], boolean]>([
   ['is outside its range', [...steady(59), 195], false],
   ['lacks rows and is outside its range', [...steady(10), 31], false],
   ['has a value that forces a coarse rounding', [...steady(10, 68.123), 1e15], false],
+  ['has one value that no column can hold', [...steady(59), 3.4e38], false],
+  ['has only such values', steady(60, 3.4e38), true],
 ])('a period that %s leaves, or waits six hours: %#', async (_, minutes, waits) => {
   const plan = await planOf(minutes);
   const waitsAfter = (hours: number) =>
