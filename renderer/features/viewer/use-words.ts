@@ -33,7 +33,8 @@ export function useWords({ outline: { axis }, zone }: View) {
       const spread = band[0] === null || band[1] === null ? 0 : band[1] - band[0];
       const [low, high] = band.map((end) => (end === null ? null : withUnit(formatComputed(end, language, spread), unit)));
       const range = t(low === null ? 'band.atMost' : high === null ? 'band.atLeast' : 'band.between', { low, high });
-      return t(subject.kind === 'dataset' ? 'band.asked' : 'band.promised', { range });
+      // A fleet's range is that of its template, which an invited machine does not promise.
+      return t(subject.kind === 'dataset' || subject.kind === 'fleet' ? 'band.asked' : 'band.promised', { range });
     },
     statistics({ trace }: Line): Record<(typeof statisticNames)[number], string> {
       const { least = null, mean = null, greatest = null, count = null, coverage = null } = trace?.statistics ?? {};
