@@ -162,6 +162,8 @@ export const contract = {
   'link.admit': main.action(linkRef, done),
   /** Moves the active profile's invitations to feeds and fleets into its delegate. */
   'link.handOver': main.action(nothing, done),
+  /** Asks where to save a fleet's invitation, signed for one of the active profile's gateways. The path is null if the user cancels. */
+  'link.saveForGateway': main.action(operations['supply.handOver'].request, z.strictObject({ path: line(4096).nullable() })),
   /** `fleet.check` and `fleet.add` for the feed of an invitation, whose link the window must not see. */
   'link.checkMachine': main.query(invitedMachine, operations['fleet.check'].response.extend({ share: claimedSeal })),
   /** Also accepts the invitation. `shareId` is null if the profile buys that feed already. */

@@ -8,6 +8,8 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { freePorts } from '../../core/adapters/system/free-ports.ts';
 import { readFleetInvitation } from '../../core/sharing/fleets/invitation.ts';
 import { type Template, templateText } from '../../core/sharing/listings/template.ts';
+import { vouchsafe } from '../kit/commands/command-line.ts';
+import { memberAt } from '../kit/commands/typing-member.ts';
 import { sendLines } from '../kit/sources/line-protocol.ts';
 import { launch, newFolder, type RunningApp, savePicture, wantsPictures } from './app.ts';
 import { ask } from './bridge.ts';
@@ -15,9 +17,9 @@ import { clicksDuring } from './clicks.ts';
 import { handsAt } from './hands.ts';
 import { expectGoodLayout, patience, start } from './installations.ts';
 import { firstMs } from './sample-presses.ts';
-import { confirmNewPhrase } from './secret-page.ts';
+import { choosePassphrase, confirmNewPhrase } from './secret-page.ts';
 import { settled } from './settled.ts';
-import { willChoose } from './system-dialogs.ts';
+import { willChoose, willSaveTo } from './system-dialogs.ts';
 
 const CLICKS_MAX = 4;
 const PAST = 'Also send the past hours that the source has';
@@ -292,6 +294,43 @@ test('a machine’s feed fills an empty column and skips its pause, and a templa
   await handsAt(window).type({ 'Or its real unit': 'K' });
   await sees(customer, 'What the series measures');
   await picture(customer, 'invited-new-feed');
+});
+
+test('a gateway is a second use until the app signs the file for it, and the customer ends a machine', async () => {
+  const { app, window } = customer;
+  const { open, pick, agree, row, choose: openRow } = handsAt(window);
+  const passphrase = 'four words for a gateway';
+  await willSaveTo(app, join(folder, 'gateway'));
+  await Promise.all([ask(window, 'profile.addGateway', { name: 'Hall 2', workingBalance: '0' }), choosePassphrase(app, passphrase)]);
+  const gateway = memberAt(join(folder, 'gateway'), { passphrase });
+  const unsigned = await vouchsafe(['fleet', 'supply', acmeFile, '--code', code, '--json', '--home', gateway.home], { passphrase });
+  expect(JSON.parse(unsigned.output)).toMatchObject({ state: 'taken' });
+  await acme();
+  await handsAt(maker.window)
+    .row(/Acme.*The second use has joined nothing/)
+    .waitFor();
+  await expectGoodLayout(maker, 'invited-second-use');
+
+  await supplied();
+  await open('Shares');
+  await openRow(/Presses/);
+  await sees(customer, /^Somebody else has tried your invitation/);
+  const signed = join(folder, 'hall.vouchsafe-invitation');
+  await willSaveTo(app, signed);
+  await pick('More for all machines', 'Save the invitation for Hall 2');
+  await sees(customer, /^Saved\. Move the file to Hall 2/);
+  await picture(customer, 'invited-gateway');
+  expect(await gateway.types('fleet', 'supply', signed)).toMatchObject({ state: 'bound' });
+
+  await pick('More for press1', 'End');
+  await picture(customer, 'invited-end');
+  await agree('End');
+  await row(/press1.*Ended/).waitFor();
+  await acme();
+  await handsAt(maker.window)
+    .row(/Acme.*press1 Ended/)
+    .waitFor();
+  await picture(maker, 'invited-ended');
 });
 
 test('the maker readmits, withdraws and issues again, and the member needs no second code', async () => {

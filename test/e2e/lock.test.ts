@@ -422,6 +422,7 @@ const requests: { readonly [Name in Exclude<ChannelName, `app.${string}` | `lock
   'link.supply': { id: file, profileId: 'profile1' },
   'link.admit': { id: file },
   'link.handOver': {},
+  'link.saveForGateway': { supply: name, delegate: approval.buyer },
   'listing.approve': { listingId: id, ...approval },
   'listing.deposits': {},
   'listing.limitDeposits': { limit: '1' },

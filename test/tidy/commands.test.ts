@@ -130,7 +130,7 @@ const channelsOf: Readonly<Record<string, readonly ChannelName[]>> = {
   'fleet customers': ['customer.list', 'customer.refresh'],
   'fleet withdraw': ['customer.withdraw'],
   'fleet readmit': ['customer.readmit'],
-  'fleet supply': ['link.compareCode', 'link.supply', 'supply.suggest', 'supply.plan', 'supply.add'],
+  'fleet supply': ['link.compareCode', 'link.supply', 'link.saveForGateway', 'supply.suggest', 'supply.plan', 'supply.add'],
   'fleet supplied list': ['supply.list', 'supply.refresh'],
   'fleet supplied pause': ['supply.pause'],
   'fleet supplied resume': ['supply.resume'],

@@ -152,7 +152,7 @@ function appHandlers(parts: HandlerParts): MainHandlers {
 }
 
 function linkHandlers(parts: HandlerParts): MainHandlers {
-  const { links, invitations, installation, profiles, files, lock } = parts;
+  const { links, invitations, installation, profiles, files, lock, dialogs } = parts;
   return {
     'app.links': async () => {
       const waiting = Object.groupBy(lock.state === 'locked' ? [] : await links.all(), ({ kind }) => kind);
@@ -183,6 +183,12 @@ function linkHandlers(parts: HandlerParts): MainHandlers {
     'link.addMachine': async ({ file, ...machine }) =>
       invitations.addMachine(profiles.activeId(), await files.text(file, readNetworkText), machine),
     'link.handOver': () => invitations.handOver(profiles.activeId()),
+    'link.saveForGateway': async (request) => {
+      const text = await invitations.signedForGateway(profiles.activeId(), request);
+      const path = await dialogs.askWhereToSave(`gateway.${NETWORK_INVITATION_EXTENSION}`);
+      if (path !== null) await writeFileAtomically(path, utf8(text));
+      return { path };
+    },
     'customer.inviteAll': (request, context) => inviteAll(parts, profiles.activeId(), request, context),
   };
 }

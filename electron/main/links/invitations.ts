@@ -184,6 +184,11 @@ export class Invitations {
     });
   }
 
+  /** Returns the text of a fleet's invitation, with which that gateway needs no code and is no second use. */
+  async signedForGateway(profile: string, request: RequestOf<'supply.handOver'>): Promise<string> {
+    return (await this.#ask(await this.#ports.profiles.startVault(profile), 'supply.handOver', request)).invitation;
+  }
+
   /** The vault keeps its invitation, so a later delegate gets it too. */
   async #handOverSupplies(profile: string, vault: string): Promise<void> {
     const { delegates, installation } = this.#ports;

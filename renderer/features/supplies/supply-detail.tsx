@@ -11,6 +11,7 @@ import { MissingRole } from '../roles/add-role.tsx';
 import { Joining } from '../shares/invitation-detail.tsx';
 import { isSupplyDue, takesMachines, useHandOver } from '../shares/use-shares.ts';
 import { useSupplyFacts } from './facts.tsx';
+import { useGatewayEntries } from './gateway-entries.ts';
 import { AddMachineDialog } from './machine-dialogs.tsx';
 import { type Steering, SuppliedMachines, useSteering } from './supplied-machines.tsx';
 
@@ -43,7 +44,7 @@ export function SupplyDetail({ supply, onClose }: Shown & { readonly onClose: ()
   // A new source has series only with its first readings.
   const sources = useCall('source.list', {}, { enabled: isOpen, ...(machines.length === 0 && { everyMs: SERIES_REFRESH_MS }) });
   const usable = sources.data?.filter(({ series }) => series > 0).map(({ name }) => name) ?? [];
-  const forAll = steering.entries(machines, 'all');
+  const forAll = [...useGatewayEntries(supply), ...steering.entries(machines, 'all')];
   const actions = (
     <>
       {isOpen && usable.length > 0 && (

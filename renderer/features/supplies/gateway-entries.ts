@@ -1,0 +1,28 @@
+/** The menu entries with which a profile's gateways get the invitation to a fleet. */
+import type { SupplyView } from '../../../core/operations/invited-fleets.ts';
+import { call, useCall } from '../../api/client.ts';
+import { useApp } from '../../app/state.tsx';
+import { useTexts } from '../../app/texts.ts';
+import { type MenuEntry, toast, toastError } from '../../ui/index.ts';
+import { takesMachines } from '../shares/use-shares.ts';
+
+export function useGatewayEntries(supply: SupplyView): MenuEntry[] {
+  const t = useTexts('supplies');
+  const { profiles, activeProfile } = useApp();
+  const here = profiles.find(({ id }) => id === activeProfile)?.delegate;
+  const delegates = useCall('delegate.list', {}).data ?? [];
+  if (!takesMachines(supply)) return [];
+
+  async function save(delegate: string, gateway: string): Promise<void> {
+    const { path } = await call('link.saveForGateway', { supply: supply.supplyId, delegate });
+    if (path !== null) toast({ kind: 'success', text: t('gateway.saved', { gateway }) });
+  }
+
+  return delegates
+    .filter(({ state, address }) => state === 'working' && address !== here)
+    .map(({ address, name }) => ({
+      id: address,
+      label: t('gateway.save', { gateway: name }),
+      onAction: () => void save(address, name).catch(toastError),
+    }));
+}
