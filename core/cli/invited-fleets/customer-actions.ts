@@ -51,10 +51,13 @@ function customerArgument(text: string): string {
   return name;
 }
 
-function printCustomer(fleet: string, { customer, state, machines, machinesMax, secondUses }: CustomerView, { home }: HomeOptions): void {
+function printCustomer(fleet: string, view: CustomerView, { home }: HomeOptions): void {
+  const { customer, state, machines, machinesMax, secondUses, admissionId } = view;
   print(`${customer}  ${state}  limit of machines: ${machinesMax}`, ...machines.map(machineLine));
   if (secondUses.length === 0 || state === 'withdrawn') return;
-  const again = command(`fleet invite ${shellWord(fleet)} ${shellWord(customer)} --again --out FOLDER`, home);
+  // Without the node's folder, the old admission would stay open, and the new file would have none.
+  const admitting = admissionId === null ? '' : ' --network-home DIR';
+  const again = command(`fleet invite ${shellWord(fleet)} ${shellWord(customer)} --again${admitting} --out FOLDER`, home);
   print(`  SECOND USE by ${secondUses.join(', ')}. It joins nothing.`);
   print(`  Call the customer. If its program does not show the state "bound", issue the file again: ${again}`);
 }

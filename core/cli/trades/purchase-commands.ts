@@ -13,7 +13,7 @@ export function purchaseCommand(): Command {
       .argument('<offer>', 'id of the offer')
       .action(async (offerId, options) => (await purchaseActions()).resume(name, offerId, options));
   step('fetch', 'download and check the encrypted file; nothing is paid');
-  step('accept', 'download the encrypted file, then lock the price for this offer')
+  step('accept', 'lock the price for this offer, then receive and check the data')
     .option('--terms <hash>', 'agree to the terms of use with this hash; needed if the offer has any')
     .option('--owner-name <name>', 'buy only if the owner has exactly this confirmed name');
   step('receive', 'decrypt the data of a bought offer, and check it against its record');
