@@ -136,6 +136,14 @@ export function skippedField(...lists: readonly Listing['skipped'][]): Pick<List
   return skipped.length === 0 ? {} : { skipped };
 }
 
+/** Returns the field `skipped` of a new listing. It has no earlier versions for the oldest pauses, so those become one. */
+export function inheritedSkipped(...lists: readonly Listing['skipped'][]): Pick<Listing, 'skipped'> {
+  const { skipped: [oldest, ...later] = [] } = skippedField(...lists);
+  if (oldest === undefined) return {};
+  const dropped = lists.flatMap((list = []) => list).filter(([, last]) => last <= oldest[1]);
+  return { skipped: [[dropped.reduce((least, [first]) => Math.min(least, first), oldest[0]), oldest[1]], ...later] };
+}
+
 /** One version of a listing as a storage node keeps it. `words` is its JSON, or for an unlisted listing a box in hexadecimal. */
 export const signedListingSchema = z.strictObject({
   listingId: hexOfLength(32),

@@ -8,7 +8,7 @@ import { say } from '../../../../base/sentence.ts';
 import { roleByName } from '../../../../dataset/column-role.ts';
 import { settingsUnder, templateChoice, unpromisedChoice } from '../../../../operations/feeds.ts';
 import type { ShareChoice } from '../../../../operations/shares.ts';
-import { type Listing, SHARES_MAX, skippedField } from '../../../../sharing/listings/listing.ts';
+import { inheritedSkipped, type Listing, SHARES_MAX } from '../../../../sharing/listings/listing.ts';
 import { type Cadence, periodAt, periodRange } from '../../../../sharing/listings/periods.ts';
 import { type Bounds, hasShareEnded, sharedPeriods } from '../../../../sharing/listings/share-rules.ts';
 import { footprintOfSeries } from '../../../../sharing/seal/exposure.ts';
@@ -41,7 +41,8 @@ export async function planFeedShare(member: Member, feeds: OpenFeeds, sources: S
   if (choice.source === undefined) requireNoSourceOptions(choice);
   else requireTemplateOptions(choice);
   const feed = choice.feed === undefined ? undefined : requireUnended(feeds.find(choice.feed)[1].stored);
-  const listed = feed && newestListing(await requireListing(participant, feed.listingId));
+  const stored = feed && (await requireListing(participant, feed.listingId));
+  const listed = stored && newestListing(stored);
   const wanted = feed && listed ? twinOf(feed, listed) : await feedOfSource(sources, choice);
   const terms = listed?.terms ?? (choice.terms as Hex | undefined) ?? null;
   const candidates = [...(listed?.partnersOnly ? [listed] : []), ...(await partnerFeeds(participant, feeds, wanted, terms))];
@@ -112,8 +113,8 @@ export async function planFeedShare(member: Member, feeds: OpenFeeds, sources: S
     async add(partner) {
       if (unagreed) requireNoNewPublicColumns(unagreed);
       if (!sealed) await requireAgreement(member, choice.acceptUnsealed, [footprint]);
-      const listingId =
-        existing?.listingId ?? (await feeds.addForPartners(fresh, { terms, ...skippedField(listed?.skipped, choice.skipped) }, sealed));
+      const pauses = inheritedSkipped(choice.skipped, ...(stored?.versions ?? []).map(({ listing }) => listing.skipped));
+      const listingId = existing?.listingId ?? (await feeds.addForPartners(fresh, { terms, ...pauses }, sealed));
       return addShare(participant, await requireListing(participant, listingId), partner, bounds);
     },
   };

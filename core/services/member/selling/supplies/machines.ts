@@ -7,14 +7,13 @@ import { nameKey } from '../../../../sharing/fleets/invitation.ts';
 import { isMachineName } from '../../../../sharing/fleets/letters.ts';
 import { CUSTOMER_MACHINES_MAX, MACHINE_NAME_MAX } from '../../../../sharing/fleets/limits.ts';
 import type { MatchedMachine } from '../../../../sharing/fleets/matching.ts';
-import { skippedField } from '../../../../sharing/listings/listing.ts';
 import { periodAt, periodRange } from '../../../../sharing/listings/periods.ts';
 import { termsHash } from '../../../../sharing/trade/terms-of-use.ts';
 import type { CallContext } from '../../../hosting/link.ts';
 import { saveTerms } from '../../data/terms-of-use.ts';
-import { newestListing } from '../../home/listing-records.ts';
 import { shareError } from '../../market/shares/lookup.ts';
 import { sealedReaders } from '../../market/shares/readers.ts';
+import type { StoredFeed } from '../feeds/records.ts';
 import { requireListing } from '../listings/own-listings.ts';
 import { seenWithInvitation } from '../shares/own-share.ts';
 import { matchingOf, type SuppliedMachine, supplyDocument } from './record.ts';
@@ -42,7 +41,8 @@ export async function planMachine(
   const plan = await context.shares.handlers['share.plan'](await shareChoiceOf(context, supply, request), caller);
   // This share's own invitation never becomes a file.
   const becomesPublic = plan.becomesPublic.filter((sentence) => sentence !== seenWithInvitation);
-  return { ...plan, becomesPublic, readers: sealedReaders('two', 'owner', verbatim(supply.makerName)) };
+  const warnings = [...plan.warnings, ...(await pauseWarnings(context, request))];
+  return { ...plan, becomesPublic, warnings, readers: sealedReaders('two', 'owner', verbatim(supply.makerName)) };
 }
 
 /** The machine is stored last. Until then, the maker lacks the share's secrets, so nothing leaves. */
@@ -52,29 +52,40 @@ export async function addMachine(context: SupplyContext, supply: Supply, request
   if (known !== undefined && (await supply.stateOfMachine(known)) !== 'ended') return;
   const { maker, terms } = supply.file.fleet;
   await saveTerms(context.member.participant, terms);
-  const made = await context.shares.addConfirmed(
-    { ...choice, ...(await earlierPauses(context, supply, request)) },
-    supply.makerName,
-    maker,
-    caller,
-  );
+  const skipped = await earlierPauses(context, supply, request);
+  const made = await context.shares.addConfirmed({ ...choice, skipped }, supply.makerName, maker, caller);
   await supply.save({ machines: [...supply.record.machines.filter((other) => other !== known), { name: request.machine, ...made }] });
 }
 
-/** Returns the skipped pauses of the machine's earlier feeds, also under other invitations. Its past hours must not include them. */
-async function earlierPauses({ member: { participant }, feeds }: SupplyContext, { template }: Supply, { machine, source }: MachineChoice) {
-  const supplied = (await participant.records(supplyDocument)).flatMap(({ machines }) => machines);
+/** Returns the machine's earlier feeds from this source, also under other invitations. */
+async function earlierFeeds({ member, feeds }: SupplyContext, { machine, source }: MachineChoice): Promise<StoredFeed[]> {
+  const supplied = (await member.participant.records(supplyDocument)).flatMap(({ machines }) => machines);
+  const named = supplied.filter(({ name }) => nameKey(name) === nameKey(machine));
+  return named.map(({ listingId }) => feeds.find(listingId)[1].stored).filter((feed) => feed.source === source);
+}
+
+/** The machine's past hours must not include the pauses that its earlier feeds have skipped. */
+async function earlierPauses(context: SupplyContext, { template }: Supply, request: MachineChoice): Promise<[number, number][]> {
   const pauses: [number, number][] = [];
-  for (const { listingId } of supplied.filter(({ name }) => nameKey(name) === nameKey(machine))) {
-    const { source: earlierSource, cadence } = feeds.find(listingId)[1].stored;
-    if (earlierSource !== source) continue;
-    for (const [first, last] of newestListing(await requireListing(participant, listingId)).skipped ?? [])
+  for (const { listingId, cadence } of await earlierFeeds(context, request)) {
+    const { versions } = await requireListing(context.member.participant, listingId);
+    for (const [first, last] of versions.flatMap(({ listing }) => listing.skipped ?? []))
       pauses.push([
         periodAt(template.cadence, periodRange(cadence, first).fromMs),
         periodAt(template.cadence, periodRange(cadence, last).toMs - 1),
       ]);
   }
-  return skippedField(pauses);
+  return pauses;
+}
+
+/** Only resuming decides about the hours of a pause. A withdrawal or an end can come first. */
+async function pauseWarnings(context: SupplyContext, request: MachineChoice): Promise<Sentence[]> {
+  if (request.fromMs === undefined) return [];
+  return (await earlierFeeds(context, request)).flatMap(({ state, pausedAtMs }) =>
+    state === 'ended' && pausedAtMs !== undefined
+      ? say`You paused this machine at ${new Date(pausedAtMs)}, and it ended during that pause. The chosen past hours leave also if they were paused.`
+      : [],
+  );
 }
 
 async function shareChoiceOf(context: SupplyContext, supply: Supply, request: MachineChoice): Promise<ShareChoice> {

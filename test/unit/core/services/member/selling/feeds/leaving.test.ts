@@ -11,7 +11,13 @@ import { type PlannedChoice, planFeed } from '../../../../../../../core/services
 import { type FeedColumn, type StoredFeed, soldColumns } from '../../../../../../../core/services/member/selling/feeds/records.ts';
 import { pausedPeriods } from '../../../../../../../core/services/member/selling/feeds/revision.ts';
 import { claimsFirstColumns, deliveryOf } from '../../../../../../../core/sharing/listings/delivery.ts';
-import { isSkipped, type Listing, SKIPPED_MAX, skippedField } from '../../../../../../../core/sharing/listings/listing.ts';
+import {
+  inheritedSkipped,
+  isSkipped,
+  type Listing,
+  SKIPPED_MAX,
+  skippedField,
+} from '../../../../../../../core/sharing/listings/listing.ts';
 import type { Template, TemplateColumn } from '../../../../../../../core/sharing/listings/template.ts';
 import { presses } from '../../../../../../kit/feeds/templates.ts';
 
@@ -107,6 +113,9 @@ test('a pause covers the periods of its start and its end, and earlier versions 
     Array.from({ length: SKIPPED_MAX }, (_, place) => [10 + place, 10 + place]),
   );
   expect([isSkipped([latest], 2), isSkipped([first, latest], 2), isSkipped([first, latest], 3)]).toEqual([false, true, false]);
+  const inherited = inheritedSkipped(first.skipped, latest.skipped);
+  expect(inherited.skipped).toEqual([[1, 10], ...(latest.skipped ?? []).slice(1)]);
+  expect(inheritedSkipped(first.skipped, [[5, 6]], first.skipped)).toEqual(skippedField(first.skipped, [[5, 6]]));
 });
 
 test('a withheld period needs attention for a day, although later ones are sold', async () => {
