@@ -1,15 +1,27 @@
-/** Tests an invited fleet under misuse: stolen files, false letters and a maker that poses as another. No period is delivered. */
-import { readFileSync, writeFileSync } from 'node:fs';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+/** Tests an invited fleet under misuse: stolen files, false and old letters, a forged chain, crashes, and a maker that poses as another. */
+import { globSync, readFileSync, writeFileSync } from 'node:fs';
+import { DatabaseSync } from 'node:sqlite';
+import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { HomeStore } from '../../../core/adapters/home/home-store.ts';
 import { toHex } from '../../../core/base/bytes.ts';
 import { newestListing, storedListings } from '../../../core/services/member/home/listing-records.ts';
 import type { Participant } from '../../../core/services/member/home/participant.ts';
 import { openParticipant } from '../../../core/services/member/home/participant-home.ts';
+import { catalogueSources } from '../../../core/services/member/home/storage-nodes.ts';
 import { mailboxOf } from '../../../core/services/member/market/fleet-letters.ts';
-import { sendLetter } from '../../../core/services/member/market/mailboxes.ts';
+import { mailboxId, sendLetter } from '../../../core/services/member/market/mailboxes.ts';
+import { invitationRecords } from '../../../core/services/member/market/shares/accepted-invitations.ts';
+import { withCommandProgram } from '../../../core/services/member/program/command-program.ts';
+import { requireListing, saltOf } from '../../../core/services/member/selling/listings/own-listings.ts';
+import type { Call } from '../../../core/services/member/work/member.ts';
+import type { IndexedRequest } from '../../../core/sharing/chain-index.ts';
 import { readFleetInvitation } from '../../../core/sharing/fleets/invitation.ts';
 import { type OfferedMachine, sealCustomerLetter } from '../../../core/sharing/fleets/letters.ts';
+import { invitationText } from '../../../core/sharing/listings/invitation.ts';
+import { signListing } from '../../../core/sharing/listings/listing.ts';
+import { orderIn } from '../../../core/sharing/listings/order.ts';
 import { templateText } from '../../../core/sharing/listings/template.ts';
+import { forgeEvents, readChain } from '../../kit/feeds/forging-operator.ts';
 import { lock, type Person, type ShareScene, startShareScene } from '../../kit/feeds/share-scene.ts';
 import { freePortsInARow } from '../../kit/networks/story-network.ts';
 import { makeOpeningCheap } from '../../kit/runner/cheap-passphrase.ts';
@@ -24,6 +36,8 @@ const template = templateText({
   recordWithinSeconds: null,
 });
 
+const patiently = { timeout: 120_000, interval: 1000 };
+
 let scene: ShareScene;
 let maker: Person;
 let acme: Person;
@@ -35,13 +49,55 @@ const fleetIn = (name: string) => readFleetInvitation(readFileSync(fileOf(name),
 const invite = (...words: string[]) => maker.types('fleet', 'invite', 'presses', ...words, '--machines', '1', '--out', scene.at('out'));
 const customer = async (name: string) =>
   (await maker.types('fleet', 'customers', 'presses')).find((each: { customer: string }) => each.customer === name);
-const supply = (machine: string, ...options: string[]) =>
-  acme.types('fleet', 'supply', fileOf('Acme'), '--source', 'hall', '--machine', machine, '--columns', 'press.t=heat', '--yes', ...options);
+const supply = (machine: string, ...options: string[]) => supplyAs('Acme', machine, ...options);
+const supplyAs = (name: string, machine: string, ...options: string[]) =>
+  acme.types('fleet', 'supply', fileOf(name), '--source', 'hall', '--machine', machine, '--columns', 'press.t=heat', '--yes', ...options);
 
 async function inHome<Result>({ home }: Person, work: (participant: Participant) => Promise<Result>): Promise<Result> {
   const participant = await openParticipant({ home, lock });
   return work(participant).finally(() => participant.close());
 }
+
+/** Keeps one program open for all calls of `work`. Each typed command is a restart. */
+const inProgram = <Result>({ home }: Person, work: (call: Call) => Promise<Result>) =>
+  withCommandProgram({ home, lock }, { warn: () => undefined, onError: (error) => expect.fail(error.message) }, work);
+
+function atStorageNodes(statement: string, ...values: string[]) {
+  const files = globSync('**/proxy.sqlite', { cwd: scene.at('network') });
+  expect(files).toHaveLength(3);
+  return files.flatMap((file) => {
+    using database = new DatabaseSync(scene.at('network', file), { timeout: 60_000 });
+    return database.prepare(statement).all(...values);
+  });
+}
+
+/** Copies a mailbox. The result makes all storage nodes serve that copy again. */
+function copyMailbox(name: string): () => void {
+  const { maker: opener, key } = fleetIn(name);
+  const id = mailboxId(opener, key);
+  const [row] = atStorageNodes('SELECT letters, state FROM mailbox WHERE id = ?', id);
+  const statement = 'UPDATE mailbox SET letters = ?, state = ?, closed_serial = NULL WHERE id = ? RETURNING id';
+  return () => expect(atStorageNodes(statement, String(row?.letters), String(row?.state), id)).toHaveLength(3);
+}
+
+/** Lets the maker read its mailboxes. Once it has written a document of the kind `after`, its next one of `before` and all later are lost. */
+async function crashMaker(after: string, before: string): Promise<void> {
+  const { write } = HomeStore.prototype;
+  let isArmed = false;
+  let hasCrashed = false;
+  using _ = vi.spyOn(HomeStore.prototype, 'write').mockImplementation(async function (this: HomeStore, name, value) {
+    if (this.folder !== maker.home) return write.call(this, name, value);
+    hasCrashed ||= isArmed && name.startsWith(before);
+    if (hasCrashed) throw new Error('crash');
+    isArmed ||= name.startsWith(after);
+    return write.call(this, name, value);
+  });
+  await expect(inProgram(maker, (call) => call('customer.refresh', { name: 'presses' }))).rejects.toThrow('crash');
+}
+
+const sharesOfMaker = async (listingId: string) =>
+  (await inHome(maker, invitationRecords)).filter(({ share }) => share.listingId === listingId);
+const isInFleet = async (machine: string) => JSON.stringify(await maker.types('fleet', 'show', 'presses')).includes(machine);
 
 beforeAll(async () => {
   scene = await startShareScene();
@@ -84,8 +140,11 @@ test("the maker reads no more false listings than the customer's limit", async (
 });
 
 test('a known maker needs its code again under another name', async () => {
-  await invite('Other', '--sender', 'Another maker');
-  expect(await acme.tries('fleet', 'supply', fileOf('Other'))).toMatchObject({ error: { code: 'INVITATION_CODE_NEEDED' } });
+  const { from } = readFleetInvitation(readFileSync(fileOf('Acme'), 'utf8'));
+  for (const [name, sender] of Object.entries({ Other: 'Another maker', Marked: `${from} ✔` })) {
+    await invite(name, '--sender', sender);
+    expect(await acme.tries('fleet', 'supply', fileOf(name))).toMatchObject({ error: { code: 'INVITATION_CODE_NEEDED' } });
+  }
 });
 
 test('a gateway that was a second use continues with the signed file', async () => {
@@ -122,4 +181,152 @@ test('a skipped pause stays skipped if the machine is supplied again with its pa
   expect(later.listingId).not.toBe(earlier.listingId);
   expect(before).toHaveLength(1);
   expect(after).toEqual(before);
+});
+
+test('the plan says that past hours include a pause during which the machine has ended', async () => {
+  const { supplyId } = await supply('press');
+  for (const step of ['pause', 'end']) await acme.types('fleet', 'supplied', step, supplyId, 'press');
+  const warning = expect.stringContaining('ended during that pause');
+  expect((await supply('press', '--dry-run', '--past')).plan.warnings).toContainEqual(warning);
+  expect((await supply('press', '--dry-run')).plan.warnings).not.toContainEqual(warning);
+});
+
+test('a machine joins once, although the maker crashes after each step', async () => {
+  await invite('Crash');
+  const [{ listingId }] = (await supplyAs('Crash', 'lathe')).machines;
+  await crashMaker('fleet-', '');
+  await crashMaker('fleet-', 'invitation-');
+  await crashMaker('invitation-', 'subscription-');
+  await crashMaker('subscription-', 'invitation-');
+  await crashMaker('invitation-', 'customer-');
+  expect(await customer('Crash')).toMatchObject({ machines: [{ state: 'running' }], obstacle: null });
+  const subscriptions = await inProgram(maker, (call) => call('subscription.list', {}));
+  const own = subscriptions.filter((each) => each.listingId === listingId);
+  expect(own).toHaveLength(1);
+  expect(await sharesOfMaker(listingId)).toMatchObject([{ askedWith: own[0]?.subscriptionId }]);
+});
+
+test('a withdrawal ends a machine whose joining was interrupted', async () => {
+  await invite('Halfway');
+  const [{ listingId }] = (await supplyAs('Halfway', 'mill')).machines;
+  await crashMaker('invitation-', 'customer-');
+  expect(await sharesOfMaker(listingId)).toHaveLength(1);
+  await maker.types('fleet', 'withdraw', 'presses', 'Halfway');
+  expect(await sharesOfMaker(listingId)).toEqual([]);
+});
+
+test('a machine that is removed after an interrupted joining stays out', async () => {
+  await invite('Removed');
+  await supplyAs('Removed', 'saw');
+  await crashMaker('fleet-', '');
+  await maker.types('fleet', 'remove', 'presses', 'Removed/saw');
+  expect((await customer('Removed')).machines).toMatchObject([{ state: 'removed' }]);
+  expect(await isInFleet('Removed/saw')).toBe(false);
+});
+
+test('a machine that is removed after a withdrawal stays out with the next file', async () => {
+  await invite('Again');
+  await supplyAs('Again', 'drill');
+  await customer('Again');
+  await invite('Again', '--again');
+  await maker.types('fleet', 'remove', 'presses', 'Again/drill');
+  await supplyAs('Again', 'drill');
+  expect((await customer('Again')).machines).toMatchObject([{ state: 'removed' }]);
+});
+
+test('old letters bring back no ended machine, no earlier limit and no withdrawn invitation', async () => {
+  await invite('Replay');
+  const { supplyId } = await supplyAs('Replay', 'oven');
+  expect((await customer('Replay')).machines).toMatchObject([{ state: 'running' }]);
+  const serveOldLetters = copyMailbox('Replay');
+  const readAsMaker = async (call: Call) =>
+    (await call('customer.refresh', { name: 'presses' })).find((each) => each.customer === 'Replay');
+  const readAsCustomer = async (call: Call) => (await call('supply.refresh', { supply: supplyId }))[0];
+
+  /** The reader sees the newest letters, then the old ones, and those again after a restart. */
+  async function expectLasting(reader: Person, read: (call: Call) => Promise<unknown>, view: object): Promise<void> {
+    const serveNewest = copyMailbox('Replay');
+    await inProgram(reader, async (call) => {
+      expect(await read(call)).toMatchObject(view);
+      serveOldLetters();
+      expect(await read(call)).toMatchObject(view);
+    });
+    serveOldLetters();
+    expect(await inProgram(reader, read)).toMatchObject(view);
+    serveNewest();
+  }
+
+  const machines = [{ state: 'ended' }];
+  await acme.types('fleet', 'supplied', 'end', supplyId, 'oven');
+  await expectLasting(maker, readAsMaker, { state: 'bound', machines, obstacle: null });
+  await maker.types('fleet', 'invite', 'presses', 'Replay', '--machines', '2', '--out', scene.at('out'));
+  await expectLasting(acme, readAsCustomer, { machinesMax: 2, machines, obstacle: null });
+
+  await supplyAs('Replay', 'oven');
+  await maker.types('fleet', 'withdraw', 'presses', 'Replay');
+  await expectLasting(acme, readAsCustomer, { state: 'withdrawn', machines, obstacle: null });
+  await expectLasting(maker, readAsMaker, { state: 'withdrawn', machines, obstacle: null });
+  serveOldLetters();
+  await customer('Replay');
+  const { maker: opener, key } = fleetIn('Replay');
+  expect(atStorageNodes('SELECT id FROM mailbox WHERE id = ? AND closed_serial > 0', mailboxId(opener, key))).toHaveLength(3);
+});
+
+test("a listing that the operator has forged in the customer's name joins no machine", async () => {
+  await invite('Forged');
+  const [{ listingId }] = (await supplyAs('Forged', 'kiln')).machines;
+  const stored = await inHome(acme, (home) => requireListing(home, listingId));
+  const { listing, signed } = stored.versions.at(-1) as (typeof stored.versions)[number];
+  const { signature } = await inHome(eve, (home) =>
+    signListing(home.random, home.keysOf(0).account, catalogueSources(home, 0).place, saltOf(stored), listing),
+  );
+  const replace = (from: string, to: string) =>
+    atStorageNodes('UPDATE listing_version SET signed = replace(signed, ?, ?) WHERE listing_id = ?', from, to, listingId);
+  replace(signed.signature, signature);
+  const { output } = await maker.run('fleet', 'customers', 'presses');
+  replace(signature, signed.signature);
+  expect(output).toMatch(/Forged\/kiln {2}(joining|refused)/);
+  expect(await isInFleet('Forged/kiln')).toBe(false);
+  expect((await customer('Forged')).machines).toMatchObject([{ state: 'running' }]);
+});
+
+test("a request that the operator has forged in the maker's name gets no reading, although the share is confirmed in advance", async () => {
+  await invite('Chain');
+  const [{ listingId }] = (await supplyAs('Chain', 'pump', '--past')).machines;
+  await customer('Chain');
+  // Only with the share's secrets can Eve publish a request on which the market would accept an offer.
+  const [accepted] = await sharesOfMaker(listingId);
+  writeFileSync(scene.at('stolen.vouchsafe-share'), invitationText((accepted as NonNullable<typeof accepted>).share, scene.networkFile));
+  await eve.types('share', 'accept', scene.at('stolen.vouchsafe-share'));
+  const requests = (await readChain(eve, (tables) => tables.requests({}).items)).filter(
+    ({ words }) => orderIn(words)?.listing === listingId,
+  );
+  const ofMaker = requests.find(({ buyer }) => buyer === fleetIn('Chain').maker) as IndexedRequest;
+  const ofEve = requests.find((request) => request !== ofMaker) as IndexedRequest;
+  const { requestId, requirementHash, price, deadline } = ofEve;
+  const showAs = (buyer: string, words: string) =>
+    forgeEvents(scene, ['Published', requestId, buyer, requirementHash, [price, deadline, 0, false], words]);
+  const sealKeyOf = ({ words }: IndexedRequest) => orderIn(words)?.share?.seal?.key as string;
+  const offeredFor = async () => {
+    const offers = await readChain(eve, (tables) => tables.offers({}).items);
+    return offers.map((offer) => offer.requestId).filter((id) => id === requestId || id === ofMaker.requestId);
+  };
+
+  await showAs(ofMaker.buyer, ofMaker.words.replace(sealKeyOf(ofMaker), sealKeyOf(ofEve)));
+  await acme.start();
+  await acme.types('feed', 'change', listingId, '--grace', '1s');
+  await expect
+    .poll(() => acme.types('feed', 'show', listingId), patiently)
+    .toMatchObject({
+      subscribers: [{ buyer: ofMaker.buyer, state: 'refused', openOffers: 0 }],
+      periods: expect.arrayContaining([expect.objectContaining({ state: 'waiting' })]),
+    });
+  await acme.stop();
+  expect(await offeredFor()).toEqual([]);
+
+  await showAs(ofEve.buyer, ofEve.words);
+  await acme.start();
+  await expect.poll(offeredFor, patiently).not.toEqual([]);
+  await acme.stop();
+  expect(await offeredFor()).toEqual([ofMaker.requestId]);
 });

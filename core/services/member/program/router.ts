@@ -5,6 +5,7 @@
 import { once } from '../../../base/once.ts';
 import { deletionOperations } from '../../../operations/deletions.ts';
 import { type OperationName, operations } from '../../../operations/table.ts';
+import type { Fleets } from '../buying/fleets/fleets.ts';
 import type { WatchedFiles } from '../data/watched-folder/handlers.ts';
 import type { Feature, OnFault } from '../work/feature.ts';
 import type { Handlers, Member } from '../work/member.ts';
@@ -40,9 +41,10 @@ export function openRouter(member: Member, watched: () => Promise<WatchedFiles>,
   const sources = feature(async () => (await import('../data/sources/sources.ts')).openSources(member));
   const feeds = feature(async () => (await import('../selling/feeds/feeds.ts')).openFeeds(member, await sources(), await listings()));
   const subscriptions = feature(async () => (await import('../buying/subscriptions/subscriptions.ts')).openSubscriptions(member));
-  const fleets = feature(async () => {
+  const fleets: () => Promise<Fleets> = feature(async () => {
     const { Fleets } = await import('../buying/fleets/fleets.ts');
-    return new Fleets({ member, subscriptions: await subscriptions(), invitations: await invitations() });
+    const context = { member, subscriptions: await subscriptions(), invitations: await invitations() };
+    return new Fleets(context, async (fleet, machine, caller) => (await customers()).keepOut(fleet, machine, caller));
   });
   const shares = feature(async () =>
     (await import('../selling/shares/shares.ts')).openShares(member, await listings(), { sources, feeds }),

@@ -19,7 +19,7 @@ import { digestOf, FLEET_PSEUDONYM, mailboxOf, refusalTexts } from '../../market
 import { mailboxId, readLetters, sendLetter } from '../../market/mailboxes.ts';
 import { acceptedListings } from '../../market/shares/accepted-invitations.ts';
 import { isOver } from '../invitations/invitation.ts';
-import type { FleetRecord } from '../subscriptions/fleet-records.ts';
+import type { FleetRecord, Machine } from '../subscriptions/fleet-records.ts';
 import { type CustomerContext, joinMachine, machineNameOf, type Offered, offeredMachines } from './joining.ts';
 import { type CustomerRecord, customerDocument, type StoredPlace } from './record.ts';
 
@@ -97,12 +97,22 @@ export class Customer {
     }
   }
 
-  /** Leaving a share removes its invitation, also through `fleet.remove`. The caller must hold the mutex. */
+  /** Leaving a share removes its invitation, and counts as a removal. The caller must hold the mutex. */
   async noteRemovals(): Promise<void> {
     if (!this.record.places.some(({ state }) => state === 'joined')) return;
     const accepted = await acceptedListings(this.#context.member.participant);
     for (const place of this.record.places)
       if (place.state === 'joined' && !accepted.has(place.listings.at(-1) as Hex)) await this.savePlace({ ...place, state: 'removed' });
+  }
+
+  /** After a crash, the fleet can have a machine without a place. The caller must hold the mutex. */
+  async keepOut({ name, listingId }: Machine, caller: CallContext): Promise<void> {
+    const offered = offeredMachines(this.record).find(({ share }) => share.listingId === listingId);
+    const unplaced = offered && { name: offered.name, listings: [listingId], shareId: offered.share.shareId };
+    const place = this.placeOf(name.slice(name.lastIndexOf('/') + 1)) ?? unplaced;
+    if (place === undefined) return;
+    await this.#context.invitations.leave(place.listings.at(-1) as Hex, caller);
+    await this.savePlace({ ...place, state: 'removed' });
   }
 
   get #account() {
@@ -260,7 +270,8 @@ export class Customer {
     // This removes the letters of second uses, which could otherwise take the room of the customer's next gateway.
     if (hasStrangers && !this.isWithdrawn) ({ serial } = await send('named', serial));
     ({ serial } = await send(this.isWithdrawn ? 'closed' : 'open', serial));
-    await this.save({ sent: { serial, digest } });
+    // The state that was read lacks this letter. Nodes that go back to it must count as changed.
+    await this.save({ sent: { serial, digest }, mailboxState: null });
   }
 
   #letter({ template }: FleetRecord): MakerLetter {

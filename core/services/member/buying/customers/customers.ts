@@ -21,6 +21,7 @@ import type { Feature } from '../../work/feature.ts';
 import type { Handlers } from '../../work/member.ts';
 import { requireFleet } from '../fleets/machines.ts';
 import { requireOutsideTables } from '../subscriptions/export-deliveries.ts';
+import type { Machine } from '../subscriptions/fleet-records.ts';
 import { Customer } from './customer.ts';
 import type { CustomerContext } from './joining.ts';
 import { type CustomerRecord, customerDocument } from './record.ts';
@@ -89,6 +90,12 @@ export class Customers implements Feature<'customer.'> {
 
   begin(): void {
     this.#task.start();
+  }
+
+  /** I3: call it before an invited machine is removed from its fleet. */
+  async keepOut(fleet: string, machine: Machine, caller: CallContext): Promise<void> {
+    const customer = this.#find({ name: fleet, customer: machine.customer ?? '' });
+    await customer?.mutex(() => customer.keepOut(machine, caller));
   }
 
   /** Steps through all customers, and then throws the first error. */

@@ -38,7 +38,7 @@ const customerSchema = z.strictObject({
   places: z.array(placeSchema),
   /** By the id of the share. */
   refusals: z.record(z.string(), z.enum(refusalCauses)),
-  /** The mailbox's state when it was last read. */
+  /** The mailbox's state when it was last read. Null if this home has written since. */
   mailboxState: hexOfLength(16).nullable(),
   sent: sentSchema,
 });

@@ -19,15 +19,20 @@ import { hasGrownFrom, requireStillFitting, withColumn } from './columns.ts';
 import { checkMachine, findByName, type MachineChoice, readFeed, requireFleet, requireMachine, subscriptionsOf } from './machines.ts';
 import { type FleetContext, fleetSummaryView, fleetView, machineView } from './views.ts';
 
+/** Stops an invited machine from joining again by itself. */
+type KeepOut = (fleet: string, machine: Machine, caller: CallContext) => Promise<void>;
+
 export class Fleets implements Feature<'fleet.'> {
   readonly #member: Member;
   readonly #subscriptions: Subscriptions;
   readonly #context: FleetContext;
+  readonly #keepOut: KeepOut;
 
-  constructor(context: FleetContext) {
+  constructor(context: FleetContext, keepOut: KeepOut) {
     this.#member = context.member;
     this.#subscriptions = context.subscriptions;
     this.#context = context;
+    this.#keepOut = keepOut;
   }
 
   readonly handlers: Handlers<'fleet.'> = {
@@ -46,8 +51,10 @@ export class Fleets implements Feature<'fleet.'> {
     },
     'fleet.add': async (request) => machineView(this.#context, await this.addMachine(request)),
     'fleet.remove': async (request, caller) => {
+      const machine = requireMachine(this.#require(request.name), request.machine);
+      if (machine.customer !== undefined) await this.#keepOut(request.name, machine, caller);
       // The machine's invitation would subscribe again later. Remove it before taking the mutex, for which it may be waiting.
-      await this.#context.invitations.leave(requireMachine(this.#require(request.name), request.machine).listingId, caller);
+      await this.#context.invitations.leave(machine.listingId, caller);
       return this.#change(request.name, () => this.#remove(request, caller));
     },
     'fleet.into': (request) => this.#change(request.name, () => this.#changeTable(request)),

@@ -142,7 +142,8 @@ export class Supplies implements Feature<'supply.'> {
     });
     if (file.mandate !== undefined) await this.#requireOwnMandate(supply, file.mandate.delegate);
     // Otherwise a known maker could replace another maker's file, take its name, and nobody would ask for the code.
-    const isKnown = this.#all.some((known) => known.file.fleet.maker === maker && known.makerName === supply.makerName);
+    const shownName = (each: Supply) => each.file.from ?? each.template.name;
+    const isKnown = this.#all.some((known) => known.file.fleet.maker === maker && shownName(known) === shownName(supply));
     return { supply, isTrusted: file.mandate !== undefined || isKnown };
   }
 
