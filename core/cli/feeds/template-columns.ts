@@ -76,8 +76,15 @@ export async function templateColumns(
 /** Returns null if the user names no unit. */
 async function askForUnit(column: TemplateColumn, series: SourceSeriesView): Promise<string | null> {
   const question = `${english(unitStatement(column, series.name))} Is that right? Its last value is ${lastValue(series)}.`;
-  if (await confirms(question)) return column.unit;
-  return (await ask(`Which unit does "${series.name}" have? Press Enter to stop.`)) || null;
+  warn(`The source does not show the unit of "${series.name}".`);
+  if (await confirms(`${question} Press Enter to name another unit.`)) return column.unit;
+  for (;;) {
+    const unit = await ask(`Which unit does "${series.name}" have? Press Enter to stop.`);
+    if (!unit) return null;
+    const match = matchSeries(column, series, { unit });
+    if (match.fit !== 'differs') return unit;
+    warn(english(match.why));
+  }
 }
 
 function requireUnits(unsure: readonly { readonly column: TemplateColumn; readonly series: SourceSeriesView }[]): void {
@@ -91,8 +98,11 @@ function requireUnits(unsure: readonly { readonly column: TemplateColumn; readon
 
 async function askForDifference({ title }: TemplateColumn, { name }: SourceSeriesView, mayAsk: boolean): Promise<boolean> {
   const question = english(differenceQuestion(name));
-  const answer = mayAsk ? (await ask(`${question} Type temperature or difference.`))?.toLowerCase() : undefined;
-  if (answer === 'temperature' || answer === 'difference') return answer === 'difference';
+  while (mayAsk) {
+    const answer = (await ask(`${question} Type temperature or difference, or press Enter to stop.`))?.toLowerCase();
+    if (answer === 'temperature' || answer === 'difference') return answer === 'difference';
+    if (!answer) break;
+  }
   const [no, yes] = ['no', 'yes'].map((word) => flags('--difference', [`${title}=${word}`]));
   throw answerNeeded(question, `For a temperature, add ${no}  For a difference, add ${yes}`);
 }
@@ -135,15 +145,17 @@ async function askForSeries(
     if (answer === '-' && column.optional) return null;
     const found = all.find(({ name }) => name === (answer || suggested?.name));
     const match = found && matchSeries(column, found);
-    if (found === undefined) listSeries(all.filter(({ name }) => matches(answer, name)));
+    if (found === undefined) listSeries(answer, all);
     else if (match?.fit === 'differs') warn(english(match.why));
     else return found.name;
   }
 }
 
-function listSeries(found: readonly SourceSeriesView[]): void {
+function listSeries(typed: string, all: readonly SourceSeriesView[]): void {
+  const found = all.filter(({ name }) => matches(typed, name));
+  const names = all.map(({ name }) => name);
   warn(...found.slice(0, SERIES_SHOWN).map((series) => `  ${seriesLine(series)}`));
-  if (found.length === 0) warn('No unused series has this name.');
+  if (found.length === 0) warn(`No unused series has this name.${all.length === 0 ? '' : ` Nearest names: ${nearestNames(typed, names)}`}`);
   if (found.length > SERIES_SHOWN) warn('Type a part of the name to see the others.');
 }
 

@@ -1,4 +1,5 @@
 /** Matches the series of a customer's machine to a fleet's template, and shows what would leave. */
+import { AppError } from '../../base/app-error.ts';
 import { english } from '../../base/sentence.ts';
 import { intervalText } from '../../dataset/table/intervals.ts';
 import { unitForPeople } from '../../dataset/units/for-people.ts';
@@ -7,9 +8,9 @@ import type { RequestOf } from '../../operations/table.ts';
 import type { Call } from '../../services/member/work/member.ts';
 import { contentOf, type Template, type TemplateColumn, takeOf } from '../../sharing/listings/template.ts';
 import { parseColumns } from '../feeds/feed-options.ts';
-import { answerNeeded, type MatchOptions, templateColumns } from '../feeds/template-columns.ts';
+import { type MatchOptions, templateColumns } from '../feeds/template-columns.ts';
 import { printMessage, warn } from '../output.ts';
-import { confirms } from '../questions.ts';
+import { canAsk, confirms } from '../questions.ts';
 
 export type MatchFlags = Omit<MatchOptions, 'source'>;
 
@@ -63,8 +64,15 @@ export function leavingLines({ columns, cadence }: Template, machine: string, ma
 }
 
 /** The user must see what it agrees to, also if the output goes to a file. */
-export async function requireAgreement(lines: readonly string[], question: string, { yes }: MatchFlags): Promise<void> {
+export async function requireAgreement(machine: string, lines: readonly string[], question: string, { yes }: MatchFlags): Promise<void> {
   if (yes) return printMessage(...lines);
   warn(...lines);
-  if (!(await confirms(question))) throw answerNeeded('You have not agreed to what leaves.', 'To agree without a question, add --yes.');
+  if (await confirms(question)) return;
+  throw new AppError('ANSWER_NEEDED', {
+    what: `You have not agreed to what leaves of the machine ${machine}.`,
+    consequence: 'None of this leaves. What you have agreed to before stays as it is.',
+    remedy: canAsk()
+      ? `Repeat the command to decide again. To choose other series, name only ${machine}, and add --columns SERIES=TITLE or --without TITLE.`
+      : 'To agree without a question, add --yes.',
+  });
 }

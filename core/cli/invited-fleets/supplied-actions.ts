@@ -66,8 +66,9 @@ export function answer(fleet: string, names: readonly string[], options: HomeOpt
       const open = template.columns.filter(({ title }) => isOpen(title));
       if (open.length === 0) continue;
       const columns = await matchMachine(call, open, { supply, machine, source }, flags);
-      if (columns.some(({ series }) => series !== null))
-        await requireAgreement(leavingLines(template, machine, columns), `Send this of ${machine} from now on?`, options);
+      const lines = leavingLines(template, machine, columns);
+      if (columns.every(({ series }) => series === null)) printMessage(...lines);
+      else await requireAgreement(machine, lines, `Send this of ${machine} from now on?`, options);
       view = await call('supply.answer', { supply, machine, columns });
     }
     report(view, options);

@@ -5,19 +5,22 @@ import { HomeStore } from '../../adapters/home/home-store.ts';
 import { writeFileAtomically } from '../../adapters/system/atomic-file.ts';
 import { textFile } from '../../adapters/system/text-file.ts';
 import { AppError } from '../../base/app-error.ts';
-import { utf8 } from '../../base/bytes.ts';
+import { type Hex, utf8 } from '../../base/bytes.ts';
 import { english, verbatim } from '../../base/sentence.ts';
 import { type SupplyView, supplyProblems } from '../../operations/invited-fleets.ts';
 import type { SharePlanView } from '../../operations/shares.ts';
 import type { Call } from '../../services/member/work/member.ts';
 import { NETWORK_INVITATION_EXTENSION } from '../../sharing/admission.ts';
-import { fleetInvitationIn, nameKey, readFleetInvitation, requireMakerCode } from '../../sharing/fleets/invitation.ts';
+import { fleetInvitationIn, makerCode, nameKey, readFleetInvitation, requireMakerCode } from '../../sharing/fleets/invitation.ts';
+import { isMachineName } from '../../sharing/fleets/letters.ts';
+import { MACHINE_NAME_MAX } from '../../sharing/fleets/limits.ts';
+import { isSameCode } from '../../sharing/signer-code.ts';
 import { argumentInvalid, timeArgument } from '../arguments.ts';
 import { command, shellWord } from '../command-hints.ts';
 import { nameArgument } from '../feeds/feed-options.ts';
 import { answerNeeded } from '../feeds/template-columns.ts';
 import { join } from '../member/person-actions.ts';
-import { addResult, formatMs, print, printMessage, setExitCode } from '../output.ts';
+import { addResult, formatMs, print, printMessage, setExitCode, warn } from '../output.ts';
 import { ask, canAsk, confirms } from '../questions.ts';
 import { workingDelegate } from '../shares/invitation-actions.ts';
 import { limitLines } from '../shares/share-output.ts';
@@ -55,7 +58,7 @@ export async function supply(typed: string, given: SupplyOptions): Promise<void>
       );
     }
     printMessage(...lines);
-    const code = options.code ?? (await askForCode());
+    const code = options.code ?? (await askForCode(fleet.maker));
     requireMakerCode(fleet.maker, code);
     // An admission grants both roles. Without one, the operator is asked only for the role that the fleet needs.
     await join({ ...options, network: typed, networkCode: code, roles: admission ? ['owner', 'buyer'] : ['owner'] }, { forShare: true });
@@ -76,8 +79,15 @@ export async function supply(typed: string, given: SupplyOptions): Promise<void>
   });
 }
 
-async function askForCode(): Promise<string | undefined> {
-  return (await ask('Call the sender at a number that you know. Which code does it tell you?')) || undefined;
+/** Returns the last code that was typed. A wrong one is asked for again, because the sender is still on the phone. */
+async function askForCode(maker: Hex): Promise<string | undefined> {
+  let code = (await ask('Call the sender at a number that you know. Which code does it tell you?')) || undefined;
+  while (code !== undefined && !isSameCode(code, makerCode(maker))) {
+    const again = await ask('This invitation has another code. Did you mistype it? Type the code again, or press Enter to stop.');
+    if (!again) break;
+    code = again;
+  }
+  return code;
 }
 
 /** Reads the maker's letter first, because it may have a new column. */
@@ -94,8 +104,8 @@ async function accept(call: Call, invitation: string, options: SupplyOptions & {
   }
   const mustAsk = needsCode && options.code === undefined;
   if (mustAsk) printMessage(...invitationLines(seen));
-  const code = mustAsk ? await askForCode() : options.code;
   const { fleet, admission } = readFleetInvitation(invitation);
+  const code = mustAsk ? await askForCode(fleet.maker) : options.code;
   if (needsCode) requireMakerCode(fleet.maker, code);
   const view = await call('supply.accept', { invitation, code, viaDelegate: options.delegate !== undefined });
   if (view.state !== 'joining' || admission === undefined || options.isNewHome) return view;
@@ -145,7 +155,7 @@ async function addMachines(call: Call, accepted: SupplyView, options: Adding): P
       addResult('fleet supply', { plan: { ...plan, columns } });
       break;
     }
-    await requireAgreement(lines, `Supply ${machine}?`, options);
+    await requireAgreement(machine, lines, `Supply ${machine}?`, options);
     view = await call('supply.add', choice);
     addResult('fleet supply', view);
   }
@@ -163,8 +173,15 @@ async function requireReadings(call: Call, view: SupplyView, { source, home, dry
 }
 
 async function askForMachines(): Promise<string[]> {
-  const answer = await ask('Which machines do you supply? Type your names for them, with commas between them. The maker sees these names.');
-  return (answer ?? '').split(',').flatMap((name) => name.trim() || []);
+  for (;;) {
+    const answer = await ask(
+      'Which machines do you supply? Type your names for them, with commas between them. The maker sees these names.',
+    );
+    const names = (answer ?? '').split(',').flatMap((name) => name.trim() || []);
+    const invalid = names.find((name) => !isMachineName(name));
+    if (invalid === undefined) return names;
+    warn(`"${invalid}" cannot be a machine's name. It has at most ${MACHINE_NAME_MAX} visible characters, and no slash.`);
+  }
 }
 
 function planLines({ fromMs, warnings }: SharePlanView): string[] {

@@ -1,10 +1,10 @@
-/** An owner starts feeds from a buyer's template, in a script and at a terminal. `script` from util-linux provides the terminal. */
+/** An owner follows a buyer's template, in a script and at a terminal. `script` from util-linux provides the terminal. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { shellWord } from '../../../core/cli/command-hints.ts';
-import { templateText } from '../../../core/sharing/listings/template.ts';
+import { type Template, templateText } from '../../../core/sharing/listings/template.ts';
 import { lock, type Person, type ShareScene, startShareScene } from '../../kit/feeds/share-scene.ts';
 import { presses, pressLines } from '../../kit/feeds/templates.ts';
 import { freePortsInARow } from '../../kit/networks/story-network.ts';
@@ -16,6 +16,22 @@ const add = (name: string) => ['feed', 'add', name, '--template', scene.at('pres
 
 let scene: ShareScene;
 let plant: Person;
+
+/** Runs a command in the plant's home, and types the next answer at each question. It must ask for them all. */
+async function atTerminal(command: readonly string[], answers: readonly string[]) {
+  writeFileSync(scene.at('passphrase'), lock.passphrase, { mode: 0o600 });
+  const words = [process.execPath, 'build/cli/main.js', ...command, '--home', plant.home, '--passphrase-file', scene.at('passphrase')];
+  const terminal = spawn('script', ['--quiet', '--return', '--command', words.map(shellWord).join(' '), '/dev/null']);
+  let screen = '';
+  let answered = 0;
+  terminal.stdout.setEncoding('utf8').on('data', (text: string) => {
+    screen += text;
+    if ((screen.match(/\?.*\r\n/g)?.length ?? 0) > answered) terminal.stdin.write(`${answers[answered++] ?? '\u0004'}\n`);
+  });
+  const [code] = await once(terminal, 'close');
+  expect(answered, screen).toBe(answers.length);
+  return { screen, code };
+}
 
 beforeAll(async () => {
   scene = await startShareScene();
@@ -76,27 +92,57 @@ test('warns of a change that misses the template', async () => {
 });
 
 test('at a terminal, the owner answers questions and sees what leaves before it agrees', async () => {
-  writeFileSync(scene.at('passphrase'), lock.passphrase, { mode: 0o600 });
-  const words = [
-    process.execPath,
-    'build/cli/main.js',
-    ...add('asked'),
-    '--accept-unsealed',
-    '--home',
-    plant.home,
-    '--passphrase-file',
-    scene.at('passphrase'),
-  ];
-  const terminal = spawn('script', ['--quiet', '--return', '--command', words.map(shellWord).join(' '), '/dev/null']);
-  const answers = ['', '', 'press.state', 'press.count', '', 'yes', 'yes'];
-  let screen = '';
-  let answered = 0;
-  terminal.stdout.setEncoding('utf8').on('data', (text: string) => {
-    screen += text;
-    if (screen.split('? ').length - 1 > answered) terminal.stdin.write(`${answers[answered++] ?? '\u0004'}\n`);
-  });
-  const [code] = await once(terminal, 'close');
+  const { screen, code } = await atTerminal(
+    [...add('asked'), '--accept-unsealed'],
+    ['', '', 'press.state', 'press.count', '', 'yes', 'yes'],
+  );
   expect(screen).toMatch(/press.recipe \(last value: 7\).*has texts, but.*°C\. Is that right/s);
   expect(screen).toMatch(/press.count as "Strokes".*Price: free.*when the machine ran.*Start this feed\?.*Send the link/s);
   expect(code).toBe(0);
+});
+
+test('at a terminal, an invited customer corrects its typing errors, and nothing leaves after a no', async () => {
+  const template: Template = {
+    ...presses,
+    name: 'ovens',
+    columns: [
+      { title: 'heat', unit: 'Cel', kind: 'number', take: 'mean' },
+      { title: 'oil', unit: 'bar', kind: 'number', take: 'mean', optional: true },
+    ],
+    promise: { between: [], minRows: 1, coverage: null, maxGapSeconds: null },
+  };
+  writeFileSync(scene.at('ovens.json'), templateText(template));
+  const maker = await scene.member('inviter');
+  await maker.types('fleet', 'create', 'ovens', '--template', scene.at('ovens.json'), '--into', scene.at('ovens'));
+  const { code, invitations } = await maker.types('fleet', 'invite', 'ovens', 'Plant', '--out', scene.at('out'));
+  await plant.stop();
+  await plant.start();
+  const port = await freePortsInARow(1);
+  const { token } = await plant.types('source', 'add', 'hall', `influx://127.0.0.1:${port}`);
+  await sendLines({ port, token }, ['oven1', 'oven2'].map((oven) => `${oven} t=293,fan=7 ${Math.floor(Date.now() / 1000)}`).join('\n'));
+  const supply = ['fleet', 'supply', invitations[0].file, '--source', 'hall'];
+  const machines = async () => (await plant.types('fleet', 'supplied', 'list'))[0].machines;
+
+  const refused = await atTerminal(supply, ['1234', '']);
+  expect(refused).toMatchObject({ code: 1, screen: expect.stringContaining('INVITATION_CODE_DIFFERS') });
+  expect(await plant.types('fleet', 'supplied', 'list')).toEqual([]);
+
+  const names = ['hall/oven1', 'oven1, oven2'];
+  const series = ['oven1.tt', 'oven1.t', '-'];
+  const units = ['no', 'Kelwin', 'K', 'temprature', 'temperature'];
+  const first = await atTerminal(supply, ['1234', code.toLowerCase(), ...names, '', ...series, ...units, 'yes', 'no']);
+  expect(first.screen).toMatch(
+    /another code.*no slash.*Nearest names: "oven1.t".*needs numbers in °C.*oven1.t \(in K\) as "heat".*nothing as "oil"/s,
+  );
+  expect(first.screen).toMatch(/oven2.t \(in K\).*not agreed to what leaves of the machine oven2.*Repeat the command/s);
+  expect(first.code).toBe(1);
+  expect(await machines()).toMatchObject([{ name: 'oven1', columns: [{ series: 'oven1.t' }, { series: null }] }]);
+
+  await maker.types('fleet', 'change', 'ovens', '--add-column', 'fan');
+  await maker.types('fleet', 'customers', 'ovens');
+  const answer = ['fleet', 'supplied', 'answer', 'ovens'];
+  expect(await atTerminal(answer, ['', 'no'])).toMatchObject({ code: 1 });
+  expect(await machines()).toMatchObject([{ unanswered: ['fan'] }]);
+  expect(await atTerminal(answer, ['', 'yes'])).toMatchObject({ code: 0 });
+  expect(await machines()).toMatchObject([{ unanswered: [], columns: [{}, {}, { series: 'oven1.fan' }] }]);
 });
