@@ -1,11 +1,13 @@
-/** Released programs meet shares that they do not know: as a buyer, on a home, backup or recovery phrase, and as the network's services. */
-import { readFileSync } from 'node:fs';
+/** Released programs meet shares and invitations that they do not know: as a buyer, on a home, backup or recovery phrase, and as the network's services. */
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { openForBackup, saveBackup } from '../../../core/services/backup/backup.ts';
 import { linkOf } from '../../../core/sharing/listings/link.ts';
+import { templateText } from '../../../core/sharing/listings/template.ts';
 import { type Run, serve, vouchsafe } from '../../kit/commands/command-line.ts';
 import { draft, type Member, memberAt } from '../../kit/commands/typing-member.ts';
 import { lock, type Person, type ShareScene, shareIn, startShareScene } from '../../kit/feeds/share-scene.ts';
+import { presses } from '../../kit/feeds/templates.ts';
 import { releasedCheckout } from '../../kit/released/released-program.ts';
 
 const patiently = { timeout: 300_000, interval: 1000 };
@@ -160,5 +162,62 @@ describe('0.3.0, which knows no seals', () => {
     expect(carried).toMatchObject({ sealed: true });
     await plant.start();
     await carried.expectDelivery();
+  });
+});
+
+describe('0.3.0, which knows no invited fleets', () => {
+  let maker: Person;
+  let customer: Person;
+  let code: string;
+
+  const fileOf = (name: string) => scene.at('out', `${name}.vouchsafe-invitation`);
+  const invite = (name: string) => ['fleet', 'invite', 'presses', name, '--out', scene.at('out')];
+  const asReleased = ({ home }: Member, ...words: string[]) => vouchsafe([...words, '--home', home], released);
+  const failure = (words: RegExp) => ({ code: 1, errors: expect.stringMatching(words) });
+
+  beforeAll(async () => {
+    released = { passphrase: lock.passphrase, checkout: await releasedCheckout('91ee2ac') };
+    await scene.restartStorageNodes({ passphrase: lock.passphrase });
+    maker = await scene.member('inviter');
+    customer = await scene.member('customer');
+    writeFileSync(scene.at('presses.json'), templateText(presses));
+    await maker.types('fleet', 'create', 'presses', '--template', scene.at('presses.json'), '--into', scene.at('presses'));
+    ({ code } = await maker.types(...invite('Acme')));
+  });
+
+  test('it refuses the file, as a member and as a newcomer', async () => {
+    expect(await asReleased(customer, 'share', 'accept', fileOf('Acme'))).toMatchObject(
+      failure(/INVITATION_UNREADABLE.*Update Vouchsafe/s),
+    );
+    const newcomer = scene.personAt('newcomer');
+    const joining = await asReleased(newcomer, 'join', '--network', fileOf('Acme'), '--name', 'Acme');
+    expect(joining).toMatchObject(failure(/NETWORK_FILE_MALFORMED.*nothing was changed/s));
+    expect(existsSync(newcomer.home)).toBe(false);
+  });
+
+  test('it refuses the homes of both sides, and leaves their invitation as it is', async () => {
+    await customer.types('fleet', 'supply', fileOf('Acme'), '--code', code);
+    const views = async () => [await maker.types('fleet', 'customers', 'presses'), await customer.types('fleet', 'supplied', 'list')];
+    const before = await views();
+    expect(before).toMatchObject([[{ state: 'bound' }], [{ state: 'bound' }]]);
+    for (const member of [maker, customer])
+      expect(await asReleased(member, 'run')).toMatchObject(failure(/HOME_DOCUMENT_INVALID.*the version of Vouchsafe that wrote it/s));
+    expect(await views()).toEqual(before);
+  });
+
+  test('its storage nodes make both sides ask for an update, and the advice works', async () => {
+    await maker.types(...invite('Birch'));
+    await scene.restartStorageNodes(released);
+    const needsUpdate = failure(/storage nodes need an update.*Ask the operator/s);
+    const supply = ['fleet', 'supply', fileOf('Birch'), '--code', code];
+    expect(await maker.run(...invite('Cedar'))).toMatchObject(needsUpdate);
+    expect(existsSync(fileOf('Cedar'))).toBe(false);
+    expect(await customer.run(...supply)).toMatchObject(needsUpdate);
+
+    await scene.restartStorageNodes({ passphrase: lock.passphrase });
+    expect((await maker.types(...invite('Cedar'))).invitations).toMatchObject([{ file: fileOf('Cedar'), isNew: true }]);
+    // The older nodes had no mailboxes, so the maker's program must refill them.
+    await maker.types('fleet', 'customers', 'presses');
+    expect(await customer.types(...supply)).toMatchObject({ state: 'waiting' });
   });
 });

@@ -2,6 +2,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { DatabaseSync } from 'node:sqlite';
 import { startService } from '../../../core/services/launch/service-home.ts';
 import { createParticipant } from '../../../core/services/member/home/participant-home.ts';
 import { openNetworkOperator } from '../../../core/services/operator/operator.ts';
@@ -71,6 +72,7 @@ export async function startShareScene() {
     },
     async restartStorageNodes(program: Run) {
       await this.stopStorageNodes();
+      if (program.checkout !== undefined) for (const home of folders.proxies) dropMailboxes(home);
       for (const home of folders.proxies) services.push(await serve(['proxy', '--home', home], 1, program));
     },
     /** Makes a new home from the recovery phrase of `member`. Its history is not restored yet. */
@@ -103,6 +105,12 @@ export async function startShareScene() {
       if (failures.length > 0) throw failures[0];
     },
   };
+}
+
+/** Gives a storage node's database the format of 0.3.0, which refuses a newer one. */
+function dropMailboxes(home: string): void {
+  using database = new DatabaseSync(join(home, 'proxy.sqlite'));
+  database.exec("DROP TABLE IF EXISTS mailbox; DELETE FROM inventory WHERE kind = 'mailbox'; PRAGMA user_version = 9");
 }
 
 export const shareIn = (file: string): InvitedShare => readInvitation(readFileSync(file, 'utf8')).share;
