@@ -125,6 +125,7 @@ export const tableWork: { readonly [Name in TableWorkName]: TableWork<GivenTo<Na
   receivedPreview: { takes: [offerIdText, previewLevel] },
   checkPeriod: { takes: [id, periodPromise, periodNumber] },
   receivedCoverage: { takes: [offerIdText, periodPromise, periodNumber] },
+  isRoundedToFit: { takes: [offerIdText] },
   checkTemplate: { takes: [offerIdText, templateSchema, periodNumber, names] },
   matchesDelivery: { takes: [offerIdText, deliverySchema] },
   deliveriesHeld: { takes: [growingTarget, periodList] },

@@ -109,8 +109,9 @@ export async function startShareScene() {
 
 /** Gives a storage node's database the format of 0.3.0, which refuses a newer one. */
 function dropMailboxes(home: string): void {
-  using database = new DatabaseSync(join(home, 'proxy.sqlite'));
+  const database = new DatabaseSync(join(home, 'proxy.sqlite'));
   database.exec("DROP TABLE IF EXISTS mailbox; DELETE FROM inventory WHERE kind = 'mailbox'; PRAGMA user_version = 9");
+  database.close();
 }
 
 export const shareIn = (file: string): InvitedShare => readInvitation(readFileSync(file, 'utf8')).share;

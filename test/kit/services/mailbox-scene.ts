@@ -51,8 +51,9 @@ export async function mailboxScene(limits: ProxyConfig['limits'] = {}) {
     const node = await scene.addNode(name, { limits });
     const clientFor = ({ keys }: Member) => world.proxyClient(node.listed.url, keys);
     const alter = (statement: string, ...values: string[]) => {
-      using database = new DatabaseSync(join(node.home, 'proxy.sqlite'));
+      const database = new DatabaseSync(join(node.home, 'proxy.sqlite'));
       database.prepare(statement).run(...values);
+      database.close();
     };
     return {
       ...node,
