@@ -317,7 +317,7 @@ test('a gateway is a second use until the app signs the file for it, and the cus
   await sees(customer, /^Somebody else has tried your invitation/);
   const signed = join(folder, 'hall.vouchsafe-invitation');
   await willSaveTo(app, signed);
-  await pick('More for all machines', 'Save the invitation for Hall 2');
+  await pick('More for all machines', 'Sign the file for Hall 2');
   await sees(customer, /^Saved\. Move the file to Hall 2/);
   await picture(customer, 'invited-gateway');
   expect(await gateway.types('fleet', 'supply', signed)).toMatchObject({ state: 'bound' });

@@ -19,6 +19,10 @@ export function bind({ bound, secondUses }: Binding, writers: readonly Hex[]): B
   return { bound: customer, secondUses: all.filter((address) => address !== customer).slice(0, SECOND_USES_MAX) };
 }
 
+export function hasNewSecondUse(before: Binding, { secondUses }: Binding): boolean {
+  return secondUses.some((address) => !before.secondUses.includes(address));
+}
+
 /** Whether a pseudonym can never supply machines under this invitation. */
 export function isShutOut({ bound, secondUses }: Binding, pseudonym: Hex): boolean {
   return bound === null ? secondUses.length > 0 : bound !== pseudonym;

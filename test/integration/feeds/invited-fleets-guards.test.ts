@@ -155,8 +155,12 @@ test('a gateway that was a second use continues with the signed file', async () 
   await eve.types('delegate', 'create', gateway.home, ...creating);
   await makeOpeningCheap(gateway.home, passphrase);
   expect(await gateway.tries('fleet', 'supply', fileOf('Eve'), '--code', code)).toMatchObject({ state: 'taken' });
+  const { secondUses } = await customer('Eve');
   await eve.types('fleet', 'supply', fileOf('Eve'), '--code', code, '--delegate', 'gate', '--out', fileOf('gate'));
   expect(await gateway.tries('fleet', 'supply', fileOf('gate'))).toMatchObject({ state: 'bound' });
+  const [{ address }] = (await gateway.types('identity', 'show')).pseudonyms;
+  expect(secondUses).toContain(address);
+  expect((await customer('Eve')).secondUses).toEqual(secondUses.filter((other: string) => other !== address));
 });
 
 test('the machines of a withdrawn file do not use up the limit of the next one', async () => {

@@ -11,7 +11,7 @@ import type { ErrorView } from '../../../../operations/shapes.ts';
 import { customerOf, type InvitationKey, invitationIdOf, nameKey } from '../../../../sharing/fleets/invitation.ts';
 import { type MakerLetter, openCustomerLetter, openMakerLetter, sealMakerLetter } from '../../../../sharing/fleets/letters.ts';
 import { DECISIONS_MAX, type RefusalCause } from '../../../../sharing/fleets/limits.ts';
-import { bind, placeRefusal } from '../../../../sharing/fleets/rules.ts';
+import { bind, hasNewSecondUse, placeRefusal } from '../../../../sharing/fleets/rules.ts';
 import type { Letter, MailboxRules } from '../../../../sharing/mailboxes/letter.ts';
 import { NAMED_MAX } from '../../../../sharing/mailboxes/limits.ts';
 import { type CallContext, viewOfError } from '../../../hosting/link.ts';
@@ -177,9 +177,11 @@ export class Customer {
     );
     for (const { writesFor, ...letter } of fresh)
       if (writesFor === binding.bound && (stored.has(letter.author) || stored.size < NAMED_MAX)) stored.set(letter.author, letter);
-    await this.save({ ...binding, letters: [...stored.values()] });
+    // A gateway that now writes with the customer's mandate is no second use any more.
+    const secondUses = binding.secondUses.filter((address) => !stored.has(address));
+    await this.save({ bound: binding.bound, secondUses, letters: [...stored.values()] });
 
-    if (binding.secondUses.length > before.secondUses.length)
+    if (hasNewSecondUse(before, this.record))
       member.host.notify('notice', {
         about: this.#about(fleet),
         title: say`The invitation of ${before.name} was used twice`,

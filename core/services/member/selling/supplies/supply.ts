@@ -18,7 +18,7 @@ import {
   sealCustomerLetter,
 } from '../../../../sharing/fleets/letters.ts';
 import { SECOND_USES_MAX } from '../../../../sharing/fleets/limits.ts';
-import { adoptLetter, isShutOut } from '../../../../sharing/fleets/rules.ts';
+import { adoptLetter, hasNewSecondUse, isShutOut } from '../../../../sharing/fleets/rules.ts';
 import { hasShareEnded } from '../../../../sharing/listings/share-rules.ts';
 import type { Letter } from '../../../../sharing/mailboxes/letter.ts';
 import type { CallContext } from '../../../hosting/link.ts';
@@ -173,7 +173,7 @@ export class Supply {
       return notify(say`The invitation to the fleet "${fleet}" was withdrawn`, body);
     }
     const isNewlyShutOut = isShutOut(letter, this.customer) && !isShutOut(before, this.customer);
-    if (isNewlyShutOut || (letter.bound === this.customer && letter.secondUses.length > before.secondUses.length))
+    if (isNewlyShutOut || (letter.bound === this.customer && hasNewSecondUse(before, letter)))
       notify(say`The invitation to the fleet "${fleet}" was used twice`, isNewlyShutOut ? takenRemedy : secondUseNote);
     const running = [];
     for (const machine of this.record.machines) if ((await this.stateOfMachine(machine)) !== 'ended') running.push(machine);
