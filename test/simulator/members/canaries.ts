@@ -32,7 +32,7 @@ export const canaries: readonly Canary[] = [
       find: 'version === record.listing.version',
       replace: 'true',
     },
-    options: '--days 3 --seed 101 --events new-column,subscribe-again',
+    options: '--days 3 --seed 78 --events corrected-feed,subscribe-again',
     caughtAs: /"paid periods are in the table" is violated: the table of \S+ for \S+ lacks day/,
   },
   {
@@ -130,6 +130,12 @@ export const canaries: readonly Canary[] = [
     },
     options: '--days 1 --seed 7 --events backup',
     caughtAs: /"the sealed share survives" is violated: owner-1 sees the lasting share as .*restored/,
+  },
+  {
+    name: 'an overheated period of an invited machine counts as met',
+    edit: { file: 'core/sharing/listings/template-check.ts', find: 'outside === undefined', replace: 'true' },
+    options: '--days 1 --seed 1 --events overheated-machine',
+    caughtAs: /"each invited period is in the table once" is violated: the table has these rows .*"template_check":"met"/,
   },
 ];
 
