@@ -106,6 +106,8 @@ test("an invitation is one company's approval and grant, also if that company wa
   for (const company of [b, c]) await decide(company, 'approve', ida, '--coins', '7');
   await getEnrolment(ida);
   await expect.poll(() => coinsOf(ida), patiently).toBe('7');
+  // A later company keeps only members who are on the chain.
+  await ida.membership.enrol(1);
 });
 
 test('different amounts wait for a decision, and only one of them is paid', { timeout }, async () => {

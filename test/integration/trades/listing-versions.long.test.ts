@@ -72,9 +72,9 @@ async function record(hour: number, series: readonly Column[]): Promise<Hex> {
 
 /**
  * Publishes a version with a new price and a new range for its last column, and puts one hour on sale.
- * `feed change` only adds columns, but the format of listings allows any change. `claimed` are the columns that the offer names.
+ * `feed change` only adds columns, but the format of listings allows any change. `delivered` are the columns of the offer and its data.
  */
-async function sellHour(hour: number, series: readonly Column[], claimed = series): Promise<void> {
+async function sellHour(hour: number, series: readonly Column[], delivered = series): Promise<void> {
   const columns = [time, ...series];
   const { title, unit } = series.at(-1) as Column;
   const own = await selling.publish({
@@ -101,7 +101,10 @@ async function sellHour(hour: number, series: readonly Column[], claimed = serie
   link = own.link;
   const { listingId, version } = own.listing;
   const period = FIRST + hour;
-  const item = { datasetId: await record(hour, series), delivery: deliveryOf(listingId, period, periodRange(cadence, period), claimed) };
+  const item = {
+    datasetId: await record(hour, delivered),
+    delivery: deliveryOf(listingId, period, periodRange(cadence, period), delivered),
+  };
   selling.supply(listingId, { next: ({ listing, isDue }) => (listing.version === version && isDue(period) ? [item] : []) });
 }
 
@@ -188,7 +191,7 @@ test('a home from the phrase gets the periods of all versions, and pays nothing 
 });
 
 test('an offer that breaks its own version and is bought by hand stays out, with a warning and a notice', async () => {
-  await sellHour(4, [heat, force], [heat]);
+  await sellHour(4, [heat, force], [heatInKelvin, force]);
   await subscribe('restored');
   const offered = async () => (await shown()).recent[4]?.offerId ?? '';
   await expect.poll(offered, patiently).not.toBe('');

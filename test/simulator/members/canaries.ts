@@ -90,9 +90,9 @@ export const canaries: readonly Canary[] = [
   {
     name: 'a period of a sealed feed is uploaded without a seal',
     edit: {
-      file: 'core/services/member/selling/feeds/closed-periods.ts',
-      find: 'feed.sealedData ? { ...work',
-      replace: 'false ? { ...work',
+      file: 'core/sharing/dataset-workflow.ts',
+      find: '{ payloadBytes: sealedLength(payloadBytes), manifestHash }',
+      replace: '{ payloadBytes, sealed: undefined }',
     },
     options: SEALED_FEED,
     caughtAs: /"no sealed dataset is uploaded without its seal" is violated: the operator reads/,
@@ -126,7 +126,7 @@ export const canaries: readonly Canary[] = [
     edit: {
       file: 'core/services/member/selling/shares/shares.ts',
       find: 'confirmed: { partner, epoch,',
-      replace: 'confirmed: confirmed ?? { partner, epoch,',
+      replace: 'confirmed: share.confirmed ?? { partner, epoch,',
     },
     options: '--days 1 --seed 7 --events backup',
     caughtAs: /"the sealed share survives" is violated: owner-1 sees the lasting share as .*restored/,
