@@ -92,7 +92,7 @@ export const canaries: readonly Canary[] = [
     edit: {
       file: 'core/sharing/dataset-workflow.ts',
       find: '{ payloadBytes: sealedLength(payloadBytes), manifestHash }',
-      replace: '{ payloadBytes, sealed: undefined }',
+      replace: '((work = { ...work }), delete work.sealed, { payloadBytes })',
     },
     options: SEALED_FEED,
     caughtAs: /"no sealed dataset is uploaded without its seal" is violated: the operator reads/,
