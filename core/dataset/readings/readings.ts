@@ -181,6 +181,10 @@ export function isSameValue(left: ReadingValue, right: ReadingValue): boolean {
   return compareDecimals(decimalOfReading(left), decimalOfReading(right)) === 0;
 }
 
+export function numberOfReading(value: ReadingValue): number {
+  return typeof value === 'number' ? value : Number(textOfReading(value));
+}
+
 export function textOfReading(value: ReadingValue): string {
   return typeof value === 'string' ? value : formatDecimal(decimalOfReading(value));
 }

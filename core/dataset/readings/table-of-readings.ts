@@ -14,7 +14,15 @@ import type { Cells } from '../table/exported.ts';
 import { floorDivide, greater, lesser, powerOfTen, roundDivide } from '../table/integers.ts';
 import { type Column, decimalsOf, EMPTY, type Table } from '../table/table.ts';
 import { type Samples, samplesOf } from './held-values.ts';
-import { decimalOfReading, NS_PER_MS, type ReadingValue, type SeriesKind, type SeriesReadings, textOfReading } from './readings.ts';
+import {
+  decimalOfReading,
+  NS_PER_MS,
+  numberOfReading,
+  type ReadingValue,
+  type SeriesKind,
+  type SeriesReadings,
+  textOfReading,
+} from './readings.ts';
 import { conversionChanges, type SeriesConversion } from './series-conversion.ts';
 
 export const TIME_TITLE = 'time';
@@ -157,15 +165,13 @@ function allSamples(readings: readonly SeriesReadings[], { every, fromMs }: RowR
 /** Returns `samples` itself if the column can hold them all. */
 function fittingSamples(column: SeriesColumn, samples: Samples): Samples {
   const { timesNs, values, weights } = samples;
-  const sizes = Float64Array.from(values, (value) => (typeof value === 'string' ? Infinity : Math.abs(numberOf(value))));
+  const sizes = Float64Array.from(values, (value) => (typeof value === 'string' ? Infinity : Math.abs(numberOfReading(value))));
   const distinct = Float64Array.from(new Set(sizes)).sort();
   const sizeMax = distinct.findLast((size) => size < Infinity && makesColumn(column, size)) ?? -1;
   if (sizeMax === distinct.at(-1)) return samples;
   const isKept = (_: unknown, place: number) => (sizes[place] as number) <= sizeMax;
   return { timesNs: timesNs.filter(isKept), values: values.filter(isKept), ...(weights && { weights: weights.filter(isKept) }) };
 }
-
-const numberOf = (value: number | Decimal) => (typeof value === 'number' ? value : Number(textOfReading(value)));
 
 function makesColumn(column: SeriesColumn, value: number): boolean {
   const readings = { name: column.title, timesNs: BigInt64Array.of(0n), values: [value] };

@@ -1,7 +1,7 @@
 /** Chooses which value of an interval each column takes, and warns of a useless mean (docs/spec/feeds.md#a-rule-for-each-column). */
 import { type LocalizedText, listed, say } from '../../../../base/sentence.ts';
 import { type ColumnRole, roleByName, roleByValues, roleOf } from '../../../../dataset/column-role.ts';
-import { type JournalReader, type SeriesReadings, textOfReading } from '../../../../dataset/readings/readings.ts';
+import { type JournalReader, numberOfReading, type SeriesReadings } from '../../../../dataset/readings/readings.ts';
 import type { Cadence } from '../../../../sharing/listings/periods.ts';
 import { invalidChoice } from './choice.ts';
 import { readIfPossible } from './rates.ts';
@@ -44,7 +44,7 @@ export async function observeRoles(journal: JournalReader, columns: readonly Fee
 
 function numbersOf({ values, held = [] }: SeriesReadings): number[] {
   const all = values.length > 0 ? values : held.map(({ value }) => value);
-  return all.map((value) => (typeof value === 'number' ? value : Number(textOfReading(value))));
+  return all.map(numberOfReading);
 }
 
 export const rolesByName = (columns: readonly FeedColumn[]): ColumnRole[] =>

@@ -1,7 +1,7 @@
 /** Makes the table of a period, and checks it against the conditions that its feed promises. */
 import { type AppError, isAppError } from '../../../../base/app-error.ts';
 import { type LocalizedText, listed, say } from '../../../../base/sentence.ts';
-import { type Cursor, type JournalReader, NS_PER_MS, type SeriesReadings, textOfReading } from '../../../../dataset/readings/readings.ts';
+import { type Cursor, type JournalReader, NS_PER_MS, numberOfReading, type SeriesReadings } from '../../../../dataset/readings/readings.ts';
 import { convertedTable, type MadeTable, readableTable, tableOfReadings } from '../../../../dataset/readings/table-of-readings.ts';
 import { decimalText } from '../../../../dataset/table/facts.ts';
 import type { PeriodPromise } from '../../../../sharing/listings/coverage.ts';
@@ -53,9 +53,7 @@ function grossRounding({ columns }: MadeTable, readings: readonly SeriesReadings
   for (const [place, { title, decimals, rounded }] of columns.slice(1).entries()) {
     if (!rounded) continue;
     const { values: read = [], timesNs = [], held = [] } = readings[place] ?? {};
-    const values = [...read, ...held.map(({ value }) => value)].map((value) =>
-      Math.abs(typeof value === 'number' ? value : Number(textOfReading(value))),
-    );
+    const values = [...read, ...held.map(({ value }) => value)].map((value) => Math.abs(numberOfReading(value)));
     // Each size counts once, because a broken sensor repeats its error code.
     const sizes = Float64Array.from(new Set(values.filter((size) => size > 0))).sort();
     if ((sizes[(sizes.length - 1) >> 1] ?? Infinity) >= Number(`1e${DIGITS_KEPT - decimals}`)) continue;
