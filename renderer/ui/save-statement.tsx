@@ -1,12 +1,15 @@
 /** The button that saves a financial statement as PDF, CSV or printable HTML. */
+import { useMutation } from '@tanstack/react-query';
 import { Download, FileText, Printer, Sheet } from 'lucide-react';
 import type { StatementView } from '../../electron/views.ts';
-import { useAction } from '../api/client.ts';
+import { call } from '../api/client.ts';
 import { useLanguage, useTexts } from '../app/texts.ts';
 import { Button, type ButtonKind } from './button.tsx';
 import { Menu, toast, toastError } from './overlays.tsx';
 
 type Statement = Omit<StatementView, 'language'>;
+type Source = Statement | (() => Promise<Statement>);
+type Format = 'csv' | 'html' | 'pdf';
 
 export function SaveStatement({
   statement,
@@ -15,7 +18,7 @@ export function SaveStatement({
   totals,
 }: {
   /** A function loads a long statement only when the user saves it. */
-  readonly statement: Statement | (() => Promise<Statement>);
+  readonly statement: Source;
   readonly kind?: ButtonKind;
   /** The button's name, if the file is not a statement for bookkeeping. */
   readonly label?: string;
@@ -24,28 +27,30 @@ export function SaveStatement({
 }) {
   const t = useTexts('ui');
   const language = useLanguage();
-  const saving = useAction('file.saveStatement');
-  const save = (format: 'csv' | 'html' | 'pdf', chosen = statement) =>
-    Promise.resolve(typeof chosen === 'function' ? chosen() : chosen)
+  const saving = useMutation({
+    async mutationFn({ format, chosen }: { format: Format; chosen: Source }) {
+      const loaded = typeof chosen === 'function' ? await chosen() : chosen;
       // A PDF has one line for each feed. The single trades could fill a thousand pages.
-      .then((loaded) => (format === 'pdf' && loaded.letter ? { ...loaded, rows: [] } : loaded))
-      .then((loaded) => saving.run({ format, statement: { ...loaded, language } }))
-      .then(({ path }) => {
-        if (path !== null) toast({ kind: 'success', text: t(format === 'html' ? 'statement.saved-html' : 'statement.saved', { path }) });
-      }, toastError);
+      const rows = format === 'pdf' && loaded.letter ? [] : loaded.rows;
+      const { path } = await call('file.saveStatement', { format, statement: { ...loaded, rows, language } });
+      if (path !== null) toast({ kind: 'success', text: t(format === 'html' ? 'statement.saved-html' : 'statement.saved', { path }) });
+    },
+    onError: toastError,
+  });
+  const save = (format: Format, chosen = statement) => saving.mutate({ format, chosen });
   return (
     <Menu
       label={label ?? t('statement.save')}
       trigger={
-        <Button kind={kind} icon={<Download />} busy={saving.running}>
+        <Button kind={kind} icon={<Download />} busy={saving.isPending}>
           {label ?? t('statement.save')}
         </Button>
       }
       items={[
-        { id: 'pdf', label: t('statement.pdf'), icon: <FileText />, onAction: () => void save('pdf') },
-        { id: 'csv', label: t('statement.csv'), icon: <Sheet />, onAction: () => void save('csv') },
-        ...(totals ? [{ id: 'totals', label: totals.label, icon: <Sheet />, onAction: () => void save('csv', totals.statement) }] : []),
-        { id: 'html', label: t('statement.html'), icon: <Printer />, onAction: () => void save('html') },
+        { id: 'pdf', label: t('statement.pdf'), icon: <FileText />, onAction: () => save('pdf') },
+        { id: 'csv', label: t('statement.csv'), icon: <Sheet />, onAction: () => save('csv') },
+        ...(totals ? [{ id: 'totals', label: totals.label, icon: <Sheet />, onAction: () => save('csv', totals.statement) }] : []),
+        { id: 'html', label: t('statement.html'), icon: <Printer />, onAction: () => save('html') },
       ]}
     />
   );
