@@ -345,8 +345,10 @@ test('an archive with one file for each tag raises questions about the files and
   };
   await openImport();
   await drop(window, dropData, path);
-  await window.getByText('The file marks 4 values as bad').waitFor();
+  await window.getByText('The file marks 2 values as bad').waitFor();
   expect(await checkWindow(running, 'import-tags')).toEqual([]);
+  await choose(/What does "7"/, /^bad, so/);
+  await window.getByText('The file marks 4 values as bad').waitFor();
   await choose(/What does "7"/, /^good/);
   await window.getByText('The file marks 2 values as bad').waitFor();
   await choose(/cover the same time/, /^a correction/);
