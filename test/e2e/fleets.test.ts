@@ -263,7 +263,8 @@ test('a free share of a template’s feed needs consent to its conditions, and a
   await hands.choose(/Press 2/);
   await hands.type({ 'Partner’s code': code });
   await hands.press('Confirm');
-  await says(running, 'Only you and Carl can read this.');
+  // The other feeds sell the same series of force.
+  await says(running, /^Only you and Carl can read this\. But the operator can read the readings that you also upload .*"Press 1"/);
 
   await hands.become('Carl');
   await hands.open('Purchases');
