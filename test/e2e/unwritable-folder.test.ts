@@ -22,7 +22,7 @@ describe('a read-only data folder', () => {
       60_000,
     );
     expect(start.output()).toContain(userData);
-    expect(start.output()).toMatch(/cannot write to its folder.*EACCES.*check that you may write to the folder/s);
+    expect(start.output()).toMatch(/cannot write to its folder.*EACCES.*you have permission to use it/s);
     // The app now waits in an error box that the test cannot click, so kill it.
     start.end();
     await start.ended;
