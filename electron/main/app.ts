@@ -176,7 +176,6 @@ function openParts(frame: WindowFrame) {
     window,
     words,
     openNotice,
-    reopen: (profile) => profiles.reopen(profile),
     onCollecting: (profile, report) => {
       collecting.note(profile, report);
       changed();

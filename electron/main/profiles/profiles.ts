@@ -155,7 +155,7 @@ export class Profiles {
   }
 
   /** Stops a profile's vault while `work` runs. Any call to the vault waits meanwhile. */
-  async whileClosed<Result>(id: string, work: () => Promise<Result>): Promise<Result> {
+  async #whileClosed<Result>(id: string, work: () => Promise<Result>): Promise<Result> {
     const { services } = this.#ports;
     const result = services.stop(vaultId(id)).then(work);
     this.#closed.set(
@@ -173,16 +173,11 @@ export class Profiles {
     }
   }
 
-  /** Closes a profile's vault and opens it again. */
-  reopen(id: string): Promise<void> {
-    return this.whileClosed(id, async () => undefined);
-  }
-
   /** Restarts the running vaults of all profiles in the given network, so that these vaults use the new network file. */
   async reopenThoseOn(network: string): Promise<void> {
     const { installation, services } = this.#ports;
     for (const { id, networkId } of installation.state.profiles)
-      if (networkId === network && services.stateOf(vaultId(id)) === 'running') await this.reopen(id).catch(() => undefined); // the service's state shows the error
+      if (networkId === network) await services.reopen(vaultId(id)).catch(() => undefined); // the service's state shows the error
   }
 
   /** Starts all vaults one by one, so that each resumes its pending work. The active profile's vault starts first. */
@@ -284,7 +279,7 @@ export class Profiles {
   async #rebuild(id: string, context: CallContext): Promise<void> {
     const { places, log, warn } = this.#ports;
     try {
-      const { missing } = await this.whileClosed(id, () => {
+      const { missing } = await this.#whileClosed(id, () => {
         const home = { home: places.profile(id), key: this.#ports.key(), artifactFolder: places.artifacts };
         return askOnce<{ missing: string[] }>('backup', 'rebuild', home, { ...context, log });
       });

@@ -22,8 +22,6 @@ interface Listeners {
   readonly window: MainWindow;
   words(message: LocalizedText): string;
   openNotice(profile: string | null, about: AboutView): void;
-  /** Closes a profile's vault and opens it again. */
-  reopen(profile: string): Promise<void>;
   onCollecting(profile: string, report: unknown): void;
   onWaiting(profile: string, report: unknown): void;
   isLocked(): boolean;
@@ -31,7 +29,7 @@ interface Listeners {
 
 /** Returns the function that dispatches the events. */
 export function eventsOfServices(listeners: Listeners) {
-  const { installation, services, tasks, window, words, openNotice, reopen } = listeners;
+  const { installation, services, tasks, window, words, openNotice } = listeners;
   const notices = { words, isWanted: () => installation.state.settings.notifications && !window.isFocused, open: openNotice };
   // A company that joins gets the names of all members at once.
   const requestNotices = new RateLimiter({ burst: 1, perSecond: 1 / 60 }, systemClock);
@@ -66,7 +64,7 @@ export function eventsOfServices(listeners: Listeners) {
       return;
     }
     if (event === 'work') tasks.noteWork(service, value, (id) => void services.call(service, 'cancelWork', { id }).catch(() => undefined)); // the vault may have stopped
-    if (event === 'renewed' && profile !== undefined) void reopen(profile).catch(() => undefined); // the service's state shows the error
+    if (event === 'renewed' && profile !== undefined) void services.reopen(service).catch(() => undefined); // the service's state shows the error
     if (event === 'watching' && profile !== undefined && installation.profile(profile).watchesFolder !== value)
       installation.updateProfile(profile, { watchesFolder: value === true });
     if (event === 'roles' && profile !== undefined) storeRoles(installation, profile, value);

@@ -57,6 +57,8 @@ export interface ServicePlan {
 const deathsMax = 4;
 /** If a service has not stopped after this time, the supervisor kills it. */
 const stopMsMax = 10_000;
+/** How long `reopen` waits for open calls. One of them may wait for a server that is gone. */
+const finishMsMax = 30_000;
 /** The events that services send, apart from log lines. */
 const eventNames = [
   ...operatorEvents,
@@ -82,6 +84,9 @@ interface Service {
   readonly restarter: Restarter;
   /** Whether the last start followed a crash. Only then is a failed start retried, because no user waits for its error. */
   isAutomatic: boolean;
+  /** Whether `reopen` is ending the current process. */
+  isReopening: boolean;
+  readonly openCalls: Set<Promise<unknown>>;
   process: ServiceProcess | undefined;
   link: Link | undefined;
   /** Resolves when the service has started and accepts calls. */
@@ -145,6 +150,8 @@ export class Services {
       error: null,
       restarter: new Restarter(systemTimers, () => this.#launch(service, true)),
       isAutomatic: false,
+      isReopening: false,
+      openCalls: new Set(),
       process: undefined,
       link: undefined,
       ready: newReady(),
@@ -162,8 +169,35 @@ export class Services {
   async call<Result>(id: string, method: string, value: unknown, options: Parameters<Link['call']>[2] = {}): Promise<Result> {
     const service = this.#services.get(id);
     if (service === undefined || service.state === 'stopped') throw notRunning(id);
-    const link = await service.ready.promise;
-    return link.call<Result>(method, value, options);
+    const result = service.ready.promise.then((link) => link.call<Result>(method, value, options));
+    service.openCalls.add(result);
+    return result.finally(() => service.openCalls.delete(result));
+  }
+
+  /**
+   * Gives a service a new process, for example for a new network file. Open calls may finish first, and new ones wait for that process.
+   * Does nothing if the service is unknown or is reopening already.
+   * @throws the AppError that prevents the service from running
+   */
+  async reopen(id: string): Promise<void> {
+    const service = this.#services.get(id);
+    if (service === undefined || service.isReopening) return;
+    await service.ready.promise;
+    if (service.state !== 'running') return;
+    const child = service.process;
+    const ready = newReady();
+    service.ready = ready;
+    service.state = 'starting';
+    service.isReopening = true;
+    this.#changed();
+
+    const late = Promise.withResolvers<void>();
+    const timer = setTimeout(late.resolve, finishMsMax);
+    await Promise.race([Promise.allSettled(service.openCalls), late.promise]);
+    clearTimeout(timer);
+    // `#ended` starts the new process, also if the old one has crashed meanwhile.
+    if (service.process === child) await this.#endProcess(service);
+    await ready.promise;
   }
 
   /** Starts a service at the user's request, even if it crashed too often. */
@@ -204,13 +238,7 @@ export class Services {
     service.state = 'stopped';
     service.ready.reject(notRunning(id));
     this.#changed();
-    if (service.process !== undefined) {
-      service.ended ??= Promise.withResolvers<void>();
-      const force = setTimeout(() => service.process?.kill(), stopMsMax);
-      service.link?.call('stop', {}).catch(() => undefined); // the process may exit or be killed before it answers
-      await service.ended.promise;
-      clearTimeout(force);
-    }
+    await this.#endProcess(service);
     if (this.#services.get(id) === service) this.#services.delete(id);
     this.#changed();
   }
@@ -218,6 +246,18 @@ export class Services {
   async stopKinds(kinds: readonly ServiceKind[]): Promise<void> {
     const ids = [...this.#services.values()].filter(({ plan }) => kinds.includes(plan.kind)).map(({ plan }) => plan.id);
     await Promise.all(ids.map((id) => this.stop(id)));
+  }
+
+  /** Asks the service's process to stop, and resolves when it has exited. */
+  async #endProcess(service: Service): Promise<void> {
+    const child = service.process;
+    if (child === undefined) return;
+    if (service.ended !== undefined) return service.ended.promise;
+    service.ended = Promise.withResolvers<void>();
+    const force = setTimeout(() => child.kill(), stopMsMax);
+    service.link?.call('stop', {}).catch(() => undefined); // the process may exit or be killed before it answers
+    await service.ended.promise;
+    clearTimeout(force);
   }
 
   #launch(service: Service, isAutomatic = false): void {
@@ -288,6 +328,12 @@ export class Services {
     service.plan.onEvent?.('ended', null);
     service.ended?.resolve();
     if (service.state === 'stopped' || (service.state === 'failing' && !service.isAutomatic)) return;
+    if (service.isReopening) {
+      service.isReopening = false;
+      service.ended = undefined;
+      this.#launch(service);
+      return;
+    }
     this.#logs.add(service.plan.id, `ended unexpectedly with code ${code}`);
     service.restarts++;
     service.restarter.failed();

@@ -131,6 +131,69 @@ test('a pending call fails with a clear error if its service crashes', async () 
   await failed;
 });
 
+/** Starts a service, sends it a call that it leaves open, and begins to reopen it. */
+async function reopenDuringCall() {
+  let openId: number | undefined;
+  const parts = supervisor(() => (process, message) => {
+    if (message.name === 'slow') openId = message.id;
+    else obedient(process, message);
+  });
+  await parts.services.start(plan());
+  const open = Promise.allSettled([parts.services.call('data', 'slow', {})]);
+  const reopened = Promise.allSettled([parts.services.reopen('data')]);
+  await vi.advanceTimersByTimeAsync(0);
+  return { ...parts, open, reopened, finish: () => parts.forked[0]?.answer(openId, { ok: true, value: 'done' }) };
+}
+
+test('reopening lets an open call finish, and gives a later call to the new process', async () => {
+  const { services, forked, logs, open, reopened, finish } = await reopenDuringCall();
+  const later = services.call('data', 'file.inspect', {});
+  await services.reopen('data');
+  await vi.advanceTimersByTimeAsync(29_000);
+  expect(forked).toHaveLength(1);
+
+  finish();
+  expect(await open).toMatchObject([{ value: 'done' }]);
+  expect(await reopened).toMatchObject([{ status: 'fulfilled' }]);
+  expect(await later).toBe('file.inspect');
+  expect(forked.map(({ heard }) => heard)).toMatchObject([
+    [{ name: 'start' }, { name: 'slow' }, { name: 'stop' }],
+    [{ name: 'start' }, { name: 'file.inspect' }],
+  ]);
+  expect(services.views()).toMatchObject([{ state: 'running', restarts: 0 }]);
+  expect(logs.lines().map(({ text }) => text)).toEqual(['started', 'started']);
+
+  await services.reopen('data');
+  await services.stop('data');
+  expect(forked[2]?.heard).toMatchObject([{ name: 'start' }, { name: 'stop' }]);
+});
+
+test.each(['hangs', 'crashes'])('reopening starts one new process if the open call %s', async (fault) => {
+  const { services, forked, open, reopened } = await reopenDuringCall();
+  if (fault === 'crashes') forked[0]?.die();
+  await vi.advanceTimersByTimeAsync(60_000);
+  expect(await open).toMatchObject([{ reason: { code: 'SERVICE_ENDED' } }]);
+  expect(await reopened).toMatchObject([{ status: 'fulfilled' }]);
+  expect(forked).toHaveLength(2);
+  expect(await services.call('data', 'file.inspect', {})).toBe('file.inspect');
+});
+
+test('a service that is stopped while it reopens ends at once, and stays stopped', async () => {
+  const { services, forked, reopened } = await reopenDuringCall();
+  await services.stop('data');
+  expect(await reopened).toMatchObject([{ reason: { code: 'SERVICE_STOPPED' } }]);
+  await vi.advanceTimersByTimeAsync(60_000);
+  expect(forked).toHaveLength(1);
+  expect(services.views()).toEqual([]);
+});
+
+test('a service that asks to reopen while it starts is reopened afterwards', async () => {
+  const { services, forked } = supervisor();
+  await Promise.all([services.start(plan()), services.reopen('data')]);
+  expect(forked).toHaveLength(2);
+  expect(services.stateOf('data')).toBe('running');
+});
+
 test('a service counts as failing after its fourth crash, and recovers by itself while others continue', async () => {
   let behaviour = dying;
   const { services, forked, logs } = supervisor((kind) => (kind === 'prover' ? behaviour : obedient));
