@@ -13,11 +13,14 @@ import { confirmedNames } from '../../membership/names/directory.ts';
 import type { Handlers, Member } from '../../work/member.ts';
 import { totalWorth } from './total-worth.ts';
 
-export function statementHandlers({ participant }: Member): Handlers<'statement.'> {
+export function statementHandlers({ participant, host }: Member): Handlers<'statement.'> {
   const { index, network } = participant;
   // A statement must not come from an old index or old rates. On an idle chain, the program looks for a new file only every ten minutes.
   const withFreshData = async <Result>(work: (rates: Rates | undefined) => Promise<Result>) => {
-    const { rates } = (await participant.renewNetwork()) ? (await networkIn(participant.home)).network : network;
+    const isRenewed = await participant.renewNetwork();
+    // The other figures must use the same rates.
+    if (isRenewed) host.notify('renewed', {});
+    const { rates } = isRenewed ? (await networkIn(participant.home)).network : network;
     return index.reading(() => work(rates), { orOld: false });
   };
   return {
