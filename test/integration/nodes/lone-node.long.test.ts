@@ -100,7 +100,11 @@ test('members follow from this machine to a name behind nginx, and trade there',
 
   const [direct] = await freePorts(1);
   await types(maker, 'node', 'move', '--host', '127.0.0.1', '--port', `${direct}`, '--direct');
-  for (const member of [owner, buyer]) await member.types('status');
+  // nginx must serve the former address until each member has followed.
+  for (const member of [owner, buyer]) {
+    const pkgUrl = () => member.types('status').then(async () => (await networkIn(member.home)).network.pkg.url);
+    await expect.poll(pkgUrl, patiently).toBe(`https://127.0.0.1:${direct}/authority`);
+  }
 });
 
 test('the company holds a ceremony alone', async () => {
