@@ -235,8 +235,9 @@ export class ChainProvider extends JsonRpcProvider {
         // If several concurrent requests fail at the same node, only the first failure switches to another node.
         if (this.#url !== node.url) continue;
         if (isTimeout) notifySlowService(say`The validator at ${node.url} did not answer in time. Trying another validator.`);
-        // If all nodes are silent, we do not wait for each of them.
-        if (isTimeout && attempt.responding === null) tried = Math.max(tried, count - 1);
+        // If all nodes are silent, we do not wait for each of them. The search has not asked the liars.
+        if (isTimeout && attempt.responding === null && !this.#nodes.some((other) => this.#hasLied(other)))
+          tried = Math.max(tried, count - 1);
         if (attempt.responding === null || attempt.responding === node || left.has(attempt.responding)) this.askAnother();
         else this.switchTo(attempt.responding.url);
       }
@@ -246,9 +247,13 @@ export class ChainProvider extends JsonRpcProvider {
   /** Moves on to the first node that has not failed. Nodes that have lied come last. */
   #chooseNode(failed: ReadonlySet<ChainNode>): ChainNode {
     const untried = this.#fromCurrent().filter((node) => !failed.has(node));
-    const node = untried.find(({ url }) => !this.follower?.avoids(url)) ?? untried[0];
+    const node = untried.find((other) => !this.#hasLied(other)) ?? untried[0];
     if (node !== undefined) this.#current = this.#nodes.indexOf(node);
     return this.#nodes[this.#current] as ChainNode;
+  }
+
+  #hasLied({ url }: ChainNode): boolean {
+    return this.follower?.avoids(url) === true;
   }
 
   /** Asks `node`. If `mayLeave`, the attempt times out once `node` is silent and another answers. `responding` is the node that did. */
@@ -278,7 +283,9 @@ export class ChainProvider extends JsonRpcProvider {
 
   #respondingNode(from: ChainNode, timeoutMs: number): Promise<ChainNode | null> {
     if (this.#search?.from === from) return this.#search.found;
-    const found = respondingNode(from, this.#nodes, { timeoutMs, signal: this.#destroyed.signal }).finally(() => {
+    // A liar could flood a line that is already slow, and each slow request would ask it again.
+    const nodes = this.#nodes.filter((node) => !this.#hasLied(node));
+    const found = respondingNode(from, nodes, { timeoutMs, signal: this.#destroyed.signal }).finally(() => {
       if (this.#search?.found === found) this.#search = undefined;
     });
     this.#search = { from, found };

@@ -2,11 +2,13 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import { keccak_256 } from '@noble/hashes/sha3.js';
 import { type TransactionReceipt, Wallet } from 'ethers';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { findLogs } from '../../../core/adapters/chain/contract-events.ts';
 import { ChainProvider } from '../../../core/adapters/chain/ethers-provider.ts';
+import { silenceMs } from '../../../core/adapters/chain/failovers.ts';
 import { type TrustRecord, type TrustStore, trustRecordSchema } from '../../../core/adapters/chain/verified/trust-store.ts';
 import { type VerifiedOptions, VerifiedProvider } from '../../../core/adapters/chain/verified/verified-provider.ts';
 import { poll } from '../../../core/adapters/system/polling.ts';
@@ -19,7 +21,7 @@ import { RpcError, rpcErrorCodes } from '../../../core/ledger/json-rpc.ts';
 import { encodeReceipts } from '../../../core/ledger/receipt.ts';
 import { start } from '../../../core/services/validator/validator.ts';
 import { certificateFor, certified, certifiedGenesis, replaceValidator } from '../../kit/ledger/certified-proposer.ts';
-import { changing, down, honest, type Lie, type RpcCall, startLyingNode, without } from '../../kit/ledger/lying-node.ts';
+import { changing, down, endless, honest, type Lie, type RpcCall, startLyingNode, without } from '../../kit/ledger/lying-node.ts';
 
 const genesis = certifiedGenesis();
 const { chainId } = genesis;
@@ -304,6 +306,30 @@ describe('freshness', () => {
     expect(await provider.getBlockNumber()).toBe(1);
     released.resolve();
     await expect.poll(() => provider.getBlockNumber()).toBe(2);
+  });
+
+  it('asks a liar nothing while an honest node is only slow', async () => {
+    const chain = await startChain(1);
+    const [liar, slow] = [await relay(chain, () => endless), await relay(chain)];
+    const provider = connect([liar, slow], { clock: newClock() });
+    await expect.poll(() => provider.getBlockNumber().then(() => liarsOf(provider))).toEqual([liar.url]);
+    await provider.getBlockNumber();
+    slow.lie = (call, ask) => delay(4 * silenceMs).then(() => ask(call));
+    const asked = vi.fn(() => endless);
+    liar.lie = asked;
+    expect(await provider.getBlockNumber()).toBe(1);
+    expect(asked).not.toHaveBeenCalled();
+  });
+
+  it('still reaches a former liar if all other nodes are silent', async () => {
+    const chain = await startChain(1);
+    const liar = await relay(chain, () => endless);
+    const others = [await relay(chain), await relay(chain), await relay(chain)];
+    const provider = connect([liar, ...others], { clock: newClock() });
+    await expect.poll(() => provider.getBlockNumber().then(() => liarsOf(provider))).toEqual([liar.url]);
+    liar.lie = honest;
+    for (const node of others) node.lie = () => new Promise(() => undefined);
+    expect(await provider.getBlockNumber()).toBe(1);
   });
 
   it.each([
