@@ -90,11 +90,11 @@ export const historyOperations = {
   }),
   /** The confirmed partners of this home's shares. The app passes those of a profile's delegate on to its vault. */
   'person.partners': noWindow.query(nothing, z.array(z.strictObject({ address, name: line(80) }))),
-  /** The name under which the member applied, and whether this home has done anything with a price. Works offline. */
-  'person.me': vault.query(
-    z.strictObject({ inDelegate: z.boolean().optional() }),
-    z.strictObject({ appliedName: line(1000).nullable(), usesCoins: z.boolean() }),
-    { inDelegate: (request) => request.inDelegate === true },
-  ),
+  /** The real name under which the member applied. Only a form that shows it may ask. Works offline. */
+  'person.me': vault.query(nothing, z.strictObject({ appliedName: line(1000).nullable() })),
+  /** Whether this home has done anything with a price. Works offline. */
+  'person.usesCoins': vault.query(z.strictObject({ inDelegate: z.boolean().optional() }), z.strictObject({ usesCoins: z.boolean() }), {
+    inDelegate: (request) => request.inDelegate === true,
+  }),
   'outbox.list': vault.query(nothing, z.array(outboxView)),
 } as const;

@@ -17,7 +17,7 @@ export const channelsOf: Record<Topic, readonly string[]> = {
   received: ['received.', 'order.list'],
   activity: ['activity.'],
   catalogue: ['catalogue.', 'listing.search', 'terms.attached', 'offer.contents'],
-  listings: ['listing.search', 'listing.get', 'listing.mine', 'listing.deposits', 'person.me'],
+  listings: ['listing.search', 'listing.get', 'listing.mine', 'listing.deposits', 'person.usesCoins'],
   shares: ['share.list', 'invitation.list', 'supply.list', 'person.names'],
   orders: ['order.'],
   sources: ['source.list', 'source.get', 'source.series'],

@@ -505,6 +505,7 @@ const requests: { readonly [Name in Exclude<ChannelName, `app.${string}` | `lock
   'person.list': {},
   'person.names': {},
   'person.me': {},
+  'person.usesCoins': {},
   'person.confirmed': {},
   'person.name': { address: `0x${'11'.repeat(20)}`, name: 'Eve' },
   'outbox.list': {},

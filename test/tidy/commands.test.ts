@@ -161,7 +161,7 @@ const channelsOf: Readonly<Record<string, readonly ChannelName[]>> = {
   'people list': ['person.list', 'person.names', 'person.confirmed'],
   'people name': ['person.name'],
   outbox: ['outbox.list'],
-  'identity show': ['naming.list', 'identity.get', 'person.me'],
+  'identity show': ['naming.list', 'identity.get', 'person.me', 'person.usesCoins'],
   'identity apply': ['identity.apply'],
   'identity enrol': ['identity.enrol'],
   'identity name': ['naming.plan', 'naming.request'],

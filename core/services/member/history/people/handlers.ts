@@ -87,6 +87,7 @@ export function peopleHandlers(member: Member): Handlers<'person.'> {
       return {};
     },
     'person.partners': async () => [...(await partnerNames(participant))].map(([address, name]) => ({ address, name })),
-    'person.me': async () => ({ appliedName: await joinedName(participant.documents), usesCoins: await usesCoins(participant) }),
+    'person.me': async () => ({ appliedName: await joinedName(participant.documents) }),
+    'person.usesCoins': async () => ({ usesCoins: await usesCoins(participant) }),
   };
 }
