@@ -1,14 +1,13 @@
 /**
  * Bundles the command line, because loading hundreds of modules one by one would take a third of a short command's time.
- * A source's process is bundled too, because a plant runs many, and stripping types would cost each of them memory for good.
- * Other child processes and threads run from source. `core/cli/main.ts` also runs without this bundle, with exact stack traces.
+ * A node's roles, the prover, the share keeper and the sources start from the bundle too, which saves each of them time and memory.
+ * Threads and a ceremony's job run from source. `core/cli/main.ts` also runs without this bundle, with exact stack traces.
  */
 
 import { readdirSync, realpathSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { isAbsolute, join, normalize, relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { type OutputOptions, type Plugin, rolldown } from 'rolldown';
-import { assert } from '../base/assert.ts';
 import { jsonPlans } from './json-fields.ts';
 import { jsonHelp } from './json-help.ts';
 
@@ -18,6 +17,12 @@ const core = join(root, 'core', sep);
 /** The packages that most commands need. The others stay in node_modules, where they find their native code and data files. */
 const bundledPackages =
   /^(?:@ethereumjs|@noble|@scure|canonicalize|commander|ethers|hash-wasm|http-message-signatures|mcl-wasm\/dist|structured-headers|zod)(?:\/|$)/;
+
+const childPrograms = [
+  'core/adapters/proving/prover-process.ts',
+  'core/adapters/sources/source-process.ts',
+  'core/services/authority/keeper/keeper-process.ts',
+];
 
 /** Each of these chunks holds the named files, and those of their imports that no earlier chunk has. */
 const chunks = [
@@ -56,15 +61,15 @@ async function buildForCheckout(): Promise<void> {
   for (const old of earlier.toSorted().slice(0, -BUILDS_KEPT)) rmSync(join(folder, old), { recursive: true });
 }
 
-/** Writes `main.js`, `command-line.js`, `source-process.js` and their chunks to `folder`, which must be inside the project. */
+/** Writes `main.js`, `command-line.js`, the child programs and their chunks to `folder`, which must be inside the project. */
 export function bundleCommands(folder: string): Promise<void> {
   return bundlePrograms(folder, ['core/cli/main.ts', 'core/cli/command-line.ts'], { codeSplitting: { groups: chunks } });
 }
 
-/** Bundles the entry files, and the source's process that they start. */
+/** Bundles the entry files, and the child programs that they start. The children have their own chunks, so they load less. */
 export async function bundlePrograms(folder: string, entries: readonly string[], output: OutputOptions = {}): Promise<void> {
   await writeBundle(folder, entries, output);
-  await writeBundle(folder, ['core/adapters/sources/source-process.ts'], { chunkFileNames: 'source-[name]-[hash].js' });
+  await writeBundle(folder, childPrograms, { chunkFileNames: 'child-[name]-[hash].js' });
 }
 
 async function writeBundle(folder: string, entries: readonly string[], output: OutputOptions): Promise<void> {
@@ -77,7 +82,7 @@ async function writeBundle(folder: string, entries: readonly string[], output: O
     external: (id, importer = '') => importer.startsWith(core) && isPackage(id) && !bundledPackages.test(id),
     // Only a provider of ethers that Vouchsafe does not use imports this copy of ws.
     treeshake: { moduleSideEffects: [{ test: /node_modules.ws\b/, sideEffects: false }] },
-    plugins: [sourceUrls(folder), bundledSource(), plainHttp(), nativeBase64(), ...finishedJson()],
+    plugins: [sourceUrls(folder), bundledChildren(), plainHttp(), nativeBase64(), ...finishedJson()],
   });
   await bundle.write({ dir: folder, format: 'esm', comments: { jsdoc: false }, ...output });
   await bundle.close();
@@ -101,14 +106,10 @@ function sourceUrls(folder: string): Plugin {
   };
 }
 
-/** Makes the bundle start the bundled source. It must follow {@link sourceUrls}, which would replace the bundle's own URL. */
-function bundledSource(): Plugin {
-  const handler = (code: string) => {
-    const path = "'../sources/source-process.ts'";
-    assert(code.includes(path), `own-process.ts must name ${path}`);
-    return code.replace(path, "new URL('source-process.js', import.meta.url).href");
-  };
-  return { name: 'bundled-source', transform: { filter: { id: /own-process\.ts$/ }, handler } };
+/** Makes a bundle start its child processes from its own folder. */
+function bundledChildren(): Plugin {
+  const handler = (code: string) => `${code}startProgramsFrom(import.meta.dirname);`;
+  return { name: 'bundled-children', transform: { filter: { id: /own-process\.ts$/ }, handler } };
 }
 
 /** Replaces two modules with the data that commands use of them, so that no command builds the schemas of all others. */

@@ -13,6 +13,13 @@ import { step } from './progress.mjs';
 
 /** @typedef {'contracts' | 'circuits' | 'commands' | 'services' | 'windows'} BuildStep */
 
+/** core/cli/build.ts adds these programs to both the command line and the app's services. */
+const childPrograms = [
+  'core/adapters/proving/prover-process.ts',
+  'core/adapters/sources/source-process.ts',
+  'core/services/authority/keeper/keeper-process.ts',
+];
+
 /**
  * Each step has a program. The field `reads` holds the paths that the program reads without importing them.
  * The field `writes` holds the program's outputs. The steps are independent of each other.
@@ -33,13 +40,13 @@ const buildSteps = {
   commands: {
     text: 'bundling the command line',
     program: 'core/cli/build.ts',
-    reads: ['core/cli/main.ts', 'core/adapters/sources/source-process.ts'],
+    reads: ['core/cli/main.ts', ...childPrograms],
     writes: ['build/cli/main.js'],
   },
   services: {
     text: "bundling the app's services",
     program: 'electron/build-services.ts',
-    reads: ['electron/processes', 'core/adapters/sources/source-process.ts'],
+    reads: ['electron/processes', ...childPrograms],
     // The folder appears whole, so one file stands for all.
     writes: ['build/services/vault.js'],
   },

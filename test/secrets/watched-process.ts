@@ -12,7 +12,7 @@ import { isMainThread } from 'node:worker_threads';
 
 const { VOUCHSAFE_WATCH_FOLDER: folder = '', VOUCHSAFE_WATCH_NAME: parent = '' } = process.env;
 const program = process.argv[1] ?? '';
-const name = parent + (program.endsWith('ceremony-process.ts') ? '-job' : program.endsWith('keeper-process.ts') ? '-keeper' : '');
+const name = parent + (program.endsWith('ceremony-process.ts') ? '-job' : /keeper-process\.[jt]s$/.test(program) ? '-keeper' : '');
 
 /** When the process generates random bytes, its call stack is tested against these patterns. The first match gives the kind of secret. */
 const kinds = [

@@ -1,11 +1,13 @@
 /**
  * Starts one of Vouchsafe's own programs as a child process: the command line, the prover, a ceremony job, a share keeper or a source.
- * On plain Node, and when Electron runs in Node mode, the child runs the program's source file.
- * The bundled command line starts a source from its bundle instead (core/cli/build.ts).
+ * On plain Node, and when Electron runs in Node mode, the child runs a script. A bundled parent takes that script from its own bundle
+ * (core/cli/build.ts), because a bundle loads much faster than the source files.
  * A packaged app has no Node mode, because Electron's build option (fuse) RunAsNode is off.
  * A packaged app therefore starts a second copy of itself without windows, and selects the program with a command-line argument.
  */
 import { type ChildProcess, type SerializationType, type StdioOptions, spawn } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 const programs = {
@@ -40,6 +42,21 @@ interface ElectronProcess {
   readonly defaultApp?: boolean;
 }
 
+let bundleFolder: string | undefined;
+
+/** Makes later child processes start from the bundle in `folder`. The bundler adds a call of this function to each bundle. */
+export function startProgramsFrom(folder: string): void {
+  bundleFolder = folder;
+}
+
+/** Returns the program's script in the bundle, or its source file if the bundle does not contain that program. */
+function findScript(program: OwnProgram): string {
+  const source = fileURLToPath(new URL(programs[program], import.meta.url));
+  if (bundleFolder === undefined) return source;
+  const bundled = join(bundleFolder, basename(source).replace(/\.ts$/, '.js'));
+  return existsSync(bundled) ? bundled : source;
+}
+
 export function startOwnProcess(
   program: OwnProgram,
   args: readonly string[],
@@ -56,7 +73,7 @@ export function startOwnProcess(
   const unsandboxed = program === 'source' ? ['--no-sandbox', '--no-zygote'] : ['--no-sandbox'];
   if (executable) return spawn(executable, [...unsandboxed, headlessSwitch, ...own], { stdio, serialization });
   if (type !== 'browser') {
-    const file = fileURLToPath(new URL(programs[program], import.meta.url));
+    const file = findScript(program);
     return spawn(process.execPath, [file, ...args], { env: { ...process.env, ELECTRON_RUN_AS_NODE: '1' }, stdio, serialization });
   }
   const app = defaultApp ? [fileURLToPath(new URL('../../..', import.meta.url))] : [];

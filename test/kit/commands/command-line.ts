@@ -1,12 +1,13 @@
 /** Runs commands and services with the bundled command line. Also starts anvil (Foundry's local node) as an external chain. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { closeSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { closeSync, mkdtempSync, openSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Terminal } from '../../../core/cli/invocation.ts';
+import { findBundle } from '../runner/bundle.ts';
 import { foundryProgram } from '../runner/platform.ts';
 import { requireDeclaredFields } from './json-fields.ts';
 
@@ -105,8 +106,7 @@ function openSecret(file: string, secret: string | undefined): number {
 
 /** The bundle has its own copy of each module, so commands share no state with the services and members of a test. */
 function bundledCommandLine(): typeof import('../../../core/cli/command-line.ts') {
-  const [build = ''] = /\d+/.exec(readFileSync(join(project, 'build/cli/main.js'), 'utf8')) ?? [];
-  return createRequire(import.meta.url)(join(project, 'build/cli', build, 'command-line.js'));
+  return createRequire(import.meta.url)(join(findBundle(), 'command-line.js'));
 }
 
 /** Runs a command as a child process, and waits for it to exit. */

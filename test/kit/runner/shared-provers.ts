@@ -27,7 +27,7 @@ export function shareProvers(): void {
   childProcess.spawn = new Proxy(spawn, {
     apply(_, self, args) {
       const start = (): ChildProcess => Reflect.apply(spawn, self, args);
-      return String(args[1]?.[0]).endsWith('prover-process.ts') ? new ProverClient(start) : start();
+      return /prover-process\.[jt]s$/.test(String(args[1]?.[0])) ? new ProverClient(start) : start();
     },
   });
   syncBuiltinESMExports();
