@@ -84,6 +84,8 @@ export function commandLine(): Command {
     if (command.optsWithGlobals().json) chooseJson();
     const { onSlowService } = await import('../adapters/http/connection/slow-services.ts');
     onSlowService((notice) => warn(english(notice)));
+    const { enableNativeCurves } = await import('../adapters/system/node-curves.ts');
+    enableNativeCurves();
     await reachOwnNodeLocally(command);
     await completeIds(command);
   });

@@ -108,8 +108,6 @@ export function withMember<Result>(options: HomeOptions, work: (call: Call) => P
 /** Opens the home's program for one command, and always closes it. */
 async function withOwnProgram<Result>(home: string, lock: DocumentLock, work: (call: Call) => Promise<Result>): Promise<Result> {
   const { withCommandProgram } = await import('../services/member/program/command-program.ts');
-  const { expectFewSignatures } = await import('../crypto/request-key.ts');
-  expectFewSignatures();
   const onFaultyAuthority = (_: string, warning: Sentence) => warn(english(warning));
   const config = { home, lock, onUnreadable: printError, onFaultyAuthority, onSealing: showSealing };
   return withCommandProgram(config, { warn, onError: printError }, work);

@@ -19,6 +19,7 @@ import type { Random } from '../base/ports.ts';
 import { say } from '../base/sentence.ts';
 import { splitPhraseWords } from '../base/typed-text.ts';
 import { type MessageKey, messageKeyFrom } from './message-box.ts';
+import { nativeCurves } from './native-curves.ts';
 import { type RequestKey, requestKeyFrom } from './request-key.ts';
 
 /** The highest index of an account or pseudonym. These indices are non-hardened BIP-32 indices. */
@@ -107,7 +108,8 @@ function chainAccount(seed: PersonSeed, index: number): ChainAccount {
  * The address is the last 20 bytes of the Keccak-256 hash of the uncompressed public key.
  */
 export function addressOfPrivateKey(privateKey: Uint8Array): Hex {
-  return toHex(keccak_256(secp256k1.getPublicKey(privateKey, false).subarray(1)).subarray(12));
+  const publicKey = nativeCurves().secp256k1?.publicKey(privateKey) ?? secp256k1.getPublicKey(privateKey, false);
+  return toHex(keccak_256(publicKey.subarray(1)).subarray(12));
 }
 
 function labelledKey(seed: PersonSeed, label: string): Uint8Array {

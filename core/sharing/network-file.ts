@@ -5,7 +5,6 @@
  * The program fetches circuit files by the hashes that the network file lists.
  */
 
-import { ed25519 } from '@noble/curves/ed25519.js';
 import { sha256 } from '@noble/hashes/sha2.js';
 import canonicalize from 'canonicalize';
 import { z } from 'zod';
@@ -14,6 +13,7 @@ import { assert } from '../base/assert.ts';
 import { fromHex, type Hex, isHex, toHex, utf8 } from '../base/bytes.ts';
 import { authoritiesMax, networkNameMax, proxiesMax } from '../base/limits.ts';
 import { type Sentence, say } from '../base/sentence.ts';
+import { requestKeyFrom, signWithRequestKey, verifyRequestSignature } from '../crypto/request-key.ts';
 import { ceremonySchema } from './ceremony.ts';
 import { type ContractAddresses, noContract } from './chain.ts';
 import { type Rates, ratesSchema } from './rates.ts';
@@ -324,8 +324,9 @@ function signedBytes(network: unknown): Uint8Array {
 /** Validates `network` and signs it with the operator's Ed25519 key. Returns the file's text. */
 export function signNetworkFile(network: NetworkContent, secretKey: Uint8Array): string {
   const checked = contentSchema.parse(network);
-  const signature = ed25519.sign(signedBytes(checked), secretKey);
-  return fileText({ network: checked, signer: toHex(ed25519.getPublicKey(secretKey)), signature: toHex(signature) });
+  const key = requestKeyFrom(secretKey);
+  const signature = signWithRequestKey(key, signedBytes(checked));
+  return fileText({ network: checked, signer: toHex(key.publicKey), signature: toHex(signature) });
 }
 
 function fileText(file: unknown): string {
@@ -395,7 +396,7 @@ function verifyNetworkFile(text: string): SignedNetwork {
       say`The file has format version ${version.data.version}; this program knows up to ${NETWORK_FILE_VERSION}.`,
       say`Update Vouchsafe and join again.`,
     );
-  if (!ed25519.verify(fromHex(file.data.signature), signedBytes(file.data.network), fromHex(file.data.signer), { zip215: false }))
+  if (!verifyRequestSignature(fromHex(file.data.signer), signedBytes(file.data.network), fromHex(file.data.signature)))
     refuse(
       'NETWORK_FILE_SIGNATURE_INVALID',
       say`The signature of the network file does not match its contents. The file was changed after it was signed.`,

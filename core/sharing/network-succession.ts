@@ -3,8 +3,9 @@
  * Invariant: the chain, the public parameters and the existing markets never change.
  * The contracts `EntityRegistry` and `DataRecords` are replaced only once, when the PKG is split into several authorities.
  */
-import { ed25519 } from '@noble/curves/ed25519.js';
+
 import { fromHex, type Hex, toHex, utf8 } from '../base/bytes.ts';
+import { requestKeyFrom, signWithRequestKey, verifyRequestSignature } from '../crypto/request-key.ts';
 import type { Network, SignedNetwork } from './network-file.ts';
 
 /** Whether `next` may replace `known`. Use this check only before the hand-over, when the operator's signature alone makes a file valid. */
@@ -29,7 +30,7 @@ export function keepsContracts({ network: known, signer }: SignedNetwork, next: 
     earlier.dataRecords === known.contracts.dataRecords &&
     earlier.enrolmentAddress === known.pkg.enrolmentAddress &&
     earlier.markets >= known.markets.length &&
-    ed25519.verify(fromHex(earlier.signature), splitStatement(next), fromHex(signer), { zip215: false })
+    verifyRequestSignature(fromHex(signer), splitStatement(next), fromHex(earlier.signature))
   );
 }
 
@@ -43,7 +44,7 @@ type Registers = Pick<Network, 'chain' | 'pkg' | 'authorities' | 'earlier'> & {
  * So a member who still has a network file from before the split can update directly to any later file.
  */
 export function signSplit(network: Registers, networkKey: Uint8Array): Hex {
-  return toHex(ed25519.sign(splitStatement(network), networkKey));
+  return toHex(signWithRequestKey(requestKeyFrom(networkKey), splitStatement(network)));
 }
 
 function splitStatement(network: Registers): Uint8Array {

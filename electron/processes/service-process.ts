@@ -4,6 +4,7 @@
  */
 import { runProxyScriptsWith } from '../../core/adapters/http/connection/web-proxy-settings.ts';
 import { preventCoreFiles } from '../../core/adapters/system/core-files.ts';
+import { enableNativeCurves } from '../../core/adapters/system/node-curves.ts';
 import { AppError } from '../../core/base/app-error.ts';
 import { say } from '../../core/base/sentence.ts';
 import { type Handlers, Link, type Port } from '../../core/services/hosting/link.ts';
@@ -43,6 +44,7 @@ interface ParentPort extends Port {
 /** Runs the service of this process. `start` receives the configuration from the main process and must validate that configuration. */
 export function runService(start: (config: unknown, surroundings: Surroundings) => Promise<StartedService>): void {
   preventCoreFiles();
+  enableNativeCurves();
   const parent = (process as unknown as { readonly parentPort: ParentPort }).parentPort;
   let service: StartedService | undefined;
   let starting: Promise<void> | undefined;

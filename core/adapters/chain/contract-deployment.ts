@@ -3,12 +3,13 @@
  * Before the market is deployed, the verifier gets its verifying keys and is sealed against further changes.
  */
 import { ContractFactory, Wallet } from 'ethers';
-import { type Hex, toHex } from '../../base/bytes.ts';
+import type { Hex } from '../../base/bytes.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 import { circuitId } from '../../proofs/identifiers.ts';
 import { contractVerifyingKey } from '../../proofs/proof.ts';
 import type { VerifyingKey } from '../../proofs/verifying-key.ts';
 import { type ContractName, noContract, type Registers } from '../../sharing/chain.ts';
+import { AccountKey } from '../../sharing/signatures.ts';
 import { loadContractArtifact } from './contract-artifacts.ts';
 import { encodeCall } from './contract-calls.ts';
 import type { ChainProvider } from './ethers-provider.ts';
@@ -78,7 +79,7 @@ export function deployMarket(
 async function deployVerifier(deployment: Deployer & Pick<Deployment, 'verifyingKeys'>): Promise<Hex> {
   const { provider, deployerKey, verifyingKeys, onStep } = deployment;
   const verifier = await deployerOf(deployment)('groth16Verifier');
-  const wallet = new Wallet(toHex(deployerKey), provider);
+  const wallet = new Wallet(new AccountKey(deployerKey), provider);
   const send = (data: Hex) => sendAndWait(provider, wallet, { to: verifier, data }, 0);
   for (const [name, key] of Object.entries(verifyingKeys)) {
     await send(encodeCall('groth16Verifier', 'register', [circuitId(name), contractVerifyingKey(key)]));
@@ -94,7 +95,7 @@ function deployerOf({
   onStep,
   confirmations = 0,
 }: Deployer): (name: ContractName, ...values: unknown[]) => Promise<Hex> {
-  const wallet = new Wallet(toHex(deployerKey), provider);
+  const wallet = new Wallet(new AccountKey(deployerKey), provider);
   return async (name, ...values) => {
     const artifact = loadContractArtifact(name);
     const creation = await new ContractFactory(artifact.abi, artifact.bytecode).getDeployTransaction(...values);

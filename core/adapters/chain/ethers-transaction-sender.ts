@@ -4,7 +4,7 @@
  */
 import { isError, Transaction, type TransactionReceipt, type TransactionRequest, Wallet } from 'ethers';
 import { AppError } from '../../base/app-error.ts';
-import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
+import { fromHex, type Hex } from '../../base/bytes.ts';
 import { say, sentenceOf, verbatim } from '../../base/sentence.ts';
 import {
   addressOf,
@@ -16,6 +16,7 @@ import {
   type TransactionFate,
   type TransactionSender,
 } from '../../sharing/chain.ts';
+import { AccountKey } from '../../sharing/signatures.ts';
 import { notifySlowService } from '../http/connection/slow-services.ts';
 import { poll } from '../system/polling.ts';
 import { chainFailure } from './chain-failure.ts';
@@ -104,7 +105,7 @@ export class EthersTransactionSender implements TransactionSender {
   }
 
   async prepare(call: ChainCall, privateKey: Uint8Array, nonce: number, gasMin = 0n): Promise<SignedTransaction> {
-    const wallet = new Wallet(toHex(privateKey));
+    const wallet = new Wallet(new AccountKey(privateKey));
     const { to, data, value } = this.#encoded(call);
     try {
       const [gas, prices, limit, { chainId }] = await Promise.all([

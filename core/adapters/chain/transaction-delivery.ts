@@ -4,11 +4,12 @@
  * Invariant: a transaction counts as replaced only if a final block holds a different call with its sender and nonce.
  */
 
-import { SigningKey, Transaction, type TransactionLike, type TransactionReceipt, type TransactionResponse, toQuantity } from 'ethers';
+import { computeAddress, Transaction, type TransactionLike, type TransactionReceipt, type TransactionResponse, toQuantity } from 'ethers';
 import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 import { accountInUse, type Replacing, type SignedTransaction } from '../../sharing/chain.ts';
+import { AccountKey } from '../../sharing/signatures.ts';
 import { poll } from '../system/polling.ts';
 import { isRefusal } from './chain-failure.ts';
 import type { ChainProvider } from './ethers-provider.ts';
@@ -41,9 +42,10 @@ interface Delivery {
 
 export function signed(fields: TransactionLike<string>, privateKey: Uint8Array | string): SignedTransaction {
   const transaction = Transaction.from(fields);
-  transaction.signature = new SigningKey(privateKey).sign(transaction.unsignedHash);
-  const { serialized, hash, from, nonce } = transaction;
-  return { raw: serialized as Hex, hash: hash as Hex, from: from?.toLowerCase() as Hex, nonce };
+  const key = new AccountKey(privateKey);
+  transaction.signature = key.sign(transaction.unsignedHash);
+  const { serialized, hash, nonce } = transaction;
+  return { raw: serialized as Hex, hash: hash as Hex, from: computeAddress(key).toLowerCase() as Hex, nonce };
 }
 
 /**

@@ -1,16 +1,40 @@
-/** Signs and verifies consensus messages with Ed25519 (RFC 8032) from node:crypto. */
-import { createPublicKey, type KeyObject, sign, verify } from 'node:crypto';
+/** Signs and verifies consensus messages and requests with Ed25519 (RFC 8032) from node:crypto. */
+import { createPrivateKey, createPublicKey, type KeyObject, sign, verify } from 'node:crypto';
 import { concatBytes, equalBytes, fromHex, toHex } from '../../base/bytes.ts';
 import type { Sign, Verify } from '../../consensus/signing.ts';
+import type { NativeEd25519 } from '../../crypto/native-curves.ts';
 
 /** The SubjectPublicKeyInfo prefix of a 32-byte key (RFC 8410). */
 const keyInfoPrefix = fromHex('0x302a300506032b6570032100');
+/** The PKCS #8 prefix of a 32-byte private key (RFC 8410). */
+const privateKeyPrefix = fromHex('0x302e020100300506032b657004220420');
 /** The number of parsed keys to cache. It is enough for the validators of two epochs in the largest possible network. */
 const keysMax = 8_192;
 /** The number of valid signatures to cache, enough for a few hundred blocks. */
 const signaturesMax = 16_384;
 
 const parsedKeys = new Map<string, KeyObject>();
+
+export const nodeEd25519: NativeEd25519 = {
+  publicKey(privateKey) {
+    const keyInfo = createPublicKey(parsePrivateKey(privateKey)).export({ format: 'der', type: 'spki' });
+    return new Uint8Array(keyInfo.subarray(keyInfoPrefix.length));
+  },
+  sign: (privateKey, message) => signerOf(parsePrivateKey(privateKey))(message),
+  verify: (publicKey, message, signature) => verify(null, message, parsedKey(publicKey), signature),
+};
+
+/** Converts a 32-byte private key for node:crypto. The encoded copy stays out of Node's shared pool of buffers, and is erased. */
+export function parsePrivateKey(privateKey: Uint8Array): KeyObject {
+  const encoded = Buffer.alloc(privateKeyPrefix.length + privateKey.length);
+  encoded.set(privateKeyPrefix);
+  encoded.set(privateKey, privateKeyPrefix.length);
+  try {
+    return createPrivateKey({ key: encoded, format: 'der', type: 'pkcs8' });
+  } finally {
+    encoded.fill(0);
+  }
+}
 
 /** Signs with a private Ed25519 key. */
 export function signerOf(privateKey: KeyObject): Sign {

@@ -9,6 +9,7 @@ import { proofsMax } from '../../consensus/limits.ts';
 import { unfundedTransactionGasMax } from '../../ledger/limits.ts';
 import { type Misbehaviour, misbehaviourAddress } from '../../ledger/misbehaviour.ts';
 import type { OrderedLedger } from '../../ledger/ordering.ts';
+import { AccountKey } from '../../sharing/signatures.ts';
 
 interface ReporterOptions {
   readonly ledger: OrderedLedger;
@@ -30,7 +31,7 @@ export class MisbehaviourReporter {
 
   constructor({ ledger, key, onFailure }: ReporterOptions) {
     this.#ledger = ledger;
-    this.#wallet = new Wallet(toHex(key));
+    this.#wallet = new Wallet(new AccountKey(key));
     this.#onFailure = onFailure;
   }
 

@@ -2,16 +2,17 @@
  * Stores a validator's keys in a sealed document. One key signs the validator's votes, and another secures its connections to peers.
  * The document also contains the id of the validator's vote log.
  */
-import { createPrivateKey, type KeyObject } from 'node:crypto';
+import type { KeyObject } from 'node:crypto';
 import { hkdf } from '@noble/hashes/hkdf.js';
 import { sha256 } from '@noble/hashes/sha2.js';
 import { z } from 'zod';
+import { parsePrivateKey } from '../../adapters/system/node-ed25519.ts';
 import { filesIn } from '../../adapters/validator/log-files.ts';
 import type { ValidatorKeys } from '../../adapters/validator/rbft-ordering.ts';
 import { publicKeyName } from '../../adapters/validator/transport-certificate.ts';
 import { FileVoteLog, voteLogName } from '../../adapters/validator/vote-log.ts';
 import { AppError } from '../../base/app-error.ts';
-import { concatBytes, fromHex, type Hex, toHex, utf8 } from '../../base/bytes.ts';
+import { fromHex, type Hex, toHex, utf8 } from '../../base/bytes.ts';
 import type { Random } from '../../base/ports.ts';
 import { say } from '../../base/sentence.ts';
 import { type Documents, singleDocument } from '../../sharing/documents.ts';
@@ -24,9 +25,6 @@ const keysSchema = z.strictObject({
   logId: hexOfLength(16),
 });
 const keysDocument = singleDocument('validator-keys', keysSchema);
-
-/** The PKCS #8 prefix of a 32-byte private Ed25519 key (RFC 8410). */
-const privateKeyPrefix = fromHex('0x302e020100300506032b657004220420');
 
 /** A validator's public keys, as listed in the genesis document. */
 interface ValidatorNames {
@@ -94,5 +92,5 @@ async function storedKeys(documents: Documents, home: string): Promise<z.infer<t
 }
 
 function privateKey(secret: Hex): KeyObject {
-  return createPrivateKey({ key: Buffer.from(concatBytes(privateKeyPrefix, fromHex(secret))), format: 'der', type: 'pkcs8' });
+  return parsePrivateKey(fromHex(secret));
 }

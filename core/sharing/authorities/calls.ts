@@ -3,12 +3,11 @@
  * The contract `Authorities` executes a call once a majority of the authorities has signed that call.
  */
 import { TypedDataEncoder } from 'ethers/hash';
-import { recoverAddress } from 'ethers/transaction';
 import { z } from 'zod';
 import type { Hex } from '../../base/bytes.ts';
 import type { ChainAccount } from '../../crypto/key-derivation.ts';
 import { contractDomain, hexOfLength, hexUpTo } from '../enrolment.ts';
-import { signDigest } from '../signatures.ts';
+import { signDigest, signerOfDigest } from '../signatures.ts';
 
 export const callSchema = z.strictObject({
   target: hexOfLength(20),
@@ -53,11 +52,7 @@ export function signCall(account: ChainAccount, domain: CallDomain, call: Author
  */
 export function signerOf(digest: Hex, signature: Hex): Hex | null {
   if (!/^0x[0-9a-f]{128}1[bc]$/.test(signature) || BigInt(`0x${signature.slice(66, 130)}`) > S_MAX) return null;
-  try {
-    return recoverAddress(digest, signature).toLowerCase() as Hex;
-  } catch {
-    return null; // ethers throws if r or s is invalid
-  }
+  return signerOfDigest(signature, digest);
 }
 
 /**

@@ -1,6 +1,9 @@
 /** Vitest loads this file before every test file, except the window tests. */
 import { flushCompileCache } from 'node:module';
 import { afterAll, expect } from 'vitest';
+import { enableNativeCurves } from '../../../core/adapters/system/node-curves.ts';
+import { startProgramsFrom } from '../../../core/adapters/system/own-process.ts';
+import { findBundle } from './bundle.ts';
 import { cachePassphraseHashes } from './passphrase-cache.ts';
 import { confineProductPorts } from './ports.ts';
 import { givenNode } from './runtime.ts';
@@ -9,8 +12,10 @@ import { endSharedProvers, shareProvers } from './shared-provers.ts';
 if (givenNode !== undefined) expect([process.versions.node, process.versions.electron]).toEqual([givenNode, undefined]);
 
 confineProductPorts();
+enableNativeCurves();
 
 if (expect.getState().testPath?.includes('/test/integration/')) {
+  startProgramsFrom(findBundle());
   cachePassphraseHashes();
   const { enableQuickProofs } = await import('./quick-proofs.ts');
   await enableQuickProofs();

@@ -1,7 +1,8 @@
 /** Makes the validators certify a new block (R9). It holds a transfer that nobody could have known before, so no clock is needed. */
 import { isError, keccak256, Wallet } from 'ethers';
-import { type Hex, toHex } from '../../../base/bytes.ts';
+import type { Hex } from '../../../base/bytes.ts';
 import type { Random } from '../../../base/ports.ts';
+import { AccountKey } from '../../../sharing/signatures.ts';
 import { poll } from '../../system/polling.ts';
 import { setResponseTimeout } from '../../system/timeout.ts';
 import { isRefusal } from '../chain-failure.ts';
@@ -18,7 +19,7 @@ const WAIT_MS_MAX = 10_000;
 export async function makeNewBlock(heads: Heads, nodes: Nodes, chainId: number, random: Random): Promise<KnownChain | null> {
   const { chain, verifier } = heads;
   const base = chain.anchor;
-  const wallet = new Wallet(toHex(random.bytes(32)));
+  const wallet = new Wallet(new AccountKey(random.bytes(32)));
   const raw = await wallet.signTransaction({ type: 0, chainId, to: wallet.address, gasLimit: 21_000, gasPrice: 0 });
   const hash = keccak256(raw) as Hex;
   const deadline = new AbortController();

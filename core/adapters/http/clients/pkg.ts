@@ -50,6 +50,7 @@ import {
   revocationListSchema,
 } from '../../../sharing/pkg-messages.ts';
 import { type RoleRequest, type RoleStatus, roleStatusSchema, rolesUnsupported } from '../../../sharing/role-requests.ts';
+import { AccountKey } from '../../../sharing/signatures.ts';
 import {
   type ComparisonResponse,
   comparisonResponseSchema,
@@ -293,7 +294,7 @@ export class PkgClient {
       messageKey: toHex(keys.messageKey.publicKey),
       roles,
     };
-    const possession = await new Wallet(toHex(keys.account.privateKey)).signTypedData(
+    const possession = await new Wallet(new AccountKey(keys.account.privateKey)).signTypedData(
       contractDomain(this.#network.chainId, this.#network.entityRegistry),
       possessionTypes,
       { ...pseudonym, applicant: toHex(applicant.key.publicKey) },

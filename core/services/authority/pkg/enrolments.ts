@@ -3,12 +3,12 @@
  * The operator approves or refuses each application. The PKG then enrols the pseudonyms of approved applicants.
  */
 
-import { verifyTypedData, Wallet } from 'ethers';
+import { TypedDataEncoder, Wallet } from 'ethers';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { bodyBytes, readJsonBody, takeFromRate } from '../../../adapters/http/server/http-service.ts';
 import { networkOf, type RateLimit, RateLimiter } from '../../../adapters/http/server/rate-limiter.ts';
 import { AppError } from '../../../base/app-error.ts';
-import { type Hex, isHex, toHex } from '../../../base/bytes.ts';
+import { type Hex, isHex } from '../../../base/bytes.ts';
 import { withoutJoiners } from '../../../base/names.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
 import {
@@ -33,6 +33,7 @@ import {
   type RevocationList,
   updateNeeded,
 } from '../../../sharing/pkg-messages.ts';
+import { AccountKey, signerOfDigest } from '../../../sharing/signatures.ts';
 import type { AuthorityContext } from '../context.ts';
 import { enrolmentTimeMs } from '../enrolment-time.ts';
 import { type Application, newApplication } from './state.ts';
@@ -70,7 +71,7 @@ export class PkgEnrolments {
     const limits = { ...defaultLimits, ...changedLimits };
     this.#options = {
       ...context,
-      account: new Wallet(toHex(context.keys.account.privateKey)),
+      account: new Wallet(new AccountKey(context.keys.account.privateKey)),
       domain: contractDomain(BigInt(chain.chainId), contracts.entityRegistry),
       applicationLimiter: new RateLimiter(limits.applicationRate, context.clock),
       limits,
@@ -288,17 +289,8 @@ export class PkgEnrolments {
   #requirePossession(pseudonym: Pseudonym, possession: Hex, applicantKey: Hex): void {
     const { domain, followed } = this.#options;
     const isSignedFor = (verifyingContract: Hex) => {
-      try {
-        const signer = verifyTypedData(
-          { ...domain, verifyingContract },
-          possessionTypes,
-          { ...pseudonym, applicant: applicantKey },
-          possession,
-        );
-        return signer.toLowerCase() === pseudonym.pseudonym;
-      } catch {
-        return false; // ethers throws on a malformed signature
-      }
+      const digest = TypedDataEncoder.hash({ ...domain, verifyingContract }, possessionTypes, { ...pseudonym, applicant: applicantKey });
+      return signerOfDigest(possession, digest) === pseudonym.pseudonym;
     };
     if (isSignedFor(domain.verifyingContract)) return;
     const { earlier } = followed.network;

@@ -3,6 +3,7 @@ import { registerHooks } from 'node:module';
 import { keccak256, SigningKey } from 'ethers';
 import { loadMclBn254 } from '../../../../core/adapters/ledger/mcl-bn254.ts';
 import { loadKeccak256 } from '../../../../core/adapters/ledger/wasm-keccak.ts';
+import { enableNativeCurves } from '../../../../core/adapters/system/node-curves.ts';
 import { memoized } from './recent.ts';
 
 /** Each has a stand-in of the same name in this folder. */
@@ -15,7 +16,6 @@ const replaced = [
   'adapters/proving/circuit-artifacts.ts',
   'adapters/validator/ticks.ts',
   'crypto/mcl-engine.ts',
-  'crypto/request-key.ts',
   'ledger/limits.ts',
   'services/authority/keeper/keeper-client.ts',
   'services/member/buying/subscriptions/archiving.ts',
@@ -34,6 +34,7 @@ const coreUrlOf = (path: string) => urlOf(`../../../../core/${path}`);
 
 /** Call it before importing the product. Only a stand-in itself then gets the real module. */
 export async function installStandIns(): Promise<void> {
+  enableNativeCurves();
   keccak256.register(await loadKeccak256());
   SigningKey.recoverPublicKey = memoized(SigningKey.recoverPublicKey);
   SigningKey.computePublicKey = memoized(SigningKey.computePublicKey);
