@@ -14,6 +14,7 @@ Share data:
   dataset       import a file of readings as a dataset: a table with an ID
   source        connect a machine, and collect its readings
   share         give data to one company, or accept data that is given to you
+  fleet         collect many machines' readings in one table, or supply yours
   view          show or export the data that you have
 
   $ vouchsafe dataset import pump.csv --home ada

@@ -51,6 +51,7 @@ it('--help uses a term of the glossary only if it explains the term', () => {
 
 it('--help has only valid commands and examples', async () => {
   expect(firstCommands).toContain('share');
+  expect(firstCommands).toContain('fleet');
   expect(commandLine().commands.map((command) => command.name())).toEqual(expect.arrayContaining(firstCommands));
   const examples = [...firstPage.matchAll(/\$ vouchsafe (.+)/g)].map(([, line = '']) => chosenBy(line));
   expect(await Promise.all(examples)).toEqual(['dataset import', 'share add']);
