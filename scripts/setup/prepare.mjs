@@ -17,20 +17,42 @@ import { installLibraries, loaderCache, missingLibraries } from './system-librar
  * @param {{steps: readonly import('./build-steps.mjs').BuildStep[]}} wanted
  */
 export async function prepare({ steps }) {
-  checkPlatform();
+  checkWindowsProcessor();
+  checkElectronExists();
   if (!(await isPrepared(steps))) await installMissing(steps);
   // The users of a read-only checkout cannot write the mark themselves.
   if (!isMarkedReady()) await checkAndMark();
 }
 
 /** classic-level and Foundry have no binary for Windows on ARM. An x64 Node installs the x64 build of every package, and of Electron. */
-function checkPlatform() {
+function checkWindowsProcessor() {
   if (process.platform !== 'win32' || process.arch === 'x64') return;
   throw new SetUpError(
     `On Windows, Vouchsafe needs the x64 build of Node, but this one is for ${process.arch}.`,
     'Nothing was changed.',
     'Install Node for x64 (https://nodejs.org), then run the same command again. Windows 11 on ARM runs x64 programs.',
   );
+}
+
+/** Refuses a platform for which Electron has no build, before anything is downloaded. A user may still supply an Electron for it. */
+function checkElectronExists() {
+  if (process.env.ELECTRON_OVERRIDE_DIST_PATH) return;
+  const { platform, arch } = process;
+  if (!['linux', 'darwin', 'win32'].includes(platform) || !['x64', 'arm64'].includes(arch)) {
+    throw new SetUpError(
+      `Vouchsafe needs Electron, which has no build for ${platform} on ${arch === 'arm' ? '32-bit ARM' : arch}.`,
+      'Nothing was downloaded or run.',
+      'Use Linux or macOS on x64 or arm64, or Windows on x64. Both the system and Node must be 64-bit versions.',
+    );
+  }
+  // Node's report is slow, so it is read only before Electron is installed.
+  if (platform === 'linux' && !isElectronReady() && process.report.getReport().header.glibcVersionRuntime === undefined) {
+    throw new SetUpError(
+      'Vouchsafe needs Electron, which has no build for a Linux without glibc, such as Alpine.',
+      'Nothing was downloaded or run.',
+      'Use a distribution with glibc, such as Debian, Ubuntu or Fedora.',
+    );
+  }
 }
 
 async function installMissing(steps) {

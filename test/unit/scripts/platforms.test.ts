@@ -1,6 +1,6 @@
 /** Checks that each supported platform gets its native code and libraries, and that the others get advice. */
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -50,6 +50,24 @@ test('on Windows on ARM, the set-up asks for the x64 build of Node', () => {
     Object.defineProperties(process, { platform: { value: 'win32' }, arch: { value: 'arm64' } });
     await prepare({ steps: [] });`);
   expect(errors).toContain('Install Node for x64');
+});
+
+test.each([
+  ['linux on 32-bit ARM', 'linux', 'arm'],
+  ['linux on riscv64', 'linux', 'riscv64'],
+  ['freebsd on x64', 'freebsd', 'x64'],
+  ['a Linux without glibc', 'linux', 'x64'],
+])('the set-up says that Electron has no build for %s, and downloads nothing', (name, platform, arch) => {
+  const checkout = temporaryFolder();
+  cpSync(join(projectRoot, 'scripts/setup'), join(checkout, 'scripts/setup'), { recursive: true });
+  const code = `const { prepare } = await import(${JSON.stringify(pathToFileURL(join(checkout, 'scripts/setup/prepare.mjs')).href)});
+    Object.defineProperties(process, { platform: { value: '${platform}' }, arch: { value: '${arch}' } });
+    process.report.getReport = () => ({ header: {} });
+    await prepare({ steps: [] }).catch((error) => console.error(error.message));`;
+  const errors = errorsOf(code, { ELECTRON_OVERRIDE_DIST_PATH: '' });
+  expect(errors).toContain(`Electron, which has no build for ${name}`);
+  expect(errors).not.toMatch(/github|network|connection/i);
+  expect(readdirSync(checkout)).toEqual(['scripts']);
 });
 
 test('a validator says what to do if its database has no binary', () => {
