@@ -34,6 +34,12 @@ test('every link leads to an existing file and heading', () => {
   expect(links().filter(({ target, anchor }) => !exists(target) || (anchor && !anchorsOf(target).includes(anchor)))).toEqual([]);
 });
 
+test("docs/README.md, which orders the app's help, links to every page outside the specification", () => {
+  const index = 'docs/README.md';
+  const listed = links().flatMap(({ file, target, anchor }) => (file === index && anchor === undefined ? [target] : []));
+  expect(pages.filter((page) => /^docs\/(?!spec\/)/.test(page) && page !== index && !listed.includes(page))).toEqual([]);
+});
+
 test('every path in the documentation exists', () => {
   const paths = mentions(/(?<![\w/.@-])((?:circuits|contracts|core|docs|electron|renderer|resources|scripts|test)\/[\w/.*-]*[\w*])/g);
   // Skip paths that refer to the `resources` folder of an installed app, not of the checkout.

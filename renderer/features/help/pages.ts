@@ -14,9 +14,9 @@ const sources = byName(
 );
 const pictures = byName(import.meta.glob<string>('../../../docs/pictures/*.png', { query: '?url', import: 'default', eager: true }));
 
-/** The pages in one folder of docs, in the order of the README's table. */
+/** The pages in one folder of docs, in the order in which docs/README.md links to them. */
 export function pagesIn(folder: 'manual' | 'operate'): string[] {
-  const place = (page: string) => sources.get('README.md')?.lastIndexOf(page) ?? 0;
+  const place = (page: string) => sources.get('docs/README.md')?.indexOf(`(${page.slice('docs/'.length)})`) ?? 0;
   return [...sources.keys()].filter((page) => page.startsWith(`docs/${folder}/`)).sort((left, right) => place(left) - place(right));
 }
 
