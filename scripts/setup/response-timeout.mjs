@@ -11,8 +11,13 @@ globalThis.fetch = async (address, options) => {
   try {
     return await fetch(address, { ...options, signal: limit.signal });
   } catch (error) {
-    throw new Error(`${new URL(address).host} cannot be reached: ${error.cause?.code ?? error.message}`, { cause: error });
+    throw new Error(`${new URL(address).host} cannot be reached: ${describeCause(error)}`, { cause: error });
   } finally {
     clearTimeout(timer);
   }
 };
+
+/** Describes the innermost cause, because `fetch` wraps a proxy's refusal or a failed connection in errors that give no reason. */
+function describeCause(error) {
+  return error.cause instanceof Error ? describeCause(error.cause) : error.message || error.code;
+}

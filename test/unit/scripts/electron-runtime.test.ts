@@ -7,19 +7,25 @@ import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { createServer, type RequestListener } from 'node:http';
-import type { AddressInfo } from 'node:net';
+import { createServer as createTlsServer } from 'node:https';
+import { type AddressInfo, connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { pipeline } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { crc32 } from 'node:zlib';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest';
+import { writeCertificate } from '../../kit/services/certificate.ts';
 import { projectRoot } from '../../tidy/project.ts';
 
 const { version } = JSON.parse(readFileSync(path.join(projectRoot, 'node_modules/electron/package.json'), 'utf8')) as { version: string };
 const archiveName = `electron-v${version}-${process.platform}-${process.arch}.zip`;
 const archive = zipOf({ electron: 'the program', version });
 const copyVersion = '42.0.0';
-const usesCopy = `Electron ${version} could not be downloaded: a pinned copy of ${copyVersion} is used for development and tests, never for a release.\n`;
+const usesCopy = `Electron ${version} could not be downloaded, so Vouchsafe uses a third party's build of the older Electron ${copyVersion}.
+That build lacks security fixes, and it can read the keys of every home that you open. Do not use it for real data.
+To forbid it and retry the official download, set VOUCHSAFE_NO_ELECTRON_FALLBACK=1. See docs/manual/install.md for other ways.
+`;
 
 /** Builds an uncompressed ZIP archive. */
 function zipOf(files: Record<string, string>): Buffer {
@@ -71,9 +77,13 @@ beforeEach(() => {
 
 afterEach(() => rmSync(folder, { recursive: true }));
 
-/** Installs Electron from a local server that answers with `handler`. Returns the printed output and the installed Electron version. */
-async function install(handler: RequestListener) {
-  const server = createServer(handler).listen(0, '127.0.0.1');
+/**
+ * Installs Electron from a local HTTPS server that answers with `handler`. Returns the printed output and the installed Electron version.
+ * If the installation fails, `installed` is the error.
+ */
+async function install(handler: RequestListener, variables: Record<string, string> = {}) {
+  const { certificate: certificateFile, privateKey: keyFile } = writeCertificate(folder);
+  const server = createTlsServer({ cert: readFileSync(certificateFile), key: readFileSync(keyFile) }, handler).listen(0, '127.0.0.1');
   await once(server, 'listening');
   const code = `
     import { installedVersion, installElectron, isElectronReady } from './scripts/setup/electron-runtime.mjs';
@@ -85,10 +95,13 @@ async function install(handler: RequestListener) {
   const child = spawn(process.execPath, ['--input-type=module', '-e', code], {
     cwd: folder,
     env: {
-      ...process.env,
+      ...Object.fromEntries(Object.entries(process.env).filter(([name]) => !/_proxy$|_mirror$/i.test(name))),
+      NODE_EXTRA_CA_CERTS: certificateFile,
+      VOUCHSAFE_NO_ELECTRON_FALLBACK: '',
       ELECTRON_OVERRIDE_DIST_PATH: '',
-      ELECTRON_MIRROR: `http://127.0.0.1:${(server.address() as AddressInfo).port}/`,
+      ELECTRON_MIRROR: `https://127.0.0.1:${(server.address() as AddressInfo).port}/`,
       XDG_CACHE_HOME: path.join(folder, 'cache'),
+      ...variables,
     },
     stdio: ['ignore', 'pipe', 'pipe'],
   });
@@ -120,4 +133,68 @@ test('uses the pinned copy when the server does not answer within 10 seconds', a
   expect(installed).toBe(copyVersion);
   expect(printed).toContain('no answer within 10 s');
   expect(printed.endsWith(usesCopy)).toBe(true);
+});
+
+const serveArchive: RequestListener = (_, response) => response.end(archive);
+const refuse: RequestListener = (_, response) => response.writeHead(403).end();
+
+/** Starts a web proxy that wants the login `ada:secret`. `tunnels` lists the destinations that it has connected. */
+async function startProxy() {
+  const tunnels: string[] = [];
+  const proxy = createServer().on('connect', ({ url = '', headers }, client) => {
+    if (headers['proxy-authorization'] !== `Basic ${btoa('ada:secret')}`) {
+      client.end('HTTP/1.1 407 Proxy Authentication Required\r\n\r\n');
+      return;
+    }
+    tunnels.push(url);
+    client.write('HTTP/1.1 200 OK\r\n\r\n');
+    pipeline(client, connect(Number(url.split(':')[1]), '127.0.0.1'), client, () => client.destroy());
+  });
+  await once(proxy.listen(0, '127.0.0.1'), 'listening');
+  onTestFinished(() => void proxy.close());
+  return { address: `127.0.0.1:${(proxy.address() as AddressInfo).port}`, tunnels };
+}
+
+test.each([
+  ['HTTPS_PROXY', 'http://'],
+  ['https_proxy', ''],
+])('downloads through the proxy in %s=%sLOGIN@HOST', async (name, scheme) => {
+  const { address, tunnels } = await startProxy();
+  const { installed } = await install(serveArchive, { [name]: `${scheme}ada:secret@${address}` });
+  expect(installed).toBe(version);
+  expect(tunnels).toHaveLength(1);
+});
+
+test('uses the proxy even if other proxy variables are empty or unusable, and prints no password', async () => {
+  const { address, tunnels } = await startProxy();
+  const variables = { HTTPS_PROXY: `http://ada:secret@${address}`, https_proxy: '', HTTP_PROXY: 'http://ada:secret@' };
+  const { printed } = await install(serveArchive, variables);
+  expect(tunnels).toHaveLength(1);
+  expect(printed.match(/\w+ is ignored/g)).toEqual(['HTTP_PROXY is ignored']);
+  expect(printed).not.toContain('secret');
+});
+
+test('bypasses the proxy for a mirror in NO_PROXY', async () => {
+  const { address, tunnels } = await startProxy();
+  const { installed } = await install(serveArchive, { HTTPS_PROXY: `http://ada:secret@${address}`, NO_PROXY: '127.0.0.1' });
+  expect(installed).toBe(version);
+  expect(tunnels).toEqual([]);
+});
+
+test('says that the proxy has refused the download, and uses the pinned copy', async () => {
+  const { address } = await startProxy();
+  const { printed, installed } = await install(serveArchive, { HTTPS_PROXY: `http://${address}` });
+  expect(printed).toMatch(/cannot be reached: Proxy.*407/);
+  expect(installed).toBe(copyVersion);
+});
+
+test('the variable forbids the pinned copy, and replaces an installed one once the official build can be downloaded', async () => {
+  const forbidden = { VOUCHSAFE_NO_ELECTRON_FALLBACK: '1' };
+  const refusal = 'VOUCHSAFE_NO_ELECTRON_FALLBACK forbids the fallback';
+  expect((await install(refuse, forbidden)).installed).toContain(refusal);
+  expect((await install(refuse, { VOUCHSAFE_NO_ELECTRON_FALLBACK: '0' })).installed).toBe(copyVersion);
+  expect((await install(refuse, forbidden)).installed).toContain(refusal);
+  // Services that already run on the copy still need its files.
+  expect(readFileSync(path.join(folder, 'node_modules/electron/dist/electron'), 'utf8')).toBe('the copy');
+  expect((await install(serveArchive, forbidden)).installed).toBe(version);
 });
