@@ -1,6 +1,6 @@
 #!/usr/bin/env node
-import { existsSync } from 'node:fs';
 /** The entry point that `npm install --global` installs. It works like `npm run vouchsafe`, from any folder. */
+import { existsSync, readFileSync } from 'node:fs';
 import module from 'node:module';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -32,7 +32,18 @@ async function runnableFolder() {
   return installedCopy(cacheFile);
 }
 
+/**
+ * Tells the command which version the official Electron has. On another version, the command warns when it creates a home
+ * (core/cli/fallback-warning.ts). An Electron that the user supplies is not the fallback, so it causes no warning.
+ */
+function announceOfficialElectron() {
+  if (process.env.ELECTRON_OVERRIDE_DIST_PATH) return;
+  const manifest = JSON.parse(readFileSync(path.join(projectRoot, 'package.json'), 'utf8'));
+  process.env.VOUCHSAFE_OFFICIAL_ELECTRON = manifest.devDependencies.electron;
+}
+
 async function runOnElectron() {
+  announceOfficialElectron();
   // A script of another npm project may call this command. npm's variables then describe that other project, so delete them.
   delete process.env.INIT_CWD;
   delete process.env.npm_lifecycle_event;

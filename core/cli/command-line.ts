@@ -11,6 +11,7 @@ import { ceremonyCommand } from './authorities/ceremony-commands.ts';
 import { fullName, ownSubcommands } from './command-names.ts';
 import { completionCommand } from './completion.ts';
 import { delegateCommand } from './delegates/delegate-commands.ts';
+import { warnAboutHomesOnFallback } from './fallback-warning.ts';
 import { feedCommand } from './feeds/feed-commands.ts';
 import { fleetCommand } from './fleets/fleet-commands.ts';
 import { addHelpPages } from './help.ts';
@@ -86,6 +87,7 @@ export function commandLine(): Command {
     onSlowService((notice) => warn(english(notice)));
     const { enableNativeCurves } = await import('../adapters/system/node-curves.ts');
     enableNativeCurves();
+    await warnAboutHomesOnFallback();
     await reachOwnNodeLocally(command);
     await completeIds(command);
   });

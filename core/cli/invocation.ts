@@ -32,6 +32,7 @@ interface Invocation {
   stream?: 'events' | 'log';
   passphrase?: Promise<string>;
   sealedPercent?: number;
+  hasWarnedOfFallback?: boolean;
 }
 
 const invocations = new AsyncLocalStorage<Invocation>();

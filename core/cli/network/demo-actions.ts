@@ -11,6 +11,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
+import { notifyNewHome } from '../../adapters/home/new-homes.ts';
 import { writing } from '../../adapters/system/atomic-file.ts';
 import { AppError } from '../../base/app-error.ts';
 import { english } from '../../base/sentence.ts';
@@ -73,6 +74,8 @@ export async function runDemo(options: DemoOptions): Promise<void> {
   const passphrase = randomBytes(18).toString('base64url');
   const lock = { passphrase, cost: leastCost };
   const report = new Report();
+  // Some demos create all their homes in child processes, whose warnings the user does not see.
+  notifyNewHome();
 
   const services: ChildProcess[] = [];
   const leave = async () => {

@@ -79,6 +79,26 @@ test('a command repeats the set-up only after a source was edited or added, or a
   expect(setsUp()).toBe(true);
 });
 
+test('on the fallback, the installed command names the official Electron, and stops as soon as the fallback is forbidden', () => {
+  write('package.json', '{ "devDependencies": { "electron": "99.0.0" } }');
+  write('node_modules/electron/package.json', '{ "version": "99.0.0" }');
+  write('node_modules/electron/install.js', 'throw new Error("the download fails");');
+  write('electron/version', '42.0.0');
+  cpSync(path.join(folder, 'electron'), path.join(folder, 'cache/vouchsafe/electron/42.0.0-linux-x64'), { recursive: true });
+  write('core/cli/main.ts', 'process.stdout.write(process.env.VOUCHSAFE_OFFICIAL_ELECTRON);');
+  const runInstalled = (noFallback: string) => {
+    const env = {
+      ...process.env,
+      ELECTRON_OVERRIDE_DIST_PATH: '',
+      VOUCHSAFE_NO_ELECTRON_FALLBACK: noFallback,
+      XDG_CACHE_HOME: path.join(folder, 'cache'),
+    };
+    return spawnSync(process.execPath, ['scripts/vouchsafe.mjs'], { cwd: folder, env, encoding: 'utf8' });
+  };
+  expect(runInstalled('')).toMatchObject({ status: 0, stdout: '99.0.0', stderr: expect.stringContaining("a third party's build") });
+  expect(runInstalled('1')).toMatchObject({ status: 1, stdout: '', stderr: expect.stringContaining('forbids the fallback') });
+});
+
 test('a command never runs an outdated bundle', () => {
   expect(run('owner', 'vouchsafe').stdout).toBe('the command ran\n');
   write('core/cli/main.ts', `console.log('the edit ran');`);
