@@ -1,12 +1,12 @@
 /**
- * Defines the vitest projects that scripts/test.mjs runs. Most test files get their own process, because they may stop services and change
- * global state.
- * `npm test` runs the projects `light` and `heavy`, and `npm run test:integration` runs `integration`.
+ * Defines the vitest projects that scripts/test.mjs runs.
+ * `npm test` runs the project `quick`, and `npm run test:integration` runs `expensive` and `integration`.
  * Files named `*.long.test.ts` add more cases, such as more random seeds. Only `npm run test:long` runs these files.
  */
 import { globSync, readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config';
+import { checkedCommitVariable } from './scripts/test-results.mjs';
 import { workersMax } from './test/kit/runner/ports.ts';
 import { SlowestFirst } from './test/kit/runner/timings.ts';
 
@@ -29,41 +29,79 @@ const networked = [
   'test/unit/core/adapters/validator/{peer-transport,snapshots}.test.ts',
   'test/unit/core/services/{authority,hosting,proxy}/**/*.test.ts',
 ];
-/** These are the only tests of `networked` that `npm test` runs. */
-const stories = ['test/integration/*/{story-proofs,feed-to-table}.test.ts'];
-const heavy = ['test/{circuits,contracts,simulator}/**/*.test.ts'];
+/** A whole trade with real proofs and validators. It is the only test of `networked` that `npm test` runs. */
+const trade = ['test/integration/trades/story-proofs.test.ts'];
+/** These tests run on every system, but each takes too much processor time for `npm test`: about four seconds or more. */
+const expensive = [
+  'test/circuits/*.test.ts',
+  'test/contracts/forge.test.ts',
+  'test/integration/feeds/feed-to-table.test.ts',
+  'test/property/{consensus-*,crypto-*,import-guesses,ledger-execution,meaning,shared-execution,ways-in}.test.ts',
+  'test/simulator/{canaries,recovery,simulator}.test.ts',
+  'test/unit/core/adapters/{ceremony/jobs,export/fleet-table,import/{bad-input,import-limits},validator/vote-log}.test.ts',
+  'test/unit/core/adapters/sources/{mqtt,opcua,opcua-readings}.test.ts',
+  'test/unit/core/cli/shared-options.test.ts',
+  'test/unit/core/ledger/{cost,ledger-copy}.test.ts',
+  'test/unit/core/services/backup/backup.test.ts',
+  'test/unit/core/services/member/{data/sources/{repair,sources},home/member-authorities}.test.ts',
+  'test/unit/core/sharing/authorities/changes/rounds.test.ts',
+  'test/unit/scripts/{check-all-linux,run}.test.ts',
+];
 
 const root = import.meta.dirname.replaceAll('\\', '/');
 /** Node loads these files itself, from its compile cache. Through Vite, they would load and run more slowly. */
 const nativeModules = new RegExp(`${root.replace(/\W/g, '\\$&')}/(?:circuits|contracts|core|test)/.*(?<!\\.test)\\.ts$`);
 
-/** Tests of pure code share their processes, and so load each module once. Those that replace something are left out. */
-const pure = globSync('test/{vectors,unit/core/{base,consensus,crypto,dataset,operations,proofs,sharing}}/**/*.test.ts', { cwd: root })
-  .map((file) => file.replaceAll('\\', '/'))
-  .filter((file) => !file.includes('.long.') && !/\bvi\.|\bprocess\.|globalThis/.test(readFileSync(`${root}/${file}`, 'utf8')));
+/** The code of these tests leaves no state in its process. The tests therefore share processes, which load each module only once. */
+const stateless = findFiles([
+  'test/{paper-scheme,property,tidy,vectors}/*.test.ts',
+  'test/unit/{electron,renderer}/**/*.test.ts',
+  'test/unit/core/{base,consensus,crypto,dataset,ledger,operations,proofs,sharing,version-1}/**/*.test.ts',
+  'test/unit/core/adapters/{chain,datasets,export,import,journal,ledger}/**/*.test.ts',
+  'test/unit/core/services/{health,member,network,operator}/**/*.test.ts',
+]).filter((file) => !/\bvi\.|\bprocess\.|globalThis|shifted-clock|^import \* as /m.test(readSource(file)));
+
+function findFiles(patterns: string[]): string[] {
+  return globSync(patterns, { cwd: root }).map((file) => file.replaceAll('\\', '/'));
+}
+
+function readSource(file: string): string {
+  return readFileSync(`${root}/${file}`, 'utf8');
+}
+
+function filesOf(include: string[], exclude: string[]): string[] {
+  const excluded = findFiles(exclude);
+  return findFiles(include).filter((file) => !excluded.includes(file));
+}
+
+const cheap = filesOf(['test/**/*.test.ts'], [...expensive, ...networked, ...endToEnd, ...long, ...unavailable]);
 
 /** Network tests spend much of their time waiting, and the long ones most of all. So there are more workers than cores. */
 const workers = { long: Math.min(2 * availableParallelism(), workersMax), other: Math.min(availableParallelism() + 1, 4) };
 
-/** Returns two projects. The second has the files that replace a module or its exports, which only Vite's loader allows. */
-function suite(name: string, include: string[], exclude: string[], timeoutMs: number, groupOrder = 1): TestProjectInlineConfiguration[] {
-  const files = globSync(include, { cwd: root }).map((file) => file.replaceAll('\\', '/'));
-  const mocking = files.filter((file) => /\bvi\.mock\(|^import \* as /m.test(readFileSync(`${root}/${file}`, 'utf8')));
-  const shared = {
+/**
+ * Returns three projects. In the first, each file has its own process, because it may stop services and change global state.
+ * The second shares its processes. The third has the files that replace a module or its exports, which only Vite's loader allows.
+ */
+function suite(name: string, files: string[], timeoutMs: number, groupOrder = 1): TestProjectInlineConfiguration[] {
+  const mocking = files.filter((file) => /\bvi\.mock\(|^import \* as /m.test(readSource(file)));
+  const sharing = files.filter((file) => stateless.includes(file));
+  const isolated = files.filter((file) => !mocking.includes(file) && !sharing.includes(file));
+  const settings = {
     setupFiles: ['test/kit/runner/set-up.ts'],
     maxWorkers: name.startsWith('long') ? workers.long : workers.other,
-    isolate: include !== pure,
     testTimeout: timeoutMs,
     hookTimeout: timeoutMs,
     sequence: { groupOrder },
   };
-  return [
-    {
-      extends: true,
-      test: { ...shared, name, include, exclude: [...exclude, ...mocking], server: { deps: { external: [nativeModules] } } },
-    },
-    { extends: true, test: { ...shared, name: `${name}-mocks`, include: mocking, exclude } },
+  const server = { deps: { external: [nativeModules] } };
+  const projects = [
+    { extends: true, test: { ...settings, name, include: isolated, server } },
+    { extends: true, test: { ...settings, name: `${name}-shared`, include: sharing, isolate: false, server } },
+    { extends: true, test: { ...settings, name: `${name}-mocks`, include: mocking } },
   ];
+  // Each project starts its own Vite server, even if it has no file.
+  return projects.filter(({ test }) => test.include.length > 0);
 }
 
 export default defineConfig({
@@ -72,8 +110,8 @@ export default defineConfig({
     // A shared server would let one project decide how another loads its modules.
     sharedViteServer: false,
     setupFiles: ['test/kit/runner/processor-time.ts', 'test/kit/runner/fixed-seeds.ts'],
-    // A command under test must never open the developer's own home.
-    env: { VOUCHSAFE_HOME: '', VOUCHSAFE_PASSPHRASE_FILE: '' },
+    // A command under test must never open the developer's own home, or add results to a running `npm run check:all`.
+    env: { VOUCHSAFE_HOME: '', VOUCHSAFE_PASSPHRASE_FILE: '', [checkedCommitVariable]: '' },
     allowOnly: false,
     passWithNoTests: false,
     retry: 0,
@@ -83,13 +121,12 @@ export default defineConfig({
     reporters: [['default', { summary: false }]],
     sequence: { sequencer: SlowestFirst },
     projects: [
-      ...suite('light', ['test/**/*.test.ts'], [...pure, ...heavy, ...networked, ...endToEnd, ...long, ...unavailable], 300_000),
-      ...suite('light-pure', pure, [], 300_000),
-      ...suite('heavy', heavy, [...networked, ...long, ...unavailable], 900_000),
-      ...suite('heavy-stories', stories, [], 900_000),
-      ...suite('integration', networked, [...stories, ...long, ...unavailable], 900_000),
-      ...suite('long', long, soak, 3_600_000),
-      ...suite('long-soak', soak, [], 3_600_000, 2),
+      ...suite('quick', cheap, 300_000),
+      ...suite('quick-trade', trade, 900_000),
+      ...suite('expensive', filesOf(expensive, [...long, ...unavailable]), 900_000),
+      ...suite('integration', filesOf(networked, [...trade, ...expensive, ...long, ...unavailable]), 900_000),
+      ...suite('long', filesOf(long, soak), 3_600_000),
+      ...suite('long-soak', soak, 3_600_000, 2),
       {
         extends: true,
         test: {

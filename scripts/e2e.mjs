@@ -4,15 +4,16 @@
  * Chromium's sandbox does not work for root. If root runs this script, the script therefore runs the tests as a separate test user.
  * That user can write only to a temporary folder.
  */
-import { appendFileSync, cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
-import { watchProcessorTime } from './processor-time.mjs';
+import { timed } from './processor-time.mjs';
 import { SetUpError } from './setup/failure.mjs';
 import { buildFolder, cacheFolder, electronFolder, executableName, projectRoot } from './setup/places.mjs';
 import { electronNodeEnvironment, run, runElectronNode } from './setup/processes.mjs';
 import { installDebianPackages } from './setup/system-libraries.mjs';
 import { countReport, printVerdict } from './test-report.mjs';
+import { recordResult } from './test-results.mjs';
 import { asTestUser, copyReadable, folderForTestUser, readableFolder, readableProject, testUser } from './test-user.mjs';
 
 const isRoot = process.platform === 'linux' && process.getuid() === 0;
@@ -51,8 +52,8 @@ export async function runEndToEnd(args) {
   return printVerdict([await countEndToEnd(args)]);
 }
 
-/** Runs end-to-end tests like {@link runEndToEnd}, but resolves to their results. */
-export async function countEndToEnd(args) {
+/** Runs end-to-end tests like {@link runEndToEnd}, but resolves to their results. A `quiet` run does not list the tests that pass. */
+export async function countEndToEnd(args, { quiet = false } = {}) {
   const { files, workers, pictures, options } = parseArguments(args);
   await makeFixture('The keys for quick proofs', ['test/kit/runner/quick-proofs.ts']);
   // The input of the ceremony takes minutes to compute, and the test user's own cache lasts only one run.
@@ -74,7 +75,7 @@ export async function countEndToEnd(args) {
       variables.VOUCHSAFE_E2E_SAMPLE = path.join(place, 'sample');
       const { code, ...times } = await timed((onStart) => runNode([sampleProgram], { isolated, variables, onStart }));
       if (code !== 0) return { passed: 0, failures: ['window tests: the sample was not set up; see the message above'] };
-      recordTiming({ run: runStart, file: sampleProgram, ...times, setUpSeconds: times.seconds });
+      recordResult({ run: runStart, file: sampleProgram, passed: true, ...times, setUpSeconds: times.seconds });
     }
     const testResults = [];
     let worstCode = 0;
@@ -89,7 +90,7 @@ export async function countEndToEnd(args) {
         '--project=e2e',
         // The test user cannot write to root's module cache.
         `--fsModuleCachePath=${path.join(place, `vitest-${worker}`)}`,
-        '--reporter=verbose',
+        quiet ? '--reporter=minimal' : '--reporter=verbose',
         '--reporter=json',
         `--outputFile.json=${report}`,
       ];
@@ -100,10 +101,12 @@ export async function countEndToEnd(args) {
       worstCode = Math.max(worstCode, code);
       const result = existsSync(report) ? JSON.parse(readFileSync(report, 'utf8')).testResults[0] : undefined;
       testResults.push(result ?? { name: file, assertionResults: [] });
-      // A file that ran only in part says little about its time.
-      if (code !== 0 || !result?.assertionResults.every(({ status }) => status === 'passed')) return;
-      const testsMs = result.assertionResults.reduce((sum, { duration }) => sum + duration, 0);
-      recordTiming({ run: runStart, file, ...times, setUpSeconds: Math.round(1000 * times.seconds - testsMs) / 1000 });
+      if (code > 128) return; // an interrupted file has no verdict
+      const tests = result?.assertionResults ?? [];
+      const passed = code === 0 && tests.length > 0 && tests.every(({ status }) => status === 'passed');
+      if (quiet) console.log(`${file}: ${passed ? 'passed' : 'failed'}`);
+      const testsMs = tests.reduce((sum, { duration }) => sum + (duration ?? 0), 0);
+      recordResult({ run: runStart, file, passed, ...times, setUpSeconds: Math.round(1000 * times.seconds - testsMs) / 1000 });
     }
 
     await Promise.all(
@@ -124,21 +127,6 @@ export async function countEndToEnd(args) {
 function usesSample(file) {
   const source = path.resolve(projectRoot, file.replace(/:\d+$/, ''));
   return existsSync(source) && readFileSync(source, 'utf8').includes('launchSample(');
-}
-
-/** Runs a program, whose process id `start` must pass to its argument. Only Linux gives `processorSeconds`. */
-async function timed(start) {
-  const startTime = Date.now();
-  let endWatch;
-  const code = await start((processId) => {
-    if (process.platform === 'linux') endWatch = watchProcessorTime(processId);
-  });
-  return { code, seconds: (Date.now() - startTime) / 1000, processorSeconds: endWatch?.() };
-}
-
-/** test/kit/runner/timings.ts describes the fields. */
-function recordTiming(timing) {
-  appendFileSync(path.join(buildFolder, 'test-timings.jsonl'), `${JSON.stringify(timing)}\n`);
 }
 
 /** The words before the first of vitest's options select files, by a part of the path or as `PATH:LINE`. */

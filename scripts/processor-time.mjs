@@ -8,8 +8,18 @@ import { readdirSync, readFileSync } from 'node:fs';
 const SAMPLE_MS = 1000;
 const TICKS_PER_SECOND = 100;
 
+/** Runs a program, whose process id `start` must pass to its argument. Only Linux gives `processorSeconds`. */
+export async function timed(start) {
+  const startTime = Date.now();
+  let endWatch;
+  const code = await start((processId) => {
+    if (process.platform === 'linux') endWatch = watchProcessorTime(processId);
+  });
+  return { code, seconds: (Date.now() - startTime) / 1000, processorSeconds: endWatch?.() };
+}
+
 /** Starts sampling. Returns a function that ends it, and returns the seconds. */
-export function watchProcessorTime(rootId) {
+function watchProcessorTime(rootId) {
   const living = new Set([rootId]);
   const ticksById = new Map();
   const timer = setInterval(() => {

@@ -67,6 +67,7 @@ const commands = {
   simulate: process.argv.includes('--members')
     ? program(['contracts', 'circuits'], 'test/simulator/members/main.ts')
     : program([], 'test/simulator/main.ts'),
+  'check:all': script(allSteps, './check-all/main.mjs', 'checkAll'),
   'check:secrets': script(allSteps, './secrets.mjs', 'checkSecrets'),
   bench: program(allSteps, 'test/bench/main.ts'),
   precompile: program([], 'scripts/precompile.ts'),
@@ -85,7 +86,7 @@ const commands = {
 };
 
 /** These commands write to the checkout even if it is set up. */
-const writingCommands = ['dev', 'test', 'test:integration', 'test:long', 'e2e', 'pictures', 'bench', 'precompile', 'package'];
+const writingCommands = ['dev', 'test', 'test:integration', 'test:long', 'e2e', 'check:all', 'pictures', 'bench', 'precompile', 'package'];
 
 /** These commands take `--node PROGRAM`. */
 const headlessCommands = ['demo', 'test', 'test:integration', 'test:long', 'simulate', 'crash', 'soak'];

@@ -1,7 +1,5 @@
 /** `node scripts/test-timings.mjs` prints the totals of the latest test runs, and the files of the last run that took the most work. */
-import { readFileSync } from 'node:fs';
-import path from 'node:path';
-import { buildFolder } from './setup/places.mjs';
+import { readResults } from './test-results.mjs';
 
 const ROWS = 10;
 
@@ -17,8 +15,7 @@ function totals(timings) {
   };
 }
 
-const lines = readFileSync(path.join(buildFolder, 'test-timings.jsonl'), 'utf8').trim().split('\n');
-const timings = lines.map((line) => JSON.parse(line));
+const timings = readResults();
 const runs = [...new Set(timings.map(({ run }) => run))].slice(-ROWS);
 const timingsOf = (wanted) => timings.filter(({ run }) => run === wanted);
 const dearest = timingsOf(runs.at(-1)).sort((left, right) => right.processorSeconds - left.processorSeconds);

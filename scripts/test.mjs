@@ -1,46 +1,62 @@
 /**
- * `npm test` runs the linter, the type check, the tests that need no network, and three whole stories. One of them opens a real window.
+ * `npm test` runs the linter, the type check, the cheap tests, one whole trade, and a short test in a real window.
  * The linter and the type check count as one test each. With arguments, as in `npm test -- FILE -t NAME --watch`, only vitest runs.
- * `npm run test:integration` runs the tests that need a network, and `npm run test:long` those in *.long.test.ts.
+ * `npm run test:integration` runs the expensive tests and those that need a network, and `npm run test:long` those in *.long.test.ts.
  * With `--node PROGRAM`, each suite runs only its headless tests, through `runOnNode`.
  */
-import { mkdirSync, rmSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { countEndToEnd, ensureSession } from './e2e.mjs';
-import { buildFolder } from './setup/places.mjs';
+import { SetUpError } from './setup/failure.mjs';
+import { buildFolder, projectRoot } from './setup/places.mjs';
 import { prepare } from './setup/prepare.mjs';
 import { runElectronNode } from './setup/processes.mjs';
 import { countReport, printVerdict } from './test-report.mjs';
 
+const vitest = 'node_modules/vitest/vitest.mjs';
+
+/** The projects of vitest.config.ts that make up each suite. */
+export const projects = { quick: ['quick'], integration: ['expensive', 'integration'], long: ['long'] };
+
 /** Runs the quick suite. With arguments, runs only vitest, which then also finds the integration tests. Resolves to the exit code. */
 export async function runTests(args, runOnNode) {
-  if (args.length > 0) return printVerdict([await runVitest(['light', 'heavy', 'integration'], args, runOnNode)]);
-  if (runOnNode) return printVerdict([await runVitest(['light', 'heavy'], [], runOnNode)]);
+  if (args.length > 0) return printVerdict([await runVitest([...projects.quick, ...projects.integration], args, { runOnNode })]);
+  if (runOnNode) return printVerdict([await runVitest(projects.quick, [], { runOnNode })]);
   await prepareWindow();
   const lint = ['node_modules/@biomejs/biome/bin/biome', 'check', '--error-on-warnings', '--diagnostic-level=warn'];
-  const checks = [await runCheck('lint', () => runElectronNode(lint)), await runCheck('typecheck', checkTypes)];
-  const runs = await Promise.all([runVitest(['light', 'heavy'], []), countEndToEnd(['newcomer'])]);
-  return printVerdict([...checks, ...runs]);
+  const results = await Promise.all([
+    runCheck('lint', () => runElectronNode(lint)),
+    runCheck('typecheck', checkTypes),
+    runVitest(projects.quick, []),
+    countEndToEnd(['test/e2e/window.test.ts'], { quiet: true }),
+  ]);
+  return printVerdict(results);
 }
 
-/** Runs the integration tests. `args` go to vitest, and leave out the window test. Resolves to the exit code. */
+/** Runs the integration tests. `args` go to vitest, and leave out the window tests. Resolves to the exit code. */
 export async function runIntegrationTests(args, runOnNode) {
-  if (args.length > 0 || runOnNode) return printVerdict([await runVitest(['integration'], args, runOnNode)]);
+  if (args.length > 0 || runOnNode) return printVerdict([await runVitest(projects.integration, args, { runOnNode })]);
   await prepareWindow();
-  return printVerdict(await Promise.all([runVitest(['integration'], []), countEndToEnd(['released-profile'])]));
+  const windowTests = countEndToEnd(['newcomer', 'released-profile', '--maxWorkers=1'], { quiet: true });
+  return printVerdict(await Promise.all([runVitest(projects.integration, []), windowTests]));
 }
 
 /** Runs the long tests. `args` go to vitest and can select some of the tests. Resolves to the exit code. */
 export async function runLongTests(args, runOnNode) {
-  return printVerdict([await runVitest(['long'], args, runOnNode)]);
+  return printVerdict([await runVitest(projects.long, args, { runOnNode })]);
 }
 
 /** Checks the types of the Node code, the renderer and the end-to-end tests. Resolves to the exit code. */
 export async function checkTypes() {
-  const codes = [];
-  for (const project of ['.', 'renderer', 'test/e2e'])
-    codes.push(await runElectronNode(['node_modules/typescript/bin/tsc', '--noEmit', '-p', project]));
-  return Math.max(...codes);
+  // By default, four checkers share the files, and each computes the common types again. GOGC makes the compiler collect garbage less often.
+  const compiler = ['node_modules/typescript/bin/tsc', '--noEmit', '--checkers', '1'];
+  const env = { GOGC: '300', ...process.env };
+  let worstCode = 0;
+  for (const project of ['.', 'renderer', 'test/e2e']) {
+    worstCode = Math.max(worstCode, await runElectronNode([...compiler, '-p', project], { env }));
+    if (worstCode > 128) break; // a signal, such as Ctrl+C
+  }
+  return worstCode;
 }
 
 /** The window tests need a virtual display and a keyring. This runs before all tests, so that a missing package shows early. */
@@ -50,28 +66,47 @@ async function prepareWindow() {
 }
 
 async function runCheck(name, check) {
-  console.log(`\n${name}`);
   const ok = (await check()) === 0;
+  console.log(`${name}: ${ok ? 'passed' : 'failed'}`);
   return ok ? { passed: 1, failures: [] } : { passed: 0, failures: [`npm run ${name}`] };
 }
 
-async function runVitest(projects, args, runOnNode = runElectronNode) {
-  mkdirSync(buildFolder, { recursive: true });
-  // Each vitest run writes its own report file, because several runs can be active at the same time.
-  const reportFile = path.join(buildFolder, `test-report-${process.pid}-${projects[0]}.json`);
+/** Runs vitest, and resolves to its counts. A `quiet` run prints its progress and its failures, instead of a line for each file. */
+export async function runVitest(names, args, { runOnNode = runElectronNode, quiet = args.length === 0 } = {}) {
+  const reportFile = newReportFile(names);
+  const reporters = quiet ? ['minimal', './test/kit/runner/progress.ts'] : ['default'];
+  const hasOwnProject = args.some((arg) => arg.startsWith('--project'));
   const code = await runOnNode([
-    'node_modules/vitest/vitest.mjs',
+    vitest,
     'run',
-    ...projects.map((name) => `--project=${name}*`),
-    '--reporter=default',
-    '--reporter=./test/kit/runner/timings.ts',
-    '--reporter=json',
+    ...(hasOwnProject ? [] : projectOptions(names)),
+    ...[...reporters, './test/kit/runner/timings.ts', 'json'].map((reporter) => `--reporter=${reporter}`),
     `--outputFile.json=${reportFile}`,
     ...args,
   ]);
   // Watch mode runs until the user stops it, so its exit code is meaningless.
   const watches = args.includes('--watch') || args.includes('-w');
-  const counts = countReport(`tests (${projects.join(', ')})`, watches ? 0 : code, reportFile, args);
+  const counts = countReport(`tests (${names.join(', ')})`, watches ? 0 : code, reportFile, args);
   rmSync(reportFile, { force: true });
   return counts;
+}
+
+/** Resolves to the sorted test files of the named projects, relative to the checkout. */
+export async function listTestFiles(names) {
+  const reportFile = newReportFile(names);
+  const code = await runElectronNode([vitest, 'list', '--filesOnly', ...projectOptions(names), `--json=${reportFile}`]);
+  if (code !== 0) throw new SetUpError('vitest could not list the test files.', 'No test was run.', 'See the message above.');
+  const entries = JSON.parse(readFileSync(reportFile, 'utf8'));
+  rmSync(reportFile);
+  return entries.map(({ file }) => path.relative(projectRoot, file).replaceAll(path.sep, '/')).sort();
+}
+
+function projectOptions(names) {
+  return names.map((name) => `--project=${name}*`);
+}
+
+/** Each vitest run writes its own report file, because several runs can be active at the same time. */
+function newReportFile(names) {
+  mkdirSync(buildFolder, { recursive: true });
+  return path.join(buildFolder, `test-report-${process.pid}-${names[0]}.json`);
 }

@@ -1,4 +1,5 @@
 # Runs both long suites every night, on request, and before a release (release.yml).
+# Each suite is split into six jobs, because a whole suite can take more than four hours on a slow runner.
 name: long
 
 on:
@@ -12,15 +13,12 @@ permissions:
 
 jobs:
   suite:
-    name: ${{ matrix.name }}
+    name: ${{ matrix.name }} ${{ matrix.shard }}
     strategy:
       fail-fast: false
       matrix:
-        include:
-          - name: e2e
-            script: e2e
-          - name: long
-            script: test:long
+        name: [e2e, long]
+        shard: [1, 2, 3, 4, 5, 6]
     runs-on: ubuntu-24.04
     timeout-minutes: 180
     steps:
@@ -52,12 +50,12 @@ jobs:
           for n in 22 24; do create "./build/node-$n" "nodejs=$n"; done
           create ./build/node-newest nodejs
           printf '%s\n' "$RUNNER_TEMP/tools/bin" "$RUNNER_TEMP/tools/sbin" >> "$GITHUB_PATH"
-      - run: npm run ${{ matrix.script }}
-      - name: Keep the timings, and the pictures of failures
+      - run: npm run check:all -- ${{ matrix.name }} --shard ${{ matrix.shard }}/6
+      - name: Keep the results, and the pictures of failures
         if: ${{ !cancelled() }}
         uses: actions/upload-artifact@v6
         with:
-          name: results-${{ matrix.name }}
+          name: results-${{ matrix.name }}-${{ matrix.shard }}
           path: |
-            build/test-timings.jsonl
+            build/checks
             build/screenshots

@@ -9,6 +9,10 @@ on:
 permissions:
   contents: read
 
+# Only the official Electron may build or test a release.
+env:
+  VOUCHSAFE_NO_ELECTRON_FALLBACK: "1"
+
 jobs:
   test:
     runs-on: ubuntu-24.04

@@ -1,4 +1,5 @@
 # Runs the README's test command on all three systems, and the integration tests on Linux.
+# Windows and macOS also run the part of the integration tests that is made for every system.
 # The demo and the headless tests also run on the newest Node, which shows changes before Electron has them.
 name: test
 
@@ -25,7 +26,7 @@ jobs:
           - runner: ubuntu-24.04
             command: npm run test:integration
     runs-on: ${{ matrix.runner }}
-    timeout-minutes: 60
+    timeout-minutes: 90
     steps:
       - uses: actions/checkout@v6
         with:
@@ -43,6 +44,11 @@ jobs:
           # Chromium's sandbox needs user namespaces, which this system forbids otherwise.
           sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - run: ${{ matrix.command }}
+      - if: runner.os != 'Linux'
+        shell: bash
+        run: |
+          npm run test:integration -- '--project=expensive*'
+          npm run e2e -- newcomer
 
   newest-node:
     strategy:
@@ -50,7 +56,7 @@ jobs:
       matrix:
         script: [demo, test, "test:integration"]
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 90
     steps:
       - uses: actions/checkout@v6
         with:

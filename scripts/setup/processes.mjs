@@ -12,7 +12,7 @@ const cleanUpMs = 10_000;
 
 /**
  * Under npm, the parent of this process is a shell. When that shell receives a signal, it exits without forwarding the signal.
- * `run` therefore watches the shell. When the shell exits, `run` sends SIGTERM to the program that it started.
+ * `run` therefore watches the shell. When the shell exits, this process acts as if it had received SIGTERM, and forwards it.
  */
 const parent = process.ppid;
 const parentCheckMs = 300;
@@ -41,7 +41,7 @@ export function run(
     const parentCheck = setInterval(() => {
       if (detached || !isUnderNpm || process.ppid === parent) return;
       clearInterval(parentCheck);
-      forward('SIGTERM');
+      process.emit('SIGTERM', 'SIGTERM');
     }, parentCheckMs);
     const settle = (code) => {
       clearInterval(parentCheck);

@@ -14,7 +14,7 @@ import { requireDeclaredFields } from './json-fields.ts';
 const project = fileURLToPath(new URL('../../..', import.meta.url));
 
 /**
- * The default timeout of a command. It is shorter than the timeout of the heavy tests.
+ * The default timeout of a command. It is shorter than the timeout of the integration tests.
  * So a hung command is stopped before its test times out, and the test can show the command's output.
  */
 const commandMsMax = 840_000;

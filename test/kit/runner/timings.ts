@@ -1,23 +1,23 @@
-/** Appends the times of each test file to build/test-timings.jsonl, and starts the slowest files first. */
-import { appendFileSync, existsSync, readFileSync, statSync } from 'node:fs';
+/** Records the verdict and the times of each test file (scripts/test-results.mjs), and starts the slowest files first. */
+import { statSync } from 'node:fs';
 import { posix } from 'node:path';
-import { BaseSequencer, type Reporter, type TestCase, type TestModule, type TestSpecification } from 'vitest/node';
-
-const log = new URL('../../../build/test-timings.jsonl', import.meta.url);
-
-interface Timing {
-  /** When the run began. */
-  readonly run: string;
-  readonly file: string;
-  readonly seconds: number;
-  /** The part of `seconds` outside the tests: imports, `beforeAll` and `afterAll`. */
-  readonly setUpSeconds: number;
-  /** The work of the file's process and its children. The rest of `seconds` is waiting, also for a busy processor. */
-  readonly processorSeconds: number;
-}
+import { BaseSequencer, type Reporter, type TestCase, type TestModule, type TestSpecification, type Vitest } from 'vitest/node';
+import { readResults, recordResult, type TestResult } from '../../../scripts/test-results.mjs';
 
 export default class TimingsReporter implements Reporter {
   readonly #run = new Date().toISOString();
+  /** The files that count as passed so far, by their absolute paths. */
+  readonly #passed = new Map<string, TestResult>();
+  #files = 0;
+  #vitest: Vitest | undefined;
+
+  onInit(vitest: Vitest): void {
+    this.#vitest = vitest;
+  }
+
+  onTestRunStart(files: readonly TestSpecification[]): void {
+    this.#files = files.length;
+  }
 
   /** Vitest shows errors only at the end, which can be an hour away. */
   onTestCaseResult(test: TestCase): void {
@@ -26,19 +26,39 @@ export default class TimingsReporter implements Reporter {
   }
 
   onTestModuleEnd(module: TestModule): void {
-    // A file that ran only in part says little about its time.
-    if (!module.ok() || [...module.children.allTests('skipped')].length > 0) return;
+    const tests = [...module.children.allTests()];
     const { collectDuration, duration } = module.diagnostic();
     const wallMs = collectDuration + duration;
-    const testsMs = [...module.children.allTests()].reduce((sum, test) => sum + (test.diagnostic()?.duration ?? 0), 0);
-    const timing: Timing = {
+    const testsMs = tests.reduce((sum, test) => sum + (test.diagnostic()?.duration ?? 0), 0);
+    const result: TestResult = {
       run: this.#run,
       file: module.relativeModuleId,
+      passed: module.state() === 'passed' && tests.every((test) => test.result().state === 'passed'),
       seconds: Math.round(wallMs) / 1000,
       setUpSeconds: Math.round(Math.max(0, wallMs - testsMs)) / 1000,
       processorSeconds: Math.round(1000 * (module.meta().processorSeconds ?? 0)) / 1000,
     };
-    appendFileSync(log, `${JSON.stringify(timing)}\n`);
+    recordResult(result);
+    if (result.passed) this.#passed.set(module.moduleId, result);
+    this.#blameUnhandledErrors();
+  }
+
+  onTestRunEnd(_: readonly TestModule[], errors: readonly unknown[]): void {
+    this.#blameUnhandledErrors();
+    // A run that failed must not leave only passed files, so an error that no file explains counts against all of them.
+    if (errors.length > 0 && this.#passed.size === this.#files) for (const path of this.#passed.keys()) this.#blame(path);
+  }
+
+  /** Vitest fails the run for an error outside all tests, but lets the error's file pass. */
+  #blameUnhandledErrors(): void {
+    const errors = (this.#vitest?.state.getUnhandledErrors() ?? []) as { VITEST_TEST_PATH?: string }[];
+    for (const { VITEST_TEST_PATH: path } of errors) if (path !== undefined) this.#blame(path);
+  }
+
+  #blame(path: string): void {
+    const result = this.#passed.get(path);
+    if (result !== undefined) recordResult({ ...result, passed: false });
+    this.#passed.delete(path);
   }
 }
 
@@ -47,15 +67,14 @@ const LAUNCHER_BYTES_MAX = 2048;
 
 /** Stands in for a measurement, which a fresh clone lacks. */
 function guessSeconds(project: string, file: string): number {
-  if (project.startsWith('light')) return 1;
+  if (project.startsWith('quick')) return file.includes('/test/integration/') ? 60 : 1;
   return project.startsWith('long') && statSync(file).size <= LAUNCHER_BYTES_MAX ? 600 : 60;
 }
 
 /** Vitest's own order finishes one project before it begins the next, so a slow file could begin last. */
 export class SlowestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const lines = existsSync(log) ? readFileSync(log, 'utf8').split('\n').slice(0, -1) : [];
-    const latest = new Map(lines.map((line): Timing => JSON.parse(line)).map(({ file, seconds }) => [file, seconds]));
+    const latest = new Map(readResults().map(({ file, seconds }) => [file, seconds]));
     const secondsOf = ({ moduleId, project }: TestSpecification): number => {
       // Vitest reuses a process only for files that follow each other.
       if (!project.config.isolate) return 0;

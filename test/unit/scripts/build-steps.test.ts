@@ -12,7 +12,7 @@ import { projectFiles } from '../../tidy/project.ts';
 interface BuildSteps {
   inputsOf(name: string): string[];
   isBuilt(name: string): boolean;
-  build(name: string): Promise<void>;
+  build(name: string, options?: { stdio: 'ignore' }): Promise<void>;
 }
 
 const project = path.resolve(import.meta.dirname, '../../..');
@@ -91,7 +91,7 @@ writeFileSync('build/contracts/Market.json', content);
 
   test('stays outdated after a failure', async () => {
     writeFileSync(at('core/words.ts'), 'throw new Error("no disk");\n');
-    await expect(steps.build('contracts')).rejects.toThrow('contracts/build.ts ended with code 1.');
+    await expect(steps.build('contracts', { stdio: 'ignore' })).rejects.toThrow('contracts/build.ts ended with code 1.');
     expect(steps.isBuilt('contracts')).toBe(false);
     expect(existsSync(at('build/setup/contracts.json'))).toBe(false);
   });
