@@ -1,29 +1,24 @@
-/** Runs a whole trade with real proofs, through `vouchsafe demo`. */
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
-import { startAnvil, vouchsafe } from '../../kit/commands/command-line.ts';
-import { temporaryIn } from '../../kit/runner/platform.ts';
+/** Runs the README's `vouchsafe demo`: a whole trade of the sample data, with real proofs and validators. */
+import { expect, test } from 'vitest';
+import { vouchsafeProcess } from '../../kit/commands/command-line.ts';
 import { disableQuickProofs } from '../../kit/runner/quick-proofs.ts';
 
-test('the demo completes on an existing EVM chain, accepts a negative lower bound, and leaves no files', async () => {
-  disableQuickProofs();
-  const anvil = await startAnvil();
-  onTestFinished(() => anvil.stop());
-  const temporary = mkdtempSync(join(tmpdir(), 'story-'));
-  onTestFinished(() => rmSync(temporary, { recursive: true, force: true }));
+disableQuickProofs();
 
-  const command = ['demo', '--chain', anvil.url, '--rows', '600', '--between', '-5', '110'];
-  const { code, output, errors } = await vouchsafe(command, { environment: temporaryIn(temporary) });
+test('the demo passes every stage and check with one month of the 22,695 readings', async () => {
+  const { code, output, errors } = await vouchsafeProcess(['demo']);
   expect(errors).toBe('');
-  expect(output).toContain('5 services run: PKG, 4 proxies');
+  const stages = [...output.matchAll(/^Stage (\d+): /gm)].map(([, number]) => Number(number));
+  expect(stages).toEqual([1, 2, 3, 4, 5, 6, 7, 8, 9, 10]);
+  expect(output).toContain('9 services run');
+  expect(output).toContain('22695 rows of 2 columns are imported');
+  expect(output).toContain('without the original file, in 8385 rows');
   expect(output).toContain('every reading is proved, and three proxies signed storage receipts');
   expect(output).toContain('checked: the contract refuses the offer: ExclusivelyTaken');
+  expect(output).toContain('a chart of 100 points and 20 sample rows');
   expect(output).toContain('checked: the received file equals the sent one');
-  expect(output).toContain('a part is cut: the 2 requested columns, without the original file');
-  expect(output).toContain('a chart of 30 points and 20 sample rows');
-  expect(output).toContain('All 14 checks passed.');
+  // The number in the demo's summary line must equal the number of checks that the demo printed.
+  const [, announced] = /^All (\d+) checks passed\./m.exec(output) ?? [];
+  expect(output.match(/^ {2}checked: /gm)).toHaveLength(Number(announced));
   expect(code).toBe(0);
-  expect(readdirSync(temporary)).toEqual([]);
 });

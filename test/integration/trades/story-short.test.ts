@@ -1,6 +1,6 @@
 /**
  * Tests `vouchsafe demo` with small files.
- * The cases are: data that does not meet the requirement, termination by a signal, and invalid arguments.
+ * The cases are: an existing chain, data that does not meet the requirement, termination by a signal, and invalid arguments.
  */
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -23,6 +23,20 @@ describe('the demo', () => {
     temporary = mkdtempSync(join(tmpdir(), 'story-'));
   });
   afterEach(() => rmSync(temporary, { recursive: true, force: true }));
+
+  test('completes on an existing EVM chain, accepts a negative lower bound, and leaves no files', async () => {
+    const { code, output, errors } = await demo('--chain', anvil.url, '--rows', '600', '--between', '-5', '110');
+    expect(errors).toBe('');
+    expect(output).toContain('5 services run: PKG, 4 proxies');
+    expect(output).toContain('every reading is proved, and three proxies signed storage receipts');
+    expect(output).toContain('checked: the contract refuses the offer: ExclusivelyTaken');
+    expect(output).toContain('checked: the received file equals the sent one');
+    expect(output).toContain('a part is cut: the 2 requested columns, without the original file');
+    expect(output).toContain('a chart of 30 points and 20 sample rows');
+    expect(output).toContain('All 14 checks passed.');
+    expect(code).toBe(0);
+    expect(readdirSync(temporary)).toEqual([]);
+  });
 
   test('stops before making an offer if the data does not meet the requirement, and says which condition fails', async () => {
     const { code, output } = await demo('--chain', anvil.url, '--between', '0', '20', '--rows', '600');
