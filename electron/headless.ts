@@ -51,9 +51,12 @@ export async function runHeadless(argv: readonly string[]): Promise<void> {
 
 const ownPrograms = new Map<string | undefined, () => Promise<unknown>>([
   [programWords.ceremony, () => import('../core/adapters/ceremony/ceremony-process.ts')],
-  [programWords.prover, () => import('../core/adapters/proving/prover-process.ts')],
-  [programWords.keeper, () => import('../core/services/authority/keeper/keeper-process.ts')],
-  [programWords.source, loadSource],
+  [programWords.prover, () => (app.isPackaged ? importBundled('prover-process') : import('../core/adapters/proving/prover-process.ts'))],
+  [
+    programWords.keeper,
+    () => (app.isPackaged ? importBundled('keeper-process') : import('../core/services/authority/keeper/keeper-process.ts')),
+  ],
+  [programWords.source, () => (app.isPackaged ? importBundled('source-process') : import('../core/adapters/sources/source-process.ts'))],
 ]);
 
 /**
@@ -72,15 +75,13 @@ async function run(args: readonly string[]): Promise<number> {
   return Number(process.exitCode ?? 0);
 }
 
-/** A packaged app has the command line's bundle in its archive, beside the bundle of this file (build.ts). */
 function loadCommandLine(): Promise<typeof import('../core/cli/command-line.ts')> {
-  return app.isPackaged ? import(new URL('cli/command-line.js', import.meta.url).href) : import('../core/cli/command-line.ts');
+  return app.isPackaged ? importBundled('command-line') : import('../core/cli/command-line.ts');
 }
 
-function loadSource(): Promise<unknown> {
-  return app.isPackaged
-    ? import(new URL('cli/source-process.js', import.meta.url).href)
-    : import('../core/adapters/sources/source-process.ts');
+/** A packaged app has the command line's bundle in its archive, beside the bundle of this file (build.ts). */
+function importBundled<Module>(name: string): Promise<Module> {
+  return import(new URL(`cli/${name}.js`, import.meta.url).href);
 }
 
 /** Returns whether an argument is meant for Chromium instead of the command. No command has an option with one of these names. */

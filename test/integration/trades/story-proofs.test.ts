@@ -1,12 +1,26 @@
 /** Runs the README's `vouchsafe demo`: a whole trade of the sample data, with real proofs and validators. */
-import { expect, test } from 'vitest';
-import { vouchsafeProcess } from '../../kit/commands/command-line.ts';
+
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { basename, join } from 'node:path';
+import { afterAll, expect, test } from 'vitest';
+import { vouchsafe } from '../../kit/commands/command-line.ts';
 import { disableQuickProofs } from '../../kit/runner/quick-proofs.ts';
 
 disableQuickProofs();
 
+const folder = mkdtempSync(join(tmpdir(), 'story-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+/** Each process of the demo appends the path of its script to this file. */
+const scriptsFile = join(folder, 'scripts');
+const noteScript = `data:text/javascript,${encodeURIComponent(`
+  import { appendFileSync } from 'node:fs';
+  import { isMainThread } from 'node:worker_threads';
+  if (isMainThread) appendFileSync(${JSON.stringify(scriptsFile)}, process.argv[1] + '\\n');`)}`;
+
 test('the demo passes every stage and check with one month of the 22,695 readings', async () => {
-  const { code, output, errors } = await vouchsafeProcess(['demo']);
+  const { code, output, errors } = await vouchsafe(['demo'], { environment: { NODE_OPTIONS: `--import=${noteScript}` } });
   expect(errors).toBe('');
   const stages = [...output.matchAll(/^Stage (\d+): /gm)].map(([, number]) => Number(number));
   expect(stages).toEqual([1, 2, 3, 4, 5, 6, 7, 8, 9, 10]);
@@ -21,4 +35,9 @@ test('the demo passes every stage and check with one month of the 22,695 reading
   const [, announced] = /^All (\d+) checks passed\./m.exec(output) ?? [];
   expect(output.match(/^ {2}checked: /gm)).toHaveLength(Number(announced));
   expect(code).toBe(0);
+});
+
+test('every process of the demo has started from the bundle', () => {
+  const scripts = readFileSync(scriptsFile, 'utf8').trim().split('\n');
+  expect(new Set(scripts.map((script) => basename(script)))).toEqual(new Set(['main.js', 'keeper-process.js', 'prover-process.js']));
 });
