@@ -27,6 +27,7 @@ const childPrograms = [
 /** Each of these chunks holds the named files, and those of their imports that no earlier chunk has. */
 const chunks = [
   chunkOf('definitions', 'cli/command-line.ts', 'adapters/http/connection/slow-services.ts'),
+  chunkOf('before-action', 'adapters/system/node-curves.ts', 'adapters/home/new-homes.ts'),
   chunkOf(
     'home',
     'cli/unlock.ts',

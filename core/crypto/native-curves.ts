@@ -16,7 +16,10 @@ export interface NativeEd25519 {
 /** ECDSA on secp256k1. Public keys are uncompressed, and a signature is r followed by s. Each method throws for invalid input. */
 export interface NativeSecp256k1 {
   publicKey(privateKey: Uint8Array): Uint8Array;
-  /** Signs deterministically (RFC 6979), with the lower of the two possible values of s. */
+  /**
+   * Signs deterministically (RFC 6979), with the lower of the two possible values of s.
+   * For one digest in 2^128, which is not below the group's order, libraries make different but equally valid signatures.
+   */
   sign(privateKey: Uint8Array, digest: Uint8Array): { readonly signature: Uint8Array; readonly recoveryId: number };
   recover(digest: Uint8Array, signature: Uint8Array, recoveryId: number): Uint8Array;
 }

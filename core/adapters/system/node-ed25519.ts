@@ -1,5 +1,6 @@
 /** Signs and verifies consensus messages and requests with Ed25519 (RFC 8032) from node:crypto. */
 import { createPrivateKey, createPublicKey, type KeyObject, sign, verify } from 'node:crypto';
+import { assert } from '../../base/assert.ts';
 import { concatBytes, equalBytes, fromHex, toHex } from '../../base/bytes.ts';
 import type { Sign, Verify } from '../../consensus/signing.ts';
 import type { NativeEd25519 } from '../../crypto/native-curves.ts';
@@ -24,9 +25,11 @@ export const nodeEd25519: NativeEd25519 = {
   verify: (publicKey, message, signature) => verify(null, message, parsedKey(publicKey), signature),
 };
 
-/** Converts a 32-byte private key for node:crypto. The encoded copy stays out of Node's shared pool of buffers, and is erased. */
+/** Converts a 32-byte private key for node:crypto. The native copy of the key lasts until the result is garbage-collected. */
 export function parsePrivateKey(privateKey: Uint8Array): KeyObject {
-  const encoded = Buffer.alloc(privateKeyPrefix.length + privateKey.length);
+  assert(privateKey.length === 32, 'an Ed25519 private key must have 32 bytes');
+  // A small buffer without its own ArrayBuffer would be moved for the native call, and leave a copy that we cannot erase.
+  const encoded = Buffer.from(new ArrayBuffer(privateKeyPrefix.length + privateKey.length));
   encoded.set(privateKeyPrefix);
   encoded.set(privateKey, privateKeyPrefix.length);
   try {
