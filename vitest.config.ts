@@ -3,8 +3,9 @@
  * `npm test` runs the project `quick`, and `npm run test:integration` runs `expensive` and `integration`.
  * Files named `*.long.test.ts` add more cases, such as more random seeds. Only `npm run test:long` runs these files.
  */
-import { globSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
+import { matchesGlob } from 'node:path/posix';
 import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config';
 import { checkedCommitVariable } from './scripts/test-results.mjs';
 import { workersMax } from './test/kit/runner/ports.ts';
@@ -31,26 +32,35 @@ const networked = [
 ];
 /** A whole trade with real proofs and validators. It is the only test of `networked` that `npm test` runs. */
 const trade = ['test/integration/trades/story-proofs.test.ts'];
-/** These tests run on every system, but each takes too much processor time for `npm test`: about four seconds or more. */
+/** These tests take too much processor time for `npm test`. The limit for a file is about two seconds. */
 const expensive = [
   'test/circuits/*.test.ts',
   'test/contracts/forge.test.ts',
   'test/integration/feeds/feed-to-table.test.ts',
-  'test/property/{consensus-*,crypto-*,import-guesses,ledger-execution,meaning,shared-execution,ways-in}.test.ts',
-  'test/simulator/{canaries,recovery,simulator}.test.ts',
-  'test/unit/core/adapters/{ceremony/jobs,export/fleet-table,import/{bad-input,import-limits},validator/vote-log}.test.ts',
-  'test/unit/core/adapters/sources/{mqtt,opcua,opcua-readings}.test.ts',
+  'test/property/{codec,consensus-*,crypto-*,import-guesses,ledger-*,meaning,poseidon,shared-execution,vote-log,ways-in}.test.ts',
+  'test/simulator/{canaries,recovery,simulator,subscriptions}.test.ts',
+  'test/unit/circuits/groth16-arithmetic.test.ts',
+  'test/unit/core/adapters/{ceremony/jobs,http/front,viewer/viewer}.test.ts',
+  'test/unit/core/adapters/export/{fleet-table,joined,upkeep}.test.ts',
+  'test/unit/core/adapters/import/{bad-input,import-limits,times-and-units}.test.ts',
+  'test/unit/core/adapters/sources/**/*.test.ts',
+  'test/unit/core/adapters/validator/{refill,shared-commits,vote-log}.test.ts',
   'test/unit/core/cli/shared-options.test.ts',
-  'test/unit/core/ledger/{cost,ledger-copy}.test.ts',
+  'test/unit/core/ledger/{cost,ledger-copy,system-transactions}.test.ts',
   'test/unit/core/services/backup/backup.test.ts',
-  'test/unit/core/services/member/{data/sources/{repair,sources},home/member-authorities}.test.ts',
+  'test/unit/core/services/member/{data/sources/*,data/watched-folder,home/member-authorities,membership/names}.test.ts',
   'test/unit/core/sharing/authorities/changes/rounds.test.ts',
-  'test/unit/scripts/{check-all-linux,run}.test.ts',
+  'test/unit/core/version-1/*.test.ts',
+  'test/unit/scripts/{check-all-linux,electron-runtime,run}.test.ts',
 ];
 
 const root = import.meta.dirname.replaceAll('\\', '/');
 /** Node loads these files itself, from its compile cache. Through Vite, they would load and run more slowly. */
 const nativeModules = new RegExp(`${root.replace(/\W/g, '\\$&')}/(?:circuits|contracts|core|test)/.*(?<!\\.test)\\.ts$`);
+
+const testFiles = readdirSync(`${root}/test`, { recursive: true, encoding: 'utf8' })
+  .filter((file) => file.endsWith('.test.ts'))
+  .map((file) => `test/${file.replaceAll('\\', '/')}`);
 
 /** The code of these tests leaves no state in its process. The tests therefore share processes, which load each module only once. */
 const stateless = findFiles([
@@ -59,22 +69,28 @@ const stateless = findFiles([
   'test/unit/core/{base,consensus,crypto,dataset,ledger,operations,proofs,sharing,version-1}/**/*.test.ts',
   'test/unit/core/adapters/{chain,datasets,export,import,journal,ledger}/**/*.test.ts',
   'test/unit/core/services/{health,member,network,operator}/**/*.test.ts',
-]).filter((file) => !/\bvi\.|\bprocess\.|globalThis|shifted-clock|^import \* as /m.test(readSource(file)));
+]).filter((file) => !/\bvi\.|\bprocess\.|globalThis|shifted-clock|'mcl-wasm'|^import \* as /m.test(readSource(file)));
 
+/** Node's `globSync` misses files if several patterns overlap. Comparing the fixed start of a pattern first keeps the matching quick. */
 function findFiles(patterns: string[]): string[] {
-  return globSync(patterns, { cwd: root }).map((file) => file.replaceAll('\\', '/'));
+  return patterns.flatMap((pattern) => {
+    const start = pattern.replace(/[*{].*/, '');
+    return testFiles.filter((file) => file.startsWith(start) && matchesGlob(file, pattern));
+  });
 }
 
 function readSource(file: string): string {
   return readFileSync(`${root}/${file}`, 'utf8');
 }
 
-function filesOf(include: string[], exclude: string[]): string[] {
-  const excluded = findFiles(exclude);
-  return findFiles(include).filter((file) => !excluded.includes(file));
+const unassigned = new Set(testFiles);
+
+/** Returns the matching files that no earlier call has taken. Each file therefore belongs to only one suite. */
+function takeFiles(patterns: string[]): string[] {
+  return findFiles(patterns).filter((file) => unassigned.delete(file));
 }
 
-const cheap = filesOf(['test/**/*.test.ts'], [...expensive, ...networked, ...endToEnd, ...long, ...unavailable]);
+takeFiles([...endToEnd, ...unavailable]);
 
 /** Network tests spend much of their time waiting, and the long ones most of all. So there are more workers than cores. */
 const workers = { long: Math.min(2 * availableParallelism(), workersMax), other: Math.min(availableParallelism() + 1, 4) };
@@ -119,14 +135,15 @@ export default defineConfig({
     expect: { poll: { timeout: 120_000 } },
     // The live summary is off, because two vitest processes may write to the same terminal.
     reporters: [['default', { summary: false }]],
+    experimental: { diagnostics: false },
     sequence: { sequencer: SlowestFirst },
     projects: [
-      ...suite('quick', cheap, 300_000),
-      ...suite('quick-trade', trade, 900_000),
-      ...suite('expensive', filesOf(expensive, [...long, ...unavailable]), 900_000),
-      ...suite('integration', filesOf(networked, [...trade, ...expensive, ...long, ...unavailable]), 900_000),
-      ...suite('long', filesOf(long, soak), 3_600_000),
-      ...suite('long-soak', soak, 3_600_000, 2),
+      ...suite('long-soak', takeFiles(soak), 3_600_000, 2),
+      ...suite('long', takeFiles(long), 3_600_000),
+      ...suite('quick-trade', takeFiles(trade), 900_000),
+      ...suite('expensive', takeFiles(expensive), 900_000),
+      ...suite('integration', takeFiles(networked), 900_000),
+      ...suite('quick', [...unassigned], 300_000),
       {
         extends: true,
         test: {

@@ -3,13 +3,13 @@
  * Every run appends to build/test-timings.jsonl. A run of `npm run check:all` also appends to the file of its commit in build/checks.
  */
 import { execFileSync } from 'node:child_process';
-import { appendFileSync, existsSync, mkdirSync, readFileSync } from 'node:fs';
+import { appendFileSync, existsSync, mkdirSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { buildFolder, projectRoot } from './setup/places.mjs';
 
 /** @typedef {import('./test-results.d.mts').TestResult} TestResult */
 
-/** `npm run check:all` sets this environment variable to the commit that it checks. */
+/** `npm run check:all` sets this environment variable to the state of the checkout at its start, in JSON. */
 export const checkedCommitVariable = 'VOUCHSAFE_CHECKED_COMMIT';
 
 const timingsFile = path.join(buildFolder, 'test-timings.jsonl');
@@ -19,19 +19,33 @@ export function resultsFileOf(commit) {
   return path.join(buildFolder, 'checks', `${commit}.jsonl`);
 }
 
-/** Returns the commit of the checkout, or undefined if any file differs from that commit. Throws outside a git repository. */
-export function findCleanCommit() {
-  const git = (...args) => execFileSync('git', ['--no-optional-locks', ...args], { cwd: projectRoot, encoding: 'utf8' }).trim();
-  return git('status', '--porcelain', '--untracked-files=normal') === '' ? git('rev-parse', 'HEAD') : undefined;
+/** Returns the state of the checkout. `lastEditMs` also reveals an edit that was undone. Throws outside a git repository. */
+export function readCheckoutState() {
+  const options = { cwd: projectRoot, encoding: 'utf8', maxBuffer: 1 << 26 };
+  const git = (...args) => execFileSync('git', ['--no-optional-locks', ...args], options).trim();
+  const files = git('ls-files', '-z').split('\0').slice(0, -1);
+  const editTimes = files.map((file) => statSync(path.join(projectRoot, file), { throwIfNoEntry: false })?.mtimeMs ?? 0);
+  return {
+    commit: git('rev-parse', 'HEAD'),
+    isClean: git('status', '--porcelain', '--untracked-files=normal') === '',
+    lastEditMs: Math.max(...editTimes),
+  };
+}
+
+/** Returns the commit that `npm run check:all` is checking. Returns undefined outside that command, and after any edit of the checkout. */
+export function findCheckedCommit() {
+  const atStart = process.env[checkedCommitVariable];
+  if (!atStart) return undefined;
+  const state = readCheckoutState();
+  return JSON.stringify(state) === atStart ? state.commit : undefined;
 }
 
 /** @param {TestResult} result */
 export function recordResult(result) {
   // A file that failed, or ran only in part, says little about its usual time.
   if (result.passed) append(timingsFile, result);
-  const commit = process.env[checkedCommitVariable];
-  // If somebody has edited a file during the run, the result says nothing about the commit.
-  if (commit && commit === findCleanCommit()) append(resultsFileOf(commit), result);
+  const commit = findCheckedCommit();
+  if (commit !== undefined) append(resultsFileOf(commit), result);
 }
 
 /**

@@ -4,7 +4,7 @@
  */
 import { parseArgs } from 'node:util';
 import { SetUpError } from '../setup/failure.mjs';
-import { checkedCommitVariable, findCleanCommit, readResults, resultsFileOf } from '../test-results.mjs';
+import { checkedCommitVariable, findCheckedCommit, readCheckoutState, readResults, resultsFileOf } from '../test-results.mjs';
 import { suites } from './suites.mjs';
 import { printSummary, summarise } from './summary.mjs';
 
@@ -13,7 +13,11 @@ const suiteNames = suites.map(({ name }) => name);
 /** Resolves to the exit code, which is 0 only if every chosen check has passed on this commit. */
 export async function checkAll(args) {
   const { names, shard, shards, onlyStatus } = parseArguments(args);
-  const commit = requireCleanCommit();
+  if (process.platform !== 'linux')
+    throw new SetUpError('Several checks of a release need Linux.', 'No check was run.', 'Run the command on Linux, or `npm test` here.');
+  const state = requireCleanCheckout();
+  const { commit } = state;
+  process.env[checkedCommitVariable] = JSON.stringify(state);
   const chosen = [];
   for (const suite of suites.filter(({ name }) => names.includes(name))) {
     const checks = (await suite.list()).filter((_, index) => index % shards === shard - 1);
@@ -31,7 +35,6 @@ async function runOpenChecks(chosen, commit) {
   // The running program gets the signal too (setup/processes.mjs). This process waits for it, and then prints the summary.
   const interruption = new AbortController();
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => interruption.abort());
-  process.env[checkedCommitVariable] = commit;
 
   for (const suite of chosen) {
     const { failed, missing } = summarise(suite, readResults(resultsFileOf(commit)));
@@ -39,7 +42,7 @@ async function runOpenChecks(chosen, commit) {
     if (open.length === 0) continue;
     console.log(`\n${suite.name}: running ${open.length} of ${suite.checks.length} checks`);
     await suite.run(open, interruption.signal);
-    if (findCleanCommit() !== commit)
+    if (findCheckedCommit() !== commit)
       throw new SetUpError(
         'The checkout was changed while the checks ran.',
         'The results from before the change are kept, and the later ones are not.',
@@ -49,14 +52,14 @@ async function runOpenChecks(chosen, commit) {
   }
 }
 
-function requireCleanCommit() {
-  let commit;
+function requireCleanCheckout() {
+  let state;
   try {
-    commit = findCleanCommit();
+    state = readCheckoutState();
   } catch (cause) {
     throw new SetUpError('git cannot tell the commit of this folder.', 'No check was run.', 'Run the command in a git clone.', { cause });
   }
-  if (commit !== undefined) return commit;
+  if (state.isClean) return state;
   throw new SetUpError(
     'The checkout has changes that are not committed.',
     'No check was run, because each result must belong to one commit.',

@@ -8,15 +8,20 @@ export default class TimingsReporter implements Reporter {
   readonly #run = new Date().toISOString();
   /** The files that count as passed so far, by their absolute paths. */
   readonly #passed = new Map<string, TestResult>();
-  #files = 0;
+  /** The files that are running, and the one that ended last. */
+  readonly #recent = new Set<string>();
+  /** The files that have, or may have, caused an error outside all tests. */
+  readonly #blamed = new Set<string>();
+  #lastEnded = '';
+  #errorsSeen = 0;
   #vitest: Vitest | undefined;
 
   onInit(vitest: Vitest): void {
     this.#vitest = vitest;
   }
 
-  onTestRunStart(files: readonly TestSpecification[]): void {
-    this.#files = files.length;
+  onTestModuleQueued(module: TestModule): void {
+    this.#recent.add(module.moduleId);
   }
 
   /** Vitest shows errors only at the end, which can be an hour away. */
@@ -41,24 +46,29 @@ export default class TimingsReporter implements Reporter {
     recordResult(result);
     if (result.passed) this.#passed.set(module.moduleId, result);
     this.#blameUnhandledErrors();
+    this.#recent.delete(this.#lastEnded);
+    this.#lastEnded = module.moduleId;
   }
 
-  onTestRunEnd(_: readonly TestModule[], errors: readonly unknown[]): void {
+  onTestRunEnd(): void {
     this.#blameUnhandledErrors();
-    // A run that failed must not leave only passed files, so an error that no file explains counts against all of them.
-    if (errors.length > 0 && this.#passed.size === this.#files) for (const path of this.#passed.keys()) this.#blame(path);
   }
 
-  /** Vitest fails the run for an error outside all tests, but lets the error's file pass. */
+  /**
+   * Vitest fails the run for an error outside all tests, but lets the error's file pass. This method records that file as failed.
+   * An error that names no file counts against all recent files.
+   */
   #blameUnhandledErrors(): void {
     const errors = (this.#vitest?.state.getUnhandledErrors() ?? []) as { VITEST_TEST_PATH?: string }[];
-    for (const { VITEST_TEST_PATH: path } of errors) if (path !== undefined) this.#blame(path);
-  }
-
-  #blame(path: string): void {
-    const result = this.#passed.get(path);
-    if (result !== undefined) recordResult({ ...result, passed: false });
-    this.#passed.delete(path);
+    for (const { VITEST_TEST_PATH: named } of errors.slice(this.#errorsSeen)) {
+      for (const path of named === undefined ? this.#recent : [named]) this.#blamed.add(path);
+    }
+    this.#errorsSeen = errors.length;
+    for (const [path, result] of this.#passed) {
+      if (!this.#blamed.has(path)) continue;
+      recordResult({ ...result, passed: false });
+      this.#passed.delete(path);
+    }
   }
 }
 

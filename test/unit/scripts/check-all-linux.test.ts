@@ -80,6 +80,16 @@ test('counts no result from a checkout that differs from its commit', async () =
   expect(await checkAll('static')).toEqual({ code: 1, output: expect.stringContaining('changes that are not committed') });
   rmSync(at('edit'));
   expect((await checkAll('static', '--status')).output).toContain('1 passed, 0 failed, 1 missing');
+
+  writeFileSync(at('build/typecheck'), 'echo >> package.json; git checkout package.json');
+  expect(await checkAll('static')).toEqual({ code: 1, output: expect.stringContaining('The checkout was changed') });
+});
+
+test('fails a file whose unhandled error does not name it', async () => {
+  rmSync(at('build/mended'), { force: true });
+  writeFileSync(at('test/rejects.test.js'), files['test/rejects.test.js'].replace('new Error', 'String'));
+  git('commit', '--all', '--message', 'reject a string');
+  expect((await checkAll('quick')).output).toContain('FAILED test/rejects.test.js');
 });
 
 test('gives each check to exactly one shard', async () => {
