@@ -79,6 +79,8 @@ export async function runVitest(names, args, { runOnNode = runElectronNode, quie
   const code = await runOnNode([
     vitest,
     'run',
+    // Vitest loads its configuration again for each project. With Node's own loader, the files that it imports load only once.
+    '--configLoader=native',
     ...(hasOwnProject ? [] : projectOptions(names)),
     ...[...reporters, './test/kit/runner/timings.ts', 'json'].map((reporter) => `--reporter=${reporter}`),
     `--outputFile.json=${reportFile}`,

@@ -28,13 +28,13 @@ export function messagesInSource(): MessagesInSource {
     .map((file) => ({ file, text: readProjectFile(file) }))
     .filter(({ text }) => /\bsay`|\bconsequence\b/.test(text))
     .map((source) => ({ ...source, nodes: nodesOf(source.file, source.text) }));
-  const everywhere = sources.flatMap(({ nodes }) => nodes);
+  const allCalls = sources.flatMap(({ nodes }) => nodes.filter(({ type }) => type === 'CallExpression'));
   for (const { file, text, nodes } of sources) {
     const found = (template: string) => /\p{L}/u.test(template.replaceAll(/\{\d+\}/g, '')) && templates.set(template, file);
     for (const node of nodes) {
       if (node.type === 'TaggedTemplateExpression' && (node.tag as Node).name === 'say') found(templateOf(node.quasi as Node));
       for (const sentence of sentencesOfError(node)) {
-        for (const expression of expressionsBehind(sentence, nodes, everywhere)) {
+        for (const expression of expressionsBehind(sentence, nodes, allCalls)) {
           if (expression.type === 'Literal' && typeof expression.value === 'string') found(expression.value);
           if (expression.type === 'TemplateLiteral') found(templateOf(expression));
           const isPlain = expression.type !== 'BinaryExpression' && !(expression.expressions as Node[] | undefined)?.length;
@@ -81,8 +81,8 @@ function sentencesOfError(node: Node): Node[] {
 }
 
 /** Returns the values that an expression can have. The search follows conditionals, constants and function arguments. */
-function expressionsBehind(node: Node, nodes: readonly Node[], everywhere: readonly Node[], seen = new Set<Node>()): Node[] {
-  const behind = (part: unknown) => expressionsBehind(part as Node, nodes, everywhere, seen);
+function expressionsBehind(node: Node, nodes: readonly Node[], allCalls: readonly Node[], seen = new Set<Node>()): Node[] {
+  const behind = (part: unknown) => expressionsBehind(part as Node, nodes, allCalls, seen);
   // A common name has many declarations. Without this check, the search would visit each of them once for every path to it.
   if (seen.has(node)) return [];
   seen.add(node);
@@ -98,7 +98,7 @@ function expressionsBehind(node: Node, nodes: readonly Node[], everywhere: reado
     const parameters = (isArrow ? (made.init as Node).params : made.params) as Node[];
     const place = parameters.findIndex(({ name }) => name === node.name);
     if (place < 0) return [];
-    const calls = (exported.has(made) ? everywhere : nodes).filter(
+    const calls = (exported.has(made) ? allCalls : nodes).filter(
       ({ type, callee }) => type === 'CallExpression' && (callee as Node).name === (made.id as Node).name,
     );
     return calls.flatMap((call) => {

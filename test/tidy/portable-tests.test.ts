@@ -1,7 +1,7 @@
 /** Keeps what only Linux has out of the tests that run on macOS and Windows too. test/kit/runner/platform.ts has some alternatives. */
 import { matchesGlob } from 'node:path/posix';
 import { expect, test } from 'vitest';
-import { linuxTools } from '../../vitest.config.ts';
+import { linuxTools } from '../kit/runner/suites.ts';
 import { projectFiles, readProjectFile } from './project.ts';
 
 const exempt = [...linuxTools, 'test/**/*.long.test.ts', 'test/e2e/!(newcomer|window).test.ts', 'test/tidy/portable-tests.test.ts'];

@@ -1,0 +1,95 @@
+/** Assigns each test file to a suite. vitest.config.ts makes its projects from these lists. */
+import { readdirSync, readFileSync } from 'node:fs';
+import { matchesGlob } from 'node:path/posix';
+
+const root = `${import.meta.dirname}/../../..`;
+
+const long = ['test/**/*.long.test.ts'];
+/** Twelve validator processes under load need the whole machine, so this test runs alone. */
+const soak = ['test/integration/consensus/soak-each-fault.long.test.ts'];
+const endToEnd = ['test/e2e/**/*.test.ts'];
+/** These tests need programs, devices, signals or loopback addresses that macOS or Windows lacks. */
+export const linuxTools = [
+  'test/**/*-linux.test.ts',
+  'test/integration/*/{headless,node-founding,proxy-script,rpc-for-others,shell-command}.test.ts',
+  'test/unit/scripts/{check-sandbox,system-libraries,electron-runtime,run,test-user}.test.ts',
+  'test/unit/core/adapters/system/core-files.test.ts',
+];
+const unavailable = process.platform === 'linux' ? [] : linuxTools;
+/** These tests run a network, or some of its servers. */
+const networked = [
+  'test/integration/**/*.test.ts',
+  'test/simulator/members.test.ts',
+  'test/unit/core/adapters/validator/{peer-transport,snapshots}.test.ts',
+  'test/unit/core/services/{authority,hosting,proxy}/**/*.test.ts',
+];
+/** A whole trade with real proofs and validators. It is the only test of `networked` that `npm test` runs. */
+const trade = ['test/integration/trades/story-proofs.test.ts'];
+/** These tests take too much processor time for `npm test`. The limit for a file is about two seconds. */
+const expensive = [
+  'test/circuits/*.test.ts',
+  'test/contracts/forge.test.ts',
+  'test/integration/feeds/feed-to-table.test.ts',
+  'test/property/{codec,consensus-*,crypto-*,import-guesses,ledger-*,meaning,poseidon,shared-execution,vote-log,ways-in}.test.ts',
+  'test/simulator/{canaries,recovery,simulator,subscriptions}.test.ts',
+  'test/unit/circuits/groth16-arithmetic.test.ts',
+  'test/unit/core/adapters/{ceremony/jobs,http/front,viewer/viewer}.test.ts',
+  'test/unit/core/adapters/export/{fleet-table,joined,upkeep}.test.ts',
+  'test/unit/core/adapters/import/{bad-input,import-limits,times-and-units}.test.ts',
+  'test/unit/core/adapters/sources/**/*.test.ts',
+  'test/unit/core/adapters/validator/{refill,shared-commits,vote-log}.test.ts',
+  'test/unit/core/cli/shared-options.test.ts',
+  'test/unit/core/ledger/{cost,ledger-copy,system-transactions}.test.ts',
+  'test/unit/core/services/backup/backup.test.ts',
+  'test/unit/core/services/member/{data/sources/*,data/watched-folder,home/member-authorities,membership/names}.test.ts',
+  'test/unit/core/sharing/authorities/changes/rounds.test.ts',
+  'test/unit/core/version-1/*.test.ts',
+  'test/unit/scripts/{check-all-linux,electron-runtime,run}.test.ts',
+];
+
+const testFiles = readdirSync(`${root}/test`, { recursive: true, encoding: 'utf8' })
+  .filter((file) => file.endsWith('.test.ts'))
+  .map((file) => `test/${file.replaceAll('\\', '/')}`);
+
+/** The code of these tests leaves no state in its process. The tests therefore share processes, which load each module only once. */
+export const stateless = findFiles([
+  'test/{paper-scheme,property,tidy,vectors}/*.test.ts',
+  'test/unit/{electron,renderer}/**/*.test.ts',
+  'test/unit/core/{base,consensus,crypto,dataset,ledger,operations,proofs,sharing,version-1}/**/*.test.ts',
+  'test/unit/core/adapters/{chain,datasets,export,import,journal,ledger}/**/*.test.ts',
+  'test/unit/core/services/{health,member,network,operator}/**/*.test.ts',
+]).filter((file) => !/\bvi\.|\bprocess\.|globalThis|shifted-clock|'mcl-wasm'|^import \* as /m.test(readSource(file)));
+
+/** These tests replace a module or its exports, which only Vite's loader allows. */
+export const replacingModules = testFiles.filter((file) => /\bvi\.mock\(|^import \* as /m.test(readSource(file)));
+
+/** Node's `globSync` misses files if several patterns overlap. Comparing the fixed start of a pattern first keeps the matching quick. */
+function findFiles(patterns: string[]): string[] {
+  return patterns.flatMap((pattern) => {
+    const start = pattern.replace(/[*{].*/, '');
+    return testFiles.filter((file) => file.startsWith(start) && matchesGlob(file, pattern));
+  });
+}
+
+function readSource(file: string): string {
+  return readFileSync(`${root}/${file}`, 'utf8');
+}
+
+const unassigned = new Set(testFiles);
+
+/** Returns the matching files that no earlier call has taken. Each file therefore belongs to only one suite. */
+function takeFiles(patterns: string[]): string[] {
+  return findFiles(patterns).filter((file) => unassigned.delete(file));
+}
+
+takeFiles(unavailable);
+
+export const suiteFiles = {
+  endToEnd: takeFiles(endToEnd),
+  soak: takeFiles(soak),
+  long: takeFiles(long),
+  trade: takeFiles(trade),
+  expensive: takeFiles(expensive),
+  integration: takeFiles(networked),
+  quick: [...unassigned],
+};
