@@ -23,7 +23,11 @@ describe('the command line', () => {
   let homes: string;
   const group = (number: number) => [1, 2, 3].map((member) => `validator-${number}-${member}`);
   /** Lists the processes for each kind of service. Each inner array contains the home folders of one process. */
-  const kinds = { validators: [1, 2, 3, 4].map(group), pkg: [['pkg']], proxies: [['proxy-1'], ['proxy-2'], ['proxy-3'], ['proxy-4']] };
+  const kinds = {
+    validators: [[1, 2, 3, 4].flatMap(group)],
+    pkg: [['pkg']],
+    proxies: [['proxy-1'], ['proxy-2'], ['proxy-3'], ['proxy-4']],
+  };
   type Kind = keyof typeof kinds;
   const running = new Map<Kind, Service[]>();
   const network = () => join(folder, 'network');

@@ -21,7 +21,7 @@ import { createStoryNetwork } from '../../kit/networks/story-network.ts';
 import { makeOpeningCheap } from '../../kit/runner/cheap-passphrase.ts';
 
 const passphrase = 'the passphrase of a person';
-const main = fileURLToPath(new URL('../../../core/cli/main.ts', import.meta.url));
+const main = fileURLToPath(new URL('../../../build/cli/main.js', import.meta.url));
 const env = { ...process.env, ELECTRON_RUN_AS_NODE: '1' };
 let folder: string;
 let home: string;

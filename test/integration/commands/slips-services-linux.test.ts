@@ -62,7 +62,7 @@ describe('a service started from the command line', () => {
     );
 
   test('keeps running if the disk that holds its log is full, and stops cleanly when its terminal closes', async () => {
-    const validator = start(process.execPath, ['core/cli/main.ts', 'validator', '--home', home], openSync('/dev/full', 'w'));
+    const validator = start(process.execPath, ['build/cli/main.js', 'validator', '--home', home], openSync('/dev/full', 'w'));
     await responses();
     // The service logs "ready: ..." shortly after it starts answering. Wait until that write has failed on the full disk.
     await new Promise((resolve) => setTimeout(resolve, 500));
@@ -85,7 +85,7 @@ describe('a service started from the command line', () => {
 
   test('unlike a service, `validator init` exits with 1 if it cannot write its output', async () => {
     const made = join(folder, 'new-validator');
-    const args = ['core/cli/main.ts', 'validator', 'init', '--home', made, '--network', network.genesisFile, '--port', '32001'];
+    const args = ['build/cli/main.js', 'validator', 'init', '--home', made, '--network', network.genesisFile, '--port', '32001'];
     expect(await once(start(process.execPath, args, openSync('/dev/full', 'w')), 'exit')).toEqual([1, null]);
     expect(existsSync(join(made, 'validator.json'))).toBe(true);
   });
@@ -104,7 +104,7 @@ describe('a proxy that hangs', () => {
     const { network } = readNetworkFile(readFileSync(join(home, 'network.json'), 'utf8'));
     const clients = network.proxies.map((proxy) => new ProxyClient({ ...proxy, clock: systemClock, random: systemRandom }));
     for (const { index } of network.proxies) {
-      const args = ['core/cli/main.ts', 'proxy', '--home', join(home, `proxy-${index}`), '--passphrase-fd', '0'];
+      const args = ['build/cli/main.js', 'proxy', '--home', join(home, `proxy-${index}`), '--passphrase-fd', '0'];
       const child = spawn(process.execPath, args, {
         cwd: fileURLToPath(new URL('../../..', import.meta.url)),
         env: { ...process.env, ELECTRON_RUN_AS_NODE: '1' },

@@ -40,7 +40,7 @@ import { startTradeNetwork, type TradeNetwork, writeReadings } from '../../kit/n
 const ETHER = 10n ** 18n;
 const onlyNeeded = { newest: 0, inBackground: true };
 const TERMS = 'Do not pass the data on.';
-const main = fileURLToPath(new URL('../../../core/cli/main.ts', import.meta.url));
+const main = fileURLToPath(new URL('../../../build/cli/main.js', import.meta.url));
 const warm: Requirement = {
   version: 2,
   slots: [{ asks: 'temperature', kind: 'number', unit: '', claims: [{ fact: 'greatest', atMost: '50' }] }],

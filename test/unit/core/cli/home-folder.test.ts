@@ -8,7 +8,7 @@ import type { Command } from 'commander';
 import { expect, onTestFinished, test } from 'vitest';
 import { commandLine } from '../../../../core/cli/command-line.ts';
 
-const main = fileURLToPath(new URL('../../../../core/cli/main.ts', import.meta.url));
+const main = fileURLToPath(new URL('../../../../build/cli/main.js', import.meta.url));
 const all = (command: Command): Command[] => [command, ...command.commands.flatMap(all)];
 
 test('expands ~ in every option and argument that names a file or a folder', () => {
