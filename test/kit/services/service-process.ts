@@ -9,6 +9,7 @@ import { flushCompileCache } from 'node:module';
 import { join } from 'node:path';
 import { homeDocuments } from '../../../core/adapters/home/home-documents.ts';
 import { HomeStore } from '../../../core/adapters/home/home-store.ts';
+import { enableNativeCurves } from '../../../core/adapters/system/node-curves.ts';
 import { systemClock } from '../../../core/adapters/system/system-clock.ts';
 import { systemRandom } from '../../../core/adapters/system/system-random.ts';
 import { fromHex, type Hex } from '../../../core/base/bytes.ts';
@@ -19,6 +20,8 @@ import { startPkg } from '../../../core/services/authority/pkg/pkg.ts';
 import { startProxy } from '../../../core/services/proxy/proxy.ts';
 import { firstPkg, pkgNetwork } from './pkg-network.ts';
 import { MemoryChain, network } from './services-scene.ts';
+
+enableNativeCurves();
 
 const [role, folder, port] = process.argv.slice(2);
 if (folder === undefined || port === undefined) throw new Error('usage: service-process.ts <pkg|proxy> <folder> <port>');
