@@ -24,7 +24,7 @@ let running: SampleApp;
 let sample: Sample;
 let network: string;
 beforeAll(async () => {
-  running = await launchSample();
+  running = await launchSample({ separateGroups: true });
   running.window.setDefaultTimeout(30_000);
   sample = running.sample;
   network = (await ask(running.window, 'app.get', {})).networks[0]?.id ?? '';

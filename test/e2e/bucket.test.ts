@@ -31,7 +31,8 @@ test('the bucket gets a long session token, and that of an AWS profile once the 
   const folder = newFolder();
   writeFileSync(join(folder, 'presses.json'), JSON.stringify(template));
   writeFileSync(join(folder, 'keys'), '[plant]\naws_access_key_id=id\naws_secret_access_key=secret\naws_session_token=stored');
-  const running = await launchSample({ AWS_SHARED_CREDENTIALS_FILE: join(folder, 'keys'), AWS_CONFIG_FILE: join(folder, 'config') });
+  const environment = { AWS_SHARED_CREDENTIALS_FILE: join(folder, 'keys'), AWS_CONFIG_FILE: join(folder, 'config') };
+  const running = await launchSample({ environment });
   onTestFinished(() => running.close());
   const { app, window } = running;
   window.setDefaultTimeout(120_000);

@@ -42,7 +42,7 @@ const faults: string[] = [];
 
 beforeAll(async () => {
   // The autostart file must not reach the desktop of the person who runs the test.
-  running = await launchSample({ XDG_CONFIG_HOME: folder });
+  running = await launchSample({ environment: { XDG_CONFIG_HOME: folder } });
   const { window } = running;
   window.setDefaultTimeout(PATIENCE_MS);
   hands = handsAt(window);

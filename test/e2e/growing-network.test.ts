@@ -18,7 +18,7 @@ const COMPUTING_MS = 900_000;
 let alder: RunningApp;
 
 beforeAll(async () => {
-  alder = await launchSample();
+  alder = await launchSample({ separateGroups: true });
   alder.window.setDefaultTimeout(120_000);
   await handsAt(alder.window).become('Operator');
   await handsAt(alder.window).open('Authorities');

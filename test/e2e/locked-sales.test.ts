@@ -45,7 +45,7 @@ async function openSale(): Promise<void> {
 }
 
 beforeAll(async () => {
-  running = await launchSample(environment);
+  running = await launchSample({ environment });
   const { app, window } = running;
   window.setDefaultTimeout(90_000);
   const path = join(folder, 'press.csv');

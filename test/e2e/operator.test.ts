@@ -35,7 +35,7 @@ describe('an operator', () => {
   let hands: ReturnType<typeof handsAt>;
 
   beforeAll(async () => {
-    running = await launchSample();
+    running = await launchSample({ separateGroups: true });
     const { window } = running;
     networkId = (await ask(window, 'app.get', {})).networks[0]?.id ?? '';
     window.setDefaultTimeout(120_000);

@@ -7,6 +7,7 @@ import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { launch, newFolder, type RunningApp } from './app.ts';
 import { ask, until } from './bridge.ts';
+import { colocateValidators } from './colocated-validators.ts';
 import { type Sample, trySample } from './sample-trade.ts';
 
 const template = process.env.VOUCHSAFE_E2E_SAMPLE;
@@ -15,10 +16,23 @@ export interface SampleApp extends RunningApp {
   readonly sample: Sample;
 }
 
+interface SampleOptions {
+  readonly environment?: Readonly<Record<string, string>>;
+  /**
+   * Runs each group of validators in its own process, as the app does for users. A test needs this if it shows, stops, changes or
+   * backs up validators. By default, they share one process (colocated-validators.ts).
+   */
+  readonly separateGroups?: boolean;
+}
+
 /** Returns the app on Ada's Home. Call it once in a file, because all copies use the same ports. */
-export async function launchSample(environment: Readonly<Record<string, string>> = {}): Promise<SampleApp> {
-  const running = await launch({ environment, userData: template === undefined ? newFolder() : copyOf(template) });
-  const sample = await (template === undefined ? trySample(running.window) : unlockSample(running));
+export async function launchSample({ environment = {}, separateGroups = false }: SampleOptions = {}): Promise<SampleApp> {
+  const userData = newFolder();
+  if (template === undefined) await setUpSample(userData);
+  else cpSync(join(template, 'user-data'), userData, { recursive: true });
+  if (!separateGroups) colocateValidators(userData);
+  const running = await launch({ environment, userData });
+  const sample = await unlockSample(running);
   await running.window.getByRole('heading', { name: 'Hello, Ada' }).waitFor({ timeout: 120_000 });
   return { ...running, sample };
 }
@@ -38,16 +52,14 @@ async function unlockSample({ window }: RunningApp): Promise<Sample> {
   return { owner: idOf('Ada'), consumer: idOf('Carl') };
 }
 
-function copyOf(folder: string): string {
-  const userData = newFolder();
-  cpSync(join(folder, 'user-data'), userData, { recursive: true });
-  return userData;
+async function setUpSample(userData: string): Promise<void> {
+  const running = await launch({ userData });
+  await trySample(running.window);
+  await running.close();
 }
 
 if (import.meta.main && template !== undefined) {
-  const running = await launch({ userData: join(template, 'user-data') });
-  await trySample(running.window);
-  await running.close();
+  await setUpSample(join(template, 'user-data'));
   // On Linux, each test file has its own keyring. It starts as a copy of this one, which unseals the sample's key.
   if (process.platform === 'linux') cpSync(join(homedir(), '.local/share/keyrings'), join(template, 'keyrings'), { recursive: true });
 }

@@ -76,7 +76,7 @@ describe('every screen', () => {
   let ids: Record<string, string>;
 
   beforeAll(async () => {
-    running = await launchSample();
+    running = await launchSample({ separateGroups: true });
     const { window } = running;
     sample = running.sample;
     const { requestId, datasetId, offerId } = await tradeSample(window, sample);

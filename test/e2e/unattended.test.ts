@@ -14,7 +14,7 @@ import { checkWindow } from './window-checks.ts';
 const passphrase = 'a passphrase for the backups';
 
 test('an operator sets quotas, sees which part is down, and gets a verified backup while the app is locked', async () => {
-  const running = await launchSample();
+  const running = await launchSample({ separateGroups: true });
   onTestFinished(() => running.close());
   const { app, window } = running;
   window.setDefaultTimeout(120_000);

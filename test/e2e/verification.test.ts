@@ -19,7 +19,7 @@ let networkId: string;
 let home: string;
 
 beforeAll(async () => {
-  running = await launchSample();
+  running = await launchSample({ separateGroups: true });
   running.window.setDefaultTimeout(60_000);
   networkId = (await ask(running.window, 'app.get', {})).networks[0]?.id ?? '';
   home = join(running.userData, 'networks', networkId);

@@ -25,7 +25,7 @@ let hands: ReturnType<typeof handsAt>;
 const faults: string[] = [];
 
 beforeAll(async () => {
-  running = await launchSample({ TZ: 'Europe/Berlin' });
+  running = await launchSample({ environment: { TZ: 'Europe/Berlin' } });
   window = running.window;
   window.setDefaultTimeout(60_000);
   hands = handsAt(window);

@@ -11,7 +11,7 @@ import { answered, secretPage } from './secret-page.ts';
 import { checkSecret, checkWindow } from './window-checks.ts';
 
 test('the Overview and the webhook report a storage node that answers but is full', async () => {
-  const running = await launchSample();
+  const running = await launchSample({ separateGroups: true });
   onTestFinished(() => running.close());
   const { app, window } = running;
   const hands = handsAt(window);
