@@ -3,14 +3,14 @@
  * pending. The app performs the pending steps when the network is back.
  */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { launch, picture, type RunningApp } from './app.ts';
+import type { EventOf } from '../../electron/ipc-contract.ts';
+import { picture } from './app.ts';
 import { ask, until } from './bridge.ts';
-import { type Sample, trySample } from './sample-trade.ts';
+import { launchSample, type SampleApp } from './sample-app.ts';
 import { buy, importFewRows, offered, record, recorded, requireFewRows } from './small-trade.ts';
 
 describe('with the network stopped', () => {
-  let running: RunningApp;
-  let sample: Sample;
+  let running: SampleApp;
   let networkId: string;
   let requestId: string;
   let ready: string;
@@ -19,12 +19,9 @@ describe('with the network stopped', () => {
   let partOfferId: string;
 
   beforeAll(async () => {
-    // A quick proof could end before a test has seen it.
-    running = await launch({ realProofs: true });
-    const { window } = running;
+    running = await launchSample();
+    const { window, sample } = running;
     window.setDefaultTimeout(120_000);
-    sample = await trySample(window);
-    await window.reload();
     await ask(window, 'profile.switch', { profileId: sample.consumer });
     requestId = await requireFewRows(window);
     await ask(window, 'profile.switch', { profileId: sample.owner });
@@ -66,18 +63,20 @@ describe('with the network stopped', () => {
   test('an owner checks a dataset against the request, and makes the proof', async () => {
     const { window } = running;
     expect(await ask(window, 'offer.dryRun', { requestId, datasetId: ready, columns: null })).toMatchObject({ holds: true });
-    const steps: string[] = [];
-    const watching = setInterval(() => {
-      ask(window, 'app.tasks', {}).then(
-        (tasks) => steps.push(...tasks.flatMap(({ kind, progress }) => (kind === 'offer.make' ? (progress?.step ?? []) : []))),
-        (error: unknown) => steps.push(String(error)),
-      );
-    }, 300);
+    // The test listens for progress, because a quick proof could begin and end between two polls.
+    const provingTasks = await window.evaluateHandle(() => {
+      const ids: string[] = [];
+      Reflect.get(globalThis, 'vouchsafe').listen((event: string, value: EventOf<'task.progress'>) => {
+        if (event === 'task.progress' && value.progress.step === 'prove') ids.push(value.id);
+      });
+      return ids;
+    });
     const offer = await ask(window, 'offer.make', { requestId, datasetId: ready, columns: null });
-    clearInterval(watching);
     offerId = offer.offerId;
     expect(offer).toMatchObject({ workState: 'granted', chainState: 'none' });
-    expect(steps, 'it was proved').toContain('prove');
+    const ids = await provingTasks.jsonValue();
+    const kinds = (await ask(window, 'app.tasks', {})).filter(({ id }) => ids.includes(id)).map(({ kind }) => kind);
+    expect(kinds, 'it was proved').toContain('offer.make');
   });
 
   test('pending steps appear in the tasks, in the outbox and on Home', async () => {
@@ -122,7 +121,7 @@ describe('with the network stopped', () => {
     const events = (await ask(window, 'activity.list', { offerId })).items.map(({ event }) => event);
     expect(events).toEqual(['Offered']);
     expect((await ask(window, 'activity.list', { datasetId: fresh })).items).toHaveLength(1);
-    await buy(window, sample.consumer, offerId);
+    await buy(window, running.sample.consumer, offerId);
     const { checks } = await ask(window, 'received.check', { offerId });
     expect(checks.filter(({ holds }) => !holds)).toEqual([]);
   });
