@@ -1,4 +1,4 @@
-/** Tests what the app keeps in the system's keychain and file dialogs from one start to the next. */
+/** Tests what the app keeps in the system's keychain and file dialogs from one start to the next, and its use of the clipboard and themes. */
 import { randomBytes } from 'node:crypto';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -6,6 +6,7 @@ import { afterAll, afterEach, expect, test } from 'vitest';
 import { toHex } from '../../core/base/bytes.ts';
 import { launch, newFolder, type RunningApp, remove } from './app.ts';
 import { ask } from './bridge.ts';
+import { choosePassphrase, secretPage } from './secret-page.ts';
 import { chooseFile, willSaveTo } from './system-dialogs.ts';
 
 const userData = newFolder();
@@ -32,6 +33,26 @@ async function suggestions(): Promise<unknown[]> {
   await ask(running.window, 'app.diagnostics', {});
   return seen.jsonValue();
 }
+
+test("the system's keyring is used, and copied text reaches the clipboard", async () => {
+  running = await launch();
+  expect(await running.app.evaluate(({ safeStorage }) => safeStorage.getSelectedStorageBackend())).toBe('gnome_libsecret');
+  await ask(running.window, 'app.copy', { text: 'a hash' });
+  expect(await running.app.evaluate(({ clipboard }) => clipboard.readText())).toBe('a hash');
+});
+
+test('the main window and the secret window follow the theme in the settings', async () => {
+  running = await launch();
+  const { app, window } = running;
+  const beginning = ask(window, 'lock.begin', { withPassphrase: true });
+  const pages = [window, await secretPage(app)];
+  const themes = () => Promise.all(pages.map((page) => page.locator('html').getAttribute('data-theme')));
+  for (const theme of ['dark', 'light'] as const) {
+    await ask(window, 'app.settings', { theme });
+    await expect.poll(themes).toEqual([theme, theme]);
+  }
+  await Promise.all([beginning, choosePassphrase(app, 'a passphrase for this test')]);
+});
 
 test("a key that Electron's synchronous method has sealed still opens", async () => {
   running = await launch({ userData });

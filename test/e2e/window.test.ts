@@ -1,7 +1,10 @@
-/** Tests that the window opens from app://, is sandboxed, and uses a secure keychain. */
+/**
+ * Tests that the window opens from app://, is sandboxed, and survives a crash of its page.
+ * `npm test` runs this file on every system, so it must stay cheap, and leave the developer's keychain and clipboard alone.
+ */
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { launch, picture, type RunningApp } from './app.ts';
-import { ask, until } from './bridge.ts';
+import { until } from './bridge.ts';
 
 let running: RunningApp;
 beforeAll(async () => {
@@ -14,19 +17,9 @@ test('the window opens from app://', async () => {
   await picture(running.app, 'first-window');
 });
 
-test("the system's keyring is used", async () => {
-  const backend = await running.app.evaluate(({ safeStorage }) => safeStorage.getSelectedStorageBackend());
-  expect(backend).toBe('gnome_libsecret');
-});
-
 test('the renderer is sandboxed and has no access to Node APIs', async () => {
   expect(await running.window.evaluate(() => typeof Reflect.get(globalThis, 'require'))).toBe('undefined');
   expect(await running.window.evaluate(() => typeof Reflect.get(globalThis, 'process'))).toBe('undefined');
-});
-
-test('copied text reaches the clipboard', async () => {
-  await ask(running.window, 'app.copy', { text: 'a hash' });
-  expect(await running.app.evaluate(({ clipboard }) => clipboard.readText())).toBe('a hash');
 });
 
 test('the page reloads after its process is killed', async () => {
