@@ -259,7 +259,7 @@ describe('an operator', () => {
     const { window } = running;
     await giveCoins();
     await goTo(`/network/${networkId}/blocks`);
-    expect.soft(await checkWindow(running, 'operator-blocks')).toEqual([]);
+    expect.soft(await checkWindow(running, 'operator-blocks-after-payment')).toEqual([]);
     const blocks = window.getByRole('grid', { name: 'Blocks', exact: true });
     // Find the transfer's block by its gas use of 21,000. That block may not be the newest one, because a view change on a slow machine can
     // add an empty block.

@@ -98,7 +98,7 @@ test('the prompt and the ways back in pass axe, and nothing overflows', async ()
   const faults = await checkSecret(running, 'secret-forgot', await secretPage(running.app));
   await pressInPrompt('Forgot your passphrase?');
   await running.window.getByRole('button', { name: 'Enter the words' }).waitFor();
-  expect([...faults, ...(await checkWindow(running, 'locked-recovery'))]).toEqual([]);
+  expect([...faults, ...(await checkWindow(running, 'recovery-ways-back'))]).toEqual([]);
 });
 
 test('a user with neither starts over, and returns to the old data with the passphrase', async () => {

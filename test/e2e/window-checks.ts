@@ -1,7 +1,7 @@
 /**
  * Checks a window's accessibility and layout at the window's smallest size. The light and the dark theme must pass the accessibility check
  * of axe-core. No content may overflow in English or in German (whose texts are longer), at 100 % or 200 % zoom. A variant with a problem
- * is saved as a screenshot.
+ * is saved as a screenshot. A screen in repeated-screens.ts gets only the first variant: light, English and 100 %.
  */
 
 import { readFileSync } from 'node:fs';
@@ -11,6 +11,7 @@ import type Axe from 'axe-core';
 import { picture, type RunningApp, savePicture, wantsPictures } from './app.ts';
 import { ask } from './bridge.ts';
 import { inMain } from './in-main.ts';
+import { isRepeatedScreen } from './repeated-screens.ts';
 import { settled } from './settled.ts';
 
 const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
@@ -60,28 +61,38 @@ async function checkPage({ app, window }: Seen, name: string, page: Page): Promi
     faults.push(...found.map((fault) => `${name}, ${variant}: ${fault}`));
     await (found.length > 0 ? savePicture : picture)(app, `${name}-${variant}`, page);
   };
-  const show = async (theme: 'light' | 'dark', language: 'en' | 'de') => {
+  const show = async (theme: string, language: string) => {
     const root = page.locator(page === window ? `html[data-theme="${theme}"][lang="${language}"]` : `html[data-theme="${theme}"]`);
     if ((await root.count()) === 1) return;
-    await ask(window, 'app.settings', page === window ? { theme, language } : { theme });
+    // Styles and charts follow this attribute. The app's setting also reloads the system's theme, which costs several times as much.
+    // system.test.ts checks that the setting changes the attribute.
+    await page.evaluate((value) => document.documentElement.setAttribute('data-theme', value), theme);
+    if (page === window) await ask(window, 'app.settings', { language: language === 'de' ? 'de' : 'en' });
     await root.waitFor({ state: 'attached' });
     await settled(page);
   };
   const layout = [overflows, strays, cutNumbers, placeholders];
   const zoomedLayout = [overflows, cutNumbers];
-  const { theme, language } = (await ask(window, 'app.get', {})).settings;
+  const { settings } = await ask(window, 'app.get', {});
+  const before = await page
+    .locator('html[data-theme]')
+    .evaluate((html: HTMLElement) => ({ theme: String(html.dataset.theme), language: html.lang }));
   await page.mouse.move(0, 0);
   await show('light', 'en');
   await check('light', [primaryButtons, ...layout, accessibilityFaults]);
-  // A theme changes only colours, so the dark theme shares its variants with the second language.
-  await show('dark', 'de');
-  await check('dark', [...layout, () => accessibilityFaults(page, colourRules)]);
-  await zoom(app, page, 2);
-  await check('dark-200', zoomedLayout);
-  await show('light', 'en');
-  await check('light-200', zoomedLayout);
-  await ask(window, 'app.settings', { theme, language });
-  await zoom(app, page, 1);
+  if (!isRepeatedScreen(name)) {
+    // A theme changes only colours, so the dark theme shares its variants with the second language.
+    await show('dark', 'de');
+    await check('dark', [...layout, () => accessibilityFaults(page, colourRules)]);
+    await zoom(app, page, 2);
+    await check('dark-200', zoomedLayout);
+    await show('light', 'en');
+    await check('light-200', zoomedLayout);
+    await zoom(app, page, 1);
+  }
+  await show(before.theme, before.language);
+  // The setting may be `system`, which the page does not show.
+  if (page === window) await ask(window, 'app.settings', { language: settings.language });
   return faults;
 }
 
