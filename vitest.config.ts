@@ -13,6 +13,7 @@ import { SlowestFirst } from './test/kit/runner/timings.ts';
 const root = import.meta.dirname.replaceAll('\\', '/');
 /** Node loads these files itself, from its compile cache. Through Vite, they would load and run more slowly. */
 const nativeModules = new RegExp(`${root.replace(/\W/g, '\\$&')}/(?:circuits|contracts|core|test)/.*(?<!\\.test)\\.ts$`);
+const server = { deps: { external: [nativeModules] } };
 
 /** Network tests spend much of their time waiting, and the long ones most of all. So there are more workers than cores. */
 const workers = { long: Math.min(2 * availableParallelism(), workersMax), other: Math.min(availableParallelism() + 1, 4) };
@@ -32,7 +33,6 @@ function suite(name: string, files: string[], timeoutMs: number, groupOrder = 1)
     hookTimeout: timeoutMs,
     sequence: { groupOrder },
   };
-  const server = { deps: { external: [nativeModules] } };
   const projects = [
     { extends: true, test: { ...settings, name, include: isolated, server } },
     { extends: true, test: { ...settings, name: `${name}-shared`, include: sharing, isolate: false, server } },
@@ -72,6 +72,7 @@ export default defineConfig({
           name: 'e2e',
           include: suiteFiles.endToEnd,
           setupFiles: ['test/e2e/after-each.ts'],
+          server,
           fileParallelism: false,
           testTimeout: 900_000,
           hookTimeout: 300_000,

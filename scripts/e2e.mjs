@@ -140,8 +140,8 @@ function parseArguments(args) {
     .map((name) => `test/e2e/${name}`);
   const matching = (filter) => (/:\d+$/.test(filter) ? [filter] : all.filter((file) => file.includes(filter) || filter.endsWith(file)));
   const files = filters.length === 0 ? all : [...new Set(filters.flatMap(matching))];
-  // A test waits for a part of its time, and an app with its network needs up to 4 GiB.
-  const defaultWorkers = Math.max(1, Math.min(os.availableParallelism() + 1, Math.floor(os.totalmem() / 2 ** 32)));
+  // An app with its network needs up to 4 GiB. It uses the processor even while it waits, so more apps than cores only add work.
+  const defaultWorkers = Math.max(1, Math.min(os.availableParallelism(), Math.floor(os.totalmem() / 2 ** 32)));
   return {
     files: files.toSorted((one, other) => slowFiles.test(other) - slowFiles.test(one)),
     workers: workersOption === undefined ? defaultWorkers : Number(workersOption.split('=')[1]),

@@ -22,8 +22,12 @@ export async function timed(start) {
 function watchProcessorTime(rootId) {
   const living = new Set([rootId]);
   const ticksById = new Map();
+  let seen = new Set();
   const timer = setInterval(() => {
-    const all = [...processes()];
+    // A process that was no descendant in the last sample cannot become one, so only new and known processes are read.
+    const ids = readdirSync('/proc').map(Number).filter(Number.isInteger);
+    const all = [...processes(ids.filter((id) => living.has(id) || !seen.has(id)))];
+    seen = new Set(ids);
     // The loop also visits the ids that it adds. An ended process leaves `living`, because the kernel may reuse its id.
     for (const wanted of living) {
       const own = all.find(({ id }) => id === wanted);
@@ -38,13 +42,13 @@ function watchProcessorTime(rootId) {
   };
 }
 
-function* processes() {
-  for (const name of readdirSync('/proc').filter((each) => /^\d+$/.test(each))) {
+function* processes(ids) {
+  for (const id of ids) {
     try {
       // See proc(5). The fields after the program's name begin with the third.
-      const fields = readFileSync(`/proc/${name}/stat`, 'utf8').split(') ').at(-1).split(' ');
+      const fields = readFileSync(`/proc/${id}/stat`, 'utf8').split(') ').at(-1).split(' ');
       const field = (number) => Number(fields[number - 3]);
-      yield { id: Number(name), parentId: field(4), ticks: field(14) + field(15) };
+      yield { id, parentId: field(4), ticks: field(14) + field(15) };
     } catch (error) {
       // The process has ended since it was listed.
       if (error.code !== 'ENOENT' && error.code !== 'ESRCH') throw error;
