@@ -4,13 +4,16 @@ import { join } from 'node:path';
 import { asyncBufferFromFile, parquetReadObjects } from 'hyparquet';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { commitPath } from '../../../core/adapters/export/growing/delta-log.ts';
+import { archiveOf } from '../../../core/adapters/home/archive.ts';
 import { english } from '../../../core/base/sentence.ts';
 import { openForBackup, restoreBackup, saveBackup } from '../../../core/services/backup/backup.ts';
 import { archiveFinished } from '../../../core/services/member/buying/subscriptions/archiving.ts';
 import { dropExpired } from '../../../core/services/member/buying/subscriptions/retention.ts';
 import { openSubscriptions, type Subscriptions } from '../../../core/services/member/buying/subscriptions/subscriptions.ts';
-import { openParticipant } from '../../../core/services/member/home/participant-home.ts';
+import { createParticipant, openParticipant } from '../../../core/services/member/home/participant-home.ts';
 import { type MemberProgram, openProgram } from '../../../core/services/member/program/program.ts';
+import { restoreParticipant } from '../../../core/services/member/recovery/restore/restore.ts';
+import { KEPT_SECONDS } from '../../../core/sharing/trade/market.ts';
 import { type Service, serve } from '../../kit/commands/command-line.ts';
 import { draft, type Member, memberAt } from '../../kit/commands/typing-member.ts';
 import { freePortsInARow } from '../../kit/networks/story-network.ts';
@@ -303,6 +306,29 @@ test('--keep-days drops only old periods that are in the table, and never fetche
   expect(await buyer.types('view', 'purchase', periods[0].offerId, '--rows', '1')).toMatchObject({ totalRows: 60 });
   await buyer.types('purchase', 'delete', periods[0].offerId);
   expect(await buyer.types('purchase', 'received')).toHaveLength(3);
+});
+
+test('a home from the recovery phrase archives the deliveries that are too old to decrypt, and drops their files', async () => {
+  const { listingId } = await buyer.types('subscription', 'show', subscriptionId);
+  const { phrase } = await buyer.types('identity', 'phrase');
+  // The storage nodes still have the encrypted files, but nobody gives out their keys.
+  await net.wait(Number(KEPT_SECONDS) + 1);
+  buyer = memberAt(join(net.folder, 'from-phrase'), net.lock);
+  const networkFile = readFileSync(join(owner.home, 'network.json'), 'utf8');
+  const { participant } = await createParticipant({ home: buyer.home, lock: net.lock, networkFile, phrase });
+  await restoreParticipant(participant).finally(() => participant.close());
+  const limits = ['--budget', '1', '--from', startOf(0).toISOString(), '--until', startOf(1000).toISOString()];
+  await buyer.types('subscription', 'add', listingId, ...limits);
+
+  await inHome(async ({ member, call }, { all }) => {
+    const ciphertexts = () => readdirSync(join(buyer.home, 'ciphertexts'));
+    const downloaded = ciphertexts().length;
+    const payments = new Set((await call('offer.payments', {})).items);
+    await archiveFinished(member, all, member.closing, 1);
+    expect(archiveOf(buyer.home).total({}).count).toBe(3);
+    expect(ciphertexts()).toHaveLength(downloaded - 3);
+    expect(new Set((await call('offer.payments', {})).items)).toEqual(payments);
+  });
 });
 
 test('a home that has lost its archive neither opens nor replaces its backup', async () => {

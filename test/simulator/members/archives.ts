@@ -2,6 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { hasReceived } from '../../../core/adapters/datasets/received-files.ts';
 import { archiveOf } from '../../../core/adapters/home/archive.ts';
+import { loadPurchase } from '../../../core/services/member/buying/purchases/purchases.ts';
 import type { Computer } from './computer.ts';
 import type { Snapshot, Trade } from './snapshot.ts';
 import { dayAt, today } from './time.ts';
@@ -32,7 +33,10 @@ export async function* untidyHomes({ buyers, plant, trades }: World & Snapshot) 
   for (const buyer of [...buyers, plant.buyer]) {
     const { participant } = await buyer.member();
     for (const { offerId, day } of paidBy(buyer, trades).filter(isOld)) {
-      if (!archiveOf(buyer.home).has(String(offerId))) yield `${buyer.name} has not archived day ${day}`;
+      if (!archiveOf(buyer.home).has(String(offerId))) {
+        const work = await loadPurchase(participant, String(offerId));
+        yield `${buyer.name} has not archived day ${day}, whose purchase has ${work ? `the state "${work.state}"` : 'no record'}`;
+      }
       const hasData = hasReceived(participant, String(offerId));
       if (buyer === plant.buyer && hasData) yield `${buyer.name} still has its copy of day ${day}`;
       if (buyer !== plant.buyer && !hasData && !buyer.hasLostData) yield `${buyer.name} has lost its copy of day ${day}`;

@@ -6,7 +6,7 @@ import { archiveOf } from '../../../../adapters/home/archive.ts';
 import { isAppError } from '../../../../base/app-error.ts';
 import { hasDocument } from '../../../../sharing/documents.ts';
 import { isServed } from '../../../../sharing/trade/market.ts';
-import { boughtDocument } from '../../../../sharing/trade/purchase-workflow.ts';
+import { type BoughtWork, boughtDocument } from '../../../../sharing/trade/purchase-workflow.ts';
 import { conversionTask } from '../../work/conversion-task.ts';
 import type { Member } from '../../work/member.ts';
 import { dropCiphertexts, isFinished } from '../purchases/bought-ciphertexts.ts';
@@ -17,6 +17,8 @@ import type { Subscription } from './subscription.ts';
 const BATCH = 200;
 /** From this many deliveries on, archiving takes seconds, so the user sees its progress. That happens after an update. */
 const SHOWN_MIN = 1000;
+/** In these states, a purchase still needs the key of its data. The network gives out that key for only 30 days after the payment. */
+const statesWithoutKey: readonly BoughtWork['state'][] = ['found', 'fetched', 'bought'];
 
 /** Archives the finished deliveries of all subscriptions, if at least `least` are waiting. */
 export async function archiveFinished(member: Member, all: readonly Subscription[], signal: AbortSignal, least = BATCH): Promise<void> {
@@ -28,7 +30,11 @@ export async function archiveFinished(member: Member, all: readonly Subscription
   // Earlier releases left the ciphertexts of finished purchases. Deleting them first makes room on a full disk.
   await dropCiphertexts(participant, works.filter(isFinished), signal);
 
-  const waiting = [...(await participant.index.reading(() => waitingPeriods(member, all)))];
+  const periods = await participant.index.reading(() => waitingPeriods(member, all));
+  const undecryptable = works.filter(({ offerId, state }) => periods.has(offerId) && statesWithoutKey.includes(state));
+  await dropCiphertexts(participant, undecryptable, signal);
+
+  const waiting = [...periods];
   if (waiting.length < least) return;
   await participant.prepareFolders();
   const task = waiting.length >= SHOWN_MIN ? conversionTask(participant.home, member.host, 'archive') : undefined;
@@ -58,10 +64,11 @@ async function waitingPeriods({ participant }: Member, all: readonly Subscriptio
     for (const { offerId, period } of books.unarchived) {
       if (!delivered.has(offerId) || archive.has(offerId)) continue;
       const work = await participant.record(boughtDocument(offerId));
-      // After a restore from the phrase, an old delivery was never fetched. It is finished once the storage nodes stop serving it.
-      const isUnfetched = work ? work.state === 'found' : !(await hasDocument(participant.documents, boughtDocument(offerId)));
-      const unfetched = isUnfetched ? await participant.trade.offer(BigInt(offerId)) : null;
-      if (isFinished(work) || (unfetched !== null && !isServed(unfetched, BigInt(blockSeconds)))) waiting.set(offerId, period);
+      // A restored home may lack the key of an old delivery, even if it could still download the encrypted file.
+      // Such a delivery is finished once the network stops giving out the key.
+      const lacksKey = work ? statesWithoutKey.includes(work.state) : !(await hasDocument(participant.documents, boughtDocument(offerId)));
+      const unopened = lacksKey ? await participant.trade.offer(BigInt(offerId)) : null;
+      if (isFinished(work) || (unopened !== null && !isServed(unopened, BigInt(blockSeconds)))) waiting.set(offerId, period);
     }
     await setImmediate();
   }
