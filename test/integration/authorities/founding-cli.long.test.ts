@@ -11,7 +11,7 @@ import { begin, type Service, serve, vouchsafe } from '../../kit/commands/comman
 
 const folder = mkdtempSync(join(tmpdir(), 'founding-'));
 const at = (name: string) => join(folder, name);
-const run = { passphrase: 'the passphrase of every home', msMax: 900_000 };
+const run = { passphrase: 'the passphrase of every home' };
 const services = new Map<string, Service>();
 let messages = '';
 

@@ -7,11 +7,13 @@ import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writ
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
-import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { type Service, serve, vouchsafe } from '../../kit/commands/command-line.ts';
+import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+import { type Service, serve, vouchsafe, vouchsafeProcess } from '../../kit/commands/command-line.ts';
 
 /** The number of services: twelve validators, the PKG and four proxies. */
 const SERVICES = 17;
+/** These commands start a prover or threads, which must not keep their process alive. All others run in the test's process. */
+const IN_OWN_PROCESS = /^(?:dataset publish|purchase accept) /;
 
 describe('two people with two homes', () => {
   let folder: string;
@@ -28,11 +30,14 @@ describe('two people with two homes', () => {
 
   const moreThanAsked = (before = '') => new RegExp(`^${before}The buyer gets more than was asked for:\n(?: {2}.*\n)+To offer only .*\n$`);
 
-  /** Simulates a person's computer, with its own cache and passphrase. */
+  /** Simulates a person's computer, with its own cache and passphrase. An environment variable names the cache, so people take turns. */
   function person(name: string, passphrase: string) {
-    const environment = { XDG_CACHE_HOME: at(`${name}-cache`) };
-    const run = (words: string, phrase?: string) =>
-      vouchsafe([...words.split(' '), '--home', at(name)], { passphrase, environment, ...(phrase === undefined ? {} : { phrase }) });
+    const run = (words: string, phrase?: string) => {
+      vi.stubEnv('XDG_CACHE_HOME', at(`${name}-cache`));
+      const execute = IN_OWN_PROCESS.test(words) ? vouchsafeProcess : vouchsafe;
+      const secrets = phrase === undefined ? { passphrase } : { passphrase, phrase };
+      return execute([...words.split(' '), '--home', at(name)], secrets).finally(() => vi.unstubAllEnvs());
+    };
     return {
       run,
       /** Runs a command that must succeed, and returns its standard output. */
@@ -73,10 +78,8 @@ describe('two people with two homes', () => {
     const carl = person('carl', 'a passphrase of Carl');
     const file = `--network ${at('elsewhere', 'network.json')}`;
     expect(await ada.does(`join ${file} --name Ada --roles owner`)).toMatch(/Write these 24 words down/);
-    await Promise.all([
-      carl.does(`join ${file} --name Carl --roles consumer`),
-      person('rita', 'a passphrase of Rita').does(`join ${file} --name Rita --roles owner`),
-    ]);
+    await carl.does(`join ${file} --name Carl --roles consumer`);
+    await person('rita', 'a passphrase of Rita').does(`join ${file} --name Rita --roles owner`);
     await carl.isRefused('identity enrol', 'PKG_NOT_APPROVED');
     const applications = await network(`pkg list --network-home ${at('network')}`);
     const decide = async (step: string, name: string, state: string) => {
@@ -144,8 +147,8 @@ describe('two people with two homes', () => {
     await carl.isRefused(`purchase save ${offer} ${at('received.csv')}`, 'PURCHASE_NOT_RECEIVED');
 
     expect(await carl.does(`purchase accept ${offer}`)).toContain(`vouchsafe purchase confirm ${offer}`);
-    const [sold] = await Promise.all([ada.does(`offer continue ${offer}`), carl.isRefused(`purchase refund ${offer}`, 'OFFER_TOO_EARLY')]);
-    expect(sold).toContain('Granted.');
+    expect(await ada.does(`offer continue ${offer}`)).toContain('Granted.');
+    await carl.isRefused(`purchase refund ${offer}`, 'OFFER_TOO_EARLY');
     expect(await ada.does(`offer post ${offer}`)).toMatch(/not needed/i);
     for (const step of ['acknowledge', 'not-delivered']) expect(await carl.does(`purchase ${step} ${offer}`)).toMatch(/not needed/i);
     expect(await carl.does(`purchase receive ${offer}`)).toContain(`vouchsafe purchase confirm ${offer}`);

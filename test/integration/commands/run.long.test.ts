@@ -15,7 +15,8 @@ let buyer: Member;
 const running = new Map<Member, ReturnType<typeof begin>>();
 
 async function start(member: Member) {
-  const service = begin(['run', '--home', member.home, '--json'], run);
+  const environment = { XDG_CACHE_HOME: join(net.folder, 'cache') };
+  const service = begin(['run', '--home', member.home, '--json'], { ...run, environment });
   running.set(member, service);
   await service.says('"event":"ready"');
   return service;
@@ -33,7 +34,7 @@ async function offered(datasetId: string): Promise<string> {
 
 beforeAll(async () => {
   net = await startTradeNetwork();
-  run = { passphrase: net.lock.passphrase, environment: { XDG_CACHE_HOME: join(net.folder, 'cache') } };
+  run = { passphrase: net.lock.passphrase };
   owner = memberAt(net.owner.home, run);
   buyer = memberAt(net.buyer.home, run);
   await Promise.all([net.owner.close(), net.buyer.close()]);
