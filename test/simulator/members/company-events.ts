@@ -1,4 +1,5 @@
 /** What can happen to the companies' nodes. */
+import { DISK_PROBE_MS } from '../../../core/adapters/system/disk-probe.ts';
 import { freePorts } from '../../../core/adapters/system/free-ports.ts';
 import type { RoleName } from '../../../core/services/company/node-folder.ts';
 import { proposeMove, proposePlan } from '../../../core/services/node/plans.ts';
@@ -6,7 +7,7 @@ import { type Company, lock } from './company.ts';
 import { fullDisks, readOnlyDisks } from './disks.ts';
 import { restoreAll } from './network-restore.ts';
 import { type Context, type Event, event, parts, type Steps, waitFor } from './steps.ts';
-import { DAY_MS, HOUR_MS, MINUTE_MS } from './time.ts';
+import { DAY_MS, HOUR_MS, happensSoon, MINUTE_MS } from './time.ts';
 import { askAndSwitchOff, checkStatus, requireShownFault } from './trading.ts';
 import { RETRY_TICK_MS, settle } from './world.ts';
 
@@ -63,6 +64,7 @@ export const companyEvents: Readonly<Record<string, Event>> = {
     yield 1 + context.random.below(3);
     readOnlyDisks.delete(company.home);
     context.note('can write again');
+    await awaitDiskProbes(company, context);
   }),
 
   'closed-port': companyEvent(async function* (company, other, context) {
@@ -133,6 +135,13 @@ export const companyEvents: Readonly<Record<string, Event>> = {
 /** Without this, missing copies would make every answer a no, and hide a false yes. */
 function catchUp({ world }: Context): Promise<void> {
   return settle(world, RETRY_TICK_MS, 1);
+}
+
+/** Validators probe their disks on real ticks, so a whole simulated day could pass before they notice a repair. */
+async function awaitDiskProbes(company: Company, { world }: Context): Promise<void> {
+  world.time.skip(DISK_PROBE_MS);
+  const haveNoticed = async () => company.validators.every(({ cannotVote }) => cannotVote !== 'unwritable');
+  if (!(await happensSoon(haveNoticed, MINUTE_MS))) throw new Error(`the validators of ${company.name} never notice the repaired disk`);
 }
 
 async function switchOffBriefly(company: Company, { world }: Context): Promise<void> {
