@@ -10,7 +10,17 @@ test.each(canaries)('catches, and prints the story: $name', ({ options, edit, ca
   expect(status).toBe(1);
 });
 
-test.each([...new Set(canaries.map(({ options }) => options))])('passes the same seed without the fault: %s', (options) => {
+/** Founding a network is half the cost of a short run. So the runs that differ only in their events become the rounds of one run. */
+function faultlessRuns(): string[] {
+  const runs = new Map<string, string>();
+  for (const options of new Set(canaries.map((canary) => canary.options))) {
+    const [daysAndSeed = '', events] = options.split(' --events ');
+    runs.set(daysAndSeed, `${runs.get(daysAndSeed) ?? daysAndSeed} --events ${events}`);
+  }
+  return [...runs.values()];
+}
+
+test.each(faultlessRuns())('passes the same seed without the fault: %s', (options) => {
   const { status, output } = simulateMembers(options);
   expect(status, output).toBe(0);
 });

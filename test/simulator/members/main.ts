@@ -1,6 +1,7 @@
 /**
  * `npm run simulate -- --members --days 400 --seed N` plays the members' programs. It needs its own process, because it sets `Date`.
  * `--trace` prints the story, and `--events NAME,NAME` plays only those events.
+ * Each further `--events` adds a round, whose events get the same actors and random numbers as in a run of their own.
  */
 import { rmSync } from 'node:fs';
 import { inspect, parseArgs } from 'node:util';
@@ -25,13 +26,14 @@ const { values } = parseArgs({
     members: { type: 'boolean' },
     days: { type: 'string', default: '400' },
     seed: { type: 'string', default: '1' },
-    events: { type: 'string', default: Object.keys(events).join() },
+    events: { type: 'string', multiple: true, default: [Object.keys(events).join()] },
     trace: { type: 'boolean', default: false },
   },
 });
 const days = Number(values.days);
 const seed = Number(values.seed);
-const eventNames = values.events.split(',');
+const rounds = values.events.map((names) => names.split(','));
+const eventNames = rounds.flat();
 if (![days, seed].every(Number.isInteger) || days < 1 || days > DAYS_MAX || eventNames.some((name) => !Object.hasOwn(events, name))) {
   process.stderr.write(`usage: npm run simulate -- --members [--days 1..${DAYS_MAX}] [--seed NUMBER] [--events NAME,NAME] [--trace]\n`);
   process.stderr.write(`events: ${Object.keys(events).join(', ')}\n`);
@@ -57,7 +59,7 @@ try {
 
 async function run(): Promise<void> {
   const world = await createWorld(seed, folder, story);
-  const result = await play(world, days, eventNames, () => watchdog.refresh());
+  const result = await play(world, days, rounds, () => watchdog.refresh());
   for (const computer of world.members) await computer.stop();
   await world.network.stop();
   rmSync(folder, { recursive: true });

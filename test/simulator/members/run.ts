@@ -107,9 +107,13 @@ function notePayment({ members, gateways, story }: World, { buyer, owner, day, s
   story.add(`${nameOf(buyer)} has paid ${nameOf(owner)} for ${subject}`);
 }
 
-/** Events begin within `days`. The run goes on until they have ended, and both machines have run once more. */
-export async function play(world: World, days: number, eventNames: readonly string[], onDay: () => void) {
-  const plan = new Set(planEvents(world, days, eventNames));
+/**
+ * Plays each round of events after the previous round has ended and passed the checks of a calm day. A round's events begin within `days`.
+ * The run goes on until all events have ended, and both machines have run once more.
+ */
+export async function play(world: World, days: number, rounds: readonly (readonly string[])[], onDay: () => void) {
+  const [firstRound = [], ...laterRounds] = rounds;
+  const plan = new Set(planEvents(world, days, firstRound));
   const samples: Sample[] = [];
   const paid = new Set<bigint>();
   let lastEventDay = 0;
@@ -126,7 +130,7 @@ export async function play(world: World, days: number, eventNames: readonly stri
     await settle(world, POLL_TICK_MS, hasPlayed || hasReadings ? 2 : 1);
     await awaitVerdicts(world);
     const after = costSoFar(world);
-    const isLast = day >= days && plan.size === 0 && day >= lastEventDay + MACHINE_DAYS;
+    const isLast = day >= days && plan.size === 0 && laterRounds.length === 0 && day >= lastEventDay + MACHINE_DAYS;
     const isCalm = isLast || day === lastEventDay + 1;
     if (isCalm) await settle(world, RETRY_TICK_MS, 3);
     await checkStatus(world);
@@ -143,6 +147,9 @@ export async function play(world: World, days: number, eventNames: readonly stri
     if (!hasPlayed) samples.push(...sampleOfDay(world, before, after, daily));
     await check('daily', observed);
     if (isCalm) await check('calm', observed);
+    const nextRound = plan.size === 0 && day > lastEventDay ? laterRounds.shift() : undefined;
+    if (nextRound !== undefined)
+      for (const event of planEvents(world, days, nextRound)) plan.add({ ...event, nextDay: day + event.nextDay });
     if (!isLast) continue;
     if (growthOf(samples).length > 0) world.story.add(`the owners' files have changed: ${changedFiles(samples).join(', ')}`);
     await check('end', observed);
