@@ -1,10 +1,12 @@
 /**
- * Uses the command line to run a rehearsal (a practice ceremony), and then a ceremony for the real circuits. Then sells a dataset that was
- * recorded before the ceremony.
+ * Uses the command line to run a ceremony for the real circuits. Then sells a dataset that was recorded before the ceremony.
+ * contribution-crash.long.test.ts interrupts the same commands, on a small circuit.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { z } from 'zod';
+import { HomeStore } from '../../../core/adapters/home/home-store.ts';
 import type { Hex } from '../../../core/base/bytes.ts';
 import type { Requirement } from '../../../core/proofs/conditions/words.ts';
 import { advanceBuying, saveBought } from '../../../core/services/member/buying/purchases/purchases.ts';
@@ -13,7 +15,7 @@ import { scheduleNewKeys } from '../../../core/services/member/data/datasets/out
 import { advanceTable, importTable, proveReadings } from '../../../core/services/member/data/datasets/tables.ts';
 import type { Participant } from '../../../core/services/member/home/participant.ts';
 import { advanceSale, draftSale } from '../../../core/services/member/selling/offers/offers.ts';
-import { begin, vouchsafe } from '../../kit/commands/command-line.ts';
+import { vouchsafe } from '../../kit/commands/command-line.ts';
 import { cachedKnownPowers } from '../../kit/crypto/ceremony-files.ts';
 import { startTradeNetwork, type TradeNetwork, writeReadings } from '../../kit/networks/trade-network.ts';
 import { disableQuickProofs } from '../../kit/runner/quick-proofs.ts';
@@ -37,15 +39,26 @@ let earlierRequest: Hex;
 const at = (name: string) => join(net.folder, name);
 
 async function ceremony(home: string, ...words: string[]) {
-  const { code, output, errors } = await vouchsafe(['ceremony', ...words, '--home', at(home), '--json'], { ...net.lock, msMax: 3_000_000 });
+  const { code, output, errors } = await vouchsafe(['ceremony', ...words, '--home', at(home), '--json'], net.lock);
   expect(code, errors).toBe(0);
   return JSON.parse(output);
 }
 
-async function killedAt(step: string, home: string, ...words: string[]): Promise<void> {
-  const command = begin(['ceremony', ...words, '--home', at(home)], net.lock);
-  await command.says(step);
-  await command.end('SIGKILL');
+/**
+ * Gives the owner the hashes of the first keys, as if they were pinned. The owner would otherwise repeat the host's computation, which
+ * takes minutes. The buyer gets no hashes, so it checks the host's result on its own.
+ */
+async function pinFirstKeysForOwner(): Promise<void> {
+  const host = await HomeStore.openToRead(net.services.pkg, net.lock);
+  const home = await HomeStore.open(at('owner'), net.lock);
+  try {
+    const names = await host.list('first-keys-');
+    expect(names).toHaveLength(1);
+    for (const name of names) await home.write(name, await host.read(name, z.unknown()));
+  } finally {
+    await home.close();
+    await host.close();
+  }
 }
 
 async function drafted(): Promise<Hex> {
@@ -76,25 +89,9 @@ beforeAll(async () => {
 });
 afterAll(() => net.end());
 
-test('a rehearsal continues after its commands are killed, and replaces no proving keys', async () => {
-  expect(await ceremony('network', 'begin', '--rehearsal')).toEqual({ phase: 1, rehearsal: true, contributors: [] });
-  const contribute = ['contribute', '--name', 'Ada'];
-  await killedAt('Contributing to phase 1', 'owner', ...contribute);
-  const { contributor: first } = await ceremony('owner', ...contribute);
-  await killedAt('Preparing phase 2', 'network', 'finish');
-  await expect
-    .poll(() => net.withOperator((operator) => operator.ceremony.state()), { timeout: 600_000, interval: 1000 })
-    .toMatchObject({ phase: 2 });
-  for (const step of ['Computing the first keys', 'Contributing to key 1', 'Waiting for the host'])
-    await killedAt(step, 'owner', ...contribute);
-  const { contributor: second } = await ceremony('owner', ...contribute);
-  expect(await ceremony('owner', 'check')).toMatchObject({ open: { contributors: [first, second] } });
-  expect(await ceremony('network', 'finish')).toEqual({ outcome: 'rehearsed' });
-  expect(await ceremony('owner', 'check')).toMatchObject({ keys: { kind: 'development' }, open: null, dropped: false });
-});
-
-test('real circuits: a ceremony replaces the proving keys', async () => {
+test('a ceremony replaces the proving keys', async () => {
   expect(await ceremony('network', 'begin', await cachedKnownPowers(17))).toMatchObject({ phase: 2 });
+  await pinFirstKeysForOwner();
   const { contributor: own } = await ceremony('owner', 'contribute', '--name', 'Ada');
   expect(await ceremony('network', 'finish')).toEqual({ outcome: 'finished' });
   const expected = { keys: { kind: 'ceremony', contributors: [{ phase: 1 }, own] }, open: null, dropped: false };
@@ -104,7 +101,7 @@ test('real circuits: a ceremony replaces the proving keys', async () => {
   expect(owner.network.circuits.readings?.provingKey).not.toEqual(net.network.circuits.readings?.provingKey);
 });
 
-test('real circuits: a dataset from before the ceremony is proved again and sold, but only with valid proving keys', async () => {
+test('a dataset from before the ceremony is proved again and sold, but only with valid proving keys', async () => {
   const schedule = vi.fn((id: Hex) => proveReadings(owner, id, {}, [1]));
   await scheduleNewKeys(owner, schedule);
   await scheduleNewKeys(owner, schedule);
@@ -119,7 +116,7 @@ test('real circuits: a dataset from before the ceremony is proved again and sold
   expect(readFileSync(at('bought.csv'))).toEqual(readFileSync(at('data.csv')));
 });
 
-test('real circuits: a request from before the ceremony is traded with the old proving keys', async () => {
+test('a request from before the ceremony is traded with the old proving keys', async () => {
   await publishRequest(buyer, earlierRequest);
   const { offerId } = await draftSale(owner, earlierRequest, datasetId);
   await advanceSale(owner, offerId);

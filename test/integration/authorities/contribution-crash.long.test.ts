@@ -6,9 +6,9 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { findCeremony } from '../../../core/services/ceremony/hosts.ts';
-import { checkOpenCeremony } from '../../../core/services/member/membership/network/ceremony-contribution.ts';
 import { entityRoles } from '../../../core/sharing/chain-reader.ts';
 import { begin, vouchsafe } from '../../kit/commands/command-line.ts';
+import { memberAt } from '../../kit/commands/typing-member.ts';
 import { startTradeNetwork, type TradeNetwork } from '../../kit/networks/trade-network.ts';
 
 const patiently = { timeout: 300_000, interval: 500 };
@@ -20,7 +20,7 @@ let host: ReturnType<typeof begin>;
 let member: string;
 
 const contribute = () => ['ceremony', 'contribute', '--home', join(net.folder, member), '--name', member];
-const finish = () => net.withOperator(({ ceremony }) => ceremony.finish());
+const ceremony = (home: string, ...args: string[]) => memberAt(join(net.folder, home), net.lock).types('ceremony', ...args);
 const contributors = async () => (await idleCeremony()).contributors.map(({ name }) => name);
 
 function idleCeremony() {
@@ -65,7 +65,7 @@ async function kill(victim: 'member' | 'host' | 'both', step: string): Promise<v
 
 beforeAll(async () => {
   net = await startTradeNetwork();
-  await net.withOperator(({ ceremony }) => ceremony.begin({ isRehearsal: true }));
+  expect(await ceremony('network', 'begin', '--rehearsal')).toEqual({ phase: 1, rehearsal: true, contributors: [] });
   await nextMember();
   await net.stop(net.services.pkg);
   await startHost();
@@ -77,9 +77,19 @@ afterAll(async () => {
 
 test.each(steps)('phase 1 continues after the member’s command and the host are killed at "%s"', (step) => kill('both', step));
 
-test('repeating the killed command completes the contribution to phase 1', async () => {
+test('repeating the killed command completes the contribution to phase 1', () => complete());
+
+test('the host prepares phase 2 although the operator’s command is killed', async () => {
+  const command = begin(['ceremony', 'finish', '--home', join(net.folder, 'network')], net.lock);
+  await command.says('Preparing phase 2');
+  await command.end('SIGKILL');
+  const state = () => net.withOperator((operator) => operator.ceremony.state());
+  await expect.poll(state, { timeout: 600_000, interval: 1000 }).toMatchObject({ phase: 2 });
+});
+
+test('repeating a command that was killed while it computed the first keys completes the contribution to phase 2', async () => {
+  await kill('member', 'Computing the first keys');
   await complete();
-  expect(await finish()).toBe('phase-2');
 });
 
 test.each(steps)('phase 2 continues after the host is killed at "%s"', (step) => kill('host', step));
@@ -89,6 +99,11 @@ test('accepted contributions remain after the host is killed, and the keys are v
   await host.end('SIGKILL');
   await startHost();
   expect(await contributors()).toEqual(accepted);
-  await checkOpenCeremony(net.owner, await idleCeremony());
-  expect(await finish()).toBe('rehearsed');
+  const open = { contributors: (await idleCeremony()).contributors };
+  expect(await ceremony(accepted.at(-1) as string, 'check')).toMatchObject({ open });
+});
+
+test('a rehearsal replaces no proving keys', async () => {
+  expect(await ceremony('network', 'finish')).toEqual({ outcome: 'rehearsed' });
+  expect(await ceremony(accepted.at(-1) as string, 'check')).toMatchObject({ keys: { kind: 'development' }, open: null, dropped: false });
 });
