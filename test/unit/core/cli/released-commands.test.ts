@@ -81,7 +81,7 @@ async function expectKept(name: string, promised: ReleasedCommand): Promise<void
   }
 }
 
-describe.each(['c9ea441', '61c4464', '91ee2ac'])('since %s', (release) => {
+describe.each(['c9ea441', '61c4464', '91ee2ac', '502106e'])('since %s', (release) => {
   test.for(Object.entries(commandsOf(release)))('%s keeps its arguments, flags and JSON fields', ([name, promised]) =>
     expectKept(name, promised),
   );
