@@ -1,4 +1,7 @@
-/** Opens the data folders of the released apps, without their networks. The released-* tests in test/integration continue their trades. */
+/**
+ * Opens the data folders of the released apps. A network runs only if the app itself hosts it.
+ * The released-* tests in test/integration continue the trades of these releases.
+ */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
@@ -19,14 +22,14 @@ async function openArchive<Contents>(archive: HomesArchive, folder: string): Pro
   return unpack<Contents>(archive, folder);
 }
 
-async function unlocked(folder: string) {
-  const running = await launch({ userData: join(folder, 'app'), keyring: 'none' });
+async function unlocked(folder: string, dataFolder = 'app', profile = 'Bea') {
+  const running = await launch({ userData: join(folder, dataFolder), keyring: 'none' });
   const { app, window, close } = running;
   onTestFinished(close);
   window.setDefaultTimeout(120_000);
   await handsAt(window).press('Unlock');
   await givePassphrase(app, 'released-fixture-passphrase');
-  await window.getByRole('heading', { name: 'Hello, Bea' }).waitFor();
+  await window.getByRole('heading', { name: `Hello, ${profile}` }).waitFor();
   return running;
 }
 
@@ -104,4 +107,41 @@ test('the app unlocks a profile of 91ee2ac, and shows its fleet and its shares',
   await choose(/Presses/);
   await row(/SN-1.*0\.3 coins/).waitFor();
   await picture(app, 'released-fleet');
+});
+
+test('the app unlocks a profile of 502106e that hosts, starts its network, and shows the customer and its readings', async () => {
+  const folder = newFolder();
+  await openArchive('homes-502106e.tar.zst', folder);
+  const { app, window } = await unlocked(folder, 'host-app', 'Max');
+  const network = { networkId: (await ask(window, 'app.get', {})).networks[0]?.id ?? '' };
+  const companies = [{ validators: { running: 12 }, storage: { running: 2 } }];
+  await expect
+    .poll(() => ask(window, 'ownNetwork.status', network), patiently)
+    .toMatchObject({ chain: 'closed', membership: 'listed', companies });
+  expect(await ask(window, 'ownNetwork.admissions', network)).toMatchObject([{ invitee: 'Bakery', state: 'used' }]);
+  const subject = { kind: 'fleet', id: 'Ovens', machine: 'Bakery/oven1' } as const;
+  expect((await ask(window, 'viewer.rows', { subject, from: null, to: null, offset: 0, count: 100 })).rows).toHaveLength(6);
+
+  const { open, choose, row } = handsAt(window);
+  await open('Purchases');
+  await choose(/Ovens/);
+  await window.getByRole('tab', { name: 'Customers' }).click();
+  await row(/Bakery.*Accepted.*oven1.*Declined: Pressure/).waitFor();
+  await picture(app, 'released-host');
+});
+
+test('the app unlocks a profile of 502106e that supplies, shows its machine, and takes readings with the old token', async () => {
+  const folder = newFolder();
+  const { appSource } = await openArchive<{ appSource: InfluxSource }>('homes-502106e.tar.zst', folder);
+  const { app, window } = await unlocked(folder);
+  await sendLines(appSource, 'oven1 heat=150');
+  await expect.poll(() => ask(window, 'source.get', { name: 'Hall' }), patiently).toMatchObject({ readings: 6 + 1 });
+  const machines = [{ name: 'oven1', state: 'running', hasJoined: true, delivered: 1 }];
+  expect(await ask(window, 'supply.list', { inDelegate: true })).toMatchObject([{ fleet: 'Ovens', state: 'bound', machines }]);
+
+  const { open, choose, row } = handsAt(window);
+  await open('Shares');
+  await choose(/Ovens.*Fleet of Maker GmbH/);
+  await row(/oven1.*oven1\.heat/).waitFor();
+  await picture(app, 'released-supply');
 });

@@ -3,18 +3,22 @@
  * The maker's six deliveries are in its `archive.sqlite`. Alder and Birch have a second network, whose member is Dora.
  * Only the first network has proving keys, those of test/kit/runner/quick-proofs.ts. The tests build on each other.
  */
-import { createHash } from 'node:crypto';
 import { existsSync, globSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
-import { circuitFolder } from '../../../circuits/build.ts';
-import { defaultCircuits } from '../../../circuits/catalogue.ts';
 import { DeltaLog } from '../../../core/adapters/export/growing/delta-log.ts';
 import { folderStore } from '../../../core/adapters/export/growing/folder-store.ts';
 import { type Service, vouchsafe } from '../../kit/commands/command-line.ts';
 import { memberAt } from '../../kit/commands/typing-member.ts';
 import { startTestNode } from '../../kit/nodes/nodes.ts';
-import { passphrase, type ReleasedHomes, type ShownCommand, startOperator, startReleasedHomes } from '../../kit/released/released-homes.ts';
+import {
+  addCircuitPrograms,
+  passphrase,
+  type ReleasedHomes,
+  type ShownCommand,
+  startOperator,
+  startReleasedHomes,
+} from '../../kit/released/released-homes.ts';
 import { pay } from '../../kit/released/released-nodes.ts';
 import { rowsInTable } from '../../kit/tables/delivered-tables.ts';
 
@@ -32,12 +36,8 @@ const textOf = (name: string) => readFileSync(homes.at(name), 'utf8');
 const timeAt = (hour: number) => new Date((homes.contents.firstSeconds + hour * 3600) * 1000);
 const readLog = () => DeltaLog.read(folderStore(homes.at('table')));
 
-/** The archive lacks the circuits' programs, because they are large and frozen. */
 function startWithCircuits(folder: string): Promise<Service> {
-  for (const circuit of defaultCircuits) {
-    const wasm = readFileSync(join(circuitFolder(circuit), 'circuit.wasm'));
-    writeFileSync(join(folder, 'net', 'artifacts', createHash('sha256').update(wasm).digest('hex')), wasm);
-  }
+  addCircuitPrograms(join(folder, 'net', 'artifacts'));
   return startOperator(folder);
 }
 

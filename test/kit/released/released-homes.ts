@@ -2,10 +2,13 @@
  * Runs the networks that released programs made, from their archives in test/vectors (CONTRIBUTING.md#released-versions).
  * Offers and pseudonyms expire, so the test's process and its children continue from the time of archiving.
  */
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { createHash } from 'node:crypto';
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished } from 'vitest';
+import { circuitFolder } from '../../../circuits/build.ts';
+import { defaultCircuits } from '../../../circuits/catalogue.ts';
 import { systemSealing } from '../../../core/adapters/home/argon2id.ts';
 import { fromHex, type Hex } from '../../../core/base/bytes.ts';
 import { english } from '../../../core/base/sentence.ts';
@@ -39,6 +42,14 @@ export interface ShownCommand {
 export function withoutAllowance(field: string, value: unknown): unknown {
   const isBalance = (field === 'coins' || field === 'balance') && typeof value === 'string';
   return isBalance ? value.replace(/\.0{9}[12]$/, '').replace(/^[12]0{8}$/, '0') : value;
+}
+
+/** Writes the circuits' programs into a network's folder of artifacts. The archives lack them, because they are large and frozen. */
+export function addCircuitPrograms(artifactFolder: string): void {
+  for (const circuit of defaultCircuits) {
+    const wasm = readFileSync(join(circuitFolder(circuit), 'circuit.wasm'));
+    writeFileSync(join(artifactFolder, createHash('sha256').update(wasm).digest('hex')), wasm);
+  }
 }
 
 export function startOperator(folder: string): Promise<Service> {

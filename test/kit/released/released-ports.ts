@@ -12,6 +12,7 @@ const lockPorts = {
   'homes-c9ea441.tar.zst': 19_992,
   'homes-61c4464.tar.zst': 19_993,
   'homes-91ee2ac.tar.zst': 19_994,
+  'homes-502106e.tar.zst': 19_995,
 };
 export type HomesArchive = keyof typeof lockPorts;
 
