@@ -86,7 +86,7 @@ async function measureNetworks(): Promise<void> {
   console.log('Generated: copies of these sales in the ledgers, the storage nodes, and the homes of the owner and one buyer.');
   console.log('age/generate.ts says how they differ from real sales. Times are processor times, unless they are "by the clock".');
   await enableQuickProofs();
-  const maker = await releasedCheckout('61c4464', ['commands']);
+  const maker = await releasedCheckout('61c4464');
   const seed = join(root, '0');
   await keep(seed, async (folder) => {
     const programs = new Programs(maker, folder);

@@ -1,10 +1,10 @@
 /** Runs commands and services with the bundled command line. Also starts anvil (Foundry's local node) as an external chain. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { closeSync, mkdtempSync, openSync, rmSync, writeFileSync } from 'node:fs';
+import { closeSync, existsSync, mkdtempSync, openSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Terminal } from '../../../core/cli/invocation.ts';
 import { findBundle } from '../runner/bundle.ts';
@@ -44,7 +44,7 @@ export interface Run {
   /** Written to file descriptor 4, for `--phrase-fd 4`. */
   readonly phrase?: string;
   readonly environment?: Readonly<Record<string, string>>;
-  /** The folder of another checkout, whose program runs the command. */
+  /** The folder of another checkout, whose program runs the command. This project's own folder runs it from source. */
   readonly checkout?: string;
   /** Overrides the default timeout. */
   readonly msMax?: number;
@@ -54,9 +54,15 @@ function secretOptions({ passphrase, phrase }: Run): string[] {
   return [...(passphrase === undefined ? [] : ['--passphrase-fd', '3']), ...(phrase === undefined ? [] : ['--phrase-fd', '4'])];
 }
 
+/** Returns whether a command runs from the bundle of its checkout. The releases before 0.2.0 have no bundle. */
+function usesBundle({ checkout }: Run): boolean {
+  if (checkout === undefined) return true;
+  return relative(project, checkout) !== '' && existsSync(join(checkout, 'build/cli/main.js'));
+}
+
 function start(args: readonly string[], run: Run): ChildProcess {
-  const { passphrase, phrase, environment, checkout } = run;
-  const program = checkout === undefined ? join(project, 'build/cli/main.js') : join(checkout, 'core/cli/main.ts');
+  const { passphrase, phrase, environment, checkout = project } = run;
+  const program = join(checkout, usesBundle(run) ? 'build/cli/main.js' : 'core/cli/main.ts');
   const child = spawn(process.execPath, [program, ...args, ...secretOptions(run)], {
     env: { ...process.env, ...environment, ELECTRON_RUN_AS_NODE: '1' },
     stdio: ['ignore', 'pipe', 'pipe', 'pipe', 'pipe'],
@@ -75,9 +81,9 @@ function start(args: readonly string[], run: Run): ChildProcess {
   return child;
 }
 
-/** Runs a command in this process. It gets a process of its own if it needs another environment, checkout or timeout. */
+/** Runs a command in this process. It gets a process of its own if it runs from source, or needs another environment or timeout. */
 export async function vouchsafe(args: readonly string[], run: Run = {}): Promise<Ended> {
-  if (run.environment !== undefined || run.checkout !== undefined || run.msMax !== undefined) return vouchsafeProcess(args, run);
+  if (run.environment !== undefined || !usesBundle(run) || run.msMax !== undefined) return vouchsafeProcess(args, run);
   const folder = mkdtempSync(join(tmpdir(), 'secrets-'));
   const descriptors = new Map([
     ['3', openSecret(join(folder, 'passphrase'), run.passphrase)],
@@ -90,12 +96,12 @@ export async function vouchsafe(args: readonly string[], run: Run = {}): Promise
   let errors = '';
   const terminal: Terminal = { stdout: { write: (text) => (output += text) }, stderr: { write: (text) => (errors += text) }, exitCode: 0 };
   try {
-    await bundledCommandLine().runEmbedded(words, terminal);
+    await bundledCommandLine(run.checkout).runEmbedded(words, terminal);
   } finally {
     for (const descriptor of descriptors.values()) closeSync(descriptor);
     rmSync(folder, { recursive: true });
   }
-  requireDeclaredFields(args, output);
+  if (run.checkout === undefined) requireDeclaredFields(args, output);
   return { code: Number(terminal.exitCode), output, errors: withoutSlowNotices(errors) };
 }
 
@@ -105,8 +111,8 @@ function openSecret(file: string, secret: string | undefined): number {
 }
 
 /** The bundle has its own copy of each module, so commands share no state with the services and members of a test. */
-function bundledCommandLine(): typeof import('../../../core/cli/command-line.ts') {
-  return createRequire(import.meta.url)(join(findBundle(), 'command-line.js'));
+function bundledCommandLine(checkout = project): typeof import('../../../core/cli/command-line.ts') {
+  return createRequire(import.meta.url)(join(findBundle(checkout), 'command-line.js'));
 }
 
 /** Runs a command as a child process, and waits for it to exit. */

@@ -2,10 +2,11 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-const builds = join(import.meta.dirname, '../../../build/cli');
+const project = join(import.meta.dirname, '../../..');
 
-/** Returns the folder of the latest build, whose name is in the entry file. */
-export function findBundle(): string {
+/** Returns the folder of a checkout's latest build, whose name is in the entry file. */
+export function findBundle(checkout = project): string {
+  const builds = join(checkout, 'build/cli');
   const [build = ''] = /\d+/.exec(readFileSync(join(builds, 'main.js'), 'utf8')) ?? [];
   return join(builds, build);
 }

@@ -16,7 +16,7 @@ interface Job {
 }
 
 const { spawn } = childProcess;
-/** The running provers, by the hash of their circuit's program. */
+/** The running provers, by their release and the hash of their circuit's program. */
 const provers = new Map<string, ChildProcess>();
 /** The unanswered jobs, by their id at the prover. */
 const jobs = new Map<number, Job>();
@@ -27,10 +27,15 @@ export function shareProvers(): void {
   childProcess.spawn = new Proxy(spawn, {
     apply(_, self, args) {
       const start = (): ChildProcess => Reflect.apply(spawn, self, args);
-      return /prover-process\.[jt]s$/.test(String(args[1]?.[0])) ? new ProverClient(start) : start();
+      return /prover-process\.[jt]s$/.test(String(args[1]?.[0])) ? new ProverClient(start, findRelease(args[1][0])) : start();
     },
   });
   syncBuiltinESMExports();
+}
+
+/** Returns the commit of the released checkout that contains `file`. A released command must keep the prover of its own release. */
+function findRelease(file: string): string {
+  return /build.released.(\w{40})/.exec(file)?.[1] ?? 'current';
 }
 
 /** Undoes {@link shareProvers} for the provers that are started from now on. */
@@ -50,10 +55,12 @@ export async function endSharedProvers(): Promise<void> {
 /** Has the members of a `ChildProcess` that core/adapters/proving/prover.ts uses. */
 class ProverClient extends EventEmitter {
   readonly #start: () => ChildProcess;
+  readonly #release: string;
 
-  constructor(start: () => ChildProcess) {
+  constructor(start: () => ChildProcess, release: string) {
     super();
     this.#start = start;
+    this.#release = release;
   }
 
   send(request: ProverRequest, onSent: (error: Error | null) => void): void {
@@ -62,7 +69,8 @@ class ProverClient extends EventEmitter {
       return;
     }
     const { id, job } = request;
-    const prover = proverFor(job.kind === 'prove' ? job.witnessCalculator.sha256 : job.kind, this.#start);
+    const circuit = job.kind === 'prove' ? job.witnessCalculator.sha256 : job.kind;
+    const prover = proverFor(`${this.#release} ${circuit}`, this.#start);
     const sharedId = nextId++;
     jobs.set(sharedId, { client: this, id, prover });
     prover.send({ id: sharedId, job } satisfies ProverRequest, onSent);
@@ -86,12 +94,12 @@ class ProverClient extends EventEmitter {
   }
 }
 
-function proverFor(circuit: string, start: () => ChildProcess): ChildProcess {
-  const running = provers.get(circuit);
+function proverFor(key: string, start: () => ChildProcess): ChildProcess {
+  const running = provers.get(key);
   if (running !== undefined) return running;
 
   const prover = start();
-  provers.set(circuit, prover);
+  provers.set(key, prover);
   prover.stderr?.pipe(process.stderr, { end: false });
   prover.on('message', ({ id, answer }: ProverResponse) => {
     const job = jobs.get(id);
@@ -99,7 +107,7 @@ function proverFor(circuit: string, start: () => ChildProcess): ChildProcess {
     job?.client.emit('message', { id: job.id, answer } satisfies ProverResponse);
   });
   prover.once('exit', (code, signal) => {
-    provers.delete(circuit);
+    provers.delete(key);
     for (const [id, job] of jobs) {
       if (job.prover !== prover) continue;
       jobs.delete(id);
