@@ -1,0 +1,125 @@
+/**
+ * A maker of 502106e invites a customer who runs this program, and the reverse. Each maker hosts the network with its own program.
+ * The tests of each direction build on each other.
+ */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { begin, type Run, type Service, serve } from '../../kit/commands/command-line.ts';
+import { memberAt } from '../../kit/commands/typing-member.ts';
+import { freePortsInARow } from '../../kit/networks/story-network.ts';
+import { releasedCheckout } from '../../kit/released/released-program.ts';
+import { type InfluxSource, sendLines } from '../../kit/sources/line-protocol.ts';
+import { rowsInTable } from '../../kit/tables/delivered-tables.ts';
+
+const current: Run = { passphrase: 'a passphrase of a test' };
+const released: Run = { ...current, checkout: await releasedCheckout('502106e') };
+const patiently = { timeout: 600_000, interval: 1000 };
+const firstSeconds = (Math.floor(Date.now() / 3_600_000) - 10) * 3600;
+const template = {
+  format: 'vouchsafe-template-2',
+  name: 'presses',
+  columns: [
+    { title: 'temperature', unit: 'Cel', kind: 'number' },
+    { title: 'pressure', unit: 'bar', kind: 'number', optional: true },
+  ],
+  cadence: { periodSeconds: 3600, zone: null, every: null },
+  promise: { between: [{ title: 'temperature', low: '0', high: '110' }], minRows: 1, coverage: null, maxGapSeconds: null },
+  everyReading: false,
+  recordWithinSeconds: null,
+};
+
+describe.each([
+  ['a maker of 0.4.0 and a new customer', released, current],
+  ['a new maker and a customer of 0.4.0', current, released],
+])('%s', (_, makerProgram, customerProgram) => {
+  const folder = mkdtempSync(join(tmpdir(), 'released-makers-'));
+  const at = (name: string) => join(folder, name);
+  const server = memberAt(at('server'), makerProgram);
+  const maker = memberAt(at('maker'), makerProgram);
+  const customer = memberAt(at('acme'), customerProgram);
+  const running: Service[] = [];
+  let node: ReturnType<typeof begin> | undefined;
+  let source: InfluxSource;
+
+  const listCustomers = () => maker.types('fleet', 'customers', 'presses');
+  const listSupplies = () => customer.types('fleet', 'supplied', 'list');
+  const readTable = () => rowsInTable(at('table'));
+
+  beforeAll(async () => {
+    const port = await freePortsInARow(2);
+    const address = ['--host', '127.0.0.1', '--port', `${port}`, '--validator-port', `${port + 1}`];
+    node = begin(['node', 'up', '--found', '--name', 'Maker', ...address, '--home', server.home], makerProgram);
+    await node.says('node invite');
+    const invitation = at('maker.vouchsafe-invitation');
+    const { networkCode } = await server.types('node', 'invite', '--for', 'Maker', '--out', invitation);
+    await maker.types('join', '--network', invitation, '--network-code', networkCode);
+    writeFileSync(at('presses.json'), JSON.stringify(template));
+    await maker.types('fleet', 'create', 'presses', '--template', at('presses.json'), '--into', at('table'));
+  });
+  afterAll(async () => {
+    await Promise.all(running.map((member) => member.stop()));
+    await node?.end('SIGTERM');
+    rmSync(folder, { recursive: true, force: true });
+  });
+
+  test('the invitation admits the customer to the network and the fleet', async () => {
+    const { code, invitations } = await maker.types(
+      'fleet',
+      'invite',
+      'presses',
+      'Acme',
+      '--network-home',
+      server.home,
+      '--out',
+      at('out'),
+    );
+    await customer.types('fleet', 'supply', invitations[0].file, '--code', code);
+    await expect.poll(listCustomers, patiently).toMatchObject([{ customer: 'Acme', state: 'bound' }]);
+    await expect.poll(listSupplies, patiently).toMatchObject([{ fleet: 'presses', state: 'bound' }]);
+  });
+
+  test("a machine delivers a sealed hour in the maker's unit, and declines a column", async () => {
+    running.push(await serve(['run', '--home', customer.home], 1, customerProgram));
+    const port = await freePortsInARow(1);
+    source = { port, token: (await customer.types('source', 'add', 'hall', `influx://127.0.0.1:${port}`)).token };
+    await sendLines(source, `press oil=149,speed=40 ${firstSeconds}`);
+    const columns = ['--columns', 'press.oil=temperature', '--unit', 'temperature=°F', '--without', 'pressure'];
+    const { machines } = await customer.types(
+      'fleet',
+      'supply',
+      'presses',
+      '--source',
+      'hall',
+      '--machine',
+      'press1',
+      ...columns,
+      '--past',
+      '--yes',
+    );
+    await customer.types('feed', 'change', machines[0].feed, '--grace', '1s');
+    await expect.poll(listCustomers, patiently).toMatchObject([{ machines: [{ state: 'running', declined: ['pressure'] }] }]);
+    running.push(await serve(['run', '--home', maker.home], 1, makerProgram));
+    await expect
+      .poll(readTable, patiently)
+      .toMatchObject([{ time: new Date(firstSeconds * 1000), machine: 'Acme/press1', temperature: 65 }]);
+    expect(await customer.types('share', 'list')).toMatchObject([{ sealed: true }]);
+  });
+
+  test('the customer fills an added column, and the maker sees an hour that is out of range', async () => {
+    await maker.types('fleet', 'change', 'presses', '--add-column', 'speed');
+    await expect.poll(listSupplies, patiently).toMatchObject([{ machines: [{ unanswered: ['speed'] }] }]);
+    await customer.types('fleet', 'supplied', 'answer', 'presses', '--columns', 'press.speed=speed', '--yes');
+    await expect.poll(listCustomers, patiently).toMatchObject([{ machines: [{ unanswered: [] }] }]);
+    await sendLines(source, `press oil=266,speed=41 ${firstSeconds + 3600}`);
+    await expect.poll(readTable, patiently).toMatchObject([{ temperature: 65 }, { temperature: 130, speed: 41 }]);
+    const machines = [{ paid: 2, findings: [{ kind: 'outside' }], conversions: [{ title: 'temperature', from: '[degF]' }] }];
+    await expect.poll(() => maker.types('fleet', 'show', 'presses'), patiently).toMatchObject({ machines });
+  });
+
+  test('the maker learns that the customer has ended the machine', async () => {
+    await customer.types('fleet', 'supplied', 'end', 'presses', 'press1');
+    await expect.poll(listCustomers, patiently).toMatchObject([{ machines: [{ state: 'ended' }] }]);
+  });
+});
