@@ -6,10 +6,11 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect, test } from 'vitest';
-import { buildCircuits, circuitFolder, compileCircuit } from '../../circuits/build.ts';
+import { buildCircuits, circuitFolder, compileCircuit, precompiledCircuits } from '../../circuits/build.ts';
 import { loadPoseidon } from '../../core/adapters/proving/poseidon.ts';
 import { requirementStatement } from '../../core/proofs/conditions/statements.ts';
 import type { Statement } from '../../core/proofs/proof.ts';
+import { type Files, sha256 } from '../../scripts/setup/precompiled.ts';
 import { ConstraintValues, inverse, modulo } from './constraint-values.ts';
 import { type ConstraintSystem, type LinearCombination, parseR1cs } from './r1cs.ts';
 import { commit, eightSlots, exampleColumns, slotFor } from './table-cases.ts';
@@ -19,12 +20,17 @@ import { calculateWitness, witnessValues } from './witness.ts';
 type Equation = Map<number, bigint>;
 
 // A precompiled circuit lacks the names of its signals.
-const { symbols } = await compileCircuit('requirement');
+const { symbols, sources, files } = await compileCircuit('requirement');
 const hash = await loadPoseidon();
 
 const { columns, ...dataset } = await commit(exampleColumns(40, 'free signals'), hash);
 const slots = eightSlots(columns.map((column) => slotFor(column, [[0, false]])));
 const statement = requirementStatement({ ...dataset, columns }, slots, [0, 1, 2, 3], 5n, hash);
+
+test('`requirement` compiles to the precompiled files, so the names belong to their signals', async () => {
+  const hashes = (output: Files) => Object.entries(output).map(([name, content]) => [name, sha256(content)]);
+  expect(hashes(await precompiledCircuits.unpack(sources))).toEqual(hashes(files));
+});
 
 test('the inputs of `requirement` determine all signals', async () => {
   expect(await freeSignals('requirement', statement)).toEqual([]);

@@ -12,7 +12,8 @@ test('the contracts compile to the precompiled files', async () => {
   expect(hashes(await precompiledContracts.unpack(sources))).toEqual(hashes(files));
 });
 
-test.each(defaultCircuits)('the circuit %s compiles to the precompiled files', async (name) => {
+// free-signals.long.test.ts has to compile `requirement` anyway, and compares it there.
+test.each(defaultCircuits.filter((name) => name !== 'requirement'))('the circuit %s compiles to the precompiled files', async (name) => {
   const { sources, files } = await compileCircuit(name);
   expect(hashes(await precompiledCircuits.unpack(sources))).toEqual(hashes(files));
 });
