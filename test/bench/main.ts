@@ -34,6 +34,7 @@ const benches: Readonly<Record<string, Bench>> = {
   'consensus-recovery': { title: 'Recovery after a leader or a group fails', arguments: ['recovery'], file: 'consensus' },
   authorities: { title: 'A key from 3 of 5 authorities', arguments: [] },
   'first-demo': { title: 'The first and second demo of a fresh checkout', arguments: [] },
+  demo: { title: 'The processor time of a repeated demo, compared with version 0.4.0', arguments: [] },
   'command-start': { title: 'The processor time of a command', arguments: [] },
   rest: { title: 'A network and a node at rest', arguments: [] },
   'silent-company': { title: 'Commands while the founder is silent', arguments: [] },
