@@ -1,5 +1,5 @@
 /**
- * Tests `vouchsafe demo` with small files.
+ * Tests `vouchsafe demo` with quick proofs.
  * The cases are: an existing chain, data that does not meet the requirement, termination by a signal, and invalid arguments.
  */
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
@@ -24,15 +24,16 @@ describe('the demo', () => {
   });
   afterEach(() => rmSync(temporary, { recursive: true, force: true }));
 
-  test('completes on an existing EVM chain, accepts a negative lower bound, and leaves no files', async () => {
-    const { code, output, errors } = await demo('--chain', anvil.url, '--rows', '600', '--between', '-5', '110');
+  test('sells a month of the sample on an existing EVM chain, accepts a negative lower bound, and leaves no files', async () => {
+    const { code, output, errors } = await demo('--chain', anvil.url, '--between', '-5', '110');
     expect(errors).toBe('');
     expect(output).toContain('5 services run: PKG, 4 proxies');
     expect(output).toContain('every reading is proved, and three proxies signed storage receipts');
     expect(output).toContain('checked: the contract refuses the offer: ExclusivelyTaken');
     expect(output).toContain('checked: the received file equals the sent one');
-    expect(output).toContain('a part is cut: the 2 requested columns, without the original file');
-    expect(output).toContain('a chart of 30 points and 20 sample rows');
+    expect(output).toContain('22695 rows of 2 columns are imported');
+    expect(output).toContain('without the original file, in 8385 rows');
+    expect(output).toContain('a chart of 100 points and 20 sample rows');
     expect(output).toContain('All 14 checks passed.');
     expect(code).toBe(0);
     expect(readdirSync(temporary)).toEqual([]);

@@ -25,26 +25,29 @@ const networked = [
 ];
 /** A whole trade with real proofs and validators. It is the only test of `networked` that `npm test` runs. */
 const trade = ['test/integration/trades/story-proofs.test.ts'];
-/** These tests take too much processor time for `npm test`. The limit for a file is about two seconds. */
+/** These tests take too much processor time for `npm test`. The limit for a file is about 1.5 seconds. */
 const expensive = [
   'test/circuits/*.test.ts',
   'test/contracts/forge.test.ts',
   'test/integration/feeds/feed-to-table.test.ts',
+  'test/paper-scheme/span.test.ts',
   'test/property/{codec,consensus-*,crypto-*,import-guesses,ledger-*,meaning,poseidon,shared-execution,vote-log,ways-in}.test.ts',
-  'test/simulator/{canaries,recovery,simulator,subscriptions}.test.ts',
+  'test/simulator/{canaries,recovery,restore,simulator,subscriptions}.test.ts',
   'test/unit/circuits/groth16-arithmetic.test.ts',
-  'test/unit/core/adapters/{ceremony/jobs,http/front,viewer/viewer}.test.ts',
+  'test/unit/core/adapters/{ceremony/jobs,chain/index/index-store,http/front,viewer/viewer}.test.ts',
   'test/unit/core/adapters/export/{fleet-table,joined,upkeep}.test.ts',
-  'test/unit/core/adapters/import/{bad-input,import-limits,times-and-units}.test.ts',
+  'test/unit/core/adapters/import/{bad-input,hundred-ways,import-limits,plant-files,times-and-units}.test.ts',
   'test/unit/core/adapters/sources/**/*.test.ts',
   'test/unit/core/adapters/validator/{refill,shared-commits,vote-log}.test.ts',
-  'test/unit/core/cli/shared-options.test.ts',
-  'test/unit/core/ledger/{cost,ledger-copy,system-transactions}.test.ts',
-  'test/unit/core/services/backup/backup.test.ts',
+  'test/unit/core/cli/{command-line,released-commands,shared-options}.test.ts',
+  'test/unit/core/ledger/{chain-verifier,cost,ledger-copy,ordering,system-transactions}.test.ts',
+  'test/unit/core/services/{backup/backup,node/creation,validator/shared-ledger}.test.ts',
+  'test/unit/core/services/member/work/{agenda,health/monitor,health/working-hours}.test.ts',
   'test/unit/core/services/member/{data/sources/*,data/watched-folder,home/member-authorities,membership/names}.test.ts',
-  'test/unit/core/sharing/authorities/changes/rounds.test.ts',
+  'test/unit/core/sharing/{authorities/changes/rounds,purchase-workflow}.test.ts',
+  'test/unit/core/templates.test.ts',
   'test/unit/core/version-1/*.test.ts',
-  'test/unit/scripts/{check-all-linux,electron-runtime,run}.test.ts',
+  'test/unit/scripts/{build-steps,check-all-linux,electron-runtime,run,set-up-lock,test-report}.test.ts',
 ];
 
 const testFiles = readdirSync(`${root}/test`, { recursive: true, encoding: 'utf8' })
