@@ -115,9 +115,12 @@ test('the app unlocks a profile of 502106e that hosts, starts its network, and s
   const { app, window } = await unlocked(folder, 'host-app', 'Max');
   const network = { networkId: (await ask(window, 'app.get', {})).networks[0]?.id ?? '' };
   const companies = [{ validators: { running: 12 }, storage: { running: 2 } }];
-  await expect
-    .poll(() => ask(window, 'ownNetwork.status', network), patiently)
-    .toMatchObject({ chain: 'closed', membership: 'listed', companies });
+  // Once the archive is 60 days old, its validators wait until the user confirms the date.
+  const confirmDateAndGetStatus = async () => {
+    if ((await ask(window, 'clock.show', {})).jumpedDays > 0) await ask(window, 'clock.confirm', {});
+    return ask(window, 'ownNetwork.status', network);
+  };
+  await expect.poll(confirmDateAndGetStatus, patiently).toMatchObject({ chain: 'closed', membership: 'listed', companies });
   expect(await ask(window, 'ownNetwork.admissions', network)).toMatchObject([{ invitee: 'Bakery', state: 'used' }]);
   const subject = { kind: 'fleet', id: 'Ovens', machine: 'Bakery/oven1' } as const;
   expect((await ask(window, 'viewer.rows', { subject, from: null, to: null, offset: 0, count: 100 })).rows).toHaveLength(6);
