@@ -72,13 +72,13 @@ export default class TimingsReporter implements Reporter {
   }
 }
 
-/** A long file of this size only starts a simulator, a demo or a crash run. These take long, yet vitest starts small files last. */
+/** Outside `npm test`, a file of this size usually starts a simulator, a demo or a crash run. Vitest would start it last. */
 const LAUNCHER_BYTES_MAX = 2048;
 
 /** Stands in for a measurement, which a fresh clone lacks. */
 function guessSeconds(project: string, file: string): number {
   if (project.startsWith('quick')) return file.includes('/test/integration/') ? 60 : 1;
-  return project.startsWith('long') && statSync(file).size <= LAUNCHER_BYTES_MAX ? 600 : 60;
+  return statSync(file).size <= LAUNCHER_BYTES_MAX ? 600 : 60;
 }
 
 /** Vitest's own order finishes one project before it begins the next, so a slow file could begin last. */
