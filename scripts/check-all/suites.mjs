@@ -16,17 +16,17 @@ import { checkedCommitVariable, recordResult } from '../test-results.mjs';
 /** @type {Suite[]} */
 export const suites = [
   commandSuite('static', 1.5, ['npm run lint', 'npm run typecheck']),
-  vitestSuite('quick', 4),
-  vitestSuite('integration', 40),
+  vitestSuite('quick', 3),
+  vitestSuite('integration', 36),
   { name: 'e2e', budgetMinutes: 80, list: () => listTestFiles(['e2e']), run: (files) => countEndToEnd(files, { quiet: true }) },
   vitestSuite('long', 130),
   commandSuite('demo', 1, ['npm run demo']),
-  commandSuite('secrets', 15, [
+  commandSuite('secrets', 8, [
     'npm run check:secrets -- headless',
     'npm run check:secrets -- app',
     'npm run check:secrets -- authorities',
   ]),
-  commandSuite('package', 10, ['npm run package -- --check']),
+  commandSuite('package', 4, ['npm run package -- --check']),
   commandSuite('endurance', 150, [
     'npm run soak -- --minutes 10 --seed 2',
     'npm run simulate -- --seeds 2000 --from 1',
