@@ -21,11 +21,7 @@ export const suites = [
   { name: 'e2e', budgetMinutes: 80, list: () => listTestFiles(['e2e']), run: (files) => countEndToEnd(files, { quiet: true }) },
   vitestSuite('long', 130),
   commandSuite('demo', 1, ['npm run demo']),
-  commandSuite('secrets', 8, [
-    'npm run check:secrets -- headless',
-    'npm run check:secrets -- app',
-    'npm run check:secrets -- authorities',
-  ]),
+  commandSuite('secrets', 8, ['npm run check:secrets -- headless', 'npm run check:secrets -- app', 'npm run check:secrets -- authorities']),
   commandSuite('package', 4, ['npm run package -- --check']),
   commandSuite('endurance', 150, [
     'npm run soak -- --minutes 10 --seed 2',
