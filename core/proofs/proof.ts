@@ -73,6 +73,21 @@ export function contractProof(proof: Groth16Proof): ContractProof {
   return { a: affineG1(proof.pi_a), b: affineG2(proof.pi_b), c: affineG1(proof.pi_c) };
 }
 
+/** Reverses {@link contractProof}. */
+export function snarkjsProof({ a, b: [x, y], c }: ContractProof): Groth16Proof {
+  return {
+    pi_a: [String(a[0]), String(a[1]), '1'],
+    pi_b: [
+      [String(x[1]), String(x[0])],
+      [String(y[1]), String(y[0])],
+      ['1', '0'],
+    ],
+    pi_c: [String(c[0]), String(c[1]), '1'],
+    protocol: 'groth16',
+    curve: 'bn128',
+  };
+}
+
 /** Converts a verifying key to the form that the contracts accept. */
 export function contractVerifyingKey(key: VerifyingKey): ContractVerifyingKey {
   return {

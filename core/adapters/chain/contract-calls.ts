@@ -29,6 +29,18 @@ export function encodeCall<Contract extends Name, Method extends MethodOf<Contra
   return abiOf(contract).encodeFunctionData(method, values as readonly unknown[]) as Hex;
 }
 
+/** Returns the arguments of a call by their names, or null if `data` is not a well-formed call of this function. */
+export function decodeCall<Contract extends Name>(contract: Contract, method: MethodOf<Contract>, data: string): unknown {
+  const abi = abiOf(contract);
+  const called = abi.getFunction(method);
+  assert(called !== null, 'the types list only functions of the ABI');
+  try {
+    return fields(called.inputs, abi.decodeFunctionData(called, data));
+  } catch {
+    return null; // ethers throws several kinds of errors for malformed data, some only when a field is read
+  }
+}
+
 /** Creates a reader of the contract at `address`. The reader throws the errors of ethers, which `chainFailure` explains. */
 export function contractReader<Contract extends Name>(
   provider: JsonRpcProvider,
