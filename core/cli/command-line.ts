@@ -40,6 +40,7 @@ import { addHomeVariable, addPassphraseFiles, unsetEmptyVariables } from './shar
 import { shareCommand } from './shares/share-commands.ts';
 import { sourceCommand } from './sources/source-commands.ts';
 import { addOrderCommands, subscriptionCommand } from './subscriptions/subscription-commands.ts';
+import { evidenceCommand } from './trades/evidence-commands.ts';
 import { ownerCommands } from './trades/owner-commands.ts';
 
 /** Defines all commands. A command's implementation is imported only when the command runs, so help and usage errors appear quickly. */
@@ -56,6 +57,7 @@ export function commandLine(): Command {
   program.addCommand(authoritiesCommand());
   program.addCommand(ceremonyCommand());
   program.addCommand(verifyCommand());
+  program.addCommand(evidenceCommand());
   program.addCommand(backupCommand());
   program.addCommand(clockCommand());
   program.addCommand(passphraseCommand());

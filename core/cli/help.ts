@@ -41,6 +41,7 @@ Every day:
   run           keep collecting, sending and receiving data until you stop it
   status        show whether the network answers and your data flows
   statement     show what you have earned and spent in each month
+  evidence      save a file that proves a trade, or verify such a file
   backup        save your home to one encrypted file, or restore it
 
 More:
@@ -57,7 +58,7 @@ export const commandGroups = [
   { heading: 'Buy data:', names: ['catalogue', 'subscription', 'request', 'purchase', 'fleet'] },
   {
     heading: 'For every member:',
-    names: ['status', 'statement', 'history', 'activity', 'people', 'outbox', 'fees', 'clock', 'backup', 'passphrase'],
+    names: ['status', 'statement', 'evidence', 'history', 'activity', 'people', 'outbox', 'fees', 'clock', 'backup', 'passphrase'],
   },
   { heading: 'For servers and shells:', names: ['run', 'delegate', 'webhook', 'completion'] },
   { heading: 'For operators, who run a network:', names: ['node', 'member', 'network', 'authorities', 'ceremony', 'judge', 'verify'] },

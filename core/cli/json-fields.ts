@@ -11,6 +11,7 @@ import { connectionProblemView } from '../operations/connection.ts';
 import { columnView, datasetView, importReport, presetView, watchedFolderView } from '../operations/datasets.ts';
 import { delegateDeliveryView, delegateView } from '../operations/delegates.ts';
 import { deletionView, nodeDeletionView } from '../operations/deletions.ts';
+import { evidenceView } from '../operations/evidence.ts';
 import { feedPeriodView, feedPlanView, feedView } from '../operations/feeds.ts';
 import { fleetMachineView, fleetSummaryView, fleetView } from '../operations/fleets.ts';
 import { healthEntryView, healthView } from '../operations/health.ts';
@@ -646,6 +647,11 @@ const declarations = {
       checks: list({ what: text, ...renamed(checksView.shape.checks.element, { local: 'found', chain: 'recorded' }), holds: flag }),
     },
     'The exit status is 1 if the data differs from its record.',
+  ),
+  'evidence save': object({ offerId, file: textOrNull, bytes: int, reveals: messages }, 'With `--dry-run`, `file` is null.'),
+  'evidence verify': object(
+    { ...evidenceView.shape, savedData: textOrNull },
+    'The exit status is 1 if a check fails, and 2 if the rest must be looked up on an external chain.',
   ),
   'purchase origin': object({
     offerId,

@@ -297,9 +297,31 @@ export class MerklePatriciaTrie {
  * Blocks use such roots for transactions and receipts.
  */
 export function orderedTrieRoot(items: readonly Uint8Array[], keccak256: Keccak256): Uint8Array {
+  return commitOrdered(items, keccak256).root;
+}
+
+/** Returns the nodes from {@link orderedTrieRoot} down to one item. Of the other items, they hold only hashes, unless an item is tiny. */
+export function inclusionProof(items: readonly Uint8Array[], index: number, keccak256: Keccak256): Uint8Array[] {
+  const key = nibbles(RLP.encode(index));
+  const onPath = commitOrdered(items, keccak256).writes.filter(({ path }) => commonLength(path, key) === path.length);
+  return onPath.sort((left, right) => left.path.length - right.path.length).flatMap(({ node }) => (node === null ? [] : [node]));
+}
+
+/** Checks an untrusted {@link inclusionProof}. Returns the item, or null if a node is false, missing or superfluous. */
+export function includedItem(root: Uint8Array, index: number, proof: readonly Uint8Array[], keccak256: Keccak256): Uint8Array | null {
+  const unread = [...proof];
+  try {
+    const item = new MerklePatriciaTrie({ keccak256, read: () => unread.shift(), root }).get(RLP.encode(index));
+    return item instanceof Uint8Array && unread.length === 0 ? item : null;
+  } catch {
+    return null; // the trie throws for a node that does not match its hash, or that cannot be decoded
+  }
+}
+
+function commitOrdered(items: readonly Uint8Array[], keccak256: Keccak256): { root: Uint8Array; writes: NodeWrite[] } {
   const trie = new MerklePatriciaTrie({ keccak256, read: () => undefined, root: emptyTrieRoot });
   for (const [index, item] of items.entries()) trie.set(RLP.encode(index), item);
-  return trie.commit().root;
+  return trie.commit();
 }
 
 const empty = new Uint8Array(0);

@@ -64,6 +64,17 @@ export function ethereumReceipt(receipt: Receipt, bloom: Uint8Array): Uint8Array
   return receipt.type === 0 ? fields : concatBytes(Uint8Array.of(receipt.type), fields);
 }
 
+/** Returns the logs of an {@link ethereumReceipt}. A failed transaction has none. @throws DecodeError */
+export function ethereumReceiptLogs(encoded: Uint8Array): Log[] {
+  try {
+    const isTyped = encoded[0] === 1 || encoded[0] === 2;
+    const logs = RLP.decode(isTyped ? encoded.subarray(1) : encoded)[3] as [Uint8Array, Uint8Array[], Uint8Array][];
+    return logs.map(([address, topics, data]) => ({ address: toHex(address), topics: topics.map((topic) => toHex(topic)), data }));
+  } catch {
+    throw new DecodeError('not a receipt');
+  }
+}
+
 /** Encodes a block's receipts for the store. */
 export function encodeReceipts(receipts: readonly Receipt[]): Uint8Array {
   const encoder = new Encoder().uint(receipts.length, 2);

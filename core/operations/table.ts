@@ -9,6 +9,7 @@ import { catalogueOperations } from './catalogue.ts';
 import { datasetOperations } from './datasets.ts';
 import { delegateOperations } from './delegates.ts';
 import { deletionOperations } from './deletions.ts';
+import { evidenceOperations } from './evidence.ts';
 import { feedOperations } from './feeds.ts';
 import { feeOperations } from './fees.ts';
 import { fleetOperations } from './fleets.ts';
@@ -39,6 +40,7 @@ export const operations = {
   ...requestOperations,
   ...offerOperations,
   ...purchaseOperations,
+  ...evidenceOperations,
   ...catalogueOperations,
   ...listingOperations,
   ...orderOperations,

@@ -3,7 +3,7 @@ import { TypedDataEncoder } from 'ethers/hash';
 import type { Hex } from '../base/bytes.ts';
 import type { ChainAccount } from '../crypto/key-derivation.ts';
 import { contractDomain } from './enrolment.ts';
-import { signDigest } from './signatures.ts';
+import { isDigestSignedBy, signDigest } from './signatures.ts';
 
 type Fields = Record<string, { name: string; type: string }[]>;
 
@@ -40,4 +40,10 @@ export function signTypedData(
 ): Hex {
   const digest = TypedDataEncoder.hash(contractDomain(BigInt(domain.chainId), domain.verifyingContract), types, value);
   return signDigest(account, digest);
+}
+
+/** Returns whether the record's owner has signed it for the contract `DataRecords` at `verifyingContract`. */
+export function isRecordSigned(record: { readonly owner: Hex }, signature: Hex, chainId: number, verifyingContract: Hex): boolean {
+  const digest = TypedDataEncoder.hash(contractDomain(BigInt(chainId), verifyingContract), dataRecordTypes, record);
+  return isDigestSignedBy(record.owner, signature, digest);
 }

@@ -15,7 +15,7 @@ import { columnShape, encodeManifest, type Manifest } from '../../dataset/table/
 import { checkedSealSchema } from '../../sharing/seal/purpose.ts';
 import { cancellable } from '../import/scratch-file.ts';
 import { writing } from '../system/atomic-file.ts';
-import { damaged, KeyedFile, randomKey } from '../system/keyed-file.ts';
+import { damaged, KeyedFile, type KeyedPath, randomKey } from '../system/keyed-file.ts';
 import { textFile } from '../system/text-file.ts';
 import { writeFrames } from './frame-writer.ts';
 import { fileIn, type KeyedFolder, openDescription, storedFile, writeDescription } from './keyed-folder.ts';
@@ -137,7 +137,12 @@ export async function readTableDocument(folder: KeyedFolder): Promise<TableDocum
 
 /** Opens the cells of a folder. Close the table when done. */
 export async function openCells(folder: KeyedFolder, shape: TableShape): Promise<TableFile> {
-  return TableFile.open({ ...(await storedFile(folder, tableName)), fallback: () => archivedFile(folder.path, tableName) }, shape);
+  return TableFile.open(await cellsFile(folder), shape);
+}
+
+/** Returns the file with a table's compressed frames, which may be in the home's archive. */
+export async function cellsFile(folder: KeyedFolder): Promise<KeyedPath> {
+  return { ...(await storedFile(folder, tableName)), fallback: () => archivedFile(folder.path, tableName) };
 }
 
 /** Opens a folder's table, calls `work`, and then closes the table. */

@@ -14,14 +14,18 @@ export async function fileBytes(path: string, what: Sentence): Promise<Uint8Arra
   try {
     return await readFile(path);
   } catch (cause) {
-    throw new AppError(
-      'FILE_NOT_READABLE',
-      {
-        what: say`${path}, ${what}, cannot be read (${(cause as NodeJS.ErrnoException).code ?? say`unknown`}).`,
-        consequence: 'Nothing was done.',
-        remedy: 'Check the path and that you may read the file.',
-      },
-      { data: { path }, cause },
-    );
+    throw notReadable(path, what, cause);
   }
+}
+
+export function notReadable(path: string, what: Sentence, cause: unknown): AppError {
+  return new AppError(
+    'FILE_NOT_READABLE',
+    {
+      what: say`${path}, ${what}, cannot be read (${(cause as NodeJS.ErrnoException).code ?? say`unknown`}).`,
+      consequence: 'Nothing was done.',
+      remedy: 'Check the path and that you may read the file.',
+    },
+    { data: { path }, cause },
+  );
 }

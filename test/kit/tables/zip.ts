@@ -1,5 +1,9 @@
-/** Builds ZIP archives and Excel workbooks in memory. */
+/** Builds ZIP archives and Excel workbooks in memory, and reads ZIP archives. */
+
+import { readFileSync } from 'node:fs';
+import { buffer } from 'node:stream/consumers';
 import { crc32, deflateRawSync } from 'node:zlib';
+import { fromBufferPromise } from 'yauzl';
 
 const ENTRY = 0x04034b50;
 const DIRECTORY = 0x02014b50;
@@ -7,7 +11,7 @@ const END = 0x06054b50;
 const DEFLATED = 8;
 
 /** Builds a ZIP archive from a map of file names to contents. */
-export function zipOf(files: Readonly<Record<string, string>>): Buffer {
+export function zipOf(files: Readonly<Record<string, string | Buffer>>): Buffer {
   const parts: Buffer[] = [];
   const directory: Buffer[] = [];
   let offset = 0;
@@ -34,6 +38,14 @@ export function zipOf(files: Readonly<Record<string, string>>): Buffer {
   end.writeUInt32LE(listed.length, 8);
   end.writeUInt32LE(offset, 12);
   return Buffer.concat([...parts, listed, uint32(END), end]);
+}
+
+/** Reverses {@link zipOf} for the archive at `path`. */
+export async function unzip(path: string): Promise<Record<string, Buffer>> {
+  const zip = await fromBufferPromise(readFileSync(path));
+  const files: Record<string, Buffer> = {};
+  for await (const entry of zip.eachEntry()) files[entry.fileName] = await buffer(await zip.openReadStreamPromise(entry));
+  return files;
 }
 
 function uint32(value: number): Buffer {

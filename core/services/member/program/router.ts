@@ -78,6 +78,7 @@ export function openRouter(member: Member, watched: () => Promise<WatchedFiles>,
   const received = plain(async () => (await import('../buying/received/handlers.ts')).receivedHandlers(member));
   const trades = plain(async () => (await import('../history/trades/handlers.ts')).tradeHandlers(member));
   const activity = plain(async () => (await import('../history/activity/handlers.ts')).historyHandlers(member));
+  const evidence = plain(async () => (await import('../history/evidence/handlers.ts')).evidenceHandlers(member));
   const people = plain(async () => (await import('../history/people/handlers.ts')).peopleHandlers(member));
   const statements = plain(async () => (await import('../history/statements/handlers.ts')).statementHandlers(member));
 
@@ -120,6 +121,7 @@ export function openRouter(member: Member, watched: () => Promise<WatchedFiles>,
       ...route(['invitation.'], invitations),
       ...route(['offer.', 'requirement.offers', 'market.stated'], trades, [...offering, ...previews]),
       ...route(['activity.', 'outbox.'], activity),
+      ...route(['evidence.'], evidence),
       ...route(['person.'], people),
       ...route(['statement.'], statements),
       ...route(['reconciliation.'], reconciliation),

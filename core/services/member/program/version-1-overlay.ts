@@ -1,6 +1,6 @@
 /** Lays version 1 over the handlers of version 2. It answers for its own requests and offers, and adds its entries to the lists. */
 
-import { isAppError } from '../../../base/app-error.ts';
+import { AppError, isAppError } from '../../../base/app-error.ts';
 import { assert } from '../../../base/assert.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import type { OfferView } from '../../../operations/offers.ts';
@@ -57,6 +57,14 @@ function ownHandlers(member: Member, version1: Version1): OwnHandlers {
   return Object.fromEntries(handlers);
 }
 
+function refuseEvidence(): never {
+  throw new AppError('EVIDENCE_NOT_AVAILABLE', {
+    what: 'This trade was made with version 1 of the market, for which Vouchsafe cannot save evidence.',
+    consequence: 'No file was written. The trade and its data are unchanged.',
+    remedy: 'Use your account statement to show the trade. Evidence exists for all trades since the network was upgraded.',
+  });
+}
+
 /** Returns the handlers that need both versions for a trade of version 1. */
 function changedHandlers(member: Member, version1: Version1, own: OwnHandlers, version2: Version2Handlers): Partial<Handlers> {
   const { participant } = member;
@@ -76,6 +84,8 @@ function changedHandlers(member: Member, version1: Version1, own: OwnHandlers, v
       }
       return own['purchase.accept'](request, context);
     },
+    'evidence.plan': refuseEvidence,
+    'evidence.save': refuseEvidence,
     'requirement.discard': discard,
     // A draft of version 1 is published as a request of version 2.
     'requirement.continue': async (request, context) => {

@@ -1,0 +1,107 @@
+/** Writes and reads the ZIP container of an evidence file. The reader treats the file as hostile, and unpacks nothing by its name. */
+import { Readable } from 'node:stream';
+import { buffer } from 'node:stream/consumers';
+import { type Entry, getFileNameLowLevel } from 'yauzl';
+import { ZipFile } from 'yazl';
+import { say } from '../../base/sentence.ts';
+import { VerificationError } from '../../ledger/chain-verifier.ts';
+import { DOCUMENT_BYTES_MAX, unreadableEvidence } from '../../sharing/evidence/document.ts';
+import { DOCUMENT_NAME, TABLE_NAME } from '../../sharing/evidence/files.ts';
+import type { RandomBytes } from '../import/input-bytes.ts';
+import { isZipBomb, Zip } from '../import/zip.ts';
+
+/** Each proof has a folder with two files. */
+const ENTRIES_MAX = 16_000;
+const NAME_BYTES_MAX = 200;
+const ENTRY_EXTRA_BYTES_MAX = 1024;
+
+export function packEvidence(files: ReadonlyMap<string, string>, table: AsyncIterable<Uint8Array> | null): AsyncIterable<Uint8Array> {
+  const zip = new ZipFile();
+  const output = zip.outputStream as Readable;
+  zip.on('error', (error: Error) => output.destroy(error));
+  // The library would compress all buffers at once, which takes much memory for thousands of small proofs.
+  for (const [name, text] of files) zip.addBuffer(Buffer.from(text), name, { compress: name === DOCUMENT_NAME });
+  if (table !== null) {
+    const frames = Readable.from(table, { objectMode: false });
+    frames.on('error', (error) => output.destroy(error));
+    output.on('close', () => frames.destroy());
+    zip.addReadStream(frames, TABLE_NAME, { compress: false });
+  }
+  zip.end();
+  return output;
+}
+
+/** The methods throw the AppError `EVIDENCE_UNREADABLE` for a damaged container. */
+export class EvidenceArchive {
+  readonly #zip: Zip;
+  readonly #entries: ReadonlyMap<string, Entry>;
+
+  private constructor(zip: Zip, entries: ReadonlyMap<string, Entry>) {
+    this.#zip = zip;
+    this.#entries = entries;
+  }
+
+  static async open(file: RandomBytes): Promise<EvidenceArchive> {
+    try {
+      const zip = await Zip.open(file);
+      const entries = new Map<string, Entry>();
+      for await (const entry of zip.entries()) {
+        if (entries.size >= ENTRIES_MAX || !isWithinLimits(entry)) throw new Error('the directory is too large');
+        // If a name occurs twice or has two spellings, another program could show a file that we have not compared.
+        const name = getFileNameLowLevel(entry.generalPurposeBitFlag, entry.fileNameRaw, entry.extraFields, true);
+        if (entries.has(name) || name !== entry.fileNameRaw.toString()) throw new Error('a name is ambiguous');
+        entries.set(name, entry);
+      }
+      return new EvidenceArchive(zip, entries);
+    } catch (cause) {
+      throw unreadableEvidence(say`it is not a well-formed ZIP file`, cause);
+    }
+  }
+
+  async document(): Promise<string> {
+    if (this.#entry(DOCUMENT_NAME).uncompressedSize > DOCUMENT_BYTES_MAX) throw unreadableEvidence(say`${DOCUMENT_NAME} is too large`);
+    return (await buffer(this.#pieces(DOCUMENT_NAME))).toString();
+  }
+
+  /** Checks that the archive has exactly these text files, and otherwise only the table. @throws VerificationError */
+  async compare(files: ReadonlyMap<string, string>, hasTable: boolean): Promise<void> {
+    // A program that packs the files again adds entries for their folders.
+    const folders = new Set(['proofs/', ...[...files.keys()].map((name) => name.replace(/\/[^/]*$/, '/'))]);
+    for (const [name, { uncompressedSize }] of this.#entries) {
+      const isExpected = files.has(name) || (hasTable && name === TABLE_NAME) || (folders.has(name) && uncompressedSize === 0);
+      if (!isExpected) throw new VerificationError(say`the file ${JSON.stringify(name)} was added to it`);
+    }
+    for (const [name, text] of files) {
+      const expected = Buffer.from(text);
+      if (this.#entry(name).uncompressedSize !== expected.length || !expected.equals(await buffer(this.#pieces(name))))
+        throw new VerificationError(say`the file ${name} was changed`);
+    }
+  }
+
+  table(): AsyncGenerator<Buffer> {
+    const { uncompressedSize, compressedSize } = this.#entry(TABLE_NAME);
+    if (isZipBomb(uncompressedSize, compressedSize)) throw unreadableEvidence(say`${TABLE_NAME} is too large`);
+    return this.#pieces(TABLE_NAME);
+  }
+
+  #entry(name: string): Entry {
+    const entry = this.#entries.get(name);
+    if (entry === undefined) throw unreadableEvidence(say`it lacks the file ${name}`);
+    return entry;
+  }
+
+  /** The ZIP reader stops as soon as a file exceeds its stated size. */
+  async *#pieces(name: string): AsyncGenerator<Buffer> {
+    const entry = this.#entry(name);
+    try {
+      if (!entry.canDecodeFileData()) throw new Error('the file is encrypted, or has an unknown compression');
+      yield* this.#zip.piecesOf(entry);
+    } catch (cause) {
+      throw unreadableEvidence(say`the file ${name} cannot be unpacked`, cause);
+    }
+  }
+}
+
+function isWithinLimits({ fileNameLength, extraFieldLength, fileCommentLength }: Entry): boolean {
+  return fileNameLength <= NAME_BYTES_MAX && extraFieldLength + fileCommentLength <= ENTRY_EXTRA_BYTES_MAX;
+}

@@ -1,0 +1,176 @@
+/** Fetches the evidence of one ended trade from the chain. Blocks are cut down to inclusion proofs, which hide other members' trades. */
+import { type Log, Transaction, toBeHex } from 'ethers';
+import { AppError } from '../../base/app-error.ts';
+import { type Hex, toHex } from '../../base/bytes.ts';
+import { encodeHeader } from '../../ledger/block.ts';
+import type { ChainVerifier, LinkedBlock } from '../../ledger/chain-verifier.ts';
+import { inclusionProof } from '../../ledger/merkle-patricia-trie.ts';
+import { ethereumReceipt, logsBloom } from '../../ledger/receipt.ts';
+import { snarkjsProof } from '../../proofs/proof.ts';
+import {
+  type CertifiedTransaction,
+  type Evidence,
+  mapSteps,
+  type OwnChainEvidence,
+  READINGS_PROOFS_MAX,
+  type ReadingsProof,
+  type Steps,
+  stepNames,
+} from '../../sharing/evidence/document.ts';
+import { checkCertificates } from '../../sharing/evidence/transactions.ts';
+import type { TimelineEntry } from '../../sharing/timeline.ts';
+import type { BlockClient } from '../chain/block-client.ts';
+import { abiOf } from '../chain/contract-artifacts.ts';
+import { asking, findLogs } from '../chain/contract-events.ts';
+import type { ChainProvider } from '../chain/ethers-provider.ts';
+import { decodeOfferCall, marketCodec } from '../chain/trade-calls.ts';
+import type { Follower } from '../chain/verified/follower.ts';
+import { falseReceipt, positionIn } from '../chain/verified/hints.ts';
+
+const eventNames: Steps<string> = { request: 'Published', record: 'DataRecorded', offer: 'Offered', purchase: 'Bought', ending: 'Ended' };
+
+interface EndedTrade {
+  readonly market: Hex;
+  readonly timeline: readonly TimelineEntry[];
+  readonly everyReading: boolean;
+}
+
+/** @throws AppError `CHAIN_UNREACHABLE`, `EVIDENCE_NOT_AVAILABLE` */
+export const collectEvidence = asking(
+  async (provider: ChainProvider, trade: EndedTrade, signal: AbortSignal): Promise<Pick<Evidence, 'chain' | 'readings'>> => {
+    // An offer that was made several times was bought in its last version.
+    const events = mapSteps(eventNames, (name) => required(trade.timeline.findLast(({ event }) => event === name)));
+    const chain = provider.follower === null ? await fetchSigned(provider, events) : await fetchCertified(provider.follower, events);
+    return { chain, readings: trade.everyReading ? await fetchReadings(provider, trade.market, events, signal) : [] };
+  },
+);
+
+async function fetchSigned(provider: ChainProvider, events: Steps<TimelineEntry>): Promise<Evidence['chain']> {
+  const steps = await awaitSteps(events, async ({ transactionHash }) => {
+    return Transaction.from(required(await provider.getTransaction(transactionHash))).serialized as Hex;
+  });
+  return { kind: 'external', steps };
+}
+
+async function fetchCertified(follower: Follower, events: Steps<TimelineEntry>): Promise<OwnChainEvidence> {
+  const verifier = await follower.verifier();
+  const located = await awaitSteps(events, async ({ blockNumber, transactionHash }) => {
+    const linked = required(await follower.block(blockNumber));
+    return { linked, index: positionIn(linked.block, transactionHash, verifier) };
+  });
+  if (Object.values(located).some(({ index }) => index < 0)) throw missingHistory();
+
+  // A home keeps no certificates. If a node lacks one or sends a false one, the search asks the other nodes.
+  const found = await follower.search(async ({ client }) => {
+    const certified = await awaitSteps(located, ({ linked }) => client.certifiedBlock(linked.block.header.height));
+    const validatorChanges = await fetchChanges(client, verifier, located.ending.linked.block.header.epoch);
+    if (validatorChanges === null || Object.values(certified).includes(null)) return null;
+    const steps = mapSteps(located, ({ linked, index }, name) => ({
+      ...cutDown(linked.block, required(certified[name]).certificate.votes, index, verifier),
+      receiptProof: receiptProof(linked, index, verifier),
+    }));
+    const chain: OwnChainEvidence = { kind: 'own', genesis: await client.genesis(), validatorChanges, steps };
+    checkCertificates(chain, verifier);
+    return chain;
+  });
+  return required(found);
+}
+
+/** Returns the transactions that lead from the first validators to those of `lastEpoch`, or null if the node lacks one. */
+async function fetchChanges(client: BlockClient, verifier: ChainVerifier, lastEpoch: number): Promise<CertifiedTransaction[] | null> {
+  const changes: CertifiedTransaction[] = [];
+  for (let epoch = 1; epoch <= lastEpoch; epoch++) {
+    const height = await client.epochStart(epoch);
+    const certified = height === null ? null : await client.certifiedBlock(height);
+    if (certified === null) return null;
+    const { block } = verifier.block(certified.block);
+    if (block.transactions.length === 0) throw falseReceipt(block.header.height);
+    changes.push(cutDown(block, certified.certificate.votes, block.transactions.length - 1, verifier));
+  }
+  return changes;
+}
+
+function cutDown(
+  { header, transactions }: LinkedBlock['block'],
+  votes: Uint8Array,
+  index: number,
+  { keccak256 }: ChainVerifier,
+): CertifiedTransaction {
+  const transactionProof = inclusionProof(transactions, index, keccak256).map((node) => toHex(node));
+  return { header: toHex(encodeHeader(header)), votes: toHex(votes), index, transactionProof };
+}
+
+function receiptProof({ receipts }: LinkedBlock, index: number, { keccak256 }: ChainVerifier): Hex[] {
+  const encoded = receipts.map((receipt) => ethereumReceipt(receipt, logsBloom(receipt.logs, keccak256)));
+  return inclusionProof(encoded, index, keccak256).map((node) => toHex(node));
+}
+
+/**
+ * Returns the proofs of all offered columns' readings. They need no certificates, because the verifier checks each proof itself.
+ * Returns none if there are too many, or if some were not sent directly to the market after the record. The verifier then says so.
+ */
+async function fetchReadings(
+  provider: ChainProvider,
+  market: Hex,
+  events: Steps<TimelineEntry>,
+  signal: AbortSignal,
+): Promise<ReadingsProof[]> {
+  const offer = decodeOfferCall(required(await provider.getTransaction(events.offer.transactionHash)).data);
+  const summaries = offer?.statement.summaries.filter((summary) => summary !== 0n) ?? [];
+  if (summaries.length === 0) return [];
+  const topics = summaries.map((summary) => toBeHex(summary, 32));
+  const filter = {
+    address: market,
+    topics: [abiOf('tradeMarket').getEvent('ReadingsProved')?.topicHash ?? null, topics],
+    fromBlock: events.record.blockNumber,
+  };
+  const hasLastProofs = (logs: Log[]) => topics.every((topic) => logs.some((log) => log.topics[1] === topic && BigInt(log.data) === 0n));
+  const logs = (await findLogs(provider, filter, hasLastProofs)).filter(({ blockNumber }) => blockNumber <= events.offer.blockNumber);
+  if (logs.length > READINGS_PROOFS_MAX) return [];
+
+  const byNextState = new Map<string, ReadingsProof>();
+  for (const hash of new Set(logs.map(({ transactionHash }) => transactionHash))) {
+    signal.throwIfAborted();
+    const { to, data } = required(await provider.getTransaction(hash));
+    const call = to?.toLowerCase() === market ? marketCodec.call('proveReadings', data as Hex) : null;
+    for (const { summary, before, next, proof } of call?.proofs ?? [])
+      byNextState.set(`${summary} ${next}`, {
+        summary: String(summary),
+        before: String(before),
+        next: String(next),
+        proof: snarkjsProof(proof),
+      });
+  }
+  const columns = summaries.map((summary) => linkBackwards(summary, byNextState));
+  return columns.every(([first]) => first?.before === '0') ? columns.flat() : [];
+}
+
+/** Starts at a column's last proof, because other members can send first proofs that lead nowhere. */
+function linkBackwards(summary: bigint, byNextState: ReadonlyMap<string, ReadingsProof>): ReadingsProof[] {
+  const proofs: ReadingsProof[] = [];
+  let proof = byNextState.get(`${summary} 0`);
+  while (proof !== undefined && proofs.length < byNextState.size) {
+    proofs.push(proof);
+    proof = proof.before === '0' ? undefined : byNextState.get(`${summary} ${proof.before}`);
+  }
+  return proofs.reverse();
+}
+
+async function awaitSteps<From, To>(steps: Steps<From>, fetch: (value: From) => Promise<To>): Promise<Steps<To>> {
+  const entries = [];
+  for (const name of stepNames) entries.push([name, await fetch(steps[name])]);
+  return Object.fromEntries(entries);
+}
+
+function required<Value>(value: Value | null | undefined): Value {
+  if (value === null || value === undefined) throw missingHistory();
+  return value;
+}
+
+function missingHistory(): AppError {
+  return new AppError('EVIDENCE_NOT_AVAILABLE', {
+    what: 'The network did not send all transactions of this trade.',
+    consequence: 'No file was written. The trade and its data are unchanged.',
+    remedy: 'Try again later. If the problem continues, tell the operator of the network.',
+  });
+}

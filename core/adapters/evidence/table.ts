@@ -1,0 +1,85 @@
+/**
+ * The traded table inside an evidence file. It has the format of a payload (docs/spec/proofs.md), with only what the root covers.
+ * It therefore lacks the time zone and the name of the owner's original file. That file stays out too, because it can hold far more.
+ */
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
+import { ByteSource } from '../../base/byte-source.ts';
+import { fromHex, type Hex } from '../../base/bytes.ts';
+import { say } from '../../base/sentence.ts';
+import { commitTable } from '../../dataset/table/commitment.ts';
+import { encodeManifest, readManifest, UnknownPayloadVersion } from '../../dataset/table/payload.ts';
+import { MalformedTable, requireTable, type Table } from '../../dataset/table/table.ts';
+import { VerificationError } from '../../ledger/chain-verifier.ts';
+import { columnMappingOf } from '../../proofs/conditions/column-mapping.ts';
+import { hasTextOfSameNumber } from '../../proofs/conditions/texts.ts';
+import { isMet, tryColumns } from '../../proofs/conditions/trial.ts';
+import type { RecordedTrade } from '../../sharing/evidence/trade.ts';
+import type { TransferOptions } from '../../sharing/service-ports.ts';
+import { type KeyedFolder, temporaryFolder } from '../datasets/keyed-folder.ts';
+import { TableFile } from '../datasets/table-file.ts';
+import { cellsFile, openCells, readTableDocument, writeCells } from '../datasets/table-folder.ts';
+import { loadPoseidon } from '../proving/poseidon.ts';
+import { writing } from '../system/atomic-file.ts';
+import { KeyedFile } from '../system/keyed-file.ts';
+
+export async function* encodeTable(folder: KeyedFolder, seed: Hex): AsyncGenerator<Uint8Array> {
+  const { columns, rows } = await readTableDocument(folder);
+  yield encodeManifest({ columns: columns.map(({ zone: _, ...column }) => column), rows, seed, original: null });
+  yield* KeyedFile.pieces(await cellsFile(folder));
+}
+
+interface Expected {
+  readonly trade: RecordedTrade;
+  readonly originalSha256: Hex | null;
+}
+
+/**
+ * Calls `use` with the table, if it is the traded one. Meanwhile it lies in a temporary folder, whose key exists only in memory.
+ * @throws VerificationError
+ */
+export async function withCheckedTable<Result>(
+  pieces: AsyncIterable<Uint8Array>,
+  expected: Expected,
+  options: TransferOptions,
+  use: (table: Table) => Promise<Result>,
+): Promise<Result> {
+  const folder = temporaryFolder(await writing(tmpdir(), () => mkdtemp(join(tmpdir(), 'vouchsafe-evidence-'))));
+  let table: TableFile | undefined;
+  try {
+    const bytes = new ByteSource(pieces, () => new MalformedTable('the payload is truncated'));
+    const manifest = await readManifest(bytes);
+    requireTable(manifest.original === null && manifest.columns.every(({ zone }) => zone === undefined), 'the root must cover all fields');
+    await writeCells(folder, (file) => TableFile.receive(file, manifest, bytes));
+    requireTable(await bytes.ended(), 'the payload has extra bytes after its last part');
+    table = await openCells(folder, manifest);
+    await requireTraded(table, manifest.seed, expected, options);
+    return await use(table);
+  } catch (error) {
+    if (error instanceof MalformedTable || error instanceof UnknownPayloadVersion) throw new VerificationError(say`the table is malformed`);
+    throw error;
+  } finally {
+    await table?.close();
+    await rm(folder.path, { recursive: true, force: true });
+  }
+}
+
+async function requireTraded(table: Table, seed: Hex, { trade, originalSha256 }: Expected, { signal, onProgress }: TransferOptions) {
+  const facts = { seed: fromHex(seed), original: originalSha256 && fromHex(originalSha256), datasetId: BigInt(trade.datasetId) };
+  const commitment = await commitTable(table, facts, await loadPoseidon(), { signal, onProgress, pause: () => setImmediate() });
+  if (commitment.root !== trade.datasetRoot) throw new VerificationError(say`the table is not the one that the owner recorded`);
+
+  // The proof says the same, but this check also holds against somebody who can forge proofs.
+  const { requirement, mapping } = trade;
+  const positions = mapping.columns.map(({ position }) => position);
+  const columns = table.columns.map((column, position) => ({ ...column, facts: commitment.columns[position]?.facts ?? [] }));
+  const meetsConditions =
+    positions.every((position) => position < columns.length) &&
+    isDeepStrictEqual(columnMappingOf(columns, positions), mapping) &&
+    isMet(tryColumns(requirement, columns, positions), true) &&
+    !(await hasTextOfSameNumber(table, requirement, positions));
+  if (!meetsConditions) throw new VerificationError(say`the table does not meet the conditions`);
+}

@@ -1,0 +1,111 @@
+/** Verifies an evidence file against the verifier's own network file. It needs no home and no connection (docs/spec/evidence.md). */
+import { setImmediate } from 'node:timers/promises';
+import { bn254 } from '@noble/curves/bn254.js';
+import { AppError } from '../../base/app-error.ts';
+import { say } from '../../base/sentence.ts';
+import { VerificationError } from '../../ledger/chain-verifier.ts';
+import type { EvidenceView } from '../../operations/evidence.ts';
+import type { Groth16Proof } from '../../proofs/proof.ts';
+import { parseVerifyingKey } from '../../proofs/verifying-key.ts';
+import { type Evidence, falseEvidence, parseEvidence, stepNames } from '../../sharing/evidence/document.ts';
+import { evidenceFiles } from '../../sharing/evidence/files.ts';
+import { describeChecks, describeLimits, describeOutcome } from '../../sharing/evidence/findings.ts';
+import type { RecordedTrade } from '../../sharing/evidence/trade.ts';
+import { readJoiningFile } from '../../sharing/joining-file.ts';
+import { readNetworkFile, type SignedNetwork } from '../../sharing/network-file.ts';
+import type { TransferOptions } from '../../sharing/service-ports.ts';
+import { signerCode } from '../../sharing/signer-code.ts';
+import { statedIn } from '../../sharing/trade/terms-of-use.ts';
+import { type ExportFile, exportTable } from '../export/export-table.ts';
+import { verifyProof } from '../proving/snarkjs-prover.ts';
+import { KeyedFile } from '../system/keyed-file.ts';
+import { notReadable } from '../system/text-file.ts';
+import { EvidenceArchive } from './archive.ts';
+import { readRecordedTrade } from './recorded-trade.ts';
+import { withCheckedTable } from './table.ts';
+
+export interface Verification {
+  readonly path: string;
+  /** The text of a network file, or of an invitation that carries one. */
+  readonly networkFile: string;
+  /** Where to export the included table. It is written only after every check has passed. */
+  readonly saveData?: ExportFile | undefined;
+}
+
+/** @throws AppError `EVIDENCE_FALSE`, `EVIDENCE_UNREADABLE`, `EVIDENCE_OTHER_NETWORK`, `EVIDENCE_NEWER_VERSION`, `EVIDENCE_WITHOUT_DATA` */
+export async function verifyEvidence({ path, networkFile, saveData }: Verification, options: TransferOptions = {}): Promise<EvidenceView> {
+  const signed = readNetworkFile(readJoiningFile(networkFile).network);
+  const file = await KeyedFile.open({ path, key: null }).catch((cause: unknown) => {
+    throw notReadable(path, say`the evidence`, cause);
+  });
+  try {
+    const archive = await EvidenceArchive.open(file);
+    const evidence = parseEvidence(await archive.document());
+    if (saveData !== undefined && evidence.table === null) throw withoutData();
+    const trade = await readRecordedTrade(evidence, signed.network);
+    await archive.compare(evidenceFiles(evidence, trade), evidence.table !== null);
+    await verifyProofs(trade, options);
+    const rows =
+      evidence.table &&
+      (await withCheckedTable(archive.table(), { trade, ...evidence.table }, options, async (table) => {
+        if (saveData !== undefined) await exportTable(table, saveData, `Offer ${trade.offerId}, from its evidence`, options);
+        return table.rows;
+      }));
+    return { ...describeEvidence(evidence, trade, signed), rows };
+  } catch (error) {
+    throw error instanceof VerificationError ? falseEvidence(error.reason) : error;
+  } finally {
+    await file.close();
+  }
+}
+
+/** The keys come from the verifier's network file. The copies inside the evidence exist only for snarkjs. */
+async function verifyProofs({ proofs, market }: RecordedTrade, { signal, onProgress }: TransferOptions): Promise<void> {
+  for (const [index, { name, circuit, publicSignals, proof }] of proofs.entries()) {
+    await setImmediate(); // lets a cancellation arrive
+    signal?.throwIfAborted();
+    const key = parseVerifyingKey(market.circuits[circuit]?.verifyingKey);
+    const isValid = isInField(proof) && (await verifyProof(key, publicSignals, proof));
+    if (!isValid) throw new VerificationError(say`the proof "${name}" is not valid`);
+    onProgress?.(index + 1, proofs.length);
+  }
+}
+
+/** The contract refuses a coordinate beyond the field, whereas snarkjs would reduce it. */
+function isInField({ pi_a, pi_b, pi_c }: Groth16Proof): boolean {
+  return [...pi_a, ...pi_b.flat(), ...pi_c].every((coordinate) => BigInt(coordinate) < bn254.fields.Fp.ORDER);
+}
+
+function describeEvidence(evidence: Evidence, trade: RecordedTrade, { network, signer }: SignedNetwork): Omit<EvidenceView, 'rows'> {
+  const { requestId, datasetId, owner, buyer, outcome, terms } = trade;
+  return {
+    verdict: outcome === null ? 'needs-chain' : 'verified',
+    network: network.name,
+    networkCode: signerCode(signer),
+    offerId: String(trade.offerId),
+    requestId,
+    datasetId,
+    owner,
+    buyer,
+    price: String(terms.price),
+    terms: statedIn(trade.offerDescription).terms,
+    outcome,
+    summary: describeOutcome(trade),
+    conditions: trade.requirement,
+    columns: trade.mapping.columns,
+    steps: stepNames.map((step) => {
+      const { hash, block } = trade.steps[step];
+      return { step, transaction: hash, block: block?.height ?? null, time: block?.atSeconds ?? null };
+    }),
+    checks: describeChecks(evidence, trade),
+    notProved: describeLimits(evidence, trade, network),
+  };
+}
+
+function withoutData(): AppError {
+  return new AppError('EVIDENCE_WITHOUT_DATA', {
+    what: 'This evidence does not include the data.',
+    consequence: 'No file was written.',
+    remedy: 'Verify it without saving the data, or ask the sender for evidence that includes the data.',
+  });
+}

@@ -1,0 +1,21 @@
+/** Defines `vouchsafe evidence save|verify`. */
+import { Command } from 'commander';
+import { homeCommand } from '../home-command.ts';
+
+export function evidenceCommand(): Command {
+  const evidence = new Command('evidence').description('prove a trade to somebody outside the network, such as an auditor');
+  homeCommand(evidence, 'save', 'save the proofs and certificates of one ended trade as a ZIP file; needs the network')
+    .argument('<offer>', 'id of the offer')
+    .argument('<file>', 'the file to write')
+    .option('--with-data', 'add the traded table, without encryption')
+    .option('--dry-run', 'only say what the file would reveal')
+    .action(async (offerId, file, options) => (await import('./evidence-save-action.ts')).save(offerId, file, options));
+  evidence
+    .command('verify')
+    .description('check an evidence file; needs no home and no connection')
+    .argument('<file>', 'the evidence')
+    .requiredOption('--network <file>', "your own copy of the network file, from the network's operator")
+    .option('--save-data <file>', 'write the included table as .csv, .xlsx or .parquet, if all checks pass')
+    .action(async (file, options) => (await import('./evidence-verify-action.ts')).verify(file, options));
+  return evidence;
+}

@@ -1,0 +1,117 @@
+/** Saves the evidence of one of the member's trades, and says beforehand what the file reveals (docs/spec/evidence.md). */
+import { copyToNewFile } from '../../../../adapters/datasets/copy-to-new-file.ts';
+import type { KeyedFolder } from '../../../../adapters/datasets/keyed-folder.ts';
+import { holdsTable, readTableDocument, type TableDocument } from '../../../../adapters/datasets/table-folder.ts';
+import { packEvidence } from '../../../../adapters/evidence/archive.ts';
+import { collectEvidence } from '../../../../adapters/evidence/collect.ts';
+import { readRecordedTrade } from '../../../../adapters/evidence/recorded-trade.ts';
+import { encodeTable } from '../../../../adapters/evidence/table.ts';
+import { replacing } from '../../../../adapters/system/atomic-file.ts';
+import { AppError } from '../../../../base/app-error.ts';
+import type { Hex } from '../../../../base/bytes.ts';
+import { type Sentence, say } from '../../../../base/sentence.ts';
+import { VerificationError } from '../../../../ledger/chain-verifier.ts';
+import type { RequestOf } from '../../../../operations/table.ts';
+import { datasetDocument } from '../../../../sharing/dataset-record.ts';
+import { EVIDENCE_FORMAT, type Evidence } from '../../../../sharing/evidence/document.ts';
+import { evidenceFiles } from '../../../../sharing/evidence/files.ts';
+import { isFinalOutcome } from '../../../../sharing/evidence/trade.ts';
+import type { TradeOffer } from '../../../../sharing/trade/market.ts';
+import type { LocalHome } from '../../home/ports.ts';
+import type { Handlers, Member } from '../../work/member.ts';
+import type { Caller } from '../../work/progress.ts';
+import { requireOfferView } from '../trades/offer-views.ts';
+
+interface StoredTable {
+  readonly folder: KeyedFolder;
+  readonly document: TableDocument;
+  readonly seed: Hex;
+}
+
+export function evidenceHandlers(member: Member): Handlers<'evidence.'> {
+  return {
+    'evidence.plan': async (request) => {
+      const { table, isSealed } = await loadEndedTrade(member, request);
+      return { reveals: describeContents(request.withData ? table : null, isSealed), hasData: table !== null };
+    },
+    'evidence.save': (request, caller) => saveEvidence(member, request, caller),
+  };
+}
+
+async function saveEvidence(member: Member, request: RequestOf<'evidence.save'>, { signal, onProgress }: Caller) {
+  const { trade, index, network } = member.participant;
+  const { offer, table } = await loadEndedTrade(member, request);
+  const included = request.withData ? table : null;
+
+  onProgress({ step: 'evidence', fraction: null });
+  const timeline = await trade.timeline(offer);
+  const everyReading = (await trade.request(offer.requestId))?.everyReading ?? false;
+  const evidence: Evidence = {
+    ...EVIDENCE_FORMAT,
+    ...(await collectEvidence(index.provider, { market: offer.market, timeline, everyReading }, signal)),
+    table: included && { originalSha256: included.document.original?.sha256 ?? null },
+  };
+  const recorded = await readRecordedTrade(evidence, network).catch((error: unknown) => {
+    if (!(error instanceof VerificationError)) throw error;
+    throw notAvailable(say`The evidence of this trade would fail a check: ${error.reason}.`, say`Tell the operator of the network.`);
+  });
+
+  const files = evidenceFiles(evidence, recorded);
+  const write = (path: string) =>
+    copyToNewFile(packEvidence(files, included && encodeTable(included.folder, included.seed)), path, 0, { signal });
+  const { bytes } = await (request.keepsExisting ? write(request.path) : replacing(request.path, write));
+  return { path: request.path, bytes };
+}
+
+/** @throws AppError `CHAIN_UNREACHABLE`, `EVIDENCE_NOT_AVAILABLE` */
+async function loadEndedTrade(member: Member, { offerId, withData }: RequestOf<'evidence.plan'>) {
+  const { participant } = member;
+  const view = await requireOfferView(member, offerId, {}, { isCommand: true });
+  const offer = await participant.trade.offer(BigInt(offerId));
+  if (offer === null || !isFinalOutcome(offer.state))
+    throw notAvailable(
+      offer?.state === 'sold' ? say`This trade has not ended yet.` : say`Nobody has bought this offer, so there is no trade to prove.`,
+      say`Save the evidence after the buyer has confirmed the delivery, or after the trade was decided or refunded.`,
+    );
+  const table = await findTable(participant, offer);
+  if (withData && table === null)
+    throw notAvailable(
+      say`The data of this trade is not in this home.`,
+      say`Save the evidence without the data, or in the home that has the data.`,
+    );
+  return { offer, table, isSealed: view.sealed === true };
+}
+
+/** A buyer's seed came with the table. An owner's seed is in the dataset's document. */
+async function findTable(home: LocalHome, { offerId, datasetId }: TradeOffer): Promise<StoredTable | null> {
+  await home.tables;
+  const folder = [home.folders.receivedFiles(String(offerId)), home.folders.ownFiles(datasetId)].find(({ path }) => holdsTable(path));
+  if (folder === undefined) return null;
+  const document = await readTableDocument(folder);
+  const seed = document.seed ?? (await home.record(datasetDocument(datasetId)))?.seed;
+  return seed === undefined ? null : { folder, document, seed };
+}
+
+function describeContents(table: StoredTable | null, isSealed: boolean): Sentence[] {
+  const contents = [
+    say`The pseudonyms of owner and buyer, the price, the times and the outcome. A member of the network can look up the other trades of these pseudonyms.`,
+    say`The request and the offer as all members see them: conditions, titles, keywords, units, and the size and period of the data.`,
+    say`The network's first accounts and the addresses of its validators, unless it uses an external chain.`,
+  ];
+  if (table === null)
+    return [...contents, say`No reading, no secret key and no real name, unless somebody has written a name into a title.`];
+  const { rows, columns } = table.document;
+  contents.push(
+    say`Every reading of the table, without encryption (rows: ${rows}, columns: ${columns.length}). Check that the terms of use allow you to pass it on.`,
+  );
+  if (isSealed) contents.push(say`The data of a sealed share. The seal does not protect this file.`);
+  return contents;
+}
+
+function notAvailable(what: Sentence, remedy: Sentence): AppError {
+  return new AppError('EVIDENCE_NOT_AVAILABLE', {
+    what,
+    consequence: 'No file was written. The trade and its data are unchanged.',
+    remedy,
+  });
+}

@@ -1,0 +1,115 @@
+/**
+ * The document `evidence.json`, from which a verifier derives everything else in an evidence file (docs/spec/evidence.md).
+ * It holds only signed, certified or proved bytes. It states no price, party or outcome, so there is no claim that could go unchecked.
+ */
+import { z } from 'zod';
+import { AppError } from '../../base/app-error.ts';
+import { tryParseJson } from '../../base/json.ts';
+import { type Sentence, say } from '../../base/sentence.ts';
+import { certificateBytesMax, headerBytesMax } from '../../ledger/block.ts';
+import { transactionBytesMax } from '../../ledger/limits.ts';
+import { proofShape } from '../../proofs/proof.ts';
+import { hexOfLength, hexUpTo } from '../enrolment.ts';
+
+export const EVIDENCE_FORMAT = { format: 'vouchsafe-evidence', version: 1 } as const;
+export const DOCUMENT_BYTES_MAX = 32 * 2 ** 20;
+/** Enough for 15 million readings. The evidence of a larger table leaves these proofs out, and says so. */
+export const READINGS_PROOFS_MAX = 5000;
+const VALIDATOR_CHANGES_MAX = 1000;
+const TRIE_DEPTH_MAX = 8;
+
+/** The five transactions of a trade. */
+export const stepNames = ['request', 'record', 'offer', 'purchase', 'ending'] as const;
+export type StepName = (typeof stepNames)[number];
+export type Steps<Value> = Readonly<Record<StepName, Value>>;
+
+export function mapSteps<From, To>(steps: Steps<From>, convert: (value: From, name: StepName) => To): Steps<To> {
+  return Object.fromEntries(stepNames.map((name) => [name, convert(steps[name], name)])) as Steps<To>;
+}
+
+/** Checks the length first, because Zod would otherwise collect an issue for each of a million items. */
+const listOf = <Item extends z.ZodType>(item: Item, lengthMax: number) =>
+  z.custom<z.input<Item>[]>((value) => Array.isArray(value) && value.length <= lengthMax).pipe(z.array(item));
+const stepsOf = <Step extends z.ZodType>(step: Step) =>
+  z.strictObject({ request: step, record: step, offer: step, purchase: step, ending: step });
+
+const trieNodes = listOf(hexUpTo(2 * transactionBytesMax), TRIE_DEPTH_MAX);
+const certifiedTransaction = z.strictObject({
+  header: hexUpTo(headerBytesMax),
+  /** The validators' COMMIT votes for the header. */
+  votes: hexUpTo(certificateBytesMax),
+  /** The transaction's position in its block. */
+  index: z.int().min(0),
+  transactionProof: trieNodes,
+});
+export type CertifiedTransaction = z.infer<typeof certifiedTransaction>;
+
+const ownChain = z.strictObject({
+  kind: z.literal('own'),
+  genesis: z.unknown(),
+  /** The transaction that ended each epoch before the trade's last step, oldest first. */
+  validatorChanges: listOf(certifiedTransaction, VALIDATOR_CHANGES_MAX),
+  steps: stepsOf(certifiedTransaction.extend({ receiptProof: trieNodes })),
+});
+export type OwnChainEvidence = z.infer<typeof ownChain>;
+
+/** An external chain has no certificates that we could check, so the evidence has only the signed transactions. */
+const externalChain = z.strictObject({ kind: z.literal('external'), steps: stepsOf(hexUpTo(transactionBytesMax)) });
+
+const decimal = z.string().regex(/^(0|[1-9][0-9]{0,77})$/);
+const readingsProof = z.strictObject({ summary: decimal, before: decimal, next: decimal, proof: proofShape });
+export type ReadingsProof = z.infer<typeof readingsProof>;
+
+const documentSchema = z.strictObject({
+  format: z.literal(EVIDENCE_FORMAT.format),
+  version: z.literal(EVIDENCE_FORMAT.version),
+  chain: z.discriminatedUnion('kind', [ownChain, externalChain]),
+  /** Either all proofs of the offered columns' readings, column by column and in order, or none. */
+  readings: listOf(readingsProof, READINGS_PROOFS_MAX),
+  /** Null without the table. The table's root also covers the hash of the file from which the owner imported it. */
+  table: z.strictObject({ originalSha256: hexOfLength(32).nullable() }).nullable(),
+});
+export type Evidence = z.infer<typeof documentSchema>;
+
+/** @throws AppError `EVIDENCE_UNREADABLE`, `EVIDENCE_NEWER_VERSION` */
+export function parseEvidence(text: string): Evidence {
+  const json = tryParseJson(text);
+  const stated = z.object({ format: z.literal(EVIDENCE_FORMAT.format), version: z.int() }).safeParse(json).data;
+  if (stated !== undefined && stated.version > EVIDENCE_FORMAT.version)
+    throw new AppError('EVIDENCE_NEWER_VERSION', {
+      what: 'This evidence was saved by a newer version of Vouchsafe.',
+      consequence: 'Nothing was verified.',
+      remedy: 'Update Vouchsafe, and verify the file again.',
+    });
+  const parsed = documentSchema.safeParse(json);
+  if (!parsed.success) throw unreadableEvidence(say`evidence.json is malformed`);
+  return parsed.data;
+}
+
+export function unreadableEvidence(reason: Sentence, cause?: unknown): AppError {
+  return new AppError(
+    'EVIDENCE_UNREADABLE',
+    {
+      what: say`This is not an evidence file, or it is damaged: ${reason}.`,
+      consequence: 'Nothing was verified.',
+      remedy: 'Choose the ZIP file exactly as you received it, or ask the sender to save the evidence again.',
+    },
+    { cause },
+  );
+}
+
+export function falseEvidence(reason: Sentence): AppError {
+  return new AppError('EVIDENCE_FALSE', {
+    what: say`The evidence fails a check: ${reason}.`,
+    consequence: 'The file proves nothing, so do not rely on the report inside it.',
+    remedy: 'Ask the sender to save the evidence again, and to send it unchanged.',
+  });
+}
+
+export function evidenceOfOtherNetwork(networkName: string): AppError {
+  return new AppError('EVIDENCE_OTHER_NETWORK', {
+    what: say`The trade does not belong to the network "${networkName}", or your network file is older than the trade.`,
+    consequence: 'Nothing was verified.',
+    remedy: "Get the newest network file from the network's operator, and not from the sender of the evidence.",
+  });
+}

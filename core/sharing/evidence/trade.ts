@@ -1,0 +1,178 @@
+/**
+ * The second stage of verifying evidence: do the five transactions form one trade?
+ * Each id is computed from the calls, as the contracts do, so a step of another trade never fits.
+ */
+import type { Hex } from '../../base/bytes.ts';
+import { type Sentence, say } from '../../base/sentence.ts';
+import type { FieldHash } from '../../dataset/field.ts';
+import { VerificationError } from '../../ledger/chain-verifier.ts';
+import { type ColumnMapping, readPublishedMapping } from '../../proofs/conditions/column-mapping.ts';
+import { readPublishedRequirement } from '../../proofs/conditions/encoding.ts';
+import { tradeBinding, tradeOfferId, tradeRequestId } from '../../proofs/conditions/identifiers.ts';
+import type { Requirement } from '../../proofs/conditions/words.ts';
+import { datasetIdOf } from '../../proofs/identifiers.ts';
+import { type Groth16Proof, snarkjsProof } from '../../proofs/proof.ts';
+import type { Network, TradeMarket } from '../network-file.ts';
+import type { RequestTerms, SaleState } from '../trade/market.ts';
+import { describedHash } from '../trade/messages.ts';
+import { offerSignals, receiptSigners } from '../trade/offer-call.ts';
+import { isRecordSigned } from '../typed-data.ts';
+import type { CallArguments, MarketCodec } from './calls.ts';
+import { evidenceOfOtherNetwork, type ReadingsProof, type Steps } from './document.ts';
+import type { CheckedTransaction } from './transactions.ts';
+
+/** The states that a bought offer ends in. They never change, whereas an unsold offer can be made again. */
+export type FinalOutcome = Extract<SaleState, 'paid' | 'at-fault' | 'no-verdict'>;
+export const isFinalOutcome = (state: SaleState): state is FinalOutcome => ['paid', 'at-fault', 'no-verdict'].includes(state);
+
+export interface TradeProof {
+  /** The name of the proof's folder in the evidence file. */
+  readonly name: string;
+  readonly circuit: 'requirement' | 'readings';
+  readonly publicSignals: readonly string[];
+  readonly proof: Groth16Proof;
+}
+
+/** What the transactions say. The caller must still verify `proofs`. */
+export interface RecordedTrade {
+  readonly market: TradeMarket;
+  readonly steps: Steps<CheckedTransaction>;
+  readonly offerId: bigint;
+  readonly requestId: Hex;
+  readonly datasetId: Hex;
+  readonly datasetRoot: bigint;
+  readonly owner: Hex;
+  readonly buyer: Hex;
+  readonly terms: RequestTerms;
+  readonly requirement: Requirement;
+  readonly mapping: ColumnMapping;
+  /** The offer's description as JSON. No proof covers its fields apart from the mapping. */
+  readonly offerDescription: string;
+  /** The numbers of the storage nodes that have signed a promise to deliver. */
+  readonly storageNodes: readonly number[];
+  /** Null on an external chain. */
+  readonly outcome: FinalOutcome | null;
+  readonly isConfirmedByBuyer: boolean;
+  readonly proofs: readonly TradeProof[];
+}
+
+export interface CheckTools {
+  readonly network: Network;
+  readonly codec: MarketCodec;
+  readonly hash: FieldHash;
+}
+
+/** @throws VerificationError, AppError `EVIDENCE_OTHER_NETWORK` */
+export function checkTrade(steps: Steps<CheckedTransaction>, readings: readonly ReadingsProof[], tools: CheckTools): RecordedTrade {
+  const { network, codec, hash } = tools;
+  const { chainId } = network.chain;
+  const market = network.markets.find(({ address }) => address === steps.offer.to);
+  if (market === undefined) throw evidenceOfOtherNetwork(network.name);
+
+  const buyer = steps.request.sender;
+  const request = successfulCall(steps.request, 'publish', [market.address], codec);
+  const requestId = tradeRequestId(BigInt(chainId), market.address, buyer, request.salt);
+  const requirement = readPublishedRequirement(request.words, request.requirementHash, hash);
+  demand(requirement !== null, say`the text of the request does not match its conditions`);
+
+  const record = successfulCall(steps.record, 'record', [network.contracts.dataRecords, network.earlier?.dataRecords], codec);
+  const { owner, datasetRoot } = record;
+  const datasetId = datasetIdOf(owner, record.salt);
+  const signed = { ...record, datasetId };
+  demand(isRecordSigned(signed, record.signature, chainId, steps.record.to), say`the owner has not signed the record`);
+
+  const offer = successfulCall(steps.offer, 'offer', [market.address], codec).made;
+  const offerId = tradeOfferId(requestId, datasetId);
+  demand(offer.requestId === requestId, say`the offer answers another request`);
+  demand(offer.datasetId === datasetId && steps.offer.sender === owner, say`the offer does not belong to the recorded dataset`);
+  const mapping = readPublishedMapping(offer.words, requirement, offer.statement.answer, hash);
+  demand(mapping !== null, say`the offer describes other columns than it proves`);
+  const signers = offer.receipts.length > market.proxies.length ? [] : receiptSigners(offer, chainId, market);
+  demand(signers.length >= 2 * market.threshold - 1, say`too few storage nodes have promised to deliver the data`);
+
+  // An unsold offer can be made again under the same id, with other columns or terms. `described` says which version was bought.
+  const purchase = successfulCall(steps.purchase, 'buy', [market.address], codec);
+  const isThisVersion = purchase.described === describedHash(offer.statement.answer, offer.words);
+  demand(purchase.offerId === offerId && steps.purchase.sender === buyer && isThisVersion, say`the buyer has bought another offer`);
+
+  const { ending } = steps;
+  const confirmed = ending.to === market.address && ending.sender === buyer ? codec.call('confirm', ending.data) : null;
+  const example = request.statement;
+  const requestSignals = [
+    1n,
+    request.requirementHash,
+    request.exampleRoot,
+    0n,
+    tradeBinding(requestId),
+    example.answer,
+    ...example.summaries,
+  ];
+  return {
+    market,
+    steps,
+    offerId,
+    requestId,
+    datasetId,
+    datasetRoot,
+    owner,
+    buyer,
+    terms: request.terms,
+    requirement,
+    mapping,
+    offerDescription: offer.words,
+    storageNodes: signers.map(({ index }) => index),
+    outcome: outcomeIn(ending, market.address, offerId, codec),
+    isConfirmedByBuyer: confirmed?.offerId === offerId,
+    proofs: [
+      requirementProof('request', requestSignals, snarkjsProof(example.proof)),
+      requirementProof('offer', offerSignals(offer, request.requirementHash, datasetRoot), snarkjsProof(offer.statement.proof)),
+      ...linkReadings(readings, offer.statement.summaries),
+    ],
+  };
+}
+
+function demand(holds: boolean, reason: Sentence): asserts holds {
+  if (!holds) throw new VerificationError(reason);
+}
+
+/** Each of these functions emits an event, and a failed transaction has no logs. A block can contain failed transactions. */
+function successfulCall<Method extends keyof CallArguments>(
+  { hash, to, data, block }: CheckedTransaction,
+  method: Method,
+  contracts: readonly (Hex | undefined)[],
+  codec: MarketCodec,
+): CallArguments[Method] {
+  const call = contracts.includes(to) ? codec.call(method, data) : null;
+  demand(call !== null, say`the transaction ${hash} does not call the contract's function ${method}`);
+  demand(block === null || block.logs.some(({ address }) => address === to), say`the contract has refused the transaction ${hash}`);
+  return call;
+}
+
+/** The outcome comes from the market's event, because the judges end a trade through their own contract. */
+function outcomeIn({ block }: CheckedTransaction, market: Hex, offerId: bigint, codec: MarketCodec): FinalOutcome | null {
+  if (block === null) return null;
+  const endings = block.logs.filter(({ address }) => address === market).map((log) => codec.ending(log));
+  const state = endings.find((ending) => ending?.offerId === offerId)?.state;
+  demand(state !== undefined && isFinalOutcome(state), say`the last transaction does not end this trade`);
+  return state;
+}
+
+function requirementProof(name: string, signals: readonly bigint[], proof: Groth16Proof): TradeProof {
+  return { name, circuit: 'requirement', publicSignals: signals.map(String), proof };
+}
+
+/** A column's proofs must form a chain of states that starts and ends with 0 (docs/spec/proofs.md, "The statement `readings`"). */
+function linkReadings(readings: readonly ReadingsProof[], summaries: readonly bigint[]): TradeProof[] {
+  if (readings.length === 0) return [];
+  const incomplete = say`the proofs of the readings are incomplete, or belong to other columns`;
+  const unproved = summaries.filter((summary) => summary !== 0n).map(String);
+  let state = '0';
+  const proofs = readings.map(({ summary, before, next, proof }, index): TradeProof => {
+    demand(summary === unproved[0] && before === state, incomplete);
+    state = next;
+    if (next === '0') unproved.shift();
+    return { name: `readings-${index + 1}`, circuit: 'readings', publicSignals: [summary, before, next], proof };
+  });
+  demand(unproved.length === 0, incomplete);
+  return proofs;
+}
