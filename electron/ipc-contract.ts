@@ -8,8 +8,10 @@
 import { z } from 'zod';
 import { networkNameMax, proxiesMax, sessionTokenLengthMax } from '../core/base/limits.ts';
 import { importOptionsSchema } from '../core/dataset/import/options.ts';
+import { exportFormats } from '../core/dataset/table/exported.ts';
 import { connectionTestView } from '../core/operations/connection.ts';
 import { delegateName, delegateView } from '../core/operations/delegates.ts';
+import { evidenceView } from '../core/operations/evidence.ts';
 import { authorityAddresses, host, nodePorts, port } from '../core/operations/founding.ts';
 import { roleRequestView } from '../core/operations/identity.ts';
 import { customerName, customerView, supplyView } from '../core/operations/invited-fleets.ts';
@@ -112,6 +114,7 @@ export type ClaimedSeal = z.infer<typeof claimedSeal>;
 
 const linkRef = z.strictObject({ id: localId });
 const invitedMachine = operations['fleet.add'].request.omit({ listing: true }).extend({ file: fileToken });
+const evidenceFiles = z.strictObject({ file: fileToken, network: fileToken });
 const name = shortName;
 const networkRef = z.strictObject({ networkId: localId });
 const validatorRef = z.strictObject({ validatorId: localId });
@@ -250,7 +253,9 @@ export const contract = {
   // Files
   /** Shows a dialog for choosing files. Returns an empty list if the user cancels. Only the kind `data` allows several files. */
   'file.choose': mainAtFirstStart.action(
-    z.strictObject({ kind: z.enum(['data', 'network', 'invitation', 'validator', 'pem', 'backup', 'powers', 'template', 'list']) }),
+    z.strictObject({
+      kind: z.enum(['data', 'network', 'invitation', 'validator', 'pem', 'backup', 'powers', 'template', 'list', 'evidence']),
+    }),
     z.array(fileView),
   ),
   /**
@@ -283,6 +288,9 @@ export const contract = {
     z.strictObject({ file: fileToken, more: moreFiles, answers: importOptionsSchema.exactOptional() }),
     inspectionView,
   ),
+  'evidence.verify': mainAtFirstStart.task(evidenceFiles, evidenceView),
+  /** Shows a save dialog, verifies the evidence again, and writes its table. */
+  'evidence.export': mainAtFirstStart.task(evidenceFiles.extend({ format: z.enum(exportFormats) }), savedFile),
 
   // Operating a network
   /** Creates and starts a network of one company, whose node has one port. Without `host`, it serves only this computer. */
@@ -400,6 +408,8 @@ export const events = {
   'app.invited': invitationView,
   /** The user has chosen a page in the Help menu. `page` is the page's path in the project. */
   'app.help': z.strictObject({ page: z.string().max(80) }),
+  /** The user has chosen "Verify evidence" in the menu. Unlike the commands below, it also works on the welcome screen. */
+  'app.verifyEvidence': nothing,
   /** A menu command for the window to run. The commands from `home` to `activity` each open a screen. */
   'app.command': z.strictObject({
     command: z.enum([

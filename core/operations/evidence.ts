@@ -1,8 +1,9 @@
 /** Saving the evidence of a trade, and the result of verifying it. Verifying needs no home, so it is no operation of a member. */
 import { z } from 'zod';
 import { vault } from './operation.ts';
+import { tradeRef } from './protection.ts';
 import { requirementWordsView } from './requests.ts';
-import { address, id32, line, localizedText, offerIdText, offerRef, path, savedFile, seconds, wei } from './shapes.ts';
+import { address, id32, line, localizedText, offerIdText, path, savedFile, seconds, wei } from './shapes.ts';
 
 export const evidenceView = z.strictObject({
   /** With `needs-chain`, all checks have passed, but only an external chain shows whether the transactions took effect. */
@@ -37,14 +38,15 @@ export const evidenceView = z.strictObject({
 });
 export type EvidenceView = z.infer<typeof evidenceView>;
 
-const choice = offerRef.extend({ withData: z.boolean() });
-
 export const evidenceOperations = {
-  /** Says what the file would reveal. `hasData` says whether this home can add the table. */
-  'evidence.plan': vault.query(choice, z.strictObject({ reveals: z.array(localizedText), hasData: z.boolean() })),
+  /** Says what the file would reveal. `revealsWithData` is null if this home lacks the table. */
+  'evidence.plan': vault.query(
+    tradeRef,
+    z.strictObject({ reveals: z.array(localizedText), revealsWithData: z.array(localizedText).nullable() }),
+  ),
   /** `keepsExisting` refuses to replace a file. */
   'evidence.save': vault.task(
-    choice.extend({ path, keepsExisting: z.boolean().exactOptional() }),
+    tradeRef.extend({ path, withData: z.boolean(), keepsExisting: z.boolean().exactOptional() }),
     savedFile.extend({ bytes: z.int().exactOptional() }),
     { saveAs: 'evidence.zip', windowRequest: (request) => request.omit({ path: true }) },
   ),

@@ -85,6 +85,10 @@ export function startApp(frame: WindowFrame): RunningApp {
       window.show();
       window.notify('app.help', { page });
     },
+    verifyEvidence: () => {
+      window.show();
+      window.notify('app.verifyEvidence', {});
+    },
     lock: lockNow,
     quit,
   });

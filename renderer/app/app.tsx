@@ -6,6 +6,7 @@ import { useLocation } from 'wouter';
 import { chosenLanguage } from '../../electron/language.ts';
 import type { AppView } from '../../electron/views.ts';
 import { useCall } from '../api/client.ts';
+import { EvidenceVerifier } from '../features/evidence/verifier.tsx';
 import { Help } from '../features/help/help.tsx';
 import { ErrorPanel, ToastRegion } from '../ui/index.ts';
 import { Links } from './links.tsx';
@@ -68,18 +69,20 @@ function Content({ app }: { readonly app: AppView }) {
   if (app.lock === 'locked') return <LockedScreen />;
   if (isEmpty || isBeginning) {
     return (
-      <Suspense fallback={<Starting />}>
-        <main className={styles.alone}>
-          <FirstStart onWay={setBeginning} />
-        </main>
-      </Suspense>
+      <EvidenceVerifier>
+        <Suspense fallback={<Starting />}>
+          <main className={styles.alone}>
+            <FirstStart onWay={setBeginning} />
+          </main>
+        </Suspense>
+      </EvidenceVerifier>
     );
   }
   return (
-    <>
+    <EvidenceVerifier>
       <Shell />
       <UnsealedQuestion key={app.activeProfile} />
-    </>
+    </EvidenceVerifier>
   );
 }
 

@@ -4,6 +4,7 @@ import {
   Cable,
   Database,
   Factory,
+  FileCheck,
   FileSearch,
   ListChecks,
   ListTodo,
@@ -20,6 +21,7 @@ import {
 import { matches } from '../../core/operations/page.ts';
 import type { RoleName } from '../../core/operations/shapes.ts';
 import { call, useCall } from '../api/client.ts';
+import { useOpenVerifier } from '../features/evidence/verifier.tsx';
 import { useHelpEntries } from '../features/help/help.tsx';
 import { useRequestTitle } from '../features/my-requests/request-words.ts';
 import { useRequestText } from '../features/open-requests/request-words.tsx';
@@ -51,6 +53,7 @@ export function useCommands(onTasks: () => void): SearchSections {
   const { profiles } = useApp();
   const trader = useTrader();
   const switching = useSwitch();
+  const openVerifier = useOpenVerifier();
   const canOperate = useOperated().length > 0 && trader !== null;
   return {
     screens: screensFor(trader).map(({ name, path, icon }) => ({
@@ -62,6 +65,7 @@ export function useCommands(onTasks: () => void): SearchSections {
     actions: [
       ...(trader?.roles.includes('owner') ? [{ label: t('action.import'), icon: Database, to: '/datasets/import' }] : []),
       ...(trader?.roles.includes('consumer') ? [{ label: t('action.require'), icon: FileSearch, to: '/requirements/new' }] : []),
+      { label: t('action.verifyEvidence'), icon: FileCheck, to: openVerifier },
       { label: t('tasks.open'), icon: ListTodo, to: onTasks },
       { label: t('action.light'), icon: Sun, to: () => void call('app.settings', { theme: 'light' }).catch(toastError) },
       { label: t('action.dark'), icon: Moon, to: () => void call('app.settings', { theme: 'dark' }).catch(toastError) },

@@ -5,8 +5,9 @@ import { type Entry, getFileNameLowLevel } from 'yauzl';
 import { ZipFile } from 'yazl';
 import { say } from '../../base/sentence.ts';
 import { VerificationError } from '../../ledger/chain-verifier.ts';
-import { DOCUMENT_BYTES_MAX, unreadableEvidence } from '../../sharing/evidence/document.ts';
+import { DOCUMENT_BYTES_MAX } from '../../sharing/evidence/document.ts';
 import { DOCUMENT_NAME, TABLE_NAME } from '../../sharing/evidence/files.ts';
+import { unreadableEvidence } from '../../sharing/evidence/refusals.ts';
 import type { RandomBytes } from '../import/input-bytes.ts';
 import { isZipBomb, Zip } from '../import/zip.ts';
 

@@ -1,7 +1,8 @@
 /** Fetches the evidence of one ended trade from the chain. Blocks are cut down to inclusion proofs, which hide other members' trades. */
 import { type Log, Transaction, toBeHex } from 'ethers';
-import { AppError } from '../../base/app-error.ts';
+import type { AppError } from '../../base/app-error.ts';
 import { type Hex, toHex } from '../../base/bytes.ts';
+import { say } from '../../base/sentence.ts';
 import { encodeHeader } from '../../ledger/block.ts';
 import type { ChainVerifier, LinkedBlock } from '../../ledger/chain-verifier.ts';
 import { inclusionProof } from '../../ledger/merkle-patricia-trie.ts';
@@ -17,6 +18,7 @@ import {
   type Steps,
   stepNames,
 } from '../../sharing/evidence/document.ts';
+import { evidenceNotAvailable } from '../../sharing/evidence/refusals.ts';
 import { checkCertificates } from '../../sharing/evidence/transactions.ts';
 import type { TimelineEntry } from '../../sharing/timeline.ts';
 import type { BlockClient } from '../chain/block-client.ts';
@@ -168,9 +170,8 @@ function required<Value>(value: Value | null | undefined): Value {
 }
 
 function missingHistory(): AppError {
-  return new AppError('EVIDENCE_NOT_AVAILABLE', {
-    what: 'The network did not send all transactions of this trade.',
-    consequence: 'No file was written. The trade and its data are unchanged.',
-    remedy: 'Try again later. If the problem continues, tell the operator of the network.',
-  });
+  return evidenceNotAvailable(
+    say`The network did not send all transactions of this trade.`,
+    say`Try again later. If the problem continues, tell the operator of the network.`,
+  );
 }

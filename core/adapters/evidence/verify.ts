@@ -7,9 +7,10 @@ import { VerificationError } from '../../ledger/chain-verifier.ts';
 import type { EvidenceView } from '../../operations/evidence.ts';
 import type { Groth16Proof } from '../../proofs/proof.ts';
 import { parseVerifyingKey } from '../../proofs/verifying-key.ts';
-import { type Evidence, falseEvidence, parseEvidence, stepNames } from '../../sharing/evidence/document.ts';
+import { type Evidence, parseEvidence, stepNames } from '../../sharing/evidence/document.ts';
 import { evidenceFiles } from '../../sharing/evidence/files.ts';
 import { describeChecks, describeLimits, describeOutcome } from '../../sharing/evidence/findings.ts';
+import { falseEvidence } from '../../sharing/evidence/refusals.ts';
 import type { RecordedTrade } from '../../sharing/evidence/trade.ts';
 import { readJoiningFile } from '../../sharing/joining-file.ts';
 import { readNetworkFile, type SignedNetwork } from '../../sharing/network-file.ts';
@@ -91,7 +92,8 @@ function describeEvidence(evidence: Evidence, trade: RecordedTrade, { network, s
     terms: statedIn(trade.offerDescription).terms,
     outcome,
     summary: describeOutcome(trade),
-    conditions: trade.requirement,
+    // No proof covers the request's title, its keywords, or its demand for a confirmed name.
+    conditions: { version: trade.requirement.version, slots: trade.requirement.slots, keywords: [] },
     columns: trade.mapping.columns,
     steps: stepNames.map((step) => {
       const { hash, block } = trade.steps[step];

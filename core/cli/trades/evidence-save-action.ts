@@ -1,6 +1,7 @@
 /** Implements `vouchsafe evidence save`. */
 import { resolve } from 'node:path';
 import { english } from '../../base/sentence.ts';
+import { dataNotInHome } from '../../sharing/evidence/refusals.ts';
 import { offerIdArgument } from '../arguments.ts';
 import { addResult, print, printMessage } from '../output.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
@@ -10,16 +11,19 @@ export function save(
   file: string,
   options: HomeOptions & { readonly withData?: true; readonly dryRun?: true },
 ): Promise<void> {
-  const choice = { offerId: String(offerIdArgument(offer)), withData: options.withData === true };
+  const offerId = String(offerIdArgument(offer));
+  const withData = options.withData === true;
   return withMember(options, async (call) => {
-    const { reveals } = await call('evidence.plan', choice);
-    printMessage('Anybody who gets the file can read:', ...reveals.map((sentence) => `  - ${english(sentence)}`));
+    const plan = await call('evidence.plan', { offerId });
+    const reveals = withData ? plan.revealsWithData : plan.reveals;
+    if (reveals === null) throw dataNotInHome();
+    printMessage('What the file reveals to anybody who gets it:', ...reveals.map((sentence) => `  - ${english(sentence)}`));
     if (options.dryRun) {
-      addResult('evidence save', { offerId: choice.offerId, reveals, file: null, bytes: 0 });
+      addResult('evidence save', { offerId, reveals, file: null, bytes: 0 });
       return print('Nothing was saved.');
     }
-    const { bytes } = await call('evidence.save', { ...choice, path: resolve(file), keepsExisting: true });
-    addResult('evidence save', { offerId: choice.offerId, reveals, file, bytes });
+    const { bytes } = await call('evidence.save', { offerId, withData, path: resolve(file), keepsExisting: true });
+    addResult('evidence save', { offerId, reveals, file, bytes });
     print(
       `Saved the evidence as ${file} (${bytes} bytes).`,
       'The recipient checks it with: vouchsafe evidence verify FILE --network network.json',

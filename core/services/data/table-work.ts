@@ -72,7 +72,7 @@ export const madeTable = z.object({
   rows: z.int().positive(),
   cells: z.array(z.union([z.instanceof(BigInt64Array), z.array(z.string())])).max(1024),
 });
-const exportFile = z.object({ path, format: z.enum(exportFormats), replaces: z.boolean() });
+export const exportFile = z.object({ path, format: z.enum(exportFormats), replaces: z.boolean() });
 /** An argument with this schema names the folder of each offer. */
 const joinedOffers = z.array(z.object({ offerId: offerIdText, seller: z.string().max(200), positions: z.array(position).max(8) })).min(1);
 const offerIds = z.array(offerIdText).min(1);

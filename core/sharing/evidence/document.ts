@@ -5,11 +5,12 @@
 import { z } from 'zod';
 import { AppError } from '../../base/app-error.ts';
 import { tryParseJson } from '../../base/json.ts';
-import { type Sentence, say } from '../../base/sentence.ts';
+import { say } from '../../base/sentence.ts';
 import { certificateBytesMax, headerBytesMax } from '../../ledger/block.ts';
 import { transactionBytesMax } from '../../ledger/limits.ts';
 import { proofShape } from '../../proofs/proof.ts';
 import { hexOfLength, hexUpTo } from '../enrolment.ts';
+import { unreadableEvidence } from './refusals.ts';
 
 export const EVIDENCE_FORMAT = { format: 'vouchsafe-evidence', version: 1 } as const;
 export const DOCUMENT_BYTES_MAX = 32 * 2 ** 20;
@@ -84,32 +85,4 @@ export function parseEvidence(text: string): Evidence {
   const parsed = documentSchema.safeParse(json);
   if (!parsed.success) throw unreadableEvidence(say`evidence.json is malformed`);
   return parsed.data;
-}
-
-export function unreadableEvidence(reason: Sentence, cause?: unknown): AppError {
-  return new AppError(
-    'EVIDENCE_UNREADABLE',
-    {
-      what: say`This is not an evidence file, or it is damaged: ${reason}.`,
-      consequence: 'Nothing was verified.',
-      remedy: 'Choose the ZIP file exactly as you received it, or ask the sender to save the evidence again.',
-    },
-    { cause },
-  );
-}
-
-export function falseEvidence(reason: Sentence): AppError {
-  return new AppError('EVIDENCE_FALSE', {
-    what: say`The evidence fails a check: ${reason}.`,
-    consequence: 'The file proves nothing, so do not rely on the report inside it.',
-    remedy: 'Ask the sender to save the evidence again, and to send it unchanged.',
-  });
-}
-
-export function evidenceOfOtherNetwork(networkName: string): AppError {
-  return new AppError('EVIDENCE_OTHER_NETWORK', {
-    what: say`The trade does not belong to the network "${networkName}", or your network file is older than the trade.`,
-    consequence: 'Nothing was verified.',
-    remedy: "Get the newest network file from the network's operator, and not from the sender of the evidence.",
-  });
 }

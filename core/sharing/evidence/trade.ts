@@ -18,7 +18,8 @@ import { describedHash } from '../trade/messages.ts';
 import { offerSignals, receiptSigners } from '../trade/offer-call.ts';
 import { isRecordSigned } from '../typed-data.ts';
 import type { CallArguments, MarketCodec } from './calls.ts';
-import { evidenceOfOtherNetwork, type ReadingsProof, type Steps } from './document.ts';
+import type { ReadingsProof, Steps } from './document.ts';
+import { evidenceOfOtherNetwork } from './refusals.ts';
 import type { CheckedTransaction } from './transactions.ts';
 
 /** The states that a bought offer ends in. They never change, whereas an unsold offer can be made again. */

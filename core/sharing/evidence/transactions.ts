@@ -13,14 +13,8 @@ import { includedItem } from '../../ledger/merkle-patricia-trie.ts';
 import { ethereumReceiptLogs, type Log } from '../../ledger/receipt.ts';
 import { epochAfter, type LedgerEpoch } from '../../ledger/system-transactions.ts';
 import type { Network } from '../network-file.ts';
-import {
-  type CertifiedTransaction,
-  type Evidence,
-  evidenceOfOtherNetwork,
-  mapSteps,
-  type OwnChainEvidence,
-  type Steps,
-} from './document.ts';
+import { type CertifiedTransaction, type Evidence, mapSteps, type OwnChainEvidence, type Steps } from './document.ts';
+import { evidenceOfOtherNetwork } from './refusals.ts';
 
 /** A block with a valid certificate, and the logs that one of its transactions has emitted. */
 export interface FinalPlace extends BlockId {

@@ -52,6 +52,7 @@ import { pdfOf } from '../windows/pdf.ts';
 import type { MainWindow } from '../windows/windows.ts';
 import type { MainHandlers } from './call-routing.ts';
 import { clockHandlers } from './clock-handlers.ts';
+import { evidenceHandlers } from './evidence-handlers.ts';
 import type { ChosenFiles } from './file-tokens.ts';
 
 interface HandlerParts extends GatewayPorts {
@@ -100,6 +101,7 @@ const filtersOf: Record<RequestOf<'file.choose'>['kind'], Electron.FileFilter[]>
     { name: 'PEM', extensions: ['pem', 'crt', 'cer', 'der', 'key'] },
     { name: '*', extensions: ['*'] },
   ],
+  evidence: [{ name: 'ZIP', extensions: ['zip'] }],
   powers: [{ name: 'Powers of Tau', extensions: ['ptau'] }],
   backup: [{ name: 'Vouchsafe', extensions: ['vouchsafe-backup'] }],
 };
@@ -112,6 +114,7 @@ export function mainHandlers(parts: HandlerParts): MainHandlers {
     ...lockHandlers(parts),
     ...profileHandlers(parts),
     ...fileHandlers(parts),
+    ...evidenceHandlers(parts),
     ...networkHandlers(parts),
     ...unattendedHandlers(parts),
     ...validatorHandlers(parts),

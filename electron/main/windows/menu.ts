@@ -9,12 +9,13 @@ export interface MenuPorts {
   command(command: EventOf<'app.command'>['command']): void;
   /** Opens a page of the documentation in the window. */
   help(page: string): void;
+  verifyEvidence(): void;
   lock(): void;
   quit(): void;
 }
 
 /** Sets the menu. Returns a function that rebuilds it in the current language. */
-export function setMenu({ words, command, help, lock, quit: onQuit }: MenuPorts): () => void {
+export function setMenu({ words, command, help, verifyEvidence, lock, quit: onQuit }: MenuPorts): () => void {
   const isMac = process.platform === 'darwin';
   // Returns a built-in item with a translated label. Electron's default labels are English.
   const own = (role: NonNullable<MenuItemConstructorOptions['role']>, label: LocalizedText): MenuItemConstructorOptions => ({
@@ -39,6 +40,7 @@ export function setMenu({ words, command, help, lock, quit: onQuit }: MenuPorts)
         label: words(say`File`),
         submenu: [
           { label: words(say`Import data`), accelerator: 'CmdOrCtrl+O', click: () => command('import') },
+          { label: words(say`Verify evidence`), click: verifyEvidence },
           separator,
           ...(isMac ? [own('close', say`Close window`)] : [settings, lockNow, separator, quit]),
         ],

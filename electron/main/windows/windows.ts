@@ -51,7 +51,7 @@ export class MainWindow {
   notify<Name extends EventName>(name: Name, value: EventOf<Name>): void {
     const checked = events[name].parse(value);
     if (this.#isPageThere) this.#window?.webContents.send('event', name, checked);
-    else if (['app.show', 'app.invited', 'app.help'].includes(name)) this.#early = [[name, checked]];
+    else if (['app.show', 'app.invited', 'app.help', 'app.verifyEvidence'].includes(name)) this.#early = [[name, checked]];
   }
 
   /** Sends the queued events. Call this method when the page makes its first IPC call, because the page is listening by then. */

@@ -17,6 +17,7 @@ import { OpenViewers } from '../../../core/services/data/open-viewers.ts';
 import { ProgressPace } from '../../../core/services/data/pace.ts';
 import { ReadingsLeft } from '../../../core/services/data/readings-left.ts';
 import { sampleTrials } from '../../../core/services/data/samples.ts';
+import { exportFile } from '../../../core/services/data/table-work.ts';
 import type { CallContext, Handlers } from '../../../core/services/hosting/link.ts';
 import { hexOfLength } from '../../../core/sharing/enrolment.ts';
 import { contract } from '../../ipc-contract.ts';
@@ -34,6 +35,7 @@ const windowShapes = {
   'file.inspect': contract['file.inspect'].request.omit({ file: true, more: true }).extend({ path, morePaths }),
   'file.try': contract['file.try'].request.omit({ file: true }).extend({ path }),
   'file.readInvitees': z.strictObject({ path }),
+  'evidence.verify': z.strictObject({ path, networkFile: z.string(), saveData: exportFile.optional() }),
 } as const;
 
 export async function startData(_: unknown, { peer, log }: Pick<Surroundings, 'peer' | 'log'>): Promise<StartedService> {
@@ -62,6 +64,13 @@ export async function startData(_: unknown, { peer, log }: Pick<Surroundings, 'p
     'file.readInvitees': async (value: unknown) => {
       const { path } = windowShapes['file.readInvitees'].parse(value);
       return (await readInvitees(path)).map(({ invitee }) => invitee);
+    },
+    'evidence.verify': async (value: unknown, context: CallContext) => {
+      const { verifyEvidence } = await import('../../../core/adapters/evidence/verify.ts');
+      return verifyEvidence(windowShapes['evidence.verify'].parse(value), {
+        signal: context.signal,
+        onProgress: stepOf('check', context).report,
+      });
     },
   } satisfies Handlers;
 

@@ -110,7 +110,7 @@ function useNote(words: RequirementWordsView | null | undefined) {
   return { language: useLanguage(), conditions: words ? conditions(words).replaceAll(/[\u2068\u2069]/g, '') : '' };
 }
 
-function useFormatItems() {
+export function useFormatItems() {
   const t = useTexts('received');
   return (actionOf: (format: ExportFormat) => () => void) =>
     exportFormats.map((format) => ({

@@ -1,13 +1,15 @@
 /** Lays version 1 over the handlers of version 2. It answers for its own requests and offers, and adds its entries to the lists. */
 
-import { AppError, isAppError } from '../../../base/app-error.ts';
+import { isAppError } from '../../../base/app-error.ts';
 import { assert } from '../../../base/assert.ts';
 import type { Hex } from '../../../base/bytes.ts';
+import { say } from '../../../base/sentence.ts';
 import type { OfferView } from '../../../operations/offers.ts';
 import { pageOf } from '../../../operations/page.ts';
 import { type RequirementView, requestTexts } from '../../../operations/requests.ts';
 import type { OperationName, RequestOf, ResponseOf } from '../../../operations/table.ts';
 import { version1Operations } from '../../../operations/version-1.ts';
+import { evidenceNotAvailable } from '../../../sharing/evidence/refusals.ts';
 import type { Version1 } from '../../../version-1/index.ts';
 import type { CallContext } from '../../hosting/link.ts';
 import { requireUpgraded } from '../../network/upgraded.ts';
@@ -58,11 +60,10 @@ function ownHandlers(member: Member, version1: Version1): OwnHandlers {
 }
 
 function refuseEvidence(): never {
-  throw new AppError('EVIDENCE_NOT_AVAILABLE', {
-    what: 'This trade was made with version 1 of the market, for which Vouchsafe cannot save evidence.',
-    consequence: 'No file was written. The trade and its data are unchanged.',
-    remedy: 'Use your account statement to show the trade. Evidence exists for all trades since the network was upgraded.',
-  });
+  throw evidenceNotAvailable(
+    say`This trade was made with version 1 of the market, for which Vouchsafe cannot save evidence.`,
+    say`Use your account statement to show the trade. Evidence exists for all trades since the network was upgraded.`,
+  );
 }
 
 /** Returns the handlers that need both versions for a trade of version 1. */

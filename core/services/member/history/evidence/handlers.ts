@@ -7,7 +7,6 @@ import { collectEvidence } from '../../../../adapters/evidence/collect.ts';
 import { readRecordedTrade } from '../../../../adapters/evidence/recorded-trade.ts';
 import { encodeTable } from '../../../../adapters/evidence/table.ts';
 import { replacing } from '../../../../adapters/system/atomic-file.ts';
-import { AppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import { type Sentence, say } from '../../../../base/sentence.ts';
 import { VerificationError } from '../../../../ledger/chain-verifier.ts';
@@ -15,6 +14,7 @@ import type { RequestOf } from '../../../../operations/table.ts';
 import { datasetDocument } from '../../../../sharing/dataset-record.ts';
 import { EVIDENCE_FORMAT, type Evidence } from '../../../../sharing/evidence/document.ts';
 import { evidenceFiles } from '../../../../sharing/evidence/files.ts';
+import { dataNotInHome, evidenceNotAvailable } from '../../../../sharing/evidence/refusals.ts';
 import { isFinalOutcome } from '../../../../sharing/evidence/trade.ts';
 import type { TradeOffer } from '../../../../sharing/trade/market.ts';
 import type { LocalHome } from '../../home/ports.ts';
@@ -32,18 +32,18 @@ export function evidenceHandlers(member: Member): Handlers<'evidence.'> {
   return {
     'evidence.plan': async (request) => {
       const { table, isSealed } = await loadEndedTrade(member, request);
-      return { reveals: describeContents(request.withData ? table : null, isSealed), hasData: table !== null };
+      return { reveals: describeContents(null, isSealed), revealsWithData: table && describeContents(table, isSealed) };
     },
     'evidence.save': (request, caller) => saveEvidence(member, request, caller),
   };
 }
 
-async function saveEvidence(member: Member, request: RequestOf<'evidence.save'>, { signal, onProgress }: Caller) {
+async function saveEvidence(member: Member, request: RequestOf<'evidence.save'>, { signal }: Caller) {
   const { trade, index, network } = member.participant;
   const { offer, table } = await loadEndedTrade(member, request);
+  if (request.withData && table === null) throw dataNotInHome();
   const included = request.withData ? table : null;
 
-  onProgress({ step: 'evidence', fraction: null });
   const timeline = await trade.timeline(offer);
   const everyReading = (await trade.request(offer.requestId))?.everyReading ?? false;
   const evidence: Evidence = {
@@ -53,7 +53,10 @@ async function saveEvidence(member: Member, request: RequestOf<'evidence.save'>,
   };
   const recorded = await readRecordedTrade(evidence, network).catch((error: unknown) => {
     if (!(error instanceof VerificationError)) throw error;
-    throw notAvailable(say`The evidence of this trade would fail a check: ${error.reason}.`, say`Tell the operator of the network.`);
+    throw evidenceNotAvailable(
+      say`The evidence of this trade would fail a check: ${error.reason}.`,
+      say`Tell the operator of the network.`,
+    );
   });
 
   const files = evidenceFiles(evidence, recorded);
@@ -64,21 +67,16 @@ async function saveEvidence(member: Member, request: RequestOf<'evidence.save'>,
 }
 
 /** @throws AppError `CHAIN_UNREACHABLE`, `EVIDENCE_NOT_AVAILABLE` */
-async function loadEndedTrade(member: Member, { offerId, withData }: RequestOf<'evidence.plan'>) {
+async function loadEndedTrade(member: Member, { offerId }: RequestOf<'evidence.plan'>) {
   const { participant } = member;
   const view = await requireOfferView(member, offerId, {}, { isCommand: true });
   const offer = await participant.trade.offer(BigInt(offerId));
   if (offer === null || !isFinalOutcome(offer.state))
-    throw notAvailable(
+    throw evidenceNotAvailable(
       offer?.state === 'sold' ? say`This trade has not ended yet.` : say`Nobody has bought this offer, so there is no trade to prove.`,
       say`Save the evidence after the buyer has confirmed the delivery, or after the trade was decided or refunded.`,
     );
   const table = await findTable(participant, offer);
-  if (withData && table === null)
-    throw notAvailable(
-      say`The data of this trade is not in this home.`,
-      say`Save the evidence without the data, or in the home that has the data.`,
-    );
   return { offer, table, isSealed: view.sealed === true };
 }
 
@@ -106,12 +104,4 @@ function describeContents(table: StoredTable | null, isSealed: boolean): Sentenc
   );
   if (isSealed) contents.push(say`The data of a sealed share. The seal does not protect this file.`);
   return contents;
-}
-
-function notAvailable(what: Sentence, remedy: Sentence): AppError {
-  return new AppError('EVIDENCE_NOT_AVAILABLE', {
-    what,
-    consequence: 'No file was written. The trade and its data are unchanged.',
-    remedy,
-  });
 }

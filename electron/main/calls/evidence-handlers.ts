@@ -1,0 +1,31 @@
+/** Verifies evidence for the window. The data process reads the untrusted file, so this needs no profile and no key. */
+import type { EvidenceView } from '../../../core/operations/evidence.ts';
+import type { RequestOf } from '../../ipc-contract.ts';
+import type { Profiles } from '../profiles/profiles.ts';
+import type { Services } from '../services/supervisor.ts';
+import type { Dialogs } from '../windows/dialogs.ts';
+import type { CallContext, MainHandlers } from './call-routing.ts';
+import type { ChosenFiles } from './file-tokens.ts';
+
+interface EvidenceParts {
+  readonly files: ChosenFiles;
+  readonly dialogs: Dialogs;
+  readonly services: Services;
+  readonly profiles: Profiles;
+  readonly networkText: (token: string) => Promise<string>;
+}
+
+export function evidenceHandlers({ files, dialogs, services, profiles, networkText }: EvidenceParts): MainHandlers {
+  async function verify({ file, network }: RequestOf<'evidence.verify'>, context: CallContext, saveData?: object) {
+    const request = { path: files.get(file).path, networkFile: await networkText(network), saveData };
+    return services.call<EvidenceView>(await profiles.dataService(), 'evidence.verify', request, context);
+  }
+  return {
+    'evidence.verify': (request, context) => verify(request, context),
+    'evidence.export': async ({ format, ...request }, context) => {
+      const path = await dialogs.askWhereToSave(`table.${format.replace(/-.*/, '')}`);
+      if (path !== null) await verify(request, context, { path, format, replaces: true });
+      return { path };
+    },
+  };
+}

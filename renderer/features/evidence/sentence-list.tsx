@@ -1,0 +1,15 @@
+/** A bulleted list of sentences that core has written. */
+import type { LocalizedText } from '../../../core/base/sentence.ts';
+import { useLocalizedText } from '../../app/texts.ts';
+import styles from './sentence-list.module.css';
+
+export function SentenceList({ sentences }: { readonly sentences: readonly LocalizedText[] }) {
+  const inWords = useLocalizedText();
+  return (
+    <ul className={styles.list}>
+      {[...new Set(sentences.map(inWords))].map((text) => (
+        <li key={text}>{text}</li>
+      ))}
+    </ul>
+  );
+}

@@ -1,0 +1,57 @@
+/** Shows what verified evidence says about a trade: the facts, the checks that passed, and what is not proved. */
+import { isFree } from '../../../core/base/coins.ts';
+import { nameForPeople } from '../../../core/dataset/table/exported.ts';
+import type { EvidenceView } from '../../../core/operations/evidence.ts';
+import { useLocalizedText, useTexts } from '../../app/texts.ts';
+import { Copyable, KeyValueList, Notice, Row, Section, Stack, Text, Time } from '../../ui/index.ts';
+import { ConditionRows } from '../open-requests/conditions.tsx';
+import { SentenceList } from './sentence-list.tsx';
+
+export function VerifiedTrade({ view }: { readonly view: EvidenceView }) {
+  const t = useTexts('evidence');
+  const inWords = useLocalizedText();
+  const { price, rows, terms, columns } = view;
+  const copyable = (key: string, text: string) => ({ label: t(key), value: <Copyable text={text} label={t(key)} /> });
+  const facts = [
+    { label: t('network'), value: view.network, help: t('network.code', { code: view.networkCode }) },
+    copyable('offer', view.offerId),
+    copyable('owner', view.owner),
+    copyable('buyer', view.buyer),
+    { label: t('price'), value: isFree(price) ? t('price.free') : t('price.coins', { price }) },
+    terms === null ? { label: t('terms'), value: t('terms.none') } : copyable('terms.hash', terms),
+    { label: t('data'), value: rows === null ? t('data.none') : t('data.rows', { count: rows }) },
+  ];
+  const steps = view.steps.map(({ step, transaction, block, time }) => ({
+    label: t(`step.${step}`),
+    value: (
+      <Row wrap gap={4}>
+        {time !== null && <Time seconds={time} />}
+        {block !== null && <span>{t('block', { block })}</span>}
+        <Copyable text={transaction} label={t(`step.${step}`)} />
+      </Row>
+    ),
+  }));
+  const ownersColumn = (index: number) =>
+    columns[index] && <Text tone="quiet">{t('column', { name: nameForPeople(columns[index]) })}</Text>;
+  return (
+    <Stack gap={4}>
+      {/* A refunded trade has valid evidence too, but it must not look like a success. */}
+      <Notice kind={view.outcome === 'paid' ? 'success' : 'warning'} title={t(`verdict.${view.verdict}`)}>
+        {inWords(view.summary)}
+      </Notice>
+      <KeyValueList items={facts} />
+      <Section title={t('conditions')}>
+        <ConditionRows words={view.conditions} belowName={ownersColumn} />
+      </Section>
+      <Section title={t('notProved')}>
+        <SentenceList sentences={view.notProved} />
+      </Section>
+      <Section title={t('checks')}>
+        <SentenceList sentences={view.checks} />
+      </Section>
+      <Section title={t('steps')}>
+        <KeyValueList items={steps} />
+      </Section>
+    </Stack>
+  );
+}

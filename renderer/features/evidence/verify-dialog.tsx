@@ -1,0 +1,73 @@
+/** Verifies an evidence file against a network file that the user chooses. */
+import { FileDown } from 'lucide-react';
+import { useState } from 'react';
+import type { FileView } from '../../../electron/views.ts';
+import { useTask } from '../../api/client.ts';
+import { useTexts } from '../../app/texts.ts';
+import { Button, Dialog, FileChoice, KeyValueList, Menu, Notice, Stack, TaskProgress } from '../../ui/index.ts';
+import { useFormatItems } from '../received/saving.tsx';
+import { VerifiedTrade } from './verified-trade.tsx';
+
+export default function VerifyDialog({ onClose }: { readonly onClose: () => void }) {
+  const t = useTexts('evidence');
+  const formatItems = useFormatItems();
+  const [file, setFile] = useState<FileView>();
+  const [network, setNetwork] = useState<FileView>();
+  const verifying = useTask('evidence.verify');
+  const exporting = useTask('evidence.export');
+  const chosen = file && network && { file: file.token, network: network.token };
+  const result = verifying.value;
+  const savedPath = exporting.value?.path;
+  const startOver = () => {
+    verifying.reset();
+    exporting.reset();
+  };
+
+  // The files can be chosen only while there is no result, so a result never stands beside the name of another file.
+  const canChoose = result === undefined && !verifying.running;
+  const choices = [
+    {
+      label: t('file'),
+      value: canChoose ? <FileChoice kind="evidence" label={t('file.choose')} file={file} onChange={setFile} /> : file?.name,
+    },
+    {
+      label: t('networkFile'),
+      value: canChoose ? <FileChoice kind="network" label={t('networkFile.choose')} file={network} onChange={setNetwork} /> : network?.name,
+      help: t('networkFile.help'),
+    },
+  ];
+  const footer =
+    result === undefined ? (
+      <Button kind="primary" isDisabled={!chosen} busy={verifying.running} onPress={() => chosen && verifying.start(chosen)}>
+        {t('verify.start')}
+      </Button>
+    ) : (
+      <>
+        <Button isDisabled={exporting.running} onPress={startOver}>
+          {t('verify.another')}
+        </Button>
+        {chosen && result.rows !== null && (
+          <Menu
+            label={t('table.save')}
+            trigger={
+              <Button kind="primary" icon={<FileDown />} busy={exporting.running}>
+                {t('table.save')}
+              </Button>
+            }
+            items={formatItems((format) => () => exporting.start({ ...chosen, format }))}
+          />
+        )}
+      </>
+    );
+  return (
+    <Dialog isOpen onClose={onClose} title={t('verify')} lead={t('verify.lead')} size="large" footer={footer} isDismissable={false}>
+      <Stack gap={4}>
+        <KeyValueList items={choices} />
+        <TaskProgress task={verifying} />
+        <TaskProgress task={exporting} />
+        {savedPath && <Notice kind="success">{t('table.saved', { path: savedPath })}</Notice>}
+        {result !== undefined && <VerifiedTrade view={result} />}
+      </Stack>
+    </Dialog>
+  );
+}
