@@ -71,6 +71,13 @@ export function isProposed(error: unknown): boolean {
   return errorViewOf(error).code === 'AUTHORITIES_WAITING';
 }
 
+const outageCodes = ['CHAIN_UNREACHABLE', 'SERVICE_UNREACHABLE', 'CATALOGUE_UNREACHABLE', 'NAMES_UNREACHABLE', 'MAILBOX_UNREACHABLE'];
+
+/** Returns true if a call has failed because the network did not answer. */
+export function isOutage({ code }: ErrorView): boolean {
+  return outageCodes.includes(code);
+}
+
 function bridge(): Bridge {
   if (window.vouchsafe === undefined) {
     throw new CallError({
@@ -176,6 +183,9 @@ export function connect(queries: QueryClient): void {
     if (event === 'data.changed') {
       const { topics } = parsed.data as EventOf<'data.changed'>;
       void again(topics.flatMap((topic) => channelsOf[topic]));
+      // The network may be back, so repeat the queries that had to do without it.
+      if (topics.includes('network'))
+        void queries.invalidateQueries({ predicate: ({ state }) => isOutage(errorViewOf(state.error)) }, { cancelRefetch: false });
     }
     if (event === 'task.progress') {
       const { id, progress } = parsed.data as EventOf<'task.progress'>;

@@ -24,7 +24,7 @@ export function MembershipProblem() {
   if (identity.state === 'sending' && identity.problem.code === 'SERVICE_UNREACHABLE')
     return (
       <div className={styles.failing}>
-        <Notice kind="warning">{ofSettings('identity.sending')}</Notice>
+        <Notice kind="neutral">{ofSettings('identity.sending')}</Notice>
       </div>
     );
   return (

@@ -1,13 +1,12 @@
 /** Says on every screen if the data from the network is old or incomplete, and why. */
 import { useEffect, useState } from 'react';
-import { useLocation } from 'wouter';
-import { explainParts, troubledParts } from '../../core/operations/connection.ts';
 import { useCall } from '../api/client.ts';
 import { formatDistance, formatTime } from '../ui/format.ts';
 import { Notice } from '../ui/index.ts';
 import { useNow } from '../ui/values.tsx';
+import { OfflineBanner } from './offline-banner.tsx';
 import styles from './shell.module.css';
-import { useLanguage, useLocalizedText, useTexts } from './texts.ts';
+import { useLanguage, useTexts } from './texts.ts';
 
 /** The data is old for a moment at each start. The notice waits, so that it does not flash. */
 const GRACE_MS = 1500;
@@ -15,14 +14,11 @@ const GRACE_MS = 1500;
 export function OldData() {
   const t = useTexts('app');
   const language = useLanguage();
-  const inWords = useLocalizedText();
-  const [path] = useLocation();
   const nowMs = useNow();
   const { state = 'current', checkedAtMs = null, fraction = null } = useCall('network.freshness', {}, { everyMs: 1000 }).data ?? {};
   const isOld = state !== 'current';
   const verification = useCall('network.verification', {}, { everyMs: 5000, enabled: isOld }).data?.state;
   const restore = useCall('reconciliation.get', {}, { enabled: isOld }).data?.state;
-  const connection = useCall('network.status', {}, { everyMs: 10_000, enabled: isOld }).data?.connection;
   const [isLasting, setLasting] = useState(false);
   useEffect(() => {
     setLasting(false);
@@ -38,18 +34,16 @@ export function OldData() {
     );
   // The notice of the restore gives the reason.
   if (restore === 'checking' || restore === 'needs-consent') return null;
-  // The settings show the same sentences.
-  const explanation = connection === undefined || path === '/settings/network' ? [] : explainParts(troubledParts(connection));
   const age =
     checkedAtMs === null
       ? t('old.never')
       : t('old.age', { time: formatTime(checkedAtMs, language), distance: formatDistance(Math.min(checkedAtMs, nowMs), nowMs, language) });
+  if (state !== 'reading') return <OfflineBanner state={state} age={age} />;
   return (
     <div className={styles.failing}>
-      <Notice kind={state === 'reading' ? 'info' : 'warning'}>
-        <strong role="status">{t(`old.${state}`)}</strong> {fraction !== null && t('old.progress', { percent: Math.floor(100 * fraction) })}{' '}
+      <Notice kind="info">
+        <strong role="status">{t('old.reading')}</strong> {fraction !== null && t('old.progress', { percent: Math.floor(100 * fraction) })}{' '}
         {age}
-        {explanation.length > 0 && <p>{explanation.map(inWords).join(' ')}</p>}
       </Notice>
     </div>
   );

@@ -12,7 +12,7 @@ import { useOwnNetwork } from '../features/network/network-choice.tsx';
 import { OperatorLink } from '../features/network/operator-link.tsx';
 import { MissingRole } from '../features/roles/add-role.tsx';
 import { TasksDrawer } from '../features/tasks/index.tsx';
-import { clearToasts, NetworkRates, Page, PageHeader, Skeleton } from '../ui/index.ts';
+import { clearToasts, NetworkRates, OfflineIsNormal, Page, PageHeader, Skeleton } from '../ui/index.ts';
 import { ClockJump } from './clock-jump.tsx';
 import { ErrorBoundary } from './error-boundary.tsx';
 import { FailingServices } from './failing-services.tsx';
@@ -50,7 +50,9 @@ export function Shell() {
       <SeveralAuthorities value={(trust?.authorities.length ?? 1) > 1}>
         <NetworkRates value={(trader && rates.data) ?? null}>
           <UsesCoins value={usesCoins}>
-            <Frame />
+            <OfflineIsNormal value={trader !== null && path !== '/welcome'}>
+              <Frame />
+            </OfflineIsNormal>
           </UsesCoins>
         </NetworkRates>
       </SeveralAuthorities>

@@ -1,16 +1,19 @@
 /** Components for errors, notices, empty states, loading and progress. */
 import type { UseQueryResult } from '@tanstack/react-query';
 import { Check, CircleAlert, CircleCheck, Copy, Info, LoaderCircle, TriangleAlert, X } from 'lucide-react';
-import type { ReactNode } from 'react';
+import { createContext, type ReactNode, useContext } from 'react';
 import { ProgressBar as AriaProgressBar, Label } from 'react-aria-components';
 import type { ErrorView } from '../../core/operations/shapes.ts';
 import type { ChannelName } from '../../electron/ipc-contract.ts';
 import { english } from '../../electron/language.ts';
-import { call, errorViewOf, type Task, useRunning } from '../api/client.ts';
+import { call, errorViewOf, isOutage, type Task, useRunning } from '../api/client.ts';
 import { hasText, useLocalizedText, useTexts } from '../app/texts.ts';
 import { Button, IconButton } from './button.tsx';
 import { classNames } from './class-names.ts';
 import styles from './feedback.module.css';
+
+/** True on the screens of owners and buyers. For an operator, a network that does not answer is a fault. */
+export const OfflineIsNormal = createContext(false);
 
 export interface ErrorPanelProps {
   readonly error: Error | ErrorView | null | undefined;
@@ -26,10 +29,12 @@ export interface ErrorPanelProps {
 export function ErrorPanel({ error, onRetry, compact = false }: ErrorPanelProps) {
   const t = useTexts('ui');
   const inWords = useLocalizedText();
+  const isOfflineNormal = useContext(OfflineIsNormal);
   if (error === null || error === undefined) return null;
   const view = error instanceof Error ? errorViewOf(error) : error;
   const { code, what, consequence, remedy, data } = view;
   if (code === 'CANCELLED') return onRetry === undefined ? null : <Cancelled view={view} onRetry={onRetry} />;
+  if (isOfflineNormal && isOutage(view)) return <NeedsNetwork view={view} onRetry={onRetry} />;
   if (code === 'AUTHORITIES_WAITING')
     return (
       <div role="status">
@@ -78,13 +83,35 @@ function Cancelled({ view, onRetry }: { readonly view: ReturnType<typeof errorVi
   );
 }
 
+/** Says calmly that something needs the network. The hosts and the remedy are one click away. */
+function NeedsNetwork({ view, onRetry }: { readonly view: ErrorView; readonly onRetry: (() => void) | undefined }) {
+  const t = useTexts('ui');
+  const inWords = useLocalizedText();
+  const retry = onRetry && (
+    <Button size="small" onPress={onRetry}>
+      {t('error.retry')}
+    </Button>
+  );
+  return (
+    <div role="status">
+      <Notice kind="neutral" action={retry}>
+        {t('error.offline')} {inWords(view.consequence)}
+        <details>
+          <summary className={styles.summary}>{t('error.details')}</summary>
+          {inWords(view.what)} {inWords(view.remedy)}
+        </details>
+      </Notice>
+    </div>
+  );
+}
+
 export interface NoticeProps {
-  readonly kind?: 'info' | 'warning' | 'danger' | 'success';
+  readonly kind?: 'neutral' | 'info' | 'warning' | 'danger' | 'success';
   readonly title?: string;
   readonly action?: ReactNode;
   readonly children?: ReactNode;
 }
-const noticeIcons = { info: <Info />, warning: <TriangleAlert />, danger: <CircleAlert />, success: <CircleCheck /> };
+const noticeIcons = { neutral: <Info />, info: <Info />, warning: <TriangleAlert />, danger: <CircleAlert />, success: <CircleCheck /> };
 
 /** An inline message with an icon and an optional action. */
 export function Notice({ kind = 'info', title, action, children }: NoticeProps) {

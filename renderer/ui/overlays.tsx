@@ -14,7 +14,7 @@ import {
 } from 'react-aria-components';
 import { Link } from 'wouter';
 import type { LocalizedText } from '../../electron/language.ts';
-import { errorViewOf } from '../api/client.ts';
+import { errorViewOf, isOutage } from '../api/client.ts';
 import { useLocalizedText, useTexts } from '../app/texts.ts';
 import { Button, IconButton } from './button.tsx';
 import { classNames } from './class-names.ts';
@@ -211,7 +211,8 @@ export function toast(content: ToastContent): void {
 
 /** Shows an error as a toast. Use this function if the screen has no error panel for the action that failed. */
 export function toastError(error: unknown): void {
-  toast({ text: errorViewOf(error).what, kind: 'danger' });
+  const view = errorViewOf(error);
+  toast({ text: view.what, kind: isOutage(view) ? 'info' : 'danger' });
 }
 
 export function clearToasts(): void {

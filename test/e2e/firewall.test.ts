@@ -55,7 +55,13 @@ test('a newcomer learns which ports do not answer, and keeps the application', a
   expect(await app.evaluate(({ clipboard }) => clipboard.readText())).toMatch(/^Please allow outgoing TCP connections .* to \[::1\]:\d+/);
   await press('Continue offline');
   await setUpProfile(running, 'Ada', 'Ada Pumps Ltd');
+  await press('Connection details');
   await window.getByText(`The key service does not answer at ${net.authority.place}.`).waitFor();
+  await press('Copy for your IT department');
+  await says(running, 'Copied');
+  expect(await app.evaluate(({ clipboard }) => clipboard.readText())).toContain(net.authority.place);
+  await expectGoodLayout(running, 'firewall-details');
+  await window.keyboard.press('Escape');
   await says(running, /^Your application is saved/);
   await expectGoodLayout(running, 'firewall-home');
   await dot('Offline').click();

@@ -8,6 +8,7 @@ import { picture } from './app.ts';
 import { ask, until } from './bridge.ts';
 import { launchSample, type SampleApp } from './sample-app.ts';
 import { buy, importFewRows, offered, record, recorded, requireFewRows } from './small-trade.ts';
+import { bilingualPicture } from './window-checks.ts';
 
 describe('with the network stopped', () => {
   let running: SampleApp;
@@ -40,7 +41,18 @@ describe('with the network stopped', () => {
     expect(await ask(window, 'network.status', {})).toMatchObject({ online: false, pkg: 'unreachable' });
     await window.getByRole('navigation').getByRole('link', { name: 'My data', exact: true }).click();
     await window.getByRole('row', { name: /Recorded rows/ }).waitFor();
-    await window.getByText(/The network does not answer.*You see the state of/).waitFor();
+    await window.getByText(/Your network is stopped.*You see the state of/).waitFor();
+  });
+
+  test('a screen that needs the network says so without an alert', async () => {
+    const { window, sample } = running;
+    await ask(window, 'profile.switch', { profileId: sample.consumer });
+    await window.getByRole('navigation').getByRole('link', { name: 'Catalogue', exact: true }).click();
+    await window.getByText('This needs the network').waitFor();
+    expect(await window.getByRole('alert').count()).toBe(0);
+    await bilingualPicture(running, 'offline-catalogue');
+    await ask(window, 'profile.switch', { profileId: sample.owner });
+    await window.getByRole('navigation').getByRole('link', { name: 'My data', exact: true }).click();
   });
 
   test('an owner imports and encrypts a dataset, and the upload waits for the network', async () => {
@@ -108,7 +120,7 @@ describe('with the network stopped', () => {
 
   test('when the network is back, pending steps are sent in order and the trade completes', async () => {
     const { window } = running;
-    await ask(window, 'ownNetwork.start', { networkId });
+    await window.getByRole('button', { name: 'Start', exact: true }).click();
     await recorded(window, fresh);
     await offered(window, offerId);
     await offered(window, partOfferId);
