@@ -1,4 +1,7 @@
 /** Warns if a command has printed data from an index that is not up to date. */
+
+import type { FreshnessView } from '../operations/network.ts';
+import { offlineQueries } from '../operations/offline.ts';
 import type { Call } from '../services/member/work/member.ts';
 import { formatMs, warn } from './output.ts';
 
@@ -9,9 +12,29 @@ const reasons = {
   reading: "The network's history is still being read.",
 };
 
+/** The commands that have warned already. */
+const warned = new WeakSet<Call>();
+
 export async function warnIfStale(call: Call): Promise<void> {
-  const { state, checkedAtMs } = await call('network.freshness', {});
-  if (state === 'current') return;
+  warnOnce(call, await call('network.freshness', {}));
+}
+
+/** Returns a `call` that warns as soon as one of the {@link offlineQueries} has answered without the chain. */
+export function withStaleWarning(call: Call): Call {
+  const warningCall: Call = async (name, request, caller) => {
+    const response = await call(name, request, caller);
+    if (!offlineQueries.includes(name)) return response;
+    const freshness = await call('network.freshness', {});
+    // In the other states, the query has not needed the chain.
+    if (freshness.state === 'offline' || freshness.state === 'busy') warnOnce(warningCall, freshness);
+    return response;
+  };
+  return warningCall;
+}
+
+function warnOnce(call: Call, { state, checkedAtMs }: FreshnessView): void {
+  if (state === 'current' || warned.has(call)) return;
+  warned.add(call);
   const age = checkedAtMs === null ? 'incomplete' : `from ${formatMs(checkedAtMs)}`;
   warn(`${reasons[state]} This output is ${age}.`);
 }

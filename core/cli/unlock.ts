@@ -12,6 +12,7 @@ import { invocation } from './invocation.ts';
 import { printError, warn } from './output.ts';
 import { showSealing } from './sealing-progress.ts';
 import { passphraseFileVariable } from './shared-options.ts';
+import { withStaleWarning } from './stale-index.ts';
 
 export interface PassphraseOptions {
   readonly passphraseFd?: string;
@@ -99,7 +100,7 @@ export function withMember<Result>(options: HomeOptions, work: (call: Call) => P
     options,
     async (running) => {
       await running.prepare();
-      return work(running.call);
+      return work(withStaleWarning(running.call));
     },
     (lock) => withOwnProgram(options.home, lock, work),
   );
@@ -110,5 +111,5 @@ async function withOwnProgram<Result>(home: string, lock: DocumentLock, work: (c
   const { withCommandProgram } = await import('../services/member/program/command-program.ts');
   const onFaultyAuthority = (_: string, warning: Sentence) => warn(english(warning));
   const config = { home, lock, onUnreadable: printError, onFaultyAuthority, onSealing: showSealing };
-  return withCommandProgram(config, { warn, onError: printError }, work);
+  return withCommandProgram(config, { warn, onError: printError }, (call) => work(withStaleWarning(call)));
 }

@@ -12,8 +12,8 @@ export const delegateView = z.strictObject({
   address,
   /** `working` means enrolled and not ended. Only `lastTradeSeconds` shows whether its computer does anything. */
   state: z.enum(['starting', 'working', 'ending', 'ended']),
-  /** The delegate's coins and its balance on the markets. */
-  balance: wei,
+  /** The delegate's coins and its balance on the markets. Null while the chain is unreachable. */
+  balance: wei.nullable(),
   /** The prices of its purchases that have not ended. */
   locked: wei,
   /** The member's program tops the delegate up to this amount. The delegate passes on what it has above it. */

@@ -182,10 +182,10 @@ export const offerOperations = {
     }),
     pageView(offerView).extend({ wei }),
   ),
-  /** Lists the paid trades, newest first. Without `limit` this is a statement, which fails if the chain is unreachable. */
+  /** Lists the paid trades, newest first. Without `limit` this is a statement, which has `asOfMs` if the chain is unreachable. */
   'offer.payments': vault.query(
     pageRequest.extend({ side: roleName.optional(), period: periodText.optional() }),
-    pageView(paymentView).extend({ wei }),
+    pageView(paymentView).extend({ wei, asOfMs: z.int().exactOptional() }),
   ),
   /**
    * Sums the paid trades by month, newest first. A year with several months has an entry too.

@@ -55,6 +55,8 @@ export const statementView = table.extend({
   language: languageName,
   /** The title is also the suggested file name. */
   title: line(200),
+  /** Says that the statement may be incomplete. The CSV has it as the title of an empty last column. */
+  warning: line(1000).exactOptional(),
   /** The small print of the page. */
   notes: z.array(line(1000)).max(20),
   /** A table of totals above the page's main table. The CSV omits it. */
@@ -79,8 +81,9 @@ export function cellText(value: Cell, language: Language): string {
 }
 
 /** Returns the statement as CSV. The German version uses semicolons and a decimal comma, because German spreadsheets expect them. */
-export function statementCsv({ language, columns, rows }: StatementView): string {
-  const lines = [columns, ...rows].map((cells) =>
+export function statementCsv({ language, columns, rows, warning }: StatementView): string {
+  const all = warning === undefined ? [columns, ...rows] : [[...columns, warning], ...rows.map((cells) => [...cells, ''])];
+  const lines = all.map((cells) =>
     cells
       .map((value) =>
         typeof value === 'string' || 'title' in value ? quoted(visibleLine(cellText(value, language))) : cellText(value, language),

@@ -35,13 +35,14 @@ const escaped = (text: string) => visibleLine(text).replaceAll(/[&<>"']/g, (char
 const escapedLines = (text: string) => text.split(/\r?\n/).map(escaped).join('<br>');
 
 /** Returns a self-contained HTML page without scripts. */
-export function statementPage({ language, title, notes, summary, letter, ...trades }: StatementView): string {
+export function statementPage({ language, title, warning, notes, summary, letter, ...trades }: StatementView): string {
   const isWide = (summary ?? trades).columns.length > 6;
   const parts = [
     `<!doctype html><html lang="${language}"><meta charset="utf-8">`,
     `<meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">`,
     `<title>${escaped(title)}</title><style>${style}\n${paperStyle(isWide, letter?.number)}</style><h1>${escaped(title)}</h1>`,
   ];
+  if (warning !== undefined) parts.push(`<p class="summary"><strong>${escaped(warning)}</strong></p>`);
   const sums = summary ? `<div class="summary">${tableHtml(summary, language)}</div>` : '';
   const footer = `<footer>${notes.map((note) => `<p>${escaped(note)}</p>`).join('')}</footer>`;
   if (letter === undefined) parts.push(sums, tableHtml(trades, language), footer);

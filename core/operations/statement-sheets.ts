@@ -6,6 +6,7 @@
 import { roundedCoins } from '../base/coins.ts';
 import { type Sentence, say } from '../base/sentence.ts';
 import { isZeroMoney, negatedMoney } from '../sharing/rates.ts';
+import { madeOffline } from './offline.ts';
 import type { RoleName } from './shapes.ts';
 import { type Cell, moneyTotal, priceCell, type Sheet, type Table, weiTotal } from './statement-file.ts';
 import { letterOf, type NameOf, otherRole, pseudonymOf, sectionsOf, type Translate } from './statement-letter.ts';
@@ -111,7 +112,7 @@ export const reasonForDebt = say`You have paid for your trades in coins. The ope
 
 /** A member's own statement. It has the same trades and amounts as the operator's, but no payments outside the network. */
 export function ownSheet(statement: OwnStatement, translate: Translate, nowMs: number, names: KnownNames = {}): Sheet {
-  const { month, network, currency, entries, isSettled } = statement;
+  const { month, network, currency, entries, isSettled, asOfMs } = statement;
   const member = statement.member ?? names.own ?? null;
   const nameOf = partyNames(statement, translate, names.of);
   const isInDebt = isSettled && (statement.money.owed ?? roundedCoins(statement.owed)).startsWith('-');
@@ -127,6 +128,7 @@ export function ownSheet(statement: OwnStatement, translate: Translate, nowMs: n
   };
   return {
     title: translate(say`Statement ${month}: ${(member ?? network).slice(0, 100)}`),
+    ...(asOfMs !== undefined && { warning: translate(madeOffline(asOfMs)) }),
     letter: letterOf(statement, parts, translate, nowMs),
     notes: [...(isInDebt ? [translate(reasonForDebt)] : []), ...notesOf(statement, translate)],
     summary: sumTable(ownSums, statement, currency, translate, isSettled ? directedSums : {}),

@@ -86,7 +86,14 @@ export const settlementView = ofMonth.extend({
 export type SettlementView = z.infer<typeof settlementView>;
 
 /** `isSettled` is false on an external chain, where the coins themselves were the payment. */
-const ownMonth = ofMonth.extend({ ...weiSums, trades: z.int(), money: moneySums, isSettled: z.boolean() });
+const ownMonth = ofMonth.extend({
+  ...weiSums,
+  trades: z.int(),
+  money: moneySums,
+  isSettled: z.boolean(),
+  /** Set while offline. Later trades and rates are missing. */
+  asOfMs: z.int().exactOptional(),
+});
 export type OwnMonth = z.infer<typeof ownMonth>;
 const ownStatement = ownMonth.extend({
   network: line(80),

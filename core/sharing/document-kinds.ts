@@ -184,6 +184,8 @@ export const memberKinds = {
   'order-': { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'stepped-back' },
   /** A subscription's listing, limits and table. A restore finds the subscription on the chain, and the user can resume it. */
   'subscription-': { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'stepped-back' },
+  /** An earlier version of a subscribed listing, for use offline. */
+  'subscribed-version-': { belongsTo: 'home', afterPhrase: 'made-again', afterNetwork: 'kept' },
   /** A fleet's template, table and machines. */
   'fleet-': { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'kept' },
   /** A customer's invitation to a fleet: its key, who has bound it, and its machines. Inviting again finds a first invitation. */

@@ -117,12 +117,13 @@ function showAll(views: readonly DelegateView[]): void {
 
 function printDelegate(view: DelegateView): void {
   const { number, name, state, address, payout, expires, obstacle } = view;
+  const balance = view.balance === null ? 'not known while offline' : `${roundedCoins(view.balance)} coins`;
   printFields({
     // This home cannot see whether the delegate's computer runs.
     delegate: `${number}  ${name}  ${state === 'working' ? 'enrolled' : state}`,
     'last trade': view.lastTradeSeconds === null ? 'none yet' : formatSeconds(view.lastTradeSeconds),
     pseudonym: address,
-    balance: `${roundedCoins(view.balance)} coins (working balance ${roundedCoins(view.workingBalance)})`,
+    balance: `${balance} (working balance ${roundedCoins(view.workingBalance)})`,
     'top-ups': `${roundedCoins(view.toppedUp)} coins sent, at most ${roundedCoins(view.topUpsLeft)} more without asking you`,
     earned: `${roundedCoins(view.earned)} coins (sales: ${view.sales})`,
     spent: `${roundedCoins(view.spent)} coins (purchases: ${view.purchases})`,

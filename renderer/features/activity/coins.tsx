@@ -18,9 +18,10 @@ export function Coins() {
   const ownLocked = useCall('offer.list', { side: 'consumer', state: 'locked', limit: 0 }, buys).data?.wei;
   const spent = useCall('offer.payments', { side: 'consumer', limit: 0 }, { ...buys, ...balancePolling }).data?.wei;
   const delegates = useCall('delegate.list', {}, balancePolling).data ?? [];
-  const ofDelegates = (name: 'balance' | 'locked') => delegates.reduce((sum, delegate) => sum + BigInt(delegate[name]), 0n);
+  const ofDelegates = (name: 'balance' | 'locked') => delegates.reduce((sum, delegate) => sum + BigInt(delegate[name] ?? 0), 0n);
   const locked = ownLocked && String(BigInt(ownLocked) + ofDelegates('locked'));
-  const aside = delegates.some(({ state }) => state !== 'ended') && { aside: String(ofDelegates('balance')) };
+  const isAsideKnown = delegates.every((delegate) => delegate.balance !== null);
+  const aside = delegates.some(({ state }) => state !== 'ended') && { aside: isAsideKnown ? String(ofDelegates('balance')) : undefined };
   const balance = (identity && balanceOf(identity.pseudonyms)) ?? undefined;
   const figures = { balance, ...aside, ...(buys.enabled && { locked, spent }) };
   const amountOf = (name: string, wei: string) =>

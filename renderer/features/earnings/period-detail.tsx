@@ -2,11 +2,12 @@
 import { useLocation } from 'wouter';
 import { roundedWei } from '../../../core/base/coins.ts';
 import type { PaymentView } from '../../../core/operations/offers.ts';
+import { madeOffline } from '../../../core/operations/offline.ts';
 import { priceCell } from '../../../core/operations/statement-file.ts';
 import type { ResponseOf } from '../../../electron/ipc-contract.ts';
 import { call } from '../../api/client.ts';
 import { useProfile } from '../../app/state.tsx';
-import { useLanguage, useTexts } from '../../app/texts.ts';
+import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
 import {
   type DataColumn,
   DataTable,
@@ -47,10 +48,12 @@ export function PeriodDetail({ sums: { period, count, wei }, all: periods, onClo
   const [, navigate] = useLocation();
   const nameOf = usePersonName();
   const titleOf = useRequestTitle();
+  const inWords = useLocalizedText();
   const name = usePeriodName()(period);
   const { result, pager } = usePage('offer.payments', { side: 'owner', period });
   const statementOf = (all: ResponseOf<'offer.payments'>) => ({
     title: t('statement', { period: name }),
+    ...(all.asOfMs !== undefined && { warning: inWords(madeOffline(all.asOfMs)) }),
     notes: [
       t('statement.of', { name: profile?.name, network: profile?.networkName }),
       t('statement.made', { time: formatTime(Date.now(), language, true) }),

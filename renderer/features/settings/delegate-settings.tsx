@@ -5,7 +5,7 @@ import type { DelegateView } from '../../../core/operations/delegates.ts';
 import { useAction, useCall } from '../../api/client.ts';
 import { useApp } from '../../app/state.tsx';
 import { useLanguage, useTexts } from '../../app/texts.ts';
-import { Amount, Button, ConfirmDialog, ErrorPanel, formatCoins, Stack } from '../../ui/index.ts';
+import { Amount, Button, ConfirmDialog, ErrorPanel, formatCoins, Stack, Text } from '../../ui/index.ts';
 import { AddGateway } from '../gateways/add-gateway.tsx';
 import { GatewayDetails } from '../gateways/gateway-details.tsx';
 import { Rows, SettingRow } from './rows.tsx';
@@ -84,8 +84,8 @@ function DelegateRow({ delegate, isHere, onChanged }: RowProps) {
         title={isHere ? t('aside.here') : t('aside.elsewhere', { name })}
         help={t(isHere ? 'aside.here.help' : 'aside.elsewhere.help')}
       >
-        <Amount wei={balance} at="now" />
-        {obstacle !== null && obstacle.code !== 'DELEGATE_ENDED' && BigInt(balance) < BigInt(workingBalance) && (
+        {balance === null ? <Text tone="quiet">{t('balance.unknown')}</Text> : <Amount wei={balance} at="now" />}
+        {obstacle !== null && obstacle.code !== 'DELEGATE_ENDED' && balance !== null && BigInt(balance) < BigInt(workingBalance) && (
           <Button busy={fill.running} onPress={fillUp}>
             {t('aside.fill', { amount: formatCoins(workingBalance, language) })}
           </Button>

@@ -6,7 +6,20 @@ import type { OwnMonth } from '../../../core/operations/statements.ts';
 import { call, useCall } from '../../api/client.ts';
 import { useProfile } from '../../app/state.tsx';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
-import { Button, Dialog, KeyValueList, Notice, Query, Row, SaveStatement, Select, Stack, Text, usePersonName } from '../../ui/index.ts';
+import {
+  Button,
+  Dialog,
+  formatTime,
+  KeyValueList,
+  Notice,
+  Query,
+  Row,
+  SaveStatement,
+  Select,
+  Stack,
+  Text,
+  usePersonName,
+} from '../../ui/index.ts';
 import { monthName } from './statement.ts';
 import { Sum, useSumRows } from './sums.tsx';
 
@@ -41,13 +54,15 @@ export function OwnStatementButton() {
 
 function MonthSums({ shown }: { readonly shown: OwnMonth }) {
   const t = useTexts('settlement');
+  const language = useLanguage();
   const translate = useLocalizedText();
   const profile = useProfile();
   const nameOf = usePersonName();
-  const { month, currency, money, owed, isOver } = shown;
+  const { month, currency, money, owed, isOver, asOfMs } = shown;
   const result = { label: t('result'), value: <Sum wei={owed} money={money.owed} currency={currency} />, help: t('own.resultHelp') };
   return (
     <>
+      {asOfMs !== undefined && <Notice kind="neutral">{t('own.offline', { time: formatTime(asOfMs, language) })}</Notice>}
       <KeyValueList items={[...useSumRows(shown, currency), result]} />
       {currency !== null && money.owed === null && <Notice kind="warning">{t('own.noRate', { currency })}</Notice>}
       {!isOver && <Text tone="quiet">{t('running')}</Text>}

@@ -208,6 +208,16 @@ test('views each machine with the periods that the table has of all its feeds', 
   expect(await refusal(...view, '--rows', '1')).toMatchObject({ code: 'ARGUMENT_INVALID' });
 });
 
+test('exports the periods of all accepted versions without the storage nodes, after a restart', async () => {
+  await buying.stop();
+  for (const proxy of net.services.proxies) await net.stop(proxy);
+  const { warnings } = await buyer.types('fleet', 'export', 'presses', at('offline.parquet'));
+  expect(warnings).toEqual([expect.stringContaining('stays between 0 and 100')]);
+  expect(await rowsIn(at('offline.parquet'))).toEqual(await rowsOf('presses'));
+  for (const proxy of net.services.proxies) await net.start(proxy);
+  buying = await run(buyer);
+});
+
 test('writes a lost table again after a restart, and fills a new one', async () => {
   const rows = await rowsOf('presses');
   await buying.stop();

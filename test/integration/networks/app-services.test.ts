@@ -284,8 +284,8 @@ describe('two profiles of the app', () => {
     // A window's answer may rest on a poll of the chain that is two seconds old.
     await expect.poll(() => owner.ask('network.status', {}), { timeout: 60_000 }).toMatchObject({ online: false, pkg: 'unreachable' });
     expect(await owner.ask('offer.payments', { limit: 50 })).toMatchObject({ wei: String(5n * ether) });
-    // A whole statement never comes from old data.
-    await expect(owner.ask('offer.payments', {})).rejects.toMatchObject({ code: 'CHAIN_UNREACHABLE' });
+    // A whole statement says how old its data is.
+    expect(await owner.ask('offer.payments', {})).toMatchObject({ wei: String(5n * ether), asOfMs: expect.any(Number) });
     expect((await owner.ask('dataset.list', {})).items.map(({ name }) => name)).toEqual(['Offline', 'Machine']);
 
     await owner.service.stop();

@@ -107,14 +107,15 @@ test('lists partners by their trades, and counts again only after an event of th
   expect(counted).not.toHaveBeenCalled();
 });
 
-test('lists stored events while the chain is away, says how old they are, and exports none', async () => {
+test('lists and exports stored events while the chain is away, and says how old they are', async () => {
   expect(freshnessOf(index.status(), true).state).toBe('current');
   const { checkedAtMs } = index.status();
   await chain.stop();
   chain.stop = async () => undefined;
   expect((await history({})).total).toBe(15);
   expect(freshnessOf(index.status(), false)).toEqual({ state: 'offline', checkedAtMs, fraction: null });
-  await expect(handlers['activity.export']({ path: join(folder, 'old.csv') }, caller)).rejects.toMatchObject({ code: 'CHAIN_UNREACHABLE' });
+  await handlers['activity.export']({ path: join(folder, 'old.csv') }, caller);
+  expect(readFileSync(join(folder, 'old.csv'), 'utf8')).toMatch(/^time,.*,fields,This file was made offline/);
 });
 
 test('tells a busy node and an unread history from an offline network', () => {

@@ -7,6 +7,7 @@ import { isAppError } from '../../../base/app-error.ts';
 import { type Hex, isHex } from '../../../base/bytes.ts';
 import { once } from '../../../base/once.ts';
 import type { JournalReader } from '../../../dataset/readings/readings.ts';
+import { offlineQueries } from '../../../operations/offline.ts';
 import type { Topic } from '../../../operations/shapes.ts';
 import { type OperationName, operations } from '../../../operations/table.ts';
 import type { ViewerSubject } from '../../../operations/viewer.ts';
@@ -17,6 +18,7 @@ import { backlogWarning, hasBacklog } from '../data/datasets/restore-backlog.ts'
 import type { WatchedFiles } from '../data/watched-folder/handlers.ts';
 import { removeObsoleteDocuments } from '../home/obsolete-documents.ts';
 import type { Participant } from '../home/participant.ts';
+import { orStoredIndex } from '../home/stored-index.ts';
 import { needsLivePseudonym, renewFirst } from '../membership/identity/renewal.ts';
 import { Agenda } from '../work/agenda/agenda.ts';
 import { jobReporter, workId } from '../work/agenda/job-reports.ts';
@@ -162,9 +164,12 @@ function createCall(member: Member, handlers: Handlers, onSent: () => void): Cal
     await fetchIfPostponed(member, name, request, signal);
 
     const handle = () => (handlers[name] as (request: unknown, caller: Caller) => never)(request, { signal, onProgress, isCommand });
-    // A window shows old data if the chain is away, and a command fails.
-    if (operations[name].kind === 'query')
-      return member.participant.index.reading(handle, isCommand ? {} : { orOld: true, freshMs: FRESH_MS, skipsBuild: true });
+    if (operations[name].kind === 'query') {
+      const { participant } = member;
+      // A window does not wait for a slow chain. A command does, and only some of its queries then accept old data.
+      if (!isCommand) return participant.index.reading(handle, { orOld: true, freshMs: FRESH_MS, skipsBuild: true });
+      return participant.index.reading(offlineQueries.includes(name) ? () => orStoredIndex(participant, handle) : handle);
+    }
     try {
       return await handle();
     } finally {

@@ -13,20 +13,19 @@ import { type LocalizedText, say, sentenceOf } from '../../../../base/sentence.t
 import { isCsvPath } from '../../../../operations/destination.ts';
 import { coveredRange, paymentsCovered, refusalOfPaid, type Standing } from '../../../../sharing/listings/buyer-rules.ts';
 import { type FeedBooks, isWanted, type PaidPeriod } from '../../../../sharing/listings/feed-books.ts';
-import { linkOf } from '../../../../sharing/listings/link.ts';
 import type { Listing } from '../../../../sharing/listings/listing.ts';
 import { PeriodSet } from '../../../../sharing/listings/period-set.ts';
 import { sealedForOf } from '../../../../sharing/seal/purpose.ts';
 import { transientErrors } from '../../../../sharing/service-ports.ts';
 import type { Task } from '../../../scheduler/task.ts';
 import type { ReadingHome } from '../../home/ports.ts';
-import { readListing } from '../../market/catalogue/read-listings.ts';
 import { type Member, progressOf } from '../../work/member.ts';
 import type { Caller } from '../../work/progress.ts';
 import { fetchPaid, whyAbsent } from '../orders/automatic-purchase.ts';
 import { refusalOfSealed } from '../purchases/delivery-check.ts';
 import { refusalOfKept } from '../purchases/kept-deliveries.ts';
 import { feedOffer } from './bookkeeper.ts';
+import { readBoughtVersion } from './bought-versions.ts';
 import { type Delivered, withTableLock, writeDeliveries } from './delivery-table.ts';
 import { type Destination, targetOf } from './destination.ts';
 import { type Demands, misfitIn, suppliedColumns } from './fleet-rules.ts';
@@ -308,10 +307,10 @@ export class Collector implements TableWriter {
   }
 
   /** @throws AppError `CATALOGUE_UNREACHABLE` */
-  async #readVersion({ listing: { listingId }, secret }: SubscriptionRecord, version: number): Promise<Listing | AppError> {
+  async #readVersion(record: SubscriptionRecord, version: number): Promise<Listing | AppError> {
     let found = this.#versions.get(version);
     try {
-      found ??= (await readListing(this.#member.participant, linkOf({ listingId, secret }), version)).listing;
+      found ??= await readBoughtVersion(this.#member.participant, record, version);
     } catch (error) {
       if (!isAppError(error) || !error.code.startsWith('LISTING_')) throw error;
       found = error;

@@ -4,9 +4,11 @@ import type { FeedStretch } from '../../../../adapters/export/deliveries.ts';
 import type { WrittenCheck } from '../../../../adapters/export/growing/shapes.ts';
 import { english, type LocalizedText, say, sentenceOf } from '../../../../base/sentence.ts';
 import { recordedBy } from '../../../../operations/confirmed-names.ts';
+import { madeOffline } from '../../../../operations/offline.ts';
 import type { RequestOf, ResponseOf } from '../../../../operations/table.ts';
 import { paymentsCovered } from '../../../../sharing/listings/buyer-rules.ts';
 import { periodRange } from '../../../../sharing/listings/periods.ts';
+import { readWithAge } from '../../home/stored-index.ts';
 import { type Member, progressOf } from '../../work/member.ts';
 import type { Caller } from '../../work/progress.ts';
 import { cannotBuy } from '../orders/accepted-listing.ts';
@@ -35,7 +37,10 @@ export function requireOutsideTables(tables: readonly string[], path: string): v
 
 export async function exportFeed(member: Member, subscription: Subscription, request: ExportRequest, caller: Caller): Promise<Exported> {
   const { listing, owner } = subscription.record;
-  const selection = await select(member, [subscription], request, caller);
+  const selection = await readWithAge(member.participant, async (asOfMs) => ({
+    ...(await select([subscription], request, caller)),
+    asOfMs,
+  }));
   const latest = selection.offerIds.at(-1);
   const confirmed = latest === undefined ? null : await nameOfPurchase(member.participant, latest, owner);
   const source = `Feed ${listing.listingId}, received with Vouchsafe. ${english(recordedBy(confirmed))}`;
@@ -50,10 +55,13 @@ export async function exportMachines(
   request: ExportRequest,
   caller: Caller,
 ): Promise<Exported> {
-  const parts = [];
-  for (const [machine, subscriptions] of machines)
-    parts.push({ machine, ...(await select(member, subscriptions.toReversed(), request, caller, true)) });
-  const selection = { offerIds: parts.flatMap(({ offerIds }) => offerIds), reasons: parts.flatMap(({ reasons }) => reasons) };
+  const parts: (Selection & { readonly machine: string })[] = [];
+  const asOfMs = await readWithAge(member.participant, async (indexMs) => {
+    for (const [machine, subscriptions] of machines)
+      parts.push({ machine, ...(await select(subscriptions.toReversed(), request, caller, true)) });
+    return indexMs;
+  });
+  const selection = { offerIds: parts.flatMap(({ offerIds }) => offerIds), reasons: parts.flatMap(({ reasons }) => reasons), asOfMs };
   const names = parts.flatMap(({ machine, offerIds }) => offerIds.map(() => machine));
   const checks = parts.flatMap((part) => part.checks);
   const shape = { columns: template.columns, machines: names, source: `Fleet "${name}", received with Vouchsafe` };
@@ -66,7 +74,6 @@ export async function exportMachines(
 
 /** Takes each period once, from the first subscription that can supply it. */
 async function select(
-  { participant }: Member,
   subscriptions: readonly Subscription[],
   request: ExportRequest,
   { signal }: Caller,
@@ -75,22 +82,20 @@ async function select(
   const { fromMs, untilMs } = rangeOf(request);
   const offers = new Map<number, { readonly offerId: string; readonly check: WrittenCheck | undefined }>();
   const reasons = new Map<number, LocalizedText>();
-  await participant.index.reading(async () => {
-    for (const subscription of subscriptions) {
-      const snapshot = await subscription.snapshot();
-      const { record, collector, checks } = subscription;
-      const fleet = isForFleet ? record.fleet : undefined;
-      for (const payment of paymentsCovered(snapshot)) {
-        signal.throwIfAborted();
-        const range = periodRange(snapshot.subscribed.cadence, payment.period);
-        if (offers.has(payment.period) || Math.max(range.fromMs, fromMs) >= Math.min(range.toMs, untilMs)) continue;
-        const reason = await collector.whyLeftOut(payment, snapshot, record, fleet);
-        if (reason === null)
-          offers.set(payment.period, { offerId: payment.offerId, check: fleet && (await checks.written(payment, fleet.template)) });
-        else reasons.set(payment.period, reason);
-      }
+  for (const subscription of subscriptions) {
+    const snapshot = await subscription.snapshot();
+    const { record, collector, checks } = subscription;
+    const fleet = isForFleet ? record.fleet : undefined;
+    for (const payment of paymentsCovered(snapshot)) {
+      signal.throwIfAborted();
+      const range = periodRange(snapshot.subscribed.cadence, payment.period);
+      if (offers.has(payment.period) || Math.max(range.fromMs, fromMs) >= Math.min(range.toMs, untilMs)) continue;
+      const reason = await collector.whyLeftOut(payment, snapshot, record, fleet);
+      if (reason === null)
+        offers.set(payment.period, { offerId: payment.offerId, check: fleet && (await checks.written(payment, fleet.template)) });
+      else reasons.set(payment.period, reason);
     }
-  });
+  }
   const sorted = [...offers].sort(([left], [right]) => left - right).map(([, offer]) => offer);
   return {
     offerIds: sorted.map(({ offerId }) => offerId),
@@ -101,7 +106,7 @@ async function select(
 
 async function write(
   { participant }: Member,
-  { offerIds, reasons }: Omit<Selection, 'checks'>,
+  { offerIds, reasons, asOfMs }: Omit<Selection, 'checks'> & { readonly asOfMs: number | undefined },
   shape: Omit<FeedStretch, 'fromMs' | 'untilMs'>,
   request: ExportRequest,
   { signal, onProgress }: Caller,
@@ -115,5 +120,6 @@ async function write(
   const stretch = { ...shape, ...rangeOf(request) };
   const options = { signal, onProgress: progressOf('copy', onProgress) };
   const { rows, notes } = await (await participant.tables).exportDeliveries(offerIds, stretch, { path, format, replaces }, options);
-  return { path, periods: offerIds.length, rows, warnings: [...lacking, ...notes] };
+  const age = asOfMs === undefined ? [] : [madeOffline(asOfMs)];
+  return { path, periods: offerIds.length, rows, warnings: [...age, ...lacking, ...notes] };
 }

@@ -40,6 +40,7 @@ import { judgesKnowDeliveries } from '../purchases/delivery-check.ts';
 import { loadPurchase } from '../purchases/purchases.ts';
 import { publishDraft } from '../requests/publish-request.ts';
 import { Bookkeeper } from './bookkeeper.ts';
+import { keepVersion } from './bought-versions.ts';
 import { Collector } from './collector.ts';
 import { Contents } from './contents.ts';
 import { DeliveryEvents } from './delivery-events.ts';
@@ -133,6 +134,7 @@ export class Subscription {
       const record = { ...this.#stored, ...change };
       // The user may accept a version while an earlier one is being adopted.
       if (record.listing.version < this.record.listing.version) return;
+      if (record.listing.version > this.record.listing.version) await keepVersion(this.#member.participant, this.record.listing);
       await this.#member.participant.documents.save(subscriptionDocument(record.subscriptionId), record);
       this.#stored = record;
       this.#member.changed('subscriptions');

@@ -14,6 +14,7 @@ import { chainPrice } from '../../../../sharing/listings/order.ts';
 import type { TradingHome } from '../../home/ports.ts';
 import { readCalendar } from '../../market/catalogue/read-calendar.ts';
 import { type KnownListing, readListing } from '../../market/catalogue/read-listings.ts';
+import { readBoughtVersion } from './bought-versions.ts';
 
 export class Versions {
   readonly link: string;
@@ -21,10 +22,13 @@ export class Versions {
   /** The newest working hours, which apply without acceptance. Until the first refresh, they are those of the accepted version. */
   calendar: Calendar;
   readonly #participant: TradingHome;
+  readonly #subscribed: KnownListing;
   readonly #known = new Map<number, Listing>();
   #readAtMs = 0;
 
-  constructor(participant: TradingHome, { listing, secret }: KnownListing) {
+  constructor(participant: TradingHome, subscribed: KnownListing) {
+    const { listing, secret } = subscribed;
+    this.#subscribed = subscribed;
     this.#participant = participant;
     this.link = linkOf({ listingId: listing.listingId, secret });
     this.newest = listing;
@@ -53,7 +57,7 @@ export class Versions {
 
   /** @throws the errors of {@link readListing} */
   async read(version: number): Promise<Listing> {
-    const listing = this.#known.get(version) ?? (await readListing(this.#participant, this.link, version)).listing;
+    const listing = this.#known.get(version) ?? (await readBoughtVersion(this.#participant, this.#subscribed, version));
     this.#known.set(version, listing);
     return listing;
   }

@@ -1,12 +1,19 @@
 /** Formats a profile's history as CSV for a spreadsheet. */
 
+import { english } from '../../../../base/sentence.ts';
 import { visibleJson, visibleText } from '../../../../base/visible-text.ts';
 import type { EventView } from '../../../../operations/history.ts';
+import { madeOffline } from '../../../../operations/offline.ts';
 
 const columns = ['time', 'network', 'chain', 'block', 'contract', 'event', 'transaction', 'offer', 'requirement', 'dataset', 'fields'];
 
-/** Returns CSV (RFC 4180) with one row per entry. */
-export function activityCsv(network: { readonly name: string; readonly chainId: number }, activity: readonly EventView[]): string {
+/** Returns CSV (RFC 4180) with one row per entry. With `asOfMs`, the title of an empty last column says how old the entries are. */
+export function activityCsv(
+  network: { readonly name: string; readonly chainId: number },
+  activity: readonly EventView[],
+  asOfMs?: number,
+): string {
+  const remarks = asOfMs === undefined ? [] : [english(madeOffline(asOfMs))];
   const rows = activity.map(({ atSeconds, blockNumber, contract, event, transactionHash, offerId, requestId, datasetId, fields }) => [
     new Date(atSeconds * 1000).toISOString(),
     network.name,
@@ -19,8 +26,9 @@ export function activityCsv(network: { readonly name: string; readonly chainId: 
     requestId ?? '',
     datasetId ?? '',
     visibleJson(JSON.stringify(fields)),
+    ...remarks.map(() => ''),
   ]);
-  return [columns, ...rows].map((row) => `${row.map(cellOf).join(',')}\r\n`).join('');
+  return [[...columns, ...remarks], ...rows].map((row) => `${row.map(cellOf).join(',')}\r\n`).join('');
 }
 
 /**

@@ -16,7 +16,7 @@ import { depositOf } from '../../../../sharing/trade/market.ts';
 import { clipped } from '../../../data/column-view.ts';
 import { sourceOfCopy } from '../../data/datasets/copy-records.ts';
 import { loadDeletion } from '../../data/datasets/deletion-records.ts';
-import { orStoredIndex } from '../../market/requests/published-requests.ts';
+import { orStoredIndex, readWithAge } from '../../home/stored-index.ts';
 import { loadPublishedRequest } from '../../market/requests/views.ts';
 import { ownAddresses } from '../../membership/delegates/records.ts';
 import { searchedNames } from '../../membership/names/searched-names.ts';
@@ -145,13 +145,13 @@ export function historyHandlers(member: Member): Handlers<'activity.' | 'outbox.
       const events = offer && (await participant.trade.timeline(offer));
       return events?.map(({ event, blockNumber, transactionHash }) => ({ event, blockNumber, transactionHash })) ?? null;
     },
-    // An export never uses old data, because the file would not say so.
-    'activity.export': async ({ path }) => {
-      const { name, chain } = participant.network;
-      const { items } = await participant.index.events(await eventFilter(member, {}));
-      await writeFileAtomically(path, utf8(activityCsv({ name, chainId: chain.chainId }, items.map(eventView))));
-      return { path };
-    },
+    'activity.export': ({ path }) =>
+      readWithAge(participant, async (asOfMs) => {
+        const { name, chain } = participant.network;
+        const { items } = await participant.index.events(await eventFilter(member, {}));
+        await writeFileAtomically(path, utf8(activityCsv({ name, chainId: chain.chainId }, items.map(eventView), asOfMs)));
+        return { path };
+      }),
     'outbox.list': () => outboxList(member),
   };
 }

@@ -5,7 +5,7 @@ import { matches, pageOf } from '../../../../operations/page.ts';
 import type { RoleName } from '../../../../operations/shapes.ts';
 import { joinedName } from '../../home/member-authorities.ts';
 import type { LocalHome } from '../../home/ports.ts';
-import { orStoredIndex } from '../../market/requests/published-requests.ts';
+import { orStoredIndex } from '../../home/stored-index.ts';
 import { ownAddresses } from '../../membership/delegates/records.ts';
 import { roleNames } from '../../membership/identity/roles.ts';
 import { confirmedNames } from '../../membership/names/directory.ts';

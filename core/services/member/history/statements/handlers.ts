@@ -8,6 +8,7 @@ import { networkIn } from '../../../network/renewal.ts';
 import { entryViews, statementNumberOf, tradingName } from '../../../network/statement-entries.ts';
 import { joinedName } from '../../home/member-authorities.ts';
 import type { ReadingHome } from '../../home/ports.ts';
+import { readWithAge } from '../../home/stored-index.ts';
 import { ownAddresses } from '../../membership/delegates/records.ts';
 import { confirmedNames } from '../../membership/names/directory.ts';
 import type { Handlers, Member } from '../../work/member.ts';
@@ -15,31 +16,31 @@ import { totalWorth } from './total-worth.ts';
 
 export function statementHandlers({ participant, host }: Member): Handlers<'statement.'> {
   const { index, network } = participant;
-  // A statement must not come from an old index or old rates. On an idle chain, the program looks for a new file only every ten minutes.
-  const withFreshData = async <Result>(work: (rates: Rates | undefined) => Promise<Result>) => {
+  // A statement needs the newest rates. On an idle chain, the program looks for a new file only every ten minutes.
+  const withNewestData = async <Result>(work: (rates: Rates | undefined, asOfMs: number | undefined) => Promise<Result>) => {
     const isRenewed = await participant.renewNetwork();
     // The other figures must use the same rates.
     if (isRenewed) host.notify('renewed', {});
     const { rates } = isRenewed ? (await networkIn(participant.home)).network : network;
-    return index.reading(() => work(rates), { orOld: false });
+    return readWithAge(participant, (asOfMs) => work(rates, asOfMs));
   };
   return {
     'statement.rates': () => network.rates ?? null,
     'statement.worth': async (query) => ({ money: await totalWorth(participant, query) }),
     'statement.list': () =>
-      withFreshData(async (rates) => {
+      withNewestData(async (rates, asOfMs) => {
         const all = await ownEntries(participant, rates, (side) => index.dailyPayments(side));
         const months = Map.groupBy(all, ({ payment }) => monthOf(payment.atSeconds * 1000));
-        return [...months].map(([month, entries]) => monthView(month, entries, rates, participant)).reverse();
+        return [...months].map(([month, entries]) => monthView(month, entries, rates, participant, asOfMs)).reverse();
       }),
     'statement.get': ({ month }) =>
-      withFreshData(async (rates) => {
+      withNewestData(async (rates, asOfMs) => {
         const payments = async (side: PaymentFilter) => (await index.payments({ ...side, ...spanOfMonth(month) })).items.reverse();
         const entries = await ownEntries(participant, rates, payments);
         const views = await entryViews(index, entries);
         const ownNames = await confirmedNames(participant, { addresses: entries.map(({ own }) => own) });
         return {
-          ...monthView(month, entries, rates, participant),
+          ...monthView(month, entries, rates, participant, asOfMs),
           network: network.name,
           member: tradingName(entries, ownNames) ?? (await joinedName(participant.documents)),
           number: statementNumberOf(month, rates?.currency ?? null, views),
@@ -63,7 +64,13 @@ async function ownEntries<Payment extends TradePayment>(
   return entries.sort((one, other) => one.payment.atSeconds - other.payment.atSeconds);
 }
 
-function monthView(month: string, entries: readonly Entry[], rates: Rates | undefined, { clock, network }: ReadingHome): OwnMonth {
+function monthView(
+  month: string,
+  entries: readonly Entry[],
+  rates: Rates | undefined,
+  { clock, network }: ReadingHome,
+  asOfMs?: number,
+): OwnMonth {
   const { bought, sold, deposits, owed, money } = sumsOf(entries, rates);
   return {
     month,
@@ -76,5 +83,6 @@ function monthView(month: string, entries: readonly Entry[], rates: Rates | unde
     sold: `${sold}`,
     deposits: `${deposits}`,
     owed: `${owed}`,
+    ...(asOfMs !== undefined && { asOfMs }),
   };
 }

@@ -8,6 +8,7 @@ import type { PaymentView } from '../../../../operations/offers.ts';
 import { pageOf } from '../../../../operations/page.ts';
 import type { RoleName } from '../../../../operations/shapes.ts';
 import type { RequestOf, ResponseOf } from '../../../../operations/table.ts';
+import { readWithAge } from '../../home/stored-index.ts';
 import { delegatesIn } from '../../membership/delegates/records.ts';
 import type { Member } from '../../work/member.ts';
 import { largeSellers } from './large-sellers.ts';
@@ -120,13 +121,17 @@ export async function listPayments(
   query: RequestOf<'offer.payments'>,
   older: readonly PaymentView[] = [],
 ): Promise<ResponseOf<'offer.payments'>> {
-  const { side, period = '', limit } = query;
-  const read = async () => {
-    const own = await payments(member, side, older);
-    return { paid: own.paid, indexed: await indexedPayments(member, own.indexed, query) };
-  };
-  // A statement must not come from an old index.
-  const { paid, indexed } = await (limit === undefined ? member.participant.index.reading(read, { orOld: false }) : read());
+  if (query.limit !== undefined) return paymentsPage(member, query, older);
+  return readWithAge(member.participant, async (asOfMs) => {
+    const page = await paymentsPage(member, query, older);
+    return asOfMs === undefined ? page : { ...page, asOfMs };
+  });
+}
+
+async function paymentsPage(member: Member, query: RequestOf<'offer.payments'>, older: readonly PaymentView[]) {
+  const { side, period = '' } = query;
+  const { paid, indexed: accounts } = await payments(member, side, older);
+  const indexed = await indexedPayments(member, accounts, query);
 
   const filter = side === 'owner' ? null : { within: period ? secondsOf(period) : undefined };
   const unarchived = stillUnarchived(member, paid);

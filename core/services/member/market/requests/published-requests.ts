@@ -22,16 +22,6 @@ export interface KnownRequest {
 type PublishedRequest = TradeRequest & { readonly words: string };
 export type RequestWithWords = KnownRequest & { readonly request: PublishedRequest };
 
-/** Runs `read` on the current index. If the chain is unreachable, runs it on the stored index. @throws AppError `CHAIN_UNREACHABLE` */
-export async function orStoredIndex<Value>({ index }: ReadingHome, read: () => Promise<Value>): Promise<Value> {
-  try {
-    return await read();
-  } catch (error) {
-    if (!isAppError(error, 'CHAIN_UNREACHABLE')) throw error;
-    return index.reading(read, { orOld: true });
-  }
-}
-
 /**
  * Reads a request. It also works offline, so an owner can still check data against the request and make proofs.
  * @throws AppError `REQUIREMENT_UNKNOWN`, `REQUIREMENT_CONTRADICTS_CHAIN`, `CHAIN_UNREACHABLE`

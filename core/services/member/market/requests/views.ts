@@ -5,8 +5,9 @@ import type { RequirementView } from '../../../../operations/requests.ts';
 import { isEarlierMarket } from '../../../../sharing/authorities/split.ts';
 import { isPast } from '../../../../sharing/terms.ts';
 import { depositOf } from '../../../../sharing/trade/market.ts';
+import { orStoredIndex } from '../../home/stored-index.ts';
 import { isOwn, type Member, secondsView, whileOnline } from '../../work/member.ts';
-import { type CheckedRequest, orStoredIndex, type RequestWithWords, requirePublishedRequest } from './published-requests.ts';
+import { type CheckedRequest, type RequestWithWords, requirePublishedRequest } from './published-requests.ts';
 
 /** Reads a request. Returns undefined if the request is unknown, or if its words do not match its hash. */
 export async function loadPublishedRequest({ participant }: Member, requestId: Hex): Promise<RequestWithWords | undefined> {

@@ -4,6 +4,7 @@ import { AppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import { type Sentence, say } from '../../../../base/sentence.ts';
 import type { DelegateView } from '../../../../operations/delegates.ts';
+import { whileOnline } from '../../../../sharing/while-online.ts';
 import { viewOfError } from '../../../hosting/link.ts';
 import type { NextRun, Task } from '../../../scheduler/task.ts';
 import { reportedDelegatesDocument } from '../../home/member-authorities.ts';
@@ -141,13 +142,13 @@ async function delegateView(participant: Participant, record: DelegateRecord, ta
   const earned = await pricesOf(participant, 'to', address);
   const spent = await pricesOf(participant, 'from', address);
   const entity = await participant.chain.entity(address);
-  const balance = await totalBalance(participant, address);
+  const balance = await whileOnline(() => totalBalance(participant, address), null);
   const bought = await participant.index.offers({ buyers: [address], states: ['sold'] });
   const paid = await participant.index.offers({ parties: [address], states: ['paid'] }, { limit: 1 });
   const toppedUp = await topUpsOf(participant, number).paid();
 
   const left = state === 'working' ? most(0n, BigInt(record.topUpsMax) - toppedUp) : 0n;
-  const isStarved = state === 'working' && left === 0n && 2n * balance < BigInt(workingBalance);
+  const isStarved = state === 'working' && left === 0n && balance !== null && 2n * balance < BigInt(workingBalance);
   const isRevoked = state === 'working' && entity?.revoked === true;
   const failure = task?.blockingError;
   // Screens and commands report an unreachable chain by themselves.
@@ -159,7 +160,7 @@ async function delegateView(participant: Participant, record: DelegateRecord, ta
     state,
     workingBalance,
     payout,
-    balance: String(balance),
+    balance: balance === null ? null : String(balance),
     toppedUp: String(toppedUp),
     topUpsLeft: String(left),
     earned: String(earned.wei),

@@ -102,6 +102,7 @@ const collectors: Readonly<Record<string, (call: Call, put: Put) => Promise<void
   async delegates(call, put) {
     for (const { number, state, balance, obstacle } of await call('delegate.list', {})) {
       if (state === 'ended') continue;
+      if (balance === null) return put('member_unreadable', true, { part: 'delegates' });
       put('member_delegate_balance_coins', coins(balance), { delegate: String(number) });
       put('member_delegate_blocked', obstacle !== null, { delegate: String(number) });
     }

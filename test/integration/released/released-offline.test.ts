@@ -1,0 +1,100 @@
+/**
+ * Lists, views and exports the data of a maker and its customer while their network is off. Each command opens its home again.
+ * The homes are those of the release 502106e, which have every kind of data and need no set-up.
+ */
+import { readFileSync } from 'node:fs';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { type Service, vouchsafe } from '../../kit/commands/command-line.ts';
+import { passphrase, type ReleasedHomes, startReleasedHomes } from '../../kit/released/released-homes.ts';
+
+const ageWarning = /The chain does not answer. This output is from \d{4}-/g;
+const madeOffline = 'This file was made offline. It lacks anything that was recorded after';
+let homes: ReleasedHomes<object>;
+/** The values of the placeholders in commands. */
+const ids: Record<string, string> = {};
+
+const readText = (name: string) => readFileSync(homes.at(name), 'utf8');
+const firstOf = async (home: string, command: string) => (await homes.json(home, ...command.split(' ')))[0];
+
+async function run(home: string, command: string) {
+  const words = command.split(' ').map((word) => ids[word] ?? (word.includes('.') ? homes.at(word) : word));
+  const result = await vouchsafe([...words, '--home', homes.at(home)], { passphrase });
+  expect(result.code, result.errors).toBe(0);
+  return result;
+}
+
+beforeAll(async () => {
+  homes = await startReleasedHomes('homes-502106e.tar.zst', async () => ({ stop: async () => {} }) as Service);
+  const purchase = await firstOf('maker', 'purchase received');
+  ids.OFFER = purchase.offerId;
+  ids.REQUEST = purchase.requestId;
+  ids.SUBSCRIPTION = (await firstOf('maker', 'subscription list')).subscriptionId;
+  ids.MONTH = (await firstOf('maker', 'statement')).month;
+  ids.DATASET = (await firstOf('acme', 'dataset list')).datasetId;
+  ids.FEED = (await firstOf('acme', 'feed list')).listingId;
+});
+afterAll(() => homes.end());
+
+test.each([
+  ['maker', 'subscription list', 'press1'],
+  ['maker', 'subscription show SUBSCRIPTION', 'press1'],
+  ['maker', 'view subscription SUBSCRIPTION', 'temperature'],
+  ['maker', 'fleet list', 'presses'],
+  ['maker', 'fleet show presses', 'press1'],
+  ['maker', 'view fleet presses', 'temperature'],
+  ['maker', 'share list', 'press1'],
+  ['maker', 'catalogue orders', 'paid'],
+  ['maker', 'purchase spending MONTH', '4 paid trades'],
+  ['maker', 'request offers REQUEST', 'OFFER'],
+  ['maker', 'activity OFFER', 'Offered'],
+  ['maker', 'history list', 'OFFER'],
+  ['maker', 'statement', '4 trades'],
+  ['acme', 'feed show FEED', 'press1'],
+  ['acme', 'share list', 'Lab'],
+  ['acme', 'offer earnings', '4 paid trades'],
+])('%s: `%s` shows the stored state, and says once how old it is', async (home, command, shown) => {
+  const { output, errors } = await run(home, command);
+  expect(output).toContain(ids[shown] ?? shown);
+  expect(errors.match(ageWarning)).toHaveLength(1);
+});
+
+test.each([
+  ['maker', 'view purchase OFFER'],
+  ['acme', 'view dataset DATASET'],
+  ['acme', 'view source hall'],
+  ['acme', 'view feed FEED'],
+])('%s: `%s` shows the readings', async (home, command) => {
+  expect((await run(home, command)).output).toMatch(/oil|temp/i);
+});
+
+test.each([
+  ['maker', 'purchase export OFFER', 'purchase.csv'],
+  ['maker', 'request export REQUEST', 'request.csv'],
+  ['maker', 'subscription export SUBSCRIPTION', 'subscription.csv'],
+  ['acme', 'dataset save DATASET', 'dataset.csv'],
+])('%s: `%s` writes the readings', async (home, command, file) => {
+  await run(home, `${command} ${file}`);
+  expect(readText(file)).toMatch(/(oil|temperature).*\r?\n.*\d/);
+});
+
+test("a fleet's export has the same rows as online, and warns of its age", async () => {
+  const { warnings } = await homes.json('maker', 'fleet', 'export', 'presses', homes.at('fleet.csv'));
+  expect(warnings[0]).toContain(madeOffline);
+  expect(readText('fleet.csv')).toBe(readText('export.csv'));
+});
+
+test.each(['statement.csv', 'statement.html'])('%s says that it was made offline', async (file) => {
+  await run('maker', `statement MONTH --out ${file}`);
+  expect(readText(file)).toContain(madeOffline);
+});
+
+test('a command also warns if `vouchsafe run` holds the home', async () => {
+  await homes.keepRunning('maker');
+  expect((await run('maker', 'subscription list')).errors).toMatch(ageWarning);
+});
+
+test('the app lists its delegate without a balance', async () => {
+  const { call, close } = await homes.openApp('profile');
+  onTestFinished(close);
+  expect(await call('delegate.list', {})).toMatchObject([{ state: 'working', balance: null }]);
+});
