@@ -33,6 +33,8 @@ const cannotVote = z
   .string()
   .transform((name) => voteBlockers.find((known) => known === name) ?? 'other')
   .nullable();
+/** Absent in older releases. */
+const progress = z.object({ height: count, view: count, term: count, leader: key.nullable(), supervisor: key.nullable() }).optional();
 const statusSchema = z.object({
   key,
   epoch: count,
@@ -44,7 +46,7 @@ const statusSchema = z.object({
   /** These three are absent in older releases. */
   cannotVote: cannotVote.optional(),
   colocated: z
-    .array(z.object({ key, cannotVote }))
+    .array(z.object({ key, cannotVote, progress }))
     .max(groupsMax * groupMembersMax)
     .optional(),
   waitingMs: count.optional(),

@@ -34,7 +34,7 @@ import { onEveryTick } from './ticks.ts';
 import { publicKeyName } from './transport-certificate.ts';
 import { ValidatorClock } from './validator-clock.ts';
 import { FileVoteLog } from './vote-log.ts';
-import { reportVoting, type VotingStatus } from './voting-status.ts';
+import { reportVoting, type VotingProgress, type VotingStatus, votingProgress } from './voting-status.ts';
 
 /** A validator's private keys, and the id of its vote log. */
 export interface ValidatorKeys {
@@ -95,7 +95,7 @@ export type OrderingEvent =
 /** A validator's status, for operators. */
 export interface OrderingStatus extends VotingStatus {
   /** All validators of this chain in this process, including this one. */
-  readonly colocated: readonly VotingStatus[];
+  readonly colocated: readonly (VotingStatus & { readonly progress: VotingProgress })[];
   readonly probesWrites: boolean;
   /** How long the oldest executable transaction has waited, or 0. */
   readonly waitingMs: number;
@@ -449,19 +449,13 @@ function peerRound(runtime: Runtime, peers: LedgerPeers, onEvent: RbftOptions['o
 }
 
 function statusOf(key: Hex, runtime: Runtime, transport: PeerTransport, peers: LedgerPeers) {
-  const { committee, machine, final } = runtime;
-  const nameOf = (member: number | null | undefined): Hex | null =>
-    member === null || member === undefined ? null : committee.nameOf(member);
+  const { committee, machine } = runtime;
   return {
     key,
     epoch: committee.epoch,
     groups: Array.from({ length: committee.groups }, (_, group) => committee.members(group).map((member) => committee.nameOf(member))),
-    height: final.height,
-    view: machine?.status.view ?? 0,
+    ...votingProgress(runtime),
     isViewEntered: machine?.status.isEntered ?? false,
-    term: machine?.status.term ?? 0,
-    leader: nameOf(machine?.status.leader),
-    supervisor: nameOf(machine?.supervisor),
     lag: peers.lag,
     isCaughtUp: peers.syncState === 'caught-up',
     peers: peers.statuses,

@@ -9,6 +9,15 @@ import type { ValidatorClock } from './validator-clock.ts';
 /** A group writes the largest block six times, to its vote logs and its ledgers. */
 const FREE_BYTES_MIN = 32 * 2 ** 20;
 
+/** How far a validator has come, and who leads its group in its opinion. */
+export interface VotingProgress {
+  readonly height: number;
+  readonly view: number;
+  readonly term: number;
+  readonly leader: Hex | null;
+  readonly supervisor: Hex | null;
+}
+
 export interface VotingStatus {
   readonly key: Hex;
   /** Null if the validator can vote now. */
@@ -20,7 +29,7 @@ interface Voter {
   readonly genesisHash: Hex;
   readonly folder: string;
   readonly disk: Pick<DiskProbe, 'hasWritten'>;
-  readonly runtime: Pick<Runtime, 'muteReason'>;
+  readonly runtime: Pick<Runtime, 'muteReason' | 'committee' | 'machine' | 'final'>;
   readonly time: Pick<ValidatorClock, 'hasJumped' | 'differsFromQuorum'>;
   isBehind(): boolean;
 }
@@ -35,9 +44,21 @@ export function reportVoting(voter: Voter) {
       probesWrites: true,
       colocated: [...voters]
         .filter(({ genesisHash }) => genesisHash === voter.genesisHash)
-        .map((each): VotingStatus => ({ key: each.key, cannotVote: blockerOf(each) })),
+        .map((each) => ({ key: each.key, cannotVote: blockerOf(each), progress: votingProgress(each.runtime) })),
     }),
     stop: () => void voters.delete(voter),
+  };
+}
+
+export function votingProgress({ committee, machine, final }: Voter['runtime']): VotingProgress {
+  const nameOf = (member: number | null | undefined): Hex | null =>
+    member === null || member === undefined ? null : committee.nameOf(member);
+  return {
+    height: final.height,
+    view: machine?.status.view ?? 0,
+    term: machine?.status.term ?? 0,
+    leader: nameOf(machine?.status.leader),
+    supervisor: nameOf(machine?.supervisor),
   };
 }
 

@@ -6,6 +6,7 @@
 import { type ReportedFault, reportedFault, ValidatorClient, type ValidatorStatus } from '../../adapters/chain/validator-client.ts';
 import { askAll } from '../../adapters/http/connection/several-hosts.ts';
 import { systemClock } from '../../adapters/system/system-clock.ts';
+import type { VotingProgress } from '../../adapters/validator/voting-status.ts';
 import { isAppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import type { Clock } from '../../base/ports.ts';
@@ -36,7 +37,7 @@ export interface AskedValidator {
  * - `mute`: the validator follows the chain, but cannot vote. Its `blocker` says why.
  * The survey cannot query a validator that the network file does not list.
  * Such a validator counts as `running` if most of the reachable validators are connected to it, and have seen that it has caught up.
- * A node's endpoint also reports the clock and the blockers of the node's other validators.
+ * A node's endpoint also reports the clock, the blockers and the progress of the node's other validators.
  */
 export type MemberState = 'running' | 'behind' | 'alone' | 'mute' | 'unreachable';
 
@@ -181,12 +182,24 @@ export function surveyOf(
     newest?.groups.flat().includes(key),
   );
   const clocks = { commonMs: median(voters.map((status) => status.nowMs)) ?? nowMs, errorMs: Math.abs(nowMs - askedMs) };
+  const progressOf = (key: Hex): VotingProgress | undefined => {
+    const reporter = reporterOf(key, statuses, nodes);
+    return reporter?.key === key ? reporter : reporter?.colocated?.find((each) => each.key === key)?.progress;
+  };
   const groups = (newest?.groups ?? members).map((group) => {
-    const leads = statuses
-      .filter(({ key, leader }) => leader !== null && group.includes(key))
+    const leads = group
+      .flatMap((key) => progressOf(key) ?? [])
+      .filter(({ leader }) => leader !== null)
       .toSorted((left, right) => right.term - left.term)[0];
     return group.map((key) => {
-      const observed = observeMember(key, asked, { leads, height, responding, seen: stateSeenBy(witnesses, key), nowMs });
+      const observed = observeMember(key, asked, {
+        leads,
+        progress: progressOf(key),
+        height,
+        responding,
+        seen: stateSeenBy(witnesses, key),
+        nowMs,
+      });
       return withReport(observed, reporterOf(key, statuses, nodes), clocks);
     });
   });
@@ -243,7 +256,9 @@ function withReport(
 
 interface Surroundings {
   /** The status report that identifies the group's leader in the newest term. */
-  readonly leads: ValidatorStatus | undefined;
+  readonly leads: VotingProgress | undefined;
+  /** What the validator or its node reports. */
+  readonly progress: VotingProgress | undefined;
   readonly height: number;
   readonly responding: ReadonlySet<Hex>;
   /** The validator's state according to most of the reachable validators. */
@@ -260,13 +275,17 @@ function stateSeenBy(witnesses: readonly ValidatorStatus[], key: Hex): MemberSta
 }
 
 function observeMember(key: Hex, asked: readonly AskedValidator[], surroundings: Surroundings): Observed {
-  const { leads, height, responding, seen, nowMs } = surroundings;
+  const { leads, progress, height, responding, seen, nowMs } = surroundings;
   const role = leads === undefined ? null : leads.leader === key ? 'leader' : leads.supervisor === key ? 'supervisor' : 'follower';
   const found =
     asked.find(({ answer }) => 'status' in answer && answer.status.key === key) ??
     asked.find((validator) => validator.key === key && 'fault' in validator.answer);
-  // This validator's URL is unknown, so rely on the reports of its peers.
-  if (found === undefined) return { ...silent, key, url: null, fault: null, state: seen, role: seen === 'running' ? role : null };
+  // This validator's URL is unknown, so rely on the reports of its peers and of its node.
+  if (found === undefined) {
+    const observed: Observed = { ...silent, key, url: null, fault: null, state: seen, role: seen === 'running' ? role : null };
+    if (progress === undefined || seen === 'unreachable') return observed;
+    return { ...observed, height: progress.height, lag: Math.max(0, height - progress.height), view: progress.view, term: progress.term };
+  }
   if (!('status' in found.answer)) return { ...silent, key, url: found.url, fault: found.answer.fault };
   const { status } = found.answer;
   const lag = height - status.height;

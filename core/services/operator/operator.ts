@@ -200,9 +200,10 @@ async function changeValidators(
   const survey = await surveyNetwork(network);
   requireBlocksAfter(survey.groups.flat(), present, validators, change);
   const order = orderFor(network.chain.genesisHash as Hex, now, validators);
-  // Take the median, because one validator's false height must not prevent its replacement.
+  // Take the median, because one validator's false height must not prevent its replacement. Each answer counts once.
   const heights = survey.groups
     .flat()
+    .filter(({ url }) => url !== null)
     .flatMap(({ height }) => height ?? [])
     .sort((left, right) => right - left);
   await requireCaughtUp(provider, present, order, heights[Math.floor(heights.length / 2)]);

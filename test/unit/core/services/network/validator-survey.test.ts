@@ -56,6 +56,14 @@ describe('a survey', () => {
     expect(resilience).toMatchObject({ makesBlocks: true, groupsToSpare: 1, membersToSpare: 3 });
   });
 
+  test("takes roles and blocks from a node's endpoint, but only for that node's validators", () => {
+    const colocated = groups.flat().map((key) => ({ key, cannotVote: null, progress: statusOf(key, { height: 99 }) }));
+    const asked = [{ key: null, url: 'http://node', answer: { status: statusOf(keyOf(0, 0), { colocated }) } }];
+    const found = surveyOf(groups, asked, nowMs, { nodes: [{ validators: groups[3] as Hex[] }] }).groups;
+    expect(found[2]).toMatchObject(['follower', 'leader', 'supervisor'].map((role) => ({ role, height: 99, lag: 1, term: 3 })));
+    expect(found[3]?.[1]).toMatchObject({ role: null, height: null });
+  });
+
   test('shows that blocks are still produced when one group is down, and why each member of that group is unreachable', () => {
     const { of, resilience } = survey({ [keyOf(1, 0)]: null, [keyOf(1, 1)]: null, [keyOf(1, 2)]: null });
     expect(of(1, 0)).toMatchObject({ state: 'unreachable', role: null, height: null, url: `http://${keyOf(1, 0)}`, fault: gone });
