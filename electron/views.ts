@@ -137,6 +137,8 @@ export const appView = z.strictObject({
   profiles: z.array(profileView),
   activeProfile: localId.nullable(),
   networks: z.array(ownNetworkView),
+  /** Whether `validator.list` has an entry. */
+  hasValidators: z.boolean(),
   settings: settingsView,
   /** Sums over all profiles, or null for none. `isUnknown` means that a delegate has not run since the app started. */
   collecting: z.strictObject({
@@ -164,6 +166,8 @@ export const networkFileView = z.strictObject({
   signer: id32,
   chainId: z.int(),
   ownChain: z.boolean(),
+  /** Whether only members and nodes may read the chain. */
+  isClosed: z.boolean(),
   hasNodes: z.boolean(),
   rpcUrls: z.array(line(300)),
   pkgUrl: line(300),

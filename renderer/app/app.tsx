@@ -62,7 +62,7 @@ function NoApp({ error, onRetry }: { readonly error: Error | null; readonly onRe
 }
 
 function Content({ app }: { readonly app: AppView }) {
-  const isEmpty = app.lock === 'first-start' || (app.profiles.length === 0 && app.networks.length === 0);
+  const isEmpty = app.lock === 'first-start' || (app.profiles.length === 0 && app.networks.length === 0 && !app.hasValidators);
   // Keep the first-start screen open until the set-up has finished. `isEmpty` alone is not enough: it becomes false as soon as the set-up
   // creates a network or profile.
   const [isBeginning, setBeginning] = useState(false);

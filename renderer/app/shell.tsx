@@ -25,6 +25,7 @@ import { OperatorRestoreNotices, RestoreNotice } from './restore-notice.tsx';
 import { operatorPath, screenOf, screensFor } from './routes.tsx';
 import { SandboxWarning } from './sandbox-warning.tsx';
 import styles from './shell.module.css';
+import { useApp } from './state.tsx';
 import { SeveralAuthorities, UsesCoins, useTexts, useUsesCoins } from './texts.ts';
 import { TitleBar } from './title-bar.tsx';
 import { TraderState, useTrader, useTraderAt } from './trader.ts';
@@ -118,6 +119,9 @@ function Frame() {
                     <FirstStart />
                   </Route>
                   <Route path={/^\/(?:network|pkg|proxy)(?:\/|$)/} component={OperatorLink} />
+                  <Route path="/advanced/validator">
+                    <Redirect to="/validators/own" replace />
+                  </Route>
                   <Route>{Content ? <Content /> : fallback}</Route>
                 </Switch>
               </Suspense>
@@ -135,10 +139,12 @@ function Frame() {
 function useFallback(path: string) {
   const t = useTexts('app');
   const trader = useTrader();
+  const { networks } = useApp();
   const [opened, setOpened] = useState({ path, by: trader?.id });
   if (opened.path !== path) setOpened({ path, by: trader?.id });
   const { group, name } = screenOf(path) ?? {};
-  if (trader === null) return <Redirect to={operatorPath} replace />;
+  // Without a profile and a network, this computer runs only validators.
+  if (trader === null) return <Redirect to={networks.length === 0 ? '/validators' : operatorPath} replace />;
   if (opened.by !== trader.id || (group !== 'own' && group !== 'need')) return <Redirect to="/" replace />;
   return (
     <Page>

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { freePorts } from '../../core/adapters/system/free-ports.ts';
 import { readInvitation } from '../../core/sharing/listings/invitation.ts';
 import { readNetworkFile } from '../../core/sharing/network-file.ts';
@@ -42,6 +42,17 @@ async function settled(running: RunningApp, host: string): Promise<void> {
   await expect.poll(status, patience).toMatchObject({ membership: 'listed', changes: [], companies });
 }
 
+/** Starts a fresh installation, chooses "Run a validator", and accepts the file of the operator's network. */
+async function beginValidator(operator: RunningApp): Promise<RunningApp> {
+  const file = join(newFolder(), 'network.json');
+  await willSaveTo(operator.app, file);
+  await ask(operator.window, 'ownNetwork.saveFile', await networkOf(operator));
+  const running = await launch();
+  await willChoose(running.app, file);
+  for (const name of ['Run a validator', 'Continue', 'Choose a file', 'Join this network']) await handsAt(running.window).press(name);
+  return running;
+}
+
 describe('a new host', () => {
   const invitation = join(folder, 'pump.vouchsafe-share');
   let host: RunningApp;
@@ -64,9 +75,9 @@ describe('a new host', () => {
   test('the form refuses an invalid address and a taken port, and creates nothing', async () => {
     const { window } = host;
     const { press, type } = handsAt(window);
+    await expectGoodLayout(host, 'host-welcome');
     await counted(async () => {
-      await window.getByRole('button', { name: /^Share data with a partner/ }).click();
-      await window.getByRole('button', { name: /^Run a network here/ }).click();
+      await press('Run a network here');
       await press('Continue');
     });
     await type({ 'Name of the network': 'Maker', 'Name or address of this computer': 'not a name', Port: String(port) });
@@ -144,7 +155,7 @@ describe('a new host', () => {
       await handsAt(host.window).press('Confirm');
     });
     await partner.window.locator('canvas').first().waitFor(patience);
-    expect(clicks).toBe(13);
+    expect(clicks).toBe(12);
     expect(await admissions()).toMatchObject([{ state: 'withdrawn' }, { state: 'used', usedBy: { name: 'Acme Ltd' } }]);
   });
 
@@ -161,12 +172,28 @@ describe('a new host', () => {
     await agree('Cancel');
     await open('Validators');
     await says(host, /^The whole network runs on this computer/);
+    await expect.poll(() => window.getByRole('row', { name: /Leader Running [1-9]/ }).count(), patience).toBe(4);
     await bilingualPicture(host, 'host-validators');
+    await window.getByRole('link', { name: 'Run a validator' }).click();
+    await says(host, /^This network is closed/);
+    await bilingualPicture(host, 'host-own-validator');
     await open('Storage');
     await bilingualPicture(host, 'host-storage');
     await open('Authorities');
     await says(host, `TCP port ${port}`);
     await bilingualPicture(host, 'host-authorities');
+  });
+
+  test('a newcomer who wants to run a validator in this closed network gets a node', async () => {
+    const newcomer = await beginValidator(host);
+    onTestFinished(() => newcomer.close());
+    const { press, type } = handsAt(newcomer.window);
+    await says(newcomer, /^Maker is a closed network/);
+    await type({ 'Name of your company': 'Birch', 'Name or address of this computer': '127.0.0.1' });
+    await expectGoodLayout(newcomer, 'host-validator-node');
+    await press('Start the authority');
+    await says(newcomer, 'Found a network');
+    expect((await ask(newcomer.window, 'app.get', {})).networks).toMatchObject([{ isNode: true, stage: 'unjoined' }]);
   });
 
   test('the address changes, the partner follows, and the network runs again after a restart', async () => {
@@ -189,6 +216,18 @@ describe('a sole operator of single services', () => {
     await ask(operator.window, 'ownNetwork.create', { name: 'Valley Works', proxies: 3, threshold: 2 });
   }, 600_000);
   afterAll(() => operator.close());
+
+  test('a fresh installation runs a validator without a profile, and opens with it after a restart', async () => {
+    let newcomer = await beginValidator(operator);
+    onTestFinished(() => newcomer.close());
+    await handsAt(newcomer.window).press('Make and start the validator');
+    await says(newcomer, /^It follows the chain and has block [1-9]/);
+    await newcomer.close();
+    newcomer = await launch({ userData: newcomer.userData });
+    await ask(newcomer.window, 'lock.unlock', {});
+    await says(newcomer, /^It follows the chain and has block [1-9]/);
+    await bilingualPicture(newcomer, 'host-validator-only');
+  });
 
   test('moves to one port, and then from this computer alone to a public name', async () => {
     const { open, press, agree, button } = handsAt(operator.window);

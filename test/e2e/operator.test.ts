@@ -287,8 +287,8 @@ describe('an operator', () => {
 
   test('runs one more validator, which follows the chain, and saves its validator file', async () => {
     const { window, app } = running;
-    await goTo('/network/validators');
-    await says(window, 'You run none yet');
+    await goTo('/advanced/validator');
+    await says(window, 'Where the others reach this computer');
     expect.soft(await checkWindow(running, 'operator-no-validator')).toEqual([]);
     await hands.press('Make and start the validator');
     await window.getByText(/^It follows the chain and has block [1-9]/).waitFor({ timeout: 120_000 });

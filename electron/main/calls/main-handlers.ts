@@ -379,6 +379,7 @@ async function viewOf({ installation, lock, networks, collecting, setAside }: Ha
     profiles: known.map(({ lastBackupAtMs: _, sampleMachine: __, ...profile }) => profile),
     activeProfile,
     networks: networks.views(),
+    hasValidators: installation.state.validators.length > 0,
     settings,
     collecting: collecting.view,
     lastBackupAtMs: known.find(({ id }) => id === activeProfile)?.lastBackupAtMs ?? null,

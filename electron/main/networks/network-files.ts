@@ -62,6 +62,7 @@ export async function viewOfNetworkFile(text: string): Promise<ResponseOf<'file.
     signer,
     chainId: network.chain.chainId,
     ownChain: network.chain.genesisHash !== null,
+    isClosed: network.closed === true,
     rpcUrls: network.chain.rpcUrls,
     pkgUrl: network.pkg.url,
     proxies: network.proxies.length,
@@ -93,6 +94,6 @@ export function viewOfValidatorFile(text: string): ListedValidatorView {
     what: 'This is not a validator file. The keys or the address of the validator are missing.',
     consequence: 'Nothing was changed.',
     remedy:
-      'Ask the person who runs the validator for its validator.json. That person can save the file in Vouchsafe, under Advanced > Run a validator.',
+      'Ask the person who runs the validator for its validator.json. That person can save the file in Vouchsafe, under Validators > Run a validator.',
   });
 }

@@ -1,6 +1,6 @@
 /**
  * The operator's Advanced screen. Its tabs show blocks, throughput, and services with their logs.
- * In further tabs, the operator can send coins, set up a validator or create a network.
+ * In further tabs, the operator can send coins or create a network.
  */
 
 import type { ReactNode } from 'react';
@@ -14,7 +14,6 @@ import { BlockPage } from './block.tsx';
 import { Blocks } from './blocks.tsx';
 import { Certificates } from './certificates.tsx';
 import { Funding } from './funding.tsx';
-import { JoinedValidators } from './joined-validators.tsx';
 import { Logs } from './logs.tsx';
 import { Pace } from './pace.tsx';
 import { Revocation } from './revocation.tsx';
@@ -54,7 +53,6 @@ export default function Advanced() {
   ];
   const tabs = [
     ...(network === null ? [] : ofNetwork),
-    { id: 'validator', label: t('newValidator'), content: <JoinedValidators /> },
     { id: 'new', label: t('new'), content: <RunNetwork onDone={(to = '/') => openNext(to)} /> },
   ];
   const selected = (tabs.find(({ id }) => id === place?.view) ?? tabs[0])?.id ?? '';

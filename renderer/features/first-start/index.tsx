@@ -1,6 +1,7 @@
 /**
  * The setup screen. It appears at the first start of the app, and when the user adds a profile.
  * The user can follow an invitation, share data with a partner, try the sample data or restore a profile.
+ * An operator can host a network, or run a validator or an authority.
  * At the first start, the user must also choose how to protect the key that encrypts the app's data.
  * This choice comes before any step that stores encrypted data. A newcomer makes it in the form of its profile.
  */
@@ -15,6 +16,7 @@ import { useNextScreen } from '../../app/next-screen.ts';
 import { useApp } from '../../app/state.tsx';
 import { useTexts } from '../../app/texts.ts';
 import { Button, Notice } from '../../ui/index.ts';
+import { NewValidator } from '../validators/new-validator.tsx';
 import { EarlierData } from './earlier-data.tsx';
 import styles from './first-start.module.css';
 import { JoinNetwork, useOpenedInvitation } from './join-network.tsx';
@@ -23,7 +25,7 @@ import { RestoreProfile } from './restore-profile.tsx';
 import { RunAuthority } from './run-authority.tsx';
 import { RunNetwork } from './run-network.tsx';
 import { TrySample } from './try-sample.tsx';
-import { SharingWays, type Way, WelcomeWays } from './ways.tsx';
+import { OperatorWays, SharingWays, type Way, WelcomeWays } from './ways.tsx';
 
 /** Calls `onWay(true)` when the user picks a setup option, and `onWay(false)` when the user goes back or finishes. */
 export default function FirstStart({ onWay }: { readonly onWay?: (isTaken: boolean) => void }) {
@@ -58,7 +60,7 @@ export default function FirstStart({ onWay }: { readonly onWay?: (isTaken: boole
     if ('template' in opened) return t('join.invited.fleet', { name: opened.template.name });
     return 'title' in opened ? t('join.invited', { title: opened.title }) : t('join.invited.network', { name: opened.networkName });
   };
-  const isFirst = app.profiles.length === 0 && app.networks.length === 0;
+  const isFirst = app.profiles.length === 0 && app.networks.length === 0 && !app.hasValidators;
   return (
     // biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll the page even when it has no focusable control
     <section className={styles.page} aria-label={t(isFirst ? 'welcome' : 'another')} tabIndex={0}>
@@ -78,11 +80,7 @@ export default function FirstStart({ onWay }: { readonly onWay?: (isTaken: boole
             )}
             {isFirst && <EarlierData />}
             <WelcomeWays onChoose={setWay} />
-            <div className={styles.center}>
-              <Button kind="quiet" onPress={() => setWay('authority')}>
-                {t('way.authority')}
-              </Button>
-            </div>
+            <OperatorWays onChoose={setWay} />
             {!isFirst && (
               <div className={styles.center}>
                 <Button kind="quiet" onPress={finish}>
@@ -110,6 +108,7 @@ export default function FirstStart({ onWay }: { readonly onWay?: (isTaken: boole
                 {way === 'share' && <SharingWays onChoose={setWay} />}
                 {way === 'run' && <RunNetwork onDone={finishAt} />}
                 {way === 'authority' && <RunAuthority onDone={finishAt} />}
+                {way === 'validator' && <NewValidator onDone={finishAt} />}
                 {way === 'join' && <JoinNetwork onDone={finishAt} />}
                 {way === 'restore' && <RestoreProfile onDone={finish} />}
               </>

@@ -3,10 +3,10 @@ import { ArchiveRestore, FlaskConical, type LucideIcon, MailOpen, Network, Share
 import { Button as AriaButton } from 'react-aria-components';
 import { useApp } from '../../app/state.tsx';
 import { useTexts } from '../../app/texts.ts';
-import { Stack, Text } from '../../ui/index.ts';
+import { Button, Stack, Text } from '../../ui/index.ts';
 import styles from './first-start.module.css';
 
-export type Way = 'join' | 'share' | 'run' | 'sample' | 'restore' | 'authority';
+export type Way = 'join' | 'share' | 'run' | 'sample' | 'restore' | 'authority' | 'validator';
 
 interface WaysProps {
   readonly onChoose: (way: Way) => void;
@@ -29,9 +29,26 @@ const sharingCards: readonly WayCard[] = [
   { way: 'run', icon: Network },
   { way: 'join', icon: Waypoints },
 ];
+const operatorWays: readonly Way[] = ['run', 'validator', 'authority'];
 
 export function WelcomeWays({ onChoose }: WaysProps) {
   return <WayCards cards={welcomeCards} onChoose={onChoose} />;
+}
+
+export function OperatorWays({ onChoose }: WaysProps) {
+  const t = useTexts('first-start');
+  return (
+    <section className={styles.operators}>
+      <Text as="h2" tone="quiet">
+        {t('way.operators')}
+      </Text>
+      {operatorWays.map((way) => (
+        <Button key={way} onPress={() => onChoose(way)}>
+          {t(`way.${way}`)}
+        </Button>
+      ))}
+    </section>
+  );
 }
 
 /** "Share data with a partner": asks which side has the server. */

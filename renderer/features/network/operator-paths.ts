@@ -4,7 +4,7 @@ const fixed = new Map([
   ['/pkg', '/members'],
   ['/proxy', '/storage'],
   ['/network/joined', '/settings/network'],
-  ['/network/validators', '/advanced/validator'],
+  ['/network/validators', '/validators/own'],
   ['/network/new', '/advanced/new'],
 ]);
 

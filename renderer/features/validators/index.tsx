@@ -1,23 +1,42 @@
-/** The validators of a network that runs on this computer. */
+/** The validators of a network that runs on this computer, and the single validators that the user runs in any network. */
 
+import { ArrowLeft, Server } from 'lucide-react';
+import { useRoute } from 'wouter';
 import { useTexts } from '../../app/texts.ts';
-import { Page, PageHeader } from '../../ui/index.ts';
-import { JoinedValidators } from '../advanced/joined-validators.tsx';
+import { LinkButton, Page, PageHeader } from '../../ui/index.ts';
 import { useOwnNetwork, WhileRunning } from '../network/network-choice.tsx';
+import { JoinedValidators } from './joined-validators.tsx';
 import { Validators } from './validators.tsx';
 
-/** If this computer hosts no network, the screen shows the validators that the computer runs for other networks. */
 export default function ValidatorsScreen() {
   const t = useTexts('network');
   const { network, choice } = useOwnNetwork();
+  const [showsOwn] = useRoute('/validators/own');
+  if (network === null || showsOwn) {
+    const back = network && (
+      <LinkButton to="/validators" icon={<ArrowLeft />}>
+        {t('allValidators')}
+      </LinkButton>
+    );
+    return (
+      <Page>
+        <PageHeader title={t('validators')} lead={t('validatorsLead')} actions={back} />
+        <JoinedValidators />
+      </Page>
+    );
+  }
+  const actions = (
+    <>
+      {choice}
+      <LinkButton to="/validators/own" icon={<Server />}>
+        {t('newValidator')}
+      </LinkButton>
+    </>
+  );
   return (
     <Page>
-      <PageHeader title={t('validators')} lead={t('validatorsLead')} actions={choice} />
-      {network === null ? (
-        <JoinedValidators />
-      ) : (
-        <WhileRunning network={network}>{(running) => <Validators key={running.id} network={running} />}</WhileRunning>
-      )}
+      <PageHeader title={t('validators')} lead={t('validatorsLead')} actions={actions} />
+      <WhileRunning network={network}>{(running) => <Validators key={running.id} network={running} />}</WhileRunning>
     </Page>
   );
 }

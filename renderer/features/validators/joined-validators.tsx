@@ -1,54 +1,52 @@
 /** Lists this computer's validators that were set up to join existing networks. A form lets the operator set up another validator. */
-import { FileDown, Play, Server, Square, Trash2 } from 'lucide-react';
+import { FileDown, Play, Square, Trash2 } from 'lucide-react';
 import { useState } from 'react';
 import { hostAndPort } from '../../../core/base/hosts.ts';
 import type { JoinedValidatorView } from '../../../electron/views.ts';
 import { useAction, useCall, useTask } from '../../api/client.ts';
-import { useApp } from '../../app/state.tsx';
+import { useNextScreen } from '../../app/next-screen.ts';
 import { useTexts } from '../../app/texts.ts';
 import {
   Button,
   ConfirmDialog,
   Copyable,
-  EmptyState,
   ErrorPanel,
   LinkButton,
   Menu,
   Query,
   Row,
   Section,
-  Select,
   Stack,
   TaskProgress,
   Text,
-  TextField,
   toast,
 } from '../../ui/index.ts';
-import { NetworkFile } from '../first-start/network-file.tsx';
 import styles from '../network/network.module.css';
 import { ServiceBadge } from '../network/service-badge.tsx';
+import { NewValidator } from './new-validator.tsx';
 
 export function JoinedValidators() {
   const t = useTexts('network');
+  const openNext = useNextScreen();
   const validators = useCall('validator.list', {}, { everyMs: 3_000 });
   return (
     <Stack gap={8}>
-      <Section title={t('joinedValidators')} lead={t('joinedValidatorsLead')}>
-        <Query result={validators}>
-          {(all) =>
-            all.length === 0 ? (
-              <EmptyState icon={<Server />} title={t('noJoinedValidators')} text={t('noJoinedValidatorsText')} />
-            ) : (
+      <Query result={validators}>
+        {(all) =>
+          all.length > 0 && (
+            <Section title={t('joinedValidators')} lead={t('joinedValidatorsLead')}>
               <ul className={styles.services} aria-label={t('joinedValidators')}>
                 {all.map((validator) => (
                   <JoinedValidator key={validator.id} validator={validator} />
                 ))}
               </ul>
-            )
-          }
-        </Query>
+            </Section>
+          )
+        }
+      </Query>
+      <Section title={t('newValidator')} lead={t('newValidatorLead')}>
+        <NewValidator onDone={openNext} />
       </Section>
-      <NewValidator />
     </Stack>
   );
 }
@@ -154,56 +152,5 @@ function Standing({ standing }: Pick<JoinedValidatorView, 'standing'>) {
       </Text>
       {isMute && <Text tone="danger">{t('memberState.mute')}</Text>}
     </>
-  );
-}
-
-function NewValidator() {
-  const t = useTexts('network');
-  const networks = useApp().networks.filter(({ stage }) => stage === 'ready');
-  const joining = useTask('validator.join');
-  const [chosen, setChosen] = useState(networks[0]?.id ?? 'file');
-  const [file, setFile] = useState<string | null>(null);
-  const [host, setHost] = useState('127.0.0.1');
-  const network = chosen === 'file' ? (file === null ? null : { file }) : { own: chosen };
-  return (
-    <Section title={t('newValidator')} lead={t('newValidatorLead')}>
-      <Stack gap={4}>
-        {networks.length > 0 && (
-          <Select
-            label={t('chooseNetwork')}
-            value={chosen}
-            onChange={setChosen}
-            options={[...networks.map(({ id, name }) => ({ id, label: name })), { id: 'file', label: t('networkOfOthers') }]}
-          />
-        )}
-        {chosen === 'file' && file === null && <NetworkFile onAccept={setFile} />}
-        {network !== null && (
-          <form
-            onSubmit={(event) => {
-              event.preventDefault();
-              joining.start({ network, host: host.trim() });
-            }}
-          >
-            <Stack gap={4}>
-              <TextField
-                label={t('validatorHost')}
-                value={host}
-                onChange={setHost}
-                help={t('validatorHostHelp')}
-                maxLength={255}
-                mono
-                isRequired
-              />
-              <TaskProgress task={joining} />
-              <Row>
-                <Button kind="primary" type="submit" isDisabled={host.trim() === ''} busy={joining.running}>
-                  {t('makeValidator')}
-                </Button>
-              </Row>
-            </Stack>
-          </form>
-        )}
-      </Stack>
-    </Section>
   );
 }
