@@ -2,8 +2,9 @@
 
 import type { FreshnessView } from '../operations/network.ts';
 import { offlineQueries } from '../operations/offline.ts';
+import type { OperationName } from '../operations/table.ts';
 import type { Call } from '../services/member/work/member.ts';
-import { formatMs, warn } from './output.ts';
+import { formatMs, setExitCode, warn } from './output.ts';
 
 const reasons = {
   offline: 'The chain does not answer.',
@@ -11,6 +12,15 @@ const reasons = {
   unknown: 'The chain has not answered yet.',
   reading: "The network's history is still being read.",
 };
+
+/** Scripts book these results, and rely on the exit status 0 to mean that no payment is missing. */
+const accountingCalls: readonly OperationName[] = [
+  'statement.get',
+  'statement.list',
+  'offer.earnings',
+  'offer.payments',
+  'activity.export',
+];
 
 /** The commands that have warned already. */
 const warned = new WeakSet<Call>();
@@ -23,10 +33,12 @@ export async function warnIfStale(call: Call): Promise<void> {
 export function withStaleWarning(call: Call): Call {
   const warningCall: Call = async (name, request, caller) => {
     const response = await call(name, request, caller);
-    if (!offlineQueries.includes(name)) return response;
+    if (!offlineQueries.includes(name) && !accountingCalls.includes(name)) return response;
     const freshness = await call('network.freshness', {});
     // In the other states, the query has not needed the chain.
-    if (freshness.state === 'offline' || freshness.state === 'busy') warnOnce(warningCall, freshness);
+    if (freshness.state !== 'offline' && freshness.state !== 'busy') return response;
+    warnOnce(warningCall, freshness);
+    if (accountingCalls.includes(name)) setExitCode(1);
     return response;
   };
   return warningCall;

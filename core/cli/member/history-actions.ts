@@ -86,10 +86,7 @@ function historyLine(item: ActivityView, names: PartyNames): string {
 
 /** Saves the member's history as CSV. */
 export async function exportHistory(file: string, options: HomeOptions): Promise<void> {
-  await withMember(options, async (call) => {
-    await call('activity.export', { path: resolve(file) });
-    await warnIfStale(call);
-  });
+  await withMember(options, (call) => call('activity.export', { path: resolve(file) }));
   addResult('history export', { file });
   print(`The history is saved as ${file}`);
 }

@@ -19,7 +19,8 @@ const firstOf = async (home: string, command: string) => (await homes.json(home,
 async function run(home: string, command: string) {
   const words = command.split(' ').map((word) => ids[word] ?? (word.includes('.') ? homes.at(word) : word));
   const result = await vouchsafe([...words, '--home', homes.at(home)], { passphrase });
-  expect(result.code, result.errors).toBe(0);
+  const isAccount = /^(statement|offer earnings|purchase spending)/.test(command);
+  expect(result.code, result.errors).toBe(isAccount ? 1 : 0);
   return result;
 }
 
@@ -29,7 +30,7 @@ beforeAll(async () => {
   ids.OFFER = purchase.offerId;
   ids.REQUEST = purchase.requestId;
   ids.SUBSCRIPTION = (await firstOf('maker', 'subscription list')).subscriptionId;
-  ids.MONTH = (await firstOf('maker', 'statement')).month;
+  ids.MONTH = JSON.parse((await run('maker', 'statement --json')).output)[0].month;
   ids.DATASET = (await firstOf('acme', 'dataset list')).datasetId;
   ids.FEED = (await firstOf('acme', 'feed list')).listingId;
 });
