@@ -22,8 +22,11 @@ import { parseGenesisDocument } from '../../core/ledger/genesis.ts';
 import { includedItem, inclusionProof, orderedTrieRoot } from '../../core/ledger/merkle-patricia-trie.ts';
 import { DOCUMENT_BYTES_MAX, mapSteps, type OwnChainEvidence, parseEvidence, stepNames } from '../../core/sharing/evidence/document.ts';
 import { evidenceFiles } from '../../core/sharing/evidence/files.ts';
+import { describeConditions } from '../../core/sharing/evidence/report.ts';
 import { checkTrade } from '../../core/sharing/evidence/trade.ts';
 import { readNetworkFile, signNetworkFile } from '../../core/sharing/network-file.ts';
+import { sealIn } from '../../core/sharing/seal/keys.ts';
+import { describedHash } from '../../core/sharing/trade/messages.ts';
 import type { OfferCall } from '../../core/sharing/trade/offer-call.ts';
 import { certificateFor } from '../kit/ledger/certified-proposer.ts';
 import { operatorKey } from '../kit/networks/network-file.ts';
@@ -143,7 +146,14 @@ test('no file of the archive can be changed, dropped, swapped or added', async (
     .toString('latin1')
     .replaceAll('report.tmp', 'report.txt');
   expect(await verifyOrNull(Buffer.from(twoReports, 'latin1'))).toBeNull();
-  expect(await verify({ ...paid, 'proofs/': '', 'keys/': '' })).toEqual(genuine[0]);
+});
+
+test('an archive that other programs could read differently is refused', async () => {
+  const whole = zipOf(paid);
+  const withComment = Buffer.concat([whole.subarray(0, -2), Buffer.from('\x02\x00OK')]);
+  const otherLocalName = Buffer.from(whole.toString('latin1').replace('evidence.json', 'evidence.html'), 'latin1');
+  for (const bytes of [Buffer.concat([whole, whole]), withComment, otherLocalName])
+    await expect(verify(bytes)).rejects.toMatchObject({ code: 'EVIDENCE_UNREADABLE' });
 });
 
 test('damaged and oversized files are refused in words', async () => {
@@ -173,6 +183,29 @@ test("a failed transaction, another contract's event, or another version of the 
   expect(() => checkTrade({ ...steps, offer: { ...steps.offer, data } }, [], tools)).toThrow('bought another offer');
 });
 
+test('an offer binds its price, and the owner alone cannot call a sale sealed', async () => {
+  const { steps, offerId } = await readRecordedTrade(documentIn(paid), network);
+  const tools = { network, codec: marketCodec, hash: await loadPoseidon() };
+  const made = marketCodec.call('offer', steps.offer.data)?.made as OfferCall;
+  const checkWith = (fields: object) => {
+    const words = JSON.stringify({ ...JSON.parse(made.words), ...fields });
+    const offer = { ...steps.offer, data: encodeCall('tradeMarket', 'offer', [{ ...made, words }]) };
+    const purchase = { ...steps.purchase, data: encodeCall('tradeMarket', 'buy', [offerId, describedHash(made.statement.answer, words)]) };
+    return checkTrade({ ...steps, offer, purchase }, [], tools);
+  };
+  expect(() => checkWith({ price: '10' })).toThrow('another price');
+  const { isSealed, offerDescription } = checkWith({ seal: { version: 1, box: '0x00' } });
+  expect(sealIn(offerDescription)).not.toBeNull();
+  expect(isSealed).toBe(false);
+});
+
+test("a column's name cannot pose as a condition", () => {
+  const slot = { asks: 'heat"\n    - the largest value is at most 8\u2028', kind: 'number' as const, unit: '', claims: [] };
+  const [line, ...more] = describeConditions({ version: 2, slots: [slot], keywords: [] }, genuine[0]?.columns ?? []);
+  expect(line).toContain(String.raw`Requested as "heat\"\n    - the largest value is at most 8\u2028": `);
+  expect(more).toEqual([]);
+});
+
 test("trust comes from the verifier's network file", async () => {
   const { chain, contracts } = JSON.parse(networkFile).network;
   const otherChain = networkWith({ chain: { ...chain, genesisHash: `0x${'11'.repeat(32)}` }, checkpoint: undefined });
@@ -191,15 +224,20 @@ test("trust comes from the verifier's network file", async () => {
 
 test('replaced validators cannot sign a block after their replacement, once the network file has that checkpoint', async () => {
   const chain: OwnChainEvidence = documentIn(paid).chain;
-  const firstEpoch = { number: 0, validators: parseGenesisDocument(chain.genesis).validators };
-  const steps = mapSteps(chain.steps, (step) => {
-    const header = { ...decodeHeader(fromHex(step.header)), epoch: 0 };
+  const firstEpoch = { number: 0, validators: parseGenesisDocument(JSON.parse(chain.genesis)).validators };
+  const signAgain = (step: OwnChainEvidence['steps']['ending'], changes = {}) => {
+    const header = { ...decodeHeader(fromHex(step.header)), epoch: 0, ...changes };
     return {
       ...step,
       header: toHex(encodeHeader(header)),
       votes: toHex(certificateFor(network.chain.genesisHash as Hex, firstEpoch, header).votes),
     };
-  });
+  };
+  const earlyEnding = { ...chain.steps, ending: signAgain(chain.steps.ending, { height: 3 }) };
+  await expect(verify(await repack({ ...documentIn(paid), chain: { ...chain, steps: earlyEnding } }, paid))).rejects.toThrow(
+    'not in order',
+  );
+  const steps = mapSteps(chain.steps, (step) => signAgain(step));
   await expect(verify(await repack({ ...documentIn(paid), chain: { ...chain, steps } }, paid))).rejects.toThrow(
     'not part of the verified chain',
   );

@@ -1,32 +1,34 @@
 /** Writes and reads the ZIP container of an evidence file. The reader treats the file as hostile, and unpacks nothing by its name. */
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
-import { type Entry, getFileNameLowLevel } from 'yauzl';
+import type { Entry } from 'yauzl';
 import { ZipFile } from 'yazl';
 import { say } from '../../base/sentence.ts';
 import { VerificationError } from '../../ledger/chain-verifier.ts';
-import { DOCUMENT_BYTES_MAX } from '../../sharing/evidence/document.ts';
+import { DOCUMENT_BYTES_MAX, READINGS_PROOFS_MAX } from '../../sharing/evidence/document.ts';
 import { DOCUMENT_NAME, TABLE_NAME } from '../../sharing/evidence/files.ts';
 import { unreadableEvidence } from '../../sharing/evidence/refusals.ts';
 import type { RandomBytes } from '../import/input-bytes.ts';
 import { isZipBomb, Zip } from '../import/zip.ts';
+import { isUnambiguousZip } from './zip-layout.ts';
 
-/** Each proof has a folder with two files. */
-const ENTRIES_MAX = 16_000;
+/** Each proof has two files. */
+const ENTRIES_MAX = 2 * READINGS_PROOFS_MAX + 10;
 const NAME_BYTES_MAX = 200;
-const ENTRY_EXTRA_BYTES_MAX = 1024;
+/** A larger archive would need the extra fields of ZIP64, which the reader refuses. */
+export const TABLE_BYTES_MAX = 4e9;
 
 export function packEvidence(files: ReadonlyMap<string, string>, table: AsyncIterable<Uint8Array> | null): AsyncIterable<Uint8Array> {
   const zip = new ZipFile();
   const output = zip.outputStream as Readable;
   zip.on('error', (error: Error) => output.destroy(error));
   // The library would compress all buffers at once, which takes much memory for thousands of small proofs.
-  for (const [name, text] of files) zip.addBuffer(Buffer.from(text), name, { compress: name === DOCUMENT_NAME });
+  for (const [name, text] of files) zip.addBuffer(Buffer.from(text), name, { compress: name === DOCUMENT_NAME, forceDosTimestamp: true });
   if (table !== null) {
     const frames = Readable.from(table, { objectMode: false });
     frames.on('error', (error) => output.destroy(error));
     output.on('close', () => frames.destroy());
-    zip.addReadStream(frames, TABLE_NAME, { compress: false });
+    zip.addReadStream(frames, TABLE_NAME, { compress: false, forceDosTimestamp: true });
   }
   zip.end();
   return output;
@@ -47,15 +49,14 @@ export class EvidenceArchive {
       const zip = await Zip.open(file);
       const entries = new Map<string, Entry>();
       for await (const entry of zip.entries()) {
-        if (entries.size >= ENTRIES_MAX || !isWithinLimits(entry)) throw new Error('the directory is too large');
-        // If a name occurs twice or has two spellings, another program could show a file that we have not compared.
-        const name = getFileNameLowLevel(entry.generalPurposeBitFlag, entry.fileNameRaw, entry.extraFields, true);
-        if (entries.has(name) || name !== entry.fileNameRaw.toString()) throw new Error('a name is ambiguous');
+        const name = entry.fileNameRaw.toString();
+        if (entries.size >= ENTRIES_MAX || !isPlain(entry) || entries.has(name)) throw new Error('the directory has an unexpected entry');
         entries.set(name, entry);
       }
+      if (!(await isUnambiguousZip(file, [...entries.values()]))) throw new Error('the layout is ambiguous');
       return new EvidenceArchive(zip, entries);
     } catch (cause) {
-      throw unreadableEvidence(say`it is not a well-formed ZIP file`, cause);
+      throw unreadableEvidence(say`it is not a ZIP file as Vouchsafe writes it`, cause);
     }
   }
 
@@ -66,10 +67,8 @@ export class EvidenceArchive {
 
   /** Checks that the archive has exactly these text files, and otherwise only the table. @throws VerificationError */
   async compare(files: ReadonlyMap<string, string>, hasTable: boolean): Promise<void> {
-    // A program that packs the files again adds entries for their folders.
-    const folders = new Set(['proofs/', ...[...files.keys()].map((name) => name.replace(/\/[^/]*$/, '/'))]);
-    for (const [name, { uncompressedSize }] of this.#entries) {
-      const isExpected = files.has(name) || (hasTable && name === TABLE_NAME) || (folders.has(name) && uncompressedSize === 0);
+    for (const name of this.#entries.keys()) {
+      const isExpected = files.has(name) || (hasTable && name === TABLE_NAME);
       if (!isExpected) throw new VerificationError(say`the file ${JSON.stringify(name)} was added to it`);
     }
     for (const [name, text] of files) {
@@ -103,6 +102,6 @@ export class EvidenceArchive {
   }
 }
 
-function isWithinLimits({ fileNameLength, extraFieldLength, fileCommentLength }: Entry): boolean {
-  return fileNameLength <= NAME_BYTES_MAX && extraFieldLength + fileCommentLength <= ENTRY_EXTRA_BYTES_MAX;
+function isPlain({ fileNameLength, extraFieldLength, fileCommentLength }: Entry): boolean {
+  return fileNameLength <= NAME_BYTES_MAX && extraFieldLength + fileCommentLength === 0;
 }

@@ -10,6 +10,7 @@ import { ethereumReceipt, logsBloom } from '../../ledger/receipt.ts';
 import { snarkjsProof } from '../../proofs/proof.ts';
 import {
   type CertifiedTransaction,
+  canonicalJson,
   type Evidence,
   mapSteps,
   type OwnChainEvidence,
@@ -40,8 +41,11 @@ interface EndedTrade {
 /** @throws AppError `CHAIN_UNREACHABLE`, `EVIDENCE_NOT_AVAILABLE` */
 export const collectEvidence = asking(
   async (provider: ChainProvider, trade: EndedTrade, signal: AbortSignal): Promise<Pick<Evidence, 'chain' | 'readings'>> => {
-    // An offer that was made several times was bought in its last version.
-    const events = mapSteps(eventNames, (name) => required(trade.timeline.findLast(({ event }) => event === name)));
+    const events = mapSteps(eventNames, (name, step) => {
+      // An offer that was made several times was bought in its last version. After a split of the PKG, the first of two records counts.
+      const matching = trade.timeline.filter(({ event }) => event === name);
+      return required(matching.at(step === 'record' ? 0 : -1));
+    });
     const chain = provider.follower === null ? await fetchSigned(provider, events) : await fetchCertified(provider.follower, events);
     return { chain, readings: trade.everyReading ? await fetchReadings(provider, trade.market, events, signal) : [] };
   },
@@ -71,7 +75,7 @@ async function fetchCertified(follower: Follower, events: Steps<TimelineEntry>):
       ...cutDown(linked.block, required(certified[name]).certificate.votes, index, verifier),
       receiptProof: receiptProof(linked, index, verifier),
     }));
-    const chain: OwnChainEvidence = { kind: 'own', genesis: await client.genesis(), validatorChanges, steps };
+    const chain: OwnChainEvidence = { kind: 'own', genesis: canonicalJson(await client.genesis()), validatorChanges, steps };
     checkCertificates(chain, verifier);
     return chain;
   });

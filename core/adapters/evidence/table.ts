@@ -17,6 +17,7 @@ import { VerificationError } from '../../ledger/chain-verifier.ts';
 import { columnMappingOf } from '../../proofs/conditions/column-mapping.ts';
 import { hasTextOfSameNumber } from '../../proofs/conditions/texts.ts';
 import { isMet, tryColumns } from '../../proofs/conditions/trial.ts';
+import { evidenceNotAvailable } from '../../sharing/evidence/refusals.ts';
 import type { RecordedTrade } from '../../sharing/evidence/trade.ts';
 import type { TransferOptions } from '../../sharing/service-ports.ts';
 import { type KeyedFolder, temporaryFolder } from '../datasets/keyed-folder.ts';
@@ -25,11 +26,19 @@ import { cellsFile, openCells, readTableDocument, writeCells } from '../datasets
 import { loadPoseidon } from '../proving/poseidon.ts';
 import { writing } from '../system/atomic-file.ts';
 import { KeyedFile } from '../system/keyed-file.ts';
+import { TABLE_BYTES_MAX } from './archive.ts';
 
 export async function* encodeTable(folder: KeyedFolder, seed: Hex): AsyncGenerator<Uint8Array> {
   const { columns, rows } = await readTableDocument(folder);
   yield encodeManifest({ columns: columns.map(({ zone: _, ...column }) => column), rows, seed, original: null });
-  yield* KeyedFile.pieces(await cellsFile(folder));
+  const cells = await KeyedFile.open(await cellsFile(folder));
+  try {
+    if (cells.size > TABLE_BYTES_MAX)
+      throw evidenceNotAvailable(say`The table is larger than 4 GB.`, say`Save the evidence without the data.`);
+    yield* cells.pieces(0, cells.size);
+  } finally {
+    await cells.close();
+  }
 }
 
 interface Expected {
@@ -68,18 +77,19 @@ export async function withCheckedTable<Result>(
 }
 
 async function requireTraded(table: Table, seed: Hex, { trade, originalSha256 }: Expected, { signal, onProgress }: TransferOptions) {
+  const { requirement, mapping } = trade;
+  const positions = mapping.columns.map(({ position }) => position);
+  const hasOfferedColumns =
+    positions.every((position) => position < table.columns.length) && isDeepStrictEqual(columnMappingOf(table.columns, positions), mapping);
+  if (!hasOfferedColumns) throw new VerificationError(say`the table does not have the offered columns`);
+
   const facts = { seed: fromHex(seed), original: originalSha256 && fromHex(originalSha256), datasetId: BigInt(trade.datasetId) };
   const commitment = await commitTable(table, facts, await loadPoseidon(), { signal, onProgress, pause: () => setImmediate() });
   if (commitment.root !== trade.datasetRoot) throw new VerificationError(say`the table is not the one that the owner recorded`);
 
   // The proof says the same, but this check also holds against somebody who can forge proofs.
-  const { requirement, mapping } = trade;
-  const positions = mapping.columns.map(({ position }) => position);
   const columns = table.columns.map((column, position) => ({ ...column, facts: commitment.columns[position]?.facts ?? [] }));
   const meetsConditions =
-    positions.every((position) => position < columns.length) &&
-    isDeepStrictEqual(columnMappingOf(columns, positions), mapping) &&
-    isMet(tryColumns(requirement, columns, positions), true) &&
-    !(await hasTextOfSameNumber(table, requirement, positions));
+    isMet(tryColumns(requirement, columns, positions), true) && !(await hasTextOfSameNumber(table, requirement, positions));
   if (!meetsConditions) throw new VerificationError(say`the table does not meet the conditions`);
 }

@@ -6,10 +6,9 @@ import { textFile } from '../../adapters/system/text-file.ts';
 import { formatCoins, isFree } from '../../base/coins.ts';
 import { english, say } from '../../base/sentence.ts';
 import { visibleLine } from '../../base/visible-text.ts';
-import { nameForPeople } from '../../dataset/table/exported.ts';
 import type { EvidenceView } from '../../operations/evidence.ts';
+import { describeConditions } from '../../sharing/evidence/report.ts';
 import { addResult, alignedRows, formatSeconds, print, printFields, printToTerminal, setExitCode } from '../output.ts';
-import { requirementLine } from './trade-text.ts';
 
 export async function verify(file: string, options: { readonly network: string; readonly saveData?: string }): Promise<void> {
   const savedData = options.saveData ?? null;
@@ -34,11 +33,10 @@ function printTrade({ network, networkCode, offerId, owner, buyer, price, terms,
     Owner: owner,
     Buyer: buyer,
     Price: isFree(price) ? 'free' : `${formatCoins(BigInt(price))} coins`,
-    Conditions: requirementLine(conditions),
-    'Proved columns': visibleLine(columns.map((column) => nameForPeople(column)).join(', ')),
     'Terms of use': terms === null ? 'none specified' : `the text with the SHA-256 ${terms.slice(2)}`,
     Data: rows === null ? 'not included' : `included (rows: ${rows})`,
   });
+  print('', 'Conditions:', ...describeConditions(conditions, columns));
   const lines = steps.map(({ step, time, block, transaction }) => [
     step,
     time === null ? '' : `${formatSeconds(time)}, block ${block}`,

@@ -2,6 +2,8 @@
  * The document `evidence.json`, from which a verifier derives everything else in an evidence file (docs/spec/evidence.md).
  * It holds only signed, certified or proved bytes. It states no price, party or outcome, so there is no claim that could go unchecked.
  */
+
+import canonicalize from 'canonicalize';
 import { z } from 'zod';
 import { AppError } from '../../base/app-error.ts';
 import { tryParseJson } from '../../base/json.ts';
@@ -13,10 +15,11 @@ import { hexOfLength, hexUpTo } from '../enrolment.ts';
 import { unreadableEvidence } from './refusals.ts';
 
 export const EVIDENCE_FORMAT = { format: 'vouchsafe-evidence', version: 1 } as const;
-export const DOCUMENT_BYTES_MAX = 32 * 2 ** 20;
+export const DOCUMENT_BYTES_MAX = 16 * 2 ** 20;
 /** Enough for 15 million readings. The evidence of a larger table leaves these proofs out, and says so. */
 export const READINGS_PROOFS_MAX = 5000;
 const VALIDATOR_CHANGES_MAX = 1000;
+const GENESIS_LENGTH_MAX = 2 ** 20;
 const TRIE_DEPTH_MAX = 8;
 
 /** The five transactions of a trade. */
@@ -47,7 +50,8 @@ export type CertifiedTransaction = z.infer<typeof certifiedTransaction>;
 
 const ownChain = z.strictObject({
   kind: z.literal('own'),
-  genesis: z.unknown(),
+  /** The genesis document as canonical JSON. It is a text here, so that its size is checked before it is parsed. */
+  genesis: z.string().max(GENESIS_LENGTH_MAX),
   /** The transaction that ended each epoch before the trade's last step, oldest first. */
   validatorChanges: listOf(certifiedTransaction, VALIDATOR_CHANGES_MAX),
   steps: stepsOf(certifiedTransaction.extend({ receiptProof: trieNodes })),
@@ -71,6 +75,9 @@ const documentSchema = z.strictObject({
   table: z.strictObject({ originalSha256: hexOfLength(32).nullable() }).nullable(),
 });
 export type Evidence = z.infer<typeof documentSchema>;
+
+/** RFC 8785 gives each value exactly one text, so a hash of the text identifies the value. */
+export const canonicalJson = (value: unknown): string => canonicalize(value) ?? 'null';
 
 /** @throws AppError `EVIDENCE_UNREADABLE`, `EVIDENCE_NEWER_VERSION` */
 export function parseEvidence(text: string): Evidence {

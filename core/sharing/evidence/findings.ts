@@ -5,21 +5,19 @@ import { coverageOf } from '../../proofs/conditions/coverage.ts';
 import { unitDoubt } from '../../proofs/conditions/unit-doubt.ts';
 import type { RequirementSlot } from '../../proofs/conditions/words.ts';
 import type { Network } from '../network-file.ts';
-import { sealIn } from '../seal/keys.ts';
 import { outlierNotes } from '../trade/stated-outliers.ts';
 import { statedIn } from '../trade/terms-of-use.ts';
 import type { Evidence } from './document.ts';
 import type { RecordedTrade } from './trade.ts';
 
-export function describeOutcome({ outcome, isConfirmedByBuyer, offerDescription }: RecordedTrade): Sentence {
+export function describeOutcome({ outcome, isConfirmedByBuyer, isSealed }: RecordedTrade): Sentence {
   if (outcome === null) return say`Only the external chain shows whether this trade took place, and how it ended.`;
   if (outcome === 'at-fault') return say`The trade was refunded, because the judges found that the data differs from its record.`;
   if (outcome === 'no-verdict')
     return say`The trade was refunded, because neither the buyer nor the judges confirmed the delivery in time.`;
   if (isConfirmedByBuyer) return say`The trade was completed, and the buyer confirmed the delivery.`;
-  return sealIn(offerDescription) === null
-    ? say`The buyer did not confirm the delivery. The judges decided for the owner.`
-    : say`The buyer did not confirm the delivery. The judges ended the trade, but they cannot check sealed data.`;
+  if (isSealed) return say`The buyer did not confirm the delivery. The judges ended the trade, but they cannot check sealed data.`;
+  return say`The buyer did not confirm the delivery. The judges decided for the owner.`;
 }
 
 export function describeChecks({ chain, readings, table }: Evidence, trade: RecordedTrade): Sentence[] {
@@ -30,7 +28,7 @@ export function describeChecks({ chain, readings, table }: Evidence, trade: Reco
       say`All five transactions succeeded, and each is in a block that a quorum of the validators has signed.`,
     );
   checks.push(
-    say`The buyer signed the request, and its text matches the hash of its conditions.`,
+    say`The buyer signed the request, and its conditions match the hash h in the proofs.`,
     say`The owner signed the dataset's record and the offer.`,
     say`The buyer's zero-knowledge proof is valid: example data meets the conditions.`,
     say`The owner's zero-knowledge proof is valid: the recorded statistics meet these conditions (R = R' and h = h').`,
@@ -58,10 +56,11 @@ export function describeLimits(evidence: Evidence, trade: RecordedTrade, network
   ];
 }
 
-function chainLimits({ steps, outcome }: RecordedTrade, { chain, checkpoint, authorities }: Network): Sentence[] {
+function chainLimits({ steps, outcome, market }: RecordedTrade, { chain, checkpoint, authorities }: Network): Sentence[] {
   if (outcome === null)
     return [
-      say`This network uses the external chain with the id ${BigInt(chain.chainId)}. Look up the five transactions there: all must have succeeded, and the last must have the market's event "Ended" for this offer.`,
+      say`This network uses the external chain with the id ${BigInt(chain.chainId)}. Look up the five transactions there. All of them must have succeeded.`,
+      say`The last transaction must follow the purchase, and have the event "Ended" of the contract ${market.address} for this offer. Its state is 3 if the owner was paid, and 4 or 5 if the buyer was refunded.`,
     ];
   const isBeforeCheckpoint = Object.values(steps).some(({ block }) => block !== null && block.height <= (checkpoint?.height ?? 0));
   return [
@@ -74,10 +73,10 @@ function chainLimits({ steps, outcome }: RecordedTrade, { chain, checkpoint, aut
   ];
 }
 
-function proofLimits({ readings, table }: Evidence, { market, requirement, terms, offerDescription }: RecordedTrade): Sentence[] {
+function proofLimits({ readings, table }: Evidence, { market, requirement, terms, isSealed }: RecordedTrade): Sentence[] {
   const limits: Sentence[] = [];
   if (market.ceremony === undefined) limits.push(say`The proving keys had no ceremony, so the party that made them could forge a proof.`);
-  if (sealIn(offerDescription) !== null)
+  if (isSealed)
     limits.push(
       say`This is a sealed share. Its proof covers only the listed conditions, and by default shows only that the data has a time.`,
     );

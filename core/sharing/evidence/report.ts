@@ -1,11 +1,12 @@
 /**
  * Writes `report.txt`, which describes a trade for a reader without Vouchsafe.
  * The text is part of the file format: a verifier compares it byte for byte, so that nobody can edit the report of valid evidence.
- * Any change of wording therefore needs a new version of the format. For the same reason, this file shares no texts with the screens.
+ * Any change of wording therefore needs a new version of the format. For the same reason, this file takes no texts from the screens.
  */
 import { formatCoins, isFree } from '../../base/coins.ts';
 import { FIRST_MEASURE, placeOfFact } from '../../dataset/table/facts.ts';
-import { boundOf, type Claim, type RequirementSlot, unitAsked } from '../../proofs/conditions/words.ts';
+import type { ColumnMapping } from '../../proofs/conditions/column-mapping.ts';
+import { boundOf, type Claim, type Requirement, type RequirementSlot, unitAsked } from '../../proofs/conditions/words.ts';
 import { statedIn } from '../trade/terms-of-use.ts';
 import { type Evidence, type Steps, stepNames } from './document.ts';
 import type { FinalOutcome, RecordedTrade } from './trade.ts';
@@ -47,9 +48,12 @@ const factTexts: Readonly<Record<string, string>> = {
   share: 'the number of rows per million with the most frequent text',
 };
 
+const outlierWarning = "The owner's import counted some readings as missing, such as outliers. No proof covers those readings.";
+
 /** `keyHashes` has the SHA-256 of each circuit's file in the folder `keys`. */
 export function writeReport(evidence: Evidence, trade: RecordedTrade, keyHashes: ReadonlyMap<string, string>): string {
   const { price, exclusiveUntil } = trade.terms;
+  const { terms, outliers } = statedIn(trade.offerDescription);
   return `EVIDENCE OF A TRADE
 
 Anybody can edit a text file, so verify the ZIP file before you rely on this report.
@@ -69,17 +73,18 @@ THE TRADE
   Request       ${trade.requestId}
   Dataset       ${trade.datasetId}
   Root          ${trade.datasetRoot}
-  Terms of use  ${statedIn(trade.offerDescription).terms?.replace('0x', 'the text with the SHA-256 ') ?? 'none specified'}
+  Terms of use  ${terms?.replace('0x', 'the text with the SHA-256 ') ?? 'none specified'}
   Data          ${evidence.table === null ? 'not included' : 'included in table.bin; add --save-data FILE.csv to the command to save it'}
 
 The root is a hash of all readings. After recording it, the owner cannot change a reading unnoticed.
 
 THE BUYER'S CONDITIONS
 
-${describeConditions(trade).join('\n')}
+${describeConditions(trade.requirement, trade.mapping.columns).join('\n')}
 
-Units are UCUM codes. For example, "Cel" means degrees Celsius.
-
+Units are UCUM codes. For example, "Cel" means degrees Celsius. A proof converts units even if they
+measure different things, such as Hz and revolutions per minute, so compare the units yourself.
+${outliers === undefined ? '' : `\n${outlierWarning}\n`}
 THE STEPS
 
 ${describeSteps(trade).join('\n')}
@@ -117,13 +122,16 @@ Vouchsafe lists the limits of this particular trade when it verifies the file. I
 `;
 }
 
-function describeOutcome({ outcome, isConfirmedByBuyer }: RecordedTrade): string {
+function describeOutcome({ outcome, isConfirmedByBuyer, isSealed }: RecordedTrade): string {
   if (outcome === null) return 'Not shown by this file. Look up the five transactions below on the external chain.';
-  return isConfirmedByBuyer ? 'Completed. The buyer confirmed the delivery.' : outcomeTexts[outcome];
+  if (isConfirmedByBuyer) return 'Completed. The buyer confirmed the delivery.';
+  if (isSealed && outcome === 'paid') return 'The buyer did not confirm the delivery, and the judges cannot check sealed data.';
+  return outcomeTexts[outcome];
 }
 
-function describeConditions({ requirement, mapping }: RecordedTrade): string[] {
-  return mapping.columns.flatMap(({ title, unit, decimals, rounded }, index) => {
+/** Returns a line for each column and each condition. Members' texts are quoted, so that a column's name cannot pose as a condition. */
+export function describeConditions(requirement: Requirement, columns: ColumnMapping['columns']): string[] {
+  return columns.flatMap(({ title, unit, decimals, rounded }, index) => {
     const slot = requirement.slots[index] as RequirementSlot;
     const step = slot.kind === 'number' ? `, in steps of ${Number(`1e${-decimals}`)}${unit && ` ${quoted(unit)}`}` : '';
     const column = `  Requested as ${quoted(slot.asks)}: the owner's ${slot.kind} column ${quoted(title)}${step}${rounded ? ', rounded' : ''}`;

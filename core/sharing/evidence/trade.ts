@@ -13,9 +13,11 @@ import type { Requirement } from '../../proofs/conditions/words.ts';
 import { datasetIdOf } from '../../proofs/identifiers.ts';
 import { type Groth16Proof, snarkjsProof } from '../../proofs/proof.ts';
 import type { Network, TradeMarket } from '../network-file.ts';
+import { isSealedTrade } from '../seal/sale.ts';
 import type { RequestTerms, SaleState } from '../trade/market.ts';
 import { describedHash } from '../trade/messages.ts';
 import { offerSignals, receiptSigners } from '../trade/offer-call.ts';
+import { matchesStatedPrice } from '../trade/stated-price.ts';
 import { isRecordSigned } from '../typed-data.ts';
 import type { CallArguments, MarketCodec } from './calls.ts';
 import type { ReadingsProof, Steps } from './document.ts';
@@ -49,6 +51,7 @@ export interface RecordedTrade {
   readonly mapping: ColumnMapping;
   /** The offer's description as JSON. No proof covers its fields apart from the mapping. */
   readonly offerDescription: string;
+  readonly isSealed: boolean;
   /** The numbers of the storage nodes that have signed a promise to deliver. */
   readonly storageNodes: readonly number[];
   /** Null on an external chain. */
@@ -86,6 +89,7 @@ export function checkTrade(steps: Steps<CheckedTransaction>, readings: readonly 
   const offerId = tradeOfferId(requestId, datasetId);
   demand(offer.requestId === requestId, say`the offer answers another request`);
   demand(offer.datasetId === datasetId && steps.offer.sender === owner, say`the offer does not belong to the recorded dataset`);
+  demand(matchesStatedPrice(offer.words, request.terms), say`the owner made the offer for another price or exclusive period`);
   const mapping = readPublishedMapping(offer.words, requirement, offer.statement.answer, hash);
   demand(mapping !== null, say`the offer describes other columns than it proves`);
   const signers = offer.receipts.length > market.proxies.length ? [] : receiptSigners(offer, chainId, market);
@@ -98,6 +102,11 @@ export function checkTrade(steps: Steps<CheckedTransaction>, readings: readonly 
 
   const { ending } = steps;
   const confirmed = ending.to === market.address && ending.sender === buyer ? codec.call('confirm', ending.data) : null;
+  const isConfirmedByBuyer = confirmed?.offerId === offerId;
+  const outcome = outcomeIn(ending, market.address, offerId, codec);
+  demand(!isConfirmedByBuyer || outcome === null || outcome === 'paid', say`the last transaction does not end this trade`);
+  demand(isInOrder(steps), say`the steps of the trade are not in order`);
+
   const example = request.statement;
   const requestSignals = [
     1n,
@@ -121,9 +130,10 @@ export function checkTrade(steps: Steps<CheckedTransaction>, readings: readonly 
     requirement,
     mapping,
     offerDescription: offer.words,
+    isSealed: isSealedTrade(request.terms.price, request.words, offer.words),
     storageNodes: signers.map(({ index }) => index),
-    outcome: outcomeIn(ending, market.address, offerId, codec),
-    isConfirmedByBuyer: confirmed?.offerId === offerId,
+    outcome,
+    isConfirmedByBuyer,
     proofs: [
       requirementProof('request', requestSignals, snarkjsProof(example.proof)),
       requirementProof('offer', offerSignals(offer, request.requirementHash, datasetRoot), snarkjsProof(offer.statement.proof)),
@@ -134,6 +144,13 @@ export function checkTrade(steps: Steps<CheckedTransaction>, readings: readonly 
 
 function demand(holds: boolean, reason: Sentence): asserts holds {
   if (!holds) throw new VerificationError(reason);
+}
+
+/** Replaced validators can still sign blocks of their own time. The order keeps them from giving a later trade a false ending. */
+function isInOrder({ request, record, offer, purchase, ending }: Steps<CheckedTransaction>): boolean {
+  const precedes = ({ block: earlier }: CheckedTransaction, { block: later }: CheckedTransaction) =>
+    earlier === null || later === null || (earlier.hash === later.hash ? earlier.index < later.index : earlier.height < later.height);
+  return precedes(request, offer) && precedes(record, offer) && precedes(offer, purchase) && precedes(purchase, ending);
 }
 
 /** Each of these functions emits an event, and a failed transaction has no logs. A block can contain failed transactions. */

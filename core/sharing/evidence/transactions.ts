@@ -5,6 +5,7 @@
 import { Transaction } from 'ethers/transaction';
 import { isAppError } from '../../base/app-error.ts';
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
+import { tryParseJson } from '../../base/json.ts';
 import { say } from '../../base/sentence.ts';
 import { decodeHeader } from '../../ledger/block.ts';
 import { type BlockId, type ChainVerifier, decoded, rbftCertificate, VerificationError } from '../../ledger/chain-verifier.ts';
@@ -13,11 +14,13 @@ import { includedItem } from '../../ledger/merkle-patricia-trie.ts';
 import { ethereumReceiptLogs, type Log } from '../../ledger/receipt.ts';
 import { epochAfter, type LedgerEpoch } from '../../ledger/system-transactions.ts';
 import type { Network } from '../network-file.ts';
-import { type CertifiedTransaction, type Evidence, mapSteps, type OwnChainEvidence, type Steps } from './document.ts';
+import { type CertifiedTransaction, canonicalJson, type Evidence, mapSteps, type OwnChainEvidence, type Steps } from './document.ts';
 import { evidenceOfOtherNetwork } from './refusals.ts';
 
 /** A block with a valid certificate, and the logs that one of its transactions has emitted. */
 export interface FinalPlace extends BlockId {
+  /** The transaction's position in the block. */
+  readonly index: number;
   readonly atSeconds: number;
   /** How many of the validators' groups have signed the block. */
   readonly signedGroups: number;
@@ -67,7 +70,15 @@ export function checkCertificates(chain: OwnChainEvidence, verifier: ChainVerifi
     const receipt = includedItem(fromHex(header.receiptsRoot), step.index, step.receiptProof.map(fromHex), verifier.keccak256);
     if (receipt === null) throw new VerificationError(say`the receipts of block ${height} do not match its header`);
     const logs = decoded(() => ethereumReceiptLogs(receipt));
-    const block = { height, hash, atSeconds: header.timestampSeconds, signedGroups: votes.groups.length, groups: committee.groups, logs };
+    const block = {
+      height,
+      hash,
+      index: step.index,
+      atSeconds: header.timestampSeconds,
+      signedGroups: votes.groups.length,
+      groups: committee.groups,
+      logs,
+    };
     return { transaction, block };
   });
 }
@@ -90,10 +101,13 @@ function certify(entry: CertifiedTransaction, epochs: readonly LedgerEpoch[], ve
 
 function genesisIn(chain: OwnChainEvidence): GenesisDocument {
   try {
-    return parseGenesisDocument(chain.genesis);
+    const genesis = parseGenesisDocument(tryParseJson(chain.genesis));
+    // Anything that parsing drops would be in the file without being covered by the hash.
+    if (canonicalJson(genesis) === chain.genesis) return genesis;
   } catch (error) {
-    throw isAppError(error) ? new VerificationError(say`the genesis document is malformed`) : error;
+    if (!isAppError(error)) throw error;
   }
+  throw new VerificationError(say`the genesis document is malformed`);
 }
 
 function signedCall(raw: Hex, network: Network): Omit<CheckedTransaction, 'block'> {

@@ -5,11 +5,15 @@ import type { TradeOffer, TradeReader } from '../trade/market.ts';
 import { sealIn } from './keys.ts';
 
 /** Both sides must have asked for the seal, and the price must be the least. Otherwise an owner could evade the check of a real sale. */
+export function isSealedTrade(price: bigint, requestDescription: string, offerDescription: string): boolean {
+  return price === PRICE_MIN_WEI && orderIn(requestDescription)?.share?.seal !== undefined && sealIn(offerDescription) !== null;
+}
+
+/** Reads a sale from the chain, and applies {@link isSealedTrade}. */
 export async function isSealedSale(
   trade: Pick<TradeReader, 'request' | 'requestWords' | 'offerWords'>,
   { offerId, requestId }: Pick<TradeOffer, 'offerId' | 'requestId'>,
 ): Promise<boolean> {
-  if ((await trade.request(requestId))?.price !== PRICE_MIN_WEI) return false;
-  if (orderIn(await trade.requestWords(requestId))?.share?.seal === undefined) return false;
-  return sealIn((await trade.offerWords(offerId)).words) !== null;
+  const request = await trade.request(requestId);
+  return request !== null && isSealedTrade(request.price, await trade.requestWords(requestId), (await trade.offerWords(offerId)).words);
 }

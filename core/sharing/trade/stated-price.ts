@@ -17,17 +17,22 @@ export function statedPrice({ price, exclusiveUntil }: Pick<RequestTerms, 'price
   return { price: String(price), ...(exclusiveUntil > 0n && { exclusiveUntil: String(exclusiveUntil) }) };
 }
 
-/** An offer of 0.2.0 or earlier states no price, and passes. @throws AppError `OFFER_OTHER_PRICE` */
+/** An offer of 0.2.0 or earlier states no price, and passes. */
+export function matchesStatedPrice(offerDescription: string, terms: RequestTerms): boolean {
+  const stated: Record<string, unknown> = Object(tryParseJson(offerDescription));
+  const { price, exclusiveUntil } = statedPrice(terms);
+  return stated.price === undefined || (stated.price === price && stated.exclusiveUntil === exclusiveUntil);
+}
+
+/** @throws AppError `OFFER_OTHER_PRICE` */
 export async function requireStatedPrice(
   trade: Pick<TradeReader, 'request' | 'offerWords'>,
   { offerId, requestId }: Pick<TradeOffer, 'offerId' | 'requestId'>,
 ): Promise<void> {
-  const stated: Record<string, unknown> = Object(tryParseJson((await trade.offerWords(offerId)).words));
-  if (stated.price === undefined) return;
+  const { words } = await trade.offerWords(offerId);
   const request = await trade.request(requestId);
   assert(request !== null, 'an offer must answer a request');
-  const { price, exclusiveUntil } = statedPrice(request);
-  if (stated.price === price && stated.exclusiveUntil === exclusiveUntil) return;
+  if (matchesStatedPrice(words, request)) return;
   throw new AppError('OFFER_OTHER_PRICE', {
     what: 'The owner made this offer for another price or exclusive period than its request has.',
     consequence: 'Nobody gets its key. A locked price goes back to the buyer after 7 days.',

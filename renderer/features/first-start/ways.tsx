@@ -4,6 +4,7 @@ import { Button as AriaButton } from 'react-aria-components';
 import { useApp } from '../../app/state.tsx';
 import { useTexts } from '../../app/texts.ts';
 import { Button, Stack, Text } from '../../ui/index.ts';
+import { useOpenVerifier } from '../evidence/verifier.tsx';
 import styles from './first-start.module.css';
 
 export type Way = 'join' | 'share' | 'run' | 'sample' | 'restore' | 'authority' | 'validator';
@@ -37,6 +38,7 @@ export function WelcomeWays({ onChoose }: WaysProps) {
 
 export function OperatorWays({ onChoose }: WaysProps) {
   const t = useTexts('first-start');
+  const openVerifier = useOpenVerifier();
   return (
     <section className={styles.operators}>
       <Text as="h2" tone="quiet">
@@ -47,6 +49,7 @@ export function OperatorWays({ onChoose }: WaysProps) {
           {t(`way.${way}`)}
         </Button>
       ))}
+      <Button onPress={openVerifier}>{t('way.evidence')}</Button>
     </section>
   );
 }

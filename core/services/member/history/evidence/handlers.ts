@@ -93,11 +93,14 @@ async function findTable(home: LocalHome, { offerId, datasetId }: TradeOffer): P
 function describeContents(table: StoredTable | null, isSealed: boolean): Sentence[] {
   const contents = [
     say`The pseudonyms of owner and buyer, the price, the times and the outcome. A member of the network can look up the other trades of these pseudonyms.`,
-    say`The request and the offer as all members see them: conditions, titles, keywords, units, and the size and period of the data.`,
-    say`The network's first accounts and the addresses of its validators, unless it uses an external chain.`,
+    say`The request and the offer as all members see them: conditions, titles, keywords, units, and the size and period of the data. They also identify a listing, subscription or share that the trade belongs to.`,
+    say`The network's first accounts and the host names of its validators, which can name their companies. This does not apply to an external chain.`,
   ];
   if (table === null)
-    return [...contents, say`No reading, no secret key and no real name, unless somebody has written a name into a title.`];
+    return [
+      ...contents,
+      say`The file has no reading and no secret key. It names neither the owner nor the buyer, unless a title or a host name does.`,
+    ];
   const { rows, columns } = table.document;
   contents.push(
     say`Every reading of the table, without encryption (rows: ${rows}, columns: ${columns.length}). Check that the terms of use allow you to pass it on.`,
