@@ -31,12 +31,19 @@ import { marketOutcomes, type TradeOffer } from './market.ts';
 import type { SaleProxy } from './ports.ts';
 import { endOf, receiverOf, type TradeTools } from './tools.ts';
 
+const proxyIndexes = z.array(z.int().min(1)).max(255);
+/** How the buyer got the data's key. `verified` lists the proxies whose fragments gave that key, by their number in the offer's market. */
+const keyDeliverySchema = z.strictObject({ by: z.enum(['proxies', 'authorities']), verified: proxyIndexes, faulty: proxyIndexes });
+export type KeyDelivery = z.infer<typeof keyDeliverySchema>;
+
 const facts = z.strictObject({
   version: z.literal(2),
   offerId: z.string().regex(/^(0|[1-9][0-9]{0,77})$/),
   requestId: hexOfLength(32),
   datasetId: hexOfLength(32),
   pseudonymIndex: z.int().min(0),
+  /** Missing until the key has arrived, and in the purchases of older versions. */
+  keyDelivery: keyDeliverySchema.exactOptional(),
 });
 const fetched = facts.extend({ header: hexUpTo(2048), context: hexUpTo(2048) });
 /** `key` decrypts the data. Storing the key here is safe, because the purchase is encrypted on disk. */
@@ -123,9 +130,9 @@ export function boughtMachine(tools: TradeTools, ports: BoughtPorts): Machine<Bo
           const end = await refunded(tools, work);
           if (end !== undefined) return end;
           const { offer, record } = await onChain(tools, work);
-          const key = await openHeader(tools, ports, work, offer, record);
-          if (key === null) return { ...factsOf(work), state: 'refused', reason: 'the header cannot be decrypted' };
-          return { ...work, state: 'opened', key: toHex(key) };
+          const { key, keyDelivery } = await openHeader(tools, ports, work, offer, record);
+          if (key === null) return { ...factsOf(work), keyDelivery, state: 'refused', reason: 'the header cannot be decrypted' };
+          return { ...work, state: 'opened', key: toHex(key), keyDelivery };
         },
       },
       opened: {
@@ -165,8 +172,8 @@ async function onChain({ chain, trade }: TradeTools, work: BoughtWork): Promise<
   return { offer, record };
 }
 
-function factsOf({ version, offerId, requestId, datasetId, pseudonymIndex }: BoughtWork) {
-  return { version, offerId, requestId, datasetId, pseudonymIndex };
+function factsOf({ version, offerId, requestId, datasetId, pseudonymIndex, keyDelivery }: BoughtWork) {
+  return { version, offerId, requestId, datasetId, pseudonymIndex, ...(keyDelivery && { keyDelivery }) };
 }
 
 async function ended(tools: TradeTools, work: BoughtWork, received: boolean): Promise<BoughtWork | undefined> {
@@ -292,7 +299,7 @@ export function offerChanged(cause?: unknown): AppError {
 
 /**
  * Recovers the key that decrypts the data. First tries to combine the fragments of t proxies.
- * If that fails, asks the authorities for the dataset's identity key, and decrypts the header directly. Returns null if both ways fail.
+ * If that fails, asks the authorities for the dataset's identity key, and decrypts the header directly. The key is null if both ways fail.
  */
 async function openHeader(
   tools: TradeTools,
@@ -300,7 +307,7 @@ async function openHeader(
   work: Extract<BoughtWork, { state: 'bought' }>,
   offer: TradeOffer,
   record: ChainDataRecord,
-): Promise<Uint8Array | null> {
+): Promise<{ readonly key: Uint8Array | null; readonly keyDelivery: KeyDelivery }> {
   const { engine, parameters, place, pkg, keysOf } = tools;
   const keys = keysOf(work.pseudonymIndex);
   const receiverIdentity = receiverOf(place, offer.buyer, offer.offerId);
@@ -308,10 +315,13 @@ async function openHeader(
   const faulty = new Set<number>();
   const opened = await openWithFragments(tools, work, { key, receiverIdentity, record }, faulty);
   for (const index of faulty) onFaultyProxy?.(index);
-  if (opened !== null) return opened;
+  if (opened !== null) return { key: opened.key, keyDelivery: { by: 'proxies', verified: opened.verified, faulty: [...faulty] } };
   const context = decodeSourceContext(fromHex(work.context));
   const datasetKey = await pkg.datasetKey(keys, context.ownerIdentity, offer.offerId);
-  return decapsulate(engine, parameters, datasetKey, decodeHeader(engine, fromHex(work.header)), context);
+  return {
+    key: decapsulate(engine, parameters, datasetKey, decodeHeader(engine, fromHex(work.header)), context),
+    keyDelivery: { by: 'authorities', verified: [], faulty: [...faulty] },
+  };
 }
 
 async function openWithFragments(
@@ -319,7 +329,7 @@ async function openWithFragments(
   work: Extract<BoughtWork, { state: 'bought' }>,
   { key, receiverIdentity, record }: { readonly key: IdentityKey; readonly receiverIdentity: string; readonly record: ChainDataRecord },
   faulty: Set<number>,
-): Promise<Uint8Array | null> {
+): Promise<{ readonly key: Uint8Array; readonly verified: number[] } | null> {
   const offerId = BigInt(work.offerId);
   const { threshold, proxies: named } = place.market;
   const { grantHash: offered } = await trade.offerWords(offerId);
@@ -347,7 +357,10 @@ async function openWithFragments(
     const { grant, grantContext } = parts;
     const verdict = open(engine, parameters, key, { grant, grantContext, sourceContext, header, fragments, recorded });
     for (const culprit of verdict.faultyProxies) faulty.add(culprit);
-    if (verdict.opened) return verdict.key;
+    if (verdict.opened) {
+      const verified = fragments.map((fragment) => fragment.index).filter((sender) => !faulty.has(sender));
+      return { key: verdict.key, verified: verified.sort((left, right) => left - right) };
+    }
     // If a proxy is at fault, the fragments of other proxies can still succeed. In all other cases, more fragments do not help.
     if (verdict.party !== 'proxies') return null;
   }

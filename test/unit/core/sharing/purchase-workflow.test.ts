@@ -141,7 +141,10 @@ test.each<[readonly ProxyBehaviour[], 'proxies' | 'PKG']>([
   [['lost its disk', 'lost its disk', 'hangs', 'hangs'], 'PKG'],
 ])('if the proxies behave as %j, the buyer gets the key from the %s', async (behaviours, from) => {
   const { run, pkgAsked, unpacked, expectedKey, calls, faulty } = await sold(behaviours);
-  expect(await run()).toMatchObject({ state: 'ended', outcome: 'paid', received: true });
+  const honest = behaviours.flatMap((behaviour, position) => (behaviour === 'honest' ? [position + 1] : []));
+  const keyDelivery =
+    from === 'PKG' ? { by: 'authorities', verified: [], faulty } : { by: 'proxies', verified: honest.slice(0, 2), faulty };
+  expect(await run()).toMatchObject({ state: 'ended', outcome: 'paid', received: true, keyDelivery });
   expect(unpacked).toEqual([expectedKey]);
   expect(pkgAsked).toEqual(from === 'PKG' ? ['dataset key'] : []);
   expect(calls).toEqual(['confirm']);

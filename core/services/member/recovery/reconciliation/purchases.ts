@@ -39,7 +39,7 @@ export async function comparePurchases(comparison: Comparison): Promise<void> {
 
 async function comparePurchase({ home, chain, loss, report, writes }: Comparison, work: BoughtWork): Promise<void> {
   const { documents } = home;
-  const { version, offerId, requestId, datasetId, pseudonymIndex } = work;
+  const { version, offerId, requestId, datasetId, pseudonymIndex, keyDelivery } = work;
   const facts = { version, offerId, requestId, datasetId, pseudonymIndex };
   const save = (next: BoughtWork) => writes.push(() => documents.save(boughtDocument(offerId), next));
   const state = chain.offer(BigInt(offerId))?.state ?? 'none';
@@ -69,7 +69,8 @@ async function comparePurchase({ home, chain, loss, report, writes }: Comparison
   // An offer that has ended unsold can be bought again.
   const outcome = marketOutcomes.find((each) => each === state) ?? 'unsold';
   const received = hasPassedCheck(work) || isOwed;
-  if (received || hasData || outcome !== 'unsold') save({ ...facts, state: 'ended', outcome, received });
+  if (received || hasData || outcome !== 'unsold')
+    save({ ...facts, state: 'ended', outcome, received, ...(keyDelivery && { keyDelivery }) });
   else writes.push(() => removeRecord(documents, boughtDocument(offerId)));
 }
 
