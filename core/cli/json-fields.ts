@@ -28,6 +28,7 @@ import { statedView } from '../operations/offers.ts';
 import { operatorOperations } from '../operations/operator.ts';
 import * as operator from '../operations/operator-views.ts';
 import { previewOperations, previewView } from '../operations/previews.ts';
+import { checkResult, protectionStep, protectionView } from '../operations/protection.ts';
 import { checksView, leftOutReasons, receivedView } from '../operations/purchases.ts';
 import { reconciliationView, unpaidView } from '../operations/reconciliation.ts';
 import { matchView, requirementView, termsView } from '../operations/requests.ts';
@@ -280,6 +281,22 @@ const delegate = {
   lastTradeSeconds: named('lastTrade', seconds.nullable()),
   obstacle: error.omit({ consequence: true }).nullable(),
 };
+
+const protection = object(
+  {
+    offerId,
+    conditions: textOrNull,
+    ...renamed(protectionView, { isOffline: 'offline' }),
+    ...pick(protectionView, 'parties', 'limits'),
+    steps: list({
+      ...omit(protectionStep, 'block'),
+      block: object({ number: int, atSeconds: named('time', seconds) }).nullable(),
+      certificate: operator.blockProofView.nullable(),
+    }),
+    results: z.array(checkResult).optional(),
+  },
+  'With `--check`, the exit status is 1 unless both `results` have passed. A `certificate` counts its groups from 0.',
+);
 
 const declarations = {
   demo: object(
@@ -653,6 +670,8 @@ const declarations = {
     { ...evidenceView.shape, savedData: textOrNull },
     'The exit status is 1 if a check fails, and 2 if the rest must be looked up on an external chain.',
   ),
+  'offer protection': protection,
+  'purchase protection': protection,
   'purchase origin': object({
     offerId,
     owner,

@@ -23,6 +23,7 @@ import { namingOperations } from './naming.ts';
 import { networkOperations } from './network.ts';
 import { offerOperations } from './offers.ts';
 import { partOperations } from './parts.ts';
+import { protectionOperations } from './protection.ts';
 import { purchaseOperations } from './purchases.ts';
 import { reconciliationOperations } from './reconciliation.ts';
 import { requestOperations } from './requests.ts';
@@ -41,6 +42,7 @@ export const operations = {
   ...offerOperations,
   ...purchaseOperations,
   ...evidenceOperations,
+  ...protectionOperations,
   ...catalogueOperations,
   ...listingOperations,
   ...orderOperations,

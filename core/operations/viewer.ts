@@ -96,6 +96,8 @@ export type ViewerPeriods = z.infer<typeof viewerPeriods>;
 
 export const viewerPeriod = viewerPeriods.omit({ count: true }).extend({
   reason: localizedText.nullable(),
+  /** The member's trades of this period, oldest first. A feed has one for each subscriber. */
+  offerIds: z.array(offerIdText),
   /** The reading that broke a promise, with `from` equal to `to`. For a gap, `value` and `bound` are null. */
   cause: range.extend({ series: seriesName.nullable(), value: figure, bound: figure }).nullable(),
 });

@@ -77,6 +77,7 @@ const channelsOf: Readonly<Record<string, readonly ChannelName[]>> = {
   'purchase confirm': ['purchase.confirm'],
   'purchase received': ['received.list'],
   'purchase check': ['received.check'],
+  'purchase protection': ['protection.get', 'protection.check', 'protection.block'],
   'purchase origin': ['market.origin'],
   'catalogue list': ['catalogue.list', 'listing.search'],
   'catalogue show': [

@@ -410,13 +410,15 @@ export class TableDatasets extends HomeFolders {
     return this.#committing(facts.datasetId, () => this.#commitment(facts, options));
   }
 
-  async #commitment({ datasetId, seed }: TableFacts, { signal, onProgress }: TransferOptions): Promise<Commitment> {
-    const folder = this.ownFiles(datasetId);
-    // Reuse the stored commitment. It was computed from this folder's table and written atomically, so it is current and complete.
-    const cached = tryParseJson(readNote(folder, commitmentName), revived);
-    if (cached !== undefined) return cached as Commitment;
+  /** Recomputes the root of an own dataset from its table, without the stored commitment. A changed file gives zero. */
+  recomputeOwn(facts: TableFacts, options: TransferOptions): Promise<bigint> {
+    const root = this.#hashOwn(facts, options).then((commitment) => commitment.root);
+    return unlessDamaged(root, 0n);
+  }
+
+  #hashOwn({ datasetId, seed }: TableFacts, { signal, onProgress }: TransferOptions): Promise<Commitment> {
     const watch = { signal, onProgress, pause: () => new Promise((resolve) => setImmediate(resolve)) };
-    const commitment = await withTable(folder, async (table, document) =>
+    return withTable(this.ownFiles(datasetId), async (table, document) =>
       commitTable(
         table,
         { seed: fromHex(seed), original: committedOriginal(document), datasetId: BigInt(datasetId) },
@@ -424,6 +426,14 @@ export class TableDatasets extends HomeFolders {
         watch,
       ),
     );
+  }
+
+  async #commitment({ datasetId, seed }: TableFacts, options: TransferOptions): Promise<Commitment> {
+    const folder = this.ownFiles(datasetId);
+    // Reuse the stored commitment. It was computed from this folder's table and written atomically, so it is current and complete.
+    const cached = tryParseJson(readNote(folder, commitmentName), revived);
+    if (cached !== undefined) return cached as Commitment;
+    const commitment = await this.#hashOwn({ datasetId, seed }, options);
     await notePayload(folder, seed, commitment.root);
     await writeNote(folder, commitmentName, JSON.stringify(commitment, withIntegers));
     return commitment;

@@ -5,7 +5,7 @@ import { ChainProvider } from '../../adapters/chain/ethers-provider.ts';
 import { readGenesisFile } from '../../adapters/ledger/genesis-file.ts';
 import { textFile } from '../../adapters/system/text-file.ts';
 import { say } from '../../base/sentence.ts';
-import { verifyBlock } from '../../services/operator/inspection/block-verification.ts';
+import { verifyBlock } from '../../services/network/block-verification.ts';
 import { readNetworkFile } from '../../sharing/network-file.ts';
 import { argumentInvalid, wholeNumber } from '../arguments.ts';
 import { addResult, formatSeconds, print, printFields } from '../output.ts';

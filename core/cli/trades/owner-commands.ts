@@ -5,6 +5,7 @@ import { datasetCommand } from '../datasets/dataset-commands.ts';
 import { acceptUnsealedOption } from '../datasets/unsealed-option.ts';
 import { ignoredOption } from '../help.ts';
 import { homeCommand } from '../home-command.ts';
+import { addProtectionCommand } from './protection-command.ts';
 
 const offerActions = () => import('./offer-actions.ts');
 const previewOption = (description: string) => new Option('--preview <level>', description).choices(['chart', 'rows']);
@@ -41,6 +42,7 @@ function offerCommand(): Command {
     .addOption(acceptUnsealedOption())
     .action(async (offerId, options) => (await offerActions()).resume(offerId, options));
   homeCommand(offer, 'list', 'list your offers and their next steps').action(async (options) => (await offerActions()).list(options));
+  addProtectionCommand(offer, 'owner');
   homeCommand(offer, 'earnings', 'show what you earned in each month, or list the paid sales of one period')
     .argument('[period]', 'a month such as 2026-03, or a year')
     .action(async (period, options) => (await import('./payment-actions.ts')).showPayments('owner', period, options));

@@ -2,6 +2,7 @@
 
 import { Command } from 'commander';
 import { homeCommand } from '../home-command.ts';
+import { addProtectionCommand } from './protection-command.ts';
 
 const purchaseActions = () => import('./purchase-actions.ts');
 const receivedActions = () => import('./received-actions.ts');
@@ -37,6 +38,7 @@ export function purchaseCommand(): Command {
   homeCommand(purchase, 'check', 'check again that received data is what the owner recorded')
     .argument('<offer>', 'id of the offer')
     .action(async (offerId, options) => (await receivedActions()).check(offerId, options));
+  addProtectionCommand(purchase, 'consumer');
   homeCommand(purchase, 'origin', 'show the owner, request, price, terms of use and rounding of received data')
     .argument('<offer>', 'id of the offer')
     .action(async (offerId, options) => (await receivedActions()).origin(offerId, options));

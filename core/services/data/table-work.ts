@@ -139,6 +139,7 @@ export const tableWork: { readonly [Name in TableWorkName]: TableWork<GivenTo<Na
   recompute: { takes: [offerIdText, hash] },
   commit: { takes: [facts], writes: ({ datasetId }) => datasetId },
   commitment: { takes: [facts], writes: ({ datasetId }) => datasetId },
+  recomputeOwn: { takes: [facts] },
   facts: { takes: [facts] },
   cells: { takes: [id, position] },
   encrypt: { takes: [encryptedFacts, key, label], writes: ({ datasetId }) => datasetId },

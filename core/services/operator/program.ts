@@ -248,9 +248,8 @@ export function openOperatorProgram({ home, lock, signal, peer, network, log }: 
       return { number: height, hash, parentHash, atSeconds, epoch, view, transactionsRoot, stateRoot, receiptsRoot, gasUsed, transactions };
     },
     'ownNetwork.checkBlock': async ({ number }) => {
-      const { hash, block, certificate, committee, signers: groups } = await (await inspection()).verify(number);
-      const signers = groups.map(({ group, keys }) => ({ group, members: committee.members(group).length, keys: [...keys] }));
-      return { hash, epoch: block.header.epoch, view: certificate.view, groups: committee.groups, signers };
+      const { describeFinality } = await import('../network/block-verification.ts');
+      return describeFinality(await (await inspection()).verify(number));
     },
     'ownNetwork.validators': async () => (await inspection()).survey(),
     'ownNetwork.epoch': () => operator.use(describeEpoch),

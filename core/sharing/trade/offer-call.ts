@@ -26,8 +26,11 @@ export interface OfferCall {
   readonly words: string;
 }
 
+/** The part of an offer that its event repeats. */
+type OfferInputs = Pick<OfferCall, 'requestId' | 'datasetId'> & { readonly statement: Omit<SentStatement, 'proof'> };
+
 /** Returns the 14 public inputs of an offer's proof. The market takes `requirementHash` from the request, and `datasetRoot` from the record. */
-export function offerSignals({ requestId, datasetId, statement }: OfferCall, requirementHash: bigint, datasetRoot: bigint): bigint[] {
+export function offerSignals({ requestId, datasetId, statement }: OfferInputs, requirementHash: bigint, datasetRoot: bigint): bigint[] {
   const binding = tradeBinding(tradeOfferId(requestId, datasetId));
   return [1n, requirementHash, datasetRoot, BigInt(datasetId), binding, statement.answer, ...statement.summaries];
 }

@@ -1,6 +1,7 @@
-/** Answers the window's calls about listings, shares and deletions that need several processes. The window never sees a copy. */
+/** Answers the window's calls about listings, shares, trades and deletions that need several processes. Copies stay hidden. */
 import type { DeletionView } from '../../../core/operations/deletions.ts';
 import { pageOf } from '../../../core/operations/page.ts';
+import type { TradeRef } from '../../../core/operations/protection.ts';
 import type { ShareView } from '../../../core/operations/shares.ts';
 import type { OperationName, RequestOf, ResponseOf } from '../../../core/operations/table.ts';
 import { viewOfError } from '../../../core/services/hosting/link.ts';
@@ -79,6 +80,8 @@ const handlers: { readonly [Name in ChannelName]?: (homes: Homes, request: Windo
     if (await hasCopy(homes)) await homes.delegate('listing.limitDeposits', request);
     return homes.vault('listing.limitDeposits', request);
   },
+  'protection.get': (homes, request) => askHomeOfTrade(homes, 'protection.get', request),
+  'protection.check': (homes, request) => askHomeOfTrade(homes, 'protection.check', request),
   'dataset.delete': deleteDataset,
   'deletion.list': async (homes, request) => {
     if (!(await hasCopy(homes, request.datasetId))) return homes.vault('deletion.list', request);
@@ -101,6 +104,18 @@ export function askBothHomes(ports: Ports, profile: string, name: ChannelName, r
   const delegate = (async (method, value) => ports.ask(await ports.delegates.of(profile), method, value, context)) as Ask;
   const handler = handlers[name] as (homes: Homes, request: object) => Promise<unknown>;
   return handler({ ...ports, profile, context, vault, delegate }, request);
+}
+
+/** Asks the home that has a trade's records. The vault also answers for a gateway on another computer, from the chain alone. */
+async function askHomeOfTrade(homes: Homes, name: 'protection.get' | 'protection.check', trade: TradeRef): Promise<unknown> {
+  const { delegates, profile, vault, delegate } = homes;
+  if (!delegates.has(profile)) return vault(name, trade);
+  const isDelegated = trade.inDelegate || (await vault('offer.get', { offerId: trade.offerId })).sale?.sides.length === 0;
+  if (!isDelegated) return vault(name, trade);
+  return delegate(name, trade).catch((error: unknown) => {
+    if (viewOfError(error).code !== 'OFFER_UNKNOWN') throw error;
+    return vault(name, trade);
+  });
 }
 
 /** Without `datasetId`, any copy counts. Calls about other datasets do not depend on the delegate's process. */

@@ -17,7 +17,7 @@ import type { Hex } from '../../../core/base/bytes.ts';
 import { receiptsKey } from '../../../core/ledger/ledger-store.ts';
 import { Metrics } from '../../../core/services/launch/metrics.ts';
 import { type Running, startService } from '../../../core/services/launch/service-home.ts';
-import { verifyBlock } from '../../../core/services/operator/inspection/block-verification.ts';
+import { verifyBlock } from '../../../core/services/network/block-verification.ts';
 import { openValidatorKeys } from '../../../core/services/validator/state.ts';
 import { makeValidators, type ValidatorNetwork } from '../../kit/consensus/validators.ts';
 import { testWallet } from '../../kit/ledger/ledger-network.ts';

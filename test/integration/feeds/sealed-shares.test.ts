@@ -123,6 +123,13 @@ test('the operator cannot read a sealed dataset, whose offer and size say nothin
 
   expect((await plant.share(shareId)).readers).toEqual({ level: 'partners', text: 'Only you and Maker can read this.' });
   expect(await maker.share(shareId)).toMatchObject({ sealed: true, readers: { level: 'partners' } });
+
+  const sold = await plant.types('offer', 'protection', String(offer.offerId), '--check');
+  const bought = await maker.types('purchase', 'protection', String(offer.offerId), '--check');
+  for (const { parties, limits } of [sold, bought]) {
+    expect(parties).toContainEqual(expect.objectContaining({ id: 'authorities', sees: 'Issue keys, but cannot open the seal' }));
+    expect(limits).toContainEqual(expect.stringContaining('proves only that the data has a time'));
+  }
 });
 
 test('after a confirmation by name, all sides of the feed read that the authorities vouch, until the code follows', async () => {
@@ -175,4 +182,6 @@ test('a replaced enrolment and the keys of an ended partner open no later period
   await scene.stopStorageNodes();
   await scene.withOperator((judge) => judge.judge(offerId, true));
   await expect.poll(async () => (await spy.trade.offer(offerId))?.state, patiently).toBe('paid');
+  const { steps } = await plant.types('offer', 'protection', String(offerId));
+  expect(steps.at(-1).summary).toContain('without checking the sealed data');
 });

@@ -10,7 +10,7 @@ import { loadVerifier } from '../../../core/adapters/chain/load-verifier.ts';
 import { toHex } from '../../../core/base/bytes.ts';
 import { type BlockHeader, encodeBlock } from '../../../core/ledger/block.ts';
 import { type CertifiedBytes, VerificationError } from '../../../core/ledger/chain-verifier.ts';
-import { verifyBlock } from '../../../core/services/operator/inspection/block-verification.ts';
+import { verifyBlock } from '../../../core/services/network/block-verification.ts';
 import { inspectNetwork } from '../../../core/services/operator/inspection/inspection.ts';
 import { start } from '../../../core/services/validator/validator.ts';
 import type { Network } from '../../../core/sharing/network-file.ts';

@@ -286,6 +286,10 @@ describe('two profiles of the app', () => {
     expect(await owner.ask('offer.payments', { limit: 50 })).toMatchObject({ wei: String(5n * ether) });
     // A whole statement says how old its data is.
     expect(await owner.ask('offer.payments', {})).toMatchObject({ wei: String(5n * ether), asOfMs: expect.any(Number) });
+    const trade = { offerId: (await consumer.ask('received.list', {})).items[0]?.offerId ?? '' };
+    expect((await consumer.ask('protection.check', trade)).results).toMatchObject([{ outcome: 'not-checked' }, { outcome: 'passed' }]);
+    expect(await consumer.ask('protection.get', trade)).toMatchObject({ isOffline: true, steps: Array(8).fill({ state: 'done' }) });
+    expect(await consumer.ask('protection.block', { number: 1 })).toBeNull();
     expect((await owner.ask('dataset.list', {})).items.map(({ name }) => name)).toEqual(['Offline', 'Machine']);
 
     await owner.service.stop();

@@ -56,6 +56,15 @@ afterAll(() => homes.end());
 
 test('the commands show what they showed', () => homes.expectSameResults(homes.contents.commands));
 
+test('an archived delivery shows its protection, passes its checks, and says what the release did not record', async () => {
+  const purchases: { offerId: string }[] = await homes.json('maker', 'purchase', 'received');
+  const archived = purchases.find(({ offerId }) => !existsSync(homes.at('maker', 'received', offerId)));
+  const output = await homes.run('maker', 'purchase', 'protection', archived?.offerId ?? '', '--check');
+  expect(output).toMatch(/Re-encryption \(unknown\).*\n.*did not record how the key arrived/);
+  expect(output).toMatch(/Why it is final +\d of \d groups of validators signed it/);
+  expect(output).toMatch(/proof +passed.*\n +data +passed/);
+});
+
 test('a dataset names the readings that its import removed', async () => {
   const datasetId = '0x00772b19459fb35dc7489068a282839a77adfbb4bb7b2d1456ffb4db273a8787';
   const { removedReadings } = await homes.json('plant', 'dataset', 'show', datasetId);

@@ -145,6 +145,9 @@ test('the lists hold the entries of both versions, and each entry opens', async 
   expect(await call('received.list', {})).toMatchObject({ total: 5 });
   expect(await call('offer.get', { offerId: paid })).toMatchObject({ chainState: 'paid', received: true });
   expect((await call('received.check', { offerId: paid })).checks.filter(({ holds }) => !holds)).toEqual([]);
+  const { steps } = await call('protection.get', { offerId: paid });
+  expect(steps.filter(({ state }) => state !== 'done')).toMatchObject([{ id: 're-encryption', state: 'unknown' }]);
+  expect((await call('protection.check', { offerId: paid })).results).toMatchObject([{ outcome: 'not-checked' }, { outcome: 'passed' }]);
   await expect(call('offer.get', { offerId: '1' })).rejects.toMatchObject({ code: 'OFFER_UNKNOWN' });
   await program.close();
   buyer = await net.open('buyer');

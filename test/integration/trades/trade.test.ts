@@ -21,6 +21,7 @@ import { encryptToFile } from '../../../core/adapters/system/encrypted-file.ts';
 import { AppError } from '../../../core/base/app-error.ts';
 import { fromHex, type Hex, toHex, utf8 } from '../../../core/base/bytes.ts';
 import { Encoder } from '../../../core/base/codec.ts';
+import { english } from '../../../core/base/sentence.ts';
 import { decodeSourceContext } from '../../../core/crypto/context.ts';
 import { formatIdentity } from '../../../core/crypto/identity.ts';
 import { encapsulateElement, randomElement } from '../../../core/crypto/identity-encryption.ts';
@@ -31,6 +32,7 @@ import { headerHash } from '../../../core/crypto/scheme-hashes.ts';
 import { leafHash, rootOver } from '../../../core/dataset/table/commitment.ts';
 import { previewHash } from '../../../core/dataset/table/preview.ts';
 import { FALSE_PREVIEW } from '../../../core/dataset/table/preview-shape.ts';
+import { protectionView } from '../../../core/operations/protection.ts';
 import type { Requirement } from '../../../core/proofs/conditions/words.ts';
 import { advanceBuying, saveBought } from '../../../core/services/member/buying/purchases/purchases.ts';
 import { originOf } from '../../../core/services/member/buying/received/origin.ts';
@@ -39,6 +41,9 @@ import { requireDataset } from '../../../core/services/member/data/datasets/data
 import { makePart, planPart } from '../../../core/services/member/data/datasets/parts.ts';
 import { advanceTable, importTable, proveReadings } from '../../../core/services/member/data/datasets/tables.ts';
 import { agreeToTerms, attachTerms } from '../../../core/services/member/data/terms-of-use.ts';
+import { checkTrade } from '../../../core/services/member/history/protection/check.ts';
+import { collectFacts } from '../../../core/services/member/history/protection/facts.ts';
+import { describeProtection } from '../../../core/services/member/history/protection/view.ts';
 import { requireOfferView } from '../../../core/services/member/history/trades/offer-views.ts';
 import { exportPurchases } from '../../../core/services/member/history/trades/request-export.ts';
 import type { Participant } from '../../../core/services/member/home/participant.ts';
@@ -125,6 +130,15 @@ async function offered(requestId: Hex, dataset = datasetId): Promise<bigint> {
   const { offerId } = await draftSale(owner, requestId, dataset);
   await advanceSale(owner, offerId);
   return BigInt(offerId);
+}
+
+/** Returns how a trade was protected: its records, the states of its last three steps, and all its sentences. */
+async function protectionOf(participant: Participant, offerId: bigint) {
+  const member = { participant, agenda: { view: () => undefined } } as unknown as Member;
+  const facts = await collectFacts(member, { version: 2, offer: await requireOfferView(member, String(offerId), {}, {}) });
+  const { steps, limits } = protectionView.parse(describeProtection(facts));
+  const text = [...steps.map(({ summary }) => summary), ...limits].map(english).join(' ');
+  return { member, facts, text, sale: steps.slice(-3).map(({ state }) => state) };
 }
 
 /** Returns how much the owner's and the buyer's balances in the market grow during `work`. */
@@ -280,6 +294,27 @@ describe('a sale', () => {
     expect((await advanceSale(owner, String(offerId))).state).toBe('ended');
   });
 
+  test('shows only the steps that have a record, and its check refuses the proof of another offer', async () => {
+    const offerId = await offered(await asked());
+    const other = await protectionOf(buyer, await offered(await asked()));
+    expect(other.sale).toEqual(['waiting', 'waiting', 'waiting']);
+    await takeBack(owner, other.facts.offer.offerId);
+    await advanceBuying(buyer, offerId, all);
+    expect((await protectionOf(buyer, offerId)).sale).toEqual(['done', 'done', 'done']);
+    const { member, facts, text, sale } = await protectionOf(owner, offerId);
+    expect(sale).toEqual(['unknown', 'done', 'done']);
+    expect(facts.promisedBy?.length).toBeGreaterThanOrEqual(3);
+    expect(text).toMatch(/until the buyer confirmed.*Some of the conditions.*no ceremony.*external blockchain/);
+
+    const caller = { signal: new AbortController().signal, onProgress: () => undefined };
+    const outcomesWith = async (proof: typeof facts.proof) => {
+      const { results } = await checkTrade(member, { ...facts, proof }, async () => [], caller);
+      return results.map(({ outcome }) => outcome);
+    };
+    expect(await outcomesWith(facts.proof)).toEqual(['passed', 'passed']);
+    expect(await outcomesWith(other.facts.proof)).toEqual(['failed', 'passed']);
+  });
+
   test('is decided by the judge if the buyer does not confirm: good data is paid for, and bad data is refunded', async () => {
     const requestId = await asked({ everyReading: false });
     const good = await offered(requestId);
@@ -301,6 +336,10 @@ describe('a sale', () => {
     expect(payments.slice(-2)).toContainEqual(expect.objectContaining({ kind: 'price', from: payer, to: seller, wei: PRICE }));
     expect(payments.slice(-2)).toContainEqual(expect.objectContaining({ kind: 'deposit', from: seller, to: payer, wei: DEPOSIT }));
     expect((await advanceBuying(buyer, good, all)).state).toBe('ended');
+    expect((await protectionOf(buyer, bad)).sale).toEqual(['done', 'failed', 'skipped']);
+    const judged = await protectionOf(owner, good);
+    expect(judged.sale).toEqual(['unknown', 'unknown', 'done']);
+    expect(judged.text).toMatch(/the authorities decrypted and checked.*single readings are only checked on delivery/);
   });
 
   test('is delivered by two proxies, or by the PKG if only one proxy is left', async () => {
@@ -322,6 +361,11 @@ describe('a sale', () => {
     events.length = 0;
     expect((await advanceBuying(buyer, second, all)).state).toBe('ended');
     expect(events).toContain('sold-key-issued');
+    expect((await protectionOf(buyer, first)).facts.keyDelivery).toEqual({ by: 'proxies', verified: [1, 2], faulty: [] });
+    expect(await protectionOf(buyer, second)).toMatchObject({
+      sale: ['skipped', 'done', 'done'],
+      text: expect.stringContaining('from the authorities instead'),
+    });
     // Only one of the four proxies is running, so an offer cannot get enough signed storage receipts. New offers fail, but nobody loses
     // money.
     const requestId = await asked();
@@ -359,7 +403,9 @@ describe('a sale', () => {
     const isTakenBack = async () => (await requireOfferView(member, String(offerId), {}, { isCommand: true })).sale?.isTakenBack;
     expect((await gains(() => takeBack(owner, String(offerId)))).owner).toBe(DEPOSIT);
     expect(await isTakenBack()).toBe(true);
+    expect((await protectionOf(owner, offerId)).sale).toEqual(['skipped', 'skipped', 'skipped']);
     expect(await offered(requestId)).toBe(offerId);
+    expect((await protectionOf(owner, offerId)).sale).toEqual(['waiting', 'waiting', 'waiting']);
     const gained = await gains(async () => {
       await net.wait(4 * DAY);
       expect(await advanceSale(owner, String(offerId))).toMatchObject({ state: 'ended', outcome: 'unsold' });

@@ -77,6 +77,10 @@ export function openRouter(member: Member, watched: () => Promise<WatchedFiles>,
   const purchases = plain(async () => (await import('../buying/purchases/handlers.ts')).purchaseHandlers(member));
   const received = plain(async () => (await import('../buying/received/handlers.ts')).receivedHandlers(member));
   const trades = plain(async () => (await import('../history/trades/handlers.ts')).tradeHandlers(member));
+  const protection = plain(async () => {
+    const { protectionHandlers } = await import('../history/protection/handlers.ts');
+    return protectionHandlers(member, (await received()).handlers['received.check']);
+  });
   const activity = plain(async () => (await import('../history/activity/handlers.ts')).historyHandlers(member));
   const evidence = plain(async () => (await import('../history/evidence/handlers.ts')).evidenceHandlers(member));
   const people = plain(async () => (await import('../history/people/handlers.ts')).peopleHandlers(member));
@@ -120,6 +124,7 @@ export function openRouter(member: Member, watched: () => Promise<WatchedFiles>,
       ...route(['supply.'], supplies),
       ...route(['invitation.'], invitations),
       ...route(['offer.', 'requirement.offers', 'market.stated'], trades, [...offering, ...previews]),
+      ...route(['protection.'], protection),
       ...route(['activity.', 'outbox.'], activity),
       ...route(['evidence.'], evidence),
       ...route(['person.'], people),

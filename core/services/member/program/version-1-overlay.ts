@@ -17,6 +17,7 @@ import { listReceived, withNote } from '../buying/received/handlers.ts';
 import { unknownRequirement } from '../buying/requests/handlers.ts';
 import { matchesRequestQuery } from '../buying/requests/own-requests.ts';
 import { saveRequestDraft } from '../buying/requests/publish-request.ts';
+import { protectionHandlers } from '../history/protection/handlers.ts';
 import { listOffers } from '../history/trades/offer-list.ts';
 import { unknownOffer } from '../history/trades/offer-views.ts';
 import { listEarnings, listPayments } from '../history/trades/payments.ts';
@@ -74,7 +75,13 @@ function changedHandlers(member: Member, version1: Version1, own: OwnHandlers, v
     member.changed('requirements');
     return {};
   };
+  const protection = protectionHandlers(member, own['received.check'], async (_, { offerId }) => {
+    const offer = await version1.views.trade(offerId);
+    if (offer === undefined) throw unknownOffer(offerId);
+    return { version: 1, offer };
+  });
   return {
+    ...protection,
     'received.save': async (request, context) =>
       withNote(member, request, { ...(await own['received.save'](request, context)), path: request.path }),
     'purchase.accept': async (request, context) => {

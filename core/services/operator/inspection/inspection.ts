@@ -11,7 +11,6 @@ import { askAll, askFirst } from '../../../adapters/http/connection/several-host
 import { readGenesisFile } from '../../../adapters/ledger/genesis-file.ts';
 import { AppError } from '../../../base/app-error.ts';
 import { type Hex, toHex } from '../../../base/bytes.ts';
-import { say } from '../../../base/sentence.ts';
 import { type GenesisDocument, genesisBlock, genesisHash } from '../../../ledger/genesis.ts';
 import { misbehaviourAddress } from '../../../ledger/misbehaviour.ts';
 import { joinedPace } from '../../../ledger/pace.ts';
@@ -19,9 +18,9 @@ import type { Receipt } from '../../../ledger/receipt.ts';
 import { membershipAddress } from '../../../ledger/system-transactions.ts';
 import type { ContractName } from '../../../sharing/chain.ts';
 import { chainNodesOf, type Network } from '../../../sharing/network-file.ts';
+import { blockUnknown, type VerifiedBlock, verifyBlock } from '../../network/block-verification.ts';
 import { surveyNetwork, validatorAt } from '../../network/validator-survey.ts';
 import { genesisOf } from '../../validator/creation.ts';
-import { type VerifiedBlock, verifyBlock } from './block-verification.ts';
 
 /** Timeout for fetching the parts of a block. */
 const blockResponseMs = 10_000;
@@ -136,16 +135,4 @@ function contractAt(to: Hex, { contracts, markets, earlier }: Network): Contract
   if (markets.some(({ verifier }) => verifier === to)) return 'groth16Verifier';
   if (markets.some(({ address }) => address === to)) return 'tradeMarket';
   return (Object.keys(current) as (keyof typeof current)[]).find((name) => current[name] === to) ?? null;
-}
-
-function blockUnknown(height: number): AppError {
-  return new AppError(
-    'BLOCK_UNKNOWN',
-    {
-      what: say`No reachable validator has a final block ${height}.`,
-      consequence: 'Nothing was checked and nothing was changed.',
-      remedy: 'Choose a block from the list, or wait until the validators have caught up.',
-    },
-    { data: { height } },
-  );
 }

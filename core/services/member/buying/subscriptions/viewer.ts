@@ -109,7 +109,7 @@ export function findingsWithin(viewed: readonly Viewed[], { from, to }: Range): 
 /** A buyer has no readings of an unsold period, so there is no cause to show. */
 export async function subscriptionPeriod(member: Member, subscription: Subscription, atMs: number): Promise<ViewerPeriod | null> {
   const [view] = (await periodPage(member, subscription, await subscription.snapshot(), { atMs })).items;
-  return view === undefined
-    ? null
-    : { startMs: view.startMs, endMs: view.endMs, state: view.state, reason: view.finding?.why ?? view.reason, cause: null };
+  if (view === undefined) return null;
+  const { startMs, endMs, state, offerId } = view;
+  return { startMs, endMs, state, reason: view.finding?.why ?? view.reason, offerIds: offerId === null ? [] : [offerId], cause: null };
 }

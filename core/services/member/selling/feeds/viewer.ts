@@ -8,6 +8,7 @@ import { intervalUnits } from '../../../../dataset/table/intervals.ts';
 import type { ResponseOf } from '../../../../operations/table.ts';
 import type { ViewerPeriod } from '../../../../operations/viewer.ts';
 import { periodAt } from '../../../../sharing/listings/periods.ts';
+import { whileOnline } from '../../../../sharing/while-online.ts';
 import { joinPeriods, listedSeries, timeOfPeriod } from '../../data/viewer/periods.ts';
 import { verdictKey } from './closed-periods.ts';
 import type { Feed, FeedPorts } from './feed.ts';
@@ -93,8 +94,16 @@ export async function feedPeriod(ports: FeedPorts, feed: Feed, atMs: number): Pr
     overdue: view.reason,
     sold: null,
   };
-  const found = state === 'outside' ? (await feed.closed.check(periodAt(feed.stored.cadence, atMs), feed.promised)).cause : undefined;
-  if (found === undefined) return { startMs, endMs, state, reason: reasons[state], cause: null };
+  const period = periodAt(feed.stored.cadence, atMs);
+  const offerIds = await offersOf(ports, feed, period);
+  const found = state === 'outside' ? (await feed.closed.check(period, feed.promised)).cause : undefined;
+  if (found === undefined) return { startMs, endMs, state, reason: reasons[state], offerIds, cause: null };
   const { position, ...cause } = found;
-  return { startMs, endMs, state, reason: view.reason, cause: { ...cause, series: position === 0 ? null : String(position) } };
+  return { startMs, endMs, state, reason: view.reason, offerIds, cause: { ...cause, series: position === 0 ? null : String(position) } };
+}
+
+async function offersOf({ member }: FeedPorts, feed: Feed, period: number): Promise<string[]> {
+  const datasetId = (await feed.closed.get(period))?.datasetId;
+  const offerIds = datasetId ? await whileOnline(() => member.participant.trade.offerIds({ datasetId }), []) : [];
+  return offerIds.map(String);
 }

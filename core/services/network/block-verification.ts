@@ -1,15 +1,16 @@
 /** Verifies that a block is final. It trusts only the genesis document and the checkpoint, so any node may supply the blocks. */
-import type { BlockClient } from '../../../adapters/chain/block-client.ts';
-import { chainFailure } from '../../../adapters/chain/chain-failure.ts';
-import { loadVerifier } from '../../../adapters/chain/load-verifier.ts';
-import { AppError } from '../../../base/app-error.ts';
-import type { Hex } from '../../../base/bytes.ts';
-import { type Sentence, say } from '../../../base/sentence.ts';
-import type { Committee } from '../../../consensus/committee.ts';
-import type { Certificate } from '../../../consensus/vote.ts';
-import { type Anchor, type BlockId, type ChainVerifier, type LinkedBlock, VerificationError } from '../../../ledger/chain-verifier.ts';
-import { anchorsUpTo, headersBelow, MissingBlockError } from '../../../ledger/chain-walk.ts';
-import { type GenesisDocument, genesisHash } from '../../../ledger/genesis.ts';
+import type { BlockClient } from '../../adapters/chain/block-client.ts';
+import { chainFailure } from '../../adapters/chain/chain-failure.ts';
+import { loadVerifier } from '../../adapters/chain/load-verifier.ts';
+import { AppError } from '../../base/app-error.ts';
+import type { Hex } from '../../base/bytes.ts';
+import { type Sentence, say } from '../../base/sentence.ts';
+import type { Committee } from '../../consensus/committee.ts';
+import type { Certificate } from '../../consensus/vote.ts';
+import { type Anchor, type BlockId, type ChainVerifier, type LinkedBlock, VerificationError } from '../../ledger/chain-verifier.ts';
+import { anchorsUpTo, headersBelow, MissingBlockError } from '../../ledger/chain-walk.ts';
+import { type GenesisDocument, genesisHash } from '../../ledger/genesis.ts';
+import type { BlockProofView } from '../../operations/operator-views.ts';
 
 export interface VerifiedBlock extends LinkedBlock {
   readonly certificate: Certificate;
@@ -52,6 +53,11 @@ export async function verifyBlock(
   }
 }
 
+export function describeFinality({ hash, block, certificate, committee, signers: groups }: VerifiedBlock): BlockProofView {
+  const signers = groups.map(({ group, keys }) => ({ group, members: committee.members(group).length, keys: [...keys] }));
+  return { hash, epoch: block.header.epoch, view: certificate.view, groups: committee.groups, signers };
+}
+
 /** Returns the anchor before each epoch that has blocks, then that of the node's head. */
 async function anchorsOf(verifier: ChainVerifier, node: BlockClient, genesis: Anchor): Promise<Anchor[]> {
   const head = await node.head();
@@ -69,6 +75,18 @@ async function successorOf(verifier: ChainVerifier, node: BlockClient, anchor: A
 async function requireLink(verifier: ChainVerifier, node: BlockClient, trusted: BlockId, block: BlockId): Promise<void> {
   for await (const { hash } of headersBelow(verifier, node, trusted, block.height)) if (hash === block.hash) return;
   throw new VerificationError(say`block ${block.height} is not part of the verified chain`);
+}
+
+export function blockUnknown(height: number): AppError {
+  return new AppError(
+    'BLOCK_UNKNOWN',
+    {
+      what: say`No reachable validator has a final block ${height}.`,
+      consequence: 'Nothing was checked and nothing was changed.',
+      remedy: 'Choose a block from the list, or wait until the validators have caught up.',
+    },
+    { data: { height } },
+  );
 }
 
 function notVerified(height: number, reason: Sentence): AppError {

@@ -1,0 +1,12 @@
+/** Defines `vouchsafe offer protection` and `vouchsafe purchase protection`, which differ only in the side of the trade. */
+
+import type { Command } from 'commander';
+import type { RoleName } from '../../operations/shapes.ts';
+import { homeCommand } from '../home-command.ts';
+
+export function addProtectionCommand(parent: Command, side: RoleName): void {
+  homeCommand(parent, 'protection', 'show how a trade was protected: its proof, its re-encryption and who signed its blocks')
+    .argument('<offer>', 'id of the offer')
+    .option('--check', 'also verify the proof and the data again')
+    .action(async (offerId, options) => (await import('./protection-action.ts')).showProtection(side, offerId, options));
+}

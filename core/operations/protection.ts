@@ -1,0 +1,63 @@
+/** The operations that show an owner or a buyer how one trade was protected, and that repeat its checks. */
+
+import { z } from 'zod';
+import { operationsIn, vault } from './operation.ts';
+import { blockProofView } from './operator-views.ts';
+import { checksView } from './purchases.ts';
+import { requirementWordsView } from './requests.ts';
+import { line, localizedText, offerRef, roleName, seconds } from './shapes.ts';
+
+export const protectionStep = z.strictObject({
+  id: z.enum(['request', 'encryption', 'record', 'proof', 'verification', 're-encryption', 'decryption', 'payment']),
+  /** A step is `done` only if a record shows it, and `unknown` if it may have happened without a record on this computer. */
+  state: z.enum(['done', 'waiting', 'skipped', 'failed', 'unknown']),
+  title: localizedText,
+  technique: localizedText,
+  /** What happened, and who could see what. */
+  summary: localizedText,
+  /** The block that holds the step's transaction. */
+  block: z.strictObject({ number: z.int(), atSeconds: seconds }).nullable(),
+  /** `value` is an exact value, such as a hash. */
+  details: z.array(z.strictObject({ label: localizedText, text: localizedText.nullable(), value: line(200).nullable() })),
+});
+export type ProtectionStep = z.infer<typeof protectionStep>;
+
+export const protectionView = z.strictObject({
+  side: roleName,
+  words: requirementWordsView.nullable(),
+  /** Whether the contract has accepted a proof of every reading. */
+  provesEveryReading: z.boolean(),
+  /** Whether the network has validators of its own, whose signatures `protection.block` can verify. */
+  hasValidators: z.boolean(),
+  /** If set, the view has only what this computer has stored. */
+  isOffline: z.boolean(),
+  /** What each party can see of the data. */
+  parties: z.array(
+    z.strictObject({ id: z.enum(['owner', 'contract', 'storage', 'authorities', 'buyer']), title: localizedText, sees: localizedText }),
+  ),
+  steps: z.array(protectionStep),
+  /** What the protection of this trade does not cover. */
+  limits: z.array(localizedText),
+});
+export type ProtectionView = z.infer<typeof protectionView>;
+
+export const checkResult = z.strictObject({
+  subject: z.enum(['proof', 'data']),
+  outcome: z.enum(['passed', 'failed', 'not-checked']),
+  text: localizedText,
+});
+export type CheckResult = z.infer<typeof checkResult>;
+
+/** In the app, the delegate has the records of feeds and subscriptions. */
+const holder = operationsIn('vault', { inDelegate: ({ inDelegate }) => inDelegate === true });
+const tradeRef = offerRef.extend({ side: roleName.exactOptional(), inDelegate: z.boolean().exactOptional() });
+export type TradeRef = z.infer<typeof tradeRef>;
+
+export const protectionOperations = {
+  /** Works offline, also for a command. */
+  'protection.get': holder.query(tradeRef, protectionView),
+  /** Verifies the offer's proof and the data again. `checks` has the values with which the data was compared. */
+  'protection.check': holder.task(tradeRef, checksView.extend({ results: z.array(checkResult) })),
+  /** Verifies that a block is final. Returns null while offline, and on an external chain. */
+  'protection.block': vault.query(z.strictObject({ number: z.int().min(1) }), blockProofView.nullable()),
+} as const;

@@ -1,0 +1,122 @@
+/** Collects the records of one trade: from the home, from the index of the chain, and from the trade's transactions. */
+
+import { decodeCall } from '../../../../adapters/chain/contract-calls.ts';
+import { asking } from '../../../../adapters/chain/contract-events.ts';
+import type { StoredEvent } from '../../../../adapters/chain/index/final-events.ts';
+import { decodeOfferCall } from '../../../../adapters/chain/trade-calls.ts';
+import type { Hex } from '../../../../base/bytes.ts';
+import type { OfferView } from '../../../../operations/offers.ts';
+import type { ContractProof } from '../../../../proofs/proof.ts';
+import type { Network, TradeMarket } from '../../../../sharing/network-file.ts';
+import { offerSignals, receiptSigners } from '../../../../sharing/trade/offer-call.ts';
+import { saleDocument } from '../../../../sharing/trade/offer-workflow.ts';
+import { claimIn } from '../../../../sharing/trade/preview-claim.ts';
+import type { KeyDelivery } from '../../../../sharing/trade/purchase-workflow.ts';
+import { loadPurchase } from '../../buying/purchases/purchases.ts';
+import { type Member, whileOnline } from '../../work/member.ts';
+import { withSeal } from '../trades/offer-views.ts';
+
+type EventName = StoredEvent['event'];
+type TradeEvents = ReturnType<typeof eventsOfSteps>;
+
+/** A trade as the member sees it, and the version of its market. */
+export interface Trade {
+  readonly offer: OfferView;
+  readonly version: 1 | 2;
+}
+
+export interface TradeFacts extends Trade {
+  readonly network: Network;
+  readonly isOffline: boolean;
+  readonly events: TradeEvents;
+  /** Undefined for version 1, and if the request is not in the index. */
+  readonly market: TradeMarket | undefined;
+  /** Who says that the data is sealed. Only the home's word counts, because the operator can forge the chain. */
+  readonly sealedBy: 'home' | 'chain' | null;
+  readonly hasPreview: boolean;
+  /** The public inputs with which the market verified the offer's proof. */
+  readonly signals: readonly bigint[] | null;
+  /** These three are null if the transaction that holds them was not read. */
+  readonly proof: ContractProof | null;
+  readonly promisedBy: readonly number[] | null;
+  readonly paidBy: 'buyer' | 'judge' | null;
+  readonly keyDelivery: KeyDelivery | undefined;
+}
+
+/** Call this within a reading of the index that accepts old data. A record that needs the network is left out while offline. */
+export async function collectFacts(member: Member, { offer, version }: Trade): Promise<TradeFacts> {
+  const { participant } = member;
+  const { index, network } = participant;
+  const ids = { offerId: BigInt(offer.offerId), requestId: offer.requestId as Hex, datasetId: offer.datasetId as Hex };
+  const contract = version === 1 ? 'sharingMarket' : 'tradeMarket';
+  const events = eventsOfSteps(await whileOnline(() => index.read((tables) => tables.timeline(contract, ids)), []));
+  const market = network.markets.find(({ address }) => address === events.published?.address);
+  const offered = events.verified?.event === 'Offered' ? events.verified : undefined;
+  const paid = version === 2 && offer.outcome === 'paid' ? events.ended : undefined;
+
+  const readCalls = () => Promise.all([callDataOf(member, offered), callDataOf(member, paid)]);
+  const calls = index.status().isCurrent ? await whileOnline(readCalls, null) : null;
+  const [offerData, paymentData] = calls ?? [];
+  const call = offerData === undefined ? null : decodeOfferCall(offerData);
+  const signers = call && market && receiptSigners(call, network.chain.chainId, market);
+  const purchase = offer.side === 'consumer' ? await loadPurchase(participant, offer.offerId) : undefined;
+  return {
+    offer,
+    version,
+    network,
+    isOffline: calls === null,
+    events,
+    market,
+    sealedBy: await sealedBy(member, offer),
+    hasPreview: offered !== undefined && claimIn(offered.args.words) !== null,
+    signals: publicSignals(events),
+    proof: call?.statement.proof ?? null,
+    promisedBy: signers?.map((proxy) => proxy.index) ?? null,
+    paidBy: paymentData === undefined ? null : payerOf(paymentData),
+    keyDelivery: purchase?.keyDelivery,
+  };
+}
+
+/** Picks the event of each step. An unsold offer can be made again under the same id, so only its last round counts. */
+function eventsOfSteps(timeline: readonly StoredEvent[]) {
+  const start = timeline.findLastIndex(({ event }) => event === 'Offered' || event === 'OfferMade');
+  const round = start < 0 ? [] : timeline.slice(start);
+  const earlier = start < 0 ? timeline : timeline.slice(0, start);
+  return {
+    published: lastOf(earlier, 'Published', 'RequirementPublished'),
+    recorded: lastOf(earlier, 'DataRecorded'),
+    verified: lastOf(round, 'Offered', 'OfferVerified'),
+    bought: lastOf(round, 'Bought', 'OfferAccepted'),
+    ended: lastOf(round, 'Ended', 'OfferConfirmed', 'OfferClaimed', 'OfferRefunded', 'OfferExpired', 'OfferRevoked'),
+  };
+}
+
+function lastOf<Name extends EventName>(events: readonly StoredEvent[], ...names: Name[]) {
+  return events.findLast((each): each is Extract<StoredEvent, { event: Name }> => names.includes(each.event as Name));
+}
+
+function publicSignals({ published, recorded, verified }: TradeEvents): bigint[] | null {
+  if (published?.event !== 'Published' || verified?.event !== 'Offered' || recorded === undefined) return null;
+  const { requestId, datasetId, answer, summaries } = verified.args;
+  const offer = { requestId, datasetId, statement: { answer, summaries } };
+  return offerSignals(offer, published.args.requirementHash, recorded.args.datasetRoot);
+}
+
+/** Fetches the call data of an event's transaction. A node of an external chain may have dropped it. @throws AppError `CHAIN_UNREACHABLE` */
+async function callDataOf({ participant: { index } }: Member, event: StoredEvent | undefined): Promise<string | undefined> {
+  const [completed] = await index.withTransactions(event === undefined ? [] : [event]);
+  if (completed === undefined) return undefined;
+  const transaction = await asking(() => index.provider.getTransaction(completed.transactionHash))();
+  return transaction?.data;
+}
+
+/** The market pays an owner only after the buyer's confirmation or the judge's verdict. */
+function payerOf(data: string): TradeFacts['paidBy'] {
+  return decodeCall('tradeMarket', 'confirm', data) === null ? 'judge' : 'buyer';
+}
+
+async function sealedBy(member: Member, { sealed, ...offer }: OfferView): Promise<TradeFacts['sealedBy']> {
+  if (!sealed) return null;
+  const sale = await member.participant.documents.load(saleDocument(offer.offerId));
+  return sale?.listed?.seal || (await withSeal(member, offer)).sealed ? 'home' : 'chain';
+}

@@ -1,0 +1,45 @@
+/** Handles the operations that show how a trade was protected. While offline, they answer from the stored index of the chain. */
+
+import type { TradeRef } from '../../../../operations/protection.ts';
+import type { CallContext } from '../../../hosting/link.ts';
+import { type Handlers, type Member, whileOnline } from '../../work/member.ts';
+import { requireOfferView } from '../trades/offer-views.ts';
+import { checkTrade } from './check.ts';
+import { collectFacts, type Trade } from './facts.ts';
+import { verifyFinalBlock } from './final-block.ts';
+import { describeProtection } from './view.ts';
+
+/** A reading does not repeat a catch-up that is this recent. */
+const FRESH_MS = 2000;
+
+/** `checkReceived` and `findTrade` differ between the versions of the market. */
+export function protectionHandlers(
+  member: Member,
+  checkReceived: Handlers['received.check'],
+  findTrade = findVersion2,
+): Handlers<'protection.'> {
+  const { participant } = member;
+  const reading = <Result>(work: () => Promise<Result>) => participant.index.reading(work, { orOld: true, freshMs: FRESH_MS });
+  const factsOf = async (trade: TradeRef) => collectFacts(member, await findTrade(member, trade));
+  const check = async (trade: TradeRef, context: CallContext) => {
+    const compareReceived = async () => (await checkReceived({ offerId: trade.offerId }, context)).checks;
+    return checkTrade(member, await factsOf(trade), compareReceived, context);
+  };
+  /** A reading that accepts old data waits only briefly, but a slow network must not make a command or a check skip anything. */
+  const catchUp = () => whileOnline(() => participant.index.catchUp(), null);
+  return {
+    'protection.get': async (trade, { isCommand }) => {
+      if (isCommand) await catchUp();
+      return describeProtection(await reading(() => factsOf(trade)));
+    },
+    'protection.check': async (trade, context) => {
+      await catchUp();
+      return reading(() => check(trade, context));
+    },
+    'protection.block': ({ number }) => whileOnline(() => verifyFinalBlock(participant, number), null),
+  };
+}
+
+async function findVersion2(member: Member, { offerId, side }: TradeRef): Promise<Trade> {
+  return { version: 2, offer: await requireOfferView(member, offerId, { side }, {}) };
+}
