@@ -108,6 +108,8 @@ export const settingsView = z.strictObject({
   startAtLogin: z.boolean(),
   /** Whether networks and delegates start without an unlock. It has no effect while a passphrase is set. */
   continueUnattended: z.boolean(),
+  /** Whether the user has seen how a trade of the sample was protected, which is the last step of its checklist. */
+  hasSeenProtection: z.boolean().optional(),
 });
 export type SettingsView = z.infer<typeof settingsView>;
 /** The numbers of running listings of datasets, shares and orders. `approvals` counts the buyers and partners who wait for the user. */

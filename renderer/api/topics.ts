@@ -13,7 +13,7 @@ export const channelsOf: Record<Topic, readonly string[]> = {
     'requirement.wanted',
   ],
   requirements: ['requirement.', 'person.'],
-  offers: ['offer.', 'purchase.', 'market.stated', 'requirement.', 'statement.list'],
+  offers: ['offer.', 'purchase.', 'market.stated', 'protection.get', 'requirement.', 'statement.list'],
   received: ['received.', 'order.list'],
   activity: ['activity.'],
   catalogue: ['catalogue.', 'listing.search', 'terms.attached', 'offer.contents'],

@@ -25,7 +25,7 @@ afterAll(() => running.close());
 async function reach(guide: Locator, person: string): Promise<string> {
   await guide.getByRole('button', { name: `Continue as ${person}` }).click();
   await handsAt(guide.page()).profile(person).waitFor();
-  await guide.getByText(/^Step \d of 3/).waitFor();
+  await guide.getByText(/^Step \d of 4/).waitFor();
   return /(?<=“)[^”]+/.exec(await guide.getByText('“').innerText())?.[0] ?? '';
 }
 
@@ -70,7 +70,7 @@ test("a newcomer sells Ada's data to Carl", async () => {
     await press(publish);
     await read('publish', dialog.filter({ has: button(publish) }));
     await agree(publish);
-    await waitForText('Step 2 of 3');
+    await waitForText('Step 2 of 4');
     await window.getByText('No offer yet').waitFor({ timeout: PATIENCE_MS });
     await read('published');
   });
@@ -82,12 +82,12 @@ test("a newcomer sells Ada's data to Carl", async () => {
     await open('Home');
     // A fast machine may have finished the proof already.
     await guide
-      .getByText(/working on this step|2 of 3 done/)
+      .getByText(/working on this step|2 of 4 done/)
       .first()
       .waitFor({ timeout: PATIENCE_MS });
     await picture(app, 'newcomer-proving');
     expect(await window.getByRole('link', { name: 'Continue the offer' }).count()).toBe(0);
-    await waitForText('2 of 3 done');
+    await waitForText('2 of 4 done');
     await read('offered');
   });
   await step('Carl buys', async () => {
@@ -97,9 +97,25 @@ test("a newcomer sells Ada's data to Carl", async () => {
     await press(buy);
     await read('buy', dialog.filter({ has: button(buy) }));
     await agree(buy);
-    await waitForText('Your first trade is complete.');
+    await waitForText('Step 4 of 4');
     await window.getByRole('region', { name: 'Viewer' }).waitFor();
     await read('received');
+  });
+  await step('Carl sees what happened', async () => {
+    await press('Show me');
+    await waitForText('Your first trade is complete.');
+    await window.getByText('The keys for proofs had no ceremony').waitFor();
+    await bilingualPicture(running, 'newcomer-protection');
+    await press('Check now');
+    await window.getByText('The proof is valid').waitFor({ timeout: PATIENCE_MS });
+    await window.getByText('The data matches its record').waitFor();
+    for (const name of [/^Proof/, /^Re-encryption/, /^Verification/]) await window.getByRole('button', { name }).click();
+    await window.getByText('Fragments verified').waitFor();
+    await window.getByText(/^It is final: \d of \d groups signed it/).scrollIntoViewIfNeeded();
+    expect(await checkWindow(running, 'newcomer-protection-details')).toEqual([]);
+    await press('See the validators');
+    await window.getByRole('heading', { name: 'Validators', level: 1 }).waitFor();
+    await become('Carl');
     await open('Home');
     await press('You owe this month 2 coins');
     await window.getByRole('list', { name: 'Coins & history' }).waitFor();

@@ -127,7 +127,7 @@ test('a notice disappears when the user switches profiles', async () => {
   await expect.poll(() => toasts().count(), { timeout: 30_000 }).toBe(0);
 });
 
-test('after a sale, the price arrives in the owner’s balance, and Home no longer shows the checklist of the first trade', async () => {
+test('after a sale, the price arrives in the owner’s balance, and the checklist ends once the owner has seen its protection', async () => {
   const [offer] = await until(
     'the offer',
     async () => (await ask(window, 'offer.list', {})).items,
@@ -138,6 +138,16 @@ test('after a sale, the price arrives in the owner’s balance, and Home no long
   await hands.become('Ada');
   await hands.button('Earned this month 12.5 coins').waitFor();
   await expect.poll(balance, { timeout: 60_000 }).toBeCloseTo(coinsBefore + 12.5);
+  await window.getByText('3 of 4 done').waitFor();
+  await window.evaluate((id) => location.assign(`#/grants/${id}`), offer?.offerId);
+  await hands.press('How it was protected');
+  await window.getByText('Not recorded here').waitFor();
+  await hands.press('Check now');
+  await window.getByText('The data matches its record').waitFor({ timeout: 60_000 });
+  await check('protection');
+  await window.keyboard.press('Escape');
+  await hands.open('Home');
+  await hands.button('Earned this month 12.5 coins').waitFor();
   await window.getByText('Your first trade').waitFor({ state: 'detached' });
   expect(await window.getByRole('main').innerText()).not.toMatch(/0x|block/i);
   await see(/^Paid$/);

@@ -107,7 +107,7 @@ describe('refused actions', () => {
     damageReceived(running.userData, offerId);
     await hands.open('Purchases');
     await hands.choose(/machine-temperature/);
-    await window.getByRole('tab', { name: 'Checks' }).click();
+    await window.getByRole('tab', { name: 'Protection' }).click();
     await hands.press('Check now');
     await window.getByText('Do not rely on this data', { exact: false }).waitFor({ timeout: PATIENCE_MS });
   });

@@ -39,6 +39,19 @@ const chart = () => window.getByRole('application', { name: 'Chart' });
 const panels = () => window.getByRole('img', { name: /lies between/ });
 const datasetOnSale = () => ask(window, 'dataset.get', { datasetId: window.url().split('/').at(-2) ?? '' });
 
+/** Opens the protection of the newest period with this state, and checks it. The data must match, and the proof must give `result`. */
+async function checkPeriod(state: RegExp, result: string, name: string): Promise<void> {
+  await window.getByRole('button', { name: state }).click();
+  await hands.press('How it was protected');
+  await hands.press('Check now');
+  await see('The data matches its record');
+  await see(result);
+  await window.getByRole('button', { name: /^Verification/ }).click();
+  await check(name);
+  expect(await window.getByRole('dialog').getByRole('alert').count()).toBe(0);
+  await window.keyboard.press('Escape');
+}
+
 async function statisticsOf(name: RegExp) {
   const row = window.getByRole('table', { name: 'Statistics' }).getByRole('row', { name });
   await row.waitFor();
@@ -278,6 +291,7 @@ test('a subscriber sees the readings of the delivered periods, and cannot sell t
   await expect.poll(() => statisticsOf(/^Heat/), patient).toMatchObject({ count: 120, greatest: 908 });
   expect(await hands.button('Sell this view').count()).toBe(0);
   await check('subscription');
+  await checkPeriod(/^Delivered: /, 'The proof is valid', 'protection');
 });
 
 test('a subscription, a feed and a dataset open without the network', async () => {
@@ -291,6 +305,7 @@ test('a subscription, a feed and a dataset open without the network', async () =
   await hands.become('Ada');
   await open('/feeds/feed/Firing');
   expect(await statisticsOf(/^Heat/)).toMatchObject({ greatest: 987.5 });
+  await checkPeriod(/^(Sold|Delivered): /, 'The proof was not checked', 'protection-offline');
   await open(`/datasets/${await importPress('Press 3', 50)}`);
   expect(await statisticsOf(/^Oil/)).toMatchObject({ greatest: 85 });
 });

@@ -29,6 +29,7 @@ import {
   usePage,
 } from '../../ui/index.ts';
 import { Disclosure } from '../my-requests/disclosure.tsx';
+import { ProtectionButton } from '../protection/protection-button.tsx';
 import { OwnStatementButton } from '../settlement/own-statement.tsx';
 import styles from './activity.module.css';
 import { accountIn, activityEntries, timeFields, weiFields } from './activity-entries.ts';
@@ -146,12 +147,18 @@ function Receipts({
   readonly words: readonly [string, string];
 }) {
   const t = useTexts('activity');
+  const offerId = events.find((event) => event.offerId !== null)?.offerId;
   return (
     <Stack gap={0}>
       {subject !== '' && <Text tone="quiet">{subject}</Text>}
       {effect !== '' && <Text strong>{effect}</Text>}
       <Disclosure title={t('details')}>
         <Stack gap={4}>
+          {offerId && (
+            <div>
+              <ProtectionButton trade={{ offerId }} size="small" />
+            </div>
+          )}
           {events.map((event) => (
             <Receipt key={`${event.transactionHash}-${JSON.stringify(event.fields)}`} event={event} />
           ))}

@@ -5,7 +5,7 @@
  * So the app does not have to trust the validator that sends the certificate.
  */
 import { ChevronLeft, ChevronRight, ShieldCheck } from 'lucide-react';
-import type { BlockDetailView, BlockProofView } from '../../../core/operations/operator-views.ts';
+import type { BlockDetailView } from '../../../core/operations/operator-views.ts';
 import { useCall } from '../../api/client.ts';
 import { hasText, useTexts } from '../../app/texts.ts';
 import {
@@ -21,12 +21,11 @@ import {
   Row,
   Section,
   Stack,
-  shortHex,
   Text,
   Time,
 } from '../../ui/index.ts';
+import { Finality } from '../network/finality.tsx';
 import styles from '../network/network.module.css';
-import { ShortTable } from '../network/short-table.tsx';
 
 type Transaction = BlockDetailView['transactions'][number];
 
@@ -167,47 +166,7 @@ function Proof({ networkId, number }: { readonly networkId: string; readonly num
         </Button>
       }
     >
-      <Query result={proof}>{(held) => <Held proof={held} checkedAtMs={proof.dataUpdatedAt} />}</Query>
+      <Query result={proof}>{(held) => <Finality proof={held} checkedAtMs={proof.dataUpdatedAt} />}</Query>
     </Section>
-  );
-}
-
-function Held({ proof, checkedAtMs }: { readonly proof: BlockProofView; readonly checkedAtMs: number }) {
-  const t = useTexts('network');
-  const validators = proof.signers.reduce((sum, { keys }) => sum + keys.length, 0);
-  return (
-    <Stack gap={4}>
-      <Notice kind="success" title={t('isFinal', { quorum: proof.signers.length, groups: proof.groups })}>
-        <p>
-          {t('checkedAt')} <Time ms={checkedAtMs} />
-        </p>
-        <ul className={styles.checks}>
-          <li>{t('checked.hash')}</li>
-          <li>{t('checked.transactions')}</li>
-          <li>{t('checked.network')}</li>
-          <li>{t('checked.signatures', { count: validators })}</li>
-          <li>{t('checked.quorum', { quorum: proof.signers.length, groups: proof.groups })}</li>
-        </ul>
-        <p>{t('notChecked')}</p>
-      </Notice>
-      <ShortTable
-        label={t('signers')}
-        rows={proof.signers}
-        rowKey={({ group }) => String(group)}
-        columns={[
-          { id: 'group', header: t('group'), width: '7rem', cell: ({ group }) => t('groupName', { group: group + 1 }) },
-          {
-            id: 'count',
-            header: t('signed'),
-            width: '7rem',
-            cell: ({ keys, members }) => t('ofMembers', { signed: keys.length, members }),
-          },
-          { id: 'keys', header: t('keys'), width: '1fr', cell: ({ keys }) => keys.map(shortHex).join(', ') },
-        ]}
-      />
-      <Text size="small" tone="quiet">
-        {t('certificateOf', { epoch: proof.epoch, view: proof.view })}
-      </Text>
-    </Stack>
   );
 }

@@ -4,6 +4,7 @@ import type { DelegateView } from '../../../core/operations/delegates.ts';
 import { useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import { Button, PersonName, Price, Query, Row, Stack, Text, Time } from '../../ui/index.ts';
+import { ProtectionButton } from '../protection/protection-button.tsx';
 import { GatewayNameDialog } from './gateway-name-dialog.tsx';
 
 export function GatewayDetails({ delegate: { number, state } }: { readonly delegate: DelegateView }) {
@@ -29,7 +30,10 @@ export function GatewayDetails({ delegate: { number, state } }: { readonly deleg
                   <Text tone="quiet">{t(`side.${side}`)}</Text>
                   <PersonName address={partner} />
                 </Row>
-                <Price wei={price} />
+                <Row wrap>
+                  <Price wei={price} />
+                  <ProtectionButton trade={{ offerId, side }} size="small" />
+                </Row>
               </Row>
             ))}
           </>

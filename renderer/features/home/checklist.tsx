@@ -105,8 +105,9 @@ function GuideLine({ onClose }: { readonly onClose: () => void }) {
   if (trade === null || (path === '/' && trade.next !== undefined)) return null;
   const { next, steps } = trade;
   const target = next ?? trade.result;
-  // The sample's instructions are about the filled form, and not about the other pages of that screen.
-  const isThere = trade.isSample && target.id === 'ask' ? path === target.to : screenOf(target.to) === screenOf(path);
+  // The sample's instructions are about the filled form or one tab, and not about the other pages of that screen.
+  const isThere =
+    trade.isSample && ['ask', 'see', 'validators'].includes(target.id) ? path === target.to : screenOf(target.to) === screenOf(path);
   return (
     <section aria-label={t('first')} className={styles.guide} data-done={next === undefined}>
       <div className={styles.words} aria-live="polite">
@@ -116,7 +117,7 @@ function GuideLine({ onClose }: { readonly onClose: () => void }) {
             : t('first.step', { number: steps.indexOf(next) + 1, all: steps.length, step: t(textOf(trade, next), { name: next.by.name }) })}
         </Text>
         {next !== undefined && isThere && <Text tone="quiet">{t(helpOf(trade, next))}</Text>}
-        {next === undefined && path === target.to && trade.isSample && <Text tone="quiet">{t('first.sample.complete')}</Text>}
+        {next === undefined && trade.isSample && path === steps.at(-1)?.to && <Text tone="quiet">{t('first.sample.complete')}</Text>}
       </div>
       {!isThere && !trade.isInProgress && <StepButton step={target} label={t(`first.${target.id}.go`)} kind="secondary" />}
       <IconButton label={t('first.hide')} icon={<X />} onPress={onClose} />

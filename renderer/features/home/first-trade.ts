@@ -1,6 +1,6 @@
 /**
  * Computes a profile's progress through the steps of a first trade.
- * The progress is derived from the profile's trades and is not stored.
+ * The progress is derived from the profile's trades. Only the sample's last step is stored, as a setting.
  */
 
 import { isOver } from '../../../core/operations/offer-states.ts';
@@ -11,7 +11,7 @@ import type { UnderWay } from './waiting.ts';
 
 /** The checklist's steps for each role. In the sample network, the user acts as both buyer and owner. */
 const paths = {
-  sample: ['ask', 'offer', 'buy'],
+  sample: ['ask', 'offer', 'buy', 'see'],
   owner: ['join', 'import', 'offer', 'paid'],
   consumer: ['join', 'ask', 'wait', 'buy', 'receive'],
 } as const;
@@ -27,12 +27,12 @@ export interface FirstStep {
 export interface FirstTrade {
   readonly isSample: boolean;
   readonly steps: readonly FirstStep[];
-  /** The next step. Undefined once a trade has been paid. */
+  /** The next step. Undefined once all steps are done. */
   readonly next: FirstStep | undefined;
   /** Whether the program is working on the next step. */
   readonly isInProgress: boolean;
   /** What the user sees in the end. */
-  readonly result: Pick<FirstStep, 'to' | 'by'> & { readonly id: 'earnings' | 'received' };
+  readonly result: Pick<FirstStep, 'to' | 'by'> & { readonly id: 'earnings' | 'received' | 'validators' };
 }
 
 /** Returns the checklist for `profile`. */
@@ -46,24 +46,26 @@ export function firstTrade(world: UnderWay, profile: ProfileView): FirstTrade {
   const states = stepStates(world, isSample);
   const steps = paths[isSample ? 'sample' : buysFirst ? 'consumer' : 'owner'].map((id): FirstStep => {
     const [isDone, to] = states[id];
-    return { id, isDone: world.paidOfferId !== null || isDone, to, by: playing(id === 'ask' || id === 'buy' ? 'consumer' : 'owner') };
+    const isPaid = world.paidOfferId !== null;
+    const by = playing(['ask', 'buy', 'see'].includes(id) ? 'consumer' : 'owner');
+    return { id, isDone: id === 'see' ? isPaid && isDone : isPaid || isDone, to, by };
   });
   // A membership that has not loaded is neither done nor the next step.
   const next = steps.find(({ id, isDone }) => !isDone && (id !== 'join' || world.identity !== null));
+  const outcome: FirstTrade['result'] = buysFirst
+    ? { id: 'received', to: `/received/${world.paidOfferId}`, by: playing('consumer') }
+    : { id: 'earnings', to: '/earnings', by: profile };
   return {
     isSample,
     steps,
     next,
-    isInProgress: next?.by.id === profile.id && next.id !== 'ask' && world.offers.some(({ isInProgress }) => isInProgress),
-    result:
-      isSample || buysFirst
-        ? { id: 'received', to: `/received/${world.paidOfferId}`, by: playing('consumer') }
-        : { id: 'earnings', to: '/earnings', by: profile },
+    isInProgress: next?.by.id === profile.id && !['ask', 'see'].includes(next.id) && world.offers.some(({ isInProgress }) => isInProgress),
+    result: isSample ? { id: 'validators', to: `/network/${profile.networkId}/validators`, by: profile } : outcome,
   };
 }
 
 function stepStates(
-  { offers, datasets, open, mine, identity }: UnderWay,
+  { offers, datasets, open, mine, identity, app, paidOfferId }: UnderWay,
   isSample: boolean,
 ): Record<FirstStep['id'], readonly [isDone: boolean, to: string]> {
   const reached = (stage: number) => offers.find((each) => !isOver(each) && stagesOf(each)[stage]?.state === 'done');
@@ -77,8 +79,9 @@ function stepStates(
     ask: [isOffered || open.open > 0 || mine.open > 0, isSample ? '/requirements/new/sample' : '/requirements/new'],
     offer: [isOffered, at('/open-requirements', open.items[0]?.requirement.requestId ?? (isSample ? mine.items[0]?.requestId : undefined))],
     wait: [isOffered, request],
-    // The sample's last step lasts until the data has arrived.
+    // The sample's purchase lasts until the data has arrived.
     buy: [!isSample && reached(1) !== undefined, request],
+    see: [isSample && app.settings.hasSeenProtection === true, `/received/${paidOfferId}/protection`],
     receive: [false, request],
     paid: [false, at('/grants', offer?.offerId)],
   };

@@ -25,6 +25,7 @@ import { Disclosure } from '../my-requests/disclosure.tsx';
 import { Outliers } from '../my-requests/offer-notes.tsx';
 import { useOwnLabel } from '../names/own-label.ts';
 import { Party, useShownOwner } from '../names/party.tsx';
+import { ProtectionButton } from '../protection/protection-button.tsx';
 import { acceptedOf, type PricedEntry } from './accepted.ts';
 import { Agreement } from './agreement.tsx';
 import { useFacts, usePriceText } from './facts.tsx';
@@ -122,6 +123,11 @@ export function OrderDetail({ requestId, onClose }: { readonly requestId: string
           ) : (
             <Stack>
               <OrderState order={order} />
+              {order.offerId !== null && (
+                <Row>
+                  <ProtectionButton trade={{ offerId: order.offerId, side: 'consumer' }} />
+                </Row>
+              )}
               <KeyValueList
                 items={[
                   { label: t('owner'), value: <Party address={order.owner} side="owner" /> },

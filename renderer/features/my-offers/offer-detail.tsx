@@ -30,6 +30,7 @@ import {
 } from '../../ui/index.ts';
 import { Party } from '../names/party.tsx';
 import { ConditionRows } from '../open-requests/conditions.tsx';
+import { ProtectionButton } from '../protection/protection-button.tsx';
 import { ActivityTimeline } from './activity-timeline.tsx';
 import { OfferBadge } from './offer-badge.tsx';
 import { canContinue, isDangerous, stagesOf, stepKey, turnKey } from './offer-turn.ts';
@@ -102,6 +103,9 @@ function OwnOffer({ offer, onClose }: { readonly offer: OfferView; readonly onCl
             label: t(id === 'paid' && isFree(offer.price) ? 'delivered' : `stage.${id}`),
           }))}
         />
+        <Row>
+          <ProtectionButton trade={{ offerId, side: 'owner' }} />
+        </Row>
         <Section title={words?.title || t('asked')}>
           <Stack gap={4}>
             {words === null ? null : <ConditionRows words={words} />}

@@ -24,6 +24,7 @@ import {
 import { OfferBadge } from '../my-offers/offer-badge.tsx';
 import { Party } from '../names/party.tsx';
 import { OfferChart } from '../previews/offer-preview.tsx';
+import { ProtectionButton } from '../protection/protection-button.tsx';
 import { type Agreement, BuyDialog } from './buy-dialog.tsx';
 import { type BuyerAction, buyerTurn, isAskedFirst, isDone } from './buyer-turn.ts';
 import { Disclosure } from './disclosure.tsx';
@@ -170,6 +171,7 @@ function Details({ offer }: { readonly offer: OfferView }) {
           <Copyable text={offer[name]} label={t(name)} />
         </Row>
       ))}
+      <ProtectionButton trade={{ offerId: offer.offerId, side: 'consumer' }} size="small" />
     </Disclosure>
   );
 }

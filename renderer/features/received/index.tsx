@@ -10,6 +10,7 @@ import { textOfPart } from '../../model/route-part.ts';
 import { DetailPane, Query, SplitView } from '../../ui/index.ts';
 import { FleetDetail } from '../fleets/fleet-detail.tsx';
 import { OrderDetail } from '../listings/orders.tsx';
+import { Protection } from '../protection/protection.tsx';
 import { FoundDetail } from '../subscriptions/found-detail.tsx';
 import { SubscriptionDetail } from '../subscriptions/subscription-detail.tsx';
 import { PurchaseList } from './purchase-list.tsx';
@@ -19,7 +20,7 @@ import { receivedName } from './received-name.ts';
 /** A period ends without an event. */
 const REFRESH_MS = 15_000;
 
-/** Routes: `/received/:offerId?`, `/received/order/:requestId`, `/received/fleet/:name` and `/subscriptions/:subscriptionId?`. */
+/** Routes: `/received/:offerId?/:tab?`, `/received/order/:requestId`, `/received/fleet/:name` and `/subscriptions/:subscriptionId?`. */
 export default function Purchases() {
   const [, navigate] = useLocation();
   const subscribed = useSubscription();
@@ -45,7 +46,8 @@ function useDetail(
   onClose: () => void,
 ): { readonly label: string; readonly detail: ReactNode } {
   const t = useTexts('received');
-  const offerId = useRoute('/received/:id')[1]?.id;
+  const ofProtection = useTexts('protection');
+  const { id: offerId, tab } = useRoute('/received/:id/:tab?')[1] ?? {};
   const requestId = useRoute('/received/order/:id')[1]?.id;
   const fleet = textOfPart(useRoute('/received/fleet/:name')[1]?.name);
   const sought = useCall('received.list', { offerId: offerId ?? '0' }, { enabled: offerIdText.safeParse(offerId).success });
@@ -53,6 +55,16 @@ function useDetail(
   if (fleet) return { label: fleet, detail: <Fleet key={fleet} name={fleet} onClose={onClose} /> };
   if (received) return { label: receivedName(received), detail: <ReceivedDetail key={offerId} received={received} onClose={onClose} /> };
   if (requestId) return { label: t('kind.order'), detail: <OrderDetail key={requestId} requestId={requestId} onClose={onClose} /> };
+  if (offerId && tab === 'protection' && sought.isSuccess) {
+    // The records of a trade outlast its data.
+    const title = ofProtection('tab');
+    const detail = (
+      <DetailPane wide title={title} onClose={onClose}>
+        <Protection key={offerId} trade={{ offerId, side: 'consumer' }} />
+      </DetailPane>
+    );
+    return { label: title, detail };
+  }
   const label = t('kind.subscription');
   if (subscription) return { label, detail: <SubscriptionDetail key={subscriptionId} subscription={subscription} onClose={onClose} /> };
   if (found) return { label, detail: <FoundDetail key={subscriptionId} found={found} onClose={onClose} /> };

@@ -1,5 +1,6 @@
-/** The detail pane of a received file: its readings, checks and origin. The buyer can save the file and release the payment. */
+/** The detail pane of a received file: its readings, protection and origin. The buyer can save the file and release the payment. */
 import { useState } from 'react';
+import { useLocation, useRoute } from 'wouter';
 import type { ReceivedView } from '../../../core/operations/purchases.ts';
 import { useCall, useTask } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
@@ -19,10 +20,10 @@ import {
 } from '../../ui/index.ts';
 import { buyerTurn, isDone } from '../my-requests/buyer-turn.ts';
 import { useNowSeconds } from '../my-requests/now.ts';
+import { Protection } from '../protection/protection.tsx';
 import { Viewer } from '../viewer/viewer.tsx';
 import { askedRange } from './asked-range.ts';
 import { PaymentBadge } from './payment-badge.tsx';
-import { ReceivedChecks } from './received-checks.tsx';
 import { ReceivedMenu } from './received-menu.tsx';
 import { receivedName } from './received-name.ts';
 import { OriginWarnings, ReceivedOrigin } from './received-origin.tsx';
@@ -32,7 +33,10 @@ export function ReceivedDetail({ received, onClose }: { readonly received: Recei
   const t = useTexts('received');
   const language = useLanguage();
   const { offerId, rows, state } = received;
-  const [tab, setTab] = useState('overview');
+  const ofProtection = useTexts('protection');
+  const [, navigate] = useLocation();
+  const named = useRoute('/received/:id/:tab')[1]?.tab;
+  const tab = named === 'protection' || named === 'about' ? named : 'overview';
   const saving = useSaving(received);
   return (
     <DetailPane
@@ -55,10 +59,10 @@ export function ReceivedDetail({ received, onClose }: { readonly received: Recei
         <Tabs
           label={receivedName(received)}
           selected={tab}
-          onSelect={setTab}
+          onSelect={(id) => navigate(`/received/${offerId}/${id}`, { replace: true })}
           tabs={[
             { id: 'overview', label: t('overview'), content: <Readings received={received} /> },
-            { id: 'checks', label: t('checks'), content: <ReceivedChecks offerId={offerId} /> },
+            { id: 'protection', label: ofProtection('tab'), content: <Protection trade={{ offerId, side: 'consumer' }} /> },
             { id: 'about', label: t('about'), content: <ReceivedOrigin received={received} /> },
           ]}
         />

@@ -9,6 +9,7 @@ import { reveal } from '../catalogue/decision-dialog.tsx';
 import looks from '../listings/period-strip.module.css';
 import { appearances, findingStates, useRangeText } from '../listings/period-strip.tsx';
 import { zoneName } from '../parts/part-draft.ts';
+import { ProtectionButton } from '../protection/protection-button.tsx';
 import { keyOf } from './lines.ts';
 import { between, clamp, fractionOf, overlaps, type Range } from './ranges.ts';
 import type { View } from './use-view.ts';
@@ -137,7 +138,8 @@ export function PeriodNotice({ view, period }: { readonly view: View; readonly p
   const ofListings = useTexts('listings');
   const inWords = useLocalizedText();
   const words = useWords(view);
-  const { startMs, endMs, reason, cause } = period;
+  const { startMs, endMs, reason, cause, offerIds } = period;
+  const side = view.own.subject.kind === 'feed' ? 'owner' : 'consumer';
   const state = stateOf(view, period);
   const { title = view.own.name, unit = '' } = view.own.all.find(({ id }) => id === cause?.series) ?? {};
   const causeText = ({ from, to, value, bound }: NonNullable<typeof cause>) =>
@@ -173,6 +175,14 @@ export function PeriodNotice({ view, period }: { readonly view: View; readonly p
             <Button size="small" onPress={() => view.change({ choice: { from: startMs, to: endMs } })}>
               {t('period.zoom')}
             </Button>
+            {offerIds.map((offerId, index) => (
+              <ProtectionButton
+                key={offerId}
+                trade={{ offerId, side, inDelegate: true }}
+                size="small"
+                number={offerIds.length > 1 ? index + 1 : undefined}
+              />
+            ))}
           </Row>
         </Stack>
       </Notice>

@@ -1,0 +1,46 @@
+/** Shows why a block is final: what this computer has checked, and which groups of validators signed the block. */
+import type { BlockProofView } from '../../../core/operations/operator-views.ts';
+import { useTexts } from '../../app/texts.ts';
+import { Notice, Stack, shortHex, Text, Time } from '../../ui/index.ts';
+import styles from './network.module.css';
+import { ShortTable } from './short-table.tsx';
+
+export function Finality({ proof, checkedAtMs }: { readonly proof: BlockProofView; readonly checkedAtMs: number }) {
+  const t = useTexts('network');
+  const validators = proof.signers.reduce((sum, { keys }) => sum + keys.length, 0);
+  return (
+    <Stack gap={4}>
+      <Notice kind="success" title={t('isFinal', { quorum: proof.signers.length, groups: proof.groups })}>
+        <p>
+          {t('checkedAt')} <Time ms={checkedAtMs} />
+        </p>
+        <ul className={styles.checks}>
+          <li>{t('checked.hash')}</li>
+          <li>{t('checked.transactions')}</li>
+          <li>{t('checked.network')}</li>
+          <li>{t('checked.signatures', { count: validators })}</li>
+          <li>{t('checked.quorum', { quorum: proof.signers.length, groups: proof.groups })}</li>
+        </ul>
+        <p>{t('notChecked')}</p>
+      </Notice>
+      <ShortTable
+        label={t('signers')}
+        rows={proof.signers}
+        rowKey={({ group }) => String(group)}
+        columns={[
+          { id: 'group', header: t('group'), width: '7rem', cell: ({ group }) => t('groupName', { group: group + 1 }) },
+          {
+            id: 'count',
+            header: t('signed'),
+            width: '7rem',
+            cell: ({ keys, members }) => t('ofMembers', { signed: keys.length, members }),
+          },
+          { id: 'keys', header: t('keys'), width: '1fr', cell: ({ keys }) => keys.map(shortHex).join(', ') },
+        ]}
+      />
+      <Text size="small" tone="quiet">
+        {t('certificateOf', { epoch: proof.epoch, view: proof.view })}
+      </Text>
+    </Stack>
+  );
+}

@@ -1,0 +1,59 @@
+/** Shows the results of "Check now", and the values that were compared. */
+import { CircleCheck, CircleX } from 'lucide-react';
+import type { ResponseOf } from '../../../electron/ipc-contract.ts';
+import { hasText, useLocalizedText, useTexts } from '../../app/texts.ts';
+import { Copyable, Notice, Stack } from '../../ui/index.ts';
+import { Disclosure } from '../my-requests/disclosure.tsx';
+import styles from './check-results.module.css';
+
+const kinds = { passed: 'success', failed: 'danger', 'not-checked': 'info' } as const;
+
+export function CheckResults({ results, checks }: ResponseOf<'protection.check'>) {
+  const t = useTexts('protection');
+  const inWords = useLocalizedText();
+  return (
+    <div role="status">
+      <Stack gap={2}>
+        {results.map(({ subject, outcome, text }) => (
+          <Notice key={subject} kind={kinds[outcome]} title={t(`result.${subject}.${outcome}`)}>
+            {inWords(text)}
+          </Notice>
+        ))}
+        {checks.length > 0 && <Comparisons checks={checks} />}
+      </Stack>
+    </div>
+  );
+}
+
+function Comparisons({ checks }: Pick<ResponseOf<'protection.check'>, 'checks'>) {
+  const t = useTexts('protection');
+  const value = (text: string) => (text.length > 24 ? <Copyable text={text} /> : text);
+  return (
+    <Disclosure title={t('checks')}>
+      <table className={styles.checks}>
+        <caption className={styles.caption}>{t('checks')}</caption>
+        <thead>
+          <tr>
+            <th scope="col">{t('checkWhat')}</th>
+            <th scope="col">{t('checkHere')}</th>
+            <th scope="col">{t('checkChain')}</th>
+            <th scope="col">{t('checkResult')}</th>
+          </tr>
+        </thead>
+        <tbody>
+          {checks.map(({ what, local, chain, holds }) => (
+            <tr key={what}>
+              <th scope="row">{hasText('protection', `check.${what}`) ? t(`check.${what}`) : what}</th>
+              <td>{value(local)}</td>
+              <td>{value(chain)}</td>
+              <td className={holds ? styles.holds : styles.fails}>
+                {holds ? <CircleCheck aria-hidden /> : <CircleX aria-hidden />}
+                {t(holds ? 'holds' : 'fails')}
+              </td>
+            </tr>
+          ))}
+        </tbody>
+      </table>
+    </Disclosure>
+  );
+}
