@@ -50,7 +50,7 @@ export type CheckResult = z.infer<typeof checkResult>;
 
 /** In the app, the delegate has the records of feeds and subscriptions. */
 const holder = operationsIn('vault', { inDelegate: ({ inDelegate }) => inDelegate === true });
-const tradeRef = offerRef.extend({ side: roleName.exactOptional(), inDelegate: z.boolean().exactOptional() });
+export const tradeRef = offerRef.extend({ side: roleName.exactOptional(), inDelegate: z.boolean().exactOptional() });
 export type TradeRef = z.infer<typeof tradeRef>;
 
 export const protectionOperations = {
