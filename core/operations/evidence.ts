@@ -48,6 +48,6 @@ export const evidenceOperations = {
   'evidence.save': vault.task(
     tradeRef.extend({ path, withData: z.boolean(), keepsExisting: z.boolean().exactOptional() }),
     savedFile.extend({ bytes: z.int().exactOptional() }),
-    { saveAs: 'evidence.zip', windowRequest: (request) => request.omit({ path: true }) },
+    { windowRequest: (request) => request.omit({ path: true }) },
   ),
 } as const;

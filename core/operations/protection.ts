@@ -29,6 +29,8 @@ export const protectionView = z.strictObject({
   provesEveryReading: z.boolean(),
   /** Whether the network has validators of its own, whose signatures `protection.block` can verify. */
   hasValidators: z.boolean(),
+  /** Whether the trade has ended in a way for which `evidence.save` works. */
+  hasEvidence: z.boolean(),
   /** If set, the view has only what this computer has stored. */
   isOffline: z.boolean(),
   /** What each party can see of the data. */

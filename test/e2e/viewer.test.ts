@@ -294,6 +294,28 @@ test('a subscriber sees the readings of the delivered periods, and cannot sell t
   await checkPeriod(/^Delivered: /, 'The proof is valid', 'protection');
 });
 
+test("the subscriber saves a delivery's evidence with the data, which its delegate holds", async () => {
+  await hands.press('How it was protected');
+  await hands.press('Save evidence');
+  await see('The file has no reading');
+  await window.getByText('Include the data').click();
+  await see('Every reading of the table, without encryption');
+  await check('evidence');
+  const path = join(folder, 'evidence.zip');
+  await willSaveTo(running.app, path);
+  await hands.press('Save the file');
+  await hands.press('Done');
+  await window.keyboard.press('Escape');
+
+  const networkPath = join(folder, 'network.json');
+  await willSaveTo(running.app, networkPath);
+  await ask(window, 'ownNetwork.saveFile', { networkId: (await ask(window, 'app.get', {})).networks[0]?.id ?? '' });
+  const file = await chooseFile(running.app, window, 'evidence', path);
+  const network = await chooseFile(running.app, window, 'network', networkPath);
+  const result = await ask(window, 'evidence.verify', { file: file.token, network: network.token });
+  expect(result).toMatchObject({ outcome: 'paid', rows: expect.any(Number) });
+});
+
 test('a subscription, a feed and a dataset open without the network', async () => {
   const subscription = new URL(window.url()).hash;
   await ask(window, 'ownNetwork.stop', { networkId: (await ask(window, 'app.get', {})).networks[0]?.id ?? '' });

@@ -16,6 +16,7 @@ import { loadPoseidon } from '../../core/adapters/proving/poseidon.ts';
 import { isAppError } from '../../core/base/app-error.ts';
 import { fromHex, type Hex, toHex } from '../../core/base/bytes.ts';
 import { english } from '../../core/base/sentence.ts';
+import { boxOverheadBytes } from '../../core/crypto/message-box.ts';
 import { decodeHeader, encodeHeader } from '../../core/ledger/block.ts';
 import { VerificationError } from '../../core/ledger/chain-verifier.ts';
 import { parseGenesisDocument } from '../../core/ledger/genesis.ts';
@@ -194,7 +195,7 @@ test('an offer binds its price, and the owner alone cannot call a sale sealed', 
     return checkTrade({ ...steps, offer, purchase }, [], tools);
   };
   expect(() => checkWith({ price: '10' })).toThrow('another price');
-  const { isSealed, offerDescription } = checkWith({ seal: { version: 1, box: '0x00' } });
+  const { isSealed, offerDescription } = checkWith({ seal: { version: 1, box: toHex(new Uint8Array(32 + boxOverheadBytes)) } });
   expect(sealIn(offerDescription)).not.toBeNull();
   expect(isSealed).toBe(false);
 });

@@ -78,6 +78,8 @@ const channelsOf: Readonly<Record<string, readonly ChannelName[]>> = {
   'purchase received': ['received.list'],
   'purchase check': ['received.check'],
   'purchase protection': ['protection.get', 'protection.check', 'protection.block'],
+  'evidence save': ['evidence.plan', 'evidence.save'],
+  'evidence verify': ['evidence.verify', 'evidence.export'],
   'purchase origin': ['market.origin'],
   'catalogue list': ['catalogue.list', 'listing.search'],
   'catalogue show': [

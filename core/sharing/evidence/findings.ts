@@ -12,12 +12,12 @@ import type { RecordedTrade } from './trade.ts';
 
 export function describeOutcome({ outcome, isConfirmedByBuyer, isSealed }: RecordedTrade): Sentence {
   if (outcome === null) return say`Only the external chain shows whether this trade took place, and how it ended.`;
-  if (outcome === 'at-fault') return say`The trade was refunded, because the judges found that the data differs from its record.`;
+  if (outcome === 'at-fault') return say`The trade was refunded, because the authorities found that the data differs from its record.`;
   if (outcome === 'no-verdict')
-    return say`The trade was refunded, because neither the buyer nor the judges confirmed the delivery in time.`;
+    return say`The trade was refunded, because neither the buyer nor the authorities confirmed the delivery in time.`;
   if (isConfirmedByBuyer) return say`The trade was completed, and the buyer confirmed the delivery.`;
-  if (isSealed) return say`The buyer did not confirm the delivery. The judges ended the trade, but they cannot check sealed data.`;
-  return say`The buyer did not confirm the delivery. The judges decided for the owner.`;
+  if (isSealed) return say`The buyer did not confirm the delivery. The authorities ended the trade, but they cannot check sealed data.`;
+  return say`The buyer did not confirm the delivery. The authorities decided for the owner.`;
 }
 
 export function describeChecks({ chain, readings, table }: Evidence, trade: RecordedTrade): Sentence[] {

@@ -12,9 +12,9 @@ import { type Evidence, type Steps, stepNames } from './document.ts';
 import type { FinalOutcome, RecordedTrade } from './trade.ts';
 
 const outcomeTexts: Readonly<Record<FinalOutcome, string>> = {
-  paid: 'The buyer did not confirm the delivery, and the judges decided for the owner.',
-  'at-fault': 'Refunded. The judges found that the data differs from its record.',
-  'no-verdict': 'Refunded. Neither the buyer nor the judges confirmed the delivery in time.',
+  paid: 'The buyer did not confirm the delivery, and the authorities decided for the owner.',
+  'at-fault': 'Refunded. The authorities found that the data differs from its record.',
+  'no-verdict': 'Refunded. Neither the buyer nor the authorities confirmed the delivery in time.',
 };
 
 const stepTitles: Steps<string> = {
@@ -125,7 +125,7 @@ Vouchsafe lists the limits of this particular trade when it verifies the file. I
 function describeOutcome({ outcome, isConfirmedByBuyer, isSealed }: RecordedTrade): string {
   if (outcome === null) return 'Not shown by this file. Look up the five transactions below on the external chain.';
   if (isConfirmedByBuyer) return 'Completed. The buyer confirmed the delivery.';
-  if (isSealed && outcome === 'paid') return 'The buyer did not confirm the delivery, and the judges cannot check sealed data.';
+  if (isSealed && outcome === 'paid') return 'The buyer did not confirm the delivery, and the authorities cannot check sealed data.';
   return outcomeTexts[outcome];
 }
 

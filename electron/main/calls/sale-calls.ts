@@ -82,6 +82,11 @@ const handlers: { readonly [Name in ChannelName]?: (homes: Homes, request: Windo
   },
   'protection.get': (homes, request) => askHomeOfTrade(homes, 'protection.get', request),
   'protection.check': (homes, request) => askHomeOfTrade(homes, 'protection.check', request),
+  'evidence.plan': (homes, request) => askHomeOfTrade(homes, 'evidence.plan', request),
+  'evidence.save': async (homes, request) => {
+    const path = await homes.askWhereToSave('evidence.zip');
+    return path === null ? { path } : askHomeOfTrade(homes, 'evidence.save', { ...request, path });
+  },
   'dataset.delete': deleteDataset,
   'deletion.list': async (homes, request) => {
     if (!(await hasCopy(homes, request.datasetId))) return homes.vault('deletion.list', request);
@@ -107,7 +112,7 @@ export function askBothHomes(ports: Ports, profile: string, name: ChannelName, r
 }
 
 /** Asks the home that has a trade's records. The vault also answers for a gateway on another computer, from the chain alone. */
-async function askHomeOfTrade(homes: Homes, name: 'protection.get' | 'protection.check', trade: TradeRef): Promise<unknown> {
+async function askHomeOfTrade<Name extends OperationName>(homes: Homes, name: Name, trade: RequestOf<Name> & TradeRef): Promise<unknown> {
   const { delegates, profile, vault, delegate } = homes;
   if (!delegates.has(profile)) return vault(name, trade);
   const isDelegated = trade.inDelegate || (await vault('offer.get', { offerId: trade.offerId })).sale?.sides.length === 0;

@@ -5,11 +5,12 @@ import type { ProtectionView, TradeRef } from '../../../core/operations/protecti
 import { sampleNetworkName } from '../../../electron/views.ts';
 import { call, useCall, useTask } from '../../api/client.ts';
 import { useApp, useProfile } from '../../app/state.tsx';
-import { useLocalizedText, useTexts } from '../../app/texts.ts';
+import { useTexts } from '../../app/texts.ts';
 import { Button, Notice, Query, Section, Stack, TaskProgress, toastError } from '../../ui/index.ts';
+import { SaveEvidence } from '../evidence/save-evidence.tsx';
+import { SentenceList } from '../evidence/sentence-list.tsx';
 import { CheckResults } from './check-results.tsx';
 import { PartyDiagram } from './party-diagram.tsx';
-import styles from './protection.module.css';
 import { Steps } from './steps.tsx';
 
 /** No event announces a delegate's steps, or that the network is back. */
@@ -22,13 +23,15 @@ export function Protection({ trade }: { readonly trade: TradeRef }) {
 
 function Explanation({ trade, view }: { readonly trade: TradeRef; readonly view: ProtectionView }) {
   const t = useTexts('protection');
-  const inWords = useLocalizedText();
   const checking = useTask('protection.check');
   useChecklistStep(view);
   const actions = (
-    <Button icon={<ShieldCheck />} busy={checking.running} onPress={() => checking.start(trade)}>
-      {t(checking.value === undefined ? 'checkNow' : 'checkAgain')}
-    </Button>
+    <>
+      {view.hasEvidence && <SaveEvidence trade={trade} />}
+      <Button icon={<ShieldCheck />} busy={checking.running} onPress={() => checking.start(trade)}>
+        {t(checking.value === undefined ? 'checkNow' : 'checkAgain')}
+      </Button>
+    </>
   );
   return (
     <Section title={t('title')} actions={actions}>
@@ -39,11 +42,7 @@ function Explanation({ trade, view }: { readonly trade: TradeRef; readonly view:
         <PartyDiagram view={view} />
         <Steps view={view} />
         <Notice kind="info" title={t('limits')}>
-          <ul className={styles.limits}>
-            {view.limits.map(inWords).map((limit) => (
-              <li key={limit}>{limit}</li>
-            ))}
-          </ul>
+          <SentenceList sentences={view.limits} />
         </Notice>
       </Stack>
     </Section>

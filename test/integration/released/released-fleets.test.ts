@@ -6,6 +6,7 @@
 import { existsSync, globSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { verifyEvidence } from '../../../core/adapters/evidence/verify.ts';
 import { DeltaLog } from '../../../core/adapters/export/growing/delta-log.ts';
 import { folderStore } from '../../../core/adapters/export/growing/folder-store.ts';
 import { type Service, vouchsafe } from '../../kit/commands/command-line.ts';
@@ -56,13 +57,17 @@ afterAll(() => homes.end());
 
 test('the commands show what they showed', () => homes.expectSameResults(homes.contents.commands));
 
-test('an archived delivery shows its protection, passes its checks, and says what the release did not record', async () => {
+test('an archived delivery shows its protection, passes its checks, has evidence, and says what the release did not record', async () => {
   const purchases: { offerId: string }[] = await homes.json('maker', 'purchase', 'received');
   const archived = purchases.find(({ offerId }) => !existsSync(homes.at('maker', 'received', offerId)));
   const output = await homes.run('maker', 'purchase', 'protection', archived?.offerId ?? '', '--check');
   expect(output).toMatch(/Re-encryption \(unknown\).*\n.*did not record how the key arrived/);
   expect(output).toMatch(/Why it is final +\d of \d groups of validators signed it/);
   expect(output).toMatch(/proof +passed.*\n +data +passed/);
+
+  await homes.run('maker', 'evidence', 'save', archived?.offerId ?? '', homes.at('evidence.zip'), '--with-data');
+  const verified = await verifyEvidence({ path: homes.at('evidence.zip'), networkFile: textOf('net/network.json') });
+  expect(verified).toMatchObject({ verdict: 'verified', offerId: archived?.offerId, rows: expect.any(Number) });
 });
 
 test('a dataset names the readings that its import removed', async () => {

@@ -8,8 +8,10 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import type { ServerResponse } from 'node:http';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { verifyEvidence } from '../../../core/adapters/evidence/verify.ts';
 import { DeltaLog } from '../../../core/adapters/export/growing/delta-log.ts';
 import { folderStore } from '../../../core/adapters/export/growing/folder-store.ts';
+import { english } from '../../../core/base/sentence.ts';
 import type { Service } from '../../kit/commands/command-line.ts';
 import { startTestNode } from '../../kit/nodes/nodes.ts';
 import {
@@ -60,6 +62,14 @@ beforeAll(async () => {
 afterAll(() => homes.end());
 
 test('the commands show what they showed', () => homes.expectSameResults(homes.contents.commands));
+
+test('the evidence of a sealed delivery says how little its proof shows, and that the host could forge it', async () => {
+  const [{ offerId }] = await homes.json('maker', 'purchase', 'received');
+  const { reveals } = await homes.json('maker', 'evidence', 'save', offerId, homes.at('evidence.zip'), '--with-data');
+  expect(reveals.at(-1)).toContain('The seal does not protect this file.');
+  const { notProved } = await verifyEvidence({ path: homes.at('evidence.zip'), networkFile: readText('acme/network.json') });
+  expect(notProved.map(english).join()).toMatch(/One company hosts.*shows only that the data has a time/);
+});
 
 test("the backups restore the customer's machine, the maker's fleet and the sealed dataset", async () => {
   const [acme = '', maker = ''] = await Promise.all(['acme', 'maker'].map(homes.restore));

@@ -148,6 +148,7 @@ test('the lists hold the entries of both versions, and each entry opens', async 
   const { steps } = await call('protection.get', { offerId: paid });
   expect(steps.filter(({ state }) => state !== 'done')).toMatchObject([{ id: 're-encryption', state: 'unknown' }]);
   expect((await call('protection.check', { offerId: paid })).results).toMatchObject([{ outcome: 'not-checked' }, { outcome: 'passed' }]);
+  await expect(call('evidence.plan', { offerId: paid })).rejects.toThrow('version 1 of the market');
   await expect(call('offer.get', { offerId: '1' })).rejects.toMatchObject({ code: 'OFFER_UNKNOWN' });
   await program.close();
   buyer = await net.open('buyer');

@@ -636,6 +636,24 @@ describe('terms of use', () => {
   });
 });
 
+test('the evidence of a trade on an external chain states no outcome, and lists the transactions to look up', async () => {
+  const offerId = await offered(await asked());
+  await advanceBuying(buyer, offerId, all);
+  const hashes = (await buyer.outbox.finished()).map(({ hash }) => hash);
+  await buyer.close();
+  const file = join(net.folder, 'evidence.zip');
+  const saved = await vouchsafe(['evidence', 'save', String(offerId), file, '--home', buyer.home], net.lock);
+  buyer = await net.reopen('buyer');
+  expect(saved.code, saved.errors).toBe(0);
+
+  const { code, output } = await vouchsafe(['evidence', 'verify', file, '--network', join(buyer.home, 'network.json'), '--json']);
+  const { steps, checks, ...result } = JSON.parse(output);
+  expect({ code, ...result }).toMatchObject({ code: 2, verdict: 'needs-chain', outcome: null });
+  expect(steps.slice(-2)).toMatchObject(hashes.slice(-2).map((transaction) => ({ transaction, block: null, time: null })));
+  expect(checks.join()).toContain('Valid proofs');
+  expect(checks.join()).not.toMatch(/validators|succeeded/);
+});
+
 test('a buyer reads units and rounding before paying, learns what the offer concealed, and exports as requested', async () => {
   const at = (name: string) => join(net.folder, name);
   const run = async (...words: string[]) => (await vouchsafe([...words, '--home', at('buyer')], net.lock)).output;

@@ -84,7 +84,8 @@ function eventsOfSteps(timeline: readonly StoredEvent[]) {
   const earlier = start < 0 ? timeline : timeline.slice(0, start);
   return {
     published: lastOf(earlier, 'Published', 'RequirementPublished'),
-    recorded: lastOf(earlier, 'DataRecorded'),
+    // After a split of the PKG, a dataset can have two records, and the first one counts.
+    recorded: lastOf(earlier.toReversed(), 'DataRecorded'),
     verified: lastOf(round, 'Offered', 'OfferVerified'),
     bought: lastOf(round, 'Bought', 'OfferAccepted'),
     ended: lastOf(round, 'Ended', 'OfferConfirmed', 'OfferClaimed', 'OfferRefunded', 'OfferExpired', 'OfferRevoked'),

@@ -27,6 +27,7 @@ export function describeProtection(facts: TradeFacts): ProtectionView {
     words: facts.offer.words,
     provesEveryReading: provesEveryReading(facts),
     hasValidators,
+    hasEvidence: facts.version === 2 && facts.events.bought !== undefined && facts.events.ended !== undefined,
     isOffline: facts.isOffline,
     parties: describeParties(facts),
     steps: [
