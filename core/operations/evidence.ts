@@ -1,7 +1,6 @@
 /** Saving the evidence of a trade, and the result of verifying it. Verifying needs no home, so it is no operation of a member. */
 import { z } from 'zod';
-import { vault } from './operation.ts';
-import { tradeRef } from './protection.ts';
+import { holder, tradeRef } from './protection.ts';
 import { requirementWordsView } from './requests.ts';
 import { address, id32, line, localizedText, offerIdText, path, savedFile, seconds, wei } from './shapes.ts';
 
@@ -40,12 +39,12 @@ export type EvidenceView = z.infer<typeof evidenceView>;
 
 export const evidenceOperations = {
   /** Says what the file would reveal. `revealsWithData` is null if this home lacks the table. */
-  'evidence.plan': vault.query(
+  'evidence.plan': holder.query(
     tradeRef,
     z.strictObject({ reveals: z.array(localizedText), revealsWithData: z.array(localizedText).nullable() }),
   ),
   /** `keepsExisting` refuses to replace a file. */
-  'evidence.save': vault.task(
+  'evidence.save': holder.task(
     tradeRef.extend({ path, withData: z.boolean(), keepsExisting: z.boolean().exactOptional() }),
     savedFile.extend({ bytes: z.int().exactOptional() }),
     { windowRequest: (request) => request.omit({ path: true }) },

@@ -51,7 +51,7 @@ export const checkResult = z.strictObject({
 export type CheckResult = z.infer<typeof checkResult>;
 
 /** In the app, the delegate has the records of feeds and subscriptions. */
-const holder = operationsIn('vault', { inDelegate: ({ inDelegate }) => inDelegate === true });
+export const holder = operationsIn('vault', { inDelegate: ({ inDelegate }) => inDelegate === true });
 export const tradeRef = offerRef.extend({ side: roleName.exactOptional(), inDelegate: z.boolean().exactOptional() });
 export type TradeRef = z.infer<typeof tradeRef>;
 

@@ -1,9 +1,7 @@
-/** Shows what verified evidence says about a trade: the facts, the checks that passed, and what is not proved. */
-import { isFree } from '../../../core/base/coins.ts';
 import { nameForPeople } from '../../../core/dataset/table/exported.ts';
 import type { EvidenceView } from '../../../core/operations/evidence.ts';
 import { useLocalizedText, useTexts } from '../../app/texts.ts';
-import { Copyable, KeyValueList, Notice, Row, Section, Stack, Text, Time } from '../../ui/index.ts';
+import { Copyable, KeyValueList, Notice, Price, Row, Section, Stack, Text, Time } from '../../ui/index.ts';
 import { ConditionRows } from '../open-requests/conditions.tsx';
 import { SentenceList } from './sentence-list.tsx';
 
@@ -17,7 +15,7 @@ export function VerifiedTrade({ view }: { readonly view: EvidenceView }) {
     copyable('offer', view.offerId),
     copyable('owner', view.owner),
     copyable('buyer', view.buyer),
-    { label: t('price'), value: isFree(price) ? t('price.free') : t('price.coins', { price }) },
+    { label: t('price'), value: <Price wei={price} /> },
     terms === null ? { label: t('terms'), value: t('terms.none') } : copyable('terms.hash', terms),
     { label: t('data'), value: rows === null ? t('data.none') : t('data.rows', { count: rows }) },
   ];

@@ -23,16 +23,25 @@ export default function VerifyDialog({ onClose }: { readonly onClose: () => void
     exporting.reset();
   };
 
+  const choose = (set: (chosenFile: FileView) => void) => (chosenFile: FileView) => {
+    startOver();
+    set(chosenFile);
+  };
+
   // The files can be chosen only while there is no result, so a result never stands beside the name of another file.
   const canChoose = result === undefined && !verifying.running;
   const choices = [
     {
       label: t('file'),
-      value: canChoose ? <FileChoice kind="evidence" label={t('file.choose')} file={file} onChange={setFile} /> : file?.name,
+      value: canChoose ? <FileChoice kind="evidence" label={t('file.choose')} file={file} onChange={choose(setFile)} /> : file?.name,
     },
     {
       label: t('networkFile'),
-      value: canChoose ? <FileChoice kind="network" label={t('networkFile.choose')} file={network} onChange={setNetwork} /> : network?.name,
+      value: canChoose ? (
+        <FileChoice kind="network" label={t('networkFile.choose')} file={network} onChange={choose(setNetwork)} />
+      ) : (
+        network?.name
+      ),
       help: t('networkFile.help'),
     },
   ];
