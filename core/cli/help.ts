@@ -58,7 +58,7 @@ export const commandGroups = [
   { heading: 'Buy data:', names: ['catalogue', 'subscription', 'request', 'purchase', 'fleet'] },
   {
     heading: 'For every member:',
-    names: ['status', 'statement', 'evidence', 'history', 'activity', 'people', 'outbox', 'fees', 'clock', 'backup', 'passphrase'],
+    names: ['status', 'statement', 'evidence', 'history', 'activity', 'people', 'outbox', 'queue', 'fees', 'clock', 'backup', 'passphrase'],
   },
   { heading: 'For servers and shells:', names: ['run', 'delegate', 'webhook', 'completion'] },
   { heading: 'For operators, who run a network:', names: ['node', 'member', 'network', 'authorities', 'ceremony', 'judge', 'verify'] },

@@ -30,6 +30,7 @@ import * as operator from '../operations/operator-views.ts';
 import { previewOperations, previewView } from '../operations/previews.ts';
 import { checkResult, protectionStep, protectionView } from '../operations/protection.ts';
 import { checksView, leftOutReasons, receivedView } from '../operations/purchases.ts';
+import { queueEntryView } from '../operations/queue.ts';
 import { reconciliationView, unpaidView } from '../operations/reconciliation.ts';
 import { matchView, requirementView, termsView } from '../operations/requests.ts';
 import { errorView, localizedText, seconds, wei } from '../operations/shapes.ts';
@@ -502,6 +503,8 @@ const declarations = {
   'history export': object({ file }),
   'people list': list(personView.shape, 'The command warns if its data is old.'),
   'people name': object(pick(personView, 'address', 'name')),
+  'queue list': list(pick(queueEntryView, 'id', 'kind', 'subject', 'title', 'state', 'cancellable', 'sinceMs')),
+  'queue cancel': object(pick(queueEntryView, 'id', 'kind', 'subject')),
   outbox: list({ ...pick(outboxView, 'name', 'state', 'kind'), since: field(int, { conversion: 'time' }) }),
   status: object(
     {

@@ -95,6 +95,8 @@ export const datasetView = z.strictObject({
   publishing: z.boolean(),
   /** The error that blocks the next step, if any. */
   obstacle: errorView.nullable(),
+  /** Set while the upload waits for the network. It is then sent without the user. */
+  isQueued: z.literal(true).exactOptional(),
   /** Whether `dataset.remove` can delete the dataset. That is possible only before it is published. */
   removable: z.boolean(),
   archived: z.boolean(),

@@ -53,6 +53,8 @@ export const offerView = z.strictObject({
   waitsFor: partyName,
   /** Set while the program makes the offer or completes the purchase, so the user has nothing to do. */
   isInProgress: z.literal(true).exactOptional(),
+  /** Set while the user's offer, purchase or confirmation waits for the network. It is then sent without the user. */
+  isQueued: z.literal(true).exactOptional(),
   /** The time by which the party in `waitsFor` must act, or null if there is no deadline. */
   dueAt: seconds.nullable(),
   owner: address,

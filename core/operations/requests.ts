@@ -55,6 +55,8 @@ export const requirementView = z.strictObject({
   /** The number of offers so far. */
   offers: z.int(),
   obstacle: errorView.nullable(),
+  /** Set while the request waits for the network. It is then sent without the user. */
+  isQueued: z.literal(true).exactOptional(),
 });
 export type RequirementView = z.infer<typeof requirementView>;
 /** The result of matching one of the user's datasets against a request (core/services/member/selling/offers/matcher.ts). */

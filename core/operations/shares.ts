@@ -178,6 +178,8 @@ export const shareOperations = {
     windowRequest: (request) => request.omit(notFromWindow).extend({ keepsSelling, admits }),
     windowResponse: (response) => response.nullable(),
   }),
+  /** Makes a queued share, and writes no invitation. It fails if the share would go beyond the `agreed` plan. */
+  'share.make': noWindow.task(shareChoice.extend({ with: shortName, agreed: sharePlanView.optional() }), shareView.pick({ shareId: true })),
   /** Writes the invitation again. */
   'share.save': vault.action(shareRef.extend(invitationFile), savedShareView, {
     ...saved,

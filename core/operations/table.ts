@@ -25,6 +25,7 @@ import { offerOperations } from './offers.ts';
 import { partOperations } from './parts.ts';
 import { protectionOperations } from './protection.ts';
 import { purchaseOperations } from './purchases.ts';
+import { queueOperations } from './queue.ts';
 import { reconciliationOperations } from './reconciliation.ts';
 import { requestOperations } from './requests.ts';
 import { invitationOperations, shareOperations } from './shares.ts';
@@ -59,6 +60,7 @@ export const operations = {
   ...viewerOperations,
   ...healthOperations,
   ...historyOperations,
+  ...queueOperations,
   ...identityOperations,
   ...namingOperations,
   ...networkOperations,

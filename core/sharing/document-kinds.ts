@@ -94,6 +94,8 @@ export const memberKinds = {
   // Background work
   /** An unfinished job of the agenda, with the user's decisions. */
   'job-': { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'stepped-back' },
+  /** A share or listing that waits for the network, with what the owner has agreed to. */
+  'queued-sale-': { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'kept' },
   /** The troubles that the user has been told of. */
   health: { belongsTo: 'home', afterPhrase: 'made-again', afterNetwork: 'kept' },
   /** The webhook, and the messages that wait for it. Authorities have it too. */

@@ -12,6 +12,7 @@ import { askDelegate } from './calls/delegate-calls.ts';
 import { ChosenFiles } from './calls/file-tokens.ts';
 import { mainHandlers } from './calls/main-handlers.ts';
 import { concernsOutlets, withOutlets } from './calls/outlet-calls.ts';
+import { QueueSender } from './calls/queue-sender.ts';
 import type { WindowCalls } from './calls/router.ts';
 import { askBothHomes, concernsBothHomes } from './calls/sale-calls.ts';
 import { Backups } from './installation/backups.ts';
@@ -191,6 +192,7 @@ function openParts(frame: WindowFrame) {
         log(`the lock screen's numbers were not saved: ${viewOfError(error).code}`);
       }
     },
+    onSalesDue: (profile, ids) => void queueSender.send(profile, ids),
     isLocked: () => lock.state === 'locked',
   });
 
@@ -225,6 +227,8 @@ function openParts(frame: WindowFrame) {
   const beforeReplacing = (profile: string) => copies.deleteAll(profile);
   const delegates: Delegates = new Delegates({ services, installation, profiles, places, key: serviceKey, onEvent, beforeReplacing, log });
   const copies: Copies = new Copies({ services, installation, profiles, delegates, log });
+  const vaultOf = (profile: string) => profiles.startVault(profile);
+  const queueSender: QueueSender = new QueueSender({ ask: services.call.bind(services), vaultOf, delegates, copies, log }, tasks);
   const dialogs = new Dialogs(window);
   const links = new PendingLinks(userData, { keychain: systemKeychain, changed, log });
   const invitations = new Invitations({ links, installation, places, services, profiles, delegates, log });

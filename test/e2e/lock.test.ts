@@ -5,6 +5,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { RequirementWordsView } from '../../core/operations/requests.ts';
 import type { ChannelName, RequestOf } from '../../electron/ipc-contract.ts';
 import type { ServiceKind } from '../../electron/views.ts';
+import { sharePlan } from '../kit/feeds/share-plan.ts';
 import { launch, picture, type RunningApp } from './app.ts';
 import { killService, pidsOf } from './app-processes.ts';
 import { ask, until } from './bridge.ts';
@@ -516,6 +517,10 @@ const requests: { readonly [Name in Exclude<ChannelName, `app.${string}` | `lock
   'person.confirmed': {},
   'person.name': { address: `0x${'11'.repeat(20)}`, name: 'Eve' },
   'outbox.list': {},
+  'queue.list': {},
+  'queue.cancel': { id: name },
+  'queue.listing': { datasetId: id, keywords: [], price: '1', admits: 'all', checkOnDelivery: true, replaces: null },
+  'queue.share': { datasetId: id, with: name, admits: false, plan: sharePlan },
   'identity.get': {},
   'identity.apply': { realName: 'Eve', contact: 'e', roles: ['owner'] },
   'identity.enrol': { count: 1 },

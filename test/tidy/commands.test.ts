@@ -11,7 +11,7 @@ import { projectFiles, readProjectFile } from './project.ts';
 const channelsOf: Readonly<Record<string, readonly ChannelName[]>> = {
   join: ['profile.create', 'profile.restore', 'file.testNetwork', 'link.admit'],
   'identity phrase': ['profile.showPhrase'],
-  'share add': ['share.plan', 'share.add'],
+  'share add': ['share.plan', 'share.add', 'queue.share'],
   'share save': ['share.save', 'share.networkCodes'],
   'share list': ['share.list', 'invitation.list'],
   'share confirm': ['share.confirm'],
@@ -91,7 +91,7 @@ const channelsOf: Readonly<Record<string, readonly ChannelName[]>> = {
     'listing.trackRecord',
     'listing.mine',
   ],
-  'listing add': ['catalogue.add', 'listing.add', 'listing.suggest'],
+  'listing add': ['catalogue.add', 'listing.add', 'listing.suggest', 'queue.listing'],
   'listing remove': ['catalogue.remove', 'listing.end'],
   'listing approve': ['listing.approve'],
   'listing deposits': ['listing.deposits', 'listing.limitDeposits'],
@@ -164,6 +164,8 @@ const channelsOf: Readonly<Record<string, readonly ChannelName[]>> = {
   'people list': ['person.list', 'person.names', 'person.confirmed'],
   'people name': ['person.name'],
   outbox: ['outbox.list'],
+  'queue list': ['queue.list'],
+  'queue cancel': ['queue.cancel'],
   'identity show': ['naming.list', 'identity.get', 'person.me', 'person.usesCoins'],
   'identity apply': ['identity.apply'],
   'identity enrol': ['identity.enrol'],
@@ -278,11 +280,17 @@ test("the command line calls every action of a member's program", () => {
   const actions = Object.entries(operations).flatMap(([name, { kind }]) => (kind === 'action' ? [name] : []));
   const putTogether = ['purchase.fetch', 'feed.pause', 'feed.resume', 'feed.end', 'subscription.resume', 'subscription.stop'];
   // 'ceremony.check' includes the check of the keys. `createGateway` calls 'delegate.add', and `inviteCustomers` those of customers.
+  // Only the app queues and later makes shares and listings, because a command fails offline.
   expect(actions.filter((name) => !source.includes(`'${name}'`))).toEqual([
     ...putTogether,
     'customer.invite',
     'customer.save',
+    'share.make',
     'delegate.add',
+    'queue.share',
+    'queue.listing',
+    'queue.take',
+    'queue.settle',
     'network.checkKeys',
   ]);
 });

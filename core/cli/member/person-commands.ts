@@ -1,8 +1,9 @@
-/** Defines `vouchsafe join|identity|activity|history|people|outbox|status`. */
+/** Defines `vouchsafe join|identity|activity|history|people|outbox|queue|status`. */
 import { Command } from 'commander';
 
 const actions = () => import('./person-actions.ts');
 const historyActions = () => import('./history-actions.ts');
+const queueActions = () => import('./queue-actions.ts');
 
 export function personCommands(): Command[] {
   const join = new Command('join')
@@ -90,10 +91,17 @@ export function personCommands(): Command[] {
   const outbox = home(new Command('outbox').description('list your steps that are not recorded yet')).action(async (options) =>
     (await historyActions()).listOutbox(options),
   );
+  const queue = new Command('queue').description('your work that waits for the network');
+  home(queue.command('list').description('list the work that will be sent when you are back online')).action(async (options) =>
+    (await queueActions()).listQueue(options),
+  );
+  home(queue.command('cancel').description('cancel queued work that is not signed yet; works offline'))
+    .argument('<entry>', 'the id from `queue list`')
+    .action(async (entry, options) => (await queueActions()).cancelQueued(entry, options));
   const status = home(
     new Command('status').description("show which of the network's services answer, any warnings, and whether your data flows"),
   )
     .option('--dismiss <company>', 'remove the warning about this company first')
     .action(async (options) => (await import('./status-action.ts')).showStatus(options));
-  return [join, identity, activity, history, people, outbox, status];
+  return [join, identity, activity, history, people, outbox, queue, status];
 }

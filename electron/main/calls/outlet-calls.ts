@@ -12,7 +12,12 @@ export function concernsOutlets(name: ChannelName, request: Request): boolean {
   return [...plans, ...senders].includes(name) || request.addColumns !== undefined || request.acceptUnsealed === true;
 }
 
-export async function withOutlets(copies: Copies, profile: string, name: ChannelName, handle: () => Promise<unknown>): Promise<unknown> {
+export async function withOutlets<Result>(
+  copies: Copies,
+  profile: string,
+  name: ChannelName,
+  handle: () => Promise<Result>,
+): Promise<Result> {
   const isForPlan = plans.includes(name);
   await copies.exchangeOutlets(profile, { isForPlan });
   if (isForPlan) return handle();

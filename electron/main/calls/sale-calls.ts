@@ -2,7 +2,7 @@
 import type { DeletionView } from '../../../core/operations/deletions.ts';
 import { pageOf } from '../../../core/operations/page.ts';
 import type { TradeRef } from '../../../core/operations/protection.ts';
-import type { ShareView } from '../../../core/operations/shares.ts';
+import type { ShareChoice, ShareView } from '../../../core/operations/shares.ts';
 import type { OperationName, RequestOf, ResponseOf } from '../../../core/operations/table.ts';
 import { viewOfError } from '../../../core/services/hosting/link.ts';
 import { type ChannelName, contract, type RequestOf as WindowRequest } from '../../ipc-contract.ts';
@@ -13,33 +13,31 @@ import { exchangeNames } from '../profiles/partner-names.ts';
 import type { CallContext } from './call-routing.ts';
 import type { DelegateCallPorts } from './delegate-calls.ts';
 
-interface Ports extends Pick<DelegateCallPorts, 'ask' | 'askWhereToSave' | 'vaultOf'> {
+export interface HomePorts extends Pick<DelegateCallPorts, 'ask' | 'vaultOf'> {
   readonly delegates: Delegates;
   readonly copies: Copies;
-  readonly saved: SavedInvitations;
   log(line: string): void;
+}
+
+interface Ports extends HomePorts, Pick<DelegateCallPorts, 'askWhereToSave'> {
+  readonly saved: SavedInvitations;
 }
 type Ask = <Name extends OperationName>(name: Name, request: RequestOf<Name>) => Promise<ResponseOf<Name>>;
 
 /** One call, and the two homes of its profile. */
-interface Homes extends Ports {
+export interface SellingHomes extends HomePorts {
   readonly profile: string;
   readonly context: CallContext;
   readonly vault: Ask;
   readonly delegate: Ask;
 }
+type Homes = SellingHomes & Ports;
 
 const handlers: { readonly [Name in ChannelName]?: (homes: Homes, request: WindowRequest<Name>) => Promise<unknown> } = {
   'listing.add': addListing,
   'listing.suggest': async (homes, request) =>
     ((await isCopyListed(homes, request.datasetId)) ? homes.delegate : homes.vault)('listing.suggest', request),
-  'listing.mine': async (homes, request) => {
-    const { offset, limit, ...filter } = request;
-    if (!(await hasCopy(homes, filter.datasetId))) return homes.vault('listing.mine', request);
-    const pages = await Promise.all([homes.vault, homes.delegate].map((ask) => ask('listing.mine', filter)));
-    const all = pages.flatMap(({ items }) => items).sort((left, right) => left.title.localeCompare(right.title));
-    return pageOf(all, { offset, limit });
-  },
+  'listing.mine': ownListings,
   'listing.approve': async (homes, request) =>
     ((await isOfDelegate(homes, request.listingId)) ? homes.delegate : homes.vault)('listing.approve', request),
   'listing.end': async (homes, request) => {
@@ -105,10 +103,14 @@ export function concernsBothHomes(name: ChannelName): boolean {
 }
 
 export function askBothHomes(ports: Ports, profile: string, name: ChannelName, request: object, context: CallContext): Promise<unknown> {
+  const handler = handlers[name] as (homes: Homes, request: object) => Promise<unknown>;
+  return handler({ ...ports, ...homesOf(ports, profile, context) }, request);
+}
+
+export function homesOf(ports: HomePorts, profile: string, context: CallContext): SellingHomes {
   const vault = (async (method, value) => ports.ask(await ports.vaultOf(profile), method, value, context)) as Ask;
   const delegate = (async (method, value) => ports.ask(await ports.delegates.of(profile), method, value, context)) as Ask;
-  const handler = handlers[name] as (homes: Homes, request: object) => Promise<unknown>;
-  return handler({ ...ports, profile, context, vault, delegate }, request);
+  return { ...ports, profile, context, vault, delegate };
 }
 
 /** Asks the home that has a trade's records. The vault also answers for a gateway on another computer, from the chain alone. */
@@ -124,11 +126,11 @@ async function askHomeOfTrade<Name extends OperationName>(homes: Homes, name: Na
 }
 
 /** Without `datasetId`, any copy counts. Calls about other datasets do not depend on the delegate's process. */
-async function hasCopy({ copies, delegates, profile }: Homes, datasetId?: string): Promise<boolean> {
+async function hasCopy({ copies, delegates, profile }: SellingHomes, datasetId?: string): Promise<boolean> {
   return delegates.has(profile) && (await copies.list(profile)).some((copied) => copied.datasetId === (datasetId ?? copied.datasetId));
 }
 
-async function isCopyListed(homes: Homes, datasetId: string): Promise<boolean> {
+async function isCopyListed(homes: SellingHomes, datasetId: string): Promise<boolean> {
   return (await hasCopy(homes, datasetId)) && (await homes.delegate('listing.mine', { datasetId, limit: 0 })).total > 0;
 }
 
@@ -136,8 +138,16 @@ async function isOfDelegate(homes: Homes, listingId: string): Promise<boolean> {
   return (await hasCopy(homes)) && (await homes.delegate('listing.mine', {})).items.some(({ priced }) => priced.listingId === listingId);
 }
 
+export async function ownListings(homes: SellingHomes, request: RequestOf<'listing.mine'>): Promise<ResponseOf<'listing.mine'>> {
+  const { offset, limit, ...filter } = request;
+  if (!(await hasCopy(homes, filter.datasetId))) return homes.vault('listing.mine', request);
+  const pages = await Promise.all([homes.vault, homes.delegate].map((ask) => ask('listing.mine', filter)));
+  const all = pages.flatMap(({ items }) => items).sort((left, right) => left.title.localeCompare(right.title));
+  return pageOf(all, { offset, limit });
+}
+
 /** A running listing stays in its home, because its link names the seller. */
-async function addListing(homes: Homes, { keepsSelling, ...request }: WindowRequest<'listing.add'>): Promise<unknown> {
+export async function addListing(homes: SellingHomes, { keepsSelling, ...request }: WindowRequest<'listing.add'>): Promise<unknown> {
   const { copies, profile, context, vault, delegate } = homes;
   const { datasetId } = request;
   const sell = () => copies.sell(profile, { datasetId, price: BigInt(request.price) }, context, () => delegate('listing.add', request));
@@ -148,16 +158,22 @@ async function addListing(homes: Homes, { keepsSelling, ...request }: WindowRequ
 }
 
 async function addShare(homes: Homes, { keepsSelling, admits, ...choice }: WindowRequest<'share.add'>): Promise<unknown> {
-  const { copies, delegates, saved, profile, context, vault, delegate } = homes;
+  const { saved, profile } = homes;
   const path = await homes.askWhereToSave(contract['share.add'].saveAs as string);
   if (path === null) return null;
+  return inHomeOfShare(homes, { ...choice, inDelegate: keepsSelling ?? choice.inDelegate }, (home) =>
+    saved.save(profile, admits ? choice.with : null, (extras) => home('share.add', { ...choice, ...extras, path })),
+  );
+}
+
+/** Runs `addIn` with the home that will deliver a share. A delegate first gets the coins and the copy that it needs. */
+export function inHomeOfShare<Result>(homes: SellingHomes, choice: ShareChoice, addIn: (home: Ask) => Promise<Result>): Promise<Result> {
+  const { copies, delegates, profile, context, vault, delegate } = homes;
   const { datasetId } = choice;
   const price = BigInt(choice.price ?? 0);
-  const addIn = (home: Ask) =>
-    saved.save(profile, admits ? choice.with : null, (extras) => home('share.add', { ...choice, ...extras, path }));
   // A feed for partners has no name yet.
   if (datasetId === undefined) return delegates.funded(profile, { feed: '', price }, () => addIn(delegate));
-  if (!(keepsSelling ?? choice.inDelegate)) return addIn(vault);
+  if (!choice.inDelegate) return addIn(vault);
   copies.keepRunning();
   return copies.sell(profile, { datasetId, price }, context, () => addIn(delegate));
 }
@@ -169,13 +185,27 @@ async function saveShare(homes: Homes, request: WindowRequest<'share.save'>): Pr
   if (path === null) return null;
   const home = request.inDelegate ? homes.delegate : homes.vault;
   const share = (await home('share.list', {})).find(({ shareId }) => shareId === request.shareId);
-  const invitee = share !== undefined && saved.admits(share.shareId) ? share.with : null;
-  return saved.save(profile, invitee, (extras) => home('share.save', { ...request, ...extras, path }));
+  const admits = saved.admits(request.shareId) || (await queueEntryOf(homes, request.shareId))?.share?.admits;
+  const invitee = share !== undefined && admits ? share.with : null;
+  const file = await saved.save(profile, invitee, (extras) => home('share.save', { ...request, ...extras, path }));
+  await removeFromQueue(homes, file.shareId);
+  return file;
 }
 
-async function closeInvitation({ saved, profile }: Homes, share: ShareView): Promise<ShareView> {
-  await saved.close(profile, share.shareId);
+async function closeInvitation(homes: Homes, share: ShareView): Promise<ShareView> {
+  await homes.saved.close(homes.profile, share.shareId);
+  await removeFromQueue(homes, share.shareId);
   return share;
+}
+
+/** A share that was queued keeps its entry until it needs no invitation any more. */
+async function queueEntryOf({ vault }: Homes, shareId: string) {
+  return (await vault('queue.list', {})).find(({ share }) => share?.shareId === shareId);
+}
+
+async function removeFromQueue(homes: Homes, shareId: string): Promise<void> {
+  const entry = await queueEntryOf(homes, shareId);
+  if (entry !== undefined) await homes.vault('queue.settle', { id: entry.id, outcome: { state: 'done' } });
 }
 
 function endInDelegate<Name extends OperationName>({ delegates, delegate, profile }: Homes, name: Name, request: RequestOf<Name>) {

@@ -24,6 +24,7 @@ interface Listeners {
   openNotice(profile: string | null, about: AboutView): void;
   onCollecting(profile: string, report: unknown): void;
   onWaiting(profile: string, report: unknown): void;
+  onSalesDue(profile: string, ids: unknown): void;
   isLocked(): boolean;
 }
 
@@ -69,6 +70,7 @@ export function eventsOfServices(listeners: Listeners) {
       installation.updateProfile(profile, { watchesFolder: value === true });
     if (event === 'roles' && profile !== undefined) storeRoles(installation, profile, value);
     if (event === 'collecting' && profile !== undefined) listeners.onWaiting(profile, value);
+    if (event === 'sales-due' && profile !== undefined) listeners.onSalesDue(profile, value);
     if (event === 'notice' && profile !== undefined) showNotice(notices, profile, value);
     if (event === 'application-received') notifyOperator(service, say`Somebody wants to join`);
     if (event === 'admission-refused') notifyOperator(service, say`Somebody tried an invitation that is not valid`, requestNotices);

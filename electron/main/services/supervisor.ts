@@ -70,6 +70,7 @@ const eventNames = [
   'renewed',
   'watching',
   'roles',
+  'sales-due',
   'collecting',
   'failed',
 ] as const;

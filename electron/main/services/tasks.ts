@@ -21,6 +21,8 @@ const workRecord = taskView.omit({ startedAtMs: true, endedAtMs: true }).extend(
   endedAtMs: z.int().nullable().optional(),
 });
 
+const queuedResult = z.object({ isQueued: z.literal(true) });
+
 export interface TaskListener {
   changed(): void;
   progress(id: string, progress: ProgressView): void;
@@ -89,6 +91,8 @@ export class Tasks {
     };
     try {
       const result = await work({ id, signal: controller.signal, onProgress });
+      // Queued work is not done. Its entry in the queue takes the place of this task.
+      if (queuedResult.safeParse(result).success) this.#tasks.delete(id);
       end('done', null);
       return result;
     } catch (error) {

@@ -86,7 +86,17 @@ async function handlersOf(kept: ReopeningProgram, call: Call, machine: SampleMac
     ...copyHandlers(kept, call),
     ...operationHandlers(
       { call: withProfileIds(kept, call), cancelTask },
-      [...names, ...listingNames, 'invitation.accept', 'supply.accept', 'customer.save', 'person.partners', 'person.names', 'person.name'],
+      [
+        ...names,
+        ...listingNames,
+        'share.make',
+        'invitation.accept',
+        'supply.accept',
+        'customer.save',
+        'person.partners',
+        'person.names',
+        'person.name',
+      ],
       (name, request) => (takesPseudonym(name) ? { ...request, pseudonymIndex } : request),
     ),
     address: () => address,

@@ -63,6 +63,7 @@ export function openRouter(member: Member, watched: () => Promise<WatchedFiles>,
   });
   const delegates = feature(async () => (await import('../membership/delegates/delegates.ts')).openDelegates(member));
   const ownNames = feature(async () => (await import('../membership/names/own-names.ts')).openNaming(member));
+  const queue = feature(async () => (await import('../history/queue/queue.ts')).openQueue(member));
   const viewer = feature(async () => (await import('../data/viewer/handlers.ts')).openViewer(member, { sources, feeds, subscriptions }));
 
   const identity = plain(async () => (await import('../membership/identity/handlers.ts')).identityHandlers(member));
@@ -127,6 +128,7 @@ export function openRouter(member: Member, watched: () => Promise<WatchedFiles>,
       ...route(['protection.'], protection),
       ...route(['activity.', 'outbox.'], activity),
       ...route(['evidence.'], evidence),
+      ...route(['queue.'], queue),
       ...route(['person.'], people),
       ...route(['statement.'], statements),
       ...route(['reconciliation.'], reconciliation),

@@ -8,6 +8,7 @@ import type { NetworkStatusView } from '../../../operations/network.ts';
 import type { ErrorView, Language, RoleName, TaskView, Topic } from '../../../operations/shapes.ts';
 import type { OperationName, RequestOf, ResponseOf } from '../../../operations/table.ts';
 import { type CallContext, viewOfError } from '../../hosting/link.ts';
+import { isTransient } from '../../scheduler/retry-policy.ts';
 import type { Scheduler } from '../../scheduler/scheduler.ts';
 import type { Notice } from '../../scheduler/task.ts';
 import type { Participant } from '../home/participant.ts';
@@ -52,6 +53,8 @@ export interface MemberEvents {
   readonly roles: readonly RoleName[];
   /** Whether the member watches a folder. */
   readonly watching: boolean;
+  /** The ids of the queued shares and listings that the host can send now, oldest first. */
+  readonly 'sales-due': readonly string[];
   /** The network has a newer file. The host must close the program and open it again. */
   readonly renewed: Record<string, never>;
 }
@@ -109,6 +112,13 @@ export function isOwn({ participant }: Member, address: Hex): boolean {
 export function blockingErrorOf({ agenda }: Member, name: JobName): ErrorView | null {
   const error = agenda.view(name)?.error ?? null;
   return error === null ? null : viewOfError(error);
+}
+
+/** Whether a job waits for the network. It stays queued during its retries, until the network works again. */
+export function isQueued({ agenda, participant }: Member, name: JobName): boolean {
+  const job = agenda.view(name);
+  if (job?.state === 'running') return isTransient(job.error) && participant.connection.view().state !== 'working';
+  return job?.state === 'waiting-for-network';
 }
 
 /** Returns a callback that reports `done / total` as the progress of `step`. */

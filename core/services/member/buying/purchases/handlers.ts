@@ -15,7 +15,9 @@ export function purchaseHandlers(member: Member): Handlers<'purchase.'> {
   const resume = async (offerId: string, decided: { readonly accept?: boolean; readonly confirm?: boolean }, caller: Caller) => {
     await member.agenda.attend({ kind: 'purchase', id: offerId }, caller, decided);
     member.changed('received');
-    return requireOfferView(member, offerId, { side: 'consumer' }, caller);
+    // Only the stored index knows the offer of a queued purchase.
+    const view = () => requireOfferView(member, offerId, { side: 'consumer' }, caller);
+    return caller.isCommand ? view() : participant.index.reading(view, { orOld: true });
   };
   return {
     'purchase.read': async ({ offers }) => {

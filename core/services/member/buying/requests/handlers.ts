@@ -63,6 +63,8 @@ async function publish(member: Member, request: RequestOf<'requirement.publish'>
     words,
     { price, deadline, exclusiveUntil, everyReading: !checkOnDelivery },
     pseudonymIndex,
+    // A script would repeat its failed command, and so publish the request twice.
+    { worksOffline: !context.isCommand },
   );
   member.changed('requirements');
   return request.draft ? { ...storedRequestView(member, work, now), lacksCoins } : resume(member, work.requestId, context);

@@ -12,7 +12,7 @@ import { memoized, revisionsOf } from '../../home/memo.ts';
 import { orStoredIndex } from '../../home/stored-index.ts';
 import { requirePublishedRequest } from '../../market/requests/published-requests.ts';
 import { offerCount, publishedRequestView, timeNow } from '../../market/requests/views.ts';
-import { blockingErrorOf, type Member, whileOnline } from '../../work/member.ts';
+import { blockingErrorOf, isQueued, type Member, whileOnline } from '../../work/member.ts';
 import { isMarketClosed, requests } from './publish-request.ts';
 
 export const requestJob = (requestId: Hex) => ({ kind: 'requirement', id: requestId }) as const;
@@ -106,5 +106,6 @@ export function storedRequestView(member: Member, work: RequestWork, now: bigint
     publishedInBlock: work.state === 'published' ? work.publishedInBlock : null,
     offers: 0,
     obstacle: blockingErrorOf(member, requestJob(requestId)),
+    ...(work.state !== 'published' && isQueued(member, requestJob(requestId)) && { isQueued: true }),
   };
 }

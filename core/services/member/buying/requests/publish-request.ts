@@ -22,6 +22,7 @@ import {
   type StoredTerms,
 } from '../../../../sharing/trade/request-workflow.ts';
 import type { Watch } from '../../../../sharing/watch.ts';
+import { whileOnline } from '../../../../sharing/while-online.ts';
 import { advance } from '../../../../sharing/workflow.ts';
 import type { Participant } from '../../home/participant.ts';
 import type { LocalHome, TradingHome } from '../../home/ports.ts';
@@ -35,12 +36,15 @@ export async function saveRequestDraft(
   requirement: Requirement,
   terms: StoredTerms,
   pseudonymIndex: number,
+  { worksOffline = false } = {},
 ): Promise<RequestWork> {
   if (requirement.named && participant.network.authorities === undefined) throw namesUnsupported();
   const work = draftRequest(tradeTools(participant), participant.keysOf(pseudonymIndex), requirement, terms);
   const problem = await requirementProblem(participant, requirement);
   if (problem !== null) throw problem;
-  await participant.membership.requireLive(pseudonymIndex, 'consumer');
+  // The market checks the membership too, when the request is sent.
+  const requireLive = () => participant.membership.requireLive(pseudonymIndex, 'consumer');
+  await (worksOffline ? whileOnline(requireLive, undefined) : requireLive());
   await participant.documents.save(requestDocument(work.requestId), work);
   return work;
 }

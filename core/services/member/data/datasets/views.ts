@@ -7,7 +7,7 @@ import type { DatasetView } from '../../../../operations/datasets.ts';
 import { type DatasetWork, datasetDocument } from '../../../../sharing/dataset-record.ts';
 import { saleDocument } from '../../../../sharing/trade/offer-workflow.ts';
 import { tableColumnView } from '../../../data/column-view.ts';
-import { blockingErrorOf, type Member } from '../../work/member.ts';
+import { blockingErrorOf, isQueued, type Member } from '../../work/member.ts';
 import { isRemovable, requireDataset } from './datasets.ts';
 import { knownParts } from './lineage.ts';
 
@@ -39,6 +39,7 @@ export async function datasetView(member: Member, work: DatasetWork, offerCount:
     state: work.state,
     publishing: job !== undefined && job.state !== 'paused',
     obstacle: file === undefined ? filesMissing : jobError(),
+    ...(work.state !== 'ready' && isQueued(member, { kind: 'dataset', id: datasetId }) && { isQueued: true }),
     removable: await isRemovable(member.participant, work),
     archived: work.archived === true,
     owner: work.owner,

@@ -17,7 +17,7 @@ import { sourceOfCopy } from '../../data/datasets/copy-records.ts';
 import { loadDeletion } from '../../data/datasets/deletion-records.ts';
 import { loadPublishedRequest } from '../../market/requests/views.ts';
 import { delegatesIn } from '../../membership/delegates/records.ts';
-import { blockingErrorOf, type Member, secondsView, whileOnline } from '../../work/member.ts';
+import { blockingErrorOf, isQueued, type Member, secondsView, whileOnline } from '../../work/member.ts';
 import type { Caller } from '../../work/progress.ts';
 import { type OwnTrade, pricedOffer, sidesIn } from './own-trades.ts';
 
@@ -25,7 +25,8 @@ const nobody: Hex = `0x${'00'.repeat(20)}`;
 const bothSides = ['owner', 'consumer'] as const;
 
 /** The view without the texts of the request, the dataset and the offer. `now` is the chain's time. */
-export function briefView({ participant, agenda }: Member, trade: OwnTrade, now: bigint, received: boolean): OfferView {
+export function briefView(member: Member, trade: OwnTrade, now: bigint, received: boolean): OfferView {
+  const { participant, agenda } = member;
   const { offerId, side, requestId, datasetId, offer, work } = trade;
   const turn = offer && nextTurn(side === 'owner' ? 'owner' : 'buyer', offer, now);
   const price = offer?.price ?? 0n;
@@ -40,6 +41,7 @@ export function briefView({ participant, agenda }: Member, trade: OwnTrade, now:
     chainState: offer?.state ?? 'none',
     waitsFor: waitsFor(trade, turn),
     ...(isInProgress(agenda, trade) && { isInProgress: true }),
+    ...(hasQueuedStep(member, trade) && { isQueued: true }),
     ...(work && 'listed' in work && work.listed?.seal && { sealed: true }),
     dueAt: offer === null || turn?.silence == null ? null : secondsView(offer.dueAt),
     owner: offer?.owner ?? nobody,
@@ -78,6 +80,17 @@ function isInProgress(agenda: Member['agenda'], { side, offerId, offer, work }: 
   if (job === undefined || !(job.attended || job.state === 'running')) return false;
   if (side === 'owner') return offer === null && work?.state !== 'offered';
   return job.attended && (offer?.state === 'open' || offer?.state === 'sold');
+}
+
+/** A job that only watches its trade also waits for the network, but it has nothing to send. */
+function hasQueuedStep(member: Member, { side, offerId, work }: OwnTrade): boolean {
+  const name = { kind: side === 'owner' ? 'offer' : 'purchase', id: offerId } as const;
+  if (work?.state === 'ended' || !isQueued(member, name)) return false;
+  if (side === 'owner') return work?.state !== 'offered';
+  const decided = member.agenda.view(name)?.entry.decided;
+  const state = work?.state ?? 'found';
+  if (state === 'found' || state === 'fetched') return decided?.accept === true;
+  return state === 'received' && decided?.confirm === true;
 }
 
 function waitsFor({ side, work }: OwnTrade, turn: Turn | null): OfferView['waitsFor'] {

@@ -79,14 +79,8 @@ async function soldDataset(participant: LocalHome, request: RequestOf<'listing.a
   return (await makePart(participant, planned, { name: source.name, forOffer: true }, watchFor(caller, 'cut'))).work.datasetId;
 }
 
-/** Checks the owner's choice, and records the dataset if needed. @throws AppError `LISTING_NOT_MET`, `LISTING_NEEDS_UPDATE` */
-export async function draftOfDataset(
-  member: Member,
-  request: RequestOf<'listing.add'>,
-  caller: Caller,
-  { partnersOnly = false } = {},
-): Promise<ListingDraft> {
-  const { participant, agenda, changed } = member;
+/** Returns a listing's conditions, and the positions of their columns. Works offline. @throws AppError `LISTING_NOT_MET` */
+export async function checkedConditions(participant: Member['participant'], request: RequestOf<'listing.add'>) {
   const sourceId = request.datasetId as Hex;
   const columns = await knownColumns(participant, sourceId);
   const conditions = request.conditions ?? suggestedConditions(columns);
@@ -101,6 +95,19 @@ export async function draftOfDataset(
   // Refuse conditions with which no buyer could publish a request.
   const problem = await requirementProblem(participant, conditions);
   if (problem !== null) throw problem;
+  return { conditions, positions };
+}
+
+/** Checks the owner's choice, and records the dataset if needed. @throws AppError `LISTING_NOT_MET`, `LISTING_NEEDS_UPDATE` */
+export async function draftOfDataset(
+  member: Member,
+  request: RequestOf<'listing.add'>,
+  caller: Caller,
+  { partnersOnly = false } = {},
+): Promise<ListingDraft> {
+  const { participant, agenda, changed } = member;
+  const sourceId = request.datasetId as Hex;
+  const { conditions, positions } = await checkedConditions(participant, request);
 
   const { pseudonymIndex, name, sealed } = await requireDataset(participant, sourceId);
   const { knowing, silent, outdated } = await nodesKnowing(participant, [LISTING_RULE]);
@@ -117,7 +124,12 @@ export async function draftOfDataset(
   const { price, admits, preview: level, acceptUnsealed } = request;
   const running = level && (await runningListing(participant, datasetId));
   await requireAgreementFor(member, acceptUnsealed, sold, level !== (running && newestListing(running).preview?.level));
-  if (sold.state !== 'ready') await agenda.attend({ kind: 'dataset', id: datasetId }, { ...caller, acceptUnsealed });
+  const upload = { kind: 'dataset', id: datasetId } as const;
+  if (sold.state !== 'ready') await agenda.attend(upload, { ...caller, acceptUnsealed });
+  // The agenda gives a window no network error, but a listing cannot be made without the record.
+  const outage = agenda.view(upload)?.error;
+  if (outage && (await requireDataset(participant, datasetId)).state !== 'ready') throw outage;
+  caller.signal.throwIfAborted();
 
   // An entry leaves out the columns that do not fit.
   const entry: Entry = JSON.parse(wordsOfListing(await proposedListing(participant, datasetId)));

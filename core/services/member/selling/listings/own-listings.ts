@@ -77,6 +77,7 @@ export interface OwnListing extends KnownListing {
 const previewDocuments = documentFamily('listed-preview-', z.strictObject({ version: z.literal(1), text: z.string() }));
 /** Both ids are cut, because a name has at most 100 characters. Without a hash, the name is the prefix of the listing's previews. */
 const previewDocument = (listingId: Hex, hash: Hex = '0x') => previewDocuments(`${listingId.slice(2, 34)}-${hash.slice(2, 34)}`);
+const sentLater = say`The change is stored here. Vouchsafe sends it again while it is running.`;
 const mutexOf = createKeyedQueue<LocalHome>();
 
 /** Returns the listings of a dataset, and those of its copy without the original file. */
@@ -333,7 +334,13 @@ export async function currentListing(participant: TradingHome, listingId: Hex): 
 
 /** Adopts the versions that only the nodes have, and sends those that they lack. @throws AppError `STORAGE_NODES_TOO_FEW`, `CATALOGUE_*` */
 export async function sendListing(participant: TradingHome, listingId: Hex): Promise<StoredListing> {
-  await change(participant, listingId, (stored) => rebase(participant, stored));
+  await change(participant, listingId, (stored) =>
+    rebase(participant, stored).catch((error: unknown) => {
+      if (!isAppError(error, 'CATALOGUE_UNREACHABLE') || isSent(participant, stored)) throw error;
+      // A command fails with this error, and its user must know that the change is still sent.
+      throw new AppError('CATALOGUE_UNREACHABLE', { ...error.sentences, consequence: sentLater }, { cause: error });
+    }),
+  );
   return change(participant, listingId, async (stored) => {
     if (isSent(participant, stored)) return stored;
 
@@ -371,7 +378,7 @@ function notSentError(failure: AppError): AppError {
     what: isOld
       ? say`The storage nodes need an update before they can keep listings.`
       : say`Too few storage nodes accepted the change. ${sentenceOf(failure.sentences.what)}`,
-    consequence: 'The change is stored here. Vouchsafe sends it again while it is running.',
+    consequence: sentLater,
     remedy: isOld ? say`Ask the operator of the network to update the storage nodes.` : failure.sentences.remedy,
   });
 }

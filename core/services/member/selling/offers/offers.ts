@@ -206,6 +206,7 @@ export async function advanceSale(participant: TradingHome, offerId: string, wat
     leavePreview: (words) => leavePreview(participant, work, request, words),
     requireStillWanted: async () => {
       if (await breaksShare(participant, work)) throw shareOver();
+      watch.signal?.throwIfAborted();
     },
     proveReadings: async ({ positions }) => {
       requireSealKept(dataset, request, work.listed);

@@ -7,6 +7,7 @@ import { namesWithReadings } from '../../../../sharing/seal/exposure.ts';
 import type { Footprint } from '../../../../sharing/trade/overlap.ts';
 import { lineageOf } from '../../data/datasets/lineage.ts';
 import type { Member } from '../../work/member.ts';
+import { queuedSeals } from '../queue/records.ts';
 import { footprintComparer, hasSeals, isStillAtHome, profileOutlets } from './outlets.ts';
 
 const NAMES_SHOWN = 5;
@@ -19,7 +20,9 @@ function listOf(names: readonly string[]): string {
 export async function exposureWarning(member: Member, isSealed: boolean, footprints: readonly Footprint[]): Promise<Sentence | null> {
   if (footprints.length === 0 || (!isSealed && !hasSeals(member.participant))) return null;
   const { sealed, unsealed } = await profileOutlets(member);
-  const names = namesWithReadings(isSealed ? unsealed : sealed, footprints.map(await footprintComparer(member.participant)));
+  const others = isSealed ? unsealed : [...sealed, ...(await queuedSeals(member.participant))];
+  // The names are sorted, because a queued consent holds only for the same warning.
+  const names = namesWithReadings(others, footprints.map(await footprintComparer(member.participant))).sort();
   if (names.length === 0) return null;
   if (isSealed)
     return say`Some of these readings are uploaded without a seal too: ${listOf(names)}. The operator of the network can read those, even after you delete them or end their sale.`;

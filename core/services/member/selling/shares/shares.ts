@@ -3,7 +3,7 @@
 import type { Hex } from '../../../../base/bytes.ts';
 import { say } from '../../../../base/sentence.ts';
 import { createQueue, mapConcurrently } from '../../../../base/task-queue.ts';
-import type { ShareChoice, ShareView } from '../../../../operations/shares.ts';
+import type { ShareChoice, SharePlanView, ShareView } from '../../../../operations/shares.ts';
 import type { RequestOf } from '../../../../operations/table.ts';
 import { hasShareEnded } from '../../../../sharing/listings/share-rules.ts';
 import { whileOnline } from '../../../../sharing/while-online.ts';
@@ -23,6 +23,7 @@ import type { OpenFeeds } from '../feeds/feeds.ts';
 import type { Selling } from '../listings/listings.ts';
 import { currentListing, isSent, sendListing, storeShare } from '../listings/own-listings.ts';
 import { ensureEpoch, sharesOf } from '../listings/partners.ts';
+import { requireAgreedPlan } from '../queue/agreement.ts';
 import { identifyPartner } from './confirm-partner.ts';
 import { planDatasetShare } from './dataset-share.ts';
 import { withExposure } from './exposure.ts';
@@ -69,9 +70,14 @@ export function openShares(member: Member, selling: Selling, features: LazyFeatu
     return { ...(await writeInvitation(participant, own, file)), ...(await currentView(own.share.shareId)) };
   };
 
-  const add = async (choice: FeedShareChoice, name: string, caller: Caller) => {
+  const add = async (choice: FeedShareChoice, name: string, caller: Caller, agreed?: SharePlanView) => {
     await renewFirst(member, caller.signal);
-    const shareId = await adding(async () => (await plan(choice)).add(name, caller));
+    const shareId = await adding(async () => {
+      const planned = await plan(choice);
+      if (agreed !== undefined) requireAgreedPlan(agreed, planned.view);
+      caller.signal.throwIfAborted();
+      return planned.add(name, caller);
+    });
     member.changed('shares');
     return shareId;
   };
@@ -111,6 +117,7 @@ export function openShares(member: Member, selling: Selling, features: LazyFeatu
         requireAdmissionFits(participant, request);
         return save(await add(request, request.with, caller), request);
       },
+      'share.make': async (request, caller) => ({ shareId: await add(request, request.with, caller, request.agreed) }),
       'share.save': async (request) => {
         requireAdmissionFits(participant, request);
         return save(request.shareId, request);

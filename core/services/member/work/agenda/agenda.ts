@@ -115,9 +115,9 @@ export class Agenda {
     return [...this.#items.values()].map(jobView);
   }
 
-  /** Adds or resumes a job, and runs it in the background. */
-  async add(name: JobName): Promise<void> {
-    const item = this.#put(name, (decided) => decided);
+  /** Adds or resumes a job, and runs it in the background. `decided` gives a removed job its decisions back. */
+  async add(name: JobName, decided?: Job['decided']): Promise<void> {
+    const item = this.#put(name, (earlier) => decided ?? earlier);
     await this.#store(item);
     this.#start(item);
   }

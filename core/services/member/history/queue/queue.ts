@@ -1,0 +1,53 @@
+/** Handles the operations on the queue, which joins the agenda's unsent jobs with the queued shares and listings. */
+import { AppError } from '../../../../base/app-error.ts';
+import { QueuedSales } from '../../selling/queue/queued-sales.ts';
+import type { Feature } from '../../work/feature.ts';
+import { type Member, ownTopics } from '../../work/member.ts';
+import { cancelQueuedJob, listQueuedJobs } from './queued-jobs.ts';
+
+export function openQueue(member: Member): Feature<'queue.'> {
+  const sales = new QueuedSales(member);
+  const list = async () => {
+    const jobs = await member.participant.index.reading(() => listQueuedJobs(member), { orOld: true });
+    return [...jobs, ...(await sales.list())].sort((left, right) => left.sinceMs - right.sinceMs);
+  };
+  return {
+    begin: () => sales.begin(),
+    handlers: {
+      'queue.list': list,
+      'queue.cancel': async ({ id }) => {
+        const entry = (await list()).find((each) => each.id === id);
+        if (entry === undefined) throw notQueued();
+        const isSale = entry.kind === 'share' || entry.kind === 'listing';
+        const isCancelled = entry.cancellable && (await (isSale ? sales.cancel(id) : cancelQueuedJob(member, id)));
+        member.changed(...ownTopics);
+        if (!isCancelled) throw notCancellable();
+        return entry;
+      },
+      'queue.share': (request) => sales.addShare(request),
+      'queue.listing': (request) => sales.addListing(request),
+      'queue.take': ({ id }) => sales.take(id),
+      'queue.settle': async ({ id, outcome }) => {
+        await sales.settle(id, outcome);
+        return {};
+      },
+    },
+  };
+}
+
+function notQueued(): AppError {
+  return new AppError('QUEUE_ENTRY_UNKNOWN', {
+    what: 'This entry is not in the queue. It may have been sent already.',
+    consequence: 'Nothing was cancelled.',
+    remedy: 'Look up the id in the list, and try again.',
+  });
+}
+
+function notCancellable(): AppError {
+  return new AppError('QUEUE_NOT_CANCELLABLE', {
+    what: 'This step is signed or on its way, or a queued offer needs it.',
+    consequence: 'Nothing was cancelled.',
+    remedy:
+      'If an offer needs it, cancel that offer. Otherwise wait until it is sent. You can then take back an offer, or end a request, share or listing.',
+  });
+}

@@ -1,0 +1,141 @@
+/** Lists and cancels the agenda's jobs that have yet to send what the user has decided on (docs/spec/queue.md). */
+import type { Hex } from '../../../../base/bytes.ts';
+import type { QueueEntryView } from '../../../../operations/queue.ts';
+import { datasetDocument } from '../../../../sharing/dataset-record.ts';
+import { orderIn } from '../../../../sharing/listings/order.ts';
+import { saleDocument } from '../../../../sharing/trade/offer-workflow.ts';
+import { requirementOf } from '../../../../sharing/trade/request-workflow.ts';
+import { loadPurchase } from '../../buying/purchases/purchases.ts';
+import { loadOwnRequest } from '../../buying/requests/own-requests.ts';
+import { sales } from '../../selling/offers/offers.ts';
+import { isDraft } from '../../selling/offers/withdrawal.ts';
+import type { JobView } from '../../work/agenda/agenda.ts';
+import { workId } from '../../work/agenda/job-reports.ts';
+import type { Job } from '../../work/agenda/stored-jobs.ts';
+import { blockingErrorOf, isQueued, type Member, whileOnline } from '../../work/member.ts';
+
+interface UnsentStep extends Pick<QueueEntryView, 'kind' | 'title'> {
+  /** The beginning of the step's name in the outbox. */
+  readonly transaction: string;
+  /** A transaction up to this block belongs to an earlier offer with the same id. */
+  readonly endedUpToBlock?: number;
+}
+
+export async function listQueuedJobs(member: Member): Promise<QueueEntryView[]> {
+  const entries: QueueEntryView[] = [];
+  for (const view of member.agenda.views()) {
+    const { entry: job } = view;
+    const step = job.paused ? undefined : await unsentStep(member, job);
+    if (step === undefined) continue;
+    entries.push({
+      id: workId(member.participant, job),
+      kind: step.kind,
+      subject: job.id,
+      title: step.title,
+      partner: null,
+      state: stateOf(member, view),
+      cancellable: !(await isSigned(member, step)) && !(job.kind === 'dataset' && (await isNeededByOffer(member, job.id))),
+      sinceMs: job.sinceMs,
+      error: blockingErrorOf(member, job),
+      share: null,
+    });
+  }
+  return entries;
+}
+
+/** A single command runs no job, so there every stored job is `queued`. */
+function stateOf(member: Member, { entry, state }: JobView): QueueEntryView['state'] {
+  if (state === 'failed') return 'failed';
+  return state === 'running' && !isQueued(member, entry) ? 'sending' : 'queued';
+}
+
+/** Returns false if it is too late. The job then goes on. */
+export async function cancelQueuedJob(member: Member, id: string): Promise<boolean> {
+  const { participant, agenda } = member;
+  const job = agenda.views().find(({ entry }) => workId(participant, entry) === id)?.entry;
+  if (job === undefined) return false;
+  const sale = job.kind === 'offer' ? await participant.documents.load(saleDocument(job.id)) : undefined;
+  const upload = sale && agenda.view({ kind: 'dataset', id: sale.datasetId })?.entry;
+  if (!(await removeUnlessSigned(member, job))) return false;
+
+  // The price of a purchase stays locked without its confirmation, so a job must still see the trade to its end.
+  if (job.kind === 'purchase' && (await loadPurchase(participant, job.id))?.state === 'received') await agenda.add(job);
+  if (sale !== undefined) await participant.documents.remove(saleDocument(job.id));
+  if (upload !== undefined && !upload.paused) {
+    const isOnlyForThisOffer = upload.sinceMs >= job.sinceMs && !(await isNeededByOffer(member, upload.id));
+    // Stopping the offer may have paused its upload, so an upload that stays is resumed.
+    await (isOnlyForThisOffer ? removeUnlessSigned(member, upload) : agenda.add(upload));
+  }
+  return true;
+}
+
+/** The job's run has ended before the outbox is read, so nothing can be signed after the check. */
+async function removeUnlessSigned(member: Member, job: Job): Promise<boolean> {
+  await member.agenda.remove(job);
+  let isRemoved = false;
+  try {
+    const step = await unsentStep(member, job);
+    isRemoved = step !== undefined && !(await isSigned(member, step));
+  } finally {
+    if (!isRemoved) await member.agenda.add(job, job.decided);
+  }
+  return isRemoved;
+}
+
+async function isSigned({ participant: { outbox } }: Member, { transaction, endedUpToBlock = -1 }: UnsentStep): Promise<boolean> {
+  // Read in this order, because the outbox remembers a finished transaction before it removes the pending one.
+  if ((await outbox.pending()).some((name) => name.startsWith(transaction))) return true;
+  return (await outbox.finished()).some(({ name, blockNumber }) => name.startsWith(transaction) && blockNumber > endedUpToBlock);
+}
+
+/** The job of an offer would start its dataset's upload again. */
+async function isNeededByOffer({ participant, agenda }: Member, datasetId: string): Promise<boolean> {
+  const drafts = (await sales(participant)).filter((sale) => sale.datasetId === datasetId && isDraft(sale));
+  return drafts.some(({ offerId }) => agenda.view({ kind: 'offer', id: offerId })?.entry.paused === false);
+}
+
+/** Returns undefined if the job has sent its step, or if it works for a feed, a listing or an order, which would start it again. */
+async function unsentStep(member: Member, job: Job): Promise<UnsentStep | undefined> {
+  const { kind, id } = job;
+  if (kind === 'offer') return unsentOffer(member, id);
+  if (kind === 'purchase') return unsentPurchase(member, job);
+  if (kind === 'requirement') {
+    const work = await loadOwnRequest(member, id as Hex);
+    if (work === undefined || work.state === 'published') return undefined;
+    return { kind: 'request', title: requirementOf(work).title ?? '', transaction: `publish-${id.slice(2)}` };
+  }
+  const work = kind === 'dataset' ? await member.participant.documents.load(datasetDocument(id)) : undefined;
+  if (work === undefined || work.ofFeed || work.state === 'recorded' || work.state === 'ready') return undefined;
+  return { kind: 'upload', title: work.name, transaction: `record-${id.slice(2)}` };
+}
+
+async function unsentOffer(member: Member, offerId: string): Promise<UnsentStep | undefined> {
+  const { documents, index } = member.participant;
+  const sale = await documents.load(saleDocument(offerId));
+  if (sale === undefined || !isDraft(sale) || sale.listed !== undefined) return undefined;
+  const indexedBlock = index.status().block ?? -1;
+  const earlier = await indexedOffer(member, offerId);
+  if (earlier !== undefined && earlier.state !== 'unsold') return undefined;
+  const title = (await documents.load(datasetDocument(sale.datasetId)))?.name ?? '';
+  return { kind: 'offer', title, transaction: `offer-${offerId}`, ...(earlier && { endedUpToBlock: indexedBlock }) };
+}
+
+async function unsentPurchase(member: Member, { id, decided }: Job): Promise<UnsentStep | undefined> {
+  const offer = decided.accept || decided.confirm ? await indexedOffer(member, id) : undefined;
+  if (offer === undefined) return undefined;
+  const request = await loadOwnRequest(member, offer.requestId);
+  if (request !== undefined && orderIn(request.words) !== null) return undefined;
+  const title = (request && requirementOf(request).title) ?? '';
+  const state = (await loadPurchase(member.participant, id))?.state ?? 'found';
+  if (decided.accept && offer.state === 'open' && (state === 'found' || state === 'fetched'))
+    return { kind: 'purchase', title, transaction: `buy-${id}-` };
+  // The confirmation that follows a purchase by itself is part of that purchase, which is signed.
+  if (!decided.accept && offer.state === 'sold' && state === 'received')
+    return { kind: 'confirmation', title, transaction: `confirm-${id}` };
+  return undefined;
+}
+
+function indexedOffer({ participant: { index } }: Member, offerId: string) {
+  const read = () => index.read((tables) => tables.offer(BigInt(offerId)));
+  return whileOnline(() => index.reading(read, { orOld: true }), undefined);
+}

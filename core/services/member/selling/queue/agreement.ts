@@ -1,0 +1,43 @@
+/** Pure rules that keep a queued share or listing within what its owner has agreed to (docs/spec/queue.md). */
+import { isDeepStrictEqual } from 'node:util';
+import { AppError } from '../../../../base/app-error.ts';
+import { type Sentence, say } from '../../../../base/sentence.ts';
+import type { PricedView } from '../../../../operations/listings.ts';
+import type { QueuedListing } from '../../../../operations/queue.ts';
+import type { SharePlanView } from '../../../../operations/shares.ts';
+
+export function outdatedError(what: Sentence): AppError {
+  return new AppError('QUEUE_OUTDATED', {
+    what,
+    consequence: 'Vouchsafe does not send it, because you may want something else now.',
+    remedy: 'Remove it from the queue. If you still want it, share or list the data again.',
+  });
+}
+
+/** Compares a share's current plan with the one that the owner saw. @throws AppError `QUEUE_OUTDATED` */
+export function requireAgreedPlan(agreed: SharePlanView, current: SharePlanView): void {
+  const isSame = (field: keyof SharePlanView) => isDeepStrictEqual(agreed[field], current[field]);
+  const hasSameTerms = isSame('sealed') && isSame('price') && isSame('periodSeconds') && agreed.readers.level === current.readers.level;
+  const hasNoNewColumn = current.columns.every((column) => agreed.columns.includes(column));
+  const startsNoEarlier = (current.fromMs ?? -Infinity) >= (agreed.fromMs ?? -Infinity);
+  const endsNoLater = (current.untilMs ?? Infinity) <= (agreed.untilMs ?? Infinity);
+  if (!hasSameTerms || !hasNoNewColumn || !startsNoEarlier || !endsNoLater)
+    throw outdatedError(say`The columns, times, price or readers of this share have changed since you queued it.`);
+
+  const needsNewConsent = (['exposure', 'needsConsent'] as const).some((field) => current[field] !== null && !isSame(field));
+  const showsMore = current.becomesPublic.some((fact) => !agreed.becomesPublic.some((known) => isDeepStrictEqual(known, fact)));
+  if (needsNewConsent || showsMore) throw outdatedError(say`This share would now reveal more to others than you agreed to.`);
+}
+
+type Running = Pick<PricedView, 'listingId' | 'version' | 'price'> | undefined;
+
+/** A queued change must neither undo a later one, nor bring back a sale that has ended. @throws AppError `QUEUE_OUTDATED` */
+export function requireSameListing(replaces: QueuedListing['replaces'], running: Running): void {
+  if (running?.listingId !== replaces?.listingId || running?.version !== replaces?.version)
+    throw outdatedError(say`The sale of this dataset has changed or ended since you queued this listing.`);
+}
+
+/** Whether an interrupted attempt has made the running listing. */
+export function isListed({ replaces, price }: Pick<QueuedListing, 'replaces' | 'price'>, running: Running): boolean {
+  return running?.version === (replaces?.version ?? 0) + 1 && running.price === price;
+}

@@ -1,0 +1,207 @@
+/**
+ * Keeps the shares and listings that wait for the network, and tells the host when they can be sent (docs/spec/queue.md).
+ * The host sends them, because in the app that takes both homes of a profile.
+ * Invariant: an entry is `sending` on the disk before anything of it is signed, and such an entry is neither cancelled nor replaced.
+ */
+import { hash } from 'node:crypto';
+import { AppError, isAppError } from '../../../../base/app-error.ts';
+import type { Hex } from '../../../../base/bytes.ts';
+import { english, say } from '../../../../base/sentence.ts';
+import { createQueue } from '../../../../base/task-queue.ts';
+import { connectionParts } from '../../../../operations/connection.ts';
+import type { QueuedListing, QueuedShare, QueueEntryView, SaleDecision, SaleOutcome } from '../../../../operations/queue.ts';
+import type { ResponseOf } from '../../../../operations/table.ts';
+import { viewOfError } from '../../../hosting/link.ts';
+import { requireUpgraded } from '../../../network/upgraded.ts';
+import type { NextRun, Task } from '../../../scheduler/task.ts';
+import { requireDataset, requireUnsealed } from '../../data/datasets/datasets.ts';
+import { lineageOf } from '../../data/datasets/lineage.ts';
+import { planPart } from '../../data/datasets/parts.ts';
+import { termsOfDataset } from '../../data/terms-of-use.ts';
+import type { Member } from '../../work/member.ts';
+import { checkedConditions } from '../listings/dataset-draft.ts';
+import { ensureEpoch, loadEpoch } from '../listings/partners.ts';
+import { exposureWarning, requireAgreement } from '../shares/exposure.ts';
+import { footprintComparer } from '../shares/outlets.ts';
+import { outdatedError } from './agreement.ts';
+import { isUnsent, type QueuedSale, queuedSaleDocument, queuedSales } from './records.ts';
+
+/** The pause between two attempts while the chain answers. */
+const RETRY_MS = 10_000;
+
+export class QueuedSales {
+  readonly #member: Member;
+  readonly #mutex = createQueue();
+  readonly #task: Task;
+
+  constructor(member: Member) {
+    this.#member = member;
+    this.#task = member.scheduler.add({ name: 'queued sales', run: () => this.#announceDue(), isInterruptible: true });
+  }
+
+  begin(): void {
+    this.#task.start();
+  }
+
+  async list(): Promise<QueueEntryView[]> {
+    return (await queuedSales(this.#member.participant)).map(describeSale);
+  }
+
+  async addShare(request: QueuedShare): Promise<{ id: string }> {
+    const { participant } = this.#member;
+    const { plan, ...choice } = request;
+    let sealed: QueuedSale['sealed'] = null;
+    if (choice.datasetId !== undefined && plan.sealed) {
+      const source = await requireDataset(participant, choice.datasetId as Hex);
+      const cut = { columns: choice.columns, fromMs: choice.fromMs, toMs: choice.untilMs };
+      const { footprint } = await planPart(participant, source, cut, choice.original);
+      sealed = (await footprintComparer(participant))(footprint);
+      await participant.membership.noteSeals();
+    }
+    return this.#add(choice, { decision: { kind: 'share', request }, title: plan.title, exposure: null, sealed });
+  }
+
+  /** Makes the checks that work offline, so the owner can correct the form. @throws AppError `LISTING_NOT_MET`, `READINGS_SEALED` */
+  async addListing(request: QueuedListing): Promise<{ id: string }> {
+    const { participant } = this.#member;
+    const datasetId = request.datasetId as Hex;
+    const dataset = await requireDataset(participant, datasetId);
+    requireUnsealed(dataset);
+    await checkedConditions(participant, request);
+    if (request.replaces === null || request.preview !== undefined)
+      await requireAgreement(this.#member, request.acceptUnsealed, [await lineageOf(participant, datasetId)]);
+    const exposure = await this.#exposureOf(datasetId);
+    return this.#add(datasetId, { decision: { kind: 'listing', request }, title: dataset.name, exposure, sealed: null });
+  }
+
+  /** Returns false if it is too late. */
+  cancel(id: string): Promise<boolean> {
+    return this.#mutex(async () => {
+      const sale = await this.#load(id);
+      if (sale === undefined || !describeSale(sale).cancellable) return false;
+      await this.#remove(id);
+      return true;
+    });
+  }
+
+  take(id: string): Promise<ResponseOf<'queue.take'>> {
+    return this.#mutex(async () => {
+      const sale = await this.#load(id);
+      if (sale === undefined || !isUnsent(sale)) return null;
+      let decision: SaleDecision;
+      try {
+        decision = await this.#agreedDecision(sale);
+      } catch (error) {
+        if (!isAppError(error)) throw error;
+        await this.#save({ ...sale, state: 'failed', error: viewOfError(error) });
+        return null;
+      }
+      await this.#save({ ...sale, state: 'sending', error: null });
+      return { decision, title: sale.title, isRepeated: sale.state === 'sending' };
+    });
+  }
+
+  settle(id: string, outcome: SaleOutcome): Promise<void> {
+    return this.#mutex(async () => {
+      const sale = await this.#load(id);
+      if (sale !== undefined) await (outcome.state === 'done' ? this.#remove(id) : this.#save({ ...sale, ...outcome }));
+    });
+  }
+
+  /** An entry with the same `key` is replaced. @throws AppError `QUEUE_SENDING` */
+  #add(key: unknown, sale: Pick<QueuedSale, 'decision' | 'title' | 'exposure' | 'sealed'>): Promise<{ id: string }> {
+    const { participant } = this.#member;
+    requireUpgraded(participant);
+    const id = hash('sha256', JSON.stringify(key)).slice(0, 24);
+    return this.#mutex(async () => {
+      if ((await this.#load(id))?.state === 'sending') throw stillSending();
+      const epoch = await ensureEpoch(participant);
+      const terms = await this.#termsOf(sale.decision);
+      const sinceMs = participant.clock.nowMs();
+      await this.#save({ ...sale, version: 1, id, state: 'queued', sinceMs, error: null, epoch, terms, shareId: null });
+      this.#task.wake();
+      return { id };
+    });
+  }
+
+  /** Returns the decision without a consent that is out of date. @throws AppError `QUEUE_OUTDATED`, `DATASET_*` */
+  async #agreedDecision({ decision, epoch, terms, exposure }: QueuedSale): Promise<SaleDecision> {
+    if (epoch !== (await loadEpoch(this.#member.participant))) throw outdatedError(say`This entry of the queue comes from a backup.`);
+    if (terms !== (await this.#termsOf(decision))) throw outdatedError(say`The terms of use have changed since you queued this.`);
+    if (decision.kind === 'share' || exposure === (await this.#exposureOf(decision.request.datasetId as Hex))) return decision;
+    return { ...decision, request: { ...decision.request, acceptUnsealed: false } };
+  }
+
+  async #termsOf({ request: { datasetId } }: SaleDecision): Promise<Hex | null> {
+    const { participant } = this.#member;
+    if (datasetId === undefined) return null;
+    await requireDataset(participant, datasetId as Hex);
+    return termsOfDataset(participant, datasetId as Hex);
+  }
+
+  async #exposureOf(datasetId: Hex): Promise<string | null> {
+    const warning = await exposureWarning(this.#member, false, [await lineageOf(this.#member.participant, datasetId)]);
+    return warning && english(warning);
+  }
+
+  async #announceDue(): Promise<NextRun> {
+    const { participant, host } = this.#member;
+    const ids = (await queuedSales(participant)).filter(isUnsent).map(({ id }) => id);
+    if (ids.length === 0) return null;
+    // This fails offline. The scheduler then runs the task again as soon as the chain answers.
+    await participant.index.catchUp();
+    await participant.connection.probe();
+    const connection = participant.connection.view();
+    if (connectionParts.every((part) => connection[part].state !== 'down')) host.notify('sales-due', ids);
+    return RETRY_MS;
+  }
+
+  #load(id: string): Promise<QueuedSale | undefined> {
+    return this.#member.participant.documents.load(queuedSaleDocument(id));
+  }
+
+  /** Notifies the owner of a failure and of a sent share, because both need the owner. */
+  async #save(sale: QueuedSale): Promise<void> {
+    const { participant, host, changed } = this.#member;
+    const { id, state, title, error, shareId, decision } = sale;
+    await participant.documents.save(queuedSaleDocument(id), sale);
+    changed('outbox');
+    const { datasetId } = decision.request;
+    if (shareId !== null) {
+      const about = { kind: 'share', id: shareId, side: 'owner' } as const;
+      host.notify('notice', { about, title: say`The share of "${title}" is ready`, body: say`You can now save its invitation.` });
+    } else if (state === 'failed' && error !== null) {
+      const about = { kind: datasetId === undefined ? 'share' : 'dataset', id: datasetId ?? '', side: 'owner' } as const;
+      host.notify('notice', { about, title: say`"${title}" was not sent`, body: error.what });
+    }
+  }
+
+  async #remove(id: string): Promise<void> {
+    await this.#member.participant.documents.remove(queuedSaleDocument(id));
+    this.#member.changed('outbox');
+  }
+}
+
+function describeSale({ id, decision, title, state, sinceMs, error, shareId }: QueuedSale): QueueEntryView {
+  const share = decision.kind === 'share' ? decision.request : undefined;
+  return {
+    id,
+    kind: decision.kind,
+    subject: decision.request.datasetId ?? share?.feed ?? share?.source ?? '',
+    title,
+    partner: share?.with ?? null,
+    state,
+    cancellable: state === 'queued' || state === 'failed',
+    sinceMs,
+    error,
+    share: share === undefined || shareId === null ? null : { shareId, admits: share.admits },
+  };
+}
+
+function stillSending(): AppError {
+  return new AppError('QUEUE_SENDING', {
+    what: 'Vouchsafe has begun to send your earlier choice for this data.',
+    consequence: 'Nothing was changed.',
+    remedy: 'Wait until it is sent, and then change it.',
+  });
+}

@@ -1,0 +1,89 @@
+/** Sends a profile's queued shares and listings when its vault reports that the network is back (docs/spec/queue.md). */
+import { z } from 'zod';
+import type { QueuedListing, QueuedShare, SaleOutcome } from '../../../core/operations/queue.ts';
+import type { ResponseOf } from '../../../core/operations/table.ts';
+import { viewOfError } from '../../../core/services/hosting/link.ts';
+import { isListed, requireAgreedPlan, requireSameListing } from '../../../core/services/member/selling/queue/agreement.ts';
+import { transientErrors } from '../../../core/sharing/service-ports.ts';
+import type { Tasks } from '../services/tasks.ts';
+import type { CallContext } from './call-routing.ts';
+import { withOutlets } from './outlet-calls.ts';
+import { addListing, type HomePorts, homesOf, inHomeOfShare, ownListings, type SellingHomes } from './sale-calls.ts';
+
+type Taken = NonNullable<ResponseOf<'queue.take'>>;
+
+/** Taking and settling an entry must finish even if the user cancels its task. */
+const uncancellable: CallContext = { signal: new AbortController().signal, onProgress: () => undefined };
+/** The app locks, or a process has ended. The share or listing may have been signed, so the next attempt finds that out. */
+const interruptions = ['CANCELLED', 'LOCKED', 'SERVICE_ENDED'];
+
+export class QueueSender {
+  readonly #ports: HomePorts;
+  readonly #tasks: Tasks;
+  readonly #busyProfiles = new Set<string>();
+
+  constructor(ports: HomePorts, tasks: Tasks) {
+    this.#ports = ports;
+    this.#tasks = tasks;
+  }
+
+  /** Sends the entries in order, and never throws. The vault reports them again until each is settled. */
+  async send(profile: string, ids: unknown): Promise<void> {
+    if (this.#busyProfiles.has(profile)) return;
+    this.#busyProfiles.add(profile);
+    const { vault } = homesOf(this.#ports, profile, uncancellable);
+    try {
+      for (const id of z.array(z.string()).parse(ids)) {
+        const taken = await vault('queue.take', { id });
+        if (taken !== null) await vault('queue.settle', { id, outcome: await this.#attempt(profile, taken) });
+      }
+    } catch (error) {
+      this.#ports.log(`the queue was not sent: ${viewOfError(error).code}`);
+    } finally {
+      this.#busyProfiles.delete(profile);
+    }
+  }
+
+  /** Runs as a task, which shows the progress. The user can cancel that task until the listing is signed. */
+  async #attempt(profile: string, { decision, title, isRepeated }: Taken): Promise<SaleOutcome> {
+    const kind = `${decision.kind}.add` as const;
+    const work = async (context: CallContext) => {
+      const homes = homesOf(this.#ports, profile, context);
+      const send = () =>
+        decision.kind === 'share' ? sendShare(homes, decision.request) : sendListing(homes, decision.request, isRepeated);
+      try {
+        return { outcome: await withOutlets(homes.copies, profile, kind, send) };
+      } catch (failure) {
+        const error = viewOfError(failure);
+        const isInterrupted = interruptions.includes(error.code);
+        if (context.signal.aborted || !(isInterrupted || transientErrors.includes(error.code))) throw failure;
+        return { isQueued: true, outcome: { state: isRepeated || isInterrupted ? 'sending' : 'queued', error } } as const;
+      }
+    };
+    try {
+      return (await this.#tasks.run({ kind, subject: title, about: null, cancellable: !isRepeated }, work)).outcome;
+    } catch (failure) {
+      const error = viewOfError(failure);
+      return error.code === 'CANCELLED' ? { state: 'done' } : { state: 'failed', error };
+    }
+  }
+}
+
+async function sendShare(homes: SellingHomes, { plan, admits: _, with: partner, ...choice }: QueuedShare): Promise<SaleOutcome> {
+  // The home that has shown the plan checks it before a copy or coins go to the delegate.
+  const planner = choice.datasetId === undefined ? homes.delegate : homes.vault;
+  requireAgreedPlan(plan, await planner('share.plan', choice));
+  // A dataset never changes. A source can get new series at any moment, so its share is checked again as it is made.
+  const request = { ...choice, with: partner, ...(choice.datasetId === undefined && { agreed: plan }) };
+  const { shareId } = await inHomeOfShare(homes, choice, (home) => home('share.make', request));
+  return { state: 'sent', shareId };
+}
+
+async function sendListing(homes: SellingHomes, queued: QueuedListing, isRepeated: boolean): Promise<SaleOutcome> {
+  const { replaces, ...request } = queued;
+  const running = (await ownListings(homes, { datasetId: request.datasetId })).items[0]?.priced;
+  if (isRepeated && isListed(queued, running)) return { state: 'done' };
+  requireSameListing(replaces, running);
+  await addListing(homes, request);
+  return { state: 'done' };
+}
