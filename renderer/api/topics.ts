@@ -29,7 +29,7 @@ export const channelsOf: Record<Topic, readonly string[]> = {
   people: ['person.'],
   identity: ['identity.', 'naming.'],
   network: ['network.', 'reconciliation.', 'statement.rates'],
-  outbox: ['outbox.'],
+  outbox: ['outbox.', 'queue.'],
   ceremony: ['ceremony.'],
   operator: ['ownNetwork.'],
 };

@@ -43,7 +43,6 @@ const tones: Readonly<Record<string, Tone>> = {
   sending: 'warning',
   impaired: 'warning',
   'partly-running': 'warning',
-  'waiting-for-network': 'warning',
   waiting: 'warning',
   offline: 'warning',
   disputed: 'danger',

@@ -4,6 +4,7 @@ import { useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import { StateBadge, usePersonName } from '../../ui/index.ts';
 import { usePriceText } from '../listings/facts.tsx';
+import { useQueue } from '../queue/use-queue.ts';
 import { useShareWords } from '../shares/facts.tsx';
 import { useShares } from '../shares/use-shares.ts';
 import styles from './dataset-list.module.css';
@@ -19,8 +20,11 @@ export function useAccess(datasetId: string) {
 }
 
 /** A dataset stays `imported` if only its part or copy is offered. That state would suggest that nothing has left the computer. */
-export function DatasetState({ dataset: { datasetId, state } }: { readonly dataset: DatasetView }) {
-  return useAccess(datasetId).isOffered && state === 'imported' ? null : <StateBadge state={state} />;
+export function DatasetState({ dataset: { datasetId, state, isQueued } }: { readonly dataset: DatasetView }) {
+  const { isOffered } = useAccess(datasetId);
+  const hasQueuedSale = useQueue().entries.some((entry) => entry.subject === datasetId && entry.state === 'queued');
+  if (isQueued || hasQueuedSale) return <StateBadge state="queued" />;
+  return isOffered && state === 'imported' ? null : <StateBadge state={state} />;
 }
 
 export function DatasetAccess({ datasetId }: { readonly datasetId: string }) {

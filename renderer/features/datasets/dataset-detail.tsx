@@ -5,7 +5,7 @@ import { useState } from 'react';
 import { useLocation, useRoute } from 'wouter';
 import { type DatasetView, resumesAutomatically } from '../../../core/operations/datasets.ts';
 import { errorViewOf, useAction, useCall, useTask } from '../../api/client.ts';
-import { useLocalizedText, useTexts } from '../../app/texts.ts';
+import { useTexts } from '../../app/texts.ts';
 import {
   Badge,
   Button,
@@ -27,6 +27,9 @@ import { useOwnListing } from '../listings/dataset-price.tsx';
 import { useConnectionState } from '../network/use-connection-state.ts';
 import { MakePart } from '../parts/make-part.tsx';
 import { SourceLink } from '../parts/part-names.tsx';
+import { Obstacle, QueuedNotice } from '../queue/notices.tsx';
+import { QueueCard } from '../queue/queue-list.tsx';
+import { isSale } from '../queue/use-queue.ts';
 import { ShareButton, ShareDataset } from '../shares/share-dialog.tsx';
 import { Partners } from '../shares/share-links.tsx';
 import { DatasetState, useAccess } from './dataset-access.tsx';
@@ -111,7 +114,7 @@ function Dataset({ dataset, onClose }: { readonly dataset: DatasetView; readonly
               {t('action.continue')}
             </Button>
           ) : null}
-          {publishing && state !== 'ready' ? (
+          {publishing && state !== 'ready' && !dataset.isQueued ? (
             <Button kind="secondary" icon={<Pause />} busy={pause.running} onPress={() => pause.start({ datasetId })}>
               {t('action.pause')}
             </Button>
@@ -127,6 +130,7 @@ function Dataset({ dataset, onClose }: { readonly dataset: DatasetView; readonly
         <MisreadUnits dataset={dataset} />
         <RemovedReadings dataset={dataset} />
         {tab !== 'terms' && <AskingBuyers buyers={buyers} onShow={() => setTab('terms')} />}
+        <QueueCard of={(entry) => isSale(entry) && entry.subject === datasetId} />
         <Partners of={(share) => share.datasetId === datasetId} />
         <Tabs
           label={t('detail')}
@@ -141,28 +145,6 @@ function Dataset({ dataset, onClose }: { readonly dataset: DatasetView; readonly
         />
       </Stack>
     </DetailPane>
-  );
-}
-
-/**
- * Shows why the app has stopped recording a dataset on the chain. `passes` is true if the problem is temporary.
- * A temporary problem appears as a warning instead of an error.
- */
-function BlockingErrorNotice({
-  error,
-  obstacle,
-  passes,
-}: {
-  readonly error: Error | null;
-  readonly obstacle: DatasetView['obstacle'];
-  readonly passes: boolean;
-}) {
-  const inWords = useLocalizedText();
-  if (obstacle === null || !passes) return <ErrorPanel error={error ?? obstacle} compact />;
-  return (
-    <Notice kind="warning" title={inWords(obstacle.what)}>
-      {inWords(obstacle.consequence)} {inWords(obstacle.remedy)}
-    </Notice>
   );
 }
 
@@ -203,6 +185,7 @@ function Progress({ dataset, publish }: Recording) {
   };
   const steps = datasetSteps(dataset);
   const current = steps.find(({ state }) => state !== 'done')?.id;
+  if (dataset.isQueued) return <QueuedNotice subject={dataset.datasetId} error={obstacle} />;
   const isIdle = nextAction(dataset) === 'publish';
   if (isIdle && !publish.running && publish.error === null) return null;
   return (
@@ -218,7 +201,7 @@ function Progress({ dataset, publish }: Recording) {
         />
       )}
       {publish.running ? <TaskProgress task={publish} title={t('progress.running')} /> : null}
-      {publish.running ? null : <BlockingErrorNotice error={publish.error} obstacle={obstacle} passes={resumesAutomatically(dataset)} />}
+      {publish.running ? null : <Obstacle error={publish.error === null ? obstacle : errorViewOf(publish.error)} />}
       {offline ? <Notice kind="info">{t(publishing ? 'offline.publishing' : 'offline.idle')}</Notice> : null}
     </Stack>
   );

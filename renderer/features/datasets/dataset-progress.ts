@@ -41,6 +41,6 @@ export function datasetSteps({ state, publishing, obstacle }: Progressing): read
 /** Returns the action of the dataset's primary button, or null while recording is in progress. */
 export function nextAction({ state, publishing, obstacle }: Progressing): 'publish' | 'continue' | 'offer' | null {
   if (state === 'ready') return 'offer';
-  if (publishing && obstacle === null) return null;
+  if (resumesAutomatically({ publishing, obstacle })) return null;
   return state === 'imported' && obstacle === null ? 'publish' : 'continue';
 }

@@ -36,6 +36,7 @@ import { HealthBadge, HealthNotice } from '../listings/health.tsx';
 import { KeepRunning } from '../listings/keep-running.tsx';
 import { PeriodList } from '../listings/period-strip.tsx';
 import { LocalizedLines } from '../my-requests/offer-notes.tsx';
+import { QueueCard } from '../queue/queue-list.tsx';
 import { ShareButton, ShareFeed, ShareSource } from '../shares/share-dialog.tsx';
 import { Partners } from '../shares/share-links.tsx';
 import { Viewer, type ViewForSale } from '../viewer/viewer.tsx';
@@ -90,6 +91,7 @@ export function FeedDetail({ feed, onClose }: Shown & { readonly onClose: () => 
           <Notice action={<ListingLink link={feed.link} />}>{t('template.send')}</Notice>
         )}
         <SuggestedRanges feed={feed} />
+        <QueueCard of={({ subject }) => subject === feed.name} />
         <Partners of={(share) => share.listingId === feed.listingId} />
         {!feed.partnersOnly && tab !== 'subscribers' && <AskingBuyers buyers={subscribers} onShow={() => setTab('subscribers')} />}
         <Tabs

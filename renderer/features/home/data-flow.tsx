@@ -7,7 +7,7 @@ import { useApp } from '../../app/state.tsx';
 import { useLocalizedText, useTexts } from '../../app/texts.ts';
 import { Button, Card, LinkButton, Notice, Row, Time } from '../../ui/index.ts';
 import { FleetBadge } from '../fleets/fleet-badge.tsx';
-import { HealthBadge, useIsDelegateDown } from '../listings/health.tsx';
+import { HealthBadge, useHealthReason, useIsDelegateDown } from '../listings/health.tsx';
 import { setKeepRunning } from '../listings/keep-running.tsx';
 import { FlowChart } from './flow-chart.tsx';
 import styles from './home.module.css';
@@ -91,6 +91,7 @@ function Fleet({ fleet }: { readonly fleet: FleetSummaryView }) {
 }
 
 function Entry({ about, name, health }: HealthEntryView) {
+  const { why, remedy } = useHealthReason(health);
   const t = useTexts('home');
   const words = useLocalizedText();
   const isWorking = health.state === 'working';
@@ -107,8 +108,8 @@ function Entry({ about, name, health }: HealthEntryView) {
             </span>
           )}
         </Row>
-        {!isWorking && <span>{words(health.why)}</span>}
-        {health.remedy !== null && <span className={styles.sentence}>{words(health.remedy)}</span>}
+        {!isWorking && <span>{words(why)}</span>}
+        {remedy !== null && <span className={styles.sentence}>{words(remedy)}</span>}
       </div>
       {about.kind !== 'source' && <FlowChart subject={{ kind: about.kind, id: about.id }} />}
       <LinkButton to={routeOf(about)}>{t('go.show')}</LinkButton>

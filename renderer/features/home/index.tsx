@@ -40,6 +40,8 @@ import { FaultyAuthorities } from '../authorities/trust.tsx';
 import { CeremonyCall } from '../ceremony/contribute.tsx';
 import { TrendCard } from '../earnings/monthly-trend.tsx';
 import { useHealth } from '../listings/attention.ts';
+import { QueueCard } from '../queue/queue-list.tsx';
+import { useQueue } from '../queue/use-queue.ts';
 import { ShareData } from '../shares/share-data.tsx';
 import { ShareNotices } from '../shares/share-links.tsx';
 import { TaskRow } from '../tasks/index.tsx';
@@ -120,6 +122,7 @@ export default function Home() {
           ))}
         </div>
         <div className={styles.side}>
+          <QueueCard />
           <Running />
           <Happened />
           {trade?.next !== undefined && !isNew && (
@@ -176,7 +179,8 @@ function Waiting({ items, isMine, leads }: { readonly items: readonly WaitingIte
 function Running() {
   const t = useTexts('home');
   const tasks = useCall('app.tasks', {});
-  const running = (tasks.data ?? []).filter(({ state }) => state === 'running' || state === 'waiting-for-network');
+  const { entries } = useQueue();
+  const running = (tasks.data ?? []).filter(({ id, state }) => state === 'running' && !entries.some((entry) => entry.id === id));
   if (running.length === 0) return null;
   return (
     <Card title={t('running')} padded={false}>

@@ -51,8 +51,8 @@ export function waitingItems(world: UnderWay): { readonly forMe: readonly Waitin
   const forMe: WaitingItem[] = [];
   const forOthers: WaitingItem[] = [];
   for (const offer of world.offers) {
-    // Home shows such a trade among the running tasks.
-    if (offer.isInProgress) continue;
+    // Home shows such a trade among the running tasks, or in the queue.
+    if (offer.isInProgress || offer.isQueued) continue;
     if (offer.side === 'owner') {
       if (isOver(offer)) continue;
       (isMyTurn(offer) ? forMe : forOthers).push({
@@ -135,7 +135,7 @@ function addOwn(
     count === 0 ? [] : [{ id: `more-${kind}`, kind, text: home(`more-${kind}`, { count }), subject: null, to, dueAt: null, count }];
   forMe.push(...more('match', open.total - open.items.length, '/open-requirements'));
   forOthers.push(...more('requirement', mine.total - mine.items.length, '/requirements'));
-  for (const requirement of mine.items) {
+  for (const requirement of mine.items.filter(({ isQueued }) => !isQueued)) {
     const unfinished = requirement.state !== 'open';
     (unfinished ? forMe : forOthers).push({
       id: `requirement-${requirement.requestId}`,
@@ -146,11 +146,13 @@ function addOwn(
       dueAt: unfinished ? null : requirement.terms.deadline,
     });
   }
-  if (outbox.length > 0) {
+  // The queue and the tasks show the steps that are not signed yet.
+  const sent = outbox.filter(({ state }) => state === 'sent');
+  if (sent.length > 0) {
     forOthers.push({
       id: 'outbox',
       kind: 'outbox',
-      text: home('outbox', { count: outbox.length }),
+      text: home('outbox', { count: sent.length }),
       subject: null,
       to: '/settings/network',
       dueAt: null,

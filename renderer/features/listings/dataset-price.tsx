@@ -21,6 +21,8 @@ import {
 import styles from '../catalogue/catalogue.module.css';
 import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
 import { Disclosure } from '../my-requests/disclosure.tsx';
+import { Obstacle } from '../queue/notices.tsx';
+import { useQueue } from '../queue/use-queue.ts';
 import { Buyers } from './buyers.tsx';
 import { useFacts, usePriceText } from './facts.tsx';
 import { CoinsField } from './fields.tsx';
@@ -38,20 +40,26 @@ export function DatasetPrice({ dataset }: { readonly dataset: DatasetView }) {
   const priceOf = usePriceText();
   const [isEnding, setEnding] = useState(false);
   const { result, listed } = useOwnListing(dataset.datasetId);
+  const isQueued = useQueue().entries.some(
+    ({ kind, subject, state }) => kind === 'listing' && subject === dataset.datasetId && state !== 'failed',
+  );
   const { data: terms } = useCall('terms.attached', { datasetId: dataset.datasetId });
   return (
     <Stack gap={3}>
       <div className={styles.setting}>
         <div>
           <Text strong>{t('price')}</Text>
-          {result.isSuccess && <Text tone="quiet">{listed === null ? t('price.none') : priceOf(listed.priced.price)}</Text>}
+          {result.isSuccess && (
+            <Text tone="quiet">{listed === null ? t(isQueued ? 'price.queued' : 'price.none') : priceOf(listed.priced.price)}</Text>
+          )}
           {listed !== null && terms !== undefined && listed.terms?.hash !== terms?.hash && (
             <Text tone="warning">{ofCatalogue('own.otherTerms')}</Text>
           )}
         </div>
         {listed !== null && <Button onPress={() => setEnding(true)}>{t('end')}</Button>}
       </div>
-      <ErrorPanel error={result.error ?? listed?.obstacle} compact />
+      <ErrorPanel error={result.error} compact />
+      <Obstacle error={listed?.obstacle} />
       {listed !== null && <Listed listed={listed} />}
       <ConfirmDialog
         isOpen={isEnding}

@@ -5,6 +5,7 @@ import { useCall } from '../../api/client.ts';
 import { useProfile } from '../../app/state.tsx';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
 import { ErrorPanel, formatTime, Notice, Stack, StateBadge, Text, type Tone } from '../../ui/index.ts';
+import { useIsOffline } from '../queue/use-queue.ts';
 
 /** Returns a key of states.json. What needs no attention is named by its cause. */
 function labelOf({ state, cause, needsAttention }: HealthView): string {
@@ -29,13 +30,20 @@ export function HealthBadge({ health }: { readonly health: HealthView }) {
   return <StateBadge state={labelOf(health)} tone={toneOf(health)} />;
 }
 
+/** Offline, the hosts and the advice for an IT department are behind the banner, so one sentence is enough. */
+export function useHealthReason(health: HealthView): Pick<HealthView, 'why' | 'remedy'> {
+  const t = useTexts('listings');
+  return useIsOffline() && health.cause === 'offline' ? { why: t('health.offline'), remedy: null } : health;
+}
+
 /** Says since when no data flows, why, and what to do. An `error` that is the reason appears only once. */
 export function HealthNotice({ health, error }: { readonly health: HealthView; readonly error: ErrorView | null }) {
   const t = useTexts('listings');
   const ofStates = useTexts('states');
   const language = useLanguage();
   const inWords = useLocalizedText();
-  const { sinceMs, why, remedy } = health;
+  const { sinceMs } = health;
+  const { why, remedy } = useHealthReason(health);
   const panel = <ErrorPanel error={error} compact />;
   // A source shows its questions itself, and the badge says all about an end.
   if (health.state === 'working' || health.cause === 'question' || health.cause === 'ended') return panel;

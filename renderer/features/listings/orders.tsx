@@ -26,6 +26,7 @@ import { Outliers } from '../my-requests/offer-notes.tsx';
 import { useOwnLabel } from '../names/own-label.ts';
 import { Party, useShownOwner } from '../names/party.tsx';
 import { ProtectionButton } from '../protection/protection-button.tsx';
+import { Obstacle } from '../queue/notices.tsx';
 import { acceptedOf, type PricedEntry } from './accepted.ts';
 import { Agreement } from './agreement.tsx';
 import { useFacts, usePriceText } from './facts.tsx';
@@ -102,7 +103,7 @@ export function OrderState({ order }: { readonly order: OrderView }) {
           </Stack>
         </Notice>
       </div>
-      <ErrorPanel error={cancelling.error ?? order.obstacle} compact />
+      {cancelling.error === null ? <Obstacle error={order.obstacle} /> : <ErrorPanel error={cancelling.error} compact />}
     </Stack>
   );
 }

@@ -9,13 +9,14 @@ import { useNextScreen } from '../../app/next-screen.ts';
 import { useProfile } from '../../app/state.tsx';
 import { UsesCoins, useLanguage, useTexts } from '../../app/texts.ts';
 import { keywordsOf } from '../../model/keywords.ts';
-import { Button, Page, PageHeader, Query, Select, Stack, TaskProgress, Text, TextField } from '../../ui/index.ts';
+import { Button, Notice, Page, PageHeader, Query, Select, Stack, TaskProgress, Text, TextField } from '../../ui/index.ts';
 import { DatasetTerms } from '../catalogue/dataset-terms.tsx';
 import { ListingBody } from '../catalogue/listing-body.tsx';
 import { Disclosure } from '../my-requests/disclosure.tsx';
 import { suggestedTitle } from '../parts/part-names.tsx';
 import { Together } from '../previews/preview-choice.tsx';
 import { Readings } from '../previews/preview-content.tsx';
+import { useIsOffline } from '../queue/use-queue.ts';
 import { useOwnListing } from './dataset-price.tsx';
 import { usePriceText } from './facts.tsx';
 import { AdmitsField, CheckField, CoinsField, DescriptionField, Fields } from './fields.tsx';
@@ -64,7 +65,8 @@ function usePlannedPreview({ datasetId }: DatasetView, { preview }: SaleDraft) {
 function SaleForm(sale: Sale) {
   const language = useLanguage();
   const [draft, setDraft] = useState(() => saleDraftOf(suggestedTitle(sale.dataset), sale.suggested, sale.listed, language));
-  const adding = useTask('listing.add');
+  const isOffline = useIsOffline();
+  const adding = useTask(isOffline ? 'queue.listing' : 'listing.add');
   const selling = useKeepSelling(sale.dataset);
   const delegate = useProfile()?.delegate;
   const seller = sale.listed?.owner ?? (selling.isWanted ? delegate : null) ?? sale.dataset.owner;
@@ -189,10 +191,11 @@ function BuyersView({ dataset, suggested: { entry, outliers }, listed, draft, se
 
 function Publish({
   dataset,
+  listed,
   draft,
   adding,
   keepsSelling,
-}: Drafted & { readonly keepsSelling: boolean; readonly adding: Task<'listing.add'> }) {
+}: Drafted & { readonly keepsSelling: boolean; readonly adding: Task<'listing.add' | 'queue.listing'> }) {
   const t = useTexts('listings');
   const openNext = useNextScreen();
   const planned = usePlannedPreview(dataset, draft);
@@ -200,15 +203,18 @@ function Publish({
   const { datasetId } = dataset;
   // The owner publishes only a preview that is on the screen.
   const missing = typeof sale === 'string' ? sale : planned !== null && planned.data === undefined ? 'preview' : null;
+  const isQueuing = adding.channel === 'queue.listing';
+  const replaces = listed && { listingId: listed.priced.listingId, version: listed.priced.version };
   const publish = () =>
     typeof sale !== 'string' &&
-    adding.run({ datasetId, ...sale, keepsSelling }).then(
+    adding.run({ datasetId, ...sale, keepsSelling, ...(isQueuing && { replaces }) }).then(
       () => openNext(`/datasets/${datasetId}/sale`, { replace: true }),
       () => undefined, // TaskProgress shows the error
     );
   return (
     <div className={styles.publish}>
       <TaskProgress task={adding} />
+      {isQueuing && <Notice kind="neutral">{t('sell.offline')}</Notice>}
       <div className={styles.decision}>
         <Text tone="quiet">{t(missing === null ? 'price.consequence' : `sell.missing.${missing}`)}</Text>
         <Button kind="primary" busy={adding.running} isDisabled={missing !== null} onPress={() => void publish()}>

@@ -5,8 +5,9 @@ import type { OfferView } from '../../../core/operations/offers.ts';
 import { useTexts } from '../../app/texts.ts';
 import { Badge, StateBadge } from '../../ui/index.ts';
 
-export function OfferBadge({ offer: { chainState, sale, isInProgress, price } }: { readonly offer: OfferView }) {
+export function OfferBadge({ offer: { chainState, sale, isInProgress, isQueued, price } }: { readonly offer: OfferView }) {
   const t = useTexts('my-offers');
+  if (isQueued) return <StateBadge state="queued" />;
   if (isInProgress && chainState === 'none') return <StateBadge state="proving" />;
   if (chainState === 'paid' && isFree(price)) return <Badge tone="success">{t('delivered')}</Badge>;
   return sale?.isTakenBack ? <Badge tone="neutral">{t('state.revoked')}</Badge> : <StateBadge state={chainState} />;

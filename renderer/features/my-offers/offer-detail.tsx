@@ -14,7 +14,6 @@ import {
   Copyable,
   DetailPane,
   Due,
-  ErrorPanel,
   KeyValueList,
   LinkButton,
   Menu,
@@ -31,6 +30,7 @@ import {
 import { Party } from '../names/party.tsx';
 import { ConditionRows } from '../open-requests/conditions.tsx';
 import { ProtectionButton } from '../protection/protection-button.tsx';
+import { Obstacle, QueuedNotice } from '../queue/notices.tsx';
 import { ActivityTimeline } from './activity-timeline.tsx';
 import { OfferBadge } from './offer-badge.tsx';
 import { canContinue, isDangerous, stagesOf, stepKey, turnKey } from './offer-turn.ts';
@@ -79,21 +79,25 @@ function OwnOffer({ offer, onClose }: { readonly offer: OfferView; readonly onCl
       }
     >
       <Stack gap={6}>
-        <Notice kind={turnTone(offer, myTurn)} title={t(offer.sale?.isTakenBack ? 'state.revoked' : `state.${chainState}`)}>
-          <Stack gap={1}>
-            <span>{t(`turn.${turnKey(offer)}`)}</span>
-            {dueAt === null || isOver(offer) ? null : (
-              <Row gap={2} align="center" wrap>
-                <span>{t('due')}</span>
-                <Due seconds={dueAt} />
-              </Row>
-            )}
-          </Stack>
-        </Notice>
+        {offer.isQueued ? (
+          <QueuedNotice subject={offerId} error={obstacle} onCancelled={onClose} />
+        ) : (
+          <Notice kind={turnTone(offer, myTurn)} title={t(offer.sale?.isTakenBack ? 'state.revoked' : `state.${chainState}`)}>
+            <Stack gap={1}>
+              <span>{t(`turn.${turnKey(offer)}`)}</span>
+              {dueAt === null || isOver(offer) ? null : (
+                <Row gap={2} align="center" wrap>
+                  <span>{t('due')}</span>
+                  <Due seconds={dueAt} />
+                </Row>
+              )}
+            </Stack>
+          </Notice>
+        )}
         {resume.running || resume.error !== null ? (
           <TaskProgress task={resume} title={t('continuing')} />
         ) : (
-          <ErrorPanel error={obstacle} compact />
+          !offer.isQueued && !offer.isInProgress && <Obstacle error={obstacle} />
         )}
         <ProgressList
           label={t('progress')}

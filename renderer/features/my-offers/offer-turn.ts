@@ -35,12 +35,12 @@ const reachedBy: Record<ChainState, number> = {
 };
 
 /** Returns the state of each stage. If the trade ended early, the first unfinished stage is `failed`. */
-export function stagesOf(offer: Pick<OfferView, 'chainState'>): readonly StageView[] {
+export function stagesOf(offer: Pick<OfferView, 'chainState' | 'isQueued'>): readonly StageView[] {
   const reached = reachedBy[offer.chainState];
   const endedEarly = isOver(offer) && offer.chainState !== 'paid';
   return tradeStages.map((id, index): StageView => {
     if (index <= reached) return { id, state: 'done' };
-    if (index > reached + 1) return { id, state: 'waiting' };
+    if (index > reached + 1 || offer.isQueued) return { id, state: 'waiting' };
     return { id, state: endedEarly ? 'failed' : 'running' };
   });
 }
@@ -59,8 +59,8 @@ export function turnKey({ chainState, waitsFor, workState, possibleSteps, sale, 
 }
 
 /** Returns whether this computer has unfinished work for the offer, and the user can resume that work now. */
-export function canContinue({ workState, chainState, waitsFor, isInProgress }: OfferView): boolean {
-  if (isInProgress || workState === null || workState === 'ended') return false;
+export function canContinue({ workState, chainState, waitsFor, isInProgress, isQueued }: OfferView): boolean {
+  if (isInProgress || isQueued || workState === null || workState === 'ended') return false;
   if (isOver({ chainState })) return false;
   return waitsFor === 'me' || waitsFor === 'owner' || waitsFor === 'proxies' || chainState === 'none';
 }

@@ -10,6 +10,7 @@ export type BuyerAction = 'buy' | 'fetch' | 'accept' | 'receive' | 'confirm' | '
 
 /** Selects the UI text `turn.<key>`, which describes the status of the trade. */
 export type TurnKey =
+  | 'queued'
   | 'open'
   | 'openLate'
   | 'sold'
@@ -57,6 +58,7 @@ export function buyerTurn(offer: OfferView, nowSeconds: number): BuyerTurn {
   const { chainState, workState, dueAt, possibleSteps } = offer;
   const can = (step: 'refund' | 'notDelivered' | 'acknowledge'): BuyerAction[] => (possibleSteps.includes(step) ? [step] : []);
   const late = dueAt !== null && isPast(dueAt, nowSeconds);
+  if (offer.isQueued) return waiting('queued');
   switch (chainState) {
     case 'none':
       // If `workState` is set, a purchase has begun, so the offer must exist on the chain.

@@ -10,7 +10,6 @@ import {
   Button,
   ConfirmDialog,
   Copyable,
-  ErrorPanel,
   formatTime,
   LinkButton,
   Menu,
@@ -25,6 +24,7 @@ import { OfferBadge } from '../my-offers/offer-badge.tsx';
 import { Party } from '../names/party.tsx';
 import { OfferChart } from '../previews/offer-preview.tsx';
 import { ProtectionButton } from '../protection/protection-button.tsx';
+import { PurchaseObstacle } from '../queue/notices.tsx';
 import { type Agreement, BuyDialog } from './buy-dialog.tsx';
 import { type BuyerAction, buyerTurn, isAskedFirst, isDone } from './buyer-turn.ts';
 import { Disclosure } from './disclosure.tsx';
@@ -100,7 +100,7 @@ export function OfferCard({ offer, isPrimary, isSought, comparesPreviews }: Offe
         {actions.tasks.map(({ action, task }) => (
           <TaskProgress key={action} task={task} title={t(`doing.${action}`)} />
         ))}
-        {!actions.running && actions.tasks.every(({ task }) => task.error === null) && <ErrorPanel error={offer.obstacle} compact />}
+        {!actions.running && actions.tasks.every(({ task }) => task.error === null) && <PurchaseObstacle offer={offer} />}
         <Details offer={offer} />
       </Stack>
       {asked === 'buy' && <BuyDialog offer={offer} onBuy={(agreement) => actions.take('buy', agreement)} onClose={() => setAsked(null)} />}

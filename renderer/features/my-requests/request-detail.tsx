@@ -14,7 +14,6 @@ import {
   Count,
   DetailPane,
   Due,
-  ErrorPanel,
   formatCoins,
   KeyValueList,
   LinkButton,
@@ -31,6 +30,7 @@ import {
 } from '../../ui/index.ts';
 import { ConditionRows } from '../open-requests/conditions.tsx';
 import { MisreadRequest } from '../open-requests/request-words.tsx';
+import { Obstacle, QueuedNotice } from '../queue/notices.tsx';
 import { useSavingAll } from '../received/saving.tsx';
 import { checkName } from './check-choice.tsx';
 import { CloseRequest } from './close-request.tsx';
@@ -73,7 +73,7 @@ function Loaded({
   const t = useTexts('my-requests');
   const titleOf = useRequestTitle();
   const now = useNowSeconds();
-  const { words, state, obstacle, escrow, marketClosed } = requirement;
+  const { words, state, obstacle, escrow, marketClosed, isQueued } = requirement;
   const isDraft = state === 'drafted' || state === 'proved';
   const isOver = isPast(requirement.terms.deadline, now);
   const saving = useSavingAll(requirement.requestId, words);
@@ -81,7 +81,7 @@ function Loaded({
   return (
     <DetailPane
       title={titleOf(words)}
-      badge={<StateBadge state={state} />}
+      badge={<StateBadge state={isQueued ? 'queued' : state} />}
       onClose={onClose}
       actions={
         <>
@@ -106,8 +106,8 @@ function Loaded({
         {words === null && <Notice kind="warning">{t('wordsMisleading')}</Notice>}
         {words !== null && isDraft && <ConditionRows words={words} />}
         {!isOver && <MisreadRequest words={words} />}
-        <ErrorPanel error={obstacle} compact />
-        {isDraft && <Draft requirement={requirement} onDiscarded={onClose} />}
+        {isQueued ? <QueuedNotice subject={requirement.requestId} error={obstacle} /> : <Obstacle error={obstacle} />}
+        {isDraft && !isQueued && <Draft requirement={requirement} onDiscarded={onClose} />}
         {!isDraft && <Offers requirement={requirement} offerId={offerId} isOpen={state === 'open' && !isOver && !marketClosed} />}
         <Terms requirement={requirement} />
         {words !== null && <SimilarPrices words={words} />}

@@ -73,7 +73,7 @@ export function RequestList({ selected }: { readonly selected: string | null }) 
                   id: 'state',
                   header: t('columnState'),
                   width: '7rem',
-                  cell: ({ state }) => <StateBadge state={state} />,
+                  cell: ({ state, isQueued }) => <StateBadge state={isQueued ? 'queued' : state} />,
                 },
                 {
                   id: 'offers',

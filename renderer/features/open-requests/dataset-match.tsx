@@ -32,6 +32,7 @@ import {
 import { MisreadUnits } from '../datasets/misread-units.tsx';
 import { fixedColumns, PartDialog } from '../parts/part-dialog.tsx';
 import { emptyPartDraft, readPart, zoneOfDataset } from '../parts/part-draft.ts';
+import { Obstacle, QueuedNotice } from '../queue/notices.tsx';
 import { Conditions, UntriedConditions } from './dry-run.tsx';
 import { MakeOffer } from './make-offer.tsx';
 import { lacksOnlyUnits } from './matching.ts';
@@ -350,7 +351,11 @@ function RecordFirst({ match: { datasetId } }: { readonly match: MatchView }) {
         </Button>
       </Step>
       <TaskProgress task={publish} />
-      <ErrorPanel error={publish.value?.obstacle} compact />
+      {publish.value?.isQueued ? (
+        <QueuedNotice subject={publish.value.datasetId} error={publish.value.obstacle} onCancelled={publish.reset} />
+      ) : (
+        <Obstacle error={publish.value?.obstacle} />
+      )}
     </>
   );
 }

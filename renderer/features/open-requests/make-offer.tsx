@@ -60,7 +60,7 @@ export function MakeOffer({ requirement: { requestId, terms, words }, dataset, c
   const start = () =>
     make.run({ ...offered, acceptUnits, acceptOverlap, ...(preview && { preview }) }).then(
       (offer) => {
-        if (!openNext(`/grants/${offer.offerId}`)) return;
+        if (!openNext(`/grants/${offer.offerId}`) || offer.isQueued) return;
         toast({ kind: 'success', text: t(offer.chainState === 'open' ? 'make.done' : 'make.begun') });
       },
       () => undefined, // TaskProgress shows the error
@@ -97,7 +97,7 @@ export function MakeOffer({ requirement: { requestId, terms, words }, dataset, c
                   {t('make.needs-name')}
                 </Notice>
               )}
-              {isOffline && <Notice kind="info">{t('make.offline')}</Notice>}
+              {isOffline && <Notice kind="neutral">{t('make.offline')}</Notice>}
               <TaskProgress task={make} title={t('make.running')} />
               <Row align="center" gap={4}>
                 <Button

@@ -5,22 +5,11 @@ import type { ReceivedView } from '../../../core/operations/purchases.ts';
 import { useCall, useTask } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { localInteger } from '../../model/figures.ts';
-import {
-  Button,
-  ConfirmDialog,
-  DetailPane,
-  ErrorPanel,
-  formatTime,
-  Notice,
-  Stack,
-  Tabs,
-  TaskProgress,
-  toast,
-  usePriceText,
-} from '../../ui/index.ts';
+import { Button, ConfirmDialog, DetailPane, formatTime, Notice, Stack, Tabs, TaskProgress, toast, usePriceText } from '../../ui/index.ts';
 import { buyerTurn, isDone } from '../my-requests/buyer-turn.ts';
 import { useNowSeconds } from '../my-requests/now.ts';
 import { Protection } from '../protection/protection.tsx';
+import { PurchaseObstacle } from '../queue/notices.tsx';
 import { Viewer } from '../viewer/viewer.tsx';
 import { askedRange } from './asked-range.ts';
 import { PaymentBadge } from './payment-badge.tsx';
@@ -87,7 +76,7 @@ function Payment({ offerId }: { readonly offerId: string }) {
   const progress = (
     <>
       <TaskProgress task={confirming} title={t('confirming')} />
-      {!confirming.running && <ErrorPanel error={offer.data?.obstacle} compact />}
+      {!confirming.running && offer.data && <PurchaseObstacle offer={offer.data} />}
     </>
   );
   if (offer.data === undefined || buyerTurn(offer.data, now).next !== 'confirm') return progress;

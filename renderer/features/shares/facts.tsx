@@ -3,8 +3,9 @@ import { shownObstacle } from '../../../core/operations/share-obstacle.ts';
 import type { InvitationView, ShareView } from '../../../core/operations/shares.ts';
 import { shareRoute } from '../../app/places.ts';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
-import { Badge, ErrorPanel, formatTime, Notice, type Tone, usePersonName } from '../../ui/index.ts';
+import { Badge, formatTime, Notice, type Tone, usePersonName } from '../../ui/index.ts';
 import { usePriceText } from '../listings/facts.tsx';
+import { Obstacle } from '../queue/notices.tsx';
 
 export type AnyShare = ShareView | InvitationView;
 
@@ -34,7 +35,7 @@ export function DeliveryNotice({ share }: { readonly share: AnyShare }) {
   const inWords = useLocalizedText();
   const { delivery } = share;
   const obstacle = shownObstacle(share);
-  if (obstacle !== null) return <ErrorPanel error={obstacle} compact />;
+  if (obstacle !== null) return <Obstacle error={obstacle} />;
   if (delivery === null || delivery.state === 'working' || delivery.cause === 'confirmation') return null;
   return (
     <Notice kind={delivery.state === 'blocked' ? 'warning' : 'info'}>

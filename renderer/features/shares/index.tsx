@@ -21,6 +21,9 @@ import {
   SplitView,
   TitleCell,
 } from '../../ui/index.ts';
+import styles from '../queue/queue.module.css';
+import { QueueCard } from '../queue/queue-list.tsx';
+import { useQueue } from '../queue/use-queue.ts';
 import { SupplyBadge, SupplyDetail } from '../supplies/supply-detail.tsx';
 import { type AnyShare, routeOfShare, ShareBadge, useShareWords } from './facts.tsx';
 import { InvitationDetail } from './invitation-detail.tsx';
@@ -45,6 +48,9 @@ export default function Shares() {
   const shares = useShares(REFRESH_MS);
   const invitations = useInvitations(REFRESH_MS);
   const supplies = useSupplies(REFRESH_MS);
+  const queued = useQueue().entries.filter(
+    ({ kind, state, title, partner }) => kind === 'share' && state !== 'sent' && matches(search, title, partner ?? ''),
+  );
   const opening = useMutation({ mutationFn: openInvitation });
   const all = [...supplies.all, ...invitations.all, ...shares.all.filter((share) => !supplyOfShare(supplies.all, share))];
   // A notification can lead to the invitation of a fleet's machine, which has no row.
@@ -69,10 +75,15 @@ export default function Shares() {
       header={<ListHeader title={t('title')} action={action} search={{ label: t('search'), value: search, onChange: setSearch }} />}
     >
       <ErrorPanel error={opening.error ?? shares.error ?? invitations.error ?? supplies.error} compact />
+      {queued.length > 0 && (
+        <div className={styles.aboveTable}>
+          <QueueCard of={({ id }) => queued.some((entry) => entry.id === id)} />
+        </div>
+      )}
       {[shares, invitations, supplies].some(({ isLoading }) => isLoading) ? (
         <Skeleton lines={4} />
       ) : (
-        <ShareTable shares={all} search={search} />
+        (all.length > 0 || queued.length === 0) && <ShareTable shares={all} search={search} />
       )}
     </ListPane>
   );

@@ -9,6 +9,7 @@ import { useLocalizedText, useTexts } from '../../app/texts.ts';
 import { Button, ErrorPanel, Row, Section, Stack, toastError } from '../../ui/index.ts';
 import styles from '../members/members.module.css';
 import { Disclosure } from '../my-requests/disclosure.tsx';
+import { useQueue } from '../queue/use-queue.ts';
 import { refOf } from './facts.tsx';
 import { useSenderField } from './sender-field.tsx';
 
@@ -30,6 +31,7 @@ export function InvitationMail({ share }: { readonly share: ShareView }) {
   const remember = useRememberSaved();
   const saving = useAction('share.save');
   const sender = useSenderField();
+  const isFirst = useQueue().entries.some((entry) => entry.share?.shareId === share.shareId);
   const { data: saved } = useQuery<Saved>({ queryKey: keyOf(share), queryFn: skipToken });
   if (saved !== undefined) return <Mail saved={saved} />;
   const save = async () => {
@@ -40,8 +42,8 @@ export function InvitationMail({ share }: { readonly share: ShareView }) {
     <Stack gap={2}>
       {sender.field}
       <Row>
-        <Button icon={<FileDown />} busy={saving.running} onPress={() => void save()}>
-          {t('save.again')}
+        <Button kind={isFirst ? 'primary' : 'secondary'} icon={<FileDown />} busy={saving.running} onPress={() => void save()}>
+          {t(isFirst ? 'save' : 'save.again')}
         </Button>
       </Row>
       <ErrorPanel error={saving.error} compact />

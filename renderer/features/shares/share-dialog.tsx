@@ -9,7 +9,7 @@ import type { ShareChoice, SharePlanView } from '../../../core/operations/shares
 import { addressWarning } from '../../../core/sharing/address-warning.ts';
 import { english } from '../../../electron/language.ts';
 import { sampleNetworkName } from '../../../electron/views.ts';
-import { agreesToUnsealed, errorViewOf, useCall, useTask } from '../../api/client.ts';
+import { agreesToUnsealed, errorViewOf, useAction, useCall, useTask } from '../../api/client.ts';
 import { useNextScreen } from '../../app/next-screen.ts';
 import { useApp, useProfile } from '../../app/state.tsx';
 import { UsesCoins, useLanguage, useLocalizedText, useTexts, useUsesCoins } from '../../app/texts.ts';
@@ -41,6 +41,7 @@ import { computerZone } from '../listings/typed.ts';
 import { Disclosure } from '../my-requests/disclosure.tsx';
 import { LocalizedLines } from '../my-requests/offer-notes.tsx';
 import { zoneOfDataset } from '../parts/part-draft.ts';
+import { useIsOffline } from '../queue/use-queue.ts';
 import type { Range } from '../viewer/ranges.ts';
 import { routeOfShare, useShareWords } from './facts.tsx';
 import { useRememberSaved } from './invitation-mail.tsx';
@@ -152,6 +153,8 @@ function ShareDialog({ name, subject, range, zone, keep, children, onClose }: Di
   const openNext = useNextScreen();
   const remember = useRememberSaved();
   const adding = useTask('share.add');
+  const queuing = useAction('queue.share');
+  const isOffline = useIsOffline();
   const [partner, setPartner] = useState('');
   const sender = useSenderField();
   const admission = useAdmission('shares');
@@ -161,35 +164,35 @@ function ShareDialog({ name, subject, range, zone, keep, children, onClose }: Di
   const [unsealed, setUnsealed] = useState(false);
   const { plan, error, planned } = usePlan(limits && { ...subject, ...limits, ...(unsealed && { unsealed }) });
   const conditions = useConditionsConsent(error === null ? plan : undefined);
-  const save = async (choice: ShareChoice) => {
-    const exposure = plan?.exposure ?? null;
+  const save = async (choice: ShareChoice, shown: SharePlanView) => {
+    const { exposure } = shown;
     if (exposure !== null && !(await agreesToUnsealed(exposure))) return;
     const request = {
       ...choice,
       ...conditions.consent,
       ...keep.consent,
       with: partner.trim(),
-      from: sender.from,
       admits: admission.isWanted,
       acceptUnsealed: exposure !== null,
     };
-    const saved = await adding.run(request).catch(() => null); // TaskProgress shows it
-    if (saved === null) return;
+    const making = isOffline ? queuing.run({ ...request, plan: shown }) : adding.run({ ...request, from: sender.from });
+    const made = await making.catch(() => null); // the dialog shows the error
+    if (made === null) return;
     keep.save?.();
-    await remember(saved);
+    if ('path' in made) await remember(made);
     onClose();
-    openNext(routeOfShare(saved));
+    openNext('path' in made ? routeOfShare(made) : '/shares');
   };
   const footer = (
     <>
       <Button onPress={onClose}>{ui('dialog.cancel')}</Button>
       <Button
         kind="primary"
-        busy={adding.running}
+        busy={adding.running || queuing.running}
         isDisabled={planned === null || partner.trim() === '' || conditions.isMissing}
-        onPress={() => planned && void save(planned)}
+        onPress={() => planned && plan && void save(planned, plan)}
       >
-        {t('save')}
+        {t(isOffline ? 'queue' : 'save')}
       </Button>
     </>
   );
@@ -201,10 +204,12 @@ function ShareDialog({ name, subject, range, zone, keep, children, onClose }: Di
             <TaskProgress task={adding} />
           </div>
         )}
+        <ErrorPanel error={queuing.error} compact />
+        {isOffline && <Notice kind="neutral">{t('queue.text')}</Notice>}
         <AddressWarning />
         <Fields>
           <TextField label={t('partner')} value={partner} onChange={setPartner} help={t('partner.help')} maxLength={80} autoFocus />
-          {sender.field}
+          {!isOffline && sender.field}
         </Fields>
         {!adding.running && !adding.value && <EarlierShares partner={partner.trim()} datasetId={subject.datasetId ?? null} />}
         <Disclosure title={t('options')}>

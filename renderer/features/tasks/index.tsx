@@ -6,6 +6,8 @@ import { useAction, useCall } from '../../api/client.ts';
 import { routeOf } from '../../app/places.ts';
 import { hasText, useLocalizedText, useTexts } from '../../app/texts.ts';
 import { Button, EmptyState, ErrorPanel, IconButton, ProgressBar, Query, StateBadge, Time, useStepText } from '../../ui/index.ts';
+import { QueueRow } from '../queue/queue-list.tsx';
+import { useQueue } from '../queue/use-queue.ts';
 import styles from './tasks.module.css';
 
 /** Returns a function that gives the translated title for a kind of task. */
@@ -65,9 +67,7 @@ export function TaskRow({ task, onFollow }: { readonly task: TaskView; readonly 
           detail={task.progress?.detail === undefined ? undefined : inWords(task.progress.detail)}
         />
       )}
-      {waiting && task.error !== null && (
-        <p className={styles.subject}>{`${inWords(task.error.what)} ${inWords(task.error.consequence)}`}</p>
-      )}
+      {waiting && <p className={styles.subject}>{t('waiting')}</p>}
       <ErrorPanel error={cancel.error ?? (waiting ? null : task.error)} compact />
       <div className={styles.foot}>
         <Time ms={task.endedAtMs ?? task.startedAtMs} relative />
@@ -102,6 +102,7 @@ function WatchedFolder({ onFollow }: { readonly onFollow: () => void }) {
 export function TasksDrawer({ onClose }: { readonly onClose: () => void }) {
   const t = useTexts('tasks');
   const tasks = useCall('app.tasks', {});
+  const { entries } = useQueue();
   return (
     <aside
       aria-label={t('title')}
@@ -118,11 +119,15 @@ export function TasksDrawer({ onClose }: { readonly onClose: () => void }) {
         <WatchedFolder onFollow={onClose} />
         <Query result={tasks}>
           {(all) =>
-            all.length === 0 ? (
+            all.length + entries.length === 0 ? (
               <EmptyState icon={<ListTodo />} title={t('empty.title')} text={t('empty.text')} />
             ) : (
               <ul>
+                {entries.map((entry) => (
+                  <QueueRow key={entry.id} entry={entry} />
+                ))}
                 {all
+                  .filter(({ id }) => !entries.some((entry) => entry.id === id))
                   .toSorted((first, second) => order(first) - order(second) || second.startedAtMs - first.startedAtMs)
                   .map((task) => (
                     <TaskRow key={task.id} task={task} onFollow={onClose} />

@@ -44,7 +44,8 @@ describe('the steps of a dataset', () => {
   test('determine which action is suggested next', () => {
     expect(nextAction({ state: 'imported', publishing: false, obstacle: null })).toBe('publish');
     expect(nextAction({ state: 'committed', publishing: true, obstacle: null })).toBeNull();
-    expect(nextAction({ state: 'committed', publishing: true, obstacle: offline })).toBe('continue');
+    expect(nextAction({ state: 'committed', publishing: true, obstacle: offline })).toBeNull();
+    expect(nextAction({ state: 'committed', publishing: true, obstacle: refused })).toBe('continue');
     expect(nextAction({ state: 'ready', publishing: false, obstacle: null })).toBe('offer');
   });
 });

@@ -1,0 +1,74 @@
+/** Says on a detail page that its work is queued, or what holds it up. */
+
+import { useMutation } from '@tanstack/react-query';
+import type { OfferView } from '../../../core/operations/offers.ts';
+import type { QueueEntryView } from '../../../core/operations/queue.ts';
+import type { ErrorView } from '../../../core/operations/shapes.ts';
+import { transientErrors } from '../../../core/sharing/service-ports.ts';
+import { call } from '../../api/client.ts';
+import { useLocalizedText, useTexts } from '../../app/texts.ts';
+import { Button, ErrorPanel, Notice, toast, toastError } from '../../ui/index.ts';
+import { isSale, useIsOffline, useQueue } from './use-queue.ts';
+
+interface QueuedProps {
+  /** The id of the dataset, request or offer. */
+  readonly subject: string;
+  readonly error: ErrorView | null;
+  readonly onCancelled?: (() => void) | undefined;
+}
+
+export function QueuedNotice({ subject, error, onCancelled }: QueuedProps) {
+  const t = useTexts('states');
+  const entry = useQueue().entries.find((each) => each.subject === subject && !isSale(each));
+  return (
+    <Notice kind="neutral" title={t('queued')} action={entry?.cancellable && <CancelButton entry={entry} onCancelled={onCancelled} />}>
+      <WhenSent error={error} />
+    </Notice>
+  );
+}
+
+/** A service can also be away or busy while the user is online. The user then needs the reason. */
+export function WhenSent({ error }: Pick<QueuedProps, 'error'>) {
+  const t = useTexts('queue');
+  const inWords = useLocalizedText();
+  return useIsOffline() || error === null ? t('later') : t('retries', { reason: inWords(error.what) });
+}
+
+/** The result is a toast, because the entry and this button disappear. */
+export function CancelButton({ entry, onCancelled }: Pick<QueuedProps, 'onCancelled'> & { readonly entry: QueueEntryView }) {
+  const t = useTexts('queue');
+  const hasFailed = entry.state === 'failed';
+  const cancel = useMutation({
+    mutationFn: () => call('queue.cancel', { id: entry.id }),
+    onSuccess: () => {
+      if (!hasFailed) toast({ kind: 'success', text: t('cancelled') });
+      onCancelled?.();
+    },
+    onError: (error) => toastError(error),
+  });
+  return (
+    <Button size="small" busy={cancel.isPending} onPress={() => cancel.mutate()}>
+      {t(hasFailed ? 'remove' : 'cancel')}
+    </Button>
+  );
+}
+
+/** Shows the error of background work. A temporary error is a warning, and offline it is not shown, because the banner explains it. */
+export function Obstacle({ error }: { readonly error: ErrorView | null | undefined }) {
+  if (error && transientErrors.includes(error.code)) return <TemporaryError error={error} />;
+  return <ErrorPanel error={error} compact />;
+}
+
+export function PurchaseObstacle({ offer: { offerId, isQueued, obstacle } }: { readonly offer: OfferView }) {
+  return isQueued ? <QueuedNotice subject={offerId} error={obstacle} /> : <Obstacle error={obstacle} />;
+}
+
+function TemporaryError({ error }: { readonly error: ErrorView }) {
+  const inWords = useLocalizedText();
+  if (useIsOffline()) return null;
+  return (
+    <Notice kind="warning" title={inWords(error.what)}>
+      {inWords(error.consequence)} {inWords(error.remedy)}
+    </Notice>
+  );
+}
