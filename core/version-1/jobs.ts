@@ -1,3 +1,4 @@
+/** Says which trades belong to version 1, and advances them for the agenda. */
 import { type DocumentFamily, hasDocument } from '../sharing/documents.ts';
 import { saleDocument } from '../sharing/trade/offer-workflow.ts';
 import { boughtDocument } from '../sharing/trade/purchase-workflow.ts';

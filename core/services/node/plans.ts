@@ -1,3 +1,4 @@
+/** Lets an operator propose a change of the nodes, and watch it. The authorities carry it out (core/services/authority/plans). */
 import type { AuthorityOperatorClient } from '../../adapters/http/clients/authority.ts';
 import { poll, retry } from '../../adapters/system/polling.ts';
 import { AppError, isAppError } from '../../base/app-error.ts';

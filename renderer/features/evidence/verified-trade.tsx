@@ -1,3 +1,4 @@
+/** Shows what verified evidence says about a trade: the facts, the checks that passed, and what is not proved. */
 import { nameForPeople } from '../../../core/dataset/table/exported.ts';
 import type { EvidenceView } from '../../../core/operations/evidence.ts';
 import { useLocalizedText, useTexts } from '../../app/texts.ts';

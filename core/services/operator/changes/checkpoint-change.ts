@@ -1,3 +1,4 @@
+/** Publishes a network file whose checkpoint is the block before the current epoch. */
 import { AppError, isAppError } from '../../../base/app-error.ts';
 import { assert } from '../../../base/assert.ts';
 import { say } from '../../../base/sentence.ts';

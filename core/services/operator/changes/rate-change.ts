@@ -1,3 +1,4 @@
+/** Sets and removes rates. Each change is a new network file, so several authorities must approve it like any other. */
 import { isDeepStrictEqual } from 'node:util';
 import type { DocumentLock } from '../../../crypto/sealed-document.ts';
 import type { Network } from '../../../sharing/network-file.ts';
