@@ -4,6 +4,8 @@
  * Bugs are reported by assertions (assert.ts) instead.
  * A function that checks untrusted input does not throw. It returns a result that says whether the input is valid.
  */
+
+import type { ErrorCode } from './error-codes/index.ts';
 import { english, type LocalizedText, type Sentence, sentenceOf } from './sentence.ts';
 
 /** Facts that help the user to act on an error, such as a line number, a size or a path. They must never include a secret. */
@@ -24,7 +26,7 @@ export interface ErrorText<Text extends LocalizedText = string> {
  * `sentences` can be translated, and `text` is their English version.
  * `message` joins the three English sentences, so an uncaught error is still readable.
  */
-export class AppError<Code extends string = string> extends Error {
+export class AppError<Code extends ErrorCode = ErrorCode> extends Error {
   readonly code: Code;
   readonly sentences: ErrorText<Sentence>;
   readonly text: ErrorText;
@@ -41,7 +43,7 @@ export class AppError<Code extends string = string> extends Error {
   }
 }
 
-export function isAppError(error: unknown, code?: string): error is AppError {
+export function isAppError(error: unknown, code?: ErrorCode): error is AppError {
   return error instanceof AppError && (code === undefined || error.code === code);
 }
 

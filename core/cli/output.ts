@@ -5,6 +5,7 @@
  */
 
 import { AppError } from '../base/app-error.ts';
+import type { ErrorCode } from '../base/error-codes/index.ts';
 import { isDiskFull } from '../base/file-failure.ts';
 import { visibleJson, visibleLine } from '../base/visible-text.ts';
 import { iso } from './formats.ts';
@@ -114,7 +115,7 @@ export function addError(error: unknown): void {
 export function errorFields(error: unknown) {
   if (error instanceof AppError) return { code: error.code, ...error.text };
   return {
-    code: 'UNEXPECTED',
+    code: 'UNEXPECTED' satisfies ErrorCode,
     what: error instanceof Error ? error.message : String(error),
     consequence: 'The command did not finish.',
     remedy: 'This is a bug in the program. Please report it and include the error output.',

@@ -34,7 +34,7 @@ export async function forceRefusals(
       return proveStatement(owner.prover, 'requirement', requirementStatement(commitment, encodeSlots(asked), positions, binding, hash));
     };
     const code = await prove(requirement).then(
-      () => 'none',
+      () => 'none' as const,
       (error: unknown) => (isAppError(error) ? error.code : Promise.reject(error)),
     );
     listener.check(`the circuit refuses: it cannot prove a false statement (${code})`, code === 'PROOF_WITNESS_REFUSED');

@@ -10,6 +10,7 @@ import { inspectTable } from '../adapters/import/inspect.ts';
 import { AppError, isAppError } from '../base/app-error.ts';
 import type { Hex } from '../base/bytes.ts';
 import { formatCoins } from '../base/coins.ts';
+import type { ErrorCode } from '../base/error-codes/index.ts';
 import { csvOf } from '../dataset/table/csv.ts';
 import { readUnit } from '../dataset/units/spelling.ts';
 import type { Requirement } from '../proofs/conditions/words.ts';
@@ -200,7 +201,7 @@ async function playSecondSale(
   listener.check(`the contract refuses the offer: ${refusal.slice(0, refusal.indexOf('('))}`, refusal.startsWith('ExclusivelyTaken'));
 }
 
-export function codeOf(work: Promise<unknown>): Promise<string> {
+export function codeOf(work: Promise<unknown>): Promise<ErrorCode | 'none'> {
   return work.then(
     () => 'none',
     (error: unknown) => (isAppError(error) ? error.code : Promise.reject(error)),

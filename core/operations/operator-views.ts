@@ -53,7 +53,10 @@ export const memberView = z.strictObject({
   url: line(300).nullable(),
   role: z.enum(['leader', 'supervisor', 'follower']).nullable(),
   state: z.enum(['running', 'behind', 'alone', 'mute', 'unreachable']),
-  blocker: errorView.pick({ code: true, what: true, remedy: true }).nullable(),
+  blocker: errorView
+    .pick({ what: true, remedy: true })
+    .extend({ code: line(100) })
+    .nullable(),
   isConfirmed: z.boolean(),
   clockSkewSeconds: z.int().nullable(),
   height: z.int().nullable(),

@@ -1,6 +1,7 @@
 /** The schemas of ids, amounts, texts and progress that all operations share (table.ts). */
 
 import { z } from 'zod';
+import { errorCodeShape } from '../base/error-code-shape.ts';
 import { localizedTextShape } from '../base/localized-text-shape.ts';
 import { visibleText } from '../base/visible-text.ts';
 
@@ -30,7 +31,7 @@ export const sentenceDepth = 8;
 export const localizedText = localizedTextShape(line(sentenceLengthMax), sentenceDepth);
 /** An `AppError` as it is sent to a window. */
 export const errorView = z.strictObject({
-  code: line(100),
+  code: errorCodeShape(line(100)),
   what: localizedText,
   consequence: localizedText,
   remedy: localizedText,

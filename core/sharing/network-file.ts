@@ -11,6 +11,7 @@ import { z } from 'zod';
 import { AppError } from '../base/app-error.ts';
 import { assert } from '../base/assert.ts';
 import { fromHex, type Hex, isHex, toHex, utf8 } from '../base/bytes.ts';
+import type { ErrorCode } from '../base/error-codes/index.ts';
 import { authoritiesMax, networkNameMax, proxiesMax } from '../base/limits.ts';
 import { type Sentence, say } from '../base/sentence.ts';
 import { requestKeyFrom, signWithRequestKey, verifyRequestSignature } from '../crypto/request-key.ts';
@@ -369,7 +370,7 @@ export function readNetworkFile(text: string): SignedNetwork {
 }
 
 function verifyNetworkFile(text: string): SignedNetwork {
-  const refuse = (code: string, what: Sentence, remedy: Sentence): never => {
+  const refuse = (code: ErrorCode, what: Sentence, remedy: Sentence): never => {
     throw new AppError(code, { what, consequence: 'Nothing was joined and nothing was changed.', remedy });
   };
   if (text.length > NETWORK_FILE_BYTES_MAX)

@@ -1,18 +1,18 @@
 /** Interfaces (ports) for calling the PKG and the proxies. core/adapters/http/clients implements them over HTTP. */
 import { AppError } from '../base/app-error.ts';
 import type { Hex } from '../base/bytes.ts';
+import type { ErrorCode } from '../base/error-codes/index.ts';
 import type { PseudonymKeys } from '../crypto/key-derivation.ts';
 import type { IdentityKey } from '../crypto/scheme-algebra.ts';
 import type { DeletionReceipt, SignedFragment } from './proxy-messages.ts';
 
 /** Codes of temporary service errors. */
-const temporaryServiceErrors: readonly string[] = [
+const temporaryServiceErrors: readonly ErrorCode[] = [
   'SERVICE_UNREACHABLE',
   'SERVICE_ANSWER_MALFORMED',
   'SERVICE_FAILED',
   'AUTHORITY_KEEPER_FAILED',
   'SERVICE_BUSY',
-  'SERVICE_STOPPING',
   'REQUEST_RATE_LIMITED',
   'AUTHORITY_SHARE_MISSING',
   'PROXY_MARKET_UNKNOWN',
@@ -20,7 +20,7 @@ const temporaryServiceErrors: readonly string[] = [
 ];
 
 /** Codes of all temporary errors. A step that fails with one of them is retried automatically. */
-export const transientErrors: readonly string[] = [
+export const transientErrors: readonly ErrorCode[] = [
   ...temporaryServiceErrors,
   'CHAIN_UNREACHABLE',
   'CHAIN_LIMIT_REACHED',

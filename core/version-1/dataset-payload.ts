@@ -9,6 +9,7 @@ import { rm } from 'node:fs/promises';
 import { type KeyedFolder, temporaryFolder } from '../adapters/datasets/keyed-folder.ts';
 import { AppError } from '../base/app-error.ts';
 import { equalBytes, fromHex, type Hex } from '../base/bytes.ts';
+import type { ErrorCode } from '../base/error-codes/index.ts';
 import { type Sentence, say } from '../base/sentence.ts';
 import type { FieldHash } from '../dataset/field.ts';
 import { type ColumnReader, columnLength } from './canonical-column.ts';
@@ -21,7 +22,7 @@ import { promisedColumns } from './schema.ts';
 /** The number of rows that are compared in one batch. */
 const COMPARED_ROWS = 8192;
 /** The import errors that are caused by the file's content, not by this machine. */
-const fileRefusals = [
+const fileRefusals: readonly ErrorCode[] = [
   'DATASET_NOT_TEXT',
   'DATASET_CSV_MALFORMED',
   'DATASET_EMPTY',

@@ -15,6 +15,7 @@ import {
 } from '@tanstack/react-query';
 import { useCallback, useEffect, useRef, useState } from 'react';
 import { z } from 'zod';
+import type { ErrorCode } from '../../core/base/error-codes/index.ts';
 import { type ErrorView, errorView, type ProgressView, type TaskView } from '../../core/operations/shapes.ts';
 import {
   type ChannelName,
@@ -71,7 +72,13 @@ export function isProposed(error: unknown): boolean {
   return errorViewOf(error).code === 'AUTHORITIES_WAITING';
 }
 
-const outageCodes = ['CHAIN_UNREACHABLE', 'SERVICE_UNREACHABLE', 'CATALOGUE_UNREACHABLE', 'NAMES_UNREACHABLE', 'MAILBOX_UNREACHABLE'];
+const outageCodes: readonly ErrorCode[] = [
+  'CHAIN_UNREACHABLE',
+  'SERVICE_UNREACHABLE',
+  'CATALOGUE_UNREACHABLE',
+  'NAMES_UNREACHABLE',
+  'MAILBOX_UNREACHABLE',
+];
 
 /** Returns true if a call has failed because the network did not answer. */
 export function isOutage({ code }: ErrorView): boolean {

@@ -1,5 +1,6 @@
 /** The lock screen. It shows no user data. It asks for the passphrase by itself, and offers a way back in without it. */
 import { useEffect, useRef, useState } from 'react';
+import type { ErrorCode } from '../../core/base/error-codes/index.ts';
 import { errorViewOf, useAction } from '../api/client.ts';
 import { Button, ErrorPanel } from '../ui/index.ts';
 import { LockedCollecting } from './locked-collecting.tsx';
@@ -11,7 +12,7 @@ import { useApp } from './state.tsx';
 import { useTexts } from './texts.ts';
 
 /** After these errors, unlocking keeps failing until the system keychain is restored. */
-const lost = ['KEYCHAIN_RESET', 'KEYCHAIN_UNAVAILABLE'];
+const lost: readonly ErrorCode[] = ['KEYCHAIN_RESET', 'KEYCHAIN_UNAVAILABLE'];
 /** Input after a pause of this length means that the user has come back. */
 const AWAY_MS = 60_000;
 
@@ -21,9 +22,9 @@ export function LockedScreen() {
   const unlock = useAction('lock.unlock');
   const [isRecovering, setRecovering] = useState(false);
   const hasPassphrase = keychain.mode !== 'keychain';
-  const code = unlock.error === null ? '' : errorViewOf(unlock.error).code;
+  const code = unlock.error === null ? null : errorViewOf(unlock.error).code;
   const isForgotten = code === 'PASSPHRASE_FORGOTTEN';
-  const isLost = lost.includes(code);
+  const isLost = code !== null && lost.includes(code);
   const ask = () => {
     if (!unlock.running) unlock.start({});
   };

@@ -1,5 +1,6 @@
 /** Tells the main process which files the user has dropped. If the user drops a folder, this code searches the folder for data files. */
 import { type DirectoryDropItem, type DropItem, isDirectoryDropItem, isFileDropItem } from 'react-aria-components';
+import type { ErrorCode } from '../../core/base/error-codes/index.ts';
 import { isNamedAsArchive, isNamedAsData } from '../../core/dataset/import/formats/file-names.ts';
 import { say } from '../../electron/language.ts';
 import type { FileView } from '../../electron/views.ts';
@@ -61,6 +62,6 @@ async function dataFilesIn(folder: DirectoryDropItem, most: number): Promise<Fil
   return files;
 }
 
-function refusal(code: string, what: CallError['view']['what'], remedy: string): CallError {
+function refusal(code: ErrorCode, what: CallError['view']['what'], remedy: string): CallError {
   return new CallError({ code, what, consequence: 'Nothing was read and nothing was changed.', remedy, data: {} });
 }

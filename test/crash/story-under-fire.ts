@@ -7,7 +7,7 @@ import { ProcessUnderFire } from './process-under-fire.ts';
 const script = fileURLToPath(new URL('../kit/networks/story-process.ts', import.meta.url));
 
 /** If a service is down, a step fails with one of these error codes. The story then retries the step. */
-const interruptions = new Set(['SERVICE_UNREACHABLE', 'SERVICE_STOPPING', 'SERVICE_BUSY', 'CHAIN_UNREACHABLE']);
+const interruptions = new Set(['SERVICE_UNREACHABLE', 'SERVICE_BUSY', 'CHAIN_UNREACHABLE']);
 
 interface StoryOptions {
   readonly folder: string;

@@ -2,6 +2,7 @@
 import { flushCompileCache } from 'node:module';
 import { constants, getPriority, setPriority } from 'node:os';
 import { type ErrorData, type ErrorText, isAppError } from '../../base/app-error.ts';
+import type { ErrorCode } from '../../base/error-codes/index.ts';
 import type { Sentence } from '../../base/sentence.ts';
 import { singleThreadedCurve } from '../proving/snarkjs-prover.ts';
 import { Arithmetic } from './arithmetic.ts';
@@ -9,7 +10,7 @@ import { processFailed } from './errors.ts';
 import { type JobName, jobs } from './jobs.ts';
 
 export type Outcome =
-  { readonly result: unknown } | { readonly code: string; readonly sentences: ErrorText<Sentence>; readonly data: ErrorData };
+  { readonly result: unknown } | { readonly code: ErrorCode; readonly sentences: ErrorText<Sentence>; readonly data: ErrorData };
 export type Report = { readonly percent: number } | Outcome;
 
 let reportedPercent = 0;

@@ -2,6 +2,8 @@
 
 import { z } from 'zod';
 import type { ErrorData, ErrorText } from '../../base/app-error.ts';
+import { errorCodeShape } from '../../base/error-code-shape.ts';
+import type { ErrorCode } from '../../base/error-codes/index.ts';
 import { localizedTextShape } from '../../base/localized-text-shape.ts';
 import { type LocalizedText, say, verbatim } from '../../base/sentence.ts';
 import { groupMembersMax, groupsMax } from '../../consensus/limits.ts';
@@ -25,7 +27,7 @@ const key = hexOfLength(32);
 const localizedText = localizedTextShape(z.string().max(4_000), 4);
 /** The wire format of an error: its code, sentences and data. */
 const fault = z.object({
-  code: z.string().max(100),
+  code: errorCodeShape(z.string().max(100)),
   sentences: z.object({ what: localizedText, consequence: localizedText, remedy: localizedText }),
   data: z.record(z.string().max(100), z.union([z.string().max(1_000), z.number(), z.boolean(), z.null()])),
 });
@@ -101,7 +103,7 @@ const replySchema = z.object({
 
 /** An error that a validator reported, in a form that is ready for display. */
 export interface ReportedFault extends ErrorText<LocalizedText> {
-  readonly code: string;
+  readonly code: ErrorCode;
   readonly data: ErrorData;
 }
 

@@ -1,5 +1,6 @@
 /** Reads the payload of a dataset's encrypted file, and opens its seal if it has one. */
 import { type AppError, isAppError } from '../../base/app-error.ts';
+import type { ErrorCode } from '../../base/error-codes/index.ts';
 import type { FileLabel } from '../../crypto/file-stream.ts';
 import { beginsSealed, openPayload, type PayloadStream } from '../../sharing/seal/payload.ts';
 import { readDecrypted } from '../system/encrypted-file.ts';
@@ -16,7 +17,7 @@ export interface TableKey {
 export type Payload = PayloadStream & { readonly origin: string | null };
 
 /** The error codes that mean that the file cannot be decrypted with the given key. */
-const undecryptable: readonly string[] = [
+const undecryptable: readonly ErrorCode[] = [
   'FILE_NOT_ENCRYPTED',
   'FILE_NEWER_VERSION',
   'FILE_HEADER_INVALID',

@@ -7,6 +7,7 @@ import { stderr, stdin } from 'node:process';
 import { emitKeypressEvents, type Key } from 'node:readline';
 import type { ReadStream, WriteStream } from 'node:tty';
 import { AppError } from '../../base/app-error.ts';
+import type { ErrorCode } from '../../base/error-codes/index.ts';
 import { phraseWordCount } from '../../base/limits.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 import { splitPhraseWords } from '../../base/typed-text.ts';
@@ -246,7 +247,7 @@ function unavailable(why: Sentence, cause?: unknown): AppError {
   );
 }
 
-function refused(code: string, what: Sentence, remedy: Sentence, cause?: unknown): AppError {
+function refused(code: ErrorCode, what: Sentence, remedy: Sentence, cause?: unknown): AppError {
   return new AppError(
     code,
     { what, consequence: 'Nothing was opened and nothing was changed.', remedy },

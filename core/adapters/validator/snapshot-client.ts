@@ -5,13 +5,14 @@
  */
 import { type AppError, isAppError } from '../../base/app-error.ts';
 import { equalBytes, type Hex } from '../../base/bytes.ts';
+import type { ErrorCode } from '../../base/error-codes/index.ts';
 import { farBehindBlocks, pastBlocksMax } from '../../consensus/limits.ts';
 import type { Message, SnapshotMessage, SnapshotQuestion } from '../../consensus/rbft/message.ts';
 import type { LedgerCopy } from '../../ledger/ledger-copy.ts';
 import { setResponseTimeout } from '../system/timeout.ts';
 
 /** These error codes mean that the disk cannot store the copy of the ledger. */
-const noRoomCodes: readonly string[] = ['DISK_FULL', 'LEDGER_DISK_FAILED', 'LEDGER_FOLDER_UNUSABLE'];
+const noRoomCodes: readonly ErrorCode[] = ['DISK_FULL', 'LEDGER_DISK_FAILED', 'LEDGER_FOLDER_UNUSABLE'];
 /** The timeout for a peer's reply. */
 const timeoutMs = 10_000;
 /** If the ledger grows by this many blocks without an offer, it is not far behind, and an unfinished copy is deleted. */

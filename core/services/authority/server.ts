@@ -16,6 +16,7 @@ import type { RateLimit } from '../../adapters/http/server/rate-limiter.ts';
 import { createReplayStore, replayStoreSchema } from '../../adapters/http/server/replay-store.ts';
 import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
+import type { ErrorCode } from '../../base/error-codes/index.ts';
 import { say } from '../../base/sentence.ts';
 import { RequestAuthentication } from '../hosting/request-authentication.ts';
 import { ServiceScheduler, type ServiceWorld } from '../scheduler/service-scheduler.ts';
@@ -42,7 +43,7 @@ export interface BackgroundTask {
 
 const signerRate: RateLimit = { burst: 60, perSecond: 5 };
 
-const statuses = {
+const statuses: Partial<Record<ErrorCode, number>> = {
   ADMISSION_NEEDS_HAND_OVER: 409,
   ADMISSION_UNKNOWN: 404,
   ADMISSION_USED: 409,

@@ -147,7 +147,7 @@ export async function saveBackup(
       await noteLastBackup(opened.folder, 'manual', { savedAtMs: createdAtMs, share });
     return { bytes, summary: summaryOf(kind, { ...facts, files: inputs }) };
   } catch (error) {
-    const hasChanged = isAppError(error) && ['BACKUP_SOURCE_CHANGED', 'FILE_NOT_READABLE'].includes(error.code);
+    const hasChanged = isAppError(error) && (error.code === 'BACKUP_SOURCE_CHANGED' || error.code === 'FILE_NOT_READABLE');
     if (!hasChanged || !staging.hasLooseFiles || attemptsLeft === 0) throw error;
   } finally {
     await staging.remove();

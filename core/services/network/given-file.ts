@@ -4,6 +4,7 @@
  */
 import type { TrustStore } from '../../adapters/chain/verified/trust-store.ts';
 import { AppError } from '../../base/app-error.ts';
+import type { ErrorCode } from '../../base/error-codes/index.ts';
 import { hostsAndPorts } from '../../base/hosts.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 import { type Network, networkFileHash } from '../../sharing/network-file.ts';
@@ -92,6 +93,6 @@ function notApproved(): AppError {
   );
 }
 
-function refused(code: string, what: Sentence, remedy: Sentence): AppError {
+function refused(code: ErrorCode, what: Sentence, remedy: Sentence): AppError {
   return new AppError(code, { what, consequence: 'Your network file was kept.', remedy });
 }

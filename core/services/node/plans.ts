@@ -128,5 +128,8 @@ function notFounded(): AppError {
 }
 
 function isRestarting(error: unknown): boolean {
-  return isAppError(error) && /^(SERVICE_|REQUEST_|CHAIN_UNREACHABLE|NODE_ADDRESS_INVALID)/.test(error.code);
+  return (
+    isAppError(error) &&
+    (/^(SERVICE|REQUEST)_/.test(error.code) || error.code === 'CHAIN_UNREACHABLE' || error.code === 'NODE_ADDRESS_INVALID')
+  );
 }

@@ -10,6 +10,7 @@ import type { AuthorityOperatorClient } from '../../adapters/http/clients/author
 import { poll, retry } from '../../adapters/system/polling.ts';
 import { isAppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
+import type { ErrorCode } from '../../base/error-codes/index.ts';
 import type { TaskQueue } from '../../base/task-queue.ts';
 import { callSchema } from '../../sharing/authorities/calls.ts';
 import type { SignedTransaction } from '../../sharing/chain.ts';
@@ -19,7 +20,7 @@ import type { Majority } from '../company/majority.ts';
 import { type TransferPorts, transferSchema } from './transfers.ts';
 
 const POLL_MS = 1000;
-const transientCodes = ['SERVICE_UNREACHABLE', 'SERVICE_BUSY'];
+const transientCodes: readonly ErrorCode[] = ['SERVICE_UNREACHABLE', 'SERVICE_BUSY'];
 
 const promiseSchema = z.strictObject({
   version: z.literal(1),

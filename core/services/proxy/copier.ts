@@ -7,6 +7,7 @@ import type { ProxyClient } from '../../adapters/http/clients/proxy.ts';
 import type { ServiceLog } from '../../adapters/http/server/http-service.ts';
 import { isAppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
+import type { ErrorCode } from '../../base/error-codes/index.ts';
 import { type InventoryItem, PAGE_ITEMS } from '../../sharing/copies.ts';
 import type { CopyQueue, QueuedItem } from './copy-queue.ts';
 
@@ -40,7 +41,7 @@ const TURN_FAILURES = 10;
 const ATTEMPTS_MAX = 730;
 /** A retired peer that has been unread for this many rounds is asked only once in as many. */
 const RETIRED_ROUNDS = 30;
-const absentCodes = ['NOT_FOUND', 'PROXY_HEADER_UNKNOWN', 'PROXY_TERMS_UNKNOWN', 'PROXY_LISTING_UNKNOWN'];
+const absentCodes: readonly ErrorCode[] = ['NOT_FOUND', 'PROXY_HEADER_UNKNOWN', 'PROXY_TERMS_UNKNOWN', 'PROXY_LISTING_UNKNOWN'];
 
 export class Copier {
   readonly #options: CopierOptions;

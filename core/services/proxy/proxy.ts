@@ -25,6 +25,7 @@ import { createReplayStore, replayStoreSchema } from '../../adapters/http/server
 import { ClockWatch } from '../../adapters/system/clock-watch.ts';
 import { isAppError } from '../../base/app-error.ts';
 import { type Hex, toHex } from '../../base/bytes.ts';
+import type { ErrorCode } from '../../base/error-codes/index.ts';
 import type { Clock, Random } from '../../base/ports.ts';
 import { say } from '../../base/sentence.ts';
 import { mapConcurrently } from '../../base/task-queue.ts';
@@ -133,7 +134,7 @@ const deletionMs = 24 * 3600 * 1000;
 
 const quotaPollMs = 10_000;
 
-const statuses = {
+const statuses: Partial<Record<ErrorCode, number>> = {
   PROXY_UPLOAD_UNKNOWN: 404,
   PROXY_UPLOAD_OFFSET: 409,
   PROXY_CIPHERTEXT_EXISTS: 412,

@@ -40,7 +40,7 @@ export class Scheduler {
 
   /** Retries the tasks that wait for the network. */
   retryTransient(): void {
-    for (const task of this.tasks) if (transientErrors.includes(task.blockingError?.code ?? '')) task.wake();
+    for (const task of this.tasks) if (task.blockingError && transientErrors.includes(task.blockingError.code)) task.wake();
   }
 
   /** Resolves when nothing runs in the background. */

@@ -54,7 +54,9 @@ export function noMajority({ members, size, threshold }: Panel, { values, failur
   assert(values.size < threshold, 'a majority must be missing');
   const waiting = members.filter((member) => failures.get(member)?.code === 'AUTHORITIES_WAITING');
   if (values.size + waiting.length >= threshold) return approvalsMissing(waiting.map(({ name }) => name));
-  const refusals = [...failures.values()].filter(({ code }) => size === 1 || ![...transientErrors, 'AUTHORITIES_WAITING'].includes(code));
+  const refusals = [...failures.values()].filter(
+    ({ code }) => size === 1 || (!transientErrors.includes(code) && code !== 'AUTHORITIES_WAITING'),
+  );
   const [refusal] = largestGroup(refusals, ({ code }) => code);
   if (refusal !== undefined && refusals.length > size - threshold) return refusal;
   const names = members.flatMap((member) => (values.has(member) ? [] : [member.name]));

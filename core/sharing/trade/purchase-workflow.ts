@@ -9,6 +9,7 @@ import { AppError, isAppError } from '../../base/app-error.ts';
 import { assert } from '../../base/assert.ts';
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
 import { decodedOrNothing } from '../../base/codec.ts';
+import type { ErrorCode } from '../../base/error-codes/index.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 import { decodeGrantContext, decodeSourceContext } from '../../crypto/context.ts';
 import { type FileLabel, fileLabelOf } from '../../crypto/file-stream.ts';
@@ -367,7 +368,7 @@ async function openWithFragments(
   return null;
 }
 
-export function unknownHere(code: string, kind: Sentence, id: string): AppError {
+export function unknownHere(code: ErrorCode, kind: Sentence, id: string): AppError {
   return new AppError(
     code,
     {

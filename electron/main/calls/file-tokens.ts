@@ -5,6 +5,7 @@
 import { open, stat } from 'node:fs/promises';
 import { basename, isAbsolute } from 'node:path';
 import { AppError } from '../../../core/base/app-error.ts';
+import type { ErrorCode } from '../../../core/base/error-codes/index.ts';
 import { fileAdvice } from '../../../core/base/file-failure.ts';
 import { type Sentence, say } from '../../../core/base/sentence.ts';
 import type { FileView } from '../../views.ts';
@@ -93,6 +94,6 @@ export function unreadable(name: string, error: NodeJS.ErrnoException): AppError
   return refusal('FILE_UNREADABLE', say`The file ${name} cannot be read (${error.code ?? say`unknown reason`}).`, fileAdvice(error));
 }
 
-function refusal(code: string, what: Sentence, remedy: Sentence): AppError {
+function refusal(code: ErrorCode, what: Sentence, remedy: Sentence): AppError {
   return new AppError(code, { what, consequence: 'Nothing was read from it and nothing was changed.', remedy });
 }

@@ -1,5 +1,6 @@
 /** Sends a profile's queued shares and listings when its vault reports that the network is back (docs/spec/queue.md). */
 import { z } from 'zod';
+import type { ErrorCode } from '../../../core/base/error-codes/index.ts';
 import type { QueuedListing, QueuedShare, SaleOutcome } from '../../../core/operations/queue.ts';
 import type { ResponseOf } from '../../../core/operations/table.ts';
 import { viewOfError } from '../../../core/services/hosting/link.ts';
@@ -15,7 +16,7 @@ type Taken = NonNullable<ResponseOf<'queue.take'>>;
 /** Taking and settling an entry must finish even if the user cancels its task. */
 const uncancellable: CallContext = { signal: new AbortController().signal, onProgress: () => undefined };
 /** The app locks, or a process has ended. The share or listing may have been signed, so the next attempt finds that out. */
-const interruptions = ['CANCELLED', 'LOCKED', 'SERVICE_ENDED'];
+const interruptions: readonly ErrorCode[] = ['CANCELLED', 'LOCKED', 'SERVICE_ENDED'];
 
 export class QueueSender {
   readonly #ports: HomePorts;

@@ -540,7 +540,7 @@ function networkFileIn(home: string): string {
 
 /** Rethrows an error. The advice about a port names flags, which the app lacks. */
 function withPortAdvice(error: unknown): never {
-  if (!isAppError(error) || !['SERVICE_PORT_TAKEN', 'SERVICE_NOT_LISTENING'].includes(error.code)) throw error;
+  if (!isAppError(error) || (error.code !== 'SERVICE_PORT_TAKEN' && error.code !== 'SERVICE_NOT_LISTENING')) throw error;
   const remedy =
     error.code === 'SERVICE_PORT_TAKEN'
       ? say`Enter another port, or stop that program.`

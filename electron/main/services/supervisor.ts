@@ -5,6 +5,7 @@
 
 import { systemTimers } from '../../../core/adapters/system/system-clock.ts';
 import { AppError, isAppError } from '../../../core/base/app-error.ts';
+import type { ErrorCode } from '../../../core/base/error-codes/index.ts';
 import { Restarter } from '../../../core/base/restarter.ts';
 import { english, say, sentenceOf } from '../../../core/base/sentence.ts';
 import { type ErrorView, errorView } from '../../../core/operations/shapes.ts';
@@ -224,7 +225,7 @@ export class Services {
   }
 
   /** Retries every service whose start failed with the error code `code`. */
-  resume(code: string): void {
+  resume(code: ErrorCode): void {
     for (const service of this.#services.values())
       if (service.state === 'failing' && service.error?.code === code) {
         this.restart(service.plan.id).catch(() => undefined); // the service's state shows the error

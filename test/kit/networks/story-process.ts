@@ -29,7 +29,7 @@ try {
       progress: (text) => say({ kind: 'progress', text }),
       check(text, holds) {
         if (!holds)
-          throw new AppError('STORY_CHECK_FAILED', { what: text, consequence: 'The story stopped here.', remedy: 'Run it again.' });
+          throw new AppError('DEMO_CHECK_FAILED', { what: text, consequence: 'The story stopped here.', remedy: 'Run it again.' });
         say({ kind: 'checked', text });
       },
     },

@@ -8,6 +8,7 @@ import type { IncomingMessage } from 'node:http';
 import { z } from 'zod';
 import { AppError } from '../../../base/app-error.ts';
 import { concatBytes, utf8 } from '../../../base/bytes.ts';
+import { errorCodeShape } from '../../../base/error-code-shape.ts';
 import { tryParseJson } from '../../../base/json.ts';
 import { localizedTextShape } from '../../../base/localized-text-shape.ts';
 import type { Clock, Random } from '../../../base/ports.ts';
@@ -308,7 +309,12 @@ const localizedText = localizedTextShape(
   3,
 ).catch('');
 const errorShape = z.object({
-  error: z.object({ code: z.string().regex(codePattern), what: localizedText, consequence: localizedText, remedy: localizedText }),
+  error: z.object({
+    code: errorCodeShape(z.string().regex(codePattern)),
+    what: localizedText,
+    consequence: localizedText,
+    remedy: localizedText,
+  }),
 });
 
 function errorOf(body: Uint8Array): z.infer<typeof errorShape>['error'] | null {

@@ -6,6 +6,7 @@
 import fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from 'fastify';
 import type { z } from 'zod';
 import { AppError, type ErrorText } from '../../../base/app-error.ts';
+import type { ErrorCode } from '../../../base/error-codes/index.ts';
 import { hostAndPort, urlHost } from '../../../base/hosts.ts';
 import type { Clock } from '../../../base/ports.ts';
 import { english, type LocalizedText, plainly, type Sentence, say } from '../../../base/sentence.ts';
@@ -70,7 +71,7 @@ export const defaultHttpLimits: HttpLimits = {
 
 /** The wire format of an error (docs/spec/formats-http.md). */
 interface ErrorBody {
-  readonly error: { readonly code: string } & ErrorText<LocalizedText>;
+  readonly error: { readonly code: ErrorCode } & ErrorText<LocalizedText>;
 }
 
 /** A log entry for the operator. It must never contain a secret, a person's real name or the bytes of a key. */
@@ -92,7 +93,7 @@ interface HttpServiceOptions {
   readonly clock: Clock;
   readonly log: ServiceLog;
   /** The HTTP status of each error code. The default is 400. */
-  readonly statuses: Readonly<Record<string, number>>;
+  readonly statuses: Readonly<Partial<Record<ErrorCode, number>>>;
 }
 
 export interface RunningService {
@@ -132,7 +133,7 @@ export function addressFor({
   return tls === undefined ? `http://${own}` : `https://${publicHosts?.[0] ?? own}`;
 }
 
-const commonStatuses: Readonly<Record<string, number>> = {
+const commonStatuses: Readonly<Partial<Record<ErrorCode, number>>> = {
   REQUEST_UNSIGNED: 401,
   REQUEST_STALE: 401,
   REQUEST_KEY_UNKNOWN: 401,
@@ -148,7 +149,6 @@ const commonStatuses: Readonly<Record<string, number>> = {
   REQUEST_TOO_LARGE: 413,
   REQUEST_RATE_LIMITED: 429,
   SERVICE_BUSY: 503,
-  SERVICE_STOPPING: 503,
   CHAIN_UNREACHABLE: 503,
   CHAIN_FORKED: 503,
   NOT_FOUND: 404,

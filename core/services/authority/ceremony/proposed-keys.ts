@@ -1,5 +1,6 @@
 /** Runs the full check (checks.ts) on the proving keys of a proposed network file, before this authority's operator sees the proposal. */
 import { isAppError } from '../../../base/app-error.ts';
+import type { ErrorCode } from '../../../base/error-codes/index.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
 import { type Ceremony, digestOf, usesPublicFile } from '../../../sharing/ceremony.ts';
 import type { TradeMarket } from '../../../sharing/network-file.ts';
@@ -9,7 +10,7 @@ import { servedFiles } from '../../ceremony/key-copies.ts';
 import type { KeysCheck } from '../network-file-policy.ts';
 import type { CeremonyHost } from './host.ts';
 
-const invalidCodes = ['CEREMONY_INVALID', 'CEREMONY_KEY_INVALID', 'CEREMONY_POWERS_INVALID'];
+const invalidCodes: readonly ErrorCode[] = ['CEREMONY_INVALID', 'CEREMONY_KEY_INVALID', 'CEREMONY_POWERS_INVALID'];
 
 /** An honest host can cause this, so the operator must be able to find the proposal. */
 const lacksOwnCode = {

@@ -121,7 +121,7 @@ export class MemberAuthorities implements TradePkg {
     if (person !== undefined) return { ...person, roles: known.reduce((bits, { roles }) => bits | roles, 0) };
     const failure = noMajority(authorities.panel, responses);
     // The PKG of the first release lacks the route.
-    if (['PKG_APPLICATION_UNKNOWN', 'NOT_FOUND'].includes(failure.code)) return undefined;
+    if (failure.code === 'PKG_APPLICATION_UNKNOWN' || failure.code === 'NOT_FOUND') return undefined;
     throw failure;
   }
 
@@ -301,7 +301,7 @@ export class MemberAuthorities implements TradePkg {
         return await work(this.#options.connect(this.#network, panelOf(this.#network, state)));
       } catch (error) {
         if (retries === RETRIES_MAX || !isAppError(error)) throw error;
-        if (!error.data.isChanging && !['AUTHORITY_SHARE_MISSING', 'PKG_UPDATE_NEEDED'].includes(error.code)) throw error;
+        if (!error.data.isChanging && error.code !== 'AUTHORITY_SHARE_MISSING' && error.code !== 'PKG_UPDATE_NEEDED') throw error;
         await delay(RETRY_MS);
         await this.#refreshNetwork();
       }

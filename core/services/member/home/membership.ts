@@ -8,6 +8,7 @@ import { ifWritable } from '../../../adapters/system/atomic-file.ts';
 import { type AppError, isAppError } from '../../../base/app-error.ts';
 import { assert } from '../../../base/assert.ts';
 import type { Hex } from '../../../base/bytes.ts';
+import type { ErrorCode } from '../../../base/error-codes/index.ts';
 import type { Clock } from '../../../base/ports.ts';
 import { createQueue } from '../../../base/task-queue.ts';
 import type { PseudonymKeys } from '../../../crypto/key-derivation.ts';
@@ -58,7 +59,7 @@ interface MembershipPorts {
 /** Holds what a newcomer has typed, until a majority of the authorities has confirmed the application. */
 const unsentDocument = singleDocument('application-unsent', applicantSchema);
 /** Sending the same details again cannot end these errors. */
-const finalRefusals = ['PKG_APPLICATION_EXISTS', 'REQUEST_MALFORMED'];
+const finalRefusals: readonly ErrorCode[] = ['PKG_APPLICATION_EXISTS', 'REQUEST_MALFORMED'];
 
 /** Caches when the earliest renewal of `count` pseudonyms is due. An enrolment never gets shorter, so this time is never too late. */
 const nextSchema = z.strictObject({ version: z.literal(1), count: z.int(), seconds: z.int() });

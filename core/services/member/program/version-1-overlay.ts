@@ -3,6 +3,7 @@
 import { isAppError } from '../../../base/app-error.ts';
 import { assert } from '../../../base/assert.ts';
 import type { Hex } from '../../../base/bytes.ts';
+import type { ErrorCode } from '../../../base/error-codes/index.ts';
 import { say } from '../../../base/sentence.ts';
 import type { OfferView } from '../../../operations/offers.ts';
 import { pageOf } from '../../../operations/page.ts';
@@ -119,7 +120,7 @@ function changedHandlers(member: Member, version1: Version1, own: OwnHandlers, v
 
 /** A link can name a request or an offer of which the home has no record, so these handlers try both versions. */
 function lookups(member: Member, version1: Version1, version2: Version2Handlers): Partial<Handlers> {
-  const inVersion2 = async <View>(request: Parameters<Version1['owns']>[0], unknownCode: string, find: () => View | Promise<View>) => {
+  const inVersion2 = async <View>(request: Parameters<Version1['owns']>[0], unknownCode: ErrorCode, find: () => View | Promise<View>) => {
     if (await version1.owns(request)) return undefined;
     try {
       return await find();

@@ -3,6 +3,7 @@
  * An operator sends a proposal to the operator's own authority, and then polls that authority for the result.
  */
 import { z } from 'zod';
+import { errorCodeShape } from '../../../base/error-code-shape.ts';
 import { authoritiesMax } from '../../../base/limits.ts';
 import { localizedTextShape } from '../../../base/localized-text-shape.ts';
 import { hexOfLength, hexUpTo } from '../../enrolment.ts';
@@ -16,7 +17,13 @@ const localizedText = localizedTextShape(z.string(), 8);
 const progressSchema = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('running') }),
   z.object({ kind: z.literal('waiting'), missing: names }),
-  z.object({ kind: z.literal('failed'), code: z.string(), what: localizedText, consequence: localizedText, remedy: localizedText }),
+  z.object({
+    kind: z.literal('failed'),
+    code: errorCodeShape(z.string()),
+    what: localizedText,
+    consequence: localizedText,
+    remedy: localizedText,
+  }),
   // When a network is founded, the founder's authority has no coins yet.
   // So the operator, and not the authority, sends the signed call to the chain.
   z.object({ kind: z.literal('signed'), call: callSchema, signatures: z.array(hexOfLength(65)) }),

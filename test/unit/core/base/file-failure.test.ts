@@ -40,7 +40,7 @@ test.each([
   ['an argument that Node refuses', failureOf(() => Buffer.alloc(-1))],
   ['wrong SQL', sqliteFailure('SELECT FROM')],
   ['a cancellation', cancelled()],
-  ['an explained error', new AppError('EMPTY', { what: 'It is empty.', consequence: 'None.', remedy: 'Fill it.' })],
+  ['an explained error', new AppError('FILE_EMPTY', { what: 'It is empty.', consequence: 'None.', remedy: 'Fill it.' })],
 ])('does not blame the disk for %s', (_, error) => {
   expect(writeFailure('file', error)).toBe(error);
   expect(english(fileAdvice(error))).not.toContain('disk');

@@ -28,7 +28,7 @@ test.each([
   ['a warning', () => output.warn(title)],
   ['a field', () => output.printFields({ title })],
   ['a log entry', () => output.printEvent('offered', { title })],
-  ['an error', () => output.printError(new AppError('A_B', { what: title, consequence: title, remedy: title }))],
+  ['an error', () => output.printError(new AppError('FILE_EMPTY', { what: title, consequence: title, remedy: title }))],
   ['an unexpected error', () => output.printError(new Error(title))],
   ['a usage error', () => expect(() => commandLine().parse([title], { from: 'user' })).toThrow()],
 ])('untrusted text in %s neither controls the terminal nor begins a line', (_, work) => {

@@ -7,6 +7,7 @@ import { beforeEach, expect, test } from 'vitest';
 import { AppError } from '../../../../core/base/app-error.ts';
 import { assert } from '../../../../core/base/assert.ts';
 import { type Hex, toHex } from '../../../../core/base/bytes.ts';
+import type { ErrorCode } from '../../../../core/base/error-codes/index.ts';
 import { decodeGrantContext } from '../../../../core/crypto/context.ts';
 import { ciphertextLength } from '../../../../core/crypto/file-stream.ts';
 import { openBox } from '../../../../core/crypto/message-box.ts';
@@ -53,7 +54,7 @@ const networkFile = {
   threshold: 2,
 } as unknown as Network;
 
-const failed = (code: string) => new AppError(code, { what: code, consequence: '', remedy: '' });
+const failed = (code: ErrorCode) => new AppError(code, { what: code, consequence: '', remedy: '' });
 
 /** An in-memory proxy. It re-encrypts only headers that it has stored. */
 class MemoryProxy {
@@ -67,18 +68,18 @@ class MemoryProxy {
     this.#keys = keys;
   }
 
-  #respond<Value>(value: Value | undefined, missing: string): Value {
+  #respond<Value>(value: Value | undefined, missing: ErrorCode = 'NOT_FOUND'): Value {
     if (this.isDown) throw failed('SERVICE_UNREACHABLE');
     if (value === undefined) throw failed(missing);
     return value;
   }
 
   readonly port: ProxyPort = {
-    uploadCiphertext: async ({ sha256 }) => void this.#respond(this.#ciphertexts, '').add(sha256),
+    uploadCiphertext: async ({ sha256 }) => void this.#respond(this.#ciphertexts).add(sha256),
     downloadCiphertext: async ({ sha256 }) => void this.#respond(this.#ciphertexts.has(sha256) || undefined, 'NOT_FOUND'),
-    putHeader: async (hash, header, context) => void this.#respond(this.#headers, '').set(hash, { header, context }),
+    putHeader: async (hash, header, context) => void this.#respond(this.#headers).set(hash, { header, context }),
     getHeader: async (hash) => this.#respond(this.#headers.get(hash), 'PROXY_HEADER_UNKNOWN'),
-    putGrant: async (offerId, grant, context, shareBox) => void this.#respond(this.#grants, '').set(offerId, { grant, context, shareBox }),
+    putGrant: async (offerId, grant, context, shareBox) => void this.#respond(this.#grants).set(offerId, { grant, context, shareBox }),
     getGrant: async (offerId) => this.#respond(this.#grants.get(offerId), 'PROXY_GRANT_UNKNOWN'),
     fragment: async (offerId) => {
       const kept = this.#respond(this.#grants.get(offerId), 'PROXY_GRANT_UNKNOWN');

@@ -6,6 +6,7 @@
 import { beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { AppError } from '../../../../core/base/app-error.ts';
 import { toHex } from '../../../../core/base/bytes.ts';
+import type { ErrorCode } from '../../../../core/base/error-codes/index.ts';
 import { encodeGrantContext, encodeSourceContext, type GrantContext, type SourceContext } from '../../../../core/crypto/context.ts';
 import { ciphertextLength } from '../../../../core/crypto/file-stream.ts';
 import {
@@ -84,7 +85,7 @@ let chain: Chain;
 let documents: MemoryDocuments;
 
 const refused = (reason: string) => new AppError('CHAIN_TRANSACTION_REJECTED', { what: reason, consequence: '', remedy: '' });
-const serviceError = (code: string) => new AppError(code, { what: code, consequence: '', remedy: '' });
+const serviceError = (code: ErrorCode) => new AppError(code, { what: code, consequence: '', remedy: '' });
 
 function outbox(): Outbox {
   const sender: TransactionSender = {
@@ -544,7 +545,7 @@ describe('the buyer', () => {
   describe('before it pays', () => {
     const header = encodeHeader(engine, dataset.header);
     const context = encodeSourceContext(dataset.sourceContext);
-    const holding = (change: { header?: Uint8Array; context?: Uint8Array; download?: string } = {}) =>
+    const holding = (change: { header?: Uint8Array; context?: Uint8Array; download?: ErrorCode } = {}) =>
       proxyPort({
         getHeader: async () => ({ header: change.header ?? header, context: change.context ?? context }),
         downloadCiphertext: () => (change.download === undefined ? Promise.resolve() : Promise.reject(serviceError(change.download))),

@@ -1,5 +1,6 @@
 /** Tests the logic behind the owner's screens: dataset steps, matching requests, offer states and money. */
 import { describe, expect, test } from 'vitest';
+import type { ErrorCode } from '../../../../core/base/error-codes/index.ts';
 import { resumesAutomatically } from '../../../../core/operations/datasets.ts';
 import { isMyTurn } from '../../../../core/operations/offer-states.ts';
 import type { OfferView } from '../../../../core/operations/offers.ts';
@@ -14,9 +15,9 @@ import { canContinue, stagesOf, stepKey, turnKey } from '../../../../renderer/fe
 import { closedBecause } from '../../../../renderer/features/open-requests/matching.ts';
 import { keywordsOf } from '../../../../renderer/model/keywords.ts';
 
-const blockingError = (code: string): ErrorView => ({ code, what: 'w', consequence: 'c', remedy: 'r', data: {} });
+const blockingError = (code: ErrorCode): ErrorView => ({ code, what: 'w', consequence: 'c', remedy: 'r', data: {} });
 const offline = blockingError('SERVICE_UNREACHABLE');
-const refused = blockingError('PKG_REFUSED');
+const refused = blockingError('PKG_NOT_APPROVED');
 const id32 = (digit: string) => `0x${digit.repeat(64)}`;
 const address = (digit: string) => `0x${digit.repeat(40)}`;
 

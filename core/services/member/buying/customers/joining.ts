@@ -1,6 +1,7 @@
 /** Turns a machine in a customer's letter into a machine of the fleet, with an accepted share. */
 import { isAppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
+import type { ErrorCode } from '../../../../base/error-codes/index.ts';
 import type { OfferedMachine } from '../../../../sharing/fleets/letters.ts';
 import type { RefusalCause } from '../../../../sharing/fleets/limits.ts';
 import { listingRefusal } from '../../../../sharing/fleets/rules.ts';
@@ -32,7 +33,7 @@ export interface Offered extends OfferedMachine {
 }
 
 /** These errors are the customer's matter. Any other is the maker's, and the step is repeated. */
-const causeOfError: Readonly<Partial<Record<string, RefusalCause>>> = {
+const causeOfError: Readonly<Partial<Record<ErrorCode, RefusalCause>>> = {
   LISTING_UNKNOWN: 'unusable',
   LISTING_NEEDS_LINK: 'unusable',
   LISTING_UNREADABLE: 'unusable',

@@ -3,6 +3,7 @@ import type { z } from 'zod';
 import { AppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import { formatCoins } from '../../../../base/coins.ts';
+import type { ErrorCode } from '../../../../base/error-codes/index.ts';
 import { type Sentence, say } from '../../../../base/sentence.ts';
 import type { acceptedListing } from '../../../../operations/listings.ts';
 import { keepsVersion } from '../../../../sharing/listings/later-chart.ts';
@@ -80,6 +81,6 @@ export function termsFor({ price, everyReading }: Listing, deadline: number): St
 }
 
 /** Returns the error with which an operation of the buyer refuses its input. */
-export function cannotBuy(code: string, what: Sentence, remedy = say`Correct it and try again.`): AppError {
+export function cannotBuy(code: ErrorCode, what: Sentence, remedy = say`Correct it and try again.`): AppError {
   return new AppError(code, { what, consequence: 'Nothing was changed.', remedy });
 }

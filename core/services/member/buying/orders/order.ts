@@ -5,6 +5,7 @@
 
 import { isAppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
+import type { ErrorCode } from '../../../../base/error-codes/index.ts';
 import { type LocalizedText, say } from '../../../../base/sentence.ts';
 import type { OrderView } from '../../../../operations/listings.ts';
 import { tradeOfferId } from '../../../../proofs/conditions/identifiers.ts';
@@ -32,7 +33,7 @@ import { draftSuccessor, hasRetiredNodes } from './successor.ts';
 
 const POLL_MS = 10 * 60_000;
 /** The codes with which a purchase fails if the storage nodes of its offer are gone. */
-const LOST_OFFER = /^(OFFER_DATA_GONE|NOT_FOUND|SERVICE_|PROXY_)/;
+const meansLostOffer = (code: ErrorCode) => code === 'OFFER_DATA_GONE' || code === 'NOT_FOUND' || /^(SERVICE|PROXY)_/.test(code);
 
 export class Order {
   record: OrderRecord;
@@ -162,7 +163,7 @@ export class Order {
     if (before.state === 'waiting') await this.#moveToNewestMarket(caller);
     if (before.bought === undefined && before.wanted !== undefined)
       await this.#buy(before.wanted, caller).catch(async (error: unknown) => {
-        const isLost = isAppError(error) && LOST_OFFER.test(error.code);
+        const isLost = isAppError(error) && meansLostOffer(error.code);
         if (!isLost || !(await this.#moveToNewestMarket(caller))) throw error;
       });
     const work = before.bought && (await loadPurchase(participant, String(before.bought.offerId)));

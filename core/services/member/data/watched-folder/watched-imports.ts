@@ -10,6 +10,7 @@ import { hashesOfFile } from '../../../../adapters/import/file-hashes.ts';
 import { firstOf, type Notation } from '../../../../adapters/import/notation.ts';
 import { AppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
+import type { ErrorCode } from '../../../../base/error-codes/index.ts';
 import { say } from '../../../../base/sentence.ts';
 import { acceptedBy } from '../../../../dataset/import/doubts.ts';
 import { presetFor } from '../../../../dataset/import/preset.ts';
@@ -27,7 +28,7 @@ import { inheritTerms } from '../terms-of-use.ts';
 import { requireNoDeletedRows } from './deleted-rows.ts';
 
 /** The codes of the errors that make a file wait for the owner. */
-export const waitingCodes: readonly string[] = ['PRESET_MISSING', 'IMPORT_NEEDS_OWNER', 'IMPORT_REPEATS_ROWS', 'IMPORT_WAS_DELETED'];
+export const waitingCodes: readonly ErrorCode[] = ['PRESET_MISSING', 'IMPORT_NEEDS_OWNER', 'IMPORT_REPEATS_ROWS', 'IMPORT_WAS_DELETED'];
 
 /** A file's notation is compared with this many of the newest datasets. */
 const COMPARED_MAX = 50;

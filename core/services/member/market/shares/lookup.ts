@@ -1,9 +1,10 @@
 /** Finds a share by what the user has typed, for its owner and for its partner. */
 import { AppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
+import type { ErrorCode } from '../../../../base/error-codes/index.ts';
 import { type Sentence, say } from '../../../../base/sentence.ts';
 
-export function shareError(code: string, what: Sentence, remedy = say`Correct it and try again.`): AppError {
+export function shareError(code: ErrorCode, what: Sentence, remedy = say`Correct it and try again.`): AppError {
   return new AppError(code, { what, consequence: 'Nothing was changed.', remedy });
 }
 

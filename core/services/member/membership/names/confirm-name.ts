@@ -1,5 +1,6 @@
 /** Asks the authorities for a name, collects their signatures, and publishes the entry. Every step is safe to repeat. */
 import type { Hex } from '../../../../base/bytes.ts';
+import type { ErrorCode } from '../../../../base/error-codes/index.ts';
 import { noMajority } from '../../../../sharing/authorities/panel.ts';
 import { signName } from '../../../../sharing/confirmed-name.ts';
 import type { NameRequest } from '../../../../sharing/name-messages.ts';
@@ -7,7 +8,7 @@ import type { Participant } from '../../home/participant.ts';
 import { publishName } from './directory.ts';
 import { hasMajority, type NameRecord, saveRecord, signersOf } from './own-name-records.ts';
 
-const refusalCodes = ['NAME_TAKEN', 'NAME_FIXED'];
+const refusalCodes: readonly ErrorCode[] = ['NAME_TAKEN', 'NAME_FIXED'];
 
 /** Takes a name as far as the authorities allow. A new record is stored only once a majority has accepted the request. */
 export async function advanceName(participant: Participant, start: NameRecord, step: 'request' | 'poll'): Promise<NameRecord> {

@@ -1,13 +1,14 @@
 /** What a command and `vouchsafe run` send to each other. Both sides have the home's key, so errors are sent with all details. */
 import type { Channel } from '../../../../adapters/home/sealed-channel.ts';
 import { AppError, type ErrorData, type ErrorText } from '../../../../base/app-error.ts';
+import type { ErrorCode } from '../../../../base/error-codes/index.ts';
 import { type Handlers, Link } from '../../../hosting/link.ts';
 
 /** A line for standard error, or an error that does not end the command. */
 export type Warning = string | AppError;
 
 export type SentError =
-  | { readonly code: string; readonly text: ErrorText; readonly data: ErrorData }
+  | { readonly code: ErrorCode; readonly text: ErrorText; readonly data: ErrorData }
   | { readonly name: string; readonly message: string; readonly stack: string | undefined };
 export type Reply = { readonly value: unknown } | { readonly error: SentError };
 

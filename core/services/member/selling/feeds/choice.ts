@@ -1,6 +1,7 @@
 /** Checks what an owner chooses for a feed, and turns it into columns and a cadence. */
 import { AppError } from '../../../../base/app-error.ts';
 import { utf8 } from '../../../../base/bytes.ts';
+import type { ErrorCode } from '../../../../base/error-codes/index.ts';
 import { withNearestNames } from '../../../../base/nearest-names.ts';
 import { type LocalizedText, say } from '../../../../base/sentence.ts';
 import { visibleLine } from '../../../../base/visible-text.ts';
@@ -21,7 +22,7 @@ import type { FeedColumn } from './records.ts';
 const TITLE_BYTES_MAX = 300;
 const UNIT_BYTES_MAX = 100;
 
-export function feedError(code: string, what: LocalizedText, remedy: LocalizedText): AppError {
+export function feedError(code: ErrorCode, what: LocalizedText, remedy: LocalizedText): AppError {
   return new AppError(code, { what, consequence: 'Nothing was changed.', remedy });
 }
 

@@ -1,5 +1,6 @@
 /** Makes the table of a period, and checks it against the conditions that its feed promises. */
 import { type AppError, isAppError } from '../../../../base/app-error.ts';
+import type { ErrorCode } from '../../../../base/error-codes/index.ts';
 import { type LocalizedText, listed, say } from '../../../../base/sentence.ts';
 import { type Cursor, type JournalReader, NS_PER_MS, numberOfReading, type SeriesReadings } from '../../../../dataset/readings/readings.ts';
 import { convertedTable, type MadeTable, readableTable, tableOfReadings } from '../../../../dataset/readings/table-of-readings.ts';
@@ -14,7 +15,13 @@ export type PeriodTable =
   | { readonly table: MadeTable; readonly check: PeriodCheck; readonly reason: LocalizedText | null }
   | { readonly table: null; readonly check: null; readonly reason: LocalizedText };
 
-const unreadableCodes = ['READINGS_TOO_MANY', 'READINGS_TOO_LARGE', 'READINGS_NOT_NUMBERS', 'JOURNAL_STRETCH_TOO_LARGE', 'JOURNAL_DAMAGED'];
+const unreadableCodes: readonly ErrorCode[] = [
+  'READINGS_TOO_MANY',
+  'READINGS_TOO_LARGE',
+  'READINGS_NOT_NUMBERS',
+  'JOURNAL_STRETCH_TOO_LARGE',
+  'JOURNAL_DAMAGED',
+];
 
 /** These errors would repeat at every attempt, so the period closes without a table. */
 export const isUnreadable = (error: unknown): error is AppError => isAppError(error) && unreadableCodes.includes(error.code);

@@ -2,6 +2,7 @@
 
 import { AppError } from '../../../../base/app-error.ts';
 import { type Hex, toHex } from '../../../../base/bytes.ts';
+import type { ErrorCode } from '../../../../base/error-codes/index.ts';
 import { type Sentence, say } from '../../../../base/sentence.ts';
 import { visibleText } from '../../../../base/visible-text.ts';
 import { SEGMENT_CELLS } from '../../../../dataset/table/constants.ts';
@@ -35,7 +36,7 @@ async function knownColumns(participant: LocalHome, datasetId: Hex) {
   return readKnownColumns(participant, await requireDataset(participant, datasetId));
 }
 
-const notPublished = (code: string, what: Sentence, remedy: Sentence) =>
+const notPublished = (code: ErrorCode, what: Sentence, remedy: Sentence) =>
   new AppError(code, { what, consequence: 'Nothing was published.', remedy });
 
 export async function suggestListing(participant: LocalHome, datasetId: Hex): Promise<ResponseOf<'listing.suggest'>> {

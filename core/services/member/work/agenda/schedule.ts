@@ -1,6 +1,7 @@
 /** Decides what becomes of a job after a run, and when the job runs again. */
 
 import { isAppError, isCancelled } from '../../../../base/app-error.ts';
+import type { ErrorCode } from '../../../../base/error-codes/index.ts';
 import { isTransient, retryDelayMs } from '../../../scheduler/retry-policy.ts';
 
 /** A job that waits without a known deadline runs again after this time. */
@@ -10,9 +11,9 @@ const POLL_LATE_MS = 6 * 3_600_000;
 /** A job whose helper process crashed is retried at most this many times. */
 const REPETITIONS_MAX = 3;
 /** These errors mean that a helper process crashed. The process restarts automatically, so a retry can succeed. */
-const processErrors = ['SERVICE_ENDED', 'PROOF_PROVER_CRASHED'];
+const processErrors: readonly ErrorCode[] = ['SERVICE_ENDED', 'PROOF_PROVER_CRASHED'];
 /** These blocking errors can end without the user, such as high fees. The job shows the error, and keeps trying. */
-const changingErrors = ['CHAIN_FEE_TOO_HIGH', 'CHAIN_ACCOUNT_IN_USE', 'CHAIN_OUTCOME_UNKNOWN'];
+const changingErrors: readonly ErrorCode[] = ['CHAIN_FEE_TOO_HIGH', 'CHAIN_ACCOUNT_IN_USE', 'CHAIN_OUTCOME_UNKNOWN'];
 
 /** A failed job runs again when the user retries it or the program restarts. If money is locked, the agenda retries it too. */
 export type JobState = 'running' | 'waiting-for-network' | 'waiting-for-other' | 'failed' | 'paused';
@@ -42,7 +43,7 @@ export function verdictOf(end: RunEnd, tries: number): Verdict {
   const againMs = retryDelayMs(tries + 1);
   // Without a retry, an offer could miss its deadline, and the owner would lose the deposit.
   if (isTransient(end.error)) return { state: 'waiting-for-network', againMs };
-  const code = isAppError(end.error) ? end.error.code : '';
-  const isRepeated = changingErrors.includes(code) || (processErrors.includes(code) && tries < REPETITIONS_MAX);
+  const code = isAppError(end.error) ? end.error.code : null;
+  const isRepeated = code !== null && (changingErrors.includes(code) || (processErrors.includes(code) && tries < REPETITIONS_MAX));
   return { state: 'failed', againMs: isRepeated ? againMs : null };
 }

@@ -1,5 +1,6 @@
 /** Pure rules that turn the facts about a source, a feed or a subscription into its health. The first rule that applies wins. */
 
+import type { ErrorCode } from '../../../../base/error-codes/index.ts';
 import { type LocalizedText, listed, say, sentenceOf } from '../../../../base/sentence.ts';
 import type { ConnectionPartView } from '../../../../operations/connection.ts';
 import type { FeedView } from '../../../../operations/feeds.ts';
@@ -67,7 +68,7 @@ export function errorFinding({ code, what, remedy }: ErrorView, state: Finding['
 const offHours: Finding = { state: 'working', cause: 'off-hours', why: say`No data is due outside the working hours.` };
 
 /** A machine that is switched off causes these errors. */
-const switchedOff = ['MACHINE_UNREACHABLE', 'MACHINE_NAME_UNKNOWN'];
+const switchedOff: readonly ErrorCode[] = ['MACHINE_UNREACHABLE', 'MACHINE_NAME_UNKNOWN'];
 
 /** What a feed expects of its source. */
 export interface Demand {

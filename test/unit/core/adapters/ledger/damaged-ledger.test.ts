@@ -17,7 +17,7 @@ import { append, openLedger } from '../../../../kit/ledger/copied-chain.ts';
 import { memoryStore, testWallet, withFolder } from '../../../../kit/ledger/ledger-network.ts';
 
 const seed = 20_261_230;
-const corrupt = { code: 'LEDGER_STORE_CORRUPT' };
+const corrupt = { code: 'LEDGER_STORE_CORRUPT' } as const;
 const sender = testWallet(0).address.toLowerCase() as Hex;
 const word = (value: number) => toBigEndian(BigInt(value), 32);
 /** Creates a contract that stores the height in the slot that the caller names, and logs that slot as a topic. */

@@ -356,7 +356,7 @@ test('a transaction that waits at a lagging validator stops no trading', () => {
 });
 
 test('tasks that have failed alike for a minute give one finding, with the remedy of their error', () => {
-  const error = { code: 'DISK_FULL', what: 'The disk is full.', consequence: '', remedy: 'Make room.', data: {} };
+  const error = { code: 'DISK_FULL' as const, what: 'The disk is full.', consequence: '', remedy: 'Make room.', data: {} };
   const tasks = [0, 1000].map((sinceMs) => ({ home: 'pkg', name: `task-${sinceMs}`, error, sinceMs, failures: 5 }));
   expect(taskFindings(tasks, 59_000)).toEqual([]);
   expect(taskFindings(tasks, 90_000).map(({ what, remedy }) => `${english(what)} ${english(remedy)}`)).toEqual([

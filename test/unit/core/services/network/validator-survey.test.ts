@@ -125,11 +125,11 @@ describe('a survey', () => {
 
   test('reports clock skew, and connection problems between running members', () => {
     const wrong = {
-      code: 'PEER_OTHER_NETWORK',
+      code: 'PEER_OTHER_NETWORK' as const,
       sentences: { what: 'Another genesis.', consequence: 'None.', remedy: 'Compare.' },
       data: {},
     };
-    const lost = { ...wrong, code: 'PEER_LOST' };
+    const lost = { ...wrong, code: 'PEER_LOST' as const };
     const peers = statusOf(keyOf(0, 0)).peers.map((peer) =>
       peer.name === keyOf(1, 0) ? { ...peer, fault: lost } : peer.name === keyOf(3, 2) ? { ...peer, fault: wrong } : peer,
     );

@@ -3,11 +3,12 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import fc from 'fast-check';
 import { beforeEach, expect, test, vi } from 'vitest';
 import { AppError } from '../../../../../core/base/app-error.ts';
+import type { ErrorCode } from '../../../../../core/base/error-codes/index.ts';
 import { english } from '../../../../../core/base/sentence.ts';
 import type { NextRun, TaskOptions } from '../../../../../core/services/scheduler/task.ts';
 import { testScheduler } from '../../../../kit/runner/scheduler.ts';
 
-const failing = (code: string) => () =>
+const failing = (code: ErrorCode) => () =>
   Promise.reject(new AppError(code, { what: 'It broke.', consequence: 'Nothing.', remedy: 'Mend it.' }));
 const shown = { topics: ['feeds'], notice: { about: { kind: 'feed', id: 'press', side: 'owner' }, title: 'Held up' } } as const;
 const pass = (seconds: number) => vi.advanceTimersByTimeAsync(1000 * seconds);
@@ -47,7 +48,7 @@ test('backs off to a minute, and knows the last success and what blocks the task
 test.each([
   ['DISK_FULL', 14],
   ['SERVICE_UNREACHABLE', 302],
-])('logs %s once, and notifies after %i seconds', async (code, after) => {
+] as const)('logs %s once, and notifies after %i seconds', async (code, after) => {
   const { notify, onFault, run } = started(failing(code), shown);
   await pass(after - 1);
   expect(notify).not.toHaveBeenCalled();

@@ -6,6 +6,7 @@ import { AbiCoder, keccak256 } from 'ethers';
 import { expect, test } from 'vitest';
 import { AppError } from '../../../../../core/base/app-error.ts';
 import type { Hex } from '../../../../../core/base/bytes.ts';
+import type { ErrorCode } from '../../../../../core/base/error-codes/index.ts';
 import { jointStatus } from '../../../../../core/sharing/authorities/joint-status.ts';
 import { judgesOf, judgingStartSeconds } from '../../../../../core/sharing/authorities/judges.ts';
 import { noMajority, panelOf } from '../../../../../core/sharing/authorities/panel.ts';
@@ -64,6 +65,6 @@ test.each([
 ])('a minority of the authorities cannot choose the error: the answers %j give %s', (codes, code) => {
   const panel = panelOf(network, null);
   const text = { what: '', consequence: '', remedy: '' };
-  const failures = new Map(panel.members.map((member, position) => [member, new AppError(codes[position] as string, text)]));
+  const failures = new Map(panel.members.map((member, position) => [member, new AppError(codes[position] as ErrorCode, text)]));
   expect(noMajority(panel, { values: new Map(), failures }).code).toBe(code);
 });

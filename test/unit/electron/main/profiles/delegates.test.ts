@@ -22,7 +22,7 @@ function setUp({ chosen = '/chosen' as string | null, refuses = '', coins = 100n
   const seen = { calls: [] as [string, unknown][], plans: [] as ServicePlan[], isLocked: false, workingBalance: String(coin) };
   const call = async (_: string, method: string, value: unknown) => {
     seen.calls.push([method, value]);
-    if (method === refuses) throw new AppError('REFUSED', { what: 'No.', consequence: 'None.', remedy: 'None.' });
+    if (method === refuses) throw new AppError('CALL_REFUSED', { what: 'No.', consequence: 'None.', remedy: 'None.' });
     if (method === 'delegate.change') seen.workingBalance = (value as { workingBalance: string }).workingBalance;
     if (method === 'delegate.list') return [{ number: 0, address, state: 'working', workingBalance: seen.workingBalance }];
     if (method === 'coinsForDelegate') return String(coins);
@@ -201,7 +201,7 @@ test('a delegate never gets the sealing key, and restarts while the app is locke
 
 test('the budget of a subscription that fails returns to the profile', async () => {
   const { ask, valuesOf } = setUp({ refuses: 'subscription.add' });
-  await expect(ask('subscription.add', { budget: String(5n * coin) })).rejects.toMatchObject({ code: 'REFUSED' });
+  await expect(ask('subscription.add', { budget: String(5n * coin) })).rejects.toMatchObject({ code: 'CALL_REFUSED' });
   expect(valuesOf('keepOnly')).toEqual([String(6n * coin), String(coin)]);
 });
 

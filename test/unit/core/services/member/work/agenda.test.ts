@@ -2,6 +2,7 @@
 
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { AppError } from '../../../../../../core/base/app-error.ts';
+import type { ErrorCode } from '../../../../../../core/base/error-codes/index.ts';
 import { resumesAutomatically } from '../../../../../../core/operations/datasets.ts';
 import { Agenda, type AgendaPorts } from '../../../../../../core/services/member/work/agenda/agenda.ts';
 import { verdictOf } from '../../../../../../core/services/member/work/agenda/schedule.ts';
@@ -11,7 +12,7 @@ import { testScheduler } from '../../../../../kit/runner/scheduler.ts';
 import { MemoryDocuments } from '../../../../../kit/services/services-scene.ts';
 
 const text = { what: 'It happened.', consequence: 'Nothing.', remedy: 'None.' };
-const failure = (code: string) => ({ kind: 'error', error: new AppError(code, text) }) as const;
+const failure = (code: ErrorCode) => ({ kind: 'error', error: new AppError(code, text) }) as const;
 const unreachable = failure('CHAIN_UNREACHABLE');
 const dataset = { kind: 'dataset', id: '0x01' } as const;
 const purchase = { kind: 'purchase', id: '5' } as const;
@@ -31,7 +32,7 @@ describe('after a run, the agenda', () => {
     expect(delays.map(({ againMs }) => againMs)).toEqual([2000, 4000, 8000, 16_000, 60_000]);
   });
 
-  it.each(['SERVICE_UNREACHABLE', 'SERVICE_FAILED', 'SERVICE_STOPPING', 'CHAIN_UNREACHABLE'])('retries automatically after %s', (code) => {
+  it.each<ErrorCode>(['SERVICE_UNREACHABLE', 'SERVICE_FAILED', 'CHAIN_UNREACHABLE'])('retries automatically after %s', (code) => {
     expect(verdictOf(failure(code), 0)).toEqual({ state: 'waiting-for-network', againMs: 2000 });
     // The dataset screen must also treat this error as temporary.
     expect(resumesAutomatically({ publishing: true, obstacle: { code, ...text, data: {} } })).toBe(true);

@@ -1,12 +1,13 @@
 /** Plays machines, outages and restarts against the health monitor. All times are virtual. */
 
 import { beforeEach, describe, expect, test, vi } from 'vitest';
+import type { ErrorCode } from '../../../../../../../core/base/error-codes/index.ts';
 import type { ConnectionPartView } from '../../../../../../../core/operations/connection.ts';
 import type { FeedFacts, SubscriptionFacts } from '../../../../../../../core/services/member/work/health/rules.ts';
 import { deadMachineMs, HealthScene, HOUR_MS, MINUTE_MS, missingDeliveryMs } from '../../../../../../kit/feeds/health-scene.ts';
 import { startWebhookServer } from '../../../../../../kit/services/webhook-server.ts';
 
-const errorOf = (code: string) => ({ code, what: 'It broke.', consequence: '', remedy: 'Mend it.', data: {} });
+const errorOf = (code: ErrorCode) => ({ code, what: 'It broke.', consequence: '', remedy: 'Mend it.', data: {} });
 const brokerDown = { error: errorOf('MACHINE_UNREACHABLE'), hasFailed: true };
 
 let scene: HealthScene;

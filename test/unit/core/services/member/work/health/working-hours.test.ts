@@ -1,5 +1,6 @@
 /** Plays a machine that runs from 07:30 to 16:15 on working days. The scene begins on Tuesday, 1 January 2030. */
 import { expect, test } from 'vitest';
+import type { ErrorCode } from '../../../../../../../core/base/error-codes/index.ts';
 import { hasLasted } from '../../../../../../../core/services/member/work/health/silence.ts';
 import { fixedCalendar } from '../../../../../../../core/sharing/listings/calendar.ts';
 import { HealthScene, HOUR_MS, MINUTE_MS, timetableOf } from '../../../../../../kit/feeds/health-scene.ts';
@@ -7,7 +8,7 @@ import { typedHours } from '../../../../../../kit/feeds/working-hours.ts';
 
 const calendar = fixedCalendar(typedHours('Mon-Fri 07:30-16:15', '2030-01-03', 'UTC'));
 const at = (day: number, time: string) => Date.parse(`2030-01-0${day}T${time}Z`);
-const failure = (code: string) => ({ hasFailed: true, error: { code, what: 'It failed.', consequence: '', remedy: '', data: {} } });
+const failure = (code: ErrorCode) => ({ hasFailed: true, error: { code, what: 'It failed.', consequence: '', remedy: '', data: {} } });
 
 function plant(whenOff: HealthScene['source'] = {}) {
   const scene = new HealthScene();

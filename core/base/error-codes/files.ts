@@ -1,0 +1,21 @@
+/** Error codes and their meanings: files and disks. */
+export const fileCodes = {
+  DISK_FULL: 'The disk does not have enough free space.',
+  DISK_NOT_WRITABLE: 'Vouchsafe cannot write to a file or folder, or the disk did not confirm a write.',
+  FILE_CANCELLED: 'The work on a file was cancelled.',
+  FILE_CHANGED: 'An encrypted file cannot be decrypted, because it was changed or the key belongs to another file.',
+  FILE_EMPTY: 'The file is empty.',
+  FILE_EXISTS: 'A file with this name already exists.',
+  FILE_HEADER_INVALID: 'The header of an encrypted file is damaged.',
+  FILE_IS_FOLDER: 'You chose a folder where a file is needed.',
+  FILE_MISSING: 'The file was moved or deleted, or is not stored on this computer.',
+  FILE_NEWER_VERSION: 'The encrypted file has a format that needs a newer version of Vouchsafe.',
+  FILE_NOT_ENCRYPTED: 'The file is not one that Vouchsafe has encrypted.',
+  FILE_NOT_PLAIN: 'The chosen item is not a regular file. For example, it is a device or a pipe.',
+  FILE_NOT_READABLE: 'A file that this step needs is missing or cannot be read.',
+  FILE_NOT_WRITABLE: 'The file cannot be written to the chosen location.',
+  FILE_SOURCE_CHANGED: 'The data was not encrypted, because its file has changed since the import.',
+  FILE_TRAILING_BYTES: 'An encrypted file has extra bytes after its end.',
+  FILE_TRUNCATED: 'An encrypted file is incomplete.',
+  FILE_UNREADABLE: 'The file that you chose cannot be read.',
+};

@@ -1,0 +1,23 @@
+/** Error codes and their meanings: commands and general failures. */
+export const generalCodes = {
+  ANSWER_NEEDED: 'The command needs a choice or an agreement that you have not given.',
+  ARGUMENT_INVALID: 'An argument or option is missing, or its value cannot be used.',
+  CANCELLED: 'The work was cancelled before it finished.',
+  CLOCK_JUMPED: "The computer's clock has jumped far ahead, or Vouchsafe was switched off for a long time.",
+  DEMO_CHECK_FAILED: 'A step or a check of the demo failed.',
+  OUTPUT_LOST: 'The command cannot write its output, although it still does its work.',
+  PROGRAM_FAULT: 'An unexpected failure occurred inside Vouchsafe. Please report it if it happens again.',
+  REQUEST_INVALID: 'The input for a step is incomplete or invalid.',
+  RESOURCES_CHANGED: 'A file that was installed with Vouchsafe has been changed or damaged.',
+  RESOURCES_MISSING: 'A file that should have been installed with Vouchsafe is missing.',
+  RUN_ENDED: '`vouchsafe run` stopped or did not answer while it was working for this command.',
+  RUN_NOT_TRUSTED: 'The process that answers in place of `vouchsafe run` cannot prove that it has opened this home.',
+  RUN_OTHER_VERSION: '`vouchsafe run` has a different version than this command, and does not know the step.',
+  RUN_SOCKET_FAILED: 'The local socket through which commands reach `vouchsafe run` cannot be used.',
+  UNEXPECTED: 'The command failed in a way that Vouchsafe does not expect. Please report it with the error output.',
+  WEBHOOK_FAILED: 'A message could not be delivered to the webhook.',
+  WEBHOOK_MISSING: 'No webhook is set.',
+  WEBHOOK_REFUSED: 'The webhook works, but it refuses this particular message.',
+  WEBHOOK_UNAVAILABLE: 'Your authority cannot use a webhook, because it has no network yet or runs an older version.',
+  WEBHOOK_URL_INVALID: "The webhook's URL must use HTTPS, or HTTP on this computer, and must not contain a user name.",
+};
