@@ -407,7 +407,7 @@ export const events = {
   /** The user has opened an invitation link. The window asks the user before it follows the link. */
   'app.invited': invitationView,
   /** The user has chosen a page in the Help menu. `page` is the page's path in the project. */
-  'app.help': z.strictObject({ page: z.string().max(80) }),
+  'app.help': z.strictObject({ page: z.string().max(80).optional() }),
   /** The user has chosen "Verify evidence" in the menu. Unlike the commands below, it also works on the welcome screen. */
   'app.verifyEvidence': nothing,
   /** A menu command for the window to run. The commands from `home` to `activity` each open a screen. */

@@ -35,8 +35,8 @@ export function App() {
   return (
     <I18nProvider locale={language === 'de' ? 'de-DE' : 'en-GB'}>
       <RouterProvider navigate={(path) => navigate(path)}>
-        <Links isLocked={app.data?.lock === 'locked'} activeProfile={app.data?.activeProfile ?? null}>
-          <Help>
+        <Help>
+          <Links isLocked={app.data?.lock === 'locked'} activeProfile={app.data?.activeProfile ?? null}>
             {app.data === undefined ? (
               <NoApp error={app.error} onRetry={() => void app.refetch()} />
             ) : (
@@ -44,9 +44,9 @@ export function App() {
                 <Content app={app.data} />
               </AppStateProvider>
             )}
-          </Help>
-        </Links>
-        <ToastRegion />
+          </Links>
+          <ToastRegion />
+        </Help>
       </RouterProvider>
     </I18nProvider>
   );

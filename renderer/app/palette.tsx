@@ -48,7 +48,7 @@ function Results({ onClose, onTasks }: Omit<PaletteProps, 'isOpen'>) {
   const [query, setQuery] = useState('');
   const commands = useCommands(onTasks);
   const search = query.trim();
-  const things = useThings(search, SHOWN_MAX);
+  const { sections: things, isLoading } = useThings(search, SHOWN_MAX);
   const matching = Object.entries(commands).map(
     ([name, entries]) => [name, entries.filter(({ label, detail }) => matches(search, label, detail))] as const,
   );
@@ -80,7 +80,7 @@ function Results({ onClose, onTasks }: Omit<PaletteProps, 'isOpen'>) {
         ref={menu}
         aria-label={t('palette')}
         className={styles.menu ?? ''}
-        renderEmptyState={() => <p className={styles.none}>{t('palette.none')}</p>}
+        renderEmptyState={() => <p className={styles.none}>{t(isLoading ? 'palette.loading' : 'palette.none')}</p>}
       >
         {sections.map(({ name, found }) => (
           <MenuSection key={name} id={name}>

@@ -1,7 +1,9 @@
 /** The entries of the command palette: screens, actions, feeds, sources, subscriptions, datasets, requests, people, settings and help. */
+import { useQueries } from '@tanstack/react-query';
 import {
   Activity,
   Cable,
+  Cog,
   Database,
   Factory,
   FileCheck,
@@ -28,9 +30,11 @@ import { useRequestText } from '../features/open-requests/request-words.tsx';
 import { onlyRole } from '../features/people/only-role.ts';
 import { receivedName } from '../features/received/received-name.ts';
 import { personalParts, settingsTopics } from '../features/settings/topics.ts';
+import { useSupplies } from '../features/shares/use-shares.ts';
 import { toastError, usePersonName } from '../ui/index.ts';
-import { fleetRoute, routeOfFeed, sourceRoute } from './places.ts';
+import { fleetRoute, routeOfFeed, sourceRoute, supplyRoute } from './places.ts';
 import { operatorPath, screensFor } from './routes.tsx';
+import { useSetUpEntries } from './set-up-entries.ts';
 import { useApp } from './state.tsx';
 import { hasText, useTexts } from './texts.ts';
 import { useOperated, useSwitch, useTrader } from './trader.ts';
@@ -80,9 +84,9 @@ export function useCommands(onTasks: () => void): SearchSections {
 
 /**
  * Returns the entries that match `search`. The member's program searches its lists, and returns at most `limit` entries of each.
- * The operator gets only the entries for settings and help.
+ * The operator gets only the entries for set-up, settings and help.
  */
-export function useThings(search: string, limit: number): SearchSections {
+export function useThings(search: string, limit: number): { readonly sections: SearchSections; readonly isLoading: boolean } {
   const t = useTexts('settings');
   const people = useTexts('people');
   const trader = useTrader();
@@ -100,8 +104,10 @@ export function useThings(search: string, limit: number): SearchSections {
   const labels = { owner: people('role.owner'), consumer: people('role.consumer') };
   const persons = itemsOf(useCall('person.list', { ...asked, labels }, as()));
   const flows = useFlows(search);
+  const setUp = useSetUpEntries().filter(({ label }) => matches(search, label));
   // The help's text has most words. Search it last, or a quick Enter would open it before the member's own entries arrive.
   const help = useHelpEntries(search, !isAsking && !flows.isLoading);
+  const isLoading = isAsking || flows.isLoading || help.isLoading;
   const nameOf = usePersonName();
   const titleOf = useRequestTitle();
   const sentenceOf = useRequestText();
@@ -112,9 +118,9 @@ export function useThings(search: string, limit: number): SearchSections {
       return [entry, ...keys.map((key) => ({ ...entry, label: t(key), detail: entry.label }))];
     })
     .filter(({ label, detail }: SearchEntry) => matches(search, label, detail));
-  if (trader === null) return { settings, help };
+  if (trader === null) return { sections: { setUp, settings, help: help.entries }, isLoading };
   const namesOf = (columns: readonly { readonly name: string }[]) => columns.map(({ name }) => name).join(', ');
-  return {
+  const sections = {
     ...flows.sections,
     datasets: [
       ...datasets.map(({ datasetId, name, fileName, columns }) => ({
@@ -139,12 +145,14 @@ export function useThings(search: string, limit: number): SearchSections {
     people: persons
       .filter((person) => !person.mine)
       .map((person) => ({ label: nameOf(person.address, onlyRole(person)), icon: UserRound, to: `/people/${person.address}` })),
+    setUp,
     settings,
-    help,
+    help: help.entries,
   };
+  return { sections, isLoading };
 }
 
-/** Finds feeds, sources, fleets and subscriptions. Their lists are short, and load once when the palette opens. */
+/** Finds feeds, sources, fleets, machines and subscriptions. Their lists are short, and load once when the palette opens. */
 function useFlows(search: string): { readonly sections: SearchSections; readonly isLoading: boolean } {
   const trader = useTrader();
   const as = (role: RoleName) => ({ enabled: trader !== null && trader.delegate !== null && trader.roles.includes(role) });
@@ -152,6 +160,7 @@ function useFlows(search: string): { readonly sections: SearchSections; readonly
   const sources = useCall('source.list', {}, as('owner'));
   const subscriptions = useCall('subscription.list', { withoutFleets: true }, as('consumer'));
   const fleets = useCall('fleet.list', {}, as('consumer'));
+  const machines = useMachineEntries(search === '' ? [] : (fleets.data ?? []));
   const found = <Item>(items: readonly Item[] | undefined, entryOf: (item: Item) => SearchEntry) =>
     (items ?? []).map(entryOf).filter(({ label, detail }) => matches(search, label, detail));
   return {
@@ -164,6 +173,7 @@ function useFlows(search: string): { readonly sections: SearchSections; readonly
       })),
       sources: found(sources.data, ({ name, address }) => ({ label: name, detail: address, icon: Cable, to: sourceRoute(name) })),
       fleets: found(fleets.data, ({ name }) => ({ label: name, icon: Factory, to: fleetRoute(name) })),
+      machines: found(machines.entries, (entry) => entry),
       subscriptions: found(subscriptions.data, ({ title, conditions, subscriptionId }) => ({
         label: title,
         detail: conditions.slots.flatMap(({ kind, asks }) => (kind === 'time' ? [] : asks)).join(', '),
@@ -171,6 +181,27 @@ function useFlows(search: string): { readonly sections: SearchSections; readonly
         to: `/subscriptions/${subscriptionId}`,
       })),
     },
-    isLoading: [feeds, sources, fleets, subscriptions].some(({ isLoading }) => isLoading),
+    isLoading: [feeds, sources, fleets, machines, subscriptions].some(({ isLoading }) => isLoading),
   };
+}
+
+/** Returns the machines of a maker's `fleets`, and the machines whose data a customer sends to a maker. */
+function useMachineEntries(fleets: readonly { readonly name: string }[]) {
+  const supplies = useSupplies();
+  const results = useQueries({
+    queries: fleets.map(({ name }) => ({ queryKey: ['fleet.get', { name }], queryFn: () => call('fleet.get', { name }) })),
+  });
+  const loaded = results.flatMap(({ data }) => data ?? []);
+  const collected = loaded.flatMap((fleet) =>
+    fleet.machines.map(({ name, customer, subscriptionId }) => ({
+      label: name,
+      detail: customer === null ? fleet.name : `${fleet.name} · ${customer}`,
+      icon: Cog,
+      to: subscriptionId === null ? fleetRoute(fleet.name) : `/subscriptions/${subscriptionId}`,
+    })),
+  );
+  const supplied = supplies.all.flatMap(({ supplyId, fleet, machines }) =>
+    machines.map(({ name }) => ({ label: name, detail: fleet, icon: Cog, to: supplyRoute(supplyId) })),
+  );
+  return { entries: [...collected, ...supplied], isLoading: [supplies, ...results].some(({ isLoading }) => isLoading) };
 }

@@ -24,7 +24,6 @@ export function TitleBar({ onPalette, onTasks, tasksOpen }: TitleBarProps) {
   const profile = useTrader();
   const lock = useAction('lock.lock');
   const openHelp = useHelp();
-  const page = profile === null ? 'docs/operate/run.md' : 'docs/manual/start.md';
   return (
     <header className={styles.titleBar}>
       <ProfileSwitcher />
@@ -36,7 +35,7 @@ export function TitleBar({ onPalette, onTasks, tasksOpen }: TitleBarProps) {
       <div className={styles.titleBarEnd}>
         {profile !== null && <NetworkState />}
         <TasksButton pressed={tasksOpen} onPress={onTasks} />
-        <IconButton label={t('palette.help')} icon={<CircleHelp />} onPress={() => openHelp({ page })} />
+        <IconButton label={t('palette.help')} icon={<CircleHelp />} onPress={() => openHelp()} />
         <IconButton label={t('lock')} icon={<Lock />} onPress={() => void lock.run({}).catch(toastError)} />
       </div>
     </header>

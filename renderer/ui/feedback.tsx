@@ -10,6 +10,7 @@ import { call, errorViewOf, isOutage, type Task, useRunning } from '../api/clien
 import { hasText, useLocalizedText, useTexts } from '../app/texts.ts';
 import { Button, IconButton } from './button.tsx';
 import { classNames } from './class-names.ts';
+import { ErrorLink } from './error-link.tsx';
 import styles from './feedback.module.css';
 
 /** True on the screens of owners and buyers. For an operator, a network that does not answer is a fault. */
@@ -53,6 +54,7 @@ export function ErrorPanel({ error, onRetry, compact = false }: ErrorPanelProps)
         <p>{inWords(remedy)}</p>
         <p className={styles.code}>
           <code>{code}</code>
+          <ErrorLink code={code} />
           <IconButton label={t('error.copy')} icon={<Copy />} size="small" onPress={() => void copy()} />
         </p>
       </div>

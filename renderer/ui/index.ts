@@ -9,6 +9,7 @@ export * from './data-table.tsx';
 export * from './distinct-names.ts';
 export * from './drop-zone.tsx';
 export * from './dropped-files.ts';
+export * from './error-link.tsx';
 export * from './feedback.tsx';
 export * from './fields.tsx';
 export * from './figures.tsx';

@@ -13,11 +13,13 @@ import {
   Popover,
 } from 'react-aria-components';
 import { Link } from 'wouter';
+import type { ErrorCode } from '../../core/base/error-codes/index.ts';
 import type { LocalizedText } from '../../electron/language.ts';
 import { errorViewOf, isOutage } from '../api/client.ts';
 import { useLocalizedText, useTexts } from '../app/texts.ts';
 import { Button, IconButton } from './button.tsx';
 import { classNames } from './class-names.ts';
+import { ErrorLink } from './error-link.tsx';
 import { ErrorPanel } from './feedback.tsx';
 import styles from './overlays.module.css';
 
@@ -189,6 +191,8 @@ export interface ToastContent {
   readonly action?: { readonly label: string; readonly to: string };
   /** Keeps the toast visible until the user dismisses it. The default is true if `kind` is `danger`, and false otherwise. */
   readonly stays?: boolean;
+  /** The code of the error that the toast reports. */
+  readonly code?: ErrorCode;
 }
 interface ShownToast extends ToastContent {
   readonly id: number;
@@ -212,7 +216,7 @@ export function toast(content: ToastContent): void {
 /** Shows an error as a toast. Use this function if the screen has no error panel for the action that failed. */
 export function toastError(error: unknown): void {
   const view = errorViewOf(error);
-  toast({ text: view.what, kind: isOutage(view) ? 'info' : 'danger' });
+  toast({ text: view.what, code: view.code, kind: isOutage(view) ? 'info' : 'danger' });
 }
 
 export function clearToasts(): void {
@@ -247,6 +251,7 @@ function ToastRow({ content }: { readonly content: ShownToast }) {
           {content.action.label}
         </Link>
       )}
+      {content.code !== undefined && <ErrorLink code={content.code} />}
       <IconButton label={t('toast.close')} icon={<X />} size="small" onPress={() => withoutToast(content.id)} />
     </li>
   );

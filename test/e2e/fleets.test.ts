@@ -131,7 +131,7 @@ test('the viewer lays one series of the chosen machines over each other, and exp
   await openTab('Machines');
 });
 
-test('Shares, Purchases, Home and the search have no entry for a machine', async () => {
+test('Shares, Purchases and Home list only the fleet, and the search also finds its machines', async () => {
   const { window } = running;
   await hands.open('Shares');
   await window.locator('[data-empty-state]').waitFor();
@@ -144,10 +144,15 @@ test('Shares, Purchases, Home and the search have no entry for a machine', async
   await bilingualPicture(running, 'fleet-home');
   await window.keyboard.press('ControlOrMeta+k');
   await window.getByRole('dialog').locator('input').fill('Press');
-  const found = window.getByRole('dialog').getByText('Presses 50/60');
+  const found = window.getByRole('group', { name: 'Fleets' }).getByText('Presses 50/60');
   await found.waitFor();
   expect(await window.getByRole('dialog').getByText('Subscriptions', { exact: true }).count()).toBe(0);
   await found.click();
+  await hands.row(/SN-2/).waitFor();
+  await window.keyboard.press('ControlOrMeta+k');
+  await window.getByRole('dialog').locator('input').fill('sn-2');
+  await window.getByRole('group', { name: 'Machines' }).getByText('SN-2').click();
+  await hands.press('Machine “SN-2” of the fleet “Presses 50/60”');
 });
 
 test('a machine’s subscription names the fleet, and has no table of its own', async () => {

@@ -59,6 +59,7 @@ test('Ctrl+K finds a section by its title, by its text, and by the German title 
   for (const [language, words, entry, heading] of [
     ['en', 'forgotten', /^A forgotten passphrase/, 'A forgotten passphrase'],
     ['en', 'kerberos', /^Web proxies/, 'Web proxies'],
+    ['de', 'Passwort vergessen', /^A forgotten passphrase/, 'A forgotten passphrase'],
     ['de', 'glossar', /^Glossar/, 'Glossary'],
   ] as const) {
     await ask(window, 'app.settings', { language });
@@ -71,6 +72,57 @@ test('Ctrl+K finds a section by its title, by its text, and by the German title 
     await leave();
   }
   await ask(window, 'app.settings', { language: 'en' });
+});
+
+test('the help opens at the page for the current screen, and has its own search', async () => {
+  const { window } = running;
+  await handsAt(window).open('Shares');
+  await choose('Manual');
+  await at('Share with a partner');
+  const field = window.getByRole('searchbox', { name: 'Search the help' });
+  await field.fill('zzz');
+  await window.getByText('The help has nothing about this.').waitFor();
+  await field.fill('Speicherknoten');
+  expect(await checkWindow(running, 'help-search')).toEqual([]);
+  await window.getByRole('region', { name: 'Search results' }).getByRole('link', { name: 'Storage nodes', exact: true }).first().click();
+  await at('Storage nodes');
+  await leave();
+});
+
+test('an error links to its entry in the reference', async () => {
+  const { window } = running;
+  await handsAt(window).become('Ada');
+  await window.evaluate(() => {
+    location.hash = `/datasets/0x${'1'.repeat(64)}`;
+  });
+  await handsAt(window).press('Explain this error');
+  await at('DATASET_UNKNOWN');
+  await leave();
+});
+
+test('Ctrl+K opens the dialog of an action, for each role', async () => {
+  const { window } = running;
+  const run = async (name: string) => {
+    await window.keyboard.press('ControlOrMeta+k');
+    await window.getByRole('dialog').getByRole('searchbox').fill(name);
+    await window.getByRole('menuitem', { name, exact: true }).first().click();
+  };
+  const opensDialog = async (name: string) => {
+    await run(name);
+    await window.getByRole('dialog', { name }).waitFor();
+    await leave();
+  };
+  await opensDialog('Add a source');
+  // The second time, the dialog's screen is already open.
+  await opensDialog('Add a source');
+  await handsAt(window).become('Carl');
+  await opensDialog('New fleet');
+  await run('Switch to the operator');
+  await window
+    .getByRole('link', { name: /^Members/ })
+    .first()
+    .waitFor();
+  await opensDialog('Invite a member');
 });
 
 test('the manual opens while the app is locked', async () => {

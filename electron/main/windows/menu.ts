@@ -7,8 +7,8 @@ export interface MenuPorts {
   /** Translates into the user's language. */
   words(message: LocalizedText): string;
   command(command: EventOf<'app.command'>['command']): void;
-  /** Opens a page of the documentation in the window. */
-  help(page: string): void;
+  /** Opens a page of the documentation in the window. The default is the page for the current screen. */
+  help(page?: string): void;
   verifyEvidence(): void;
   lock(): void;
   quit(): void;
@@ -97,7 +97,7 @@ export function setMenu({ words, command, help, verifyEvidence, lock, quit: onQu
         label: words(say`Help`),
         role: 'help',
         submenu: [
-          { label: words(say`Manual`), accelerator: 'F1', click: () => help('docs/manual/start.md') },
+          { label: words(say`Manual`), accelerator: 'F1', click: () => help() },
           separator,
           { label: words(say`Import data`), click: () => help('docs/manual/import.md') },
           { label: words(say`Sell data`), click: () => help('docs/manual/sell.md') },

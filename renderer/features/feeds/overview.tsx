@@ -4,6 +4,7 @@ import { useState } from 'react';
 import { useLocation } from 'wouter';
 import type { FeedView } from '../../../core/operations/feeds.ts';
 import { useCall } from '../../api/client.ts';
+import { useDialogRoute } from '../../app/dialog-route.ts';
 import { useNextScreen } from '../../app/next-screen.ts';
 import { machineRoute, sourceRoute } from '../../app/places.ts';
 import { useTexts } from '../../app/texts.ts';
@@ -22,7 +23,7 @@ export function Overview({ view, name }: { readonly view: string | undefined; re
   const [, navigate] = useLocation();
   const openNext = useNextScreen();
   const [search, setSearch] = useState('');
-  const [isAdding, setAdding] = useState(view === 'new-source');
+  const [isAdding, setAdding] = useDialogRoute('/feeds/new-source');
   const [withToken, setWithToken] = useState<AddedSource>();
   const feeds = useCall('feed.list', {}, { everyMs: REFRESH_MS });
   const sources = useCall('source.list', {}, { everyMs: SOURCE_REFRESH_MS });

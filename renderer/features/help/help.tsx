@@ -1,15 +1,18 @@
 /** Opens the help in a dialog. It lies above every screen, so it keeps a half-filled form, and also works while the app is locked. */
 import { CircleHelp } from 'lucide-react';
 import { createContext, lazy, type ReactNode, Suspense, useContext, useEffect, useState } from 'react';
+import { useLocation } from 'wouter';
 import { useEvent } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
-import { Dialog, matches, Skeleton, toastError } from '../../ui/index.ts';
+import { Dialog, ExplainError, Skeleton, toastError } from '../../ui/index.ts';
 import type { HelpPlace, HelpSection } from './pages.ts';
+import { searchHelp } from './search.ts';
+import { errorReference, pageForRoute } from './start-pages.ts';
 
 const Reader = lazy(() => import('./reader.tsx'));
-const OpenHelp = createContext<(place: HelpPlace) => void>(() => undefined);
+const OpenHelp = createContext<(place?: HelpPlace) => void>(() => undefined);
 
-/** Returns a function that opens the help. */
+/** Returns a function that opens the help, by default at the page for the current screen. */
 export function useHelp() {
   return useContext(OpenHelp);
 }
@@ -18,11 +21,12 @@ export function Help({ children }: { readonly children: ReactNode }) {
   const t = useTexts('help');
   // `count` starts a new reader for each opening, even if the dialog is already open.
   const [opened, setOpened] = useState<{ readonly place: HelpPlace; readonly count: number } | null>(null);
-  const open = (place: HelpPlace) => setOpened((before) => ({ place, count: (before?.count ?? 0) + 1 }));
-  useEvent('app.help', open);
+  const [route] = useLocation();
+  const open = (place: HelpPlace = { page: pageForRoute(route) }) => setOpened((before) => ({ place, count: (before?.count ?? 0) + 1 }));
+  useEvent('app.help', ({ page }) => open(page === undefined ? undefined : { page }));
   return (
     <OpenHelp value={open}>
-      {children}
+      <ExplainError value={(code) => open({ page: errorReference, anchor: code.toLowerCase() })}>{children}</ExplainError>
       <Dialog isOpen={opened !== null} onClose={() => setOpened(null)} title={t('title')} size="full">
         <Suspense fallback={<Skeleton lines={5} />}>{opened !== null && <Reader key={opened.count} start={opened.place} />}</Suspense>
       </Dialog>
@@ -34,15 +38,20 @@ export function Help({ children }: { readonly children: ReactNode }) {
 export function useHelpEntries(search: string, inText: boolean) {
   const t = useTexts('help');
   const open = useHelp();
-  const [sections, setSections] = useState<readonly HelpSection[]>([]);
-  useEffect(() => void import('./pages.ts').then((pages) => setSections(pages.sections()), toastError), []);
-  const byTitle = sections.filter(({ page, heading }) =>
-    heading === null ? matches(search, t(page), t('title'), t('folder.manual')) : matches(search, heading),
-  );
-  const byText = inText ? sections.filter(({ text }) => matches(search, text)) : [];
-  return [...new Set([...byTitle, ...byText])].map((section) => ({
+  const [sections, setSections] = useState<readonly HelpSection[] | null>(null);
+  useEffect(() => {
+    import('./pages.ts').then(
+      (pages) => setSections(pages.sections()),
+      (error: unknown) => {
+        toastError(error);
+        setSections([]);
+      },
+    );
+  }, []);
+  const entries = searchHelp(sections ?? [], search, t, inText).map((section) => ({
     ...(section.heading === null ? { label: t(section.page) } : { label: section.heading, detail: t(section.page) }),
     icon: CircleHelp,
     to: () => open(section),
   }));
+  return { entries, isLoading: sections === null };
 }

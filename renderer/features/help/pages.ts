@@ -1,5 +1,6 @@
 /** The documentation, bundled into the window, so that the help needs no internet. A page's name is its path in the project. */
 import { lexer, type Token } from 'marked';
+import { errorReference } from './start-pages.ts';
 
 /** Where the help is: a page, and optionally one of its headings. */
 export interface HelpPlace {
@@ -14,10 +15,11 @@ const sources = byName(
 );
 const pictures = byName(import.meta.glob<string>('../../../docs/pictures/*.png', { query: '?url', import: 'default', eager: true }));
 
-/** The pages in one folder of docs, in the order in which docs/README.md links to them. */
+/** The pages in one folder of docs, in the order in which docs/README.md links to them. The error reference counts as part of the manual. */
 export function pagesIn(folder: 'manual' | 'operate'): string[] {
   const place = (page: string) => sources.get('docs/README.md')?.indexOf(`(${page.slice('docs/'.length)})`) ?? 0;
-  return [...sources.keys()].filter((page) => page.startsWith(`docs/${folder}/`)).sort((left, right) => place(left) - place(right));
+  const pages = [...sources.keys()].filter((page) => page.startsWith(`docs/${folder}/`)).sort((left, right) => place(left) - place(right));
+  return folder === 'manual' ? [...pages, errorReference] : pages;
 }
 
 export function tokensOf(page: string): Token[] {

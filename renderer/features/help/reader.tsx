@@ -3,17 +3,24 @@ import { ArrowLeft } from 'lucide-react';
 import { useEffect, useRef, useState } from 'react';
 import { Link } from 'react-aria-components';
 import { useLanguage, useTexts } from '../../app/texts.ts';
-import { Button } from '../../ui/index.ts';
+import { Button, SearchField } from '../../ui/index.ts';
 import styles from './help.module.css';
 import { Markdown } from './markdown.tsx';
 import { type HelpPlace, pagesIn } from './pages.ts';
+import { SearchResults } from './search-results.tsx';
 
 export default function Reader({ start }: { readonly start: HelpPlace }) {
   const t = useTexts('help');
   const language = useLanguage();
   const [visited, setVisited] = useState<readonly HelpPlace[]>([]);
   const place = visited.at(-1) ?? start;
-  const follow = (next: HelpPlace) => setVisited([...visited, next]);
+  const [query, setQuery] = useState('');
+  const search = query.trim();
+  const show = (history: readonly HelpPlace[]) => {
+    setQuery('');
+    setVisited(history);
+  };
+  const follow = (next: HelpPlace) => show([...visited, next]);
   const article = useRef<HTMLElement>(null);
   useEffect(() => {
     const headings = [...(article.current?.querySelectorAll<HTMLElement>('[data-anchor]') ?? [])];
@@ -24,18 +31,18 @@ export default function Reader({ start }: { readonly start: HelpPlace }) {
   return (
     <div className={styles.reader}>
       <div className={styles.main}>
-        {(visited.length > 0 || language !== 'en') && (
-          <div className={styles.bar}>
-            {visited.length > 0 && (
-              <Button icon={<ArrowLeft />} onPress={() => setVisited(visited.slice(0, -1))}>
-                {t('back')}
-              </Button>
-            )}
-            {language !== 'en' && <p>{t('english')}</p>}
-          </div>
-        )}
+        <div className={styles.bar}>
+          {visited.length > 0 && (
+            <Button icon={<ArrowLeft />} onPress={() => show(visited.slice(0, -1))}>
+              {t('back')}
+            </Button>
+          )}
+          <SearchField label={t('search')} value={query} onChange={setQuery} />
+          {language !== 'en' && <p>{t('english')}</p>}
+        </div>
+        {search !== '' && <SearchResults search={search} onFollow={follow} />}
         {/* biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll a page that has no links. */}
-        <article ref={article} lang="en" tabIndex={0} className={styles.page}>
+        <article ref={article} lang="en" tabIndex={0} hidden={search !== ''} className={styles.page}>
           <Markdown key={place.page} page={place.page} onFollow={follow} />
         </article>
       </div>

@@ -1,11 +1,11 @@
 /** The "Invite" dialog. The operator saves an invitation that admits in advance, or only the network file, and then sends it. */
 
 import { Check, Copy, FileDown, UserPlus } from 'lucide-react';
-import { useState } from 'react';
 import { addressWarning } from '../../../core/sharing/address-warning.ts';
 import { signerCode } from '../../../core/sharing/signer-code.ts';
 import type { ResponseOf } from '../../../electron/ipc-contract.ts';
 import { useAction, useCall } from '../../api/client.ts';
+import { useDialogRoute } from '../../app/dialog-route.ts';
 import { useLocalizedText, useTexts } from '../../app/texts.ts';
 import { Button, Dialog, ErrorPanel, LinkButton, Notice, Query, Row, Stack, Text } from '../../ui/index.ts';
 import { InvitationForm } from './invitation-form.tsx';
@@ -15,7 +15,7 @@ type NetworkFile = ResponseOf<'ownNetwork.file'>;
 
 export function Invite({ networkId, kind }: { readonly networkId: string; readonly kind: 'primary' | 'secondary' }) {
   const t = useTexts('members');
-  const [isOpen, setOpen] = useState(false);
+  const [isOpen, setOpen] = useDialogRoute('/members/invite');
   const file = useCall('ownNetwork.file', { networkId });
   return (
     <>

@@ -4,6 +4,7 @@ import { useState } from 'react';
 import { useLocation } from 'wouter';
 import type { OrderView } from '../../../core/operations/listings.ts';
 import { useCall } from '../../api/client.ts';
+import { useDialogRoute } from '../../app/dialog-route.ts';
 import { useTexts } from '../../app/texts.ts';
 import {
   Button,
@@ -101,7 +102,7 @@ export function PurchaseList() {
 
 function NewFleet() {
   const t = useTexts('fleets');
-  const [isOpen, setOpen] = useState(false);
+  const [isOpen, setOpen] = useDialogRoute('/received/new-fleet');
   return (
     <>
       <Button icon={<Factory />} onPress={() => setOpen(true)}>

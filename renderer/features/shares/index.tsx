@@ -4,7 +4,6 @@ import { MailOpen, Share2 } from 'lucide-react';
 import { useState } from 'react';
 import { useLocation, useRoute } from 'wouter';
 import type { SupplyView } from '../../../core/operations/invited-fleets.ts';
-import { call } from '../../api/client.ts';
 import { supplyRoute } from '../../app/places.ts';
 import { useTexts } from '../../app/texts.ts';
 import { textOfPart } from '../../model/route-part.ts';
@@ -29,16 +28,11 @@ import { type AnyShare, routeOfShare, ShareBadge, useShareWords } from './facts.
 import { InvitationDetail } from './invitation-detail.tsx';
 import { Readers } from './readers.tsx';
 import { ShareDetail } from './share-detail.tsx';
-import { REFRESH_MS, supplyOfShare, useInvitation, useInvitations, useShares, useSupplies } from './use-shares.ts';
+import { openInvitation, REFRESH_MS, supplyOfShare, useInvitation, useInvitations, useShares, useSupplies } from './use-shares.ts';
 
 type Entry = AnyShare | SupplyView;
 
 const routeOfEntry = (entry: Entry) => ('supplyId' in entry ? supplyRoute(entry.supplyId) : routeOfShare(entry));
-
-async function openInvitation(): Promise<void> {
-  const [file] = await call('file.choose', { kind: 'invitation' });
-  if (file !== undefined) await call('link.openFile', { file: file.token });
-}
 
 /** Routes: `/shares/:shareId?`, `/shares/received/:shareId` and `/shares/fleet/:supply`. */
 export default function Shares() {

@@ -77,3 +77,8 @@ export function useHandOver(): Error | null {
   });
   return isDue ? error : null;
 }
+
+export async function openInvitation(): Promise<void> {
+  const [file] = await call('file.choose', { kind: 'invitation' });
+  if (file !== undefined) await call('link.openFile', { file: file.token });
+}

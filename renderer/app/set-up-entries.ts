@@ -1,0 +1,35 @@
+/** The actions that the palette lists only if the user searches for them. Most have the label of their button. */
+import { Activity, Archive, Cable, Factory, FolderOpen, MailOpen, Share2, UserPlus } from 'lucide-react';
+import { openInvitation } from '../features/shares/use-shares.ts';
+import { toastError } from '../ui/index.ts';
+import { machineRoute } from './places.ts';
+import { useTexts } from './texts.ts';
+import { useOperated, useTrader } from './trader.ts';
+
+export function useSetUpEntries() {
+  const t = useTexts('app');
+  const trader = useTrader();
+  const isOperator = useOperated().length > 0 && trader === null;
+  const forOwner = [
+    { label: t('machines:title'), icon: Cable, to: machineRoute() },
+    { label: t('feeds:source.add'), icon: Cable, to: '/feeds/new-source' },
+    { label: t('feeds:new'), icon: Activity, to: '/feeds/new' },
+    { label: t('action.shareFile'), icon: Share2, to: '/datasets/import/share' },
+    { label: t('watched-folder:title'), icon: FolderOpen, to: '/datasets/watched' },
+  ];
+  const forBuyer = [{ label: t('fleets:new'), icon: Factory, to: '/received/new-fleet' }];
+  const forMember = [
+    { label: t('shares:open'), icon: MailOpen, to: () => void openInvitation().catch(toastError) },
+    { label: t('settings:backup.save'), icon: Archive, to: '/settings/backup' },
+  ];
+  const forOperator = [
+    { label: t('members:invite.title'), icon: UserPlus, to: '/members/invite' },
+    { label: t('network:backup'), icon: Archive, to: '/overview' },
+  ];
+  return [
+    ...(trader?.roles.includes('owner') ? forOwner : []),
+    ...(trader?.roles.includes('consumer') ? forBuyer : []),
+    ...(trader === null ? [] : forMember),
+    ...(isOperator ? forOperator : []),
+  ];
+}

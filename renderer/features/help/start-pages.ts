@@ -1,0 +1,37 @@
+/** The pages at which the help opens. */
+export const errorReference = 'docs/errors.md';
+
+/** A page also applies to the routes below its route, unless they have their own entry. */
+const pageByRoute: Readonly<Record<string, string>> = {
+  '/shares': 'docs/manual/share.md',
+  '/shares/fleet': 'docs/manual/machine-to-maker.md',
+  '/datasets': 'docs/manual/import.md',
+  '/datasets/import/share': 'docs/manual/share.md',
+  '/feeds': 'docs/manual/feeds.md',
+  '/feeds/connect': 'docs/manual/machines.md',
+  '/feeds/sources': 'docs/manual/machines.md',
+  '/open-requirements': 'docs/manual/sell.md',
+  '/grants': 'docs/manual/sell.md',
+  '/earnings': 'docs/manual/sell.md',
+  '/catalogue': 'docs/manual/buy.md',
+  '/requirements': 'docs/manual/buy.md',
+  '/received': 'docs/manual/buy.md',
+  '/received/fleet': 'docs/manual/fleets.md',
+  '/subscriptions': 'docs/manual/subscribe.md',
+  '/activity': 'docs/manual/buy.md',
+  '/settings/backup': 'docs/manual/back-up.md',
+  '/settings/profile': 'docs/manual/back-up.md',
+  '/overview': 'docs/operate/run.md',
+  '/members': 'docs/operate/invite.md',
+  '/validators': 'docs/operate/monitor.md',
+  '/storage': 'docs/operate/storage-nodes.md',
+  '/settlement': 'docs/operate/run.md',
+  '/authorities': 'docs/operate/companies.md',
+  '/advanced': 'docs/operate/run.md',
+};
+
+/** Returns the page that explains the screen at `route`. The manual's first page covers Home and the remaining screens. */
+export function pageForRoute(route: string): string {
+  if (!route.includes('/')) return 'docs/manual/start.md';
+  return pageByRoute[route] ?? pageForRoute(route.slice(0, route.lastIndexOf('/')));
+}
